@@ -9,6 +9,8 @@ type Answer struct {
 	Accepted          bool
 	CheckoutRequestID string // M-PESA's id of the push; empty when its answer is not known
 	Receipt           string // the MpesaReceiptNumber of a paid push, if its callback has brought it
+	// Fault is M-PESA's error response to a push whose outcome is unknown. It may be nil.
+	Fault *Fault `json:"-"`
 }
 
 var pending = contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the customer has not responded yet"}

@@ -79,7 +79,9 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 		if d, _ := fault.declined(); d.code != "" {
 			return refused(d.code, "M-PESA rejected the push with error code "+fault.Code+": "+d.reason), nil
 		}
-		return doubt(err.Error()), nil
+		answer := doubt(err.Error())
+		answer.Fault = fault
+		return answer, nil
 	case err != nil:
 		return doubt(err.Error()), nil
 	case said.ResponseCode != "0" || said.CheckoutRequestID == "":

@@ -11,8 +11,8 @@
 // Unknown for silence, a timeout and every code that is not listed.
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
-// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier], an [Authorizer], a [ChargeQuoter]
-// and a [Quoter].
+// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier], an [Authorizer], a [ChargeQuoter],
+// a [Resumer] and a [Quoter].
 package rail
 
 import (

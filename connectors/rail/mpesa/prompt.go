@@ -31,7 +31,7 @@ func (r *Rail) prompt(ctx context.Context, op rail.Operation) rail.Result {
 
 func (r *Rail) queryPrompt(ctx context.Context, checkoutRequestID string) rail.Result {
 	if checkoutRequestID == "" {
-		return rail.Result{Reason: "M-PESA's response to the prompt was lost, so only its callback can give the outcome"}
+		return rail.Result{Reason: "M-PESA has not acknowledged the prompt, so only its callback can give the outcome"}
 	}
 	return promptResult(r.client.Query(ctx, checkoutRequestID))
 }
@@ -44,6 +44,8 @@ func promptResult(a daraja.Answer) rail.Result {
 		return rail.Result{State: rail.Rejected, Code: a.Code, Reason: a.Reason, ProviderReference: a.CheckoutRequestID}
 	case a.Accepted:
 		return rail.Result{State: rail.Pending, ProviderReference: a.CheckoutRequestID}
+	case a.Fault != nil:
+		return rail.Result{Reason: "M-PESA returned " + describe(a.Fault)}
 	}
 	return rail.Result{Reason: "M-PESA gave no response about the prompt, or one with an unlisted code"}
 }

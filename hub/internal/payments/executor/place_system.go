@@ -307,7 +307,8 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	}
 	s.warn("an account system gave no valid response", "tenant", s.tenant, "error", outcome.Err())
 	if outcome.Kind() == ams.KindNotSent {
-		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "the account system cannot be reached"}
+		reason := amscall.WithCauseOf(outcome.Err(), "the account system cannot be reached")
+		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: reason}
 	}
-	return rail.Result{Reason: amscall.WithCodeOf(outcome.Err().Error(), "the account system gave no valid response")}
+	return rail.Result{Reason: amscall.WithCauseOf(outcome.Err(), "the account system gave no valid response")}
 }
