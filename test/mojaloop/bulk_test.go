@@ -17,8 +17,8 @@ const stranger = "27810000099" // the scheme believes that it is a customer of t
 // Many payments that arrive as one are each credited once, whatever the scheme does to the messages about them; those that cannot be are
 // refused one by one.
 func TestABulkArrives(t *testing.T) {
-	hubtest.Run(t, "with legs", func(t *testing.T) { testABulkArrives(t, newSchemeWithLegs(t, nil, nil)) })
-	hubtest.Run(t, "without legs", func(t *testing.T) { testABulkArrives(t, newScheme(t, false)) })
+	hubtest.Run(t, "with legs", func(t *testing.T) { testABulkArrives(t, newScheme(t, nil, nil)) })
+	hubtest.Run(t, "without legs", func(t *testing.T) { testABulkArrives(t, newSchemeWithoutLegs(t, nil)) })
 }
 
 func testABulkArrives(t *testing.T, s *scheme) {
@@ -67,8 +67,8 @@ func testABulkArrives(t *testing.T, s *scheme) {
 
 // A bulk whose answer the scheme takes too late is given up by it, and nothing is credited.
 func TestABulkIsAnsweredTooLate(t *testing.T) {
-	hubtest.Run(t, "with legs", func(t *testing.T) { testALateBulk(t, newSchemeWithLegs(t, nil, nil), "payment-collection") })
-	hubtest.Run(t, "without legs", func(t *testing.T) { testALateBulk(t, newScheme(t, false), "mojaloop-incoming-transfer") })
+	hubtest.Run(t, "with legs", func(t *testing.T) { testALateBulk(t, newScheme(t, nil, nil), "payment-collection") })
+	hubtest.Run(t, "without legs", func(t *testing.T) { testALateBulk(t, newSchemeWithoutLegs(t, nil), "mojaloop-incoming-transfer") })
 }
 
 func testALateBulk(t *testing.T, s *scheme, flow string) {
@@ -91,7 +91,7 @@ func testALateBulk(t *testing.T, s *scheme, flow string) {
 
 func TestThePartsOfABulkPayTheirFeeAndCanBeRefunded(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, map[string]any{
+		s := newScheme(t, nil, map[string]any{
 			"hooks": map[string]any{"payee": map[string]any{"fees": map[string]any{"process": "payee-fee"}}},
 			"fees":  map[string]any{"accounts": map[string]any{"USD": "fees"}},
 		}, "--flows", payeeHooks())

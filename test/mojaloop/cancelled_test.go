@@ -28,7 +28,7 @@ func TestTheHoldOfACancelledPayment(t *testing.T) {
 		{"the scheme aborted the transfer", true, "ABORTED", unpaid},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newScheme(t, true)
+			s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
 			if c.expired { // at once: a payee answers within milliseconds
 				s.fault(t, simhub.Fault{Kind: simhub.Expired, Method: http.MethodPost, Resource: "transfers", From: dev.PayerBank, Delay: "0s"})
 			}

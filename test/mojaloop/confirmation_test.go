@@ -53,7 +53,7 @@ func TestAQueuedFulfilmentIsNoCommit(t *testing.T) {
 		"a copy of the released flow restarts without it": {restart: true, copied: true},
 	} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			s, restart := newScheme(t, false), c.restart
+			s, restart := newSchemeWithoutLegs(t, nil), c.restart
 			if c.copied {
 				s.deployReleasedPayeeFlow(t)
 			}
@@ -78,7 +78,7 @@ func TestAQueuedFulfilmentIsNoCommit(t *testing.T) {
 
 func TestALostConfirmationIsQueried(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, false)
+		s := newSchemeWithoutLegs(t, nil)
 		s.loseNotices(t, 1)
 		id := s.payFromOutside(t, "10m")
 		s.awaitShown(t, id, "RESERVED")
@@ -91,7 +91,7 @@ func TestALostConfirmationIsQueried(t *testing.T) {
 func TestAClockAheadOfTheSwitch(t *testing.T) {
 	for name, copied := range map[string]bool{"the built-in flow": false, "a copy of the released flow": true} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			s := newScheme(t, false)
+			s := newSchemeWithoutLegs(t, nil)
 			if copied {
 				s.deployReleasedPayeeFlow(t)
 			}
@@ -109,7 +109,7 @@ func TestAClockAheadOfTheSwitch(t *testing.T) {
 func TestALastingRejectionOfTheFulfilment(t *testing.T) {
 	for name, lost := range map[string]bool{"the expiry notice arrives": false, "the expiry notice is lost": true} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			s := newScheme(t, false)
+			s := newSchemeWithoutLegs(t, nil)
 			s.front.status.Store(http.StatusBadRequest)
 			if lost {
 				s.loseNotices(t, 1)
@@ -129,7 +129,7 @@ func TestALastingRejectionOfTheFulfilment(t *testing.T) {
 
 func TestARejectedBulkFulfilmentIsResentUnchanged(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, false)
+		s := newSchemeWithoutLegs(t, nil)
 		s.addOutside(t)
 		s.front.status.Store(http.StatusBadRequest)
 		if _, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "10.5")}); err != nil {

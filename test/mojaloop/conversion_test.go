@@ -21,10 +21,10 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// newConvertingScheme is newSchemeWithLegs with a payee in shillings, and a provider that sells 125 KES for 10.00 USD.
+// newConvertingScheme is newScheme with a payee in shillings, and a provider that sells 125 KES for 10.00 USD.
 func newConvertingScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
-	s := newSchemeWithLegs(t, settings, more, flags...)
+	s := newScheme(t, settings, more, flags...)
 	shillings := simhub.PeerAccount{PartyIDType: "MSISDN", PartyIdentifier: abroad, Balance: money.Amount{Currency: "KES"}}
 	for _, peer := range []simhub.PeerOptions{
 		{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{shillings}},
@@ -195,7 +195,7 @@ func TestConversionsAreRecoveredAfterARestore(t *testing.T) {
 		s.End(syscall.SIGTERM)
 		old := s.Data
 		run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", old)
-		s.Process = dev.StartWithoutLegs(t, data, s.flags...)
+		s.Process = dev.Start(t, data, s.flags...)
 		expectEnd(t, s, priced, "COMMITTED")
 		time.Sleep(time.Minute)
 		if now := s.Show(unpriced); now.CompletedTimestamp != nil {
@@ -230,7 +230,7 @@ func TestADeployedCopyKeepsConversionsInTheReleasedFlow(t *testing.T) {
 
 func TestNoTransferFollowsAConversionOnOtherTerms(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := newPlayedWithLegs(t, "fxProviders: [{fspId: fxbank}]", "")
+		p := newPlayed(t, "fxProviders: [{fspId: fxbank}]", "")
 		seal := p.quote(uuid.NewString(), "Tomas Velde", "ilpPacket") // a payer does not read the packet
 		p.settle(p.transfer(uuid.NewString(), seal, "RESERVED"), "COMMITTED")
 		offer := func(cost string) (conversionID string) {

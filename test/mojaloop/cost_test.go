@@ -13,7 +13,7 @@ import (
 // The payer has its payment and the lookup that it calls. The payee has one instance for each of the scheme's three requests.
 func TestCallbacksOfAPaymentCostNoInstance(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, false)
+		s := newSchemeWithoutLegs(t, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"}) // none overtakes its job's completion
 		var id string
 		s.ExpectInstances("mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1", func() {

@@ -10,7 +10,7 @@ import (
 
 func TestTheDebitCapHasItsOwnErrorAndMetric(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, true)
+		s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
 		s.hub.SetNetDebitCap(dev.PayerBank, money.Amount{Minor: 10_00, Currency: "USD"})
 		end, _ := s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 		if end.Code() != "PayerFspDebitCapReached" {

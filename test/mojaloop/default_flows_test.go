@@ -23,7 +23,7 @@ func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
 	const released = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
 	for _, processID := range []string{flows.MojaloopTransfer, flows.MojaloopIncomingTransfer} {
 		hubtest.Run(t, processID, func(t *testing.T) {
-			s := newSchemeWithLegs(t, nil, nil)
+			s := newScheme(t, nil, nil)
 			flow, _ := flows.Find(processID)
 			changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
 			if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
@@ -61,7 +61,7 @@ func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
 		settings := tariff()
 		settings["payerLimits"] = []map[string]any{{"period": "day", "amount": "50", "currency": "USD"}}
 		settings["routes"] = []map[string]any{{"prefix": "2771", "rails": []string{"mojaloop"}}}
-		s := newSchemeWithLegs(t, nil, settings, "--flows", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
+		s := newScheme(t, nil, settings, "--flows", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
 		s.run(t, openFeeAccount)
 		for _, c := range []struct{ name, amount, state string }{
 			{"the tariff rejects it", "101.00", "ABORTED"},
@@ -82,7 +82,7 @@ func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
 func TestAPayeeAtTheSameTenantNeedsNoKeyFile(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		if err := os.Remove(filepath.Join(s.trusted, dev.PayerBank+".pem")); err != nil {
 			t.Fatal(err)
 		}

@@ -48,7 +48,7 @@ func (s *scheme) inject(t *testing.T, tenant, api, id, state, answer string) {
 func TestRefundKeepsACreditThatTheSwitchHasCommitted(t *testing.T) {
 	for code, final := range map[string]bool{"3106": false, "3303": true} {
 		hubtest.Run(t, code, func(t *testing.T) {
-			s := newScheme(t, false)
+			s := newSchemeWithoutLegs(t, nil)
 			id := s.payFromOutside(t, "30s")
 			s.awaitEnded(t, "mojaloop-incoming-transfer")
 			time.Sleep(time.Second)
@@ -78,7 +78,7 @@ func TestRefundKeepsACreditThatTheSwitchHasCommitted(t *testing.T) {
 // This copy of the released flow keeps its credit whatever the job of the fulfilment reports, and ends.
 func TestRefundReversesACreditOnlyOnTheSwitchsResponse(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, false)
+		s := newSchemeWithoutLegs(t, nil)
 		s.deployReleasedPayeeFlow(t, `else credit' target="credit"`, `else credit' target="unused"`)
 		s.front.status.Store(http.StatusOK)
 		id := s.payFromOutside(t, "20s")
@@ -101,7 +101,7 @@ func TestRefundReversesACreditOnlyOnTheSwitchsResponse(t *testing.T) {
 
 func TestCompensateDoesNotDebitThePayerOfAnAbortedTransfer(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, true)
+		s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
 		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPost, Resource: "transfers"})
 		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
 		time.Sleep(2 * time.Minute)
@@ -121,7 +121,7 @@ func TestCompensateDoesNotDebitThePayerOfAnAbortedTransfer(t *testing.T) {
 
 func TestLateQuotesAndErrorsOfAnAbortedPaymentCloseThemselves(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, true)
+		s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
 		s.fault(t, simhub.Fault{Kind: simhub.Double, Method: http.MethodPut, Resource: "parties", Delay: "20s"})
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "quotes", Delay: "40s", Count: 3})
 		id := s.Begin("one", dev.TransferBody("10.50", "USD"))

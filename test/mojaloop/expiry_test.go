@@ -14,7 +14,7 @@ import (
 // The switch's error is 3100, which it also sends for invalid transfers.
 func TestATransferThatTheSwitchProcessesAfterItsExpiryIsATimeout(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, map[string]any{"expiry": "2s"}, nil)
+		s := newScheme(t, map[string]any{"expiry": "2s"}, nil)
 		s.front.transferDelay.Store(int64(3 * time.Second))
 		end, _ := s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 		if end.TransferState != "ABORTED" || end.Code() != "TimeOut" {
@@ -26,7 +26,7 @@ func TestATransferThatTheSwitchProcessesAfterItsExpiryIsATimeout(t *testing.T) {
 
 func TestTheExpiryOfATransferThatNeverArrivedNeedsNoOperator(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, map[string]any{"expiry": "2s"}, nil)
+		s := newScheme(t, map[string]any{"expiry": "2s"}, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPost, Resource: "transfers", To: dev.PayeeBank})
 		s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 		const unknown = "b51ec534-ee48-4575-b6a9-ead2955b8069"

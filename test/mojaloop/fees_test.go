@@ -18,7 +18,7 @@ import (
 // The examples of API Definition §5.1.1, with a payee that takes a fee of 2 and pays a commission of 1.
 func TestFeesAndCommissions(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, false)
+		s := newSchemeWithoutLegs(t, nil)
 		if _, err := s.hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Fee: "2", Commission: "1", Accounts: []simhub.PeerAccount{
 			{PartyIDType: "MSISDN", PartyIdentifier: abroad, Balance: money.Amount{Currency: "USD"}},
 		}}); err != nil {
@@ -52,13 +52,13 @@ func TestFeesAndCommissions(t *testing.T) {
 
 func TestTheCallersDetailsReachThePayeesDFSP(t *testing.T) {
 	hubtest.Run(t, "with legs", func(t *testing.T) {
-		expectDetailsInQuote(t, newSchemeWithLegs(t, nil, nil), func(payment uuid.UUID) uuid.UUID {
+		expectDetailsInQuote(t, newScheme(t, nil, nil), func(payment uuid.UUID) uuid.UUID {
 			payment[15] ^= 1
 			return payment
 		})
 	})
 	hubtest.Run(t, "without legs", func(t *testing.T) {
-		expectDetailsInQuote(t, newScheme(t, false), func(payment uuid.UUID) uuid.UUID { return uuid.NewSHA1(payment, []byte("quote")) })
+		expectDetailsInQuote(t, newSchemeWithoutLegs(t, nil), func(payment uuid.UUID) uuid.UUID { return uuid.NewSHA1(payment, []byte("quote")) })
 	})
 }
 

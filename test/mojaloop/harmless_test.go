@@ -15,7 +15,7 @@ import (
 // The real switch sends the payee an error if it cannot deliver a quote, and reports a bulk in a notice and for each query.
 func TestAnUndeliveredQuoteAndLateStatesOfABulkNeedNoOperator(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, false)
+		s := newSchemeWithoutLegs(t, nil)
 		s.addOutside(t)
 		payments, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "10.5")})
 		if err != nil {
@@ -46,7 +46,7 @@ func TestAnUndeliveredQuoteAndLateStatesOfABulkNeedNoOperator(t *testing.T) {
 
 func TestABulkThatIsReportedInTwoOrdersNeedsNoOperator(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		s.addOutside(t)
 		if _, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "1"), order(dev.Payee, "2")}); err != nil {
 			t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 func TestAPaymentWithILPVersion4(t *testing.T) { hubtest.Test(t, testAPaymentWithILPVersion4) }
 
 func testAPaymentWithILPVersion4(t *testing.T) {
-	s := newSchemeWith(t, map[string]any{"ilp": "v4"})
+	s := newSchemeWithoutLegs(t, map[string]any{"ilp": "v4"})
 	id := s.Begin("v4", dev.TransferBody("10.50", "USD"))
 	if end, states := s.AwaitEnd(id); end.TransferState != "COMMITTED" {
 		t.Fatalf("went %v and ended %+v", states, end)

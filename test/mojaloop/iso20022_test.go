@@ -15,7 +15,7 @@ import (
 func TestPaymentsInISO20022(t *testing.T) { hubtest.Test(t, testPaymentsInISO20022) }
 
 func testPaymentsInISO20022(t *testing.T) {
-	s := newSchemeWith(t, map[string]any{"format": "iso20022", "version": "2.0", "reserve": true})
+	s := newSchemeWithoutLegs(t, map[string]any{"format": "iso20022", "version": "2.0", "reserve": true})
 	s.fault(t, simhub.Fault{Kind: simhub.Double, Method: http.MethodPost, Resource: "transfers", To: dev.PayeeBank})
 	if end, states := s.AwaitEnd(s.Begin("paid", dev.TransferBody("10.50", "USD"))); end.TransferState != "COMMITTED" {
 		t.Fatalf("went %v and ended %+v after %+v", states, end.ErrorInformation, s.hub.Trace().Events(0))

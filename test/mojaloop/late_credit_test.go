@@ -43,7 +43,7 @@ func TestACreditThatLandsAfterTheExpiry(t *testing.T) {
 		{"it knows nothing of the transfer, and a person finds that it counts", with(simhub.Lost, ""), true, "done", credited, "COMMITTED"},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newScheme(t, false)
+			s := newSchemeWithoutLegs(t, nil)
 			if c.fault != nil {
 				s.fault(t, *c.fault)
 			}
@@ -72,7 +72,7 @@ func TestACreditThatLandsAfterTheExpiry(t *testing.T) {
 func TestACreditJustBeforeTheExpiry(t *testing.T) { hubtest.Test(t, testACreditJustBeforeTheExpiry) }
 
 func testACreditJustBeforeTheExpiry(t *testing.T) {
-	s := newScheme(t, false)
+	s := newSchemeWithoutLegs(t, nil)
 	id := s.payFromOutside(t, "4s")
 	s.awaitTransfer(t, id, "COMMITTED")
 	s.awaitShown(t, id, "COMMITTED")

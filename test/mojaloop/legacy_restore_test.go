@@ -36,7 +36,7 @@ func pausingTransfer(t *testing.T) (file string) {
 func TestATransferWithoutLegsWaitsForTheRecovery(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		store, data, since := t.TempDir(), t.TempDir(), time.Now().Format(time.RFC3339)
-		s := newSchemeWith(t, map[string]any{"expiry": "2m"}, "--backup.store", store)
+		s := newSchemeWithoutLegs(t, map[string]any{"expiry": "2m"}, "--backup.store", store)
 		run := func(args ...string) {
 			if r := dev.Run(t, nil, args...); r.Code != 0 {
 				t.Fatalf("%+v", r)

@@ -17,12 +17,6 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// newSchemeWithLegs is newSchemeWith with the default flows, which have legs.
-func newSchemeWithLegs(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
-	t.Helper()
-	return startScheme(t, settings, more, append(flags, "--hub.defaultFlows", "")...)
-}
-
 // expectTheSwitchsBooks waits until both ledgers show what the switch has committed, which is one transfer of 10.50 or none.
 func (s *scheme) expectTheSwitchsBooks(t *testing.T, want string) {
 	t.Helper()
@@ -71,7 +65,7 @@ func TestLegsFollowTheSwitch(t *testing.T) {
 		{"the switch does not take the fulfilment", "1.1", from(dev.PayeeBank, put, simhub.Unavailable), paid},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newSchemeWithLegs(t, map[string]any{"version": c.version}, nil)
+			s := newScheme(t, map[string]any{"version": c.version}, nil)
 			s.fault(t, c.fault)
 			end, states := s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 			if want := map[string]string{paid: "COMMITTED", unpaid: "ABORTED"}[c.books]; end.TransferState != want {
@@ -87,7 +81,7 @@ func TestLegsFollowTheSwitch(t *testing.T) {
 
 func TestBothSidesOfAPaymentHaveLegs(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
 		s.ExpectInstances("mojaloop-party:1 mojaloop-quote:1 payment-collection:1 payment-payout:1", func() {
 			s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
@@ -99,7 +93,7 @@ func TestBothSidesOfAPaymentHaveLegs(t *testing.T) {
 func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		export := t.TempDir()
-		s := newSchemeWithLegs(t, nil, nil, dev.ExportTo(export)...)
+		s := newScheme(t, nil, nil, dev.ExportTo(export)...)
 		s.addPayee(t, simhub.PeerOptions{})
 		body := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, abroad, 1)
 		s.ExpectBudget(export, dev.Budget{Commands: 9, Reads: 1, Records: 110}, func(n int) int {
@@ -113,7 +107,7 @@ func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
 func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
 		s.Await(s.Begin("wrong", dev.TransferBody("10.50", "USD")), func(now dev.Transfer) bool { return now.ErrorInformation != nil })
 		awaitMoney(t, s, doubt)
@@ -123,7 +117,7 @@ func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
 func TestLegsSurviveAKill(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
 		id := s.Begin("killed", dev.TransferBody("10.50", "USD"))
 		awaitMoney(t, s, doubt)
@@ -153,7 +147,7 @@ func TestFeesAndCommissionsAreLegs(t *testing.T) {
 
 func testFeesAndCommissions(t *testing.T, format string) {
 	hubtest.Run(t, format, func(t *testing.T) {
-		s := newSchemeWithLegs(t, map[string]any{"format": format, "version": "2.0"}, nil)
+		s := newScheme(t, map[string]any{"format": format, "version": "2.0"}, nil)
 		s.addPayee(t, simhub.PeerOptions{Fee: "2", Commission: "1"})
 		statement := "Transfer ID,Amount,Currency\n"
 		for _, c := range []struct{ amountType, amount, want string }{
@@ -178,7 +172,7 @@ func testFeesAndCommissions(t *testing.T, format string) {
 
 func TestRejectedLegsTakeNothing(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		for code, body := range map[string]string{
 			"PayeeNotFound":            strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, "27999999999", 1),
 			"PayerInsufficientBalance": dev.TransferBody("1000.01", "USD"),
@@ -195,7 +189,7 @@ func TestRejectedLegsTakeNothing(t *testing.T) {
 func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, map[string]any{"times": map[string]any{"consentTime": "1h"}})
+		s := newScheme(t, nil, map[string]any{"times": map[string]any{"consentTime": "1h"}})
 		id := s.Begin("confirmed", `{"confirm":true,`+dev.TransferBody("10.50", "USD")[1:])
 		time.Sleep(6 * time.Minute)
 		s.expectTheSwitchsBooks(t, unpaid)
@@ -211,7 +205,7 @@ func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
 func TestTheDebitCapPausesTheLegs(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		s.hub.SetNetDebitCap(dev.PayerBank, money.Amount{Minor: 10_00, Currency: "USD"})
 		s.Begin("one", dev.TransferBody("10.50", "USD"))
 		s.awaitMetric(t, `payhub_mojaloop_debit_cap_rejections_total{tenant="greenbank"} 1`)
@@ -229,7 +223,7 @@ func TestTheDebitCapPausesTheLegs(t *testing.T) {
 
 func TestLegsInISO20022(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, map[string]any{"format": "iso20022", "version": "2.0"}, nil)
+		s := newScheme(t, map[string]any{"format": "iso20022", "version": "2.0"}, nil)
 		s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 		s.expectTheSwitchsBooks(t, paid)
 	})
@@ -238,7 +232,7 @@ func TestLegsInISO20022(t *testing.T) {
 func TestLegsDeclineATransferWhoseQuoteHasExpired(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, map[string]any{"expiry": "10m"}, nil)
+		s := newScheme(t, map[string]any{"expiry": "10m"}, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPost, Resource: "transfers", Delay: "301s"})
 		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
 		time.Sleep(305 * time.Second)
@@ -256,7 +250,7 @@ func TestLegsFindTheirTransferAfterARestore(t *testing.T) {
 	for fee, books := range map[string]string{"": "green 900.00 (held 0.00), blue 0.00", "2": "green 898.00 (held 0.00), blue 0.00"} {
 		hubtest.Run(t, "fee "+fee, func(t *testing.T) {
 			store, data, since := t.TempDir(), t.TempDir(), time.Now().Format(time.RFC3339)
-			s := newSchemeWithLegs(t, nil, nil, "--backup.store", store)
+			s := newScheme(t, nil, nil, "--backup.store", store)
 			s.addPayee(t, simhub.PeerOptions{Fee: fee})
 			run := func(args ...string) {
 				if r := dev.Run(t, nil, args...); r.Code != 0 {
@@ -275,7 +269,7 @@ func TestLegsFindTheirTransferAfterARestore(t *testing.T) {
 			s.End(syscall.SIGTERM)
 			old := s.Data
 			run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", old)
-			s.Process = dev.StartWithoutLegs(t, data, s.flags...)
+			s.Process = dev.Start(t, data, s.flags...)
 			if fee != "" {
 				time.Sleep(time.Minute)
 				if now := s.Show(id); now.CompletedTimestamp != nil {

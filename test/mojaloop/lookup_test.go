@@ -37,7 +37,7 @@ func TestConcurrentLookupsOfOneIdentifierPayTheRightDFSP(t *testing.T) {
 		{"without legs", "released", transferAt(dev.PayeeBank), true},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newSchemeWith(t, nil, "--hub.defaultFlows", c.flows)
+			s := newScheme(t, nil, nil, "--hub.defaultFlows", c.flows)
 			addNamesake(t, s)
 			s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodGet, Resource: "parties", To: dev.PayeeBank, Delay: "3s"})
 			slow := s.Begin("slow", c.slow)
@@ -59,7 +59,7 @@ func TestConcurrentLookupsOfOneIdentifierPayTheRightDFSP(t *testing.T) {
 
 func TestASilentDFSPDoesNotDelayPaymentsToOthers(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil, "--hub.maxJobs", "2")
+		s := newScheme(t, nil, nil, "--hub.maxJobs", "2")
 		addNamesake(t, s)
 		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodGet, Resource: "parties", To: "pinkbank", Share: 1})
 		var stuck string
@@ -81,7 +81,7 @@ func TestASilentDFSPDoesNotDelayPaymentsToOthers(t *testing.T) {
 
 func TestAMistypedDFSPDoesNotDeregisterThePayee(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, map[string]any{"fxProviders": []any{}}, nil)
+		s := newScheme(t, map[string]any{"fxProviders": []any{}}, nil)
 		if end, _ := s.AwaitEnd(s.Begin("typo", transferAt("bluebnak"))); end.Code() != "PayeeNotFound" {
 			t.Errorf("the payment is %s %s", end.TransferState, end.Code())
 		}
@@ -97,7 +97,7 @@ func TestAHeaderAndABatchNameTheDFSPWhateverTheOracleHas(t *testing.T) {
 		{dev.PayeeBank, "pinkbank", "3.00"}, // It is a tenant of the hub, and the default payee.
 	} {
 		hubtest.Run(t, c.named, func(t *testing.T) {
-			s := newSchemeWithLegs(t, nil, nil)
+			s := newScheme(t, nil, nil)
 			addNamesake(t, s)
 			s.hub.RegisterParty("MSISDN", dev.Payee, "", c.oracle)
 			s.Begin("header", dev.TransferBody("1.00", "USD"), "X-PayeeDFSP-ID: "+c.named)

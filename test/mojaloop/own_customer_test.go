@@ -14,7 +14,7 @@ func TestATenantPaysItsOwnCustomerWithoutTheSwitch(t *testing.T) {
 	const own = "27710100001"
 	for first, unnamed := range map[bool]string{false: "ABORTED at the switch", true: "COMMITTED"} {
 		hubtest.Run(t, fmt.Sprint("ownCustomersFirst ", first), func(t *testing.T) {
-			s := newSchemeWithLegs(t, map[string]any{"ownCustomersFirst": first}, nil)
+			s := newScheme(t, map[string]any{"ownCustomersFirst": first}, nil)
 			s.run(t, "account open other --tenant greenbank --holder Other --currency USD --alias MSISDN:"+own+" --reason test")
 			s.hub.RegisterParty("MSISDN", own, "", dev.PayerBank)
 			for _, c := range []struct{ name, payee, want string }{
@@ -41,7 +41,7 @@ func TestARouteToTheSchemeFindsTheTenantsOwnCustomer(t *testing.T) {
 		const own = "27710100001"
 		routes := []map[string]any{{"prefix": "27", "rails": []string{"mojaloop", "second"}}}
 		rails := []map[string]any{{"id": "second", "kind": "http", "url": hubtest.NewServer(t, http.NotFoundHandler()).URL}}
-		s := newSchemeWithLegs(t, map[string]any{"ownCustomersFirst": true}, map[string]any{"routes": routes, "rails": rails})
+		s := newScheme(t, map[string]any{"ownCustomersFirst": true}, map[string]any{"routes": routes, "rails": rails})
 		s.run(t, "account open other --tenant greenbank --holder Other --currency USD --alias MSISDN:"+own+" --reason test")
 		for _, payee := range []string{own, dev.Payee} {
 			expectEnd(t, s, s.Begin(payee, strings.Replace(dev.TransferBody("2.00", "USD"), dev.Payee, payee, 1)), "COMMITTED")

@@ -32,7 +32,7 @@ func testAPayerAgreesByAPassword(t *testing.T) {
 		}
 	}))
 	exported := t.TempDir()
-	s := newSchemeWith(t, map[string]any{"passwords": bank.URL}, "--connectors.webhook.key", strings.Repeat("k", 32),
+	s := newSchemeWithoutLegs(t, map[string]any{"passwords": bank.URL}, "--connectors.webhook.key", strings.Repeat("k", 32),
 		"--exporters", fmt.Sprintf("[{kind: file, dir: %q, filter: {records: [event, command, rejection]}}]", exported))
 	ask := func(name string) (id string) {
 		a := s.Ask(http.MethodPost, "/channel/transactionRequest", passwordRequest(), "Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: "+name, "Content-Type: application/json")

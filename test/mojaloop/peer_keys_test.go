@@ -45,7 +45,7 @@ func testKeysComeFromTheConnectionManager(t *testing.T) {
 	if err := os.Mkdir(empty, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	s := newSchemeWithLegs(t, map[string]any{
+	s := newScheme(t, map[string]any{
 		"verifyKeys": empty, "connectionManager": map[string]any{"url": manager.URL, "rotateDays": 7},
 	}, nil)
 	current.Store(s)

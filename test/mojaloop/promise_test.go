@@ -79,7 +79,7 @@ func TestAFeeTaskBreaksNoPromise(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(folder, id+".bpmn"), []byte(strings.ReplaceAll(string(model), "fee-task", id)), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			p := startPlayed(t, "", "fees: {accounts: {USD: fees}}"+binding, "--hub.defaultFlows", "", "--flows", folder)
+			p := startPlayed(t, "", "fees: {accounts: {USD: fees}}"+binding, "--flows", folder)
 			if code, out, errs := p.Command(strings.Fields(openPayeeFeeAccount)...); code != 0 {
 				t.Fatal(out, errs)
 			}

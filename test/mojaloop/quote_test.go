@@ -25,10 +25,10 @@ func asBlue(key string) []string {
 	return []string{"Platform-TenantId: " + dev.PayeeBank, "X-CorrelationID: " + key, "Content-Type: application/json"}
 }
 
-// newPlayedWithLegs is startPlayed with the default flows, in version 2.0.
-func newPlayedWithLegs(t *testing.T, part, more string) *played {
+// newPlayed is startPlayed with the hooks of testdata, in version 2.0.
+func newPlayed(t *testing.T, part, more string) *played {
 	t.Helper()
-	p := startPlayed(t, `version: "2.0", `+part, more, "--hub.defaultFlows", "", "--flows", payeeHooks())
+	p := startPlayed(t, `version: "2.0", `+part, more, "--flows", payeeHooks())
 	p.version = fspiop.V2_0
 	return p
 }
@@ -94,7 +94,7 @@ func (p *played) takeQuote(texts ...string) string {
 // The tariff is 1 %, so it would take 1.01 of the transfer.
 func TestThePayeeGetsWhatWeQuoted(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := newPlayedWithLegs(t, "",
+		p := newPlayed(t, "",
 			"fees: {accounts: {USD: fees}}, hooks: {payee: {screening: {decision: payee-screening}, fees: {decision: payee-tariff}}}")
 		if code, out, errs := p.Command(strings.Fields(openPayeeFeeAccount)...); code != 0 {
 			t.Fatal(out, errs)
@@ -118,13 +118,13 @@ func TestAQuoteIsFulfilledOnce(t *testing.T) {
 		p.settle(second, "COMMITTED")
 		p.transfer(uuid.NewString(), terms, `"3100"`)
 	}
-	hubtest.Run(t, "with legs", func(t *testing.T) { test(newPlayedWithLegs(t, "", "")) })
-	hubtest.Run(t, "without legs", func(t *testing.T) { test(newPlayed(t, "")) })
+	hubtest.Run(t, "with legs", func(t *testing.T) { test(newPlayed(t, "", "")) })
+	hubtest.Run(t, "without legs", func(t *testing.T) { test(newPlayedWithoutLegs(t, "")) })
 }
 
 func TestLegsWithoutReserveStillWaitForTheSwitch(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := newPlayedWithLegs(t, "reserve: false", "")
+		p := newPlayed(t, "reserve: false", "")
 		id := p.transfer(uuid.NewString(), p.quote(uuid.NewString(), "Tomas Velde", "ilpPacket"), "COMMITTED")
 		fulfilment := p.take("/transfers/" + id)
 		time.Sleep(time.Second)
@@ -137,7 +137,7 @@ func TestLegsWithoutReserveStillWaitForTheSwitch(t *testing.T) {
 func TestAPeerChoosesItsIDs(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		const transaction, transfer, request = "01JB7Q2M4N5P6R7S8T9V0W1X2A", "01JB7Q2M4N5P6R7S8T9V0W1X2B", "01JB7Q2M4N5P6R7S8T9V0W1X2C"
-		p := newPlayedWithLegs(t, "", "")
+		p := newPlayed(t, "", "")
 		post := func(path, body string) {
 			testkit.Contains(t, "status 200", func() string {
 				a := p.Ask(http.MethodPost, path, body, asBlue("key")...)
@@ -161,7 +161,7 @@ func TestAPeerChoosesItsIDs(t *testing.T) {
 
 func TestThePayerSeesWhatThePayeeGets(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := newPlayedWithLegs(t, "", "")
+		p := newPlayed(t, "", "")
 		seal := p.quote(uuid.NewString(), "Tomas Velde", "ilpPacket") // a payer does not read the packet
 		p.settle(p.transfer(uuid.NewString(), seal, "RESERVED"), "COMMITTED")
 		respond := func(id, transfer, member, amount string) {

@@ -49,7 +49,7 @@ func TestOperatorsFindWhatTheSchemeBrings(t *testing.T) {
 }
 
 func testOperatorsFindWhatTheSchemeBrings(t *testing.T) {
-	s := newScheme(t, false)
+	s := newSchemeWithoutLegs(t, nil)
 	s.Ask(http.MethodPost, "/sim/faults", `{"kind":"answer-lost-after-commit","target":"bluebank/credit","count":1}`)
 	s.Ask(http.MethodPost, "/sim/faults", `{"kind":"error-5xx","target":"bluebank/status","share":1}`)
 	id := s.payFromOutside(t, "10m")
@@ -82,7 +82,7 @@ func testOperatorsFindWhatTheSchemeBrings(t *testing.T) {
 func TestBothSidesOfAPaymentAreSeen(t *testing.T) { hubtest.Test(t, testBothSidesOfAPaymentAreSeen) }
 
 func testBothSidesOfAPaymentAreSeen(t *testing.T) {
-	s := newScheme(t, false)
+	s := newSchemeWithoutLegs(t, nil)
 	id := s.Begin("both", dev.TransferBody("10.50", "USD"))
 	s.AwaitEnd(id)
 	var sides []shown

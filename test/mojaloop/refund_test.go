@@ -11,11 +11,11 @@ import (
 
 // What came over the scheme goes back over it: by the institution that was paid, once, and at most what came.
 func TestARefundOverTheScheme(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newScheme(t, false)) })
+	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newSchemeWithoutLegs(t, nil)) })
 }
 
 func TestARefundOverTheSchemeWithLegs(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newSchemeWithLegs(t, nil, nil)) })
+	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newScheme(t, nil, nil)) })
 }
 
 func testARefundOverTheScheme(t *testing.T, s *scheme) {

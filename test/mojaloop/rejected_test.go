@@ -54,7 +54,7 @@ func TestRejectingAHoldCheckQueriesTheScheme(t *testing.T) {
 		{"expired without a response", "ABORTED", false, unpaid},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newScheme(t, true)
+			s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
 			id, silence := s.doubtful(t, c.state)
 			s.cancel(t, id)
 			lost := s.hits(silence)
@@ -85,7 +85,7 @@ func TestRejectingAnInstanceOfTheReleasedFlowQueriesTheScheme(t *testing.T) {
 	}
 	for state, money := range map[string]string{"COMMITTED": paid, "ABORTED": unpaid} {
 		hubtest.Run(t, state, func(t *testing.T) {
-			s := newScheme(t, true)
+			s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
 			if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "transfer.bpmn", Content: model}); err != nil {
 				t.Fatal(err)
 			}

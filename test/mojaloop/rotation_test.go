@@ -68,7 +68,7 @@ func TestPaymentsRunThroughAKeyRotation(t *testing.T) {
 
 // start runs two nodes. The second has only workers, and shares the first one's ledgers.
 func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *dev.Process) {
-	s = newSchemeWith(t, map[string]any{"secret": strings.Repeat("s", 32), "reserve": true}, "--hub.defaultFlows", "legs")
+	s = newScheme(t, map[string]any{"secret": strings.Repeat("s", 32), "reserve": true}, nil, "--hub.defaultFlows", "legs")
 	var tenants []map[string]any
 	if err := json.Unmarshal([]byte(s.flags[3]), &tenants); err != nil {
 		t.Fatal(err)

@@ -55,7 +55,7 @@ func TestOneMessageGoesWrong(t *testing.T) {
 		{"the hub is not available for the payee's answer", false, with(sent(http.MethodPut, "transfers", dev.PayeeBank), simhub.Unavailable, "")},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newScheme(t, c.reserve)
+			s := newSchemeWithoutLegs(t, map[string]any{"reserve": c.reserve})
 			if c.fault != nil {
 				s.fault(t, *c.fault)
 			}
@@ -78,7 +78,7 @@ func TestAWrongFulfilmentIsNeverSuccess(t *testing.T) {
 }
 
 func testAWrongFulfilmentIsNeverSuccess(t *testing.T) {
-	s := newScheme(t, false)
+	s := newSchemeWithoutLegs(t, nil)
 	s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
 	id := s.Begin("wrong", dev.TransferBody("10.50", "USD"))
 	now, states := s.Await(id, func(now dev.Transfer) bool {
@@ -107,7 +107,7 @@ func awaitMoney(t *testing.T, s *scheme, want string) {
 func TestRefusedPaymentsTakeNothing(t *testing.T) { hubtest.Test(t, testRefusedPaymentsTakeNothing) }
 
 func testRefusedPaymentsTakeNothing(t *testing.T) {
-	s := newScheme(t, false)
+	s := newSchemeWithoutLegs(t, nil)
 	body := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, "27999999999", 1)
 	if end, _ := s.AwaitEnd(s.Begin("nobody", body)); end.TransferState != "ABORTED" || end.Code() != "PayeeNotFound" {
 		t.Errorf("a payment to nobody ends %+v %+v", end, end.ErrorInformation)
@@ -124,7 +124,7 @@ func testRefusedPaymentsTakeNothing(t *testing.T) {
 func TestKilledInTheMiddle(t *testing.T) { hubtest.Test(t, testKilledInTheMiddle) }
 
 func testKilledInTheMiddle(t *testing.T) {
-	s := newScheme(t, false)
+	s := newSchemeWithoutLegs(t, nil)
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "1s", Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
 	id := s.Begin("killed", dev.TransferBody("10.50", "USD"))
 	awaitMoney(t, s, doubt) // the payee is credited, and the payer has not heard of it

@@ -41,20 +41,9 @@ type scheme struct {
 	front         *front
 }
 
-// newScheme starts both. reserve makes bluebank wait for the scheme's word before it credits.
-func newScheme(t *testing.T, reserve bool) *scheme {
-	t.Helper()
-	return newSchemeWith(t, map[string]any{"reserve": reserve})
-}
-
-// newSchemeWith is newScheme with settings of both tenants' part in it, and flags. With fxProviders the switch lists none.
-func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *scheme {
-	t.Helper()
-	return startScheme(t, settings, nil, flags...)
-}
-
-// startScheme is newSchemeWith with further settings of both tenants.
-func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
+// newScheme starts both, on the default flows. settings are both tenants' under mojaloop, and more are their others. With fxProviders
+// the switch lists no provider.
+func newScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
 	folder := t.TempDir()
 	key := writeKey(t, folder, "switch")
@@ -102,7 +91,7 @@ func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *
 	}
 	flags = append(flags, "--hub.tenants", string(text), "--scheme-listen", address)
 	return &scheme{
-		Process: dev.StartWithoutLegs(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
+		Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
 		flags: flags, front: front,
 	}
 }

@@ -13,12 +13,12 @@ import (
 )
 
 func TestABatchDoesNotOverrunASlowScheme(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { payOverASlowScheme(t, newScheme(t, true), 80) })
+	hubtest.Test(t, func(t *testing.T) { payOverASlowScheme(t, newSchemeWithoutLegs(t, map[string]any{"reserve": true}), 80) })
 }
 
 func TestABatchWithLegsDoesNotOverrunASlowScheme(t *testing.T) {
 	testkit.Integration(t)
-	hubtest.Test(t, func(t *testing.T) { payOverASlowScheme(t, newSchemeWithLegs(t, nil, nil), 200) })
+	hubtest.Test(t, func(t *testing.T) { payOverASlowScheme(t, newScheme(t, nil, nil), 200) })
 }
 
 // payOverASlowScheme pays a batch of 1.00 a row over a scheme that responds to one quote a second.

@@ -23,7 +23,7 @@ func TestARepeatedPartyResponseDoesNotDecideTheNextPayment(t *testing.T) {
 		{"former bank, paid at once", true, 0},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newScheme(t, false)
+			s := newSchemeWithoutLegs(t, nil)
 			const delay = 40 * time.Second
 			stale := simhub.Fault{Kind: simhub.Double, Method: http.MethodPut, Resource: "parties", To: dev.PayerBank, Delay: delay.String()}
 			former := simhub.PeerOptions{FSPID: "pinkbank"}

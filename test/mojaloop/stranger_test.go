@@ -21,7 +21,7 @@ func TestAnotherParticipantDecidesNothing(t *testing.T) {
 }
 
 func testAnotherParticipantDecidesNothing(t *testing.T) {
-	s := newScheme(t, true)
+	s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "2s", Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "2s", Method: http.MethodPatch, Resource: "transfers", To: dev.PayeeBank})
 	id := s.Begin("stranger", dev.TransferBody("10.50", "USD"))

@@ -44,7 +44,7 @@ func TestStatusIsWhatTheSchemeAndBothLedgersSay(t *testing.T) {
 	t.Logf("MOJALOOP_PAYMENTS=%d MOJALOOP_SEED=%d", count, seed)
 	for _, reserve := range []bool{false, true} {
 		hubtest.Run(t, fmt.Sprintf("reserve=%t", reserve), func(t *testing.T) {
-			s := newScheme(t, reserve)
+			s := newSchemeWithoutLegs(t, map[string]any{"reserve": reserve})
 			for kind, share := range map[string]float64{
 				simhub.Lost: 0.02, simhub.Late: 0.05, simhub.Double: 0.05, simhub.Reordered: 0.03, simhub.WrongSignature: 0.01, simhub.WrongFulfilment: 0.02,
 				simhub.Slow: 0.02, simhub.Unanswered: 0.02, simhub.Unavailable: 0.02,

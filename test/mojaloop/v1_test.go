@@ -14,7 +14,7 @@ import (
 func TestV1PaysAndRequestsOverTheScheme(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		call := func(tenant, method, path, body, want string) (id string) {
 			t.Helper()
 			a := s.Ask(method, path, body, "Platform-TenantId: "+tenant, "Content-Type: application/json", "Idempotency-Key: 1", "Prefer: wait=8")
