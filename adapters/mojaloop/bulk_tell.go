@@ -2,7 +2,6 @@ package mojaloop
 
 import (
 	"context"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -34,11 +33,7 @@ func bulkTell(all Participants, engine JobEngine) sdk.Handler {
 					if hasLegs, err := tellWithLegs(running, t.legs, t.request, transfer); hasLegs || err != nil {
 						return err
 					}
-					return engine.Publish(running, sdk.Message{
-						Name: contract.MessageTransfers, CorrelationKey: contract.SchemeKey(t.Tenant, transfer.TransferID),
-						TimeToLive: patience * time.Second, ID: t.request.BulkID + " " + transfer.TransferID + " " + transfer.State,
-						Variables: map[string]contract.SchemeAnswer{contract.VarAnswer: {Outcome: contract.Done, Source: t.request.Source, State: transfer.State}},
-					})
+					return tellWithoutLegs(running, engine, t.request, transfer)
 				})
 			}
 			if err := group.Wait(); err != nil {

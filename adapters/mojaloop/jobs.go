@@ -42,11 +42,11 @@ type JobEngine interface {
 func Handlers(all Participants, engine JobEngine) []sdk.Handler {
 	handlers := []sdk.Handler{
 		partyRequest(all, engine), partyRegister(all), partyRemove(all), partyHolder(all), partiesRegister(all),
-		quoteRequest(all, engine), transferPrepare(all), transferQuery(all), partyAnswer(all), quoteAnswer(all),
-		transferCheck(all, engine), transferAnswer(all, engine), requestAnswer(all), errorAnswer(all), requestSend(all), requestQuery(all),
-		bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine), exchangeAsk(all, engine), exchangeReserve(all, engine),
+		quoteRequest(all, engine), partyAnswer(all), quoteAnswer(all), requestAnswer(all), errorAnswer(all),
+		requestSend(all), requestQuery(all), bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine),
 		otpSend(all, engine), authorizationAsk(all), authorizationAnswer(all), transactionQuery(all, engine),
 	}
+	handlers = append(handlers, legacyHandlers(all, engine)...)
 	for i, h := range handlers {
 		handlers[i] = h.With(all.reads()...)
 	}

@@ -59,7 +59,7 @@ func mustWait(signing jws.Signing, m message) bool {
 	if signing.Key == nil {
 		return true
 	}
-	hasQuote := m.resource == fspiop.Transfers || m.resource == fspiop.FXTransfers || m.resource == fspiop.BulkTransfers
+	hasQuote := m.resource == fspiop.Transfers || m.resource == fspiop.FXTransfers
 	drains := signing.Draining && hasQuote
 	return m.method == http.MethodPost && !drains
 }

@@ -6,13 +6,33 @@ import (
 	"encoding/json"
 	"errors"
 
+
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment/railview"
 )
+
+// legacyHandlers serves the jobs by which flows without legs send, receive and convert. The [Rail] does that for payments with legs.
+func legacyHandlers(all Participants, engine JobEngine) []sdk.Handler {
+	return []sdk.Handler{
+		transferPrepare(all), transferQuery(all), transferCheck(all, engine), transferAnswer(all, engine),
+		exchangeAsk(all, engine), exchangeReserve(all, engine),
+	}
+}
+
+// stopsWithoutLegs rejects a quote while the rail is paused. A flow without legs cannot wait for the rail, and the quote is its last
+// step before it holds money. The quote for a one-time password holds none.
+func stopsWithoutLegs(ctx context.Context, t task[quoting]) (_ sdk.Outcome[answer], stops bool) {
+	paused := t.job.ProcessID != flows.MojaloopAuthorization && t.Paused != nil && t.Paused(ctx)
+	why := contract.Result{
+		Outcome: contract.Rejected, Code: contract.CodeOther, Source: contract.SourceScheme, Reason: "the rail " + railID + " is paused",
+	}
+	return sdk.Done(answer{Result: contract.SchemeResult{Result: why}}), paused
+}
 
 // journalOf is the journal of an instance that starts with these variables; nil unless it is an incoming transfer.
 func journalOf(variables any) *sdk.Journal {

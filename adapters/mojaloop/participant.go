@@ -83,7 +83,7 @@ type Participant struct {
 	Options
 	// FXProviders are used before the scheme is queried for one. Set them before the participant is used.
 	FXProviders []FXProvider
-	// Paused reports whether the scheme's rail is paused. It may be nil. Set it before the participant is used.
+	// Paused reports whether the scheme's rail is paused, for flows without legs. It may be nil. Set it before the participant is used.
 	Paused func(context.Context) bool
 	// NeverReserve makes payments with legs respond COMMITTED. Set it before the participant is used.
 	NeverReserve bool

@@ -45,12 +45,8 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 			if !ok {
 				return refuse(fspiop.CodeValidation)
 			}
-			// A flow without legs cannot wait for the rail, and the quote is its last step before it holds money.
-			if t.Paused != nil && t.Paused(ctx) {
-				paused := contract.Result{
-					Outcome: contract.Rejected, Code: contract.CodeOther, Source: contract.SourceScheme, Reason: "the rail " + railID + " is paused",
-				}
-				return sdk.Done(answer{Result: contract.SchemeResult{Result: paused}})
+			if outcome, stops := stopsWithoutLegs(ctx, t); stops {
+				return outcome
 			}
 			if err := t.leadsHere(ctx, engine, id); err != nil {
 				return sdk.NotSent[answer](err)

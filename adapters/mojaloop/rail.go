@@ -17,6 +17,12 @@ import (
 // railID is the name of the scheme among a tenant's rails.
 const railID = "mojaloop"
 
+// The defaults of times.graceSeconds and times.transferTimeout, in seconds.
+const (
+	defaultGrace           = 30
+	defaultTransferTimeout = 15
+)
+
 // RailEngine is what a [Rail] needs of the engine; *sdk.Client is one.
 type RailEngine interface {
 	Keys

@@ -1,10 +1,10 @@
 package mojaloop
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -15,26 +15,13 @@ import (
 // Each transfer of a received bulk is a payment with legs. It differs from a single transfer only in that the bulk's flow sends its
 // response, and passes the switch's notice on.
 
-// bulkFormat is the first data format in which every node knows that such a payment sends no response itself.
-const bulkFormat = 4
-
-type formatWriter interface {
-	WritesFormat(ctx context.Context, format int) (bool, error)
-}
-
-var _ formatWriter = (*sdk.Client)(nil)
-
 // startWithLegs returns sdk.ErrNoSteps if a released flow has to take the part. s may be nil.
 func startWithLegs(ctx context.Context, s *railServer, b bulk, one part) error {
 	if s == nil || b.Resource != fspiop.BulkTransfers {
 		return sdk.ErrNoSteps
 	}
-	engine, ok := s.rail.engine.(formatWriter)
-	if !ok {
-		return sdk.ErrNoSteps
-	}
-	if raised, err := engine.WritesFormat(ctx, bulkFormat); !raised {
-		return cmp.Or(err, sdk.ErrNoSteps)
+	if err := requireBulkFormat(ctx, s.rail.engine); err != nil {
+		return err
 	}
 	_, err := s.startOffer(ctx, offer{Source: b.Source, Version: b.Version, Body: one.transfer, BulkID: b.ID}, one.BodyHash)
 	return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
@@ -125,3 +126,23 @@ func (c conversion) requestRate(ctx context.Context, r rate) (delivery, error) {
 		}},
 	})
 }
+
+// FXProvider is a participant that converts currencies.
+type FXProvider struct {
+	FSPID string
+	// Currencies are those that it converts between; empty is all.
+	Currencies []string
+}
+
+// fxProviderFor returns the fspId of the first configured provider that converts between two currencies, or "" if there is none.
+func fxProviderFor(providers []FXProvider, source, target string) string {
+	for _, provider := range providers {
+		both := slices.Contains(provider.Currencies, source) && slices.Contains(provider.Currencies, target)
+		if both || len(provider.Currencies) == 0 {
+			return provider.FSPID
+		}
+	}
+	return ""
+}
+
+func fxMoney(a contract.Amount) fspiop.FXMoney { return fspiop.FXMoney(amountOf(a)) }

@@ -2,7 +2,9 @@ package mojaloop
 
 import (
 	"encoding/json"
-	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
@@ -103,28 +105,6 @@ func (s *Server) putTransfer(r *request) *fspiop.Error {
 	return s.receive(r, callback{key: id, unique: true, answer: answer, facts: contract.Facts{State: body.TransferState}})
 }
 
-// confirmsCredit reports whether a callback only confirms an incoming transfer that we credited, and nothing waits for it: it is a
-// repeat. Anything that disagrees, or that cannot be checked now, goes to the inbox.
-func (s *Server) confirmsCredit(r *request, id string, answer contract.SchemeAnswer) bool {
-	if answer.State != fspiop.StateCommitted || answer.Condition == "" || !FromHub(s.HubIDs, r.Source) {
-		return false
-	}
-	view, err := s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeTransfers, Key: id})
-	var t struct {
-		Body   fspiop.TransfersPost `json:"body"`
-		Credit contract.Result      `json:"credit"`
-		State  string               `json:"transferState"`
-	}
-	if err != nil || json.Unmarshal(view.Variables, &t) != nil {
-		return false
-	}
-	if t.State != fspiop.StateCommitted || t.Credit.Outcome != contract.Done || t.Body.Condition != answer.Condition {
-		return false
-	}
-	_, err = s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeQueries, Key: id})
-	return errors.Is(err, sdk.ErrNotFound) // otherwise the exception queue may be waiting for it
-}
-
 // patchTransfer serves PATCH /transfers/{ID} (§6.7.3.3): how a transfer that we reserved ended. It is sent by the scheme itself.
 func (s *Server) patchTransfer(r *request) *fspiop.Error {
 	id, problem := r.id()
@@ -138,4 +118,21 @@ func (s *Server) patchTransfer(r *request) *fspiop.Error {
 	return s.receive(r, callback{
 		key: id, unique: true, answer: contract.SchemeAnswer{State: body.TransferState}, facts: contract.Facts{State: body.TransferState},
 	})
+}
+
+// transferMessage is PUT /transfers/{id}; the fulfilment is made again from the packet. The error is a packet that is none.
+func (p *Participant) transferMessage(r contract.TransferReply, completed string) (message, error) {
+	sealed, err := ilp.Fulfil(p.Secret, r.ILPPacket)
+	if err != nil {
+		return message{}, fmt.Errorf("transfer %s: %w", r.TransferID, err)
+	}
+	body := fspiop.TransfersPut{TransferState: r.State, Fulfilment: sealed.Fulfilment}
+	if r.State == fspiop.StateCommitted {
+		body.CompletedTimestamp = completed
+	}
+	created, _ := fspiop.ParseDateTime(completed)
+	return message{
+		method: http.MethodPut, resource: fspiop.Transfers, path: "/" + url.PathEscape(r.TransferID), version: p.version(r.Version),
+		destination: r.Destination, body: body, created: created,
+	}, nil
 }

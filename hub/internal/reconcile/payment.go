@@ -3,7 +3,6 @@ package reconcile
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -146,24 +145,6 @@ func parseAmount(decimal, currency string) amount {
 func splitReference(reference string) (key, rest string) {
 	key, rest, _ = strings.Cut(reference, ":")
 	return key, rest
-}
-
-// transferredAmount returns what a payment sent to the scheme if that is not its own amount, or else the zero amount.
-func transferredAmount(ctx context.Context, payments Payments, instance int64) (transferred amount, err error) {
-	events, err := payments.History(ctx, instance)
-	for _, e := range events {
-		var v struct {
-			Target         contract.Amount `json:"target"`         // of an exchange
-			TransferAmount contract.Amount `json:"transferAmount"` // of a quote
-		}
-		if e.Kind != ops.Set || e.Name != "exchange" && e.Name != contract.VarQuote || e.ScopeKey != instance || json.Unmarshal(e.Value, &v) != nil {
-			continue
-		}
-		if sent := cmp.Or(v.Target, v.TransferAmount); sent.Value != "" {
-			transferred = parseAmount(sent.Value, sent.Currency)
-		}
-	}
-	return transferred, err
 }
 
 // period is a span of time that includes from and excludes to.

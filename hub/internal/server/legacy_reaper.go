@@ -68,6 +68,7 @@ func fenced(h *Host, systems jobs.Systems) jobs.Systems {
 		}
 		participants[id] = p
 	}
+	//lint:ignore SA1019 Deployed flows without legs still need it.
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
 	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
 	//lint:ignore SA1019 Deployed flows without legs still need this check.

@@ -2,7 +2,6 @@ package start
 
 import (
 	"cmp"
-	"context"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
@@ -10,18 +9,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// ConversionFlows stands in [Models.Replaced] for the released flows that only a conversion calls.
-const ConversionFlows = "conversion"
-
 const defaultAgreeTime = 5 * time.Minute
-
-// convertsWithLegs is false while an older node may run the payment, or if a user's copy of a conversion's flow has to.
-func (s *Starter) convertsWithLegs(ctx context.Context) (bool, error) {
-	if rules, err := Rules(ctx, s.Client); rules == payment.FirstRules {
-		return false, err
-	}
-	return s.Defaults == nil || !s.Defaults.Replaced(ctx, ConversionFlows), nil
-}
 
 // withConversion makes a payout buy its amount with another currency, at a cost that the payer has to confirm.
 func withConversion(terms payment.Terms, owner tenant.Tenant, from string) payment.Terms {

@@ -127,3 +127,14 @@ func fallback(t tenant.Tenant, flow string) string {
 	}
 	return flow
 }
+
+// ConversionFlows stands in [Models.Replaced] for the released flows that only a conversion calls.
+const ConversionFlows = "conversion"
+
+// convertsWithLegs is false while an older node may run the payment, or if a user's copy of a conversion's flow has to.
+func (s *Starter) convertsWithLegs(ctx context.Context) (bool, error) {
+	if rules, err := Rules(ctx, s.Client); rules == payment.FirstRules {
+		return false, err
+	}
+	return s.Defaults == nil || !s.Defaults.Replaced(ctx, ConversionFlows), nil
+}

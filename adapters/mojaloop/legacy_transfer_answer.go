@@ -5,12 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
-	"net/url"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -66,21 +63,4 @@ func transferAnswer(all Participants, engine Lookup) sdk.Handler {
 			}
 			return t.said(what, err, result)
 		})
-}
-
-// transferMessage is PUT /transfers/{id}; the fulfilment is made again from the packet. The error is a packet that is none.
-func (p *Participant) transferMessage(r contract.TransferReply, completed string) (message, error) {
-	sealed, err := ilp.Fulfil(p.Secret, r.ILPPacket)
-	if err != nil {
-		return message{}, fmt.Errorf("transfer %s: %w", r.TransferID, err)
-	}
-	body := fspiop.TransfersPut{TransferState: r.State, Fulfilment: sealed.Fulfilment}
-	if r.State == fspiop.StateCommitted {
-		body.CompletedTimestamp = completed
-	}
-	created, _ := fspiop.ParseDateTime(completed)
-	return message{
-		method: http.MethodPut, resource: fspiop.Transfers, path: "/" + url.PathEscape(r.TransferID), version: p.version(r.Version),
-		destination: r.Destination, body: body, created: created,
-	}, nil
 }

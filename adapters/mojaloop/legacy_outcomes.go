@@ -13,12 +13,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// The defaults of mojaloop-transfer, in seconds, for flows that have no such variables.
-const (
-	defaultGrace           = 30
-	defaultTransferTimeout = 15
-)
-
 const (
 	pollInterval = 250 * time.Millisecond
 	// callerReserve is left of the context's time, for the release that may follow.
@@ -38,6 +32,8 @@ type Outcomes struct {
 
 // NewOutcomes returns Outcomes for the payments that are started under apis. The participant of a tenant is nil if this node
 // cannot reach its scheme.
+//
+// Deprecated: It serves only flows without legs. A payment with legs gets its outcome from [Rail.Query].
 func NewOutcomes(participants Participants, engine Lookup, apis ...string) *Outcomes {
 	return &Outcomes{participants: participants, engine: engine, apis: apis}
 }

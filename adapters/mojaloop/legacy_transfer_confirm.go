@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
@@ -84,4 +85,26 @@ func unclaimedState(ctx context.Context, engine Lookup, tenant, transferID, cond
 		}
 	}
 	return "", nil
+}
+
+// confirmsCredit reports whether a callback only confirms an incoming transfer that we credited, and nothing waits for it: it is a
+// repeat. Anything that disagrees, or that cannot be checked now, goes to the inbox.
+func (s *Server) confirmsCredit(r *request, id string, answer contract.SchemeAnswer) bool {
+	if answer.State != fspiop.StateCommitted || answer.Condition == "" || !FromHub(s.HubIDs, r.Source) {
+		return false
+	}
+	view, err := s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeTransfers, Key: id})
+	var t struct {
+		Body   fspiop.TransfersPost `json:"body"`
+		Credit contract.Result      `json:"credit"`
+		State  string               `json:"transferState"`
+	}
+	if err != nil || json.Unmarshal(view.Variables, &t) != nil {
+		return false
+	}
+	if t.State != fspiop.StateCommitted || t.Credit.Outcome != contract.Done || t.Body.Condition != answer.Condition {
+		return false
+	}
+	_, err = s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeQueries, Key: id})
+	return errors.Is(err, sdk.ErrNotFound) // otherwise the exception queue may be waiting for it
 }

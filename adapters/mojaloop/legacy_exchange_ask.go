@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -13,24 +12,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
-
-// FXProvider is a participant that converts currencies.
-type FXProvider struct {
-	FSPID string
-	// Currencies are those that it converts between; empty is all.
-	Currencies []string
-}
-
-// fxProviderFor returns the fspId of the first configured provider that converts between two currencies, or "" if there is none.
-func fxProviderFor(providers []FXProvider, source, target string) string {
-	for _, provider := range providers {
-		both := slices.Contains(provider.Currencies, source) && slices.Contains(provider.Currencies, target)
-		if both || len(provider.Currencies) == 0 {
-			return provider.FSPID
-		}
-	}
-	return ""
-}
 
 // exchangeAsk serves contract.JobExchangeAsk: ask who exchanges two currencies, then that institution what the payment costs. The ids
 // derive from the transaction: a repeat sends the same bytes.
@@ -109,5 +90,3 @@ func exchangeIDs(transactionID string) (ids exchangeID, ok bool) {
 	}
 	return exchangeID{uuid.NewSHA1(of, []byte("exchange rate")).String(), uuid.NewSHA1(of, []byte("exchange")).String()}, true
 }
-
-func fxMoney(a contract.Amount) fspiop.FXMoney { return fspiop.FXMoney(amountOf(a)) }
