@@ -14,7 +14,7 @@ import (
 // quoteChecker is a [Starter] that runs the payee's hooks. The result has no outcome while one is running.
 type quoteChecker interface {
 	CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error)
-	ChangesCredits(ctx context.Context, tenant string) bool
+	WithholdsPromise(ctx context.Context, tenant string, net bool) bool
 }
 
 // checkQuote runs the payee's hooks on the amount before our fees, and waits for their result.
@@ -46,12 +46,11 @@ func checkQuote(ctx context.Context, p *Participant, r quoteReply) (contract.Hoo
 	}
 }
 
-// withholdsPromise reports whether a quote leaves out what the payee receives, because only the transfer's flow knows that. A payer
-// that has ordered the amount to be received always gets the promise.
+// withholdsPromise reports whether a quote leaves out what the payee receives, because only the transfer's flow knows that.
 func withholdsPromise(ctx context.Context, p *Participant, quote fspiop.QuotesPost) bool {
-	if p.legs == nil || isNetQuote(quote) {
+	if p.legs == nil {
 		return false
 	}
 	checker, checks := p.legs.starts.(quoteChecker)
-	return checks && checker.ChangesCredits(ctx, p.Tenant)
+	return checks && checker.WithholdsPromise(ctx, p.Tenant, isNetQuote(quote))
 }

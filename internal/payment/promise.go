@@ -6,8 +6,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// CheckPromise rejects a lookup if the fees would leave the payee less than [Settings.Promised]. Every change of the legs is followed
-// by a lookup, so this comes before the collection. Money that may have moved before a restore is not given up.
+// CheckPromise rejects a lookup if fees and splits would leave the payee less than [Settings.Promised]. Every change of the legs is
+// followed by a lookup, so this comes before the collection. Money that may have moved before a restore is not given up.
 func CheckPromise(p *Payment, found *Lookup) *Rejection {
 	promised := p.Terms.Promised
 	if !promised.IsPositive() || !p.Terms.Ruleset().StrictEdits {
@@ -24,14 +24,14 @@ func CheckPromise(p *Payment, found *Lookup) *Rejection {
 		left.Minor -= beforeExchange(p, charge).Minor
 	}
 	for _, l := range p.Legs {
-		if l.Bearer != "" {
+		if l.Bearer != "" || l.Role == RoleSplit {
 			left.Minor -= beforeExchange(p, l.Amount).Minor
 		}
 	}
 	if left.Minor >= promised.Minor {
 		return nil
 	}
-	reason := fmt.Sprintf("the quote has promised the payee %s, and the fees would leave %s. "+
+	reason := fmt.Sprintf("the quote has promised the payee %s, and fees and splits would leave %s. "+
 		"A quote has only the fees that the payee's hook and the account system had then", promised, left)
 	return &Rejection{Code: contract.CodeInvalidLeg, Reason: reason, Step: StepFlow}
 }

@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -68,28 +69,47 @@ func TestAQuoteCoversTheAccountSystemsFeeOnTheWholeCredit(t *testing.T) {
 	})
 }
 
-func TestAFeeTaskBreaksNoPromise(t *testing.T) {
+// The flow takes 2.00 of each credit, which no quote can foresee.
+func TestAFlowsTaskBreaksNoPromise(t *testing.T) {
 	model, err := os.ReadFile(filepath.Join(dev.Root(), "test", "mojaloop", "testdata", "fee-task.bpmn"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for id, binding := range map[string]string{"fee-task": ", flows: {incoming-transfer: fee-task}", "payment-collection": ""} {
-		hubtest.Run(t, id, func(t *testing.T) {
+	fee := string(model)
+	split := strings.NewReplacer("payment.fee", "payment.split", `bearer: "PAYEE"`, `account: "fees"`).Replace(fee)
+	const bound = ", flows: {incoming-transfer: fee-task}"
+	for _, c := range []struct {
+		name, model, binding string
+		strict               bool
+	}{
+		{"a fee", fee, bound, false},
+		{"a fee in a copy of the default flow, strict", strings.ReplaceAll(fee, "fee-task", "payment-collection"), "", true},
+		{"a split", split, bound, false},
+		{"a split, strict", split, bound, true},
+	} {
+		hubtest.Run(t, c.name, func(t *testing.T) {
 			folder := t.TempDir()
-			if err := os.WriteFile(filepath.Join(folder, id+".bpmn"), []byte(strings.ReplaceAll(string(model), "fee-task", id)), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(folder, "flow.bpmn"), []byte(c.model), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			p := startPlayed(t, "", "fees: {accounts: {USD: fees}}"+binding, "--flows", folder)
+			p := startPlayed(t, "", fmt.Sprintf("fees: {accounts: {USD: fees}}, checks: {strict: %t}%s", c.strict, c.binding), "--flows", folder)
 			if code, out, errs := p.Command(strings.Fields(openPayeeFeeAccount)...); code != 0 {
 				t.Fatal(out, errs)
 			}
-			terms := p.quoteOfType("SEND", uuid.NewString(), "Tomas Velde", "ilpPacket")
-			p.settle(p.transfer(uuid.NewString(), terms, "RESERVED"), "COMMITTED")
-			testkit.Contains(t, "blue 98.00", p.Money)
-			if terms.PayeeReceiveAmount != nil {
-				t.Errorf("the quote has promised %s, and the payee got 98", terms.PayeeReceiveAmount.Amount)
+			payWithoutPromise := func(amountType, books string) {
+				terms := p.quoteOfType(amountType, uuid.NewString(), "Tomas Velde", "ilpPacket")
+				if terms.PayeeReceiveAmount != nil {
+					t.Errorf("the quote for %s has promised %s, and the payee gets 98", amountType, terms.PayeeReceiveAmount.Amount)
+				}
+				p.settle(p.transfer(uuid.NewString(), terms, "RESERVED"), "COMMITTED")
+				testkit.Contains(t, books, p.Money)
 			}
-			terms = p.quote(uuid.NewString(), "Tomas Velde", `"payeeReceiveAmount":{"amount":"100"`)
+			payWithoutPromise("SEND", "blue 98.00")
+			if !c.strict {
+				payWithoutPromise("RECEIVE", "blue 196.00")
+				return
+			}
+			terms := p.quote(uuid.NewString(), "Tomas Velde", `"payeeReceiveAmount":{"amount":"100"`)
 			p.shows(p.transfer(uuid.NewString(), terms, `"`+fspiop.CodePayeeFSPRejectedTransaction+`"`), "ABORTED")
 		})
 	}

@@ -67,15 +67,19 @@ func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms
 	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, payee)
 }
 
-// ChangesCredits reports whether the flow of a tenant's incoming transfers may change the payee's credit, which no quote can foresee.
-func (s *Starter) ChangesCredits(ctx context.Context, tenantID string) bool {
+// WithholdsPromise reports whether a quote must leave out what the payee gets, because the flow of the tenant's incoming transfers may
+// change the credit. net is true if the payer has ordered that amount. Strict checks then promise it, and reject a flow that lowers it.
+func (s *Starter) WithholdsPromise(ctx context.Context, tenantID string, net bool) bool {
 	owner, _ := s.tenants.Get(tenantID)
 	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
-	if !bound {
+	mustPromise := net && owner.Checks.Strict
+	if !bound || mustPromise {
 		return false
 	}
-	adds, known := s.models.AddsLegs(ctx, flow)
-	return adds || !known && flow != contract.PaymentCollection
+	if adds, known := s.models.AddsLegs(ctx, flow); known {
+		return adds
+	}
+	return !owner.Checks.Strict || flow != contract.PaymentCollection // a changed copy may have the default flow's id
 }
 
 // details are the parts of a caller's request that a quote passes on to the payee's institution.
