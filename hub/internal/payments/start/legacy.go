@@ -3,6 +3,7 @@ package start
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -62,7 +63,37 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 		return sdk.Instance{}, false, err
 	}
 	r.Terms.Rules = rules
+	if r, err = withNamedDFSP(s, owner, r); err != nil {
+		return sdk.Instance{}, false, err
+	}
 	return s.withoutLegs(ctx, owner, r.Unprepared())
+}
+
+// withNamedDFSP copies the DFSP that a header or a batch's row names into the variable payee, where a flow without legs reads it.
+// These flows have never used the tenant's defaultPayee over a scheme, so that is left out.
+func withNamedDFSP(s *Starter, owner tenant.Tenant, r Request) (Request, error) {
+	overScheme := owner.Scheme == tenant.SchemeMojaloop && r.Once.ProcessID != flows.LocalTransfer
+	isTransfer := r.Once.API == journal.APITransfer && r.Terms.RefundOf == ""
+	named := r.NamesDFSP || r.Terms.PayeeTenant != owner.DefaultPayee
+	if !overScheme || !isTransfer || !named {
+		return r, nil
+	}
+	payout, _ := r.withLegs(owner)
+	fsp := payeeDFSP(s, payout)
+	if fsp == r.Terms.Payee.FSP {
+		return r, nil
+	}
+	r.Terms.Payee.FSP = fsp
+	variables := map[string]json.RawMessage{}
+	text, err := json.Marshal(r.Once.Variables)
+	if err == nil {
+		err = json.Unmarshal(text, &variables)
+	}
+	if err == nil {
+		variables[contract.VarPayee], err = json.Marshal(r.Terms.Payee)
+	}
+	r.Once.Variables = variables
+	return r, err
 }
 
 // withLegs returns the request for a flow with legs. A GSMA transaction and a collection outside a rail have none, and
