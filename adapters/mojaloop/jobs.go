@@ -43,7 +43,7 @@ func Handlers(all Participants, engine JobEngine) []sdk.Handler {
 	handlers := []sdk.Handler{
 		partyRequest(all, engine), partyRegister(all), partyRemove(all), partyHolder(all), partiesRegister(all),
 		quoteRequest(all, engine), partyAnswer(all), quoteAnswer(all), requestAnswer(all), errorAnswer(all),
-		requestSend(all), requestQuery(all), bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine),
+		requestSend(all, engine), requestQuery(all), bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine),
 		otpSend(all, engine), authorizationAsk(all), authorizationAnswer(all), transactionQuery(all, engine),
 	}
 	handlers = append(handlers, legacyHandlers(all, engine)...)

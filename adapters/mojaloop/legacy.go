@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 
-
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"

@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
@@ -96,6 +97,8 @@ type Participant struct {
 
 	versions rejectedVersions
 	omitted  sync.Map // the fields that ISO 20022 could not carry, which are logged once each
+	// mixedLookups is true once a response about a party may belong to a lookup that names a DFSP. Until then payments save a read.
+	mixedLookups atomic.Bool
 
 	// background are callbacks that are said again: at most so many at a time as fit into room, until life ends.
 	background sync.WaitGroup

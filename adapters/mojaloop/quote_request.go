@@ -48,6 +48,9 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 			if outcome, stops := stopsWithoutLegs(ctx, t); stops {
 				return outcome
 			}
+			if outcome, stops := stopsAtWrongDFSP(ctx, t, engine, r.Payee, r.PayeeFSP); stops {
+				return outcome
+			}
 			if err := t.leadsHere(ctx, engine, id); err != nil {
 				return sdk.NotSent[answer](err)
 			}
@@ -76,7 +79,12 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 
 // leadsHere makes the id of a question lead to the instance that asks it.
 func (t task[In]) leadsHere(ctx context.Context, engine Keys, id string) error {
-	err := engine.Bind(ctx, sdk.OnceKey{Tenant: t.Tenant, API: contract.APISchemeQuotesSent, Key: id}, t.job.ProcessInstanceKey)
+	return bindIfFree(ctx, engine, sdk.OnceKey{Tenant: t.Tenant, API: contract.APISchemeQuotesSent, Key: id}, t.job.ProcessInstanceKey)
+}
+
+// bindIfFree does nothing if the key is taken, or if the engine has no keys.
+func bindIfFree(ctx context.Context, engine Keys, key sdk.OnceKey, instance int64) error {
+	err := engine.Bind(ctx, key, instance)
 	if errors.Is(err, sdk.ErrNotSupported) || errors.Is(err, sdk.ErrKeyReused) {
 		return nil
 	}

@@ -50,6 +50,8 @@ func NewRail(p *Participant, engine RailEngine, alone bool) *Rail {
 	r := &Rail{Participant: p, engine: engine, payments: railview.Payments{Engine: engine, Rail: railID}, relayAfter: 25 * time.Millisecond}
 	if alone {
 		r.relayAfter = time.Second
+	} else {
+		p.mixedLookups.Store(true)
 	}
 	return r
 }

@@ -44,6 +44,7 @@ func (s *railServer) receiveParty(r *request) (err error) {
 		}
 	}
 	if err != nil || !s.rail.parties.give(strings.Join(r.ids, "/"), response) {
+		s.mixedLookups.Store(true) // a worker on another node may send lookups too
 		return errPass
 	}
 	return nil

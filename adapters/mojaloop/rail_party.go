@@ -1,6 +1,7 @@
 package mojaloop
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strings"
@@ -17,6 +18,8 @@ const (
 	// memoPartyRequests counts the requests that have had no response. memoPartyResponse is a response that came after its call.
 	memoPartyRequests = "party requests"
 	memoPartyResponse = "party response"
+	// memoHolder is the oracle's DFSP, if another one has responded first. The lookup is then repeated under that name.
+	memoHolder = "party holder"
 
 	maxPartyRequests    = 3
 	defaultPartyTimeout = 10 * time.Second
@@ -35,7 +38,7 @@ func (r *Rail) findParty(ctx context.Context, op rail.Operation) (party foundPar
 	if _, known := op.Payment.Memos.Get(memoParty, &party); known {
 		return party, 0, rail.Result{State: rail.Done}
 	}
-	response, wait, result := partyResponse(ctx, r, op)
+	response, wait, result := confirmedResponse(ctx, r, op)
 	switch {
 	case result.State != rail.Done:
 		return party, wait, result
@@ -51,10 +54,46 @@ func (r *Rail) findParty(ctx context.Context, op rail.Operation) (party foundPar
 	return party, 0, result
 }
 
-// partyResponse returns the scheme's response with Done, and requests it if that is due.
-func partyResponse(ctx context.Context, r *Rail, op rail.Operation) (response contract.SchemeAnswer, wait time.Duration, _ rail.Result) {
+// confirmedResponse is partyResponse, without a response that was meant for another payment's named lookup.
+func confirmedResponse(ctx context.Context, r *Rail, op rail.Operation) (contract.SchemeAnswer, time.Duration, rail.Result) {
+	p := op.Payment
+	if _, repeats := p.Memos.Get(memoHolder, &op.Party.FSP); repeats {
+		return partyResponse(ctx, r, op, memoPartyResponse+" of the holder")
+	}
+	response, wait, result := partyResponse(ctx, r, op, memoPartyResponse)
+	if result.State != rail.Done || op.Party.FSP != "" {
+		return response, wait, result
+	}
+	receivedAt, stored := p.Memos.Get(memoPartyResponse, nil)
+	if !stored && !r.mixedLookups.Load() {
+		return response, 0, result
+	}
+	found := op.Party
+	found.FSP = cmp.Or(response.FSP, response.Source)
+	holder, err := confirmHolder(ctx, r.Participant, r.engine, found, cmp.Or(receivedAt, r.Now()), p.Journal)
+	switch {
+	case err != nil:
+		return response, 0, rail.Result{Scope: rail.ScopeOperation, Reason: reasonUnconfirmed}
+	case holder.Outcome == "":
+		if !stored {
+			p.Memos.Put(memoPartyResponse, response)
+		}
+		return response, holderBackoff, rail.Result{State: rail.Pending}
+	case holder.Outcome == contract.Rejected:
+		return response, 0, rail.Result{State: rail.Rejected, Code: holder.Code, Reason: holder.Reason}
+	case strings.EqualFold(holder.FSP, found.FSP):
+		return response, 0, result
+	}
+	p.Memos.Put(memoHolder, holder.FSP)
+	p.Memos.Put(memoPartyRequests, 0)
+	return response, time.Millisecond, rail.Result{State: rail.Pending}
+}
+
+// partyResponse returns the scheme's response with Done, and requests it if that is due. A late response is stored under memo.
+func partyResponse(ctx context.Context, r *Rail, op rail.Operation, memo string) (contract.SchemeAnswer, time.Duration, rail.Result) {
+	var response contract.SchemeAnswer
 	p, timeout := op.Payment, orDefault(r.Times.Party, defaultPartyTimeout)
-	if _, stored := p.Memos.Get(memoPartyResponse, &response); stored {
+	if _, stored := p.Memos.Get(memo, &response); stored {
 		return response, 0, rail.Result{State: rail.Done}
 	}
 	requests := 0
@@ -65,6 +104,9 @@ func partyResponse(ctx context.Context, r *Rail, op rail.Operation) (response co
 	if requests >= maxPartyRequests { // the payment's deadline decides whether there are more
 		p.Memos.Put(memoPartyRequests, 0)
 		return response, 0, noResponseAbout("the payee")
+	}
+	if err := recordNamedLookup(ctx, r.Participant, r.engine, op.Party, p.Journal); err != nil {
+		return response, 0, rail.Result{Scope: rail.ScopeOperation, Reason: "the lookup of the payee cannot be recorded"}
 	}
 	m := message{
 		method: http.MethodGet, resource: fspiop.Parties, path: partyPath(op.Party), version: r.Version,
@@ -79,7 +121,7 @@ func partyResponse(ctx context.Context, r *Rail, op rail.Operation) (response co
 		open.close()
 		return response, 0, rail.Result{State: rail.Done}
 	}
-	r.background.Go(func() { storeLateResponse(r, open, p.Journal) })
+	r.background.Go(func() { storeLateResponse(r, open, p.Journal, memo) })
 	if result.State == rail.Pending { // an outage must not use up the requests
 		p.Memos.Put(memoPartyRequests, requests+1)
 	}
@@ -87,13 +129,13 @@ func partyResponse(ctx context.Context, r *Rail, op rail.Operation) (response co
 }
 
 // storeLateResponse gives a payment the response that its call has not waited for. If that fails, the lookup is sent again.
-func storeLateResponse(r *Rail, open *openLookup, journal int64) {
+func storeLateResponse(r *Rail, open *openLookup, journal int64, memo string) {
 	response, responded := open.await(r.life, open.timeout-partyLinger)
 	open.close()
 	if !responded {
 		return
 	}
-	if err := r.payments.Store(r.life, journal, railview.Memo{Name: memoPartyResponse, Value: response}); err != nil {
+	if err := r.payments.Store(r.life, journal, railview.Memo{Name: memo, Value: response}); err != nil {
 		r.Log.Warn("the response to a party lookup cannot be stored", "error", err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 // requestSend serves contract.JobRequestSend: ask a payer for money (API §6.4.3.2). The request's id is that of our own transaction, so
 // that sending it again asks for nothing more.
-func requestSend(all Participants) sdk.Handler {
+func requestSend(all Participants, engine Keys) sdk.Handler {
 	return serve(all, contract.JobRequestSend, func(r contract.RequestSend) string { return r.Tenant },
 		func(ctx context.Context, t task[contract.RequestSend]) sdk.Outcome[answer] {
 			r := t.request
@@ -23,6 +23,9 @@ func requestSend(all Participants) sdk.Handler {
 			expires, err := pointInTime(r.Expiration)
 			if err != nil {
 				return sdk.Fatal[answer](err)
+			}
+			if outcome, stops := stopsAtWrongDFSP(ctx, t, engine, r.Payer, r.PayerFSP); stops {
+				return outcome
 			}
 			kind := fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYEE", InitiatorType: "CONSUMER"}
 			if r.AuthenticationType != "" { // the payer agrees at the payee's device (API §5.3.8)

@@ -1,0 +1,136 @@
+package mojaloop
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// PUT /parties does not say which request it responds to, and one identifier may have an account at several DFSPs. So a lookup that
+// relies on the oracle may get the response to one that names a DFSP: on another node, late, or as a duplicate. Named lookups are
+// therefore recorded in the engine, and a response that may be theirs counts only if the oracle confirms its DFSP.
+
+const (
+	apiNamedLookups  = "mojaloop.parties.named"
+	apiHolderQueries = "mojaloop.parties.holders"
+
+	// namedLookupTTL is the least time for which a named lookup is remembered.
+	namedLookupTTL = 10 * time.Minute
+	maxClockSkew   = time.Minute
+	// holderBackoff is the wait for an oracle that has not responded at once.
+	holderBackoff = 2 * time.Second
+)
+
+// namedLookupKey changes every hour, because the engine keeps a key for much longer than a response takes.
+func namedLookupKey(tenant string, party contract.Party, at time.Time) sdk.OnceKey {
+	key := fmt.Sprintf("%s %s %d", partyKey(party), strings.ToLower(party.FSP), at.Truncate(time.Hour).Unix())
+	return sdk.OnceKey{Tenant: tenant, API: apiNamedLookups, Key: key}
+}
+
+// recordNamedLookup must succeed before the lookup is sent. It does nothing for a party without a DFSP.
+func recordNamedLookup(ctx context.Context, p *Participant, engine Keys, party contract.Party, instance int64) error {
+	if party.FSP == "" {
+		return nil
+	}
+	p.mixedLookups.Store(true)
+	now := p.Now()
+	keys := []sdk.OnceKey{namedLookupKey(p.Tenant, party, now.Add(-maxClockSkew)), namedLookupKey(p.Tenant, party, now.Add(namedLookupTTL))}
+	for _, key := range slices.Compact(keys) {
+		if err := bindIfFree(ctx, engine, key, instance); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// confirmHolder returns the DFSP to which the oracle points. found has the DFSP that has responded, at a time, to a lookup that named
+// none. The result has no outcome while the oracle has not responded.
+func confirmHolder(ctx context.Context, p *Participant, engine Keys, found contract.Party, at time.Time, instance int64) (
+	holder contract.SchemeAnswer, err error,
+) {
+	_, err = engine.Lookup(ctx, namedLookupKey(p.Tenant, found, at))
+	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+		return contract.SchemeAnswer{Outcome: contract.Done, FSP: found.FSP}, nil
+	}
+	if err != nil {
+		return holder, err
+	}
+	starts, able := engine.(JobEngine)
+	if !able {
+		return holder, errors.New("the engine cannot start the flow " + flows.MojaloopHolder)
+	}
+	found.FSP = ""
+	return queryHolder(ctx, starts, sdk.Once{
+		OnceKey:  sdk.OnceKey{Tenant: p.Tenant, API: apiHolderQueries, Key: strconv.FormatInt(instance, 10) + " " + partyKey(found)},
+		BodyHash: []byte{1}, ProcessID: flows.MojaloopHolder,
+		Variables: map[string]any{contract.VarTenant: p.Tenant, contract.VarPayee: found},
+	})
+}
+
+// queryHolder sends GET /participants by a flow, because any node may receive the response. It waits briefly for the flow's end.
+func queryHolder(ctx context.Context, engine JobEngine, query sdk.Once) (none contract.SchemeAnswer, _ error) {
+	if _, _, err := engine.CreateOnce(ctx, query); err != nil {
+		return none, err
+	}
+	for pause := 20 * time.Millisecond; pause < partyLinger/2; pause *= 2 {
+		select {
+		case <-ctx.Done():
+			return none, ctx.Err()
+		case <-time.After(pause):
+		}
+		view, err := engine.Lookup(ctx, query.OnceKey)
+		if err != nil {
+			return none, err
+		}
+		if view.Ended {
+			return holderIn(view.Variables), nil
+		}
+	}
+	return none, nil
+}
+
+func holderIn(variables []byte) contract.SchemeAnswer {
+	var v struct {
+		Holder contract.SchemeAnswer `json:"registration"`
+	}
+	_ = json.Unmarshal(variables, &v) // a result that cannot be read confirms nothing
+	if v.Holder.Outcome == contract.Done && v.Holder.FSP != "" {
+		return v.Holder
+	}
+	return contract.SchemeAnswer{
+		Outcome: contract.Rejected, Code: cmp.Or(v.Holder.Code, contract.CodePartyNotFound), Reason: reasonUnconfirmed,
+	}
+}
+
+const reasonUnconfirmed = "the scheme's oracle has not confirmed the DFSP that responded to the lookup"
+
+// stopsAtWrongDFSP checks the DFSP that a built-in flow has got from mojaloop-party-lookup. Such a flow cannot repeat the lookup.
+// Any other flow may have chosen the DFSP itself.
+func stopsAtWrongDFSP[In any](ctx context.Context, t task[In], engine Keys, party contract.Party, fsp string) (sdk.Outcome[answer], bool) {
+	looksUp := t.job.ProcessID == flows.MojaloopRequestToPay || t.job.ProcessID == flows.MojaloopTransfer
+	if !looksUp || party.FSP != "" {
+		return nil, false
+	}
+	party.FSP = fsp
+	holder, err := confirmHolder(ctx, t.Participant, engine, party, t.Now(), t.job.ProcessInstanceKey)
+	switch {
+	case err != nil:
+		return sdk.NotSent[answer](err), true
+	case holder.Outcome == "":
+		return sdk.NotSent[answer](&sdk.Busy{After: holderBackoff, Cause: errors.New(reasonUnconfirmed)}), true
+	}
+	why := contract.Result{
+		Outcome: contract.Rejected, Code: cmp.Or(holder.Code, contract.CodeOther), Source: contract.SourceScheme, Reason: reasonUnconfirmed,
+	}
+	return sdk.Done(answer{Result: contract.SchemeResult{Result: why}}), !strings.EqualFold(holder.FSP, fsp)
+}
