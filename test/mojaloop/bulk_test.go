@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -17,8 +18,7 @@ const stranger = "27810000099" // the scheme believes that it is a customer of t
 // Many payments that arrive as one are each credited once, whatever the scheme does to the messages about them; those that cannot be are
 // refused one by one.
 func TestABulkArrives(t *testing.T) {
-	hubtest.Run(t, "with legs", func(t *testing.T) { testABulkArrives(t, newScheme(t, nil, nil)) })
-	hubtest.Run(t, "without legs", func(t *testing.T) { testABulkArrives(t, newSchemeWithoutLegs(t, nil)) })
+	hubtest.Test(t, func(t *testing.T) { testABulkArrives(t, newScheme(t, nil, nil)) })
 }
 
 func testABulkArrives(t *testing.T, s *scheme) {
@@ -67,8 +67,7 @@ func testABulkArrives(t *testing.T, s *scheme) {
 
 // A bulk whose answer the scheme takes too late is given up by it, and nothing is credited.
 func TestABulkIsAnsweredTooLate(t *testing.T) {
-	hubtest.Run(t, "with legs", func(t *testing.T) { testALateBulk(t, newScheme(t, nil, nil), "payment-collection") })
-	hubtest.Run(t, "without legs", func(t *testing.T) { testALateBulk(t, newSchemeWithoutLegs(t, nil), "mojaloop-incoming-transfer") })
+	hubtest.Test(t, func(t *testing.T) { testALateBulk(t, newScheme(t, nil, nil), "payment-collection") })
 }
 
 func testALateBulk(t *testing.T, s *scheme, flow string) {
@@ -108,6 +107,28 @@ func TestThePartsOfABulkPayTheirFeeAndCanBeRefunded(t *testing.T) {
 		s.Ask(http.MethodPost, "/channel/transfer/"+payments[0].TransferID+"/refund", `{"returnFees":true}`, asBlue("refund")...)
 		s.awaitEnded(t, "payment-payout")
 		awaitMoney(t, s, fmt.Sprintf("green 1000.00 (held 0.00), blue %d.00", 2*parts-2))
+		s.expectOnlyLegs(t)
+		s.CheckBooks()
+	})
+}
+
+// The account is closed between the fulfilment and the switch's commit.
+func TestAPartOfABulkThatCannotBeCreditedGoesToSuspense(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, map[string]any{"suspenseAccounts": map[string]any{"USD": "suspense"}})
+		s.run(t, "account open suspense --tenant bluebank --holder Suspense --currency USD --alias ACCOUNT_ID:suspense --reason test")
+		s.addOutside(t)
+		s.front.status.Store(http.StatusBadRequest)
+		if _, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "10.5")}); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, "the fulfilment is sent", func() bool { return len(s.front.fulfilments()) > 0 })
+		s.run(t, "account close blue-1 --tenant bluebank --reason test")
+		s.front.status.Store(0)
+		testkit.Contains(t, "10.50", func() string {
+			_, out, errs := s.Command("account", "show", "suspense", "--tenant", dev.PayeeBank)
+			return out + errs
+		})
 		s.CheckBooks()
 	})
 }

@@ -2,7 +2,6 @@ package mojaloop
 
 import (
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"syscall"
@@ -10,126 +9,69 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// loseNotices drops the next callbacks about transfers to the payee.
-func (s *scheme) loseNotices(t *testing.T, count int) {
-	t.Helper()
-	s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayeeBank, Count: count})
-}
-
-// deployReleasedPayeeFlow deploys the second release's mojaloop-incoming-transfer, which ends with the job of the fulfilment. edits are
-// pairs of old and new text.
-func (s *scheme) deployReleasedPayeeFlow(t *testing.T, edits ...string) {
-	t.Helper()
-	model, err := os.ReadFile("testdata/incoming-transfer-release-2.bpmn")
-	if err != nil {
-		t.Fatal(err)
-	}
-	model = []byte(strings.NewReplacer(edits...).Replace(string(model)))
-	if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "incoming-transfer.bpmn", Content: model}); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// expectSameFulfilments checks that the fulfilment was resent, each time unchanged.
-func (s *scheme) expectSameFulfilments(t *testing.T) {
-	t.Helper()
-	if sent := s.front.fulfilments(); len(sent) < 2 || len(slices.Compact(slices.Clone(sent))) != 1 {
-		t.Errorf("want one fulfilment, sent several times:\n%s", strings.Join(sent, "\n"))
-	}
-}
-
 // HTTP 200 only means that the switch has queued the fulfilment. Here it never processes it.
-func TestAQueuedFulfilmentIsNoCommit(t *testing.T) {
-	for name, c := range map[string]struct{ restart, copied bool }{
-		"the expiry notice arrives":                       {},
-		"the expiry notice is lost during a restart":      {restart: true},
-		"a copy of the released flow gets the notice":     {copied: true},
-		"a copy of the released flow restarts without it": {restart: true, copied: true},
-	} {
+func TestAnUnconfirmedFulfilmentCreditsNothing(t *testing.T) {
+	for name, status := range map[string]int64{"queued": http.StatusOK, "rejected": http.StatusBadRequest} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			s, restart := newSchemeWithoutLegs(t, nil), c.restart
-			if c.copied {
-				s.deployReleasedPayeeFlow(t)
-			}
-			s.front.status.Store(http.StatusOK)
+			s := newScheme(t, map[string]any{"reserve": false}, nil)
+			s.front.status.Store(status)
+			s.loseNotices(t, 1)
 			id := s.payFromOutside(t, "20s")
-			awaitMoney(t, s, credited)
-			s.awaitShown(t, id, "RESERVED")
-			if restart {
-				s.loseNotices(t, 1)
-				s.End(syscall.SIGTERM)
-			}
 			s.awaitTransfer(t, id, "ABORTED")
-			if restart {
-				s.restart(t, syscall.SIGTERM)
-			}
-			s.awaitShown(t, id, "ABORTED")
 			awaitMoney(t, s, unpaid)
-			s.CheckBooks()
+			s.restart(t, syscall.SIGTERM)
+			s.awaitShown(t, id, "ABORTED")
+			s.expectTheSwitchsBooks(t, unpaid)
+			s.expectSameFulfilments(t)
 		})
 	}
-}
-
-func TestALostConfirmationIsQueried(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithoutLegs(t, nil)
-		s.loseNotices(t, 1)
-		id := s.payFromOutside(t, "10m")
-		s.awaitShown(t, id, "RESERVED")
-		s.awaitShown(t, id, "COMMITTED")
-		awaitMoney(t, s, credited)
-	})
 }
 
 // The switch rejects a timestamp in its future, and accepts the same message a moment later.
-func TestAClockAheadOfTheSwitch(t *testing.T) {
-	for name, copied := range map[string]bool{"the built-in flow": false, "a copy of the released flow": true} {
-		hubtest.Run(t, name, func(t *testing.T) {
-			s := newSchemeWithoutLegs(t, nil)
-			if copied {
-				s.deployReleasedPayeeFlow(t)
-			}
-			s.front.behind.Store(int64(time.Second))
-			id := s.payFromOutside(t, "20s")
-			s.awaitTransfer(t, id, "COMMITTED")
-			s.awaitShown(t, id, "COMMITTED")
-			s.awaitEnded(t, "mojaloop-incoming-transfer")
-			awaitMoney(t, s, credited)
-			s.expectSameFulfilments(t)
-		})
-	}
+func TestAFulfilmentOutlastsAClockAheadOfTheSwitch(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, map[string]any{"reserve": false}, nil)
+		s.front.behind.Store(int64(time.Second))
+		s.awaitShown(t, s.payFromOutside(t, "20s"), "COMMITTED")
+		awaitMoney(t, s, credited)
+		s.expectSameFulfilments(t)
+	})
 }
 
-func TestALastingRejectionOfTheFulfilment(t *testing.T) {
-	for name, lost := range map[string]bool{"the expiry notice arrives": false, "the expiry notice is lost": true} {
-		hubtest.Run(t, name, func(t *testing.T) {
-			s := newSchemeWithoutLegs(t, nil)
-			s.front.status.Store(http.StatusBadRequest)
-			if lost {
-				s.loseNotices(t, 1)
-			}
-			id := s.payFromOutside(t, "25s")
-			s.awaitShown(t, id, "IN_DOUBT")
-			if shown := s.Ask(http.MethodGet, "/api/v1/incidents", "").Body; !strings.Contains(shown, "keeps rejecting the fulfilment") {
-				t.Errorf("no incident names the rejection: %s", shown)
-			}
-			s.awaitShown(t, id, "ABORTED")
-			awaitMoney(t, s, unpaid)
-			s.expectSameFulfilments(t)
-			s.CheckBooks()
-		})
+// The payer has heard nothing of its transfer, and an operator gives the payment up. The switch still decides.
+func TestTheSwitchOverrulesAnOperator(t *testing.T) {
+	for state, books := range map[string]string{"COMMITTED": paid, "ABORTED": unpaid} {
+		for _, action := range []string{"cancel", "decide"} {
+			hubtest.Run(t, action+" "+state, func(t *testing.T) {
+				s := newScheme(t, nil, nil)
+				id, silence := s.doubtful(t, state)
+				time.Sleep(70 * time.Second)
+				s.awaitShown(t, id, "IN_DOUBT")
+				path, body := "/transfers/"+id+"/decide", `{"decision":"rejected","reason":"a test"}`
+				if action == "cancel" {
+					var payment shown
+					s.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").JSON(t, &payment)
+					path, body = "/instances/"+payment.ProcessInstanceKey+"/cancel", `{"reason":"a test"}`
+				}
+				s.hub.Faults().Remove(silence)
+				if a := s.Ask(http.MethodPost, "/api/v1"+path, body, "Content-Type: application/json", "X-Operator: grace"); a.Status/100 != 2 {
+					t.Fatalf("%d %s", a.Status, a.Body)
+				}
+				s.expectTheSwitchsBooks(t, books)
+				s.awaitShown(t, id, state)
+			})
+		}
 	}
 }
 
 func TestARejectedBulkFulfilmentIsResentUnchanged(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithoutLegs(t, nil)
+		s := newScheme(t, nil, nil)
 		s.addOutside(t)
 		s.front.status.Store(http.StatusBadRequest)
 		if _, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "10.5")}); err != nil {
@@ -140,4 +82,18 @@ func TestARejectedBulkFulfilmentIsResentUnchanged(t *testing.T) {
 		awaitMoney(t, s, credited)
 		s.expectSameFulfilments(t)
 	})
+}
+
+// loseNotices drops the next callbacks about transfers to the payee.
+func (s *scheme) loseNotices(t *testing.T, count int) {
+	t.Helper()
+	s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayeeBank, Count: count})
+}
+
+// expectSameFulfilments checks that the fulfilment was resent, each time unchanged.
+func (s *scheme) expectSameFulfilments(t *testing.T) {
+	t.Helper()
+	if sent := s.front.fulfilments(); len(sent) < 2 || len(slices.Compact(slices.Clone(sent))) != 1 {
+		t.Errorf("want one fulfilment, sent several times:\n%s", strings.Join(sent, "\n"))
+	}
 }

@@ -13,8 +13,6 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -206,25 +204,6 @@ func TestConversionsAreRecoveredAfterARestore(t *testing.T) {
 			expectEnd(t, s, id, "COMMITTED")
 		}
 		expectConversions(t, s, 3)
-	})
-}
-
-func TestADeployedCopyKeepsConversionsInTheReleasedFlow(t *testing.T) {
-	testkit.Integration(t)
-	hubtest.Test(t, func(t *testing.T) {
-		s := newConvertingScheme(t, nil, nil)
-		flow, _ := flows.Find(flows.MojaloopExchangeRate)
-		changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
-		if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(2 * time.Second) // the hub reads the deployed versions once a second
-		expectEnd(t, s, consent(t, s, s.Begin("one", conversionBody("125"))), "COMMITTED")
-		s.awaitEnded(t, flows.MojaloopExchangeRate)
-
-		s.run(t, "rail pause mojaloop --tenant greenbank --reason test --watch")
-		expectEnd(t, s, consent(t, s, s.Begin("paused", conversionBody("125"))), "ABORTED ExtGenericServerError")
-		expectConversions(t, s, 1)
 	})
 }
 

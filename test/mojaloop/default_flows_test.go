@@ -1,42 +1,16 @@
 package mojaloop
 
 import (
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
-
-// A changed copy may have checks that the flows with legs would skip.
-func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
-	testkit.Integration(t)
-	const released = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
-	for _, processID := range []string{flows.MojaloopTransfer, flows.MojaloopIncomingTransfer} {
-		hubtest.Run(t, processID, func(t *testing.T) {
-			s := newScheme(t, nil, nil)
-			flow, _ := flows.Find(processID)
-			changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
-			if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
-				t.Fatal(err)
-			}
-			time.Sleep(2 * time.Second) // on the fake clock; the hub reads the deployed versions once a second
-			// A callback that overtakes its job's completion would add an instance of the inbox.
-			s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
-			s.ExpectInstances(released, func() { s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD"))) })
-			s.expectTheSwitchsBooks(t, paid)
-		})
-	}
-}
 
 const openFeeAccount = "account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test"
 

@@ -14,7 +14,7 @@ import (
 func TestDevRunsASchemeOfItsOwn(t *testing.T) { hubtest.Test(t, testDevRunsASchemeOfItsOwn) }
 
 func testDevRunsASchemeOfItsOwn(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "", "--hub.tenants",
+	p := dev.Start(t, "", "--hub.tenants",
 		"[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop, mojaloop: {fspId: blue}}]",
 		"--mojaloop-seed", "7", "--mojaloop-faults", "[{kind: double, method: POST, resource: transfers, count: 1}]")
 	body := dev.TransferBody("10.50", "USD")

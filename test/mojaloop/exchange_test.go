@@ -24,7 +24,6 @@ func TestPaymentsInAnotherCurrency(t *testing.T) {
 		"providers are configured":   {"fxProviders": configured},
 	} {
 		hubtest.Run(t, name, func(t *testing.T) { testPaymentsInAnotherCurrency(t, newScheme(t, settings, nil), "") })
-		hubtest.Run(t, name+", without legs", func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWithoutLegs(t, settings), "RESERVED") })
 	}
 }
 
@@ -108,7 +107,7 @@ func testPaymentsInAnotherCurrency(t *testing.T, s *scheme, uncovered string) {
 // A payer's DFSP converts only for a payee that lists its currencies.
 func TestAPayeeListsItsCurrency(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := newPlayedWithoutLegs(t, "")
+		p := startPlayed(t, "", "")
 		p.version = fspiop.V2_0
 		p.say(http.MethodGet, "pinkbank", fspiop.Parties, "/MSISDN/"+dev.Payee, "")
 		p.hears("/parties/MSISDN/"+dev.Payee, `"supportedCurrencies":["USD"]`)

@@ -15,14 +15,14 @@ import (
 // The real switch sends the payee an error if it cannot deliver a quote, and reports a bulk in a notice and for each query.
 func TestAnUndeliveredQuoteAndLateStatesOfABulkNeedNoOperator(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithoutLegs(t, nil)
+		s := newScheme(t, nil, nil)
 		s.addOutside(t)
 		payments, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "10.5")})
 		if err != nil {
 			t.Fatal(err)
 		}
 		s.awaitPayment(t, payments[0].TransferID, simhub.PaymentCommitted, "")
-		s.awaitEnded(t, "mojaloop-incoming-transfer")
+		s.awaitEnded(t, "payment-collection")
 		time.Sleep(time.Second)
 		for name, about := range map[string]struct{ id, answer string }{
 			"mojaloop.quotes":        {"b51ec534-ee48-4575-b6a9-ead2955b8069", `{"outcome":"rejected","schemeCode":"1001"}`},

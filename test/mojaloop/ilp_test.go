@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/railview"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -16,7 +17,7 @@ import (
 func TestAPaymentWithILPVersion4(t *testing.T) { hubtest.Test(t, testAPaymentWithILPVersion4) }
 
 func testAPaymentWithILPVersion4(t *testing.T) {
-	s := newSchemeWithoutLegs(t, map[string]any{"ilp": "v4"})
+	s := newScheme(t, map[string]any{"ilp": "v4"}, nil)
 	id := s.Begin("v4", dev.TransferBody("10.50", "USD"))
 	if end, states := s.AwaitEnd(id); end.TransferState != "COMMITTED" {
 		t.Fatalf("went %v and ended %+v", states, end)
@@ -32,7 +33,7 @@ func testAPaymentWithILPVersion4(t *testing.T) {
 		t.Fatal(err)
 	}
 	var received struct{ Body fspiop.TransfersPost }
-	if err := json.Unmarshal(view.Variables, &received); err != nil {
+	if err := json.Unmarshal(railview.Of(view, "mojaloop").Details, &received); err != nil {
 		t.Fatal(err)
 	}
 	if packet, err := ilp.Parse(received.Body.ILPPacket); err != nil || packet.Version != ilp.V4 || packet.Condition != received.Body.Condition {

@@ -12,10 +12,15 @@ import (
 )
 
 // The simulated switch rejects every message that is not ISO 20022, and both tenants use it: one as payer, one as payee.
-func TestPaymentsInISO20022(t *testing.T) { hubtest.Test(t, testPaymentsInISO20022) }
+func TestPaymentsInISO20022(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, map[string]any{"format": "iso20022", "version": "2.0"}, nil)
+		testPaymentsInISO20022(t, s)
+		s.expectOnlyLegs(t)
+	})
+}
 
-func testPaymentsInISO20022(t *testing.T) {
-	s := newSchemeWithoutLegs(t, map[string]any{"format": "iso20022", "version": "2.0", "reserve": true})
+func testPaymentsInISO20022(t *testing.T, s *scheme) {
 	s.fault(t, simhub.Fault{Kind: simhub.Double, Method: http.MethodPost, Resource: "transfers", To: dev.PayeeBank})
 	if end, states := s.AwaitEnd(s.Begin("paid", dev.TransferBody("10.50", "USD"))); end.TransferState != "COMMITTED" {
 		t.Fatalf("went %v and ended %+v after %+v", states, end.ErrorInformation, s.hub.Trace().Events(0))

@@ -37,7 +37,6 @@ func (s *scheme) expectTheSwitchsBooks(t *testing.T, want string) {
 }
 
 func TestLegsFollowTheSwitch(t *testing.T) {
-	testkit.Integration(t)
 	to := func(bank, method, resource, kind, delay string) simhub.Fault {
 		return simhub.Fault{Kind: kind, Delay: delay, Method: method, Resource: resource, To: bank, Error: new(bool)}
 	}
@@ -54,6 +53,10 @@ func TestLegsFollowTheSwitch(t *testing.T) {
 		{"the party is lost", "1.1", to(dev.PayerBank, put, "parties", simhub.Lost, ""), paid},
 		{"the quote is lost", "1.1", to(dev.PayerBank, put, "quotes", simhub.Lost, ""), paid},
 		{"the quote comes twice", "1.1", to(dev.PayerBank, put, "quotes", simhub.Double, "2s"), paid},
+		{"the quote has a wrong signature", "1.1", to(dev.PayerBank, put, "quotes", simhub.WrongSignature, ""), paid},
+		{"the quote's request is lost", "1.1", to(dev.PayeeBank, post, "quotes", simhub.Lost, ""), paid},
+		{"the quote's request comes twice", "1.1", to(dev.PayeeBank, post, "quotes", simhub.Double, ""), paid},
+		{"the switch does not respond to the fulfilment", "1.1", from(dev.PayeeBank, put, simhub.Unanswered), paid},
 		{"the transfer comes twice", "1.1", to(dev.PayeeBank, post, "transfers", simhub.Double, ""), paid},
 		{"the transfer is lost", "1.1", to(dev.PayeeBank, post, "transfers", simhub.Lost, ""), unpaid},
 		{"the payer's notice is lost", "1.1", to(dev.PayerBank, put, "transfers", simhub.Lost, ""), paid},
@@ -105,7 +108,6 @@ func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
 }
 
 func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
@@ -115,7 +117,6 @@ func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
 }
 
 func TestLegsSurviveAKill(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
@@ -217,14 +218,6 @@ func TestTheDebitCapPausesTheLegs(t *testing.T) {
 		if a.Status/100 != 2 {
 			t.Fatalf("resuming the rail: %d %s", a.Status, a.Body)
 		}
-		s.expectTheSwitchsBooks(t, paid)
-	})
-}
-
-func TestLegsInISO20022(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, map[string]any{"format": "iso20022", "version": "2.0"}, nil)
-		s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 		s.expectTheSwitchsBooks(t, paid)
 	})
 }

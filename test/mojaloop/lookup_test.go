@@ -27,34 +27,72 @@ func addNamesake(t *testing.T, s *scheme) {
 	s.hub.RegisterParty("MSISDN", dev.Payee, "", dev.PayeeBank)
 }
 
+func slowLookups() map[string]string {
+	return map[string]string{"both name a DFSP": transferAt(dev.PayeeBank), "one relies on the oracle": dev.TransferBody("10.50", "USD")}
+}
+
+// beginConcurrentLookups starts a payment to bluebank, whose lookup gets a response of pinkbank first. It returns each payment's DFSP.
+func beginConcurrentLookups(t *testing.T, s *scheme, slow string) map[string]string {
+	t.Helper()
+	addNamesake(t, s)
+	s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodGet, Resource: "parties", To: dev.PayeeBank, Delay: "3s"})
+	s.fault(t, simhub.Fault{Kind: simhub.Double, Method: http.MethodPut, Resource: "parties", To: dev.PayerBank, Delay: "1s"})
+	first := s.Begin("slow", slow)
+	time.Sleep(500 * time.Millisecond)
+	return map[string]string{first: dev.PayeeBank, s.Begin("fast", transferAt("pinkbank")): "pinkbank"}
+}
+
+func expectPaidAt(t *testing.T, s *scheme, id, want string) {
+	t.Helper()
+	end, _ := s.AwaitEnd(id)
+	if transfer, _ := s.hub.Transfer(id); end.TransferState != "COMMITTED" || transfer.Payee != want {
+		t.Errorf("the payment to %s is %s at %q with %+v", want, end.TransferState, transfer.Payee, end.ErrorInformation)
+	}
+}
+
 func TestConcurrentLookupsOfOneIdentifierPayTheRightDFSP(t *testing.T) {
-	for _, c := range []struct {
-		name, flows, slow string
-		mayAbort          bool
-	}{
-		{"both name a DFSP", "", transferAt(dev.PayeeBank), false},
-		{"one relies on the oracle", "", dev.TransferBody("10.50", "USD"), false},
-		{"without legs", "released", transferAt(dev.PayeeBank), true},
-	} {
-		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newScheme(t, nil, nil, "--hub.defaultFlows", c.flows)
-			addNamesake(t, s)
-			s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodGet, Resource: "parties", To: dev.PayeeBank, Delay: "3s"})
-			slow := s.Begin("slow", c.slow)
-			time.Sleep(500 * time.Millisecond)
-			fast := s.Begin("fast", transferAt("pinkbank"))
-			for id, want := range map[string]string{slow: dev.PayeeBank, fast: "pinkbank"} {
-				end, _ := s.AwaitEnd(id)
-				transfer, sent := s.hub.Transfer(id)
-				if c.mayAbort && !sent {
-					continue
-				}
-				if end.TransferState != "COMMITTED" || transfer.Payee != want {
-					t.Errorf("the payment to %s is %s at %q", want, end.TransferState, transfer.Payee)
-				}
+	for name, slow := range slowLookups() {
+		hubtest.Run(t, name, func(t *testing.T) {
+			s := newScheme(t, nil, nil)
+			for id, want := range beginConcurrentLookups(t, s, slow) {
+				expectPaidAt(t, s, id, want)
 			}
 		})
 	}
+}
+
+// The named lookup is a caller's, so a flow waits for its response, and the payment's lookup gets that first.
+func TestAPaymentDoesNotTakeTheResponseToACallersLookup(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, nil)
+		addNamesake(t, s)
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodGet, Resource: "parties", To: dev.PayeeBank, Delay: "3s"})
+		id := s.Begin("slow", dev.TransferBody("10.50", "USD"))
+		time.Sleep(200 * time.Millisecond)
+		s.Ask(http.MethodGet, "/v1/parties/MSISDN/"+dev.Payee+"?institution=pinkbank", "", "Platform-TenantId: "+dev.PayerBank)
+		expectPaidAt(t, s, id, dev.PayeeBank)
+	})
+}
+
+func TestAPaymentAfterANamedOneWaitsForTheOracle(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, nil)
+		till := simhub.PeerAccount{PartyIDType: "MSISDN", PartyIdentifier: abroad, PartySubIDOrType: "7", Balance: money.Amount{Currency: "USD"}}
+		if _, err := s.hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{till}}); err != nil {
+			t.Fatal(err)
+		}
+		pay := func(key, body string) string {
+			return s.Begin(key, strings.Replace(body, dev.Payee, abroad+`","partySubIdOrType":"7`, 1))
+		}
+		expectPaidAt(t, s, pay("named", transferAt("pinkbank")), "pinkbank")
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "participants", Delay: "3s"})
+		expectPaidAt(t, s, pay("slow", dev.TransferBody("1", "USD")), "pinkbank")
+
+		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "participants", Share: 1})
+		if end, _ := s.AwaitEnd(pay("silent", dev.TransferBody("1", "USD"))); end.Code() != "TimeOut" {
+			t.Errorf("without the oracle the payment is %s %s", end.TransferState, end.Code())
+		}
+	})
 }
 
 func TestASilentDFSPDoesNotDelayPaymentsToOthers(t *testing.T) {
@@ -92,22 +130,25 @@ func TestAMistypedDFSPDoesNotDeregisterThePayee(t *testing.T) {
 }
 
 func TestAHeaderAndABatchNameTheDFSPWhateverTheOracleHas(t *testing.T) {
-	for _, c := range []struct{ named, oracle, blue string }{
-		{"pinkbank", dev.PayeeBank, "0.00"},
-		{dev.PayeeBank, "pinkbank", "3.00"}, // It is a tenant of the hub, and the default payee.
+	hubtest.Test(t, func(t *testing.T) { testNamedDFSP(t, newScheme(t, nil, nil)) })
+}
+
+func testNamedDFSP(t *testing.T, s *scheme) {
+	addNamesake(t, s)
+	for _, c := range []struct{ named, oracle, books string }{
+		{"pinkbank", dev.PayeeBank, "green 997.00 (held 0.00), blue 0.00"},
+		{dev.PayeeBank, "pinkbank", "green 994.00 (held 0.00), blue 3.00"}, // It is a tenant of the hub.
 	} {
-		hubtest.Run(t, c.named, func(t *testing.T) {
-			s := newScheme(t, nil, nil)
-			addNamesake(t, s)
-			s.hub.RegisterParty("MSISDN", dev.Payee, "", c.oracle)
-			s.Begin("header", dev.TransferBody("1.00", "USD"), "X-PayeeDFSP-ID: "+c.named)
-			batch := fmt.Sprintf(`{"payments":[{"from":{"type":"MSISDN","id":%q},"to":{"type":"MSISDN","id":%q,"institution":%q},
-				"amount":"2.00","currency":"USD"}]}`, dev.Payer, dev.Payee, c.named)
-			header := []string{"Content-Type: application/json", "Platform-TenantId: " + dev.PayerBank, "Idempotency-Key: batch"}
-			if a := s.Ask(http.MethodPost, "/v1/batches", batch, header...); a.Status != http.StatusCreated {
-				t.Fatalf("%d %s", a.Status, a.Body)
-			}
-			awaitMoney(t, s, "green 997.00 (held 0.00), blue "+c.blue)
-		})
+		s.hub.RegisterParty("MSISDN", dev.Payee, "", c.oracle)
+		s.Begin(c.named, dev.TransferBody("1.00", "USD"), "X-PayeeDFSP-ID: "+c.named)
+		batch := fmt.Sprintf(`{"payments":[{"from":{"type":"MSISDN","id":%q},"to":{"type":"MSISDN","id":%q,"institution":%q},
+			"amount":"2.00","currency":"USD"}]}`, dev.Payer, dev.Payee, c.named)
+		header := []string{"Content-Type: application/json", "Platform-TenantId: " + dev.PayerBank, "Idempotency-Key: " + c.named}
+		if a := s.Ask(http.MethodPost, "/v1/batches", batch, header...); a.Status != http.StatusCreated {
+			t.Fatalf("%d %s", a.Status, a.Body)
+		}
+		awaitMoney(t, s, c.books)
 	}
+	s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "participants", Delay: "3s"})
+	expectPaidAt(t, s, s.Begin("unnamed", dev.TransferBody("1.00", "USD")), "pinkbank")
 }

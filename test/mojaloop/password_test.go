@@ -32,7 +32,7 @@ func testAPayerAgreesByAPassword(t *testing.T) {
 		}
 	}))
 	exported := t.TempDir()
-	s := newSchemeWithoutLegs(t, map[string]any{"passwords": bank.URL}, "--connectors.webhook.key", strings.Repeat("k", 32),
+	s := newScheme(t, map[string]any{"passwords": bank.URL}, nil, "--connectors.webhook.key", strings.Repeat("k", 32),
 		"--exporters", fmt.Sprintf("[{kind: file, dir: %q, filter: {records: [event, command, rejection]}}]", exported))
 	ask := func(name string) (id string) {
 		a := s.Ask(http.MethodPost, "/channel/transactionRequest", passwordRequest(), "Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: "+name, "Content-Type: application/json")
@@ -47,6 +47,7 @@ func testAPayerAgreesByAPassword(t *testing.T) {
 	s.requestEnds(t, declined, "ABORTED")
 	<-sent
 
+	s.run(t, "rail pause mojaloop --tenant greenbank --reason test --watch") // it delays the payment, and rejects no request
 	agreed := ask("agreed")
 	s.enter(t, agreed, 3, `{"response":"RESEND"}`)
 	password := <-sent
@@ -56,7 +57,9 @@ func testAPayerAgreesByAPassword(t *testing.T) {
 	const wrong = "000000" // too short to be right
 	s.enter(t, agreed, 3, `{"response":"ENTERED","otp":"`+wrong+`"}`)
 	s.enter(t, agreed, 2, `{"response":"ENTERED","otp":"`+password+`"}`)
+	s.run(t, "rail resume mojaloop --tenant greenbank --reason test --watch")
 	s.requestEnds(t, agreed, "COMMITTED")
+	s.expectOnlyLegs(t)
 	awaitMoney(t, s, paid)
 	s.CheckBooks()
 	records := ""

@@ -110,16 +110,16 @@ func TestThePayeeGetsWhatWeQuoted(t *testing.T) {
 }
 
 func TestAQuoteIsFulfilledOnce(t *testing.T) {
-	test := func(p *played) {
-		terms := p.quote(uuid.NewString(), "Tomas Velde", "ilpPacket")
-		p.settle(p.transfer(uuid.NewString(), terms, "RESERVED"), "ABORTED")
-		second := p.transfer(uuid.NewString(), terms, "RESERVED")
-		p.transfer(uuid.NewString(), terms, `"3100"`)
-		p.settle(second, "COMMITTED")
-		p.transfer(uuid.NewString(), terms, `"3100"`)
-	}
-	hubtest.Run(t, "with legs", func(t *testing.T) { test(newPlayed(t, "", "")) })
-	hubtest.Run(t, "without legs", func(t *testing.T) { test(newPlayedWithoutLegs(t, "")) })
+	hubtest.Test(t, func(t *testing.T) { testAQuoteIsFulfilledOnce(newPlayed(t, "", "")) })
+}
+
+func testAQuoteIsFulfilledOnce(p *played) {
+	terms := p.quote(uuid.NewString(), "Tomas Velde", "ilpPacket")
+	p.settle(p.transfer(uuid.NewString(), terms, "RESERVED"), "ABORTED")
+	second := p.transfer(uuid.NewString(), terms, "RESERVED")
+	p.transfer(uuid.NewString(), terms, `"3100"`)
+	p.settle(second, "COMMITTED")
+	p.transfer(uuid.NewString(), terms, `"3100"`)
 }
 
 func TestLegsWithoutReserveStillWaitForTheSwitch(t *testing.T) {

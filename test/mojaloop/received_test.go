@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -49,10 +50,11 @@ func TestOperatorsFindWhatTheSchemeBrings(t *testing.T) {
 }
 
 func testOperatorsFindWhatTheSchemeBrings(t *testing.T) {
-	s := newSchemeWithoutLegs(t, nil)
+	s := newScheme(t, nil, nil)
 	s.Ask(http.MethodPost, "/sim/faults", `{"kind":"answer-lost-after-commit","target":"bluebank/credit","count":1}`)
 	s.Ask(http.MethodPost, "/sim/faults", `{"kind":"error-5xx","target":"bluebank/status","share":1}`)
 	id := s.payFromOutside(t, "10m")
+	time.Sleep(30 * time.Second) // the credit's deadline
 	s.awaitShown(t, id, "IN_DOUBT")
 	s.awaitMetric(t, `payhub_payments_accepted_total{tenant="bluebank"} 1`)
 	s.awaitMetric(t, `payhub_payments_open{state="IN_DOUBT",tenant="bluebank"} 1`)
@@ -82,7 +84,7 @@ func testOperatorsFindWhatTheSchemeBrings(t *testing.T) {
 func TestBothSidesOfAPaymentAreSeen(t *testing.T) { hubtest.Test(t, testBothSidesOfAPaymentAreSeen) }
 
 func testBothSidesOfAPaymentAreSeen(t *testing.T) {
-	s := newSchemeWithoutLegs(t, nil)
+	s := newScheme(t, nil, nil)
 	id := s.Begin("both", dev.TransferBody("10.50", "USD"))
 	s.AwaitEnd(id)
 	var sides []shown

@@ -10,12 +10,12 @@ import (
 )
 
 // What came over the scheme goes back over it: by the institution that was paid, once, and at most what came.
-func TestARefundOverTheScheme(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newSchemeWithoutLegs(t, nil)) })
-}
-
 func TestARefundOverTheSchemeWithLegs(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newScheme(t, nil, nil)) })
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, nil)
+		testARefundOverTheScheme(t, s)
+		s.expectOnlyLegs(t)
+	})
 }
 
 func testARefundOverTheScheme(t *testing.T, s *scheme) {

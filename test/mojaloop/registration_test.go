@@ -15,7 +15,7 @@ import (
 func TestARegisteredPartyIsPaid(t *testing.T) { hubtest.Test(t, testARegisteredPartyIsPaid) }
 
 func testARegisteredPartyIsPaid(t *testing.T) {
-	s := newSchemeWithoutLegs(t, nil)
+	s := newScheme(t, nil, nil)
 	s.hub.RegisterParty("MSISDN", dev.Payee, "", dev.PayerBank)
 	account := s.AccountOf(dev.PayeeBank).Account
 	party := fmt.Sprintf(`"idType":"MSISDN","idValue":%q`, dev.Payee)

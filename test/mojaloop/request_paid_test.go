@@ -128,12 +128,12 @@ func (p *played) settle(id, state string) {
 func TestARequestIsPaidByWhatItAskedFor(t *testing.T) {
 	const refused, reserved = `"3100"`, "RESERVED"
 	hubtest.Run(t, "another amount or payee is refused", func(t *testing.T) {
-		p := newPlayedWithoutLegs(t, "")
+		p := startPlayed(t, "", "")
 		p.pay(p.request(dev.Payee), "0.01", refused)
 		p.pay(p.request("27719999999"), "100", refused)
 	})
 	hubtest.Run(t, "one transfer at a time, and none after the one that paid", func(t *testing.T) {
-		p := newPlayedWithoutLegs(t, "")
+		p := startPlayed(t, "", "")
 		request := p.request(dev.Payee)
 		p.settle(p.pay(request, "100", reserved), "ABORTED")
 		p.shows(request, "ABORTED")
@@ -144,7 +144,7 @@ func TestARequestIsPaidByWhatItAskedFor(t *testing.T) {
 		p.shows(request, "COMMITTED")
 	})
 	hubtest.Run(t, "a transaction that the payer names counts if it is what was asked for", func(t *testing.T) {
-		p := newPlayedWithoutLegs(t, "")
+		p := startPlayed(t, "", "")
 		for amount, state := range map[string]string{"0.01": "IN_DOUBT", "100": "COMMITTED"} {
 			request := p.request(dev.Payee)
 			p.settle(p.pay(request, "100", reserved), "ABORTED") // hides nothing
@@ -155,7 +155,7 @@ func TestARequestIsPaidByWhatItAskedFor(t *testing.T) {
 		}
 	})
 	hubtest.Run(t, "one payment settles one request", func(t *testing.T) {
-		p := newPlayedWithoutLegs(t, "")
+		p := startPlayed(t, "", "")
 		accept := func(request, transaction string) {
 			p.say(http.MethodPut, "pinkbank", fspiop.TransactionRequests, "/"+request, `{"transactionRequestState":"ACCEPTED","transactionId":"`+transaction+`"}`)
 		}
@@ -182,5 +182,5 @@ func TestACopyOfAReadyFlowChangesNothingElse(t *testing.T) {
 }
 
 func testACopyOfAReadyFlowChangesNothingElse(t *testing.T) {
-	newPlayedWithoutLegs(t, "flows: {payment-transfer: my-transfer}").pay("", "1", "RESERVED")
+	startPlayed(t, "", "flows: {payment-transfer: my-transfer}").pay("", "1", "RESERVED")
 }

@@ -18,7 +18,7 @@ import (
 func TestAskingForMoney(t *testing.T) { hubtest.Test(t, testAskingForMoney) }
 
 func testAskingForMoney(t *testing.T) {
-	s := newSchemeWithoutLegs(t, nil)
+	s := newScheme(t, nil, nil)
 	gateway := gatewaypb.NewGatewayClient(s.Dial())
 	for _, c := range []struct {
 		name, amount, consent, money string
@@ -65,7 +65,7 @@ func TestAskingAnInstitutionThatJustPays(t *testing.T) {
 }
 
 func testAskingAnInstitutionThatJustPays(t *testing.T) {
-	s := newSchemeWithoutLegs(t, nil)
+	s := newScheme(t, nil, nil)
 	const payer = "27810000001"
 	balance, err := money.Parse("50", "USD")
 	if err != nil {

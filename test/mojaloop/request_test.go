@@ -15,11 +15,11 @@ import (
 // A payee elsewhere asks our customer for money: with the payer's consent a payment starts, without it none does, and the scheme is
 // told either.
 func TestARequestToPay(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { testARequestToPay(t, newSchemeWithoutLegs(t, nil)) })
-}
-
-func TestARequestToPayWithLegs(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { testARequestToPay(t, newScheme(t, nil, nil)) })
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, nil)
+		testARequestToPay(t, s)
+		s.expectOnlyLegs(t)
+	})
 }
 
 func testARequestToPay(t *testing.T, s *scheme) {

@@ -68,9 +68,9 @@ func TestPaymentsRunThroughAKeyRotation(t *testing.T) {
 
 // start runs two nodes. The second has only workers, and shares the first one's ledgers.
 func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *dev.Process) {
-	s = newScheme(t, map[string]any{"secret": strings.Repeat("s", 32), "reserve": true}, nil, "--hub.defaultFlows", "legs")
+	s = newScheme(t, map[string]any{"secret": strings.Repeat("s", 32)}, nil)
 	var tenants []map[string]any
-	if err := json.Unmarshal([]byte(s.flags[3]), &tenants); err != nil {
+	if err := json.Unmarshal([]byte(s.flags[1]), &tenants); err != nil {
 		t.Fatal(err)
 	}
 	enrolled, _ := jws.MarshalPublicKey(s.hub.Keys().Keys(dev.PayerBank)[0])
@@ -106,11 +106,11 @@ func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *d
 		}
 	})
 	text, _ := json.Marshal(tenants)
-	s.flags[3] = string(text)
+	s.flags[1] = string(text)
 	s.restart(t, syscall.SIGTERM)
 	return s, func() *dev.Process {
 		return dev.StartCommand(t, t.TempDir(), "server", "--roles", "[connectors]", "--hub.gateway", s.Addresses.GRPC, "--engine.data", s.Data,
-			"--hub.tenants", s.flags[3], "--hub.defaultFlows", "legs", "--scheme-listen", hubtest.FreeAddress(t))
+			"--hub.tenants", s.flags[1], "--scheme-listen", hubtest.FreeAddress(t))
 	}
 }
 

@@ -104,10 +104,14 @@ func (s *scheme) restart(t *testing.T, signal os.Signal) {
 
 func sleep() { time.Sleep(100 * time.Millisecond) }
 
-// writeKey makes a participant's key: NAME.key, and what others trust in trusted/NAME.pem.
+// keys has the function that returns each participant's key. All tests share them, because generating one is slow.
+var keys sync.Map
+
+// writeKey writes a participant's key: NAME.key, and what others trust in trusted/NAME.pem.
 func writeKey(t *testing.T, folder, name string) *rsa.PrivateKey {
 	t.Helper()
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	generate, _ := keys.LoadOrStore(name, sync.OnceValues(func() (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, 2048) }))
+	key, err := generate.(func() (*rsa.PrivateKey, error))()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,10 +13,6 @@ import (
 )
 
 func TestABatchDoesNotOverrunASlowScheme(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) { payOverASlowScheme(t, newSchemeWithoutLegs(t, map[string]any{"reserve": true}), 80) })
-}
-
-func TestABatchWithLegsDoesNotOverrunASlowScheme(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) { payOverASlowScheme(t, newScheme(t, nil, nil), 200) })
 }

@@ -22,30 +22,31 @@ func TestARepeatedPartyResponseDoesNotDecideTheNextPayment(t *testing.T) {
 		{"not found, paid later", false, 20 * time.Second},
 		{"former bank, paid at once", true, 0},
 	} {
-		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newSchemeWithoutLegs(t, nil)
-			const delay = 40 * time.Second
-			stale := simhub.Fault{Kind: simhub.Double, Method: http.MethodPut, Resource: "parties", To: dev.PayerBank, Delay: delay.String()}
-			former := simhub.PeerOptions{FSPID: "pinkbank"}
-			if c.found {
-				former.Accounts = []simhub.PeerAccount{{
-					PartyIDType: "MSISDN", PartyIdentifier: dev.Payee, Balance: money.Amount{Currency: "USD"},
-				}}
-			}
-			if _, err := s.hub.AddPeer(former); err != nil {
-				t.Fatal(err)
-			}
-			s.hub.RegisterParty("MSISDN", dev.Payee, "", "pinkbank")
-			s.fault(t, stale)
-			repeated := time.After(delay + 500*time.Millisecond + c.pause)
-			s.AwaitEnd(s.Begin("first", dev.TransferBody("5000.00", "USD")))
-			s.hub.RegisterParty("MSISDN", dev.Payee, "", dev.PayeeBank)
-			<-repeated
-
-			if got, _ := s.AwaitEnd(s.Begin("second", dev.TransferBody("10.50", "USD"))); got.TransferState != "COMMITTED" {
-				t.Errorf("the next payment is %s %s", got.TransferState, got.Code())
-			}
-			awaitMoney(t, s, paid)
-		})
+		hubtest.Run(t, c.name, func(t *testing.T) { testARepeatedPartyResponse(t, newScheme(t, nil, nil), c.found, c.pause) })
 	}
+}
+
+func testARepeatedPartyResponse(t *testing.T, s *scheme, found bool, pause time.Duration) {
+	const delay = 40 * time.Second
+	stale := simhub.Fault{Kind: simhub.Double, Method: http.MethodPut, Resource: "parties", To: dev.PayerBank, Delay: delay.String()}
+	former := simhub.PeerOptions{FSPID: "pinkbank"}
+	if found {
+		former.Accounts = []simhub.PeerAccount{{
+			PartyIDType: "MSISDN", PartyIdentifier: dev.Payee, Balance: money.Amount{Currency: "USD"},
+		}}
+	}
+	if _, err := s.hub.AddPeer(former); err != nil {
+		t.Fatal(err)
+	}
+	s.hub.RegisterParty("MSISDN", dev.Payee, "", "pinkbank")
+	s.fault(t, stale)
+	repeated := time.After(delay + 500*time.Millisecond + pause)
+	s.AwaitEnd(s.Begin("first", dev.TransferBody("5000.00", "USD")))
+	s.hub.RegisterParty("MSISDN", dev.Payee, "", dev.PayeeBank)
+	<-repeated
+
+	if got, _ := s.AwaitEnd(s.Begin("second", dev.TransferBody("10.50", "USD"))); got.TransferState != "COMMITTED" {
+		t.Errorf("the next payment is %s %s", got.TransferState, got.Code())
+	}
+	awaitMoney(t, s, paid)
 }

@@ -17,11 +17,10 @@ import (
 // While payer and payee wait for the scheme's word, another participant says it, rightly signed with its own key. It is refused, and the
 // payment ends as the scheme says.
 func TestAnotherParticipantDecidesNothing(t *testing.T) {
-	hubtest.Test(t, testAnotherParticipantDecidesNothing)
+	hubtest.Test(t, func(t *testing.T) { testAnotherParticipantDecidesNothing(t, newScheme(t, nil, nil)) })
 }
 
-func testAnotherParticipantDecidesNothing(t *testing.T) {
-	s := newSchemeWithoutLegs(t, map[string]any{"reserve": true})
+func testAnotherParticipantDecidesNothing(t *testing.T, s *scheme) {
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "2s", Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "2s", Method: http.MethodPatch, Resource: "transfers", To: dev.PayeeBank})
 	id := s.Begin("stranger", dev.TransferBody("10.50", "USD"))

@@ -40,33 +40,36 @@ type drawn struct {
 // and does not always answer. In the end the scheme's books and both ledgers' files, read by code that knows nothing of payhub, agree
 // about each payment, and its status is what they say.
 func TestStatusIsWhatTheSchemeAndBothLedgersSay(t *testing.T) {
-	count, seed := number(t, "MOJALOOP_PAYMENTS", truthPayments), uint64(number(t, "MOJALOOP_SEED", 1))
-	t.Logf("MOJALOOP_PAYMENTS=%d MOJALOOP_SEED=%d", count, seed)
 	for _, reserve := range []bool{false, true} {
 		hubtest.Run(t, fmt.Sprintf("reserve=%t", reserve), func(t *testing.T) {
-			s := newSchemeWithoutLegs(t, map[string]any{"reserve": reserve})
-			for kind, share := range map[string]float64{
-				simhub.Lost: 0.02, simhub.Late: 0.05, simhub.Double: 0.05, simhub.Reordered: 0.03, simhub.WrongSignature: 0.01, simhub.WrongFulfilment: 0.02,
-				simhub.Slow: 0.02, simhub.Unanswered: 0.02, simhub.Unavailable: 0.02,
-			} {
-				s.fault(t, simhub.Fault{ID: kind, Kind: kind, Share: share, Seed: seed, Delay: "300ms"})
-			}
-			payments := draw(rand.New(rand.NewPCG(seed, 0)), count)
-			each(payments, func(d *drawn) {
-				d.send(s)
-				d.await(t, s)
-			})
-			hits := 0
-			for _, f := range s.hub.Faults().List() {
-				hits += f.Hit
-			}
-			s.settle(t)
-			if s.End(syscall.SIGTERM) != 0 {
-				t.Fatal("payhub did not end in order")
-			}
-			judge(t, s, payments, hits)
+			testRandomPayments(t, newScheme(t, map[string]any{"reserve": reserve}, nil), truthPayments)
 		})
 	}
+}
+
+func testRandomPayments(t *testing.T, s *scheme, standard int) {
+	count, seed := number(t, "MOJALOOP_PAYMENTS", standard), uint64(number(t, "MOJALOOP_SEED", 1))
+	t.Logf("MOJALOOP_PAYMENTS=%d MOJALOOP_SEED=%d", count, seed)
+	for kind, share := range map[string]float64{
+		simhub.Lost: 0.02, simhub.Late: 0.05, simhub.Double: 0.05, simhub.Reordered: 0.03, simhub.WrongSignature: 0.01, simhub.WrongFulfilment: 0.02,
+		simhub.Slow: 0.02, simhub.Unanswered: 0.02, simhub.Unavailable: 0.02,
+	} {
+		s.fault(t, simhub.Fault{ID: kind, Kind: kind, Share: share, Seed: seed, Delay: "300ms"})
+	}
+	payments := draw(rand.New(rand.NewPCG(seed, 0)), count)
+	each(payments, func(d *drawn) {
+		d.send(s)
+		d.await(t, s)
+	})
+	hits := 0
+	for _, f := range s.hub.Faults().List() {
+		hits += f.Hit
+	}
+	s.settle(t)
+	if s.End(syscall.SIGTERM) != 0 {
+		t.Fatal("payhub did not end in order")
+	}
+	judge(t, s, payments, hits)
 }
 
 // number reads a setting of the test from the environment.

@@ -6,16 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
-)
-
-const (
-	credited = "green 1000.00 (held 0.00), blue 10.50"
-	outsider = "27810000001" // the payer, customer of a simulated institution
 )
 
 // The payee's ledger takes so long that the scheme has given the transfer up when it credits, and the payer has the money back.
@@ -92,63 +85,4 @@ func (s *scheme) decideMessage(t *testing.T, key, action string) string {
 	}
 	t.Fatalf("%s: %d %s", action, a.Status, a.Body)
 	return ""
-}
-
-// payFromOutside has a simulated institution pay our payee 10.50 USD by a transfer that may take so long, and gives its id.
-func (s *scheme) payFromOutside(t *testing.T, life string) string {
-	t.Helper()
-	s.addOutside(t)
-	payment, err := s.hub.Pay("pinkbank", simhub.PaymentOrder{
-		Payer:  fspiop.PartyIDInfo{PartyIDType: "MSISDN", PartyIdentifier: outsider},
-		Payee:  fspiop.PartyIDInfo{PartyIDType: "MSISDN", PartyIdentifier: dev.Payee},
-		Amount: fspiop.Money{Amount: "10.5", Currency: "USD"}, Life: life,
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return payment.TransferID
-}
-
-// addOutside makes pinkbank, the simulated institution, unless it is there.
-func (s *scheme) addOutside(t *testing.T) {
-	t.Helper()
-	if s.outside {
-		return
-	}
-	s.outside = true
-	if _, err := s.hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{{
-		PartyIDType: "MSISDN", PartyIdentifier: outsider, Balance: money.Amount{Minor: 100_000, Currency: "USD"},
-	}}}); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// awaitTransfer waits until the scheme has a transfer in a state.
-func (s *scheme) awaitTransfer(t *testing.T, id, state string) {
-	t.Helper()
-	var now simhub.Transfer
-	for range 300 {
-		if now, _ = s.hub.Transfer(id); now.State == state {
-			return
-		}
-		sleep()
-	}
-	t.Fatalf("the transfer is %+v at the scheme, want %s", now, state)
-}
-
-// awaitShown waits until operators see a payment in a state.
-func (s *scheme) awaitShown(t *testing.T, id, state string) {
-	t.Helper()
-	shown := ""
-	for range 300 {
-		var now struct{ State string }
-		a := s.Ask(http.MethodGet, "/api/v1/transfers/"+id, "")
-		if shown = a.Body; a.Status == http.StatusOK {
-			if a.JSON(t, &now); now.State == state {
-				return
-			}
-		}
-		sleep()
-	}
-	t.Errorf("operators see %s, want %s", shown, state)
 }

@@ -15,32 +15,10 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// doubtful starts a payment that hears nothing of its transfer, which ends in a state at the scheme. It returns the fault's id too.
-func (s *scheme) doubtful(t *testing.T, state string) (id, silence string) {
-	t.Helper()
-	if state == "ABORTED" {
-		s.fault(t, simhub.Fault{Kind: simhub.Expired, Method: http.MethodPost, Resource: "transfers", From: dev.PayerBank, Delay: "0s"})
-	}
-	s.fault(t, simhub.Fault{ID: "silence", Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank, Share: 1})
-	id = s.Begin("doubtful", dev.TransferBody("10.50", "USD"))
-	s.awaitTransfer(t, id, state)
-	return id, "silence"
-}
-
 // hits is how often a fault has struck.
 func (s *scheme) hits(id string) int {
 	faults := s.hub.Faults().List()
 	return faults[slices.IndexFunc(faults, func(f simhub.Fault) bool { return f.ID == id })].Hit
-}
-
-func (s *scheme) client(t *testing.T) *sdk.Client {
-	t.Helper()
-	client, err := hubtest.Dial(s.Addresses.GRPC)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = client.Close() })
-	return client
 }
 
 func TestRejectingAHoldCheckQueriesTheScheme(t *testing.T) {

@@ -14,25 +14,10 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func (s *scheme) exceptions(t *testing.T) []ops.Inbound {
-	t.Helper()
-	var queue struct{ Items []ops.Inbound }
-	s.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &queue)
-	return queue.Items
-}
-
 func (s *scheme) awaitException(t *testing.T) ops.Inbound {
 	t.Helper()
 	testkit.Eventually(t, "a message is in the exception queue", func() bool { return len(s.exceptions(t)) > 0 })
 	return s.exceptions(t)[0]
-}
-
-func (s *scheme) expectExceptions(t *testing.T, want int) {
-	t.Helper()
-	time.Sleep(65 * time.Second) // longer than a callback is buffered
-	if open := s.exceptions(t); len(open) != want {
-		t.Errorf("want %d messages in the exception queue, which has %+v", want, open)
-	}
 }
 
 // inject hands the inbox a callback about a transfer that the simulated switch would not send.
