@@ -112,7 +112,7 @@ func TestThePartsOfABulkPayTheirFeeAndCanBeRefunded(t *testing.T) {
 	})
 }
 
-// The account is closed between the fulfilment and the switch's commit.
+// The account is blocked between the fulfilment and the switch's commit.
 func TestAPartOfABulkThatCannotBeCreditedGoesToSuspense(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, map[string]any{"suspenseAccounts": map[string]any{"USD": "suspense"}})
@@ -123,12 +123,13 @@ func TestAPartOfABulkThatCannotBeCreditedGoesToSuspense(t *testing.T) {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "the fulfilment is sent", func() bool { return len(s.front.fulfilments()) > 0 })
-		s.run(t, "account close blue-1 --tenant bluebank --reason test")
+		s.run(t, "account block blue-1 --tenant bluebank --reason test")
 		s.front.status.Store(0)
 		testkit.Contains(t, "10.50", func() string {
-			_, out, errs := s.Command("account", "show", "suspense", "--tenant", dev.PayeeBank)
+			_, out, errs := s.Command("account", "list", "--tenant", dev.PayeeBank)
 			return out + errs
 		})
+		awaitMoney(t, s, unpaid)
 		s.CheckBooks()
 	})
 }

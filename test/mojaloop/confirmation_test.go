@@ -59,7 +59,8 @@ func TestTheSwitchOverrulesAnOperator(t *testing.T) {
 					path, body = "/instances/"+payment.ProcessInstanceKey+"/cancel", `{"reason":"a test"}`
 				}
 				s.hub.Faults().Remove(silence)
-				if a := s.Ask(http.MethodPost, "/api/v1"+path, body, "Content-Type: application/json", "X-Operator: grace"); a.Status/100 != 2 {
+				a := s.Ask(http.MethodPost, "/api/v1"+path, body, "Content-Type: application/json", "X-Operator: grace")
+				if a.Status/100 != 2 {
 					t.Fatalf("%d %s", a.Status, a.Body)
 				}
 				s.expectTheSwitchsBooks(t, books)

@@ -109,13 +109,15 @@ func TestCallbacksOfAPaymentCostNoInstance(t *testing.T) {
 		s := newSchemeWithoutLegs(t, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"}) // none overtakes its job's completion
 		var id string
-		s.ExpectInstances("mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1", func() {
+		const want = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
+		s.ExpectInstances(want, func() {
 			id = s.Begin("one", dev.TransferBody("10.50", "USD"))
 			if end, _ := s.AwaitEnd(id); end.TransferState != "COMMITTED" {
 				t.Errorf("the payment is %s", end.TransferState)
 			}
 		})
-		if shown := s.Ask(http.MethodGet, "/api/v1/transfers/"+id+"/record", "").Body; !strings.Contains(shown, "message mojaloop.transfers COMMITTED") {
+		shown := s.Ask(http.MethodGet, "/api/v1/transfers/"+id+"/record", "").Body
+		if !strings.Contains(shown, "message mojaloop.transfers COMMITTED") {
 			t.Errorf("the journal lacks the scheme's response: %s", shown)
 		}
 	})
@@ -154,7 +156,8 @@ func TestFeesAndCommissions(t *testing.T) {
 			end, _ := s.AwaitEnd(id)
 			transfer, _ := s.hub.Transfer(id)
 			accounts, _ := s.hub.Accounts("pinkbank")
-			got := fmt.Sprintf("%s, transfer %s, payee %s, %s", end.TransferState, transfer.Amount.Amount, accounts[0].Balance.Decimal(), s.Money())
+			got := fmt.Sprintf("%s, transfer %s, payee %s, %s",
+				end.TransferState, transfer.Amount.Amount, accounts[0].Balance.Decimal(), s.Money())
 			if !strings.HasPrefix(got, c.want) {
 				t.Errorf("%s %s: %s (%+v)\nwant %s", c.amountType, c.amount, got, end.ErrorInformation, c.want)
 			}
@@ -163,7 +166,8 @@ func TestFeesAndCommissions(t *testing.T) {
 			}
 		}
 		s.ExpectReconciled(dev.PayerBank, statement)
-		if breaks := s.Reconcile(dev.PayerBank, strings.Replace(statement, ",99,", ",98,", 1)).Breaks; len(breaks) != 1 || breaks[0].FoundAmount != "98.00" {
+		breaks := s.Reconcile(dev.PayerBank, strings.Replace(statement, ",99,", ",98,", 1)).Breaks
+		if len(breaks) != 1 || breaks[0].FoundAmount != "98.00" {
 			t.Errorf("a statement with another amount: %+v", breaks)
 		}
 	})

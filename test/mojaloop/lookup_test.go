@@ -77,7 +77,9 @@ func TestAPaymentDoesNotTakeTheResponseToACallersLookup(t *testing.T) {
 func TestAPaymentAfterANamedOneWaitsForTheOracle(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil)
-		till := simhub.PeerAccount{PartyIDType: "MSISDN", PartyIdentifier: abroad, PartySubIDOrType: "7", Balance: money.Amount{Currency: "USD"}}
+		till := simhub.PeerAccount{
+			PartyIDType: "MSISDN", PartyIdentifier: abroad, PartySubIDOrType: "7", Balance: money.Amount{Currency: "USD"},
+		}
 		if _, err := s.hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{till}}); err != nil {
 			t.Fatal(err)
 		}

@@ -92,7 +92,8 @@ func TestAFlowsTaskBreaksNoPromise(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(folder, "flow.bpmn"), []byte(c.model), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			p := startPlayed(t, "", fmt.Sprintf("fees: {accounts: {USD: fees}}, checks: {strict: %t}%s", c.strict, c.binding), "--flows", folder)
+			settings := fmt.Sprintf("fees: {accounts: {USD: fees}}, checks: {strict: %t}%s", c.strict, c.binding)
+			p := startPlayed(t, "", settings, "--flows", folder)
 			if code, out, errs := p.Command(strings.Fields(openPayeeFeeAccount)...); code != 0 {
 				t.Fatal(out, errs)
 			}

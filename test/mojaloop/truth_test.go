@@ -51,7 +51,8 @@ func testRandomPayments(t *testing.T, s *scheme, standard int) {
 	count, seed := number(t, "MOJALOOP_PAYMENTS", standard), uint64(number(t, "MOJALOOP_SEED", 1))
 	t.Logf("MOJALOOP_PAYMENTS=%d MOJALOOP_SEED=%d", count, seed)
 	for kind, share := range map[string]float64{
-		simhub.Lost: 0.02, simhub.Late: 0.05, simhub.Double: 0.05, simhub.Reordered: 0.03, simhub.WrongSignature: 0.01, simhub.WrongFulfilment: 0.02,
+		simhub.Lost: 0.02, simhub.Late: 0.05, simhub.Double: 0.05, simhub.Reordered: 0.03,
+		simhub.WrongSignature: 0.01, simhub.WrongFulfilment: 0.02,
 		simhub.Slow: 0.02, simhub.Unanswered: 0.02, simhub.Unavailable: 0.02,
 	} {
 		s.fault(t, simhub.Fault{ID: kind, Kind: kind, Share: share, Seed: seed, Delay: "300ms"})

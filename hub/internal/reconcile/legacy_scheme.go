@@ -17,7 +17,9 @@ func transferredAmount(ctx context.Context, payments Payments, instance int64) (
 			Target         contract.Amount `json:"target"`         // of an exchange
 			TransferAmount contract.Amount `json:"transferAmount"` // of a quote
 		}
-		if e.Kind != ops.Set || e.Name != "exchange" && e.Name != contract.VarQuote || e.ScopeKey != instance || json.Unmarshal(e.Value, &v) != nil {
+		hasAmount := e.Name == "exchange" || e.Name == contract.VarQuote
+		setAtRoot := e.Kind == ops.Set && e.ScopeKey == instance
+		if !setAtRoot || !hasAmount || json.Unmarshal(e.Value, &v) != nil {
 			continue
 		}
 		if sent := cmp.Or(v.Target, v.TransferAmount); sent.Value != "" {
