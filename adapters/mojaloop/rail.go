@@ -17,6 +17,12 @@ import (
 // railID is the name of the scheme among a tenant's rails.
 const railID = "mojaloop"
 
+// The defaults of times.graceSeconds and times.transferTimeout, in seconds.
+const (
+	defaultGrace           = 30
+	defaultTransferTimeout = 15
+)
+
 // RailEngine is what a [Rail] needs of the engine; *sdk.Client is one.
 type RailEngine interface {
 	Keys
@@ -44,6 +50,8 @@ func NewRail(p *Participant, engine RailEngine, alone bool) *Rail {
 	r := &Rail{Participant: p, engine: engine, payments: railview.Payments{Engine: engine, Rail: railID}, relayAfter: 25 * time.Millisecond}
 	if alone {
 		r.relayAfter = time.Second
+	} else {
+		p.mixedLookups.Store(true)
 	}
 	return r
 }

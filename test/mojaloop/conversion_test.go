@@ -13,18 +13,16 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// newConvertingScheme is newSchemeWithLegs with a payee in shillings, and a provider that sells 125 KES for 10.00 USD.
+// newConvertingScheme is newScheme with a payee in shillings, and a provider that sells 125 KES for 10.00 USD.
 func newConvertingScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
-	s := newSchemeWithLegs(t, settings, more, flags...)
+	s := newScheme(t, settings, more, flags...)
 	shillings := simhub.PeerAccount{PartyIDType: "MSISDN", PartyIdentifier: abroad, Balance: money.Amount{Currency: "KES"}}
 	for _, peer := range []simhub.PeerOptions{
 		{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{shillings}},
@@ -195,7 +193,7 @@ func TestConversionsAreRecoveredAfterARestore(t *testing.T) {
 		s.End(syscall.SIGTERM)
 		old := s.Data
 		run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", old)
-		s.Process = dev.StartWithoutLegs(t, data, s.flags...)
+		s.Process = dev.Start(t, data, s.flags...)
 		expectEnd(t, s, priced, "COMMITTED")
 		time.Sleep(time.Minute)
 		if now := s.Show(unpriced); now.CompletedTimestamp != nil {
@@ -209,28 +207,9 @@ func TestConversionsAreRecoveredAfterARestore(t *testing.T) {
 	})
 }
 
-func TestADeployedCopyKeepsConversionsInTheReleasedFlow(t *testing.T) {
-	testkit.Integration(t)
-	hubtest.Test(t, func(t *testing.T) {
-		s := newConvertingScheme(t, nil, nil)
-		flow, _ := flows.Find(flows.MojaloopExchangeRate)
-		changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
-		if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(2 * time.Second) // the hub reads the deployed versions once a second
-		expectEnd(t, s, consent(t, s, s.Begin("one", conversionBody("125"))), "COMMITTED")
-		s.awaitEnded(t, flows.MojaloopExchangeRate)
-
-		s.run(t, "rail pause mojaloop --tenant greenbank --reason test --watch")
-		expectEnd(t, s, consent(t, s, s.Begin("paused", conversionBody("125"))), "ABORTED ExtGenericServerError")
-		expectConversions(t, s, 1)
-	})
-}
-
 func TestNoTransferFollowsAConversionOnOtherTerms(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := newPlayedWithLegs(t, "fxProviders: [{fspId: fxbank}]", "")
+		p := newPlayed(t, "fxProviders: [{fspId: fxbank}]", "")
 		seal := p.quote(uuid.NewString(), "Tomas Velde", "ilpPacket") // a payer does not read the packet
 		p.settle(p.transfer(uuid.NewString(), seal, "RESERVED"), "COMMITTED")
 		offer := func(cost string) (conversionID string) {

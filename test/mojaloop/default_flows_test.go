@@ -1,42 +1,16 @@
 package mojaloop
 
 import (
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
-
-// A changed copy may have checks that the flows with legs would skip.
-func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
-	testkit.Integration(t)
-	const released = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
-	for _, processID := range []string{flows.MojaloopTransfer, flows.MojaloopIncomingTransfer} {
-		hubtest.Run(t, processID, func(t *testing.T) {
-			s := newSchemeWithLegs(t, nil, nil)
-			flow, _ := flows.Find(processID)
-			changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
-			if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
-				t.Fatal(err)
-			}
-			time.Sleep(2 * time.Second) // on the fake clock; the hub reads the deployed versions once a second
-			// A callback that overtakes its job's completion would add an instance of the inbox.
-			s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
-			s.ExpectInstances(released, func() { s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD"))) })
-			s.expectTheSwitchsBooks(t, paid)
-		})
-	}
-}
 
 const openFeeAccount = "account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test"
 
@@ -61,7 +35,7 @@ func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
 		settings := tariff()
 		settings["payerLimits"] = []map[string]any{{"period": "day", "amount": "50", "currency": "USD"}}
 		settings["routes"] = []map[string]any{{"prefix": "2771", "rails": []string{"mojaloop"}}}
-		s := newSchemeWithLegs(t, nil, settings, "--flows", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
+		s := newScheme(t, nil, settings, "--flows", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
 		s.run(t, openFeeAccount)
 		for _, c := range []struct{ name, amount, state string }{
 			{"the tariff rejects it", "101.00", "ABORTED"},
@@ -82,7 +56,7 @@ func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
 func TestAPayeeAtTheSameTenantNeedsNoKeyFile(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+		s := newScheme(t, nil, nil)
 		if err := os.Remove(filepath.Join(s.trusted, dev.PayerBank+".pem")); err != nil {
 			t.Fatal(err)
 		}

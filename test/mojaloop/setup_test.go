@@ -41,20 +41,9 @@ type scheme struct {
 	front         *front
 }
 
-// newScheme starts both. reserve makes bluebank wait for the scheme's word before it credits.
-func newScheme(t *testing.T, reserve bool) *scheme {
-	t.Helper()
-	return newSchemeWith(t, map[string]any{"reserve": reserve})
-}
-
-// newSchemeWith is newScheme with settings of both tenants' part in it, and flags. With fxProviders the switch lists none.
-func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *scheme {
-	t.Helper()
-	return startScheme(t, settings, nil, flags...)
-}
-
-// startScheme is newSchemeWith with further settings of both tenants.
-func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
+// newScheme starts both, on the default flows. settings are both tenants' under mojaloop, and more are their others. With fxProviders
+// the switch lists no provider.
+func newScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
 	folder := t.TempDir()
 	key := writeKey(t, folder, "switch")
@@ -102,7 +91,7 @@ func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *
 	}
 	flags = append(flags, "--hub.tenants", string(text), "--scheme-listen", address)
 	return &scheme{
-		Process: dev.StartWithoutLegs(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
+		Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
 		flags: flags, front: front,
 	}
 }
@@ -115,10 +104,14 @@ func (s *scheme) restart(t *testing.T, signal os.Signal) {
 
 func sleep() { time.Sleep(100 * time.Millisecond) }
 
-// writeKey makes a participant's key: NAME.key, and what others trust in trusted/NAME.pem.
+// keys has the function that returns each participant's key. All tests share them, because generating one is slow.
+var keys sync.Map
+
+// writeKey writes a participant's key: NAME.key, and what others trust in trusted/NAME.pem.
 func writeKey(t *testing.T, folder, name string) *rsa.PrivateKey {
 	t.Helper()
-	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	generate, _ := keys.LoadOrStore(name, sync.OnceValues(func() (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, 2048) }))
+	key, err := generate.(func() (*rsa.PrivateKey, error))()
 	if err != nil {
 		t.Fatal(err)
 	}
