@@ -31,14 +31,15 @@ func TestEveryNodeFollowsTheFirstCertainModel(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		client := startEngine(t)
 		for _, step := range []struct {
-			name, tenant                                   string
-			inferred, uncertain, oldFormat, replaced, want bool
+			name, tenant                                            string
+			inferred, uncertain, oldFormat, replaced, limited, want bool
 		}{
 			{name: "an older format stores nothing", tenant: "a", oldFormat: true},
 			{name: "an uncertain inference stores nothing", tenant: "a", uncertain: true},
 			{name: "the first certain one is stored", tenant: "a", inferred: true, want: true},
 			{name: "a node with other roles follows", tenant: "a", want: true},
 			{name: "a later copy of the released flow runs", tenant: "a", replaced: true},
+			{name: "but not for a tenant with limits, whose payments it would reject", tenant: "a", replaced: true, limited: true, want: true},
 			{name: "a node without its store follows", tenant: "a", uncertain: true, want: true},
 			{name: "another tenant has its own model", tenant: "b"},
 			{name: "and keeps it", tenant: "b", inferred: true},
@@ -49,7 +50,8 @@ func TestEveryNodeFollowsTheFirstCertainModel(t *testing.T) {
 				Replaced: func(context.Context, string) bool { return step.replaced },
 				Stores:   func(context.Context) (bool, error) { return !step.oldFormat, nil },
 			}
-			if legs, err := node.HasLegs(t.Context(), tenant.Tenant{ID: step.tenant, Scheme: tenant.SchemeLocal}); legs != step.want || err != nil {
+			owner := tenant.Tenant{ID: step.tenant, Scheme: tenant.SchemeLocal, Limited: step.limited}
+			if legs, err := node.HasLegs(t.Context(), owner); legs != step.want || err != nil {
 				t.Errorf("%s: got %t and %v", step.name, legs, err)
 			}
 		}
