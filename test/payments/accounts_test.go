@@ -113,13 +113,18 @@ func TestBatchCommandsPayAFileOnce(t *testing.T) {
 }
 
 func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
+	testRedeployOnSave(t, "payment-between-accounts", "payment-checks.bpmn", "payhub.payment.reserve.json")
+	testRedeployOnSave(t, "local-transfer", "resolve-outcome.bpmn", "ams.hold.json")
+}
+
+func testRedeployOnSave(t *testing.T, flow, called, template string) {
+	hubtest.Run(t, flow, func(t *testing.T) {
 		dir := t.TempDir()
-		export := func() dev.Result { return dev.Run(t, nil, "flow", "export", "local-transfer", "--dir", dir) }
-		if r := export(); r.Code != 0 || !strings.Contains(r.Out, "resolve-outcome.bpmn") || !strings.Contains(r.Out, "ams.hold.json") {
+		export := func() dev.Result { return dev.Run(t, nil, "flow", "export", flow, "--dir", dir) }
+		if r := export(); r.Code != 0 || !strings.Contains(r.Out, called) || !strings.Contains(r.Out, template) {
 			t.Fatalf("%+v", r)
 		}
-		file := filepath.Join(dir, "local-transfer.bpmn")
+		file := filepath.Join(dir, flow+".bpmn")
 		model, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -134,7 +139,7 @@ func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
 		runs := func(version string) {
 			t.Helper()
 			p.AwaitEnd(p.Begin("on-"+version, dev.TransferBody("1.00", "USD")))
-			testkit.Contains(t, " local-transfer "+version+" COMPLETED", func() string {
+			testkit.Contains(t, " "+flow+" "+version+" COMPLETED", func() string {
 				return strings.Join(strings.Fields(shell(t, p)("instance list", 0, "")), " ")
 			})
 		}

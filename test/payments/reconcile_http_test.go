@@ -30,10 +30,12 @@ func testBreaksAtAnAdapter(t *testing.T, h *reconciled) {
 	h.expectBreaks(h.Reconcile(dev.PayeeBank, ""))
 	h.End(syscall.SIGTERM)
 	h.loseBooks()
-	h.Process = dev.StartWithoutLegs(t, h.Data, h.flags...) // ams.reverse undoes only what a released flow has posted
+	h.Process = dev.Start(t, h.Data, h.flags...)
 
-	twice, undone := h.pay("twice", "2.00", "COMMITTED"), h.pay("undone", "4.00", "COMMITTED")
+	twice := h.pay("twice", "2.00", "COMMITTED")
 	h.pay("declined", "5000.00", "ABORTED")
+	h.restartWithoutLegs()
+	undone := h.pay("undone", "4.00", "COMMITTED")
 	clean := h.Reconcile(dev.PayerBank, "")
 	if h.expectBreaks(clean); len(clean.Result.Totals) != 1 || clean.Result.Totals[0].BooksDebits != (ops.Sum{Count: 3, Amount: "7.00"}) {
 		t.Errorf("the result is %+v", clean.Result)

@@ -129,6 +129,12 @@ func (h *reconciled) credit(key, amount string) {
 	h.plant(contract.JobCredit, contract.CreditRequest{Tenant: dev.PayeeBank, Key: key, Account: "blue-1", Amount: contract.Amount{Value: amount, Currency: "USD"}})
 }
 
+// restartWithoutLegs is for the payments that a test reverses: ams.reverse undoes only what a flow without legs has posted.
+func (h *reconciled) restartWithoutLegs() {
+	h.End(syscall.SIGTERM)
+	h.Process = dev.StartWithoutLegs(h.t, h.Data, h.flags...)
+}
+
 func (h *reconciled) reverse(tenant, id, operation string) {
 	h.t.Helper()
 	h.plant(contract.JobReverse, contract.ReverseRequest{Tenant: tenant, Key: id + ":reverse", OriginalKey: id + ":" + operation})
@@ -156,17 +162,19 @@ func testPlantedBreaks(t *testing.T, h *reconciled) {
 	h.ExpectReconciled(dev.PayeeBank, "")
 	h.End(syscall.SIGTERM)
 	h.loseBooks()
-	h.Process = dev.StartWithoutLegs(t, h.Data, h.flags...) // ams.reverse undoes only what a released flow has posted
+	h.Process = dev.Start(t, h.Data, h.flags...)
 
-	twice, changed, undone := h.pay("twice", "2.00", "COMMITTED"), h.pay("changed", "3.00", "COMMITTED"), h.pay("undone", "4.00", "COMMITTED")
-	refunded := h.pay("refunded", "50.00", "COMMITTED")
-	credited, fenced := h.pay("credited", "5000.00", "ABORTED"), h.pay("reversed", "6000.00", "ABORTED")
+	twice, refunded := h.pay("twice", "2.00", "COMMITTED"), h.pay("refunded", "50.00", "COMMITTED")
+	credited := h.pay("credited", "5000.00", "ABORTED")
 	var refund struct{ TransactionID string }
 	h.Ask(http.MethodPost, "/channel/transfer/"+refunded+"/refund", `{"amount":{"amount":"20.00","currency":"USD"}}`,
 		"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: refund", "Content-Type: application/json").JSON(t, &refund)
 	testkit.Contains(t, "COMMITTED", func() string {
 		return h.Ask(http.MethodGet, "/channel/transfer/"+refund.TransactionID, "", "Platform-TenantId: "+dev.PayeeBank).Body
 	})
+	h.restartWithoutLegs()
+	changed, undone := h.pay("changed", "3.00", "COMMITTED"), h.pay("undone", "4.00", "COMMITTED")
+	fenced := h.pay("reversed", "6000.00", "ABORTED")
 	h.credit(fenced+":credit", "6000.00") // a late credit that was reversed is not a break
 	h.reverse(dev.PayeeBank, fenced, "credit")
 
