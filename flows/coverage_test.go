@@ -30,7 +30,7 @@ func TestScenariosTakeEveryFlow(t *testing.T) {
 				witness = f.attrs["targetRef"]
 			}
 			if !taken[m.flow.ProcessID+":"+witness] {
-				t.Errorf("no scenario goes %s:%s: add one to engine/testdata/scenarios, as docs/reference/flows.md says", m.flow.ProcessID, f.owner)
+				t.Errorf("no scenario goes %s:%s: add one as docs/contributing/checklists.md says", m.flow.ProcessID, f.owner)
 			}
 		}
 	}
