@@ -19,7 +19,7 @@ func WithLegs() []Flow {
 		return Flow{ProcessID: id, File: "payment/" + id + ".bpmn", files: &paymentFiles, Payment: payment, Summary: summary}
 	}
 	return []Flow{
-		flow(contract.PaymentChecks, false, "runs the screening and fee hooks of a payment with legs"),
+		flow(contract.PaymentChecks, false, "runs the screening and fee hooks of a payment"),
 		flow(contract.PaymentSettlement, false, "completes or unwinds a payment whose flow has left something open"),
 		flow(PaymentRecord, false, "holds the journal of a payment that has expired, or that a restore has lost"),
 		flow(contract.PaymentBetweenAccounts, true, "payment between two accounts at tenants of this hub"),

@@ -13,10 +13,11 @@ func TestDocsRulesFindWhatIsMissing(t *testing.T) {
 		{Path: "hub", Files: []*File{{Path: "hub/hub.go"}}}, {Path: "hub/api"}, {Path: "hub/new"}, {Path: "test/suite"},
 	}}
 	for name, text := range map[string]string{
-		indexPage:            "[a](architecture.md#packages), [b](adr/README.md)",
+		indexPage:            "[a](architecture.md#packages), [b](adr/README.md), [older flows](guides/a.md)",
 		architecturePage:     "| `hub` | `api` |\n| `engine` | `new` |\n",
 		"docs/adr/README.md": "[1](1.md)",
 		"docs/adr/1.md":      "[not an index](../orphan.md)",
+		"docs/guides/a.md":   "Legs.\nA flow without\nlegs.",
 		"docs/orphan.md":     "",
 		"hub/hub.go":         "// See docs/orphan.md.\n// See docs/gone.md.\n",
 	} {
@@ -32,12 +33,12 @@ func TestDocsRulesFindWhatIsMissing(t *testing.T) {
 		}
 	}
 	var got []string
-	for _, check := range []func(*House) []Offence{checkIndex, checkPagePaths, checkArchitecture} {
+	for _, check := range []func(*House) []Offence{checkIndex, checkPagePaths, checkArchitecture, checkOneModel} {
 		for _, offence := range check(house) {
 			got = append(got, offence.Where)
 		}
 	}
-	if diff := cmp.Diff([]string{"docs/orphan.md", "hub/hub.go:2", "hub/new"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"docs/orphan.md", "hub/hub.go:2", "hub/new", "docs/guides/a.md:2"}, got); diff != "" {
 		t.Error(diff)
 	}
 }

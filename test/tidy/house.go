@@ -97,6 +97,7 @@ func Rules() []Rule {
 		{"determinism", checkDeterminism},
 		{"links", checkLinks},
 		{"index", checkIndex},
+		{"one-model", checkOneModel},
 		{"page-paths", checkPagePaths},
 		{"architecture", checkArchitecture},
 		{"dependencies", checkDependencies},

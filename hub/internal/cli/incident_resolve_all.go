@@ -8,8 +8,8 @@ func incidentResolveAllCommand(a *app) *cobra.Command {
 	var process, element, errorType string
 	c := &cobra.Command{
 		Use: "resolve-all", Short: "resolve all open incidents with one cause", Args: noArguments,
-		Example: "  payhub incident resolve-all --process local-transfer --element hold --dry-run\n" +
-			"  payhub incident resolve-all --process local-transfer --element hold --reason 'the ledger is back'",
+		Example: "  payhub incident resolve-all --process payment-between-accounts --element reserve --dry-run\n" +
+			"  payhub incident resolve-all --process payment-between-accounts --element reserve --reason 'the ledger is back'",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if process == "" && element == "" && errorType == "" {
 				return usage(what, "no filter selects the incidents", "give --process, --element or --error-type; payhub incident list shows them")
