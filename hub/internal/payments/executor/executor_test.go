@@ -199,6 +199,22 @@ func TestAnOperationThatWasNeverSentIsGivenUp(t *testing.T) {
 	h.expect(contract.Aborted, "could not be delivered in time")
 }
 
+func TestNotSentDoesNotCountAfterAnotherDelivery(t *testing.T) {
+	h := startReady(t, contract.PaymentBetweenAccounts, terms())
+	h.serve()
+	h.serve()
+	slow := h.activate()[0]
+	h.executor.Systems = func(string) (ams.System, bool) { return nil, false }
+	h.execute(slow)
+	slow.verdict.Report.Results[0].Finding = payment.FoundNotSent // as at the last try of an expired operation
+	h.advance(2 * lease)
+	h.activate() // this delivery may send the credit
+	h.report(slow)
+	if credit := h.payment().Operation("p:credit"); credit.State != payment.Open {
+		t.Errorf("the credit is no longer open:\n%s", h.describe())
+	}
+}
+
 func TestMoneyThatHasArrivedGoesToSuspense(t *testing.T) {
 	for name, payee := range map[string]string{"an unknown payee": "nobody", "a rejected credit": "payee"} {
 		t.Run(name, func(t *testing.T) {

@@ -44,14 +44,14 @@ var planted = []struct {
 	{
 		"book before the payee is paid", model + "plan.go",
 		"if p.State(p.Leg(PayeeLeg)) != LegDone || !p.MustComplete() {", "if !p.covered() {",
-		randomCase(753),
+		randomCase(12),
 	},
 	{
 		"release while the payee may be paid", model + "plan.go", "return !p.MustComplete() && (paying == nil ||",
 		"return true || (paying == nil ||",
 		randomCase(9),
 	},
-	{"legs change after money has moved", model + "edit.go", "\tif p.started() {\n", "\tif false {\n", randomCase(81)},
+	{"legs change after money has moved", model + "edit.go", "\tif p.started() {\n", "\tif false {\n", randomCase(63)},
 	{"a restore needs no audit", model + "restore.go", "\tif p.History.Final != \"\" {\n", "\tif true {\n", randomCase(126)},
 	{
 		"an audit trusts legs that may have changed", model + "restore.go", "before.LegsOpen || mayChangeLegs(p, model.Steps)", "before.LegsOpen",
@@ -60,14 +60,14 @@ var planted = []struct {
 	{
 		"not sent counts although another delivery may have sent", model + "report.go", "if o.FirstSentBy(delivery) && p.MayVoid(o) {",
 		"if p.MayVoid(o) {",
-		randomCase(1247),
+		witness{test: "TestNotSentDoesNotCountAfterAnotherDelivery"},
 	},
 	{
 		"a decision is never verified", model + "report.go", "o.Unverified = outcome.ByOperator || calledBack", "o.Unverified = calledBack",
-		randomCase(297),
+		randomCase(1253),
 	},
-	{"a wrong done stands", "operations.go", "\tcase decidedDone && denies(answer, o):\n", "\tcase decidedDone && false:\n", randomCase(297)},
-	{"a callback does not reopen", model + "fold.go", "\to.Unverified = true\n", "", randomCase(51)},
+	{"a wrong done stands", "operations.go", "\tcase decidedDone && denies(answer, o):\n", "\tcase decidedDone && false:\n", randomCase(1253)},
+	{"a callback does not reopen", model + "fold.go", "\to.Unverified = true\n", "", randomCase(49)},
 	{
 		"the settlement forgets open operations", model + "settle.go", "\toperations := p.allUnresolved()\n",
 		"\tvar operations []*Operation\n",
@@ -75,7 +75,7 @@ var planted = []struct {
 	},
 	{
 		"the settlement leaves a hold", model + "settle.go", "\t\t\t\toperations = append(operations, p.ending(l, standing, Release))\n", "",
-		randomCase(30),
+		randomCase(86),
 	},
 	{"a late success does not debit the payer", model + "settle.go", "\tif !p.covered() { //", "\tif false { //", randomCase(554)},
 	{"a later delivery sends without a query", "operations.go", "\tcase o.FirstSentBy(d.Step):\n", "\tcase true:\n", randomCase(3)},
@@ -88,9 +88,9 @@ var planted = []struct {
 		"\tcase o.Overdue:\n\t\treturn result(o, payment.FoundRejected, answer)\n",
 		randomCase(406),
 	},
-	{"a split is not screened", model + "screen.go", " || l.Role == RoleSplit", "", randomCase(0)},
-	{"rejected money pays its fees", model + "suspense.go", "\t\tdropAddedLegs(p)\n", "", randomCase(0)},
-	{"fees have no bound", model + "edit_checks.go", "if total.Minor > bound.Minor {", "if false {", randomCase(0)},
+	{"a split is not screened", model + "screen.go", " || l.Role == RoleSplit", "", randomCase(1)},
+	{"rejected money pays its fees", model + "suspense.go", "\t\tdropAddedLegs(p)\n", "", randomCase(12)},
+	{"fees have no bound", model + "edit_checks.go", "if total.Minor > bound.Minor {", "if false {", randomCase(176)},
 }
 
 func TestPlantedBugsStillApply(t *testing.T) {
