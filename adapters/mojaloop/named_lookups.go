@@ -3,6 +3,9 @@ package mojaloop
 import (
 	"cmp"
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -31,10 +34,17 @@ const (
 	holderBackoff = 2 * time.Second
 )
 
+// partyDigest keeps a party's identifier out of idempotency keys, which the audit stream has.
+func partyDigest(p *Participant, party contract.Party) string {
+	mac := hmac.New(sha256.New, p.Secret)
+	mac.Write([]byte(apiNamedLookups + " " + partyKey(party)))
+	return hex.EncodeToString(mac.Sum(nil)[:16])
+}
+
 // namedLookupKey changes every hour, because the engine keeps a key for much longer than a response takes.
-func namedLookupKey(tenant string, party contract.Party, at time.Time) sdk.OnceKey {
-	key := fmt.Sprintf("%s %s %d", partyKey(party), strings.ToLower(party.FSP), at.Truncate(time.Hour).Unix())
-	return sdk.OnceKey{Tenant: tenant, API: apiNamedLookups, Key: key}
+func namedLookupKey(p *Participant, party contract.Party, at time.Time) sdk.OnceKey {
+	key := fmt.Sprintf("%s %s %d", partyDigest(p, party), strings.ToLower(party.FSP), at.Truncate(time.Hour).Unix())
+	return sdk.OnceKey{Tenant: p.Tenant, API: apiNamedLookups, Key: key}
 }
 
 // recordNamedLookup must succeed before the lookup is sent. It does nothing for a party without a DFSP.
@@ -44,7 +54,7 @@ func recordNamedLookup(ctx context.Context, p *Participant, engine Keys, party c
 	}
 	p.mixedLookups.Store(true)
 	now := p.Now()
-	keys := []sdk.OnceKey{namedLookupKey(p.Tenant, party, now.Add(-maxClockSkew)), namedLookupKey(p.Tenant, party, now.Add(namedLookupTTL))}
+	keys := []sdk.OnceKey{namedLookupKey(p, party, now.Add(-maxClockSkew)), namedLookupKey(p, party, now.Add(namedLookupTTL))}
 	for _, key := range slices.Compact(keys) {
 		if err := bindIfFree(ctx, engine, key, instance); err != nil {
 			return err
@@ -58,7 +68,7 @@ func recordNamedLookup(ctx context.Context, p *Participant, engine Keys, party c
 func confirmHolder(ctx context.Context, p *Participant, engine Keys, found contract.Party, at time.Time, instance int64) (
 	holder contract.SchemeAnswer, err error,
 ) {
-	_, err = engine.Lookup(ctx, namedLookupKey(p.Tenant, found, at))
+	_, err = engine.Lookup(ctx, namedLookupKey(p, found, at))
 	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
 		return contract.SchemeAnswer{Outcome: contract.Done, FSP: found.FSP}, nil
 	}
@@ -71,7 +81,7 @@ func confirmHolder(ctx context.Context, p *Participant, engine Keys, found contr
 	}
 	found.FSP = ""
 	return queryHolder(ctx, starts, sdk.Once{
-		OnceKey:  sdk.OnceKey{Tenant: p.Tenant, API: apiHolderQueries, Key: strconv.FormatInt(instance, 10) + " " + partyKey(found)},
+		OnceKey:  sdk.OnceKey{Tenant: p.Tenant, API: apiHolderQueries, Key: strconv.FormatInt(instance, 10) + " " + partyDigest(p, found)},
 		BodyHash: []byte{1}, ProcessID: flows.MojaloopHolder,
 		Variables: map[string]any{contract.VarTenant: p.Tenant, contract.VarPayee: found},
 	})
