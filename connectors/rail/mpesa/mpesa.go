@@ -57,7 +57,7 @@ type Settings struct {
 type Rail struct {
 	settings Settings
 	client   *daraja.Client
-	sources  []netip.Prefix
+	sources  networks
 	pullFrom time.Time
 	hub      rail.Hub // nil until Listen
 	// credentialRejected stops the status and balance queries until a resumption, because further failures lock the credential.
@@ -170,7 +170,7 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 
 // ReadCallback implements rail.CallbackReader.
 func (r *Rail) ReadCallback(ctx context.Context, op rail.Operation, request *http.Request, body []byte) rail.Result {
-	if !r.fromSafaricom(request) {
+	if !r.sources.admit(request) {
 		return rail.Result{Reason: "the callback came from outside the rail's sources"}
 	}
 	if op.Incoming {
@@ -182,12 +182,15 @@ func (r *Rail) ReadCallback(ctx context.Context, op rail.Operation, request *htt
 	return r.readPayout(op, request, body)
 }
 
-func (r *Rail) fromSafaricom(request *http.Request) bool {
-	if len(r.sources) == 0 {
+// networks are those from which Safaricom calls. An empty list admits every request.
+type networks []netip.Prefix
+
+func (n networks) admit(request *http.Request) bool {
+	if len(n) == 0 {
 		return true
 	}
 	from, err := netip.ParseAddrPort(request.RemoteAddr)
-	return err == nil && slices.ContainsFunc(r.sources, func(source netip.Prefix) bool { return source.Contains(from.Addr().Unmap()) })
+	return err == nil && slices.ContainsFunc(n, func(source netip.Prefix) bool { return source.Contains(from.Addr().Unmap()) })
 }
 
 // failure is the result of a request that got no acknowledgement. Other errors name addresses, which callers must not read.

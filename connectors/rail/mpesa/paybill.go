@@ -35,7 +35,7 @@ func (r *Rail) Listen(hub rail.Hub) http.Handler {
 	mux.HandleFunc("POST /balance", r.takeBalance)
 	mux.HandleFunc("POST /"+timeoutPath, func(w http.ResponseWriter, _ *http.Request) { respond(w, http.StatusOK, "0", "Accepted") })
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		if !r.fromSafaricom(request) {
+		if !r.sources.admit(request) {
 			respond(w, http.StatusForbidden, "C2B00016", "the request came from outside the rail's sources")
 			return
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -67,6 +68,13 @@ func (c *Configured) readPause(ctx context.Context) (cachedPause, error) {
 	return state, nil
 }
 
+// pauseCache is what this node has last read of a rail's pause.
+type pauseCache struct {
+	atomic.Pointer[cachedPause]
+	// announced is the time of the last resumption that the rail knows of, in ms since the epoch.
+	announced atomic.Int64
+}
+
 // announceResumption calls a rail.Resumer once for each resumption. If the pause cannot be read, a later call does it.
 func announceResumption(ctx context.Context, c *Configured) {
 	resumer, listens := c.Rail.(rail.Resumer)
@@ -77,7 +85,7 @@ func announceResumption(ctx context.Context, c *Configured) {
 	if err != nil || state.pause != nil {
 		return
 	}
-	if at := state.resumedAt.UnixMilli(); c.announced.Swap(at) != at {
+	if at := state.resumedAt.UnixMilli(); c.pause.announced.Swap(at) != at {
 		resumer.Resume()
 	}
 }

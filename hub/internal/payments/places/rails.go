@@ -41,11 +41,9 @@ type Configured struct {
 	Pulls  PullCheck
 
 	capabilities cached.Value[rail.Capabilities]
-	pause        atomic.Pointer[cachedPause]
+	pause        pauseCache
 	balance      atomic.Pointer[Balance]
 	meter        meter
-	// announced is the time of the last resumption that the rail knows of, in ms since the epoch.
-	announced atomic.Int64
 	// listener is the handler of a rail.Listener, and recovered is the time up to which its payments have been pulled.
 	listener  http.Handler
 	recovered time.Time
