@@ -112,3 +112,11 @@ func (s *Starter) convertsWithLegs(ctx context.Context) (bool, error) {
 	}
 	return s.Defaults == nil || !s.Defaults.Replaced(ctx, ConversionFlows), nil
 }
+
+// leaveToReleasedFlow returns sdk.ErrNoSteps for a scheme's transfer, unless it is new and the node's settings may be outdated.
+func (s *Starter) leaveToReleasedFlow(ctx context.Context, once sdk.Once, terms payment.Terms) error {
+	if err := s.checkSettings(ctx, terms); err != nil {
+		return cmp.Or(s.UnlessRepeated(ctx, once.OnceKey, err), sdk.ErrNoSteps)
+	}
+	return sdk.ErrNoSteps
+}

@@ -25,6 +25,9 @@ type Request struct {
 	Validate func(context.Context, payment.Terms) error
 	// Legacy is nil if only a flow with legs can run the payment.
 	Legacy *Legacy
+
+	// callerFallsBack is true if the caller starts a flow without legs itself when it gets sdk.ErrNoSteps.
+	callerFallsBack bool
 }
 
 // Unprepared returns the start for an engine that is no [Starter]. It has no hooks, pins or routing decision.

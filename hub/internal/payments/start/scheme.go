@@ -17,20 +17,16 @@ import (
 // StartIncoming starts the payment of a transfer that a Mojaloop scheme offers. It returns sdk.ErrNoSteps if the released flow has to
 // take the transfer instead.
 func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
-	if err := s.checkSettings(ctx, terms); err != nil {
-		if err := s.UnlessRepeated(ctx, once.OnceKey, err); err != nil {
-			return false, err
-		}
-	}
 	owner, _ := s.tenants.Get(terms.Owner())
-	if once.ProcessID, err = s.incomingFlow(ctx, owner); err != nil {
+	once.ProcessID, err = s.incomingFlow(ctx, owner)
+	if errors.Is(err, sdk.ErrNoSteps) {
+		return false, s.leaveToReleasedFlow(ctx, once, terms)
+	}
+	if err != nil {
 		return false, err
 	}
 	terms.CreatedBy = payment.CreatedByRail(terms.PayerRail)
-	if err := s.pin(ctx, &once); err != nil {
-		return false, err
-	}
-	_, created, err = s.withLegs(ctx, Request{Once: once, Terms: terms})
+	_, created, err = s.Start(ctx, Request{Once: once, Terms: terms, callerFallsBack: true})
 	return created, err
 }
 

@@ -73,6 +73,9 @@ func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created
 		return s.startEither(ctx, r)
 	}
 	instance, created, err := s.withLegs(ctx, r)
+	if r.callerFallsBack {
+		return instance, created, err
+	}
 	return instance, created, explainNoSteps(r.Once.ProcessID, err)
 }
 
