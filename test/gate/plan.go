@@ -49,6 +49,14 @@ var raceScenarios = map[string][]string{
 	"./test/rails": {"TestPendingPayoutEndsAtItsCallback", "TestIncomingPaymentIsCreditedOnce"},
 }
 
+// railScenarios pay over the built-in rails in `make test`. The rest of their package is among the longScenarios.
+var railScenarios = map[string][]string{
+	"./test/rails": {
+		"TestMPESAPayouts", "TestAnMPESAPayoutKeepsItsBudget", "TestAnMPESAReceiptIsCreditedOnceHoweverItArrives", "TestMTN",
+		"TestAPayrollOverThreeRailsWithFaults", "TestPendingPayoutEndsAtItsCallback", "TestIncomingPaymentIsCreditedOnce",
+	},
+}
+
 func anyPackage(patterns ...string) *regexp.Regexp {
 	return regexp.MustCompile(`^\./(` + strings.Join(patterns, "|") + `)$`)
 }
@@ -142,9 +150,10 @@ func plan(tier string) ([]stage, error) {
 	switch tier {
 	case "test":
 		raced := withCache(append([]string{"-short", "-p=3"}, race...), units)
-		return []stage{append(withCache([]string{"-short", "-p=2"}, plain), raced...)}, nil
+		rails, err := selection(railScenarios)
+		return []stage{slices.Concat(withCache([]string{"-short", "-p=2"}, plain), raced, stage{goTest([]string{"-short"}, rails)})}, err
 	case "test-race":
-		selected, err := raceSelection()
+		selected, err := selection(raceScenarios)
 		return []stage{{goTest([]string{"-short", "-p=2"}, race, selected)}}, err
 	case "test-integration":
 		mixed, err := integrationTests(fast)
@@ -173,18 +182,18 @@ func testSource(pkg string) (string, error) {
 	return text.String(), nil
 }
 
-// raceSelection returns the arguments that run raceScenarios. go test would silently ignore a name that no longer exists.
-func raceSelection() ([]string, error) {
+// selection returns the arguments that run some tests, by package. go test would silently ignore a name that no longer exists.
+func selection(tests map[string][]string) ([]string, error) {
 	var names []string
-	packages := slices.Sorted(maps.Keys(raceScenarios))
+	packages := slices.Sorted(maps.Keys(tests))
 	for _, p := range packages {
 		source, err := testSource(p)
 		if err != nil {
 			return nil, err
 		}
-		for _, name := range raceScenarios[p] {
+		for _, name := range tests[p] {
 			if !strings.Contains(source, "func "+name+"(") {
-				return nil, fmt.Errorf("%s has no %s: correct raceScenarios in test/gate/plan.go", p, name)
+				return nil, fmt.Errorf("%s has no %s: correct its name in test/gate/plan.go", p, name)
 			}
 			names = append(names, name)
 		}
