@@ -146,6 +146,9 @@ func (h *Hub) concludeBulk(now time.Time, in incoming) *fspiop.Error {
 		if t == nil || t.bulk != b || t.final() {
 			continue
 		}
+		if result.ErrorInformation == nil && h.losesFulfilment(now, in, t) {
+			continue
+		}
 		if result.ErrorInformation != nil {
 			h.abort(now, t, result.ErrorInformation.Err())
 		} else if err := h.fulfil(now, t, result.Fulfilment); err != nil {
@@ -156,6 +159,17 @@ func (h *Hub) concludeBulk(now time.Time, in incoming) *fspiop.Error {
 		h.tellBulk(now, b)
 	}
 	return nil
+}
+
+// losesFulfilment reports whether the fault LostFulfilment hits a transfer of a bulk.
+func (h *Hub) losesFulfilment(now time.Time, in incoming, t *Transfer) bool {
+	s := h.subjectOf(in.Message, t.Payer)
+	s.path, s.amount = "/transfers/"+t.ID, t.Amount.Amount
+	kind, _ := h.faults.decide(bulkPartKinds, s)
+	if kind != "" {
+		h.trace.Add(now, Event{What: kind, From: t.Payee, To: t.Payer, Path: s.path})
+	}
+	return kind != ""
 }
 
 // expireBulk aborts the transfers of a bulk whose time is over.
@@ -175,10 +189,13 @@ func (h *Hub) expireBulk(now time.Time, b *bulk) {
 // tellBulk notifies both sides of a bulk's end. Mojaloop's switch lists the transfers in any order, so the payee's notice has another
 // one than the response to its query.
 func (h *Hub) tellBulk(now time.Time, b *bulk) {
-	h.send(now, b.payer, h.own(now, http.MethodPut, "/bulkTransfers/"+b.id, b.version, b.payer, b.body(now)))
-	notice := b.body(now)
-	slices.Reverse(notice.IndividualTransferResults)
-	h.send(now, b.payee, h.own(now, http.MethodPut, "/bulkTransfers/"+b.id, b.version, b.payee, notice))
+	body := b.body(now)
+	for _, to := range []string{b.payer, b.payee} {
+		notice := h.own(now, http.MethodPut, "/bulkTransfers/"+b.id, b.version, to, body)
+		notice.expiredBulk = slices.ContainsFunc(b.transfers, func(t *Transfer) bool { return t.TimedOut })
+		h.send(now, to, notice)
+		slices.Reverse(body.IndividualTransferResults)
+	}
 }
 
 // final tells that each transfer has ended.

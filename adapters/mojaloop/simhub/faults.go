@@ -14,7 +14,8 @@ import (
 )
 
 // The kinds of faults. What the hub is told about a message when it arrives: slow, unanswered, unavailable. What it does to one that it
-// sends: late, double, lost, reordered, contradictory, wrong-signature, wrong-fulfilment. What it does to a transfer: expired.
+// sends: late, double, lost, reordered, contradictory, wrong-signature, wrong-fulfilment, quirks. What it does to a transfer: expired,
+// lost-fulfilment.
 const (
 	Slow            = "slow"             // the HTTP answer comes after Delay
 	Unanswered      = "unanswered"       // the message is taken, and the connection closed without an answer
@@ -27,15 +28,18 @@ const (
 	WrongSignature  = "wrong-signature"  // delivered with a signature of something else
 	WrongFulfilment = "wrong-fulfilment" // PUT /transfers delivered with a fulfilment of something else
 	Expired         = "expired"          // POST /transfers: forwarded, and after Delay the hub says that it has expired
+	Quirks          = "quirks"           // the switch's own message is delivered with the deviations of Mojaloop's services
+	LostFulfilment  = "lost-fulfilment"  // PUT /bulkTransfers: accepted, but one transfer's fulfilment is dropped, so it expires
 )
 
 var (
 	arrivalKinds  = []string{Slow, Unanswered, Unavailable}
-	deliveryKinds = []string{Late, Double, Lost, Reordered, Contradictory, WrongSignature, WrongFulfilment, Expired}
+	deliveryKinds = []string{Late, Double, Lost, Reordered, Contradictory, WrongSignature, WrongFulfilment, Expired, Quirks}
+	bulkPartKinds = []string{LostFulfilment}
 )
 
 // Kinds are all kinds of faults.
-func Kinds() []string { return append(slices.Clone(deliveryKinds), arrivalKinds...) }
+func Kinds() []string { return slices.Concat(deliveryKinds, arrivalKinds, bulkPartKinds) }
 
 // Fault says what goes wrong with which messages, and how often. A condition that is empty fits every message.
 type Fault struct {
@@ -66,7 +70,7 @@ type Fault struct {
 type subject struct {
 	method, from, to, path, amount string
 	resource                       fspiop.Resource
-	isError                        bool
+	isError, fromSwitch            bool
 }
 
 // Plan is what goes wrong. The first fault that hits a message counts. It is safe for concurrent use. Which messages a share hits
@@ -127,6 +131,7 @@ func (f *Fault) fits(s subject) bool {
 		(f.Amount == "" || f.Amount == s.amount) &&
 		(f.Kind != WrongFulfilment || s.resource == fspiop.Transfers && s.method == http.MethodPut && !s.isError) &&
 		(f.Kind != Contradictory || s.method == http.MethodPut || s.method == http.MethodPatch) &&
+		(f.Kind != Quirks || s.fromSwitch) &&
 		(f.Kind != Expired || s.resource == fspiop.Transfers && s.method == http.MethodPost)
 }
 

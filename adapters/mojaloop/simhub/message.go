@@ -20,7 +20,9 @@ type Message struct {
 	Header       http.Header
 	Body         []byte
 
-	received *received
+	received    *received
+	quirks      bool // the fault Quirks has hit it
+	expiredBulk bool // it is the notice of a bulk's expiry
 }
 
 // incoming is a message whose path and headers were read.

@@ -312,8 +312,11 @@ func (h *Hub) Payment(fspID, transferID string) (Payment, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	p := h.peers[fspID]
-	if p == nil || p.sent[strings.ToLower(transferID)] == nil {
+	if p != nil && !p.options.SDK { // ULIDs are in upper case
+		transferID = strings.ToLower(transferID)
+	}
+	if p == nil || p.sent[transferID] == nil {
 		return Payment{}, false
 	}
-	return *p.sent[strings.ToLower(transferID)], true
+	return *p.sent[transferID], true
 }

@@ -3,6 +3,7 @@ package simhub
 import (
 	"crypto"
 	"crypto/sha256"
+	"encoding/base32"
 	"encoding/binary"
 	"fmt"
 	"net/http"
@@ -37,6 +38,8 @@ type PeerOptions struct {
 	RejectRequests bool `json:"rejectRequests,omitempty"`
 	// Rates are those at which it exchanges currencies for others.
 	Rates []PeerRate `json:"rates,omitempty"`
+	// SDK makes it behave like the reference SDK: its ids are ULIDs, which need version 2.0, and it rejects GET /transactionRequests.
+	SDK bool `json:"sdk,omitempty"`
 	// Key signs its messages; default the hub's key.
 	Key crypto.Signer `json:"-"`
 }
@@ -109,6 +112,9 @@ func (h *Hub) AddPeer(o PeerOptions) (*Peer, error) {
 			return nil, fmt.Errorf("version %q of %s is not one of %v", o.Version, o.FSPID, fspiop.Versions())
 		}
 	}
+	if o.SDK && p.version != fspiop.V2_0 {
+		return nil, fmt.Errorf("%s has sdk, whose ULIDs need version 2.0", o.FSPID)
+	}
 	if err := duration(o.Think, &p.think); err != nil {
 		return nil, fmt.Errorf("think of %s: %w", o.FSPID, err)
 	}
@@ -173,11 +179,17 @@ func duration(text string, into *time.Duration) error {
 	return nil
 }
 
-// newID is the next id that this DFSP makes: a UUID of version 4 to look at, made of the seed.
+// crockford is the encoding of ULIDs.
+var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ")
+
+// newID is the next id that this DFSP makes: a UUID of version 4 or a ULID to look at, made of the seed.
 func (p *Peer) newID() string {
 	p.drawn++
 	text := fmt.Appendf(nil, "id %d of %s, seed %d", p.drawn, p.options.FSPID, p.hub.options.Seed)
 	sum := sha256.Sum256(text)
+	if p.options.SDK {
+		return "01" + crockford.EncodeToString(sum[:15])
+	}
 	b := sum[:16]
 	b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80
 	hi, lo := binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])
@@ -230,6 +242,9 @@ func (p *Peer) take(now time.Time, m Message) *fspiop.Error {
 	case "POST transactionRequests":
 		return p.paymentAsked(now, in)
 	case "GET transactionRequests":
+		if p.options.SDK {
+			return fspiop.NewError(fspiop.CodeUnknownURI, "")
+		}
 		return p.paymentAskedAgain(now, in)
 	case "GET transactions":
 		return p.transactionAsked(now, in)

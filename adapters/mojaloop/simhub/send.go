@@ -98,6 +98,9 @@ func (h *Hub) send(now time.Time, to string, m Message) {
 		h.hand(now, to, wrongSignature(m))
 	case WrongFulfilment:
 		h.hand(now, to, h.wrongFulfilment(m))
+	case Quirks:
+		m.quirks = true
+		h.hand(now, to, m)
 	case Expired:
 		h.hand(now, to, m)
 		if id := strings.TrimPrefix(s.path, "/transfers/"); delay == 0 {
@@ -116,6 +119,7 @@ func (h *Hub) send(now time.Time, to string, m Message) {
 // subjectOf is a message as faults see it. The path of a POST is completed by the id that it brings, so that each is its own.
 func (h *Hub) subjectOf(m Message, to string) subject {
 	s := subject{method: m.Method, from: m.Header.Get(fspiop.HeaderSource), to: to, path: m.Path}
+	s.fromSwitch = s.from == h.options.ID
 	if path, problem := fspiop.SplitPath(m.Path); problem == nil {
 		s.resource, s.isError = path.Resource, path.IsError
 		if path.Resource == fspiop.Transfers && len(path.Rest) > 0 {
@@ -198,6 +202,9 @@ func (h *Hub) post(ctx context.Context, out outgoing) *fspiop.Error {
 	wire, problem := toWire(h, out.message)
 	if problem != nil {
 		return problem
+	}
+	if wire.quirks {
+		wire = h.withQuirks(wire)
 	}
 	out.message = wire
 	address := out.to.URL + out.message.Path

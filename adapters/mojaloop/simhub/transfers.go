@@ -212,7 +212,11 @@ func (h *Hub) rejected(now time.Time, in incoming, t *Transfer) *fspiop.Error {
 		return problem
 	}
 	h.abort(now, t, body.ErrorInformation.Err())
-	h.send(now, t.Payer, in.Message)
+	sendBoth(h, now, t.Payer, in.Message, func(now time.Time) {
+		if _, simulated := h.peers[t.Payee]; !simulated { // Mojaloop's switch confirms a rejection to its sender
+			h.refuse(now, in, in.uri(), t.Error.Err())
+		}
+	})
 	return nil
 }
 
