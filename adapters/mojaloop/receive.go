@@ -5,11 +5,13 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -37,6 +39,10 @@ type callback struct {
 
 // receive puts a callback into the inbox, if its sender may say it.
 func (s *Server) receive(r *request, c callback) *fspiop.Error {
+	if s.expiredUnseen(r, c) {
+		s.Log.Info("a bulk that never arrived has expired", "id", c.key)
+		return nil
+	}
 	c.answer.Source = r.Source
 	if c.answer.Outcome == "" {
 		c.answer.Outcome = contract.Done
@@ -105,6 +111,17 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 		return s.failed(string(r.Resource), err)
 	}
 	return nil
+}
+
+// expiredUnseen reports whether a callback is the expiry of a whole bulk that never arrived, which needs no operator. The switch offers a
+// bulk only once, and notifies also a payee that was unreachable then.
+func (s *Server) expiredUnseen(r *request, c callback) bool {
+	committed := func(t contract.BulkTransferState) bool { return t.State == fspiop.StateCommitted }
+	if !s.isBulkExpiry(r.Request, r.Path) || slices.ContainsFunc(c.answer.Transfers, committed) {
+		return false
+	}
+	_, err := s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeBulkTransfers, Key: c.key})
+	return errors.Is(err, sdk.ErrNotFound)
 }
 
 // keyed is a hash of what nobody may guess by trying.

@@ -171,7 +171,11 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	if problem != nil {
 		return nil, nil, problem
 	}
-	headers, problem := fspiop.CheckHeaders(r.Method, path.Resource, header, fspiop.Versions())
+	mediaType := path.Resource
+	if s.isBulkExpiry(r, path) {
+		mediaType = fspiop.Transfers
+	}
+	headers, problem := fspiop.CheckHeaders(r.Method, mediaType, header, fspiop.Versions())
 	if problem != nil {
 		return nil, nil, problem
 	}
@@ -204,6 +208,14 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 		received.ids = append(received.ids, id)
 	}
 	return received, do, nil
+}
+
+// isBulkExpiry reports whether a request is the notice of an expired bulk, which Mojaloop's switch sends with the media type of transfers.
+func (s *Server) isBulkExpiry(r *http.Request, path fspiop.Path) bool {
+	return r.Method == http.MethodPut &&
+		path.Resource == fspiop.BulkTransfers &&
+		FromHub(s.HubIDs, r.Header.Get(fspiop.HeaderSource)) &&
+		strings.Contains(r.Header.Get("Content-Type"), ".transfers+json")
 }
 
 // defaultType tells whether a Content-Type is one that HTTP libraries send when their caller gave none.

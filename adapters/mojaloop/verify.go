@@ -47,7 +47,7 @@ func (p withOwnKeys) Keys(fspID string) []crypto.PublicKey {
 	return keys
 }
 
-// switchURI is the URI with which Mojaloop's services sign a callback to uri. The bulk adapter includes the path of our endpoint. The
+// switchURI is the URI with which Mojaloop's services sign a callback to uri. The bulk adapter puts our FSP id in front. The
 // lookup service leaves out a part, and none of its callbacks can move money.
 func switchURI(r *http.Request, uri string, path fspiop.Path) string {
 	switch {
