@@ -39,7 +39,7 @@ type callback struct {
 
 // receive puts a callback into the inbox, if its sender may say it.
 func (s *Server) receive(r *request, c callback) *fspiop.Error {
-	if s.expiredUnseen(r, c) {
+	if expiredUnseen(s, r, c) {
 		s.Log.Info("a bulk that never arrived has expired", "id", c.key)
 		return nil
 	}
@@ -83,21 +83,7 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 			r.Method, string(r.Resource), c.key, errorPart(r), r.Source, r.Date.UTC().Format(time.RFC3339), hex.EncodeToString(sum[:16]),
 		}, " ")
 	}
-	if r.Resource == fspiop.Transfers {
-		in.Aliases = []contract.Alias{{API: apiTransfer, Key: c.key}, {API: contract.APISchemeTransfers, Key: c.key}}
-	}
-	if slices.Contains([]fspiop.Resource{fspiop.Quotes, fspiop.FXQuotes, fspiop.FXTransfers, fspiop.Transactions}, r.Resource) {
-		in.Aliases = []contract.Alias{{API: contract.APISchemeQuotesSent, Key: c.key}}
-	}
-	if r.Resource == fspiop.BulkTransfers {
-		in.Aliases = []contract.Alias{{API: contract.APISchemeBulkTransfers, Key: c.key}}
-	}
-	if r.Resource == fspiop.Authorizations {
-		in.Aliases = []contract.Alias{{API: contract.APISchemeTransactionRequests, Key: c.key}}
-	}
-	if r.Resource == fspiop.TransactionRequests {
-		in.Aliases = []contract.Alias{{API: apiTransactionRequest, Key: c.key}}
-	}
+	in.Aliases = aliasesOf(r.Resource, c.key)
 	may, err := MayDecide(r.Context(), s.engine, s.HubIDs, in)
 	if err != nil {
 		return s.failed(string(r.Resource), err)
@@ -113,11 +99,28 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 	return nil
 }
 
+// aliasesOf returns the idempotency keys under which the owner of a callback may have been started.
+func aliasesOf(resource fspiop.Resource, key string) []contract.Alias {
+	switch resource {
+	case fspiop.Transfers:
+		return []contract.Alias{{API: apiTransfer, Key: key}, {API: contract.APISchemeTransfers, Key: key}}
+	case fspiop.Quotes, fspiop.FXQuotes, fspiop.FXTransfers, fspiop.Transactions:
+		return []contract.Alias{{API: contract.APISchemeQuotesSent, Key: key}}
+	case fspiop.BulkTransfers:
+		return []contract.Alias{{API: contract.APISchemeBulkTransfers, Key: key}}
+	case fspiop.Authorizations:
+		return []contract.Alias{{API: contract.APISchemeTransactionRequests, Key: key}}
+	case fspiop.TransactionRequests:
+		return []contract.Alias{{API: apiTransactionRequest, Key: key}}
+	}
+	return nil
+}
+
 // expiredUnseen reports whether a callback is the expiry of a whole bulk that never arrived, which needs no operator. The switch offers a
 // bulk only once, and notifies also a payee that was unreachable then.
-func (s *Server) expiredUnseen(r *request, c callback) bool {
+func expiredUnseen(s *Server, r *request, c callback) bool {
 	committed := func(t contract.BulkTransferState) bool { return t.State == fspiop.StateCommitted }
-	if !s.isBulkExpiry(r.Request, r.Path) || slices.ContainsFunc(c.answer.Transfers, committed) {
+	if !isBulkExpiry(s, r.Request, r.Path) || slices.ContainsFunc(c.answer.Transfers, committed) {
 		return false
 	}
 	_, err := s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeBulkTransfers, Key: c.key})

@@ -172,7 +172,7 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 		return nil, nil, problem
 	}
 	mediaType := path.Resource
-	if s.isBulkExpiry(r, path) {
+	if isBulkExpiry(s, r, path) {
 		mediaType = fspiop.Transfers
 	}
 	headers, problem := fspiop.CheckHeaders(r.Method, mediaType, header, fspiop.Versions())
@@ -211,7 +211,7 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 }
 
 // isBulkExpiry reports whether a request is the notice of an expired bulk, which Mojaloop's switch sends with the media type of transfers.
-func (s *Server) isBulkExpiry(r *http.Request, path fspiop.Path) bool {
+func isBulkExpiry(s *Server, r *http.Request, path fspiop.Path) bool {
 	return r.Method == http.MethodPut &&
 		path.Resource == fspiop.BulkTransfers &&
 		FromHub(s.HubIDs, r.Header.Get(fspiop.HeaderSource)) &&

@@ -146,7 +146,7 @@ func (h *Hub) concludeBulk(now time.Time, in incoming) *fspiop.Error {
 		if t == nil || t.bulk != b || t.final() {
 			continue
 		}
-		if result.ErrorInformation == nil && h.losesFulfilment(now, in, t) {
+		if result.ErrorInformation == nil && losesFulfilment(h, now, in, t) {
 			continue
 		}
 		if result.ErrorInformation != nil {
@@ -162,7 +162,7 @@ func (h *Hub) concludeBulk(now time.Time, in incoming) *fspiop.Error {
 }
 
 // losesFulfilment reports whether the fault LostFulfilment hits a transfer of a bulk.
-func (h *Hub) losesFulfilment(now time.Time, in incoming, t *Transfer) bool {
+func losesFulfilment(h *Hub, now time.Time, in incoming, t *Transfer) bool {
 	s := h.subjectOf(in.Message, t.Payer)
 	s.path, s.amount = "/transfers/"+t.ID, t.Amount.Amount
 	kind, _ := h.faults.decide(bulkPartKinds, s)

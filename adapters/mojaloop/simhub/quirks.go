@@ -14,7 +14,7 @@ import (
 
 // withQuirks rewrites an encoded message of the switch with the deviations of Mojaloop's services. They are the fault Quirks and not the
 // default, because a DFSP that follows the API may reject them.
-func (h *Hub) withQuirks(m Message) Message {
+func withQuirks(h *Hub, m Message) Message {
 	path, _ := fspiop.SplitPath(m.Path) // compose has checked it
 	m = m.copied()
 	uri := m.Path

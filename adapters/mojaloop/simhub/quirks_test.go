@@ -29,9 +29,9 @@ func TestQuirksOnTheWire(t *testing.T) {
 		mediaType           fspiop.Resource
 		uri, member         string
 	}{
-		"an expired bulk by default": {send: expiry, sorted: true, mediaType: "bulkTransfers", uri: "/bulkTransfers/", member: "3303"},
-		"an expired bulk":            {send: expiry, quirks: true, mediaType: "transfers", uri: "/red/bulkTransfers/", member: "3303"},
-		"a commit in ISO 20022":      {send: commit, quirks: true, iso: true, mediaType: "iso20022.transfers", uri: "/transfers/", member: "COMM"},
+		"no fault":        {send: expiry, sorted: true, mediaType: "bulkTransfers", uri: "/bulkTransfers/", member: "3303"},
+		"an expired bulk": {send: expiry, quirks: true, mediaType: "transfers", uri: "/red/bulkTransfers/", member: "3303"},
+		"ISO 20022":       {send: commit, quirks: true, iso: true, mediaType: "iso20022.transfers", uri: "/transfers/", member: "COMM"},
 		"a conversion": {
 			send: conversion, quirks: true, sorted: true, mediaType: "fxTransfers", uri: "/fxTransfers/", member: "transferState",
 		},

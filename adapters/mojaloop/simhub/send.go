@@ -204,7 +204,7 @@ func (h *Hub) post(ctx context.Context, out outgoing) *fspiop.Error {
 		return problem
 	}
 	if wire.quirks {
-		wire = h.withQuirks(wire)
+		wire = withQuirks(h, wire)
 	}
 	out.message = wire
 	address := out.to.URL + out.message.Path
