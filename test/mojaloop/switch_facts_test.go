@@ -16,7 +16,7 @@ import (
 )
 
 // withQuirks runs a test in both formats, on a switch with the deviations of Mojaloop's services. pinkbank behaves like the reference SDK.
-// payhub must accept every message, and need no operator.
+// payhub must need no operator, and accept every message except a bulk's errors, which are invalid.
 func withQuirks(t *testing.T, test func(*testing.T, *scheme)) {
 	for _, format := range []string{"fspiop", "iso20022"} {
 		hubtest.Run(t, format, func(t *testing.T) {
@@ -32,12 +32,16 @@ func withQuirks(t *testing.T, test func(*testing.T, *scheme)) {
 			s.expectExceptions(t, 0)
 			s.CheckBooks()
 			for _, e := range s.hub.Trace().Events(0) {
-				if e.What == "failed" {
+				if e.What == "failed" && !isBulkError(e) {
 					t.Errorf("payhub rejected a message: %s", e)
 				}
 			}
 		})
 	}
+}
+
+func isBulkError(e simhub.Event) bool {
+	return strings.HasPrefix(e.Path, "/bulkTransfers/") && strings.HasSuffix(e.Path, "/error")
 }
 
 // expectDelivered looks for a message in the switch's trace. code is that of the recipient's rejection, or empty.
@@ -87,6 +91,22 @@ func TestTheExpiryOfABulkThatNeverArrivedNeedsNoOperator(t *testing.T) {
 		}
 		time.Sleep(30 * time.Second)
 		s.awaitPayment(t, parts[0].TransferID, simhub.PaymentFailed, fspiop.CodeTransferExpired)
+		awaitMoney(t, s, unpaid)
+	})
+}
+
+func TestALateBulkEndsThoughTheSwitchsErrorIsInvalid(t *testing.T) {
+	withQuirks(t, func(t *testing.T, s *scheme) {
+		s.faultFirst(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPost, Resource: "bulkTransfers", Count: 1, Delay: "35s"})
+		if _, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "1")}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Minute)
+		invalid := func(e simhub.Event) bool { return isBulkError(e) && e.Code == fspiop.CodeValidation }
+		if events := s.hub.Trace().Events(0); !slices.ContainsFunc(events, invalid) {
+			t.Errorf("no error was rejected: %v", events)
+		}
+		s.awaitEnded(t, "payment-collection")
 		awaitMoney(t, s, unpaid)
 	})
 }

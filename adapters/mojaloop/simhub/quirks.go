@@ -20,6 +20,9 @@ func withQuirks(h *Hub, m Message) Message {
 	uri := m.Path
 	switch {
 	case path.Resource == fspiop.BulkTransfers:
+		if path.IsError {
+			m.Body = withStackTrace(m.Body)
+		}
 		m.Body = unsorted(m.Body)
 		if m.Method == http.MethodPut {
 			uri = "/" + m.Header.Get(fspiop.HeaderDestination) + uri
@@ -38,6 +41,16 @@ func withQuirks(h *Hub, m Message) Message {
 	signed.Path = uri
 	signed.sign(h.signer())
 	return m
+}
+
+// withStackTrace gives an error the extension "cause", which is longer than the API allows.
+func withStackTrace(body []byte) []byte {
+	var e fspiop.ErrorBody
+	_ = json.Unmarshal(body, &e) // the switch has encoded it
+	cause := fspiop.Extension{Key: "cause", Value: "Error" + strings.Repeat("\n    at handler (handler.js:1:1)", 10)}
+	e.ErrorInformation.ExtensionList = &fspiop.ExtensionList{Extension: []fspiop.Extension{cause}}
+	body, _ = fspiop.Encode(e) // it has only strings
+	return body
 }
 
 // unsorted reverses the members of a JSON object. Its signature then fails at a DFSP that sorts a body before it verifies.
