@@ -136,12 +136,24 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	if p.started() && !sameLegs { // its references were used again, for other legs
 		return nil
 	}
+	if p.Terms.Ruleset().KeepsSuspense && divertedSince(p, recorded) {
+		return nil
+	}
 	p.Legs, p.Operations, p.Failure, p.Closing = recorded.Legs, recorded.Operations, recorded.Failure, recorded.Closing
 	p.Draft, p.Dropped, p.Blocked = recorded.Draft, recorded.Dropped, ""
 	adoptDue(p, recorded.Due)
 	p.requireAudit(e, e.At)
 	p.Restore.FirstAcceptedAt = recorded.History.AcceptedAt
 	return nil
+}
+
+// divertedSince reports whether money went to suspense after a restore, under the reference of a recorded credit that never reached
+// its payee. A query would confirm that reference, and the recorded legs would show the payee as paid.
+func divertedSince(p, recorded *Payment) bool {
+	if !wholeInSuspense(p) || p.first(p.Leg(PayeeLeg)) == nil {
+		return false
+	}
+	return !wholeInSuspense(recorded) && recorded.State(recorded.Leg(PayeeLeg)) != LegDone
 }
 
 // Candidates lists the operations that may have run before a restore, although the journal shows no outcome: the unresolved ones, and

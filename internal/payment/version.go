@@ -17,6 +17,8 @@ type Ruleset struct {
 	// Queues makes unsent work wait for its place until it expires. Completions wait too, a payment that has waited looks its
 	// parties up again, and an operator can decide a pending operation.
 	Queues bool
+	// KeepsSuspense keeps a recovery from undoing a diversion to suspense that came after the restore.
+	KeepsSuspense bool
 	// Cancels heeds a [SignalCancellation].
 	Cancels bool
 	// Returns has a success queried again if a callback came during its query.
@@ -43,6 +45,7 @@ var rulesets = map[RulesVersion]Ruleset{
 	CurrentRules: {
 		Cancels:          true,
 		Queues:           true,
+		KeepsSuspense:    true,
 		Returns:          true,
 		VerifiesReceipts: true,
 		LateCharges:      true,

@@ -49,6 +49,15 @@ func TestRandomFlowsKeepTheBooks(t *testing.T) {
 	}
 }
 
+// The credit of this case was open at the restore and had not run. The restored flow fails, so the money goes to suspense.
+func TestARecoveryKeepsALaterDiversionToSuspense(t *testing.T) {
+	seen := map[string]int{}
+	runCase(t, 1798516532, 3424, seen)
+	if seen["recovery"] == 0 || seen["suspense"] == 0 {
+		t.Errorf("the case no longer has a recovery and money in suspense: %v", seen)
+	}
+}
+
 // trial is one case.
 type trial struct {
 	*hub
