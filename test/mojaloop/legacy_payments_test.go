@@ -68,7 +68,7 @@ func TestConcurrentLookupsWithoutLegsPayNoOtherDFSP(t *testing.T) {
 	}
 }
 
-// One wrong fulfilment is mended by asking the scheme. While every answer has one, the payment is in doubt and its money held.
+// One wrong fulfilment is corrected by a query of the scheme. While every response has one, the payment is in doubt and its money held.
 func TestAWrongFulfilmentIsNeverSuccess(t *testing.T) {
 	hubtest.Test(t, testAWrongFulfilmentIsNeverSuccess)
 }
