@@ -3,17 +3,12 @@ package fineract
 import (
 	"context"
 	"fmt"
-	"hash/crc32"
 	"net/http"
-	"slices"
 	"sort"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/wire"
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/payment/admitted"
-	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 const (
@@ -151,61 +146,4 @@ func failed(err error) ams.Outcome[wire.Reply] {
 		return ams.NotSent[wire.Reply](err)
 	}
 	return ams.Unknown[wire.Reply](err)
-}
-
-// accountLocks serialise this process's writes to an account. Of concurrent ones, all but one lose against Fineract's optimistic lock.
-// Accounts share a slot by their hash, so there must be many more slots than writes under way to a slow Fineract.
-type accountLocks []chan struct{}
-
-func newAccountLocks() accountLocks {
-	locks := make(accountLocks, 4096)
-	for i := range locks {
-		locks[i] = make(chan struct{}, 1)
-	}
-	return locks
-}
-
-// lockLeaving gives up early enough to leave the write some time, if its payment can wait in the engine instead. A queue for one
-// account, as in a payroll, is reported as busy: it must look neither like an outage nor like a lost response.
-func (l accountLocks) lockLeaving(ctx context.Context, accounts []ams.Account, reserve time.Duration) (unlock func(), err error) {
-	deadline, bounded := ctx.Deadline()
-	if _, canWait := admitted.CallOf(ctx); !canWait || !bounded {
-		return l.lock(ctx, accounts)
-	}
-	ctx, cancel := context.WithDeadline(ctx, deadline.Add(-reserve))
-	defer cancel()
-	if unlock, err = l.lock(ctx, accounts); err != nil {
-		return nil, &sdk.Busy{Cause: amscall.ErrAccountBusy}
-	}
-	return unlock, nil
-}
-
-// lock takes its slots in their order, so that two transfers in opposite directions cannot wait for each other.
-func (l accountLocks) lock(ctx context.Context, accounts []ams.Account) (unlock func(), err error) {
-	var slots, taken []uint32
-	for _, account := range accounts {
-		slots = append(slots, crc32.ChecksumIEEE([]byte(account))%uint32(len(l)))
-	}
-	unlock = func() {
-		for _, slot := range taken {
-			<-l[slot]
-		}
-	}
-	slices.Sort(slots)
-	for _, slot := range slices.Compact(slots) {
-		select {
-		case l[slot] <- struct{}{}: // a free slot is taken even if the time to wait is over
-			taken = append(taken, slot)
-			continue
-		default:
-		}
-		select {
-		case l[slot] <- struct{}{}:
-			taken = append(taken, slot)
-		case <-ctx.Done():
-			unlock()
-			return nil, ctx.Err()
-		}
-	}
-	return unlock, nil
 }

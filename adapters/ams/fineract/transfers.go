@@ -162,16 +162,6 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	return c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.transfer(ctx, m) })
 }
 
-// locked writes to accounts while no other write of this process does.
-func (c *core) locked(ctx context.Context, accounts []ams.Account, write func() ams.Outcome[time.Time]) ams.Outcome[time.Time] {
-	unlock, err := c.locks.lockLeaving(ctx, accounts, c.options.Timeout/2)
-	if err != nil {
-		return ams.NotSent[time.Time](err)
-	}
-	defer unlock()
-	return write()
-}
-
 // transfer takes the steps of a move with the fee that was noted for it.
 func (c *core) transfer(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	return then(c.fee(ctx, steps(m)[0]), func(q quoted) ams.Outcome[time.Time] { return c.take(ctx, steps(m), q.Fee) })
