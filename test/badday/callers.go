@@ -2,6 +2,7 @@ package badday
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -31,7 +32,8 @@ type callers struct {
 }
 
 func newCallers(hub client, w *World) *callers {
-	c := &callers{schedule: schedule{client: hub}, mpesa: w.mpesa, webhooks: map[string][]webhook{}}
+	c := &callers{mpesa: w.mpesa, webhooks: map[string][]webhook{}}
+	c.client, c.minutes = hub, map[time.Duration]context.Context{}
 	c.receiver = hubtest.NewServer(w.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var event webhook
 		if json.NewDecoder(r.Body).Decode(&event) != nil {

@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
@@ -22,31 +21,6 @@ type Day struct {
 	troubles []trouble
 	// timeout is how long after the last event the payments have to end.
 	timeout time.Duration
-}
-
-// schedule runs functions at their times.
-type schedule struct {
-	client
-	began   time.Time
-	running sync.WaitGroup
-}
-
-func (s *schedule) at(offset time.Duration, do func()) {
-	s.running.Go(func() {
-		if s.sleep(time.Until(s.began.Add(offset))) {
-			do()
-		}
-	})
-}
-
-// sleep reports whether the test is still running.
-func (s *schedule) sleep(d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-s.t.Context().Done():
-		return false
-	}
 }
 
 // Begin opens the customers' accounts, registers the paybill and gives every simulator its latency.

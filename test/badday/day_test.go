@@ -31,6 +31,11 @@ func TestABadDay(t *testing.T) {
 		length := 3*time.Minute + time.Duration(payments)*time.Second/2
 		d.Traffic(payments, length)
 		d.Events(8+payments/250, length)
-		d.CloseBooks(d.End()).Expect(t)
+		for at := 15 * time.Minute; at < length; at += 15 * time.Minute {
+			d.at(at, func() { t.Logf("%v of %v have passed", at, length) })
+		}
+		score := d.End()
+		t.Logf("before the day's close: %v", score)
+		d.CloseBooks(score).Expect(t)
 	})
 }

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
 func number(query url.Values, name string, usual int) int {
@@ -24,23 +26,43 @@ func window[T any](all []T, from, limit int) []T {
 	return all[from : from+min(limit, len(all)-from)]
 }
 
+// beyond returns a test of whether an amount lies on one side of a bound. No amount is beyond an empty one.
+func beyond(text string, side int) func(money.Amount) bool {
+	bound, set := new(big.Rat).SetString(text)
+	var left, right, factor big.Int
+	return func(a money.Amount) bool {
+		if !set {
+			return false
+		}
+		left.Mul(factor.SetInt64(a.Minor), bound.Denom())
+		right.Set(bound.Num())
+		for scale, _ := a.Currency.Scale(); scale > 0; scale-- {
+			right.Mul(&right, factor.SetInt64(10))
+		}
+		return left.Cmp(&right) == side
+	}
+}
+
 // searchTransactions lists a page of an account's transactions, newest first unless sortOrder is ASC. Its offset counts pages.
 func searchTransactions(c *call) answer {
 	a, query := c.bank.byID(c.PathValue("id")), c.URL.Query()
 	if a == nil {
 		return answer{200, map[string]any{"total": 0, "content": []any{}}}
 	}
-	beyond := func(name string, amount json.Number, side int) bool {
-		bound, set := new(big.Rat).SetString(query.Get(name))
-		value, _ := new(big.Rat).SetString(string(amount))
-		return set && value.Cmp(bound) == side
+	var types []int
+	for text := range strings.SplitSeq(query.Get("types"), ",") {
+		if kind, err := strconv.Atoi(text); err == nil {
+			types = append(types, kind)
+		}
 	}
-	found := []any{}
+	below, above := beyond(query.Get("fromAmount"), -1), beyond(query.Get("toAmount"), 1)
+	found, byType := []any{}, query.Has("types")
 	for _, l := range a.lines {
-		switch day := l.at.Format(time.DateOnly); {
-		case query.Has("types") && !slices.Contains(strings.Split(query.Get("types"), ","), strconv.Itoa(l.kind)):
-		case beyond("fromAmount", decimal(l.amount), -1), beyond("toAmount", decimal(l.amount), 1):
-		case day < query.Get("fromDate"), query.Has("toDate") && day > query.Get("toDate"):
+		switch {
+		case byType && !slices.Contains(types, l.kind):
+		case below(l.amount), above(l.amount):
+		case l.at.Format(time.DateOnly) < query.Get("fromDate"):
+		case query.Has("toDate") && l.at.Format(time.DateOnly) > query.Get("toDate"):
 		default:
 			found = append(found, transaction(a, l))
 		}
