@@ -372,7 +372,7 @@ func (a *bookingAPI) claimReferences(ctx context.Context, t contract.ActionTarge
 	if err != nil {
 		return "", err
 	}
-	other, err := receipt.DeclareSynonyms(ctx, references)
+	other, err := receipt.ClaimForRow(ctx, t.Account, references)
 	if other == "" {
 		return "", err
 	}

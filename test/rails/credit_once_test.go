@@ -156,3 +156,22 @@ func TestANotificationThatRacesTheApprovalCreditsARowOnce(t *testing.T) {
 		h.expectBooks("green-1 1000.00, green-shop 7.00")
 	})
 }
+
+// The collection succeeds after the credit's checks, while that waits for notifications.
+func TestALateCollectionThatRacesTheApprovalCreditsARowOnce(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		h.adapter.respond(rejected, rejected)
+		collection := h.collect("acme", "green-shop", "7.00")
+		address := h.awaitOrder().CallbackURL
+		h.await(collection, "ABORTED")
+		action := h.request(creditShop(h.lostPaybill("BANK0001", "Paybill RCP0001"))...)
+
+		h.adapter.respond(none, `{"state":"done","providerReference":"RCP0001"}`)
+		time.AfterFunc(5*time.Second, func() { h.callBack(address) })
+		h.approveAction(action, "DONE")
+		time.Sleep(time.Minute)
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+		h.await(collection, "ABORTED")
+	})
+}

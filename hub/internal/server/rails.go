@@ -121,12 +121,12 @@ func connectRails(h *Host, e *executor.Executor) error {
 		}
 		return nil, false
 	}
-	e.CreditedBy = func(ctx context.Context, at payment.Place, receipt string, amount money.Amount) (string, error) {
+	e.ClaimReceipt = func(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error) {
 		on := opened.Find(at.Tenant, at.Rail)
 		if on == nil {
 			return "", errors.New("this node lacks the rail " + at.String())
 		}
-		return receipts.Receipt{On: on, Reference: receipt, Amount: amount}.CreditedBy(ctx)
+		return receipts.Receipt{On: on, Reference: receipt, Amount: amount}.ClaimForCollection(ctx, collection)
 	}
 	if hub := publicAddress(h); hub != "" {
 		e.CallbackURL = func(owner int64, p *payment.Payment, o *payment.Operation) string {

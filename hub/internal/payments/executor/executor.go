@@ -47,9 +47,9 @@ type Executor struct {
 	// Recount counts a refund again that has succeeded late, and reports whether its original's refunds now exceed the amount paid.
 	Recount func(ctx context.Context, refund payment.Terms) (exceeds bool, err error)
 	// Recovered returns an error while a payment that was accepted at a time must wait for the recovery after a restore.
-	Recovered  func(ctx context.Context, accepted time.Time) error
-	BookReturn BookReturn
-	CreditedBy CreditedBy
+	Recovered    func(ctx context.Context, accepted time.Time) error
+	BookReturn   BookReturn
+	ClaimReceipt ClaimReceipt
 	// WhyNotSend returns why the row of a batch must no longer be sent, or "".
 	WhyNotSend func(ctx context.Context, row payment.Terms) (string, error)
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.

@@ -9,13 +9,13 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// CreditedBy returns the id of the incoming payment that has the money of a rail's receipt, or "".
-type CreditedBy func(ctx context.Context, at payment.Place, receipt string, amount money.Amount) (string, error)
+// ClaimReceipt returns the id of the payment that gets the money of a rail's receipt: the collection, unless another one has come first.
+type ClaimReceipt func(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
 
 // verifyCollection is verify for a collection that has failed. If it succeeds late, operators may have credited its money from a
 // statement meanwhile. That payment then keeps the money, and this one stays ABORTED.
 func verifyCollection(ctx context.Context, d *delivery, o *payment.Operation, answer rail.Result) *payment.Result {
-	if answer.State != rail.Done || d.CreditedBy == nil {
+	if answer.State != rail.Done || d.ClaimReceipt == nil {
 		return d.verify(o, answer)
 	}
 	p := d.payment
@@ -23,12 +23,12 @@ func verifyCollection(ctx context.Context, d *delivery, o *payment.Operation, an
 	if o.Notice != nil {
 		receipt = cmp.Or(o.Notice.Receipt, receipt)
 	}
-	other, err := d.CreditedBy(ctx, p.PlaceOf(o), receipt, p.Leg(o.Leg).Amount)
+	other, err := d.ClaimReceipt(ctx, p.PlaceOf(o), p.Terms.TransactionID, receipt, p.Leg(o.Leg).Amount)
 	if err != nil {
 		d.warn("the receipt of a late collection cannot be checked", "error", err)
 		return nil
 	}
-	if other == "" || other == p.Terms.TransactionID {
+	if other == p.Terms.TransactionID {
 		return d.verify(o, answer)
 	}
 	d.warn("a failed collection has succeeded late, and an incoming payment already has its money", "creditedBy", other)

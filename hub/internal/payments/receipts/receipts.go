@@ -39,8 +39,8 @@ func (r Receipt) Key(ctx context.Context) (sdk.OnceKey, error) {
 	return sdk.OnceKey{Tenant: tenant, API: journal.APICollection, Key: id}, nil
 }
 
-// CreditedBy returns the id of the incoming payment that has the money, under this reference or a synonym; "" if there is none.
-func (r Receipt) CreditedBy(ctx context.Context) (string, error) {
+// creditedBy returns the id of the incoming payment that has the money, under this reference or a synonym; "" if there is none.
+func (r Receipt) creditedBy(ctx context.Context) (string, error) {
 	r, err := r.Canonical(ctx)
 	if err != nil {
 		return "", err
@@ -48,7 +48,7 @@ func (r Receipt) CreditedBy(ctx context.Context) (string, error) {
 	return r.ownPayment(ctx)
 }
 
-// ownPayment is CreditedBy without synonyms.
+// ownPayment is creditedBy without synonyms.
 func (r Receipt) ownPayment(ctx context.Context) (string, error) {
 	var view sdk.InstanceView
 	key, err := r.Key(ctx)

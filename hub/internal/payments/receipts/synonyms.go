@@ -15,14 +15,14 @@ import (
 // StartTimeout bounds the time from a call of [Receipt.Canonical] to the start of the payment.
 const StartTimeout = 10 * time.Second
 
-// entrySynonym names the only entry in the register of a synonym.
+// entrySynonym names the entry that makes a reference a synonym.
 const entrySynonym = "receipt"
 
 type synonymEntry struct {
 	Receipt string `json:"providerReference"`
 }
 
-func (r Receipt) synonymRegister() register.Register {
+func (r Receipt) register() register.Register {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %s", r.On.Place.Rail, r.Reference, r.Amount))
 	key := sdk.OnceKey{Tenant: r.On.Place.Tenant, API: "receipt.synonym", Key: fmt.Sprintf("%x", sum[:16])}
 	return register.Register{Engine: r.On.Engine, Key: key}
@@ -30,7 +30,7 @@ func (r Receipt) synonymRegister() register.Register {
 
 // Canonical returns the receipt of which this one is a declared synonym, or else this one.
 func (r Receipt) Canonical(ctx context.Context) (Receipt, error) {
-	entries, err := r.synonymRegister().Read(ctx)
+	entries, err := r.register().Read(ctx)
 	i := slices.IndexFunc(entries, func(e sdk.JournalEntry) bool { return e.Name == entrySynonym })
 	if i < 0 {
 		return r, err
@@ -44,9 +44,9 @@ func (r Receipt) Canonical(ctx context.Context) (Receipt, error) {
 	return r, err
 }
 
-// DeclareSynonyms makes a report under any of a row's references a repeat of this receipt, because only the provider knows which of
+// declareSynonyms makes a report under any of a row's references a repeat of this receipt, because only the provider knows which of
 // them its notification has. The first declaration of a reference stands. If a notification has come first, it returns that one's payment.
-func (r Receipt) DeclareSynonyms(ctx context.Context, references []string) (creditedBy string, err error) {
+func (r Receipt) declareSynonyms(ctx context.Context, references []string) (creditedBy string, err error) {
 	var synonyms []Receipt
 	entry := sdk.Append{Name: entrySynonym, Variables: synonymEntry{r.Reference}, Unique: true}
 	for _, reference := range references {
@@ -54,7 +54,7 @@ func (r Receipt) DeclareSynonyms(ctx context.Context, references []string) (cred
 			continue
 		}
 		synonym := Receipt{On: r.On, Reference: reference, Amount: r.Amount}
-		if err := synonym.synonymRegister().Append(ctx, entry); err != nil {
+		if err := synonym.register().Append(ctx, entry); err != nil {
 			return "", err
 		}
 		synonyms = append(synonyms, synonym)
