@@ -2,13 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"log/slog"
-	"os"
-
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
 // measureReplicatedPayments makes Fineract payments on three nodes with three replicas of three partitions, and on one node with three
@@ -40,32 +34,4 @@ func (b *bench) payOnCluster(ctx context.Context, size int) (result, error) {
 	return b.payInALoop(ctx, n, fmt.Sprintf("replicated-%d", size), core.ownAccounts)
 }
 
-const (
-	allRoles    = "[engine, gateway, hub, connectors]"
-	bothTenants = "[" + bank.PayerTenant + ", " + bank.PayeeTenant + "]"
-)
-
-// withLedgers runs a load while this process serves the jobs of the nodes' account systems.
-func (b *bench) withLedgers(ctx context.Context, n nodes, load variant) (p result, err error) {
-	folder, err := os.MkdirTemp(b.folder, "bank-")
-	if err != nil {
-		return p, err
-	}
-	defer os.RemoveAll(folder)
-	var gateways []*sdk.Client
-	for _, s := range n {
-		gateway, err := sdk.Dial(s.addresses["grpc"])
-		if err != nil {
-			return p, err
-		}
-		defer gateway.Close()
-		gateways = append(gateways, gateway)
-	}
-	ledgers, err := bank.Open(ctx, folder)
-	if err != nil {
-		return p, err
-	}
-	defer func() { err = errors.Join(err, ledgers.Close()) }()
-	ledgers.Serve(gateways, slog.New(slog.DiscardHandler))
-	return load()
-}
+const allRoles = "[engine, gateway, hub, connectors]"

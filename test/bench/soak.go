@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/payhub/payhub/internal/sim/chaos/bank"
 	"github.com/payhub/payhub/test/kafka"
 )
 
@@ -18,7 +17,7 @@ type sample struct {
 	memory, disk float64
 }
 
-// measureSoak runs local payments at half the capacity of three nodes that export to Kafka. Idempotency keys and snapshots expire
+// measureSoak runs Fineract payments at half the capacity of three nodes that export to Kafka. Idempotency keys and snapshots expire
 // within one window, so that the state can reach its plateau. It compares the last third of the run with the middle third.
 func measureSoak(ctx context.Context, b *bench) error {
 	broker, err := kafka.Start(ctx)
@@ -27,20 +26,23 @@ func measureSoak(ctx context.Context, b *bench) error {
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
 	window := max(b.window(b.soak)/soakWindows, time.Second).Round(time.Second)
-	n, err := b.startExporting(ctx, broker.Address, "soak", "--roles", "[engine, gateway, hub]", "--hub.tenants", bothTenants,
+	core, err := startFineract(payers, 0)
+	if err != nil {
+		return err
+	}
+	defer core.Close()
+	n, err := b.startExporting(ctx, broker.Address, "soak", "--roles", allRoles, "--hub.tenants", core.tenants(),
 		"--engine.idempotency.retention", window.String(), "--engine.snapshot.interval", window.String())
 	if err != nil {
 		return err
 	}
 	defer n.end()
-	var samples []sample
-	c := n.newPayer(to(bank.PayeePhone))
-	capacity, err := b.withLedgers(ctx, n, func() (capacity result, err error) {
-		if capacity, err = b.capacity(ctx, n, c); err == nil {
-			samples, err = b.sampleSoak(ctx, n, c, work{servers: n.processes(), rate: int(capacity.perSecond / 2), window: window})
-		}
-		return capacity, err
-	})
+	c := n.newPayer(core.ownAccounts)
+	capacity, err := b.capacity(ctx, n, c)
+	if err != nil {
+		return err
+	}
+	samples, err := b.sampleSoak(ctx, n, c, work{servers: n.processes(), rate: int(capacity.perSecond / 2), window: window})
 	if err != nil {
 		return err
 	}
