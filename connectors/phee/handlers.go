@@ -10,7 +10,7 @@ package phee
 import (
 	"context"
 
-	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/phee/ams"
 	"github.com/payhub/payhub/connectors/phee/channel"
 	"github.com/payhub/payhub/connectors/phee/gsma"

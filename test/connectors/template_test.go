@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk/template"

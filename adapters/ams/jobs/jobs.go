@@ -5,6 +5,8 @@
 // no trustworthy answer comes, the system is asked for the status of that key before anything is sent again; what is still not
 // known then is answered as unknown, for the flow to find out. What was never sent is tried again. What was refused is an
 // ordinary answer, for the flow to branch on.
+//
+// Deprecated: Only flows without legs need this. Write a flow with money tasks, for which the hub calls each [ams.System] itself.
 package jobs
 
 import (

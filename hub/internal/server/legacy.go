@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/internal/payments/restored"

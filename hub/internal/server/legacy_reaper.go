@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/phee/gsma"
