@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -96,7 +97,8 @@ func (a *placeAPI) requestMove(r *request) (any, error) {
 		return nil, err
 	}
 	at := payment.Place{Tenant: r.PathValue("tenant"), Rail: body.Rail}
-	if a.directory.Find(at) == nil {
+	place := a.directory.Find(at)
+	if place == nil {
 		return nil, refuse(http.StatusNotFound, "see payhub place list", "there is no place %q", short(at.String()))
 	}
 	identity, err := a.directory.Current(r.Context(), at)
@@ -109,8 +111,8 @@ func (a *placeAPI) requestMove(r *request) (any, error) {
 		kind: contract.ActionConfirmMove, reason: body.Reason,
 		targets: []contract.ActionTarget{{Tenant: at.Tenant, Rail: at.Rail}},
 		details: contract.ActionDetails{Identity: identity},
-		effect: fmt.Sprintf("the open payments of %s continue at the system that is configured now; "+
-			"if that is not the same system, they can debit or credit the wrong customers", at),
+		effect: fmt.Sprintf("the open payments of %s continue at %s; "+
+			"if that is not the same system, they can debit or credit the wrong customers", at, cmp.Or(place.Host, "the configured system")),
 	})
 }
 

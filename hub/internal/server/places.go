@@ -39,7 +39,7 @@ func systemPlace(h *Host, t config.Tenant) *places.Place {
 	at, kind := payment.Place{Tenant: t.ID}, cmp.Or(t.AccountSystem.Kind, "ledger")
 	identity := places.Identity(kind, t.AccountSystem.URL, t.AccountSystem.Tenant)
 	return &places.Place{
-		Place: at, Kind: kind, Gate: newGate(h, at),
+		Place: at, Kind: kind, Host: places.HostOf(t.AccountSystem.URL), Gate: newGate(h, at),
 		Identify: func(ctx context.Context) (string, error) {
 			if kind != "ledger" {
 				return identity, nil

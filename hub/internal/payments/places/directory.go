@@ -16,6 +16,8 @@ import (
 type Place struct {
 	payment.Place
 	Kind string
+	// Host tells an approver which server this node would call. It may be empty.
+	Host string
 	Gate *gate.Gate
 	// Identify returns what [Identity] gives for the system that this node would call.
 	Identify func(ctx context.Context) (string, error)

@@ -25,6 +25,15 @@ func Identity(kind, address, account string) string {
 	return hex.EncodeToString(sum[:5])
 }
 
+// HostOf returns the host and port of an address, or "". The rest of an address may contain a secret.
+func HostOf(address string) string {
+	parsed, err := url.Parse(address)
+	if err != nil {
+		return ""
+	}
+	return parsed.Host
+}
+
 // The names of the entries in a place's register of identities. That of a move is followed by the id of the operator's action.
 const (
 	entryOriginal = "original"

@@ -23,7 +23,7 @@ func OfRail(c *Configured, hub string) *Place {
 	}
 	identity := Identity(c.Kind, address, account)
 	return &Place{
-		Place: c.Place, Kind: c.Kind, Gate: c.Gate, rail: c,
+		Place: c.Place, Kind: c.Kind, Host: HostOf(address), Gate: c.Gate, rail: c,
 		Identify: func(context.Context) (string, error) { return identity, nil },
 		Probe:    func(ctx context.Context) gate.Response { return probeRail(ctx, c, hub) },
 	}
