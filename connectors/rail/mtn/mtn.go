@@ -45,7 +45,7 @@ type Credentials struct {
 
 // Rail is MTN MoMo.
 type Rail struct {
-	host                     string
+	url, host                string
 	nameLookup               bool
 	collection, disbursement *product // nil without credentials
 }
@@ -56,7 +56,7 @@ func New(s Settings, client *http.Client) (*Rail, error) {
 	if err != nil || base.Host == "" || s.Environment == "" {
 		return nil, errors.New("url and environment are required, such as https://proxy.momoapi.mtn.com and mtnuganda")
 	}
-	r := &Rail{host: base.Host, nameLookup: s.NameLookup}
+	r := &Rail{url: s.URL, host: base.Host, nameLookup: s.NameLookup}
 	if r.collection, err = newProduct("collection", s, s.Collection, client); err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func New(s Settings, client *http.Client) (*Rail, error) {
 
 // Identity implements rail.Identifier.
 func (r *Rail) Identity() (address, account string) {
-	return r.host, cmp.Or(r.disbursement, r.collection).environment
+	return r.url, cmp.Or(r.disbursement, r.collection).environment
 }
 
 // Capabilities implements rail.Rail.
