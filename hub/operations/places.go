@@ -110,7 +110,7 @@ func (a *placeAPI) requestMove(r *request) (any, error) {
 	return a.perform(r, plan{
 		kind: contract.ActionConfirmMove, reason: body.Reason,
 		targets: []contract.ActionTarget{{Tenant: at.Tenant, Rail: at.Rail}},
-		details: contract.ActionDetails{Identity: identity},
+		details: contract.ActionDetails{Identity: identity, Reference: place.Host},
 		effect: fmt.Sprintf("the open payments of %s continue at %s; "+
 			"if that is not the same system, they can debit or credit the wrong customers", at, cmp.Or(place.Host, "the configured system")),
 	})

@@ -66,7 +66,9 @@ func TestOpenPayoutsWaitUntilTheMoveOfTheirRailIsConfirmed(t *testing.T) {
 		h.moveRail()
 		h.onRail("resume", "acme")
 		action := h.request("place", "confirm-move", "greenbank/acme")
-		h.expectAt("/api/v1/actions/"+action, "continue at 127.0.0.1:")
+		if shown := h.run("action", "show", action); !strings.Contains(shown, "127.0.0.1:") {
+			t.Errorf("the approver does not see the new host: %s", shown)
+		}
 		time.Sleep(2 * time.Minute)
 		if orders, queries := h.adapter.seen(); len(orders)+queries > 0 {
 			t.Fatalf("the new server got %+v and %d queries", orders, queries)
