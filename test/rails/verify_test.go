@@ -2,7 +2,10 @@ package rails
 
 import (
 	"fmt"
+	"io"
 	"net/http"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,4 +53,40 @@ func TestVerificationsContinueWhenTheRailIsResumedAfterALockedCredential(t *test
 		time.Sleep(time.Minute)
 		h.expectAt("/api/v1/transfers?state=COMMITTED", `"kind":"incoming"`)
 	})
+}
+
+// The payout then takes its next rail, so no further request to M-PESA starts the queries again.
+func TestALateCredentialFailureDoesNotUndoAResumption(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		provider, first := mpesaRail(t, 0, `, verifyConfirmations: true, pullFrom: "2100-01-01T00:00:00Z"`)
+		_, second := mtnRail(t, 10, "")
+		provider.CallBackThrough(lateLock{})
+		h := startKenya(t, 10, first+", "+second, `, routes: [{prefix: "2547", rails: [mpesa, mtn]}]`)
+		h.onRail("register", "mpesa")
+		wage := h.payWage("", "254700000000", 10)
+		time.Sleep(time.Second)
+		h.onRail("pause", "mpesa")
+		h.onRail("resume", "mpesa")
+		provider.PayBill("254700000000", "loan-7", 10, false)
+		h.await(wage, "COMMITTED")
+
+		provider.PayBill("254700000000", "loan-7", 20, false)
+		h.expectBooks("green-1 1000.00, loan-7 30.00")
+	})
+}
+
+// lateLock delays the result of each payout, and gives it the code of a locked credential.
+type lateLock struct{}
+
+func (lateLock) RoundTrip(r *http.Request) (*http.Response, error) {
+	if !strings.HasSuffix(r.URL.Path, "/result") {
+		return http.DefaultTransport.RoundTrip(r)
+	}
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, err
+	}
+	time.Sleep(20 * time.Second)
+	locked := regexp.MustCompile(`"ResultCode":[^,}]+`).ReplaceAllString(string(body), `"ResultCode":8006`)
+	return http.Post(r.URL.String(), "application/json", strings.NewReader(locked))
 }

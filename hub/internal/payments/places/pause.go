@@ -119,6 +119,7 @@ func (c *Configured) halt(ctx context.Context, reason string, sent time.Time) {
 	defer cancel()
 	state, err := c.readPause(ctx)
 	if err == nil && (state.pause != nil || sent.Before(state.resumedAt)) {
+		c.pause.announced.Store(0) // the rail has read the result too, and may have stopped its queries again
 		return
 	}
 	pause := Pause{Reason: reason, PayoutsOnly: true, At: c.Now()}
