@@ -56,6 +56,8 @@ var cases = []dayCase{
 		d.inject(sim.Fault{Kind: darajasim.InternalError, Target: "mpesa/payout"}, 0, 20*second)
 		d.stream(toMPESA, 5, second, 10*second)
 	}},
+	{name: "status-queries-down", play: statusQueriesDown, leastCommitted: 100},
+	{name: "fallback-without-float", play: fallbackWithoutFloat, leastCommitted: 100},
 	{name: "missing-permission", play: missingPermission},
 	{name: "over-the-float", play: func(d *Day, _ *devHub) {
 		d.world.mpesa.TopUp(10_000 - ample)

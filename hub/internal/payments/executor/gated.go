@@ -185,6 +185,7 @@ func (g gated) query(ctx context.Context, o *payment.Operation) rail.Result {
 		return answer
 	}
 	call := g.read(laneQuery, o.Reference)
+	call.Kind = "query of " + string(o.Kind)
 	call.Invited = o.Decision != nil // a decision counts only after a real query
 	slot, wait := g.enter(ctx, call)
 	if wait != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -18,7 +19,12 @@ func (d *delivery) lookUp(ctx context.Context, l payment.Leg) lookedUp {
 		return d.placeAt(l.Place).lookUp(ctx, &l)
 	}
 	last := lookedUp{Result: rail.Result{State: rail.Rejected}}
+	payout := gate.Call{Effect: gate.Begin, Kind: string(payment.Payout), Amount: l.Amount}
 	for _, l.Rail = range d.payment.Terms.Route {
+		earlierMayRecover := last.State != rail.Rejected
+		if earlierMayRecover && d.gateOf(l.Place).Hinders(payout) { // a route never goes back
+			continue
+		}
 		answer := d.placeAt(l.Place).lookUp(ctx, &l)
 		if answer.State == rail.Done || answer.pending > 0 || answer.Busy {
 			answer.Rail = l.Rail

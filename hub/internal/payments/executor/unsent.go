@@ -171,7 +171,10 @@ func (u unsent) hasOtherRail(ctx context.Context) bool {
 	}
 	return slices.ContainsFunc(payment.LaterRails(u.payment, u.o), func(id string) bool {
 		other := u.placeAt(payment.Place{Tenant: u.at.at.Tenant, Rail: id})
-		works := other.adapter != nil && !other.gate.Down() && !other.payoutsPaused(ctx)
+		if other.gate.Down() || other.gate.Hinders(other.sending(u.o)) {
+			return false
+		}
+		works := other.adapter != nil && !other.payoutsPaused(ctx)
 		return works && checkFit(ctx, u.delivery, u.payment.Leg(u.o.Leg), id) == railFits
 	})
 }

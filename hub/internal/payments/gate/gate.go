@@ -34,7 +34,7 @@ type Call struct {
 	// Accepted is when the payment was accepted. Single payments go before batch rows, and then the oldest goes first.
 	Accepted time.Time
 	Batch    bool
-	// Kind and Amount are what a shortage can hold back.
+	// Kind and Amount are what a shortage or a partial outage can hold back.
 	Kind   string
 	Amount money.Amount
 	// Invited is true if the call has had its turn, possibly on another node. It is admitted even if no slot is free.
@@ -123,7 +123,7 @@ func (g *Gate) Enter(ctx context.Context, call Call) (*Slot, *Wait) {
 // obstacle returns what holds a call back even if a slot is free; nil if nothing does.
 func (g *Gate) obstacle(call Call) *Wait {
 	now := g.now()
-	if !g.health.admits(call.Effect, now) {
+	if !g.health.admits(call, now) {
 		return &Wait{Reason: "it is down: " + g.health.lastError}
 	}
 	if !g.kinds.admits(call, now) {
@@ -133,6 +133,20 @@ func (g *Gate) obstacle(call Call) *Wait {
 		return &Wait{Reason: s.reason}
 	}
 	return nil
+}
+
+// Hinders reports whether a partial outage, a shortage or the last balance stands against a call, even if it could go out as a trial.
+func (g *Gate) Hinders(call Call) bool {
+	if g == nil {
+		return false
+	}
+	if g.Lacks(call.Amount) {
+		return true
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := g.now()
+	return g.kinds[call.Kind].isDown(now) || g.shortages.covering(call, now) != nil
 }
 
 func (g *Gate) take(l *lane, call Call) *Slot {

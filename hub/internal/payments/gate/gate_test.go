@@ -107,7 +107,7 @@ func TestAnOutage(t *testing.T) {
 		})
 		g.bringDown()
 		time.Sleep(50 * time.Second)
-		if g.admits(payout("b")) || !g.Refuses() {
+		if g.admits(payout("b")) || !g.Refuses(payout("b")) {
 			t.Error("a payout is risked although the reads fail")
 		}
 		time.Sleep(15 * time.Second)
@@ -136,7 +136,7 @@ func TestAnOutage(t *testing.T) {
 	withGate(t, "without a read, one payment at a time is the probe", func(t *testing.T, g fixture) {
 		g.bringDown()
 		time.Sleep(time.Minute)
-		if first, second := g.Refuses(), g.Refuses(); first || !second {
+		if first, second := g.Refuses(payout("b")), g.Refuses(payout("b")); first || !second {
 			t.Errorf("two new payments are refused: %t, %t", first, second)
 		}
 		if taken := g.fill(); len(taken) != 1 {

@@ -40,8 +40,9 @@ type health struct {
 type streak struct {
 	failures int
 	// suspects are the payments that have failed. Each counts once, so that one bad payment cannot take its place down.
-	suspects   []string
-	sendFailed bool
+	suspects []string
+	// failedKinds are the kinds of the sends that have failed.
+	failedKinds []string
 
 	// The other fields count once the streak has made the place down.
 	downSince time.Time
@@ -59,19 +60,21 @@ func (h *health) onTrial(now time.Time) bool {
 	return !h.downSince.IsZero() && now.Sub(h.lastErrorAt) < rareTrialEvery
 }
 
-func (h *health) trialInterval() time.Duration {
-	if h.readsFail {
+// trialInterval is short for a kind that has not failed at a rail, because providers serve queries, payouts and prompts separately.
+func (h *health) trialInterval(call Call) time.Duration {
+	mayWork := call.OnRail && !slices.Contains(h.failedKinds, call.Kind)
+	if h.readsFail && !mayWork {
 		return rareTrialEvery
 	}
 	return trialEvery
 }
 
-func (h *health) admits(effect Effect, now time.Time) bool {
+func (h *health) admits(call Call, now time.Time) bool {
 	switch {
 	case !h.down:
 		return true
-	case effect == Begin:
-		return now.Sub(h.triedAt) >= h.trialInterval()
+	case call.Effect == Begin:
+		return now.Sub(h.triedAt) >= h.trialInterval(call)
 	}
 	return now.Sub(h.probedAt) >= probeEvery
 }
@@ -87,7 +90,7 @@ func (h *health) noteTrial(effect Effect, now time.Time) {
 }
 
 func (h *health) succeed(effect Effect, now time.Time) {
-	if effect != Read || !h.sendFailed {
+	if effect != Read || len(h.failedKinds) == 0 {
 		h.streak = streak{}
 	}
 	h.readsFail = false
@@ -97,6 +100,9 @@ func (h *health) succeed(effect Effect, now time.Time) {
 }
 
 func (h *health) fail(call Call, response Response, now time.Time) {
+	if call.Effect != Read && !slices.Contains(h.failedKinds, call.Kind) {
+		h.failedKinds = append(h.failedKinds, call.Kind)
+	}
 	if response == Failed {
 		if slices.Contains(h.suspects, call.Payment) {
 			return
@@ -104,7 +110,6 @@ func (h *health) fail(call Call, response Response, now time.Time) {
 		h.suspects = keepLatest(h.suspects, call.Payment, maxSuspects)
 	}
 	h.failures++
-	h.sendFailed = h.sendFailed || call.Effect != Read
 	if h.down || h.failures < downAfter {
 		return
 	}
@@ -167,9 +172,9 @@ func (g *Gate) RecoveredSince(then time.Time) bool {
 	return g.health.recoveredAt.After(then)
 }
 
-// Refuses reports whether a new payment that needs the place should be refused. Now and then it lets one in, because a place that
+// Refuses reports whether a new payment that needs a call should be refused. Now and then it lets one in, because a place that
 // has no working probe and no backlog would otherwise stay down for ever.
-func (g *Gate) Refuses() bool {
+func (g *Gate) Refuses(call Call) bool {
 	if g == nil {
 		return false
 	}
@@ -179,7 +184,7 @@ func (g *Gate) Refuses() bool {
 	if !h.down || now.Sub(h.downSince) < refuseAfter {
 		return false
 	}
-	if h.admits(Begin, now) && now.Sub(h.invitedAt) >= h.trialInterval() {
+	if h.admits(call, now) && now.Sub(h.invitedAt) >= h.trialInterval(call) {
 		h.invitedAt = now
 		return false
 	}

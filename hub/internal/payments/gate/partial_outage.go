@@ -5,11 +5,11 @@ import "time"
 // kindTrialEvery is how often one operation goes out although its kind is down. Each trial risks an unknown outcome.
 const kindTrialEvery = 20 * time.Second
 
-// partialOutages finds a kind of operation that fails while others succeed, such as a provider's prompts. Each success of another
-// kind ends the place's own streak, so the place would never be down, and every new prompt would end in doubt.
+// partialOutages finds a kind of call that fails while others succeed, such as a provider's prompts or its status queries. With much
+// other traffic the place would never be down, and every new prompt would end in doubt. With little, it would be down for all.
 type partialOutages map[string]*kindStreak
 
-// kindStreak is a run of failed sends of one kind.
+// kindStreak is a run of failed calls of one kind.
 type kindStreak struct {
 	failures int
 	// othersWork is true once a send of another kind has succeeded during the run.
@@ -42,21 +42,34 @@ func (p partialOutages) noteTrial(call Call, now time.Time) {
 }
 
 func (p partialOutages) succeed(call Call) {
-	if call.Effect == Read {
-		return
-	}
 	delete(p, call.Kind)
-	for _, s := range p {
-		s.othersWork = true
+	if call.Effect != Read {
+		p.tellOthers(call.Kind, true)
+	}
+}
+
+func (p partialOutages) tellOthers(kind string, works bool) {
+	for other, s := range p {
+		if other != kind {
+			s.othersWork = works
+		}
 	}
 }
 
 // fail counts a failure, and reports whether it concerns only its kind. An account system can always give the outcome of a
 // request, so its failures need no such care.
 func (p partialOutages) fail(call Call, now time.Time) (onlyItsKind bool) {
-	if !call.OnRail || call.Effect != Begin {
+	if !call.OnRail || call.Kind == "" {
 		return false
 	}
+	if call.Effect != Repeat { // the copies of one bad request must not hold back its kind
+		p.count(call, now)
+	}
+	s := p[call.Kind]
+	return s.isDown(now) && s.othersWork
+}
+
+func (p partialOutages) count(call Call, now time.Time) {
 	s := p[call.Kind]
 	if s == nil || now.Sub(s.failedAt) >= rareTrialEvery {
 		s = &kindStreak{}
@@ -67,5 +80,7 @@ func (p partialOutages) fail(call Call, now time.Time) (onlyItsKind bool) {
 	if s.othersWork && s.failures >= downAfter {
 		s.nextTrial = now.Add(kindTrialEvery)
 	}
-	return s.isDown(now)
+	if call.Effect == Begin && s.failures == downAfter { // the outage may have spread to the whole place
+		p.tellOthers(call.Kind, false)
+	}
 }

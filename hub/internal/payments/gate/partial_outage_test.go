@@ -1,6 +1,7 @@
 package gate_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -8,10 +9,13 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 )
 
+func onRail(kind string, effect gate.Effect, id string) gate.Call {
+	return gate.Call{Payment: id, Ticket: id, Lane: kind, Kind: kind, Effect: effect, OnRail: true}
+}
+
+func prompt(id string) gate.Call { return onRail("collect", gate.Begin, id) }
+
 func TestAKindThatFailsWhileOthersSucceed(t *testing.T) {
-	prompt := func(id string) gate.Call {
-		return gate.Call{Payment: id, Ticket: id, Lane: "collect", Kind: "collect", Effect: gate.Begin, OnRail: true}
-	}
 	withGate(t, "waits alone, with a trial now and then", func(t *testing.T, g fixture) {
 		for i := range 3 {
 			g.call(prompt(fmt.Sprint(i)), gate.Unavailable)
@@ -32,4 +36,32 @@ func TestAKindThatFailsWhileOthersSucceed(t *testing.T) {
 			t.Errorf("prompts still wait after one has succeeded: %+v", g.Status())
 		}
 	})
+}
+
+func TestAKindThatFailsOnAQuietRail(t *testing.T) {
+	for _, failing := range []gate.Call{onRail("payout", gate.Begin, "a"), onRail("query of payout", gate.Read, "a")} {
+		withGate(t, failing.Kind, func(t *testing.T, g fixture) {
+			go g.Watch(t.Context(), func(context.Context) gate.Response { return gate.Unavailable })
+			failThrice := func(call gate.Call) {
+				for range 3 {
+					g.call(call, gate.Unavailable)
+				}
+			}
+			failThrice(failing)
+			time.Sleep(10 * time.Second)
+			if g.Refuses(prompt("trial")) || !g.admits(prompt("trial")) {
+				t.Fatal("no prompt is tried, although none has failed")
+			}
+			g.call(prompt("trial"), gate.Responded)
+			failThrice(failing)
+			if g.Down() || g.Status().State != gate.StateDown {
+				t.Fatalf("prompts should go on, and the rail should be shown as down: %+v", g.Status())
+			}
+			failThrice(prompt("new"))
+			time.Sleep(time.Minute)
+			if !g.Refuses(prompt("new")) {
+				t.Error("a prompt is risked although prompts and reads fail")
+			}
+		})
+	}
 }

@@ -56,7 +56,7 @@ func (d *Directory) Gate(at payment.Place) *gate.Gate {
 // Available returns an error if a new payment has no way past the places that are down. Its caller reads the text.
 func (d *Directory) Available(t payment.Terms) error {
 	for _, tenant := range slices.Compact([]string{t.Tenant, t.PayeeTenant}) {
-		if d.Gate(payment.Place{Tenant: tenant}).Refuses() {
+		if d.Gate(payment.Place{Tenant: tenant}).Refuses(gate.Call{Effect: gate.Begin}) {
 			return fmt.Errorf("the account system of %s is down", tenant)
 		}
 	}
@@ -64,8 +64,12 @@ func (d *Directory) Available(t payment.Terms) error {
 	if len(rails) == 0 {
 		rails = []string{cmp.Or(t.PayerRail, t.PayeeRail)}
 	}
+	send := gate.Call{Effect: gate.Begin, OnRail: true, Kind: string(payment.Payout)}
+	if t.PayerRail != "" {
+		send.Kind = string(payment.Collect)
+	}
 	for _, id := range rails {
-		if id == "" || !d.Gate(payment.Place{Tenant: t.Owner(), Rail: id}).Refuses() {
+		if id == "" || !d.Gate(payment.Place{Tenant: t.Owner(), Rail: id}).Refuses(send) {
 			return nil
 		}
 	}
