@@ -131,6 +131,7 @@ var cases = []dayCase{
 }
 
 var largeCases = []dayCase{
+	{name: "small-top-ups", play: smallTopUps, leastCommitted: 100},
 	{name: "busy-account", play: busyAccount, leastCommitted: 100},
 	{name: "two-busy-accounts", play: twoBusyAccounts, leastCommitted: 100},
 	{name: "hanging-batches", play: func(d *Day, _ *devHub) {

@@ -3,6 +3,7 @@ package executor
 import (
 	"cmp"
 	"context"
+	"hash/crc32"
 	"slices"
 	"time"
 
@@ -158,9 +159,20 @@ func (u unsent) keepWaiting(ctx context.Context, wait gate.Wait) *payment.Result
 	if u.Now >= expiresAt {
 		return u.expire(wait.Reason)
 	}
-	wait.For = cmp.Or(wait.For, pollPause(u.delivery, u.o.ParkedAt, expiresAt))
+	wait.For = cmp.Or(wait.For, u.spread(pollPause(u.delivery, u.o.ParkedAt, expiresAt)))
 	u.delays.add(u.at.at, u.at.sending(u.o), wait)
 	return nil
+}
+
+// spread gives each payout that waits for float its own pace, between half a pause and one and a half. Otherwise a small top-up would
+// release all of them at once, and each would lose an attempt before the first rejection holds back the rest.
+func (u unsent) spread(pause time.Duration) time.Duration {
+	if rejected, _ := payment.Shortage(u.payment, u.o); rejected == nil {
+		return pause
+	}
+	const steps = 1000
+	step := crc32.ChecksumIEEE([]byte(u.o.Reference)) % steps
+	return pause/2 + pause/steps*time.Duration(step)
 }
 
 // hasOtherRail reports whether a later rail of the route could take the payout now. A route never goes back, so a payout leaves its
