@@ -24,25 +24,19 @@ func newAccountLocks() accountLocks {
 	return locks
 }
 
-// locked writes to accounts while no other write of this process does.
+// locked writes to accounts while no other write of this process does. If its payment can wait in the engine instead, it gives up early
+// enough to leave the write some time. A queue for one account, as in a payroll, is then reported as busy: it must look neither like
+// an outage nor like a lost response.
 func (c *core) locked(ctx context.Context, accounts []ams.Account, write func() ams.Outcome[time.Time]) ams.Outcome[time.Time] {
 	deadline, bounded := ctx.Deadline()
-	if _, canWait := admitted.CallOf(ctx); canWait && bounded {
-		return c.lockedOrBusy(ctx, deadline, accounts, write)
+	if _, canWait := admitted.CallOf(ctx); !canWait || !bounded {
+		unlock, err := c.locks.lock(ctx, accounts)
+		if err != nil {
+			return ams.NotSent[time.Time](err)
+		}
+		defer unlock()
+		return write()
 	}
-	unlock, err := c.locks.lock(ctx, accounts)
-	if err != nil {
-		return ams.NotSent[time.Time](err)
-	}
-	defer unlock()
-	return write()
-}
-
-// lockedOrBusy is locked for a payment that can wait in the engine. It gives up early enough to leave the write some time. A queue for
-// one account, as in a payroll, is reported as busy: it must look neither like an outage nor like a lost response.
-func (c *core) lockedOrBusy(
-	ctx context.Context, deadline time.Time, accounts []ams.Account, write func() ams.Outcome[time.Time],
-) ams.Outcome[time.Time] {
 	busy := ams.NotSent[time.Time](&sdk.Busy{Cause: amscall.ErrAccountBusy})
 	queue, cancel := context.WithDeadline(ctx, deadline.Add(-c.options.Timeout/2))
 	defer cancel()
