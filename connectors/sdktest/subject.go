@@ -174,6 +174,9 @@ func (w *worker) Kill() {
 	w.cancel()
 }
 
+// startTimeout only detects a hang: a JVM can take over half a minute to start on a busy machine.
+const startTimeout = 2 * time.Minute
+
 // Command starts a connector as a process: a program with its arguments in a folder. It gets the Setup as environment
 // variables, must serve the gateway's jobs until SIGTERM, and print a line with the word "ready" when it does so.
 func Command(dir string, environ []string, path string, arguments ...string) func(Setup) (Process, error) {
@@ -203,9 +206,9 @@ func CommandWith(dir string, environ []string, log io.Writer, path string, argum
 		return p, nil
 	case <-p.ended:
 		return nil, fmt.Errorf("%s ended before it was ready: %w; its output:\n%s", path, p.err, watch.text())
-	case <-time.After(30 * time.Second):
+	case <-time.After(startTimeout):
 		p.Kill()
-		return nil, fmt.Errorf("%s did not print \"ready\" within 30 s; its output:\n%s", path, watch.text())
+		return nil, fmt.Errorf("%s did not print \"ready\" within %v; its output:\n%s", path, startTimeout, watch.text())
 	}
 }
 
