@@ -49,6 +49,7 @@ type placeAPI struct {
 	directory *places.Directory
 	log       *slog.Logger
 	perform   performFunc
+	now       func() time.Time
 }
 
 // listPlaces serves GET /api/v1/places.
@@ -78,7 +79,7 @@ func (a *placeAPI) backlogs(ctx context.Context) (_ map[payment.Place]ops.Backlo
 	}
 	ctx, cancel := context.WithTimeout(ctx, backlogTimeout)
 	defer cancel()
-	backlogs, partial, err := ops.Backlogs(ctx, a.store, maxCounted)
+	backlogs, partial, err := ops.Backlogs(ctx, a.store, maxCounted, a.now())
 	if err != nil {
 		a.log.Warn("the backlogs of the places cannot be read", "error", err)
 		return nil, true

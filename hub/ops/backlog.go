@@ -17,7 +17,7 @@ type Backlog struct {
 
 // Backlogs returns the backlog of each place that has one. It decodes at most limit open payments, oldest first, and partial is true
 // if there are more.
-func Backlogs(ctx context.Context, s *Store, limit int) (backlogs map[payment.Place]Backlog, partial bool, err error) {
+func Backlogs(ctx context.Context, s *Store, limit int, now time.Time) (backlogs map[payment.Place]Backlog, partial bool, err error) {
 	// The "+ 0" keeps the planner from walking all payments in the order of their start.
 	const query = `SELECT facts FROM payments WHERE kind = ? AND state IN (?, ?, ?) AND facts LIKE ?
 		ORDER BY started_at + 0, instance_key LIMIT ?`
@@ -37,7 +37,7 @@ func Backlogs(ctx context.Context, s *Store, limit int) (backlogs map[payment.Pl
 			partial = true
 			return nil
 		}
-		for at := range awaitedPlaces(p) {
+		for at := range awaitedPlaces(p, now) {
 			b := backlogs[at]
 			if b.Count == 0 {
 				b.OldestID, b.OldestAcceptedAt = p.Terms.TransactionID, time.UnixMilli(p.History.AcceptedAt).UTC()
@@ -50,15 +50,18 @@ func Backlogs(ctx context.Context, s *Store, limit int) (backlogs map[payment.Pl
 	return backlogs, partial, err
 }
 
-// awaitedPlaces returns the places at which a payment has an operation or a lookup without a result.
-func awaitedPlaces(p *payment.Payment) map[payment.Place]bool {
+// awaitedPlaces returns the places at which a payment has an operation or a lookup without a result, or its next attempt.
+func awaitedPlaces(p *payment.Payment, now time.Time) map[payment.Place]bool {
 	awaited := map[payment.Place]bool{}
 	for _, o := range p.Operations {
 		if o.Unresolved() {
 			awaited[p.PlaceOf(o)] = true
 		}
 	}
-	lookingUp := p.Draft.Since > p.Terms.ExecuteAt // a scheduled payment waits for its date, and not for a place
+	if next := payment.NextAttempt(p); next != nil {
+		awaited[p.PlaceOf(next)] = true
+	}
+	lookingUp := p.Draft.Since != 0 && now.UnixMilli() >= p.Terms.ExecuteAt // a scheduled payment waits for its date, and not for a place
 	for _, l := range p.Legs {
 		if lookingUp && !l.Checked {
 			awaited[l.Place] = true

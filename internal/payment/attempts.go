@@ -1,39 +1,101 @@
 package payment
 
-// The attempts of a payout are numbered so that a number alone gives its rail. First comes one for each rail of the route, and then
-// a block of retries on the last rail. One block for each earlier rail follows, for a payout that is pinned there. With five rails
-// the numbers still fit the two digits of a short reference.
+import "slices"
 
-// firstPinned is the number that begins the block of the rail at an index of the route.
-func firstPinned(p *Payment, index int) int { return len(p.route()) + (1+index)*maxHalts(p) }
+// The attempts of a payout are numbered so that a number alone gives its rail. The numbers go round the route, and a payout leaves out
+// those of the rails that it passes over. Under the first rules they go along the route once, and then stay on its last rail.
+const (
+	// rounds is how many attempts each rail has. With five rails the numbers still fit the two digits of a short reference.
+	rounds = 13
+	// lastRailRetries is the number of further attempts under the first rules.
+	lastRailRetries = 5
+)
 
 // attemptCount is how many numbers the payouts of a payment can have.
 func attemptCount(p *Payment) int {
-	if !p.Terms.Ruleset().Queues {
-		return firstPinned(p, 0)
+	if p.Terms.Ruleset().CircularRoutes {
+		return len(p.route()) * rounds
 	}
-	return firstPinned(p, len(p.route())-1)
+	return len(p.route()) + lastRailRetries
 }
 
-// railIndex is the position of an attempt's rail in the route.
-func railIndex(p *Payment, attempt int) int {
-	if attempt < firstPinned(p, 0) {
-		return min(attempt, len(p.route())-1)
+// railOf returns the rail of an attempt.
+func railOf(p *Payment, attempt int) string {
+	route := p.route()
+	if p.Terms.Ruleset().CircularRoutes {
+		return route[attempt%len(route)]
 	}
-	return min((attempt-firstPinned(p, 0))/maxHalts(p), len(p.route())-1)
+	return route[min(attempt, len(route)-1)]
 }
 
-// lastAttempt ends the block of retries that an attempt is in, or leads to.
-func lastAttempt(p *Payment, attempt int) int {
-	if attempt < firstPinned(p, 0) {
-		return firstPinned(p, 0) - 1
+// attemptsLeft is how many attempts remain on the rail of a payout, that one included.
+func attemptsLeft(p *Payment, o *Operation) int {
+	if p.Terms.Ruleset().CircularRoutes {
+		return rounds - o.Attempt/len(p.route())
 	}
-	return firstPinned(p, railIndex(p, attempt)+1) - 1
+	return attemptCount(p) - o.Attempt
 }
 
-func attemptAfter(p *Payment, o *Operation) int {
-	if o.Pinned && p.hasNextRail(o) {
-		return firstPinned(p, o.Attempt)
+// Fallbacks lists the attempts on other rails that could follow an operation, in their order.
+func Fallbacks(p *Payment, o *Operation) (attempts []*Operation) {
+	if !isPayout(o) {
+		return nil
 	}
-	return o.Attempt + 1
+	circular := p.Terms.Ruleset().CircularRoutes
+	end := len(p.route())
+	if circular {
+		end = min(o.Attempt+len(p.route()), attemptCount(p))
+	}
+	for attempt := o.Attempt + 1; attempt < end; attempt++ {
+		if !circular || !isRuledOut(p, railOf(p, attempt)) {
+			attempts = append(attempts, p.payout(attempt))
+		}
+	}
+	return attempts
+}
+
+// isRuledOut reports whether a rail has rejected the payout or its payee for good.
+func isRuledOut(p *Payment, rail string) bool {
+	return slices.ContainsFunc(AttemptsOn(p, rail), func(o *Operation) bool { return o.RuledOut || o.State == Rejected && !o.Halted })
+}
+
+// AttemptsOn lists the payouts that were admitted on a rail, in their order.
+func AttemptsOn(p *Payment, rail string) (attempts []*Operation) {
+	for _, o := range p.Operations {
+		if isPayout(o) && o.Rail == rail {
+			attempts = append(attempts, o)
+		}
+	}
+	return attempts
+}
+
+// AfterRejection returns the attempt that follows if the rail of an operation rejects it for good; nil if there is none. It leaves out
+// a rail that the lookup has passed over, because that one may not know the payee, and its rejection would hide the real cause.
+func AfterRejection(p *Payment, o *Operation) *Operation {
+	lookedUpOn := slices.Index(p.route(), p.Leg(PayeeLeg).Rail)
+	for _, next := range Fallbacks(p, o) {
+		passedOver := slices.Index(p.route(), next.Rail) < lookedUpOn && len(AttemptsOn(p, next.Rail)) == 0
+		if next.Attempt < len(p.route()) || !passedOver {
+			return next
+		}
+	}
+	return nil
+}
+
+// attemptAfter returns the attempt that follows a failed payout; nil if there is none.
+func attemptAfter(p *Payment, o *Operation) *Operation {
+	for _, next := range Fallbacks(p, o) {
+		if next.Rail == o.NextRail {
+			return next
+		}
+	}
+	fallback := AfterRejection(p, o)
+	mayRetry := o.Halted && !o.RuledOut && attemptsLeft(p, o) > 1
+	switch {
+	case mayRetry && p.Terms.Ruleset().CircularRoutes:
+		return p.payout(o.Attempt + len(p.route()))
+	case mayRetry && fallback == nil:
+		return p.payout(o.Attempt + 1)
+	}
+	return fallback
 }

@@ -94,8 +94,10 @@ type Outcome struct {
 	Halted bool `json:"halted,omitempty"`
 	// Scope is what else that cause concerns, in the terms of package rail; empty if the rail has not said.
 	Scope string `json:"scope,omitempty"`
-	// Pinned goes with Halted if no later rail of the route can carry the payout, so that its further attempts stay on this one.
-	Pinned bool `json:"pinned,omitempty"`
+	// NextRail goes with Halted if another rail of the route could take the payout. Without it, the next attempt stays on this one.
+	NextRail string `json:"nextRail,omitempty"`
+	// RuledOut is true if a payout was not sent because the rail's lookup has rejected it.
+	RuledOut bool `json:"ruledOut,omitempty"`
 	// Action is set only while a collection is pending.
 	Action Action `json:"action,omitzero"`
 }

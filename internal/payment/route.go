@@ -22,33 +22,21 @@ type Controls struct {
 	Details json.RawMessage `json:"details,omitempty"`
 }
 
-// maxHalts is how often a payout is tried again on its last rail after the tenant's own account there has stopped it.
-func maxHalts(p *Payment) int {
-	if p.Terms.Ruleset().Queues {
-		return 12
-	}
-	return 5
-}
-
-// Shortage returns the attempt before a payout, if the same rail has rejected that for a cause which passes without an operator, such
-// as a low float. left is the number of attempts that remain, this one included.
+// Shortage returns the last rejection before a payout on its rail, if that had a cause which passes without an operator, such as a low
+// float. left is the number of attempts that remain there, this one included.
 func Shortage(p *Payment, o *Operation) (rejected *Operation, left int) {
-	before := p.last(func(other *Operation) bool { return isPayout(other) && other.Attempt < o.Attempt })
-	if !isPayout(o) || before == nil {
+	if !isPayout(o) {
 		return nil, 0
 	}
-	if before.Rail != o.Rail || before.Scope == "" {
+	for _, earlier := range AttemptsOn(p, o.Rail) {
+		if earlier.Attempt < o.Attempt && earlier.State == Rejected {
+			rejected = earlier
+		}
+	}
+	if rejected == nil || rejected.Scope == "" {
 		return nil, 0
 	}
-	return before, lastAttempt(p, o.Attempt) + 1 - o.Attempt
-}
-
-// LaterRails lists the rails that follow that of an operation on its route.
-func LaterRails(p *Payment, o *Operation) []string {
-	if !isPayout(o) || !p.hasNextRail(o) {
-		return nil
-	}
-	return p.route()[o.Attempt+1:]
+	return rejected, attemptsLeft(p, o)
 }
 
 // route lists the rails of the payee's leg.
@@ -62,7 +50,7 @@ func (p *Payment) route() []string {
 // payout returns an attempt to pay the payee. Its number alone gives its rail and its reference, so an audit can find it.
 func (p *Payment) payout(attempt int) *Operation {
 	return &Operation{
-		Kind: Payout, Leg: PayeeLeg, Attempt: attempt, Rail: p.route()[railIndex(p, attempt)],
+		Kind: Payout, Leg: PayeeLeg, Attempt: attempt, Rail: railOf(p, attempt),
 		Reference: reference(p.Terms.TransactionID, PayeeLeg, Payout, attempt),
 	}
 }
@@ -72,12 +60,10 @@ func isPayout(o *Operation) bool { return o.Kind == Payout }
 // nextPayout begins on the rail that has found the payee.
 func (p *Payment) nextPayout() *Operation {
 	if last := p.last(isPayout); last != nil {
-		return p.payout(attemptAfter(p, last))
+		return cmp.Or(attemptAfter(p, last), p.payout(last.Attempt+1))
 	}
 	return p.payout(max(slices.Index(p.route(), p.Leg(PayeeLeg).Rail), 0))
 }
-
-func (p *Payment) hasNextRail(o *Operation) bool { return o.Attempt < len(p.route())-1 }
 
 // mayPayAgain reports whether a failed payout gets a further attempt. Only the rail's own word allows that, or the proof that the
 // payout was never sent. An operator's decision does not, and a disputed payout may have been made by hand.
@@ -85,7 +71,19 @@ func (p *Payment) mayPayAgain(o *Operation) bool {
 	if o.Kind != Payout || !o.failed() || o.ByOperator || o.Disputed {
 		return false
 	}
-	return p.hasNextRail(o) || o.Halted && o.Attempt < lastAttempt(p, o.Attempt)
+	return attemptAfter(p, o) != nil
+}
+
+// NextAttempt returns the payout that will follow a failed one; nil if the payment is not between two attempts.
+func NextAttempt(p *Payment) *Operation {
+	last := p.last(isPayout)
+	if last == nil || p.Failure != nil {
+		return nil
+	}
+	if p.first(p.Leg(PayeeLeg)) != last || !p.mayPayAgain(last) {
+		return nil
+	}
+	return attemptAfter(p, last)
 }
 
 // planPayout continues a leg whose attempts have all failed. A failure that a callback or another delivery may contradict is
@@ -117,18 +115,14 @@ func (p *Payment) laterPayouts() []*Operation {
 	if !p.Leg(PayeeLeg).OnRail() || !p.covered() || accepted != nil {
 		return nil
 	}
-	first, reached := 0, 0
+	first := 0
 	if last := p.last(isPayout); last != nil {
-		first = attemptAfter(p, last)
-		if !last.Overdue { // an audit may only suspect it
-			reached = railIndex(p, last.Attempt)
-		}
+		first = last.Attempt + 1
 	}
+	// No rail is left out: a query may show a rejection as final whose callback had named a low float.
 	var attempts []*Operation
 	for attempt := first; attempt < attemptCount(p); attempt++ {
-		if railIndex(p, attempt) >= reached {
-			attempts = append(attempts, p.payout(attempt))
-		}
+		attempts = append(attempts, p.payout(attempt))
 	}
 	return attempts
 }

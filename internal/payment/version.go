@@ -17,6 +17,8 @@ type Ruleset struct {
 	// Queues makes unsent work wait for its place until it expires. Completions wait too, a payment that has waited looks its
 	// parties up again, and an operator can decide a pending operation.
 	Queues bool
+	// CircularRoutes lets a payout stay on any rail of its route, and go back to one that has recovered.
+	CircularRoutes bool
 	// KeepsSuspense keeps a recovery from undoing a diversion to suspense that came after the restore.
 	KeepsSuspense bool
 	// Cancels heeds a [SignalCancellation].
@@ -45,6 +47,7 @@ var rulesets = map[RulesVersion]Ruleset{
 	CurrentRules: {
 		Cancels:          true,
 		Queues:           true,
+		CircularRoutes:   true,
 		KeepsSuspense:    true,
 		Returns:          true,
 		VerifiesReceipts: true,

@@ -53,14 +53,35 @@ func (p *Payment) park(o *Operation, r Result, delivery int32, now int64) {
 	if !o.FirstSentBy(delivery) || !MayPark(p, o) {
 		return
 	}
-	if !skipRail(p, o, r, now) {
-		o.wait(r, now)
+	if skipRail(p, o, r, now) {
+		return
 	}
+	o.wait(r, now)
+	if o.Parks == 1 && p.Terms.Ruleset().CircularRoutes {
+		o.Parks += parksBefore(p, o)
+	}
+}
+
+// parksBefore counts the waits of a payout before it last left the rail to which it has returned. Its backoff continues from there, or
+// each return would add a run of quick retries to the journal.
+func parksBefore(p *Payment, o *Operation) (parks int) {
+	if !isPayout(o) {
+		return 0
+	}
+	for _, earlier := range AttemptsOn(p, o.Rail) {
+		switch earlier.State {
+		case Void:
+			parks = max(parks, earlier.Parks)
+		case Rejected: // the rail has taken a request since
+			parks = 0
+		}
+	}
+	return parks
 }
 
 // skipRail voids an unsent payout whose rail cannot take it, if its route has another one.
 func skipRail(p *Payment, o *Operation, r Result, now int64) (skipped bool) {
-	if !r.Halted || !p.hasNextRail(o) {
+	if !r.Halted || len(Fallbacks(p, o)) == 0 {
 		return false
 	}
 	p.resolve(o, Void, r.Outcome, now)

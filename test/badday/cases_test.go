@@ -58,6 +58,7 @@ var cases = []dayCase{
 	}},
 	{name: "status-queries-down", play: statusQueriesDown, leastCommitted: 100},
 	{name: "fallback-without-float", play: fallbackWithoutFloat, leastCommitted: 100},
+	{name: "first-rail-topped-up", play: firstRailToppedUp, leastCommitted: 100},
 	{name: "missing-permission", play: missingPermission},
 	{name: "over-the-float", play: func(d *Day, _ *devHub) {
 		d.world.mpesa.TopUp(10_000 - ample)
@@ -132,6 +133,7 @@ var cases = []dayCase{
 
 var largeCases = []dayCase{
 	{name: "small-top-ups", play: smallTopUps, leastCommitted: 100},
+	{name: "declined-for-long", play: declinedForLong, leastCommitted: 100},
 	{name: "busy-account", play: busyAccount, leastCommitted: 100},
 	{name: "two-busy-accounts", play: twoBusyAccounts, leastCommitted: 100},
 	{name: "hanging-batches", play: func(d *Day, _ *devHub) {

@@ -85,7 +85,7 @@ func TestARailThatIsDownRefusesOnlyNewPaymentsThatNeedIt(t *testing.T) {
 		h.adapter.respond(unavailable, unavailable)
 		body := payoutBody("acme", wallet, "10")
 		waiting := h.Begin("first", body)
-		time.Sleep(time.Minute)
+		time.Sleep(40 * time.Second)
 		h.expectAt("/api/v1/rails", `"state":"down","backlog":1`, `"lastError":"the bank is offline"`, waiting)
 		h.expectSends(3)
 

@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -21,7 +20,7 @@ import (
 const (
 	firstRailCheck = 5 * time.Second
 	railCheckEvery = 5 * time.Minute
-	// topUpCheckEvery is how often the balance is read while payouts wait, which may be for a top-up.
+	// topUpCheckEvery is how often the balance is read while payouts wait or fail, which may be for lack of float.
 	topUpCheckEvery = time.Minute
 )
 
@@ -53,7 +52,9 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 		})
 		h.background(func(ctx context.Context) {
 			for sleep(ctx, topUpCheckEvery) {
-				if status := c.Gate.Status(); status.Backlog > 0 && status.State == gate.StateUp {
+				status := c.Gate.Status()
+				troubled := status.Backlog > 0 || c.Now().Sub(status.LastErrorAt) < 2*topUpCheckEvery
+				if troubled && !c.Gate.Down() {
 					c.ReadBalance(ctx)
 				}
 			}

@@ -54,6 +54,7 @@ func (g gated) sending(o *payment.Operation) gate.Call {
 		call.Effect = gate.Begin
 	}
 	call.Invited = first && o.ParkedAt != 0
+	call.Payout = o.Kind == payment.Payout
 	call.NoLinger = first && g.at.OnRail()
 	if g.writesSerially() {
 		return call.OnAccounts(accountsOf(d.payment, o)...)
@@ -234,5 +235,20 @@ func noteShortage(d *delivery, r payment.Result) {
 		g.HoldBack(kind, amount, sent, r.Reason)
 	case rail.Scope(r.Scope) == rail.ScopeKind:
 		g.HoldBack(kind, money.Amount{}, sent, r.Reason)
+	}
+}
+
+// blameFloat takes a balance that is too low as the cause of a rejection that names none. A rail gives up after a few of those, and
+// a low float may last for hours.
+func blameFloat(d *delivery, r *payment.Result) {
+	halted := r.Finding == payment.FoundRejected && r.Halted
+	if !halted || rail.Scope(r.Scope) != rail.ScopeOperation {
+		return
+	}
+	o := d.payment.Operation(r.Reference)
+	g := d.gateOf(d.payment.PlaceOf(o))
+	g.NoteError(r.Reason) // so that the balance is read more often
+	if _, amount := shortageTerms(d.payment, o); o.Kind == payment.Payout && g.Lacks(amount) {
+		r.Scope = string(rail.ScopeAmount)
 	}
 }

@@ -30,7 +30,8 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	var report payment.Report
 	for _, result := range news {
 		if result != nil {
-			pin(ctx, d, result)
+			blameFloat(d, result)
+			steer(ctx, d, result)
 			noteShortage(d, *result)
 			report.Results = append(report.Results, *result)
 		}

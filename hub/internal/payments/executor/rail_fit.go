@@ -74,23 +74,6 @@ func checkFit(ctx context.Context, d *delivery, l *payment.Leg, railID string) r
 	return railFits
 }
 
-// pin keeps a payout on the rail that has halted it, as for a low float, if the rest of its route could only abort it.
-func pin(ctx context.Context, d *delivery, r *payment.Result) {
-	halted := r.Finding == payment.FoundRejected && r.Halted
-	if !halted || !d.payment.Terms.Ruleset().Queues {
-		return
-	}
-	o := d.payment.Operation(r.Reference)
-	r.Pinned = len(payment.LaterRails(d.payment, o)) > 0 && !hasFallback(ctx, d, o)
-}
-
-// hasFallback reports whether a rail that follows that of a payout may be able to carry it.
-func hasFallback(ctx context.Context, d *delivery, o *payment.Operation) bool {
-	return slices.ContainsFunc(payment.LaterRails(d.payment, o), func(id string) bool {
-		return checkFit(ctx, d, d.payment.Leg(o.Leg), id).State != rail.Rejected
-	})
-}
-
 func capabilitiesOf(ctx context.Context, d *delivery, at payment.Place) (can rail.Capabilities, known bool) {
 	r, configured := d.Rails(at)
 	if !configured {

@@ -23,8 +23,10 @@ func (u unsent) recheck(ctx context.Context) (news *payment.Result, passed bool)
 			reason := l.Place.String() + " cannot verify the name that was checked"
 			answer.Result = rail.Result{State: rail.Rejected, Code: contract.CodePartyChanged, Reason: reason}
 		}
-		if answer.State == rail.Rejected && l.OnRail() && len(payment.LaterRails(u.payment, u.o)) > 0 {
-			return result(u.o, payment.FoundParked, rail.Result{Halted: true, Code: answer.Code, Reason: answer.Reason}), false
+		if answer.State == rail.Rejected && l.OnRail() && payment.AfterRejection(u.payment, u.o) != nil {
+			news = result(u.o, payment.FoundParked, rail.Result{Halted: true, Code: answer.Code, Reason: answer.Reason})
+			news.RuledOut = true
+			return news, false
 		}
 		if answer.State == rail.Done {
 			answer.Result = compareParty(u.payment, l, answer.LookedUpLeg)

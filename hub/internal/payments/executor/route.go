@@ -22,7 +22,7 @@ func (d *delivery) lookUp(ctx context.Context, l payment.Leg) lookedUp {
 	payout := gate.Call{Effect: gate.Begin, Kind: string(payment.Payout), Amount: l.Amount}
 	for _, l.Rail = range d.payment.Terms.Route {
 		earlierMayRecover := last.State != rail.Rejected
-		if earlierMayRecover && d.gateOf(l.Place).Hinders(payout) { // a route never goes back
+		if earlierMayRecover && d.gateOf(l.Place).Hinders(payout) { // no money is held while the lookup waits
 			continue
 		}
 		answer := d.placeAt(l.Place).lookUp(ctx, &l)

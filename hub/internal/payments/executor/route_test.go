@@ -73,18 +73,15 @@ func TestTheSettlementEndsOnceADoublePayoutIsRecovered(t *testing.T) {
 	}
 }
 
-func TestAHaltedPayoutStaysOnTheLastRailThatFits(t *testing.T) {
-	for name, c := range map[string]struct {
-		route []string
-		want  string
-	}{
-		"the only fallback does not fit": {[]string{"acme", "misfit"}, "acme"},
-		"the last fallback does not fit": {[]string{"acme", "second", "misfit"}, "second"},
-		"the last fallback fits":         {[]string{"acme", "misfit", "second"}, "second"},
+func TestAHaltedPayoutTakesOnlyRailsThatFit(t *testing.T) {
+	for name, route := range map[string][]string{
+		"the only fallback does not fit": {"acme", "misfit"},
+		"the last fallback does not fit": {"acme", "second", "misfit"},
+		"the last fallback fits":         {"acme", "misfit", "second"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			payout := terms()
-			payout.PayeeTenant, payout.PayeeRail, payout.Route = "", "acme", c.route
+			payout.PayeeTenant, payout.PayeeRail, payout.Route = "", "acme", route
 			payout.Rules = payment.CurrentRules
 			h := startReady(t, contract.PaymentPayout, payout)
 			backup := slices.Clone(h.rows)
@@ -93,13 +90,17 @@ func TestAHaltedPayoutStaysOnTheLastRailThatFits(t *testing.T) {
 			h.provider.first, h.provider.halts = rail.Done, false
 			h.run(10 * time.Minute)
 			h.expect(contract.Committed, "")
-			sent := len(h.provider.requests)
+			sent, paidOn := len(h.provider.requests), h.payment().Leg(payment.PayeeLeg).Rail
+			triedSecond := len(payment.AttemptsOn(h.payment(), "second")) > 0
+			if len(payment.AttemptsOn(h.payment(), "misfit")) > 0 || triedSecond != slices.Contains(route, "second") {
+				t.Errorf("want attempts on exactly the rails that fit:\n%s", h.describe())
+			}
 
 			h.restore(backup)
 			h.run(5 * time.Minute)
 			h.expect(contract.Committed, "")
-			if len(h.provider.requests) != sent || h.payment().Leg(payment.PayeeLeg).Rail != c.want {
-				t.Errorf("after a restore, want the same %d requests and the rail %s:\n%s", sent, c.want, h.describe())
+			if len(h.provider.requests) != sent || h.payment().Leg(payment.PayeeLeg).Rail != paidOn {
+				t.Errorf("after a restore, want the same %d requests and the rail %s:\n%s", sent, paidOn, h.describe())
 			}
 		})
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"hash/crc32"
-	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -62,11 +61,15 @@ func (u unsent) park(ctx context.Context, answer rail.Result) *payment.Result {
 	if !u.payment.Terms.Ruleset().Queues && u.Now >= u.expiresAt(ctx, answer.Busy) { // those rules void it after one more deadline
 		return result(o, payment.FoundNotSent, rail.Result{})
 	}
-	answer.Halted = !answer.Busy && u.hasOtherRail(ctx)
 	if held, _ := u.delays.of(o.Reference); !held.Queued {
 		u.delays.add(u.at.at, u.at.sending(o), gate.Wait{Reason: answer.Reason, Queued: answer.Busy, For: time.Second})
 	}
-	return result(o, payment.FoundParked, answer)
+	answer.Halted = false
+	waits := result(o, payment.FoundParked, answer)
+	if answer.Busy {
+		return waits
+	}
+	return cmp.Or(u.leaveRail(ctx, answer), waits)
 }
 
 // poll looks whether a waiting operation can be sent. It returns nil if the wait goes on.
@@ -134,7 +137,7 @@ func (u unsent) shortage(ctx context.Context) *payment.Operation {
 		return nil
 	}
 	var needs money.Amount
-	if rail.Scope(rejected.Scope) == rail.ScopeAmount {
+	if rail.Scope(rejected.Scope) != rail.ScopeKind {
 		needs = u.payment.Leg(u.o.Leg).Amount
 	}
 	backedOff := payment.Age(rejected.Since, u.Now) >= u.at.traits(ctx).MaxPending>>left
@@ -146,10 +149,12 @@ func (u unsent) shortage(ctx context.Context) *payment.Operation {
 	return rejected
 }
 
-// waitForPlace lets a payout take its next rail if its own is unavailable, and otherwise keeps the operation waiting.
+// waitForPlace lets a payout take another rail if its own is unavailable, and otherwise keeps the operation waiting.
 func (u unsent) waitForPlace(ctx context.Context, wait gate.Wait) *payment.Result {
-	if !wait.Queued && u.payment.Terms.Ruleset().Queues && u.hasOtherRail(ctx) {
-		return result(u.o, payment.FoundParked, rail.Result{Halted: true, Reason: wait.Reason})
+	if !wait.Queued && u.payment.Terms.Ruleset().Queues {
+		if moved := u.leaveRail(ctx, rail.Result{Reason: wait.Reason}); moved != nil {
+			return moved
+		}
 	}
 	return u.keepWaiting(ctx, wait)
 }
@@ -173,22 +178,6 @@ func (u unsent) spread(pause time.Duration) time.Duration {
 	const steps = 1000
 	step := crc32.ChecksumIEEE([]byte(u.o.Reference)) % steps
 	return pause/2 + pause/steps*time.Duration(step)
-}
-
-// hasOtherRail reports whether a later rail of the route could take the payout now. A route never goes back, so a payout leaves its
-// rail only for one that works. If this node lacks the rail, other nodes get their chance first.
-func (u unsent) hasOtherRail(ctx context.Context) bool {
-	if u.at.adapter == nil && u.Now < u.deadline(cmp.Or(u.o.ParkedAt, u.Now)).UnixMilli() {
-		return false
-	}
-	return slices.ContainsFunc(payment.LaterRails(u.payment, u.o), func(id string) bool {
-		other := u.placeAt(payment.Place{Tenant: u.at.at.Tenant, Rail: id})
-		if other.gate.Down() || other.gate.Hinders(other.sending(u.o)) {
-			return false
-		}
-		works := other.adapter != nil && !other.payoutsPaused(ctx)
-		return works && checkFit(ctx, u.delivery, u.payment.Leg(u.o.Leg), id) == railFits
-	})
 }
 
 func (u unsent) expiresAt(ctx context.Context, queued bool) int64 {

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // refusing is a rail that gives one result to every request.
@@ -24,7 +25,14 @@ func currentPayout() payment.Terms {
 	return payout
 }
 
-func TestAPayoutWaitsForADayWithABoundedJournal(t *testing.T) {
+func TestAPayoutWaitsForADayWithABoundedJournal(t *testing.T) { waitForADay(t, nil) }
+
+func TestAPayoutWaitsForADayOnTheLongestRoute(t *testing.T) {
+	testkit.Integration(t)
+	waitForADay(t, []string{"acme", "b", "c", "d", "e"})
+}
+
+func waitForADay(t *testing.T, route []string) {
 	for _, c := range []struct {
 		name       string
 		paused     bool
@@ -36,7 +44,9 @@ func TestAPayoutWaitsForADayWithABoundedJournal(t *testing.T) {
 		{"the float stays empty", false, rail.Result{State: rail.Rejected, Halted: true, Scope: rail.ScopeAmount}, 110},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			h := startReady(t, contract.PaymentPayout, currentPayout())
+			payout := currentPayout()
+			payout.Route = route
+			h := startReady(t, contract.PaymentPayout, payout)
 			h.provider.paused = map[string]bool{"acme": c.paused}
 			h.executor.Rails = func(payment.Place) (rail.Rail, bool) { return refusing{onRail{h.provider, "acme"}, c.result}, true }
 			h.run(23 * time.Hour)
@@ -45,7 +55,7 @@ func TestAPayoutWaitsForADayWithABoundedJournal(t *testing.T) {
 			}
 			h.run(2 * time.Hour)
 			h.expect(contract.Aborted, "")
-			if entries := len(h.entries()); entries > c.maxEntries {
+			if entries := len(h.entries()); entries > c.maxEntries*max(len(route), 1) {
 				t.Errorf("the journal has %d entries", entries)
 			}
 		})

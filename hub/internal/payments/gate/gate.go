@@ -41,6 +41,8 @@ type Call struct {
 	Invited bool
 	// NoLinger is true if a crash would leave the outcome unknown, so that the call must not wait in memory.
 	NoLinger bool
+	// Payout is true if the call sends money out. Unlike a prompt, a payout without a response rarely needs an operator.
+	Payout bool
 }
 
 // Effect says what a call risks if its place fails.

@@ -20,6 +20,9 @@ const (
 	rareTrialEvery = 5 * time.Minute
 	probeTimeout   = 10 * time.Second
 
+	// firstRetrial begins the doubling pauses between failing payouts at a rail whose reads fail too.
+	firstRetrial = 45 * time.Second
+
 	// maxRest bounds how long a place stays down although it responds to reads.
 	maxRest = 20 * time.Second
 	// maxSuspects bounds the payments that a streak of failures remembers.
@@ -63,10 +66,13 @@ func (h *health) onTrial(now time.Time) bool {
 // trialInterval is short for a kind that has not failed at a rail, because providers serve queries, payouts and prompts separately.
 func (h *health) trialInterval(call Call) time.Duration {
 	mayWork := call.OnRail && !slices.Contains(h.failedKinds, call.Kind)
-	if h.readsFail && !mayWork {
-		return rareTrialEvery
+	switch {
+	case !h.readsFail, mayWork:
+		return trialEvery
+	case call.Payout:
+		return min(firstRetrial+h.triedAt.Sub(h.downSince), rareTrialEvery)
 	}
-	return trialEvery
+	return rareTrialEvery
 }
 
 func (h *health) admits(call Call, now time.Time) bool {

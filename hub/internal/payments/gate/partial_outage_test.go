@@ -65,3 +65,24 @@ func TestAKindThatFailsOnAQuietRail(t *testing.T) {
 		})
 	}
 }
+
+func TestPayoutsAreTriedAgainBeforeTheReadsRecover(t *testing.T) {
+	withGate(t, "with doubling pauses", func(t *testing.T, g fixture) {
+		go g.Watch(t.Context(), func(context.Context) gate.Response { return gate.Unavailable })
+		trial := onRail("payout", gate.Begin, "a")
+		trial.Payout = true
+		for range 3 {
+			g.call(trial, gate.Unavailable)
+		}
+		for _, seconds := range []time.Duration{45, 90, 180, 300, 300} {
+			time.Sleep((seconds - 1) * time.Second)
+			if !g.Refuses(trial) {
+				t.Fatalf("a payout is tried before %d s have passed", seconds)
+			}
+			time.Sleep(time.Second)
+			if g.Refuses(trial) || !g.admits(trial) {
+				t.Fatalf("no payout is tried after %d s", seconds)
+			}
+		}
+	})
+}

@@ -64,6 +64,16 @@ func (g *Gate) Status() Status {
 	return s
 }
 
+// NoteError records a rejection that may have the tenant's own account as its cause. It holds nothing back.
+func (g *Gate) NoteError(reason string) {
+	if g == nil {
+		return
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.health.lastError, g.health.lastErrorAt = reason, g.now()
+}
+
 const meteredCalls = 200
 
 // meter has the latest calls.

@@ -64,7 +64,7 @@ func (d *Directory) Available(t payment.Terms) error {
 	if len(rails) == 0 {
 		rails = []string{cmp.Or(t.PayerRail, t.PayeeRail)}
 	}
-	send := gate.Call{Effect: gate.Begin, OnRail: true, Kind: string(payment.Payout)}
+	send := gate.Call{Effect: gate.Begin, OnRail: true, Kind: string(payment.Payout), Payout: t.PayerRail == ""}
 	if t.PayerRail != "" {
 		send.Kind = string(payment.Collect)
 	}
