@@ -166,6 +166,21 @@ func TestTheQueue(t *testing.T) {
 			t.Errorf("the row, the single payment and the row again are admitted: %s", got)
 		}
 	})
+	withGate(t, "the next rows at a slow place return soon, and one after another", func(t *testing.T, g fixture) {
+		g.fill()
+		time.Sleep(10 * time.Second)
+		var waits []time.Duration
+		for _, id := range []string{"a", "b", "c", "a", "b", "c"} {
+			row := payout(id)
+			row.Batch = true
+			_, wait := g.Enter(t.Context(), row)
+			g.Remember(row, *wait)
+			waits = append(waits, wait.For)
+		}
+		if got := fmt.Sprint(waits); got != "[1s 2s 3s 1s 2s 3s]" {
+			t.Errorf("they wait for %s", got)
+		}
+	})
 	withGate(t, "a kept slot is for its ticket, until it lapses", func(t *testing.T, g fixture) {
 		taken := g.fill()
 		taken[0].Keep()

@@ -11,6 +11,8 @@ const (
 	linger = 250 * time.Millisecond
 	// maxQueueWait bounds the time until a queued job is delivered again, because the estimate may be too high.
 	maxQueueWait = 20 * time.Second
+	// maxWaitPerCall bounds it for each call up to its own. Nothing wakes a job when a slot gets free, so the next ones look often.
+	maxWaitPerCall = time.Second
 	// throttlePause is how long a lane rests after a rate limit.
 	throttlePause = time.Second
 
@@ -52,6 +54,9 @@ func (c Call) goesBefore(other Call) bool {
 	if c.Batch != other.Batch {
 		return other.Batch
 	}
+	if c.Batch && c.Accepted.Equal(other.Accepted) { // rows that start together would each wait for all the others
+		return c.Ticket < other.Ticket
+	}
 	return !c.Accepted.After(other.Accepted)
 }
 
@@ -82,7 +87,8 @@ func (g *Gate) queueWait(l *lane, call Call) *Wait {
 	if l.window < l.slots { // the window doubles with each round, so the turn comes sooner
 		estimate = max(estimate/2, l.restUntil.Sub(now))
 	}
-	return &Wait{Reason: "its queue is full", Queued: true, For: min(max(estimate, linger), maxQueueWait), Overloaded: long && !call.Batch}
+	estimate = min(estimate, time.Duration(ahead+1)*maxWaitPerCall, maxQueueWait)
+	return &Wait{Reason: "its queue is full", Queued: true, For: max(estimate, linger), Overloaded: long && !call.Batch}
 }
 
 // linger waits briefly for a slot, and returns nil if none comes. It releases the gate's lock meanwhile.
