@@ -14,7 +14,8 @@ import (
 // something else is short, workers for instance, there is none.
 //
 // A short queue stands before each window. Requests arrive in bursts, and a rejected caller stays away for a second, so without a queue
-// the slots would often be idle.
+// the slots would often be idle. A flood keeps the queue full, so its length follows the window's pace: a fixed one would delay every
+// request on a slow node, and reject many only after their wait.
 type windows struct {
 	starved func() bool // whether goroutines have waited for processors since it was last called
 
@@ -29,6 +30,7 @@ type window struct {
 	underWay, limit int
 	refused         time.Time // the last time
 	queue           fairQueue
+	took            time.Duration // how long a creation holds its slot, smoothed
 }
 
 const (
@@ -39,10 +41,12 @@ const (
 	// widenAfter is for how many steps in a row processors must have had time: what a wider window costs shows only some steps later.
 	widenAfter = 5
 	// leastUnderWay is what all windows together allow at least: with fewer, processors rest while the disk is written, and few
-	// commands share a commit.
-	leastUnderWay = 16
+	// commands share a commit. With more, the windows of three small nodes no longer slow a flood down.
+	leastUnderWay = 8
 	// maxQueued is how many creations of one tenant may wait before all windows together.
 	maxQueued = 128
+	// queueMargin is how many times the expected wait in the queue must fit into MaxJobWait, because the pace varies.
+	queueMargin = 8
 	// widestWindow is as good as none: it is more than a partition's queue takes.
 	widestWindow = 4096
 )
@@ -59,7 +63,7 @@ func (ws *windows) overloaded(partition int32, now time.Time) {
 	if w := ws.of[partition]; w != nil {
 		w.refused = now
 	} else if ws.easy == 0 {
-		ws.of[partition] = &window{limit: 1, refused: now}
+		ws.of[partition] = &window{limit: 1, refused: now, took: windowStep}
 	}
 }
 
@@ -83,9 +87,11 @@ func (ws *windows) enter(c Creation) (leave func()) {
 			return nil
 		}
 	}
+	entered := time.Now()
 	return func() {
 		ws.mu.Lock()
 		defer ws.mu.Unlock()
+		w.took += (time.Since(entered) - w.took) / 8
 		w.underWay--
 		ws.fill(w)
 	}
@@ -116,16 +122,28 @@ func (ws *windows) find(c Creation) (w *window, full bool) {
 	now := time.Now()
 	ws.adjust(now)
 	w = ws.of[c.Partition]
-	if w == nil || len(w.queue.waiters[c.Tenant]) < max(1, maxQueued/len(ws.of)) {
+	if w == nil || ws.canQueue(w, c) {
 		return w, false
 	}
 	w.refused = now
 	return w, true
 }
 
+// canQueue reports whether a creation can expect its turn soon. Each waiting tenant has one turn for each of its own tenant's.
+func (ws *windows) canQueue(w *window, c Creation) bool {
+	queued := len(w.queue.waiters[c.Tenant])
+	if queued >= max(1, maxQueued/len(ws.of)) {
+		return false
+	}
+	wait := time.Duration(queued*len(w.queue.waiters)) * w.took / time.Duration(ws.slots(w))
+	return wait <= c.MaxJobWait/queueMargin
+}
+
+func (ws *windows) slots(w *window) int { return max(w.limit, leastUnderWay/max(1, len(ws.of))) }
+
 // fill gives the free slots to waiting creations.
 func (ws *windows) fill(w *window) {
-	for w.underWay < max(w.limit, leastUnderWay/max(1, len(ws.of))) && w.queue.serve() {
+	for w.underWay < ws.slots(w) && w.queue.serve() {
 		w.underWay++
 	}
 }

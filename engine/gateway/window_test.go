@@ -3,6 +3,7 @@ package gateway
 import (
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -84,6 +85,41 @@ func testAWindowFollowsTheProcessorsAndEndsWithTheFlood(t *testing.T) {
 	if got := f.takes(1, windowStep); got != crowd {
 		t.Errorf("after the flood %d are taken at once", got)
 	}
+}
+
+func TestASlowWindowRejectsAtOnceAndStaysFull(t *testing.T) {
+	const (
+		commit = 200 * time.Millisecond
+		rounds = 50
+	)
+	synctest.Test(t, func(t *testing.T) {
+		f := newFlooded(true, 1)
+		var (
+			callers     sync.WaitGroup
+			taken, late atomic.Int64
+		)
+		for range rounds * commit / time.Millisecond {
+			callers.Go(func() {
+				began := time.Now()
+				leave := f.enter(Creation{Partition: 1, MaxJobWait: time.Second})
+				var tolerated time.Duration
+				if leave != nil {
+					tolerated = 3 * commit
+					taken.Add(1)
+					time.Sleep(commit)
+					leave()
+				}
+				if time.Since(began) > tolerated {
+					late.Add(1)
+				}
+			})
+			time.Sleep(time.Millisecond)
+		}
+		callers.Wait()
+		if late.Load() > 0 || taken.Load() < rounds*leastUnderWay {
+			t.Errorf("%d creations were admitted, and %d responses were late", taken.Load(), late.Load())
+		}
+	})
 }
 
 func TestGoroutinesThatQueueForProcessorsAreStarvation(t *testing.T) {
