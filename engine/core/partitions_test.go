@@ -31,8 +31,12 @@ func TestScenariosOnThreePartitions(t *testing.T) {
 					for i, s := range script.Scenarios {
 						t.Run(s.Name, func(t *testing.T) {
 							_, full, _ := strings.Cut(t.Name(), "/")
-							differs := differences(path, s, newWorld(3, 1, faults{}))
-							differs = append(differs, differences(path, s, newWorld(3, uint64(i)+2, faults{lose: 20, repeat: 20, crash: 5}))...)
+							want, err := traceOf(&backend{}, path, s)
+							if err != nil {
+								t.Fatalf("one partition: %v", err)
+							}
+							differs := differences(want, path, s, newWorld(3, 1, faults{}))
+							differs = append(differs, differences(want, path, s, newWorld(3, uint64(i)+2, faults{lose: 20, repeat: 20, crash: 5}))...)
 							reason, race := races[full]
 							if race && len(differs) == 0 {
 								t.Error("comes to the same now: take it off the list of races")
@@ -64,13 +68,9 @@ var races = map[string]string{
 }
 
 // differences compares what a world comes to with what one partition comes to.
-func differences(path string, s *coretest.Scenario, w *world) []string {
-	want, wantErr := traceOf(&backend{}, path, s)
+func differences(want *coretest.Trace, path string, s *coretest.Scenario, w *world) []string {
 	got, err := traceOf(w, path, s)
-	switch {
-	case wantErr != nil:
-		return []string{"one partition: " + wantErr.Error()}
-	case err != nil:
+	if err != nil {
 		return []string{err.Error()}
 	}
 	// Subscriptions with different correlation keys are on different partitions, so they have no order.

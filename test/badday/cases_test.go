@@ -129,9 +129,6 @@ var cases = []dayCase{
 	{name: "redeployed-flows", play: redeployedFlows},
 	{name: "wrong-decision", play: wrongDecision, leastCommitted: 100},
 	{name: "unmatched-callback", play: unmatchedCallback},
-}
-
-var largeCases = []dayCase{
 	{name: "small-top-ups", play: smallTopUps, leastCommitted: 100},
 	{name: "declined-for-long", play: declinedForLong, leastCommitted: 100},
 	{name: "busy-account", play: busyAccount, leastCommitted: 100},
@@ -151,11 +148,9 @@ var largeCases = []dayCase{
 	}},
 }
 
-func TestCase(t *testing.T) { playCases(t, cases) }
-
-func TestLargeCase(t *testing.T) {
+func TestCase(t *testing.T) {
 	testkit.Integration(t)
-	playCases(t, largeCases)
+	playCases(t, cases)
 }
 
 func playCases(t *testing.T, cases []dayCase) {

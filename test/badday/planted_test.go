@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -69,6 +70,7 @@ func (m misreporting) Do(as string, r *http.Request) (*http.Response, error) {
 }
 
 func TestAPlantedFaultRaisesItsCount(t *testing.T) {
+	testkit.Integration(t)
 	for _, c := range counts {
 		hubtest.Run(t, string(c), func(t *testing.T) {
 			d, _ := begin(t, 1)
@@ -82,6 +84,7 @@ func TestAPlantedFaultRaisesItsCount(t *testing.T) {
 }
 
 func TestARowThatNothingExplainsIsCountedAtTheClose(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, _ := begin(t, 1)
 		d.Traffic(len(ways), second)

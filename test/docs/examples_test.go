@@ -130,6 +130,7 @@ func run(t *testing.T, hub *dev.Process, all []step) {
 }
 
 func TestStepsArePairedWithTheirOutput(t *testing.T) {
+	testkit.Integration(t)
 	page := "<!-- not run: blocks -->\n```sh\npayhub dev\n```\n\n```sh\na\n```\n\n```text\nA\n```\n\n```sh\nb\n```\n\nProse.\n\n```text\nB\n```\n"
 	if got, want := steps(page), []step{{"a\n", "A\n"}, {"b\n", ""}}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -35,9 +35,10 @@ var (
 
 // longest are started first, in this order, so that no core idles while a long package ends alone.
 var longest = []string{
-	"./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/mojaloop", "./engine/core", "./hub/internal/cli",
-	"./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim", "./engine/raftlog", "./exporter/kafka",
-	"./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle", "./test/rails", "./hub/internal/payments/executor",
+	"./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/badday", "./test/mojaloop", "./engine/core",
+	"./hub/internal/cli", "./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim", "./engine/raftlog",
+	"./exporter/kafka", "./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle", "./test/rails",
+	"./hub/internal/payments/executor",
 }
 
 // raceScenarios are the tests of `make test-race`, by package. They send concurrent requests through the API, the executor, a rail,
@@ -78,14 +79,30 @@ func goTest(arguments ...[]string) []string {
 // startsPrograms matches tests that run the payhub binary or another program.
 var startsPrograms = regexp.MustCompile(`"os/exec"|PAYHUB_BIN|/test/payments/dev"|/test/(chaos/fleet|demo|executable)"`)
 
-// withCache is goTest with cached results for the packages whose tests depend only on their sources and files. CI runs every test.
+// cacheable starts other programs only in later tiers, or starts only its own test binary.
+var cacheable = anyPackage(`adapters/ams/ledger`, `exporter/(elasticsearch|opsstore)`, `hub/internal/payments/executor`)
+
+var (
+	runnable  = regexp.MustCompile(`(?m)^func (Test\w*\(\w+ \*testing\.T\)|Fuzz|Example)`)
+	laterTier = regexp.MustCompile(`(?m)^func Test\w+\(t \*testing\.T\) \{\n\ttestkit\.(Integration|Torture)\(t\)`)
+)
+
+// allInLaterTiers reports whether `make test` would link a package's tests, which takes seconds, only to skip every one.
+func allInLaterTiers(source string) bool {
+	later := len(laterTier.FindAllString(source, -1))
+	return later > 0 && later == len(runnable.FindAllString(source, -1))
+}
+
+// withCache is goTest with cached results for the packages whose tests depend only on their sources and files. CI uses no cached result.
 func withCache(flags, packages []string) (lines stage) {
 	var cached, fresh []string
 	for _, p := range packages {
 		source, err := testSource(p)
-		if err != nil || os.Getenv("CI") == "true" || startsPrograms.MatchString(source) {
+		switch {
+		case allInLaterTiers(source):
+		case err != nil, os.Getenv("CI") == "true", startsPrograms.MatchString(source) && !cacheable.MatchString(p):
 			fresh = append(fresh, p)
-		} else {
+		default:
 			cached = append(cached, p)
 		}
 	}

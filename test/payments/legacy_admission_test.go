@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -25,6 +26,7 @@ func creditOf(key, amount string) string {
 
 // Each flow has an honest mistake, and no gateway that looks at a result.
 func TestAMistakeInAReleasedFlowMovesNoMoney(t *testing.T) {
+	testkit.Integration(t)
 	var (
 		hold     = job("hold", "hold", `{tenant: tenantId, key: transactionId + ":hold", account: "green-1", amount: amount}`)
 		credit   = job("credit", "credit", creditOf(`transactionId + ":credit"`, "amount"))

@@ -8,12 +8,14 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // How long an account system may take to answer is a variable of the payment.
 func TestAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, testAPaymentSaysHowLongItWaitsForAnswers)
 }
 

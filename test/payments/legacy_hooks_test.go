@@ -16,6 +16,7 @@ import (
 var withoutLegs = []string{"--hub.defaultFlows", "released"}
 
 func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startHooks(t, feeHook, "", withoutLegs...)
 		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1})
@@ -31,6 +32,7 @@ func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
 }
 
 func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startHooks(t, feeHook, "", withoutLegs...)
 		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/credit", Share: 1})
@@ -53,6 +55,7 @@ func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
 
 // A copy from before there were hooks has the id of the built-in flow.
 func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startHooks(t, feeHook, "", withoutLegs...)
 		flow, _ := flows.Find(flows.LocalTransfer)
@@ -69,6 +72,7 @@ func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
 }
 
 func TestAFlowWithoutLegsChargesTheFeeOfItsHook(t *testing.T) {
+	testkit.Integration(t)
 	for _, scheme := range []string{"local", "mojaloop"} {
 		hubtest.Run(t, scheme, func(t *testing.T) {
 			h := startHooks(t, "scheme: "+scheme+", "+feeHook, "scheme: "+scheme, withoutLegs...)

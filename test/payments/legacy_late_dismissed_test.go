@@ -11,6 +11,7 @@ import (
 )
 
 func TestAnOperatorEndsTheDoubtAfterDismissingALateSuccess(t *testing.T) {
+	testkit.Integration(t)
 	for _, channel := range []string{"mojaloop", "gsma"} {
 		hubtest.Run(t, channel, func(t *testing.T) {
 			h := startCustom(t, "book_hold")

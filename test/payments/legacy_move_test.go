@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -12,6 +13,7 @@ import (
 // The payee is credited, and nobody knows it. The token goes back to the hold: hold and credit are sent again with the keys they had,
 // and the money moves once. It does not go to where the hold is released: that would make money.
 func TestAMovedTokenMovesNoMoneyTwice(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, testAMovedTokenMovesNoMoneyTwice)
 }
 

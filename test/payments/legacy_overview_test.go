@@ -13,6 +13,7 @@ import (
 )
 
 func TestTheOverviewHasExactTotalsAndFollowsALateSuccess(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		const most = "92233720368547758.07" // twice this overflows an int64 of cents

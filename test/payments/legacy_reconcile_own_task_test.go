@@ -10,11 +10,13 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestAPayoutByAFlowsOwnTaskReconcilesAndItsCallbackIsNoException(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}

@@ -15,6 +15,7 @@ import (
 )
 
 func TestPaymentEventsAcrossARestartAndALateBooking(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		dir, plain := t.TempDir(), t.TempDir()
 		args := []string{"--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {include: [journal]}}, {kind: file, id: plain, dir: %q}]", dir, plain)}
@@ -50,6 +51,7 @@ func TestPaymentEventsAcrossARestartAndALateBooking(t *testing.T) {
 }
 
 func TestAPaymentWithoutProgressGetsAnIncident(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee", "--hub.stallTimeout", "5s")
 		id, job := h.pay("stalled")

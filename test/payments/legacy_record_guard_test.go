@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	cash "github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -47,6 +48,7 @@ func startFineract(t *testing.T, charge int64) (*fineractdouble.Server, []string
 }
 
 func TestTheGuardsIntentsLiveAsLongAsThePayment(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee", append(onFineract(t), "--engine.idempotency.retention", "5s")...)
 		id, job := h.pay("slow")
@@ -66,6 +68,7 @@ func TestTheGuardsIntentsLiveAsLongAsThePayment(t *testing.T) {
 
 // A payment without a journal has its notes in instances of their own, which expire first.
 func TestTheGuardRecoversAHoldWhoseNotesAreGone(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee", append(onFineract(t), "--engine.idempotency.retention", "5s")...)
 		const id = "6f2d0c1e-0000-5000-8000-000000000001"

@@ -29,6 +29,7 @@ func refund(t *testing.T, p *dev.Process, original, callerID, amount string) str
 }
 
 func TestConcurrentPartialRefundsNeverExceedThePayment(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank, partialRefunds: true}]")
 		p.AwaitEnd(p.Begin("so that the payee could afford more", dev.TransferBody("50.00", "USD")))
@@ -64,6 +65,7 @@ func TestConcurrentPartialRefundsNeverExceedThePayment(t *testing.T) {
 }
 
 func TestAnAbortedRefundIsNotBookedLateAfterAnotherWasPaid(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		p.AwaitEnd(p.Begin("so that the payee could afford more", dev.TransferBody("50.00", "USD")))

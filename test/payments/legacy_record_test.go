@@ -134,6 +134,7 @@ func expectListed(t *testing.T, p *dev.Process, id, state string) {
 }
 
 func TestAFlowThatEndsBeforeAnyMoneyJobIsAborted(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "hold_money")
 		for code, end := range map[string]func(*gatewaypb.ActivatedJob){
@@ -163,6 +164,7 @@ func TestAFlowThatEndsBeforeAnyMoneyJobIsAborted(t *testing.T) {
 }
 
 func TestTermsAndResultsCannotBeOverwritten(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "hold_money")
 		id, job := h.pay("terms")
@@ -193,6 +195,7 @@ func TestTermsAndResultsCannotBeOverwritten(t *testing.T) {
 
 // These variables mark a refund and an incoming transfer among instances without a journal.
 func TestVariablesDoNotHideAPaymentFromListsAndReconciliation(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "hold_money")
 		for _, name := range []string{"originalTransactionId", "incomingTransferId"} {
@@ -207,6 +210,7 @@ func TestVariablesDoNotHideAPaymentFromListsAndReconciliation(t *testing.T) {
 }
 
 func TestAPaymentWhoseCallbackCannotStartDoesNotStart(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		gateway, caller := gatewaypb.NewGatewayClient(p.Dial()), hubtest.NewServer(t, http.NotFoundHandler())
@@ -231,6 +235,7 @@ func TestAPaymentWhoseCallbackCannotStartDoesNotStart(t *testing.T) {
 }
 
 func TestOneStatusBetweenCreditAndBooking(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "book_hold")
 		id, job := h.pay("healthy")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -22,6 +23,7 @@ func (h customHub) deployOneTask(then string) (definitionKey int64) {
 }
 
 func TestCancellingAtAnUndeclaredTask(t *testing.T) {
+	testkit.Integration(t)
 	const (
 		end      = `<endEvent id="next"/>`
 		hold     = `<serviceTask id="next"><extensionElements><zeebe:taskDefinition type="ams.hold"/></extensionElements></serviceTask>`

@@ -9,11 +9,13 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestAHoldIsKeptAfterAJobThatMayHavePaid(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee")
 		var ids []string
@@ -44,6 +46,7 @@ func TestAHoldIsKeptAfterAJobThatMayHavePaid(t *testing.T) {
 }
 
 func TestADecisionCannotContradictConfirmedPostings(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		hooks := startHooks(t, feeHook, "", withoutLegs...)
 		h := customHub{hooks.Process, t, gatewaypb.NewGatewayClient(hooks.Dial())}
@@ -65,6 +68,7 @@ func TestADecisionCannotContradictConfirmedPostings(t *testing.T) {
 }
 
 func TestAPaymentInDoubtOutlivesTheRetention(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		const retention = 3 * time.Minute
 		h := startCustom(t, "book_hold", "--engine.idempotency.retention", retention.String())

@@ -15,6 +15,7 @@ import (
 )
 
 func TestARefundUsesTheRecordedAccounts(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		core, flags := startFineract(t, 0)
 		p := dev.StartWithoutLegs(t, "", flags...)
@@ -49,6 +50,7 @@ func TestARefundUsesTheRecordedAccounts(t *testing.T) {
 }
 
 func TestAPayoutWithoutARecordedAccountIsNotRefunded(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee")
 		funding, job := h.pay("so that the payee could afford a refund")
@@ -69,6 +71,7 @@ func TestAPayoutWithoutARecordedAccountIsNotRefunded(t *testing.T) {
 }
 
 func TestAPaidRefundIsNotCountedAsInDoubt(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		if state := refund(t, p, paid(p, "original"), "back", "4.00"); state != "COMMITTED" {

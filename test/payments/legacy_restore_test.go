@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -29,6 +30,7 @@ func startPausing(t *testing.T, before int) (*disaster, hookHub) {
 }
 
 func TestAFlowWithoutLegsWaitsForTheRecovery(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, h := startPausing(t, 0)
 		cancelled, wanted := h.Begin("cancelled", dev.TransferBody("300.00", "USD")), h.Begin("wanted", dev.TransferBody("1.00", "USD"))
@@ -45,6 +47,7 @@ func TestAFlowWithoutLegsWaitsForTheRecovery(t *testing.T) {
 }
 
 func TestALostPaymentWithoutLegsStaysCancelled(t *testing.T) {
+	testkit.Integration(t)
 	for _, c := range []struct {
 		name        string
 		pauseBefore int
@@ -86,6 +89,7 @@ func TestALostPaymentWithoutLegsStaysCancelled(t *testing.T) {
 }
 
 func TestARecoveredBatchSkipsACancelledRowWithoutLegs(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, h := startPausing(t, 0)
 		d.backUp(h.Process)

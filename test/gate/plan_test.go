@@ -1,0 +1,18 @@
+package main
+
+import "testing"
+
+func TestAPackageIsLeftOutOnlyIfNothingInItWouldRun(t *testing.T) {
+	const later = "func TestMain(m *testing.M) {}\nfunc TestA(t *testing.T) {\n\ttestkit.Integration(t)\n}\n"
+	for source, want := range map[string]bool{
+		"":                                    false,
+		later:                                 true,
+		later + "func TestB(_ *testing.T) {}": false,
+		later + "func FuzzB(f *testing.F) {}": false,
+		later + "func Example() {}":           false,
+	} {
+		if got := allInLaterTiers(source); got != want {
+			t.Errorf("%q: got %v", source, got)
+		}
+	}
+}
