@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/coretest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // TestScenariosOnThreePartitions runs the scenarios that were recorded on one partition of Zeebe on three of ours, over a
 // perfect network and over one with every fault: every instance comes to the same.
 func TestScenariosOnThreePartitions(t *testing.T) {
+	testkit.Integration(t)
 	for _, folder := range []string{"scenarios", "random"} {
 		t.Run(folder, func(t *testing.T) {
 			paths, err := filepath.Glob(filepath.Join(testdata, folder, "*.scn"))
@@ -20,7 +22,7 @@ func TestScenariosOnThreePartitions(t *testing.T) {
 			}
 			for i, path := range paths {
 				name := strings.TrimSuffix(filepath.Base(path), ".scn")
-				if _, race := races["random/"+name+"/"+name]; folder == "random" && !race && (i%4 != 0 || testing.Short() && i%16 != 0) {
+				if _, race := races["random/"+name+"/"+name]; folder == "random" && !race && i%16 != 0 && !testkit.Torturing() {
 					continue // all of them come to the same; a part is enough for every day
 				}
 				t.Run(name, func(t *testing.T) {

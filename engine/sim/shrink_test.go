@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/sim/check"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var faultsFlag, tasksFlag numbers
@@ -117,6 +118,7 @@ func describe(o Options, left remains, report *Report) string {
 // TestABrokenWorldShrinks has nodes come back without their disks as who they were, until a committed entry is lost by that. Of all that
 // went on less is needed for it, and what is left is replayed as it was.
 func TestABrokenWorldShrinks(t *testing.T) {
+	testkit.Integration(t)
 	o := Options{
 		Nodes: 3, Partitions: 1, Duration: 4_000, Settle: 1_000, Tasks: 20, Hasty: true,
 		Faults: &Faults{Every: 200, Kinds: []string{"lost disk", "kill a leader", "kill a node", "slow disk"}},

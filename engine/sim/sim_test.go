@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var (
@@ -67,6 +69,7 @@ const runsToShrink = 100
 
 // TestVolume runs many worlds and prints what went wrong in them, what it takes for the first of them to break, and how much they did.
 func TestVolume(t *testing.T) {
+	testkit.Integration(t)
 	seeds := *seedsFlag
 	if seeds == 0 {
 		seeds = 20 // test/sim/torture has thousands

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // Staff change the settings while payments run. No trouble is declared, so every payment counts as a bystander.
@@ -45,6 +47,7 @@ var staffCases = []dayCase{
 var writtenSecret = regexp.MustCompile(`(?i)((?:keys?|secrets?|credential|password): \[?)(\w+)`)
 
 func TestStaffCase(t *testing.T) {
+	testkit.Integration(t)
 	for _, match := range writtenSecret.FindAllStringSubmatch(tenants, -1) {
 		t.Setenv("PAYHUB_SECRET_"+match[2], match[2])
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -48,6 +49,7 @@ func expectMoneyNow(t *testing.T, p *dev.Process, want string) {
 }
 
 func TestAPaymentThatWasCancelledAfterTheBackupStaysCancelled(t *testing.T) {
+	testkit.Integration(t)
 	for _, firstStep := range []string{"prepare", "reserve"} {
 		hubtest.Run(t, firstStep, func(t *testing.T) {
 			d, p := startDelaying(t, firstStep)
@@ -72,6 +74,7 @@ func TestAPaymentThatWasCancelledAfterTheBackupStaysCancelled(t *testing.T) {
 }
 
 func TestPayrollsThatWereStoppedAfterTheBackupStayStopped(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
 		p := dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", holdingTenants)
@@ -106,6 +109,7 @@ func TestPayrollsThatWereStoppedAfterTheBackupStayStopped(t *testing.T) {
 }
 
 func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
 		p := dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", partialRefundTenants)
@@ -136,6 +140,7 @@ func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
 }
 
 func TestRestoredWorkContinuesWithoutAStore(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, p := startDelaying(t, "prepare")
 		p.Begin("restored", dev.TransferBody("1.00", "USD"))
@@ -150,6 +155,7 @@ func TestRestoredWorkContinuesWithoutAStore(t *testing.T) {
 }
 
 func TestRestoredWorkWaitsForAnApprovedAction(t *testing.T) {
+	testkit.Integration(t)
 	for name, flags := range map[string][]string{"recover": nil, "nothing to recover": {"--nothing"}} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			d, p := startDelaying(t, "prepare")

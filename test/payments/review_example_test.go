@@ -5,11 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestManualReviewExample(t *testing.T) { hubtest.Test(t, testManualReviewExample) }
+func TestManualReviewExample(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, testManualReviewExample)
+}
 
 func testManualReviewExample(t *testing.T) {
 	h := taskHub{dev.Start(t, "", "--hub.tenants",

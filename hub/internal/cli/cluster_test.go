@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // fakeCluster plans as placement does, and gets one operation further each time it is looked at.
@@ -119,6 +120,7 @@ func payhubTyping(typed string, args ...string) result {
 }
 
 func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
+	testkit.Integration(t)
 	for _, c := range []struct {
 		args string
 		code int
