@@ -199,7 +199,8 @@ func testSource(pkg string) (string, error) {
 	return text.String(), nil
 }
 
-// selection returns the arguments that run some tests, by package. go test would silently ignore a name that no longer exists.
+// selection returns the arguments that run some tests, by package. go test would silently pass over a name that no longer exists,
+// and over a test of a later tier.
 func selection(tests map[string][]string) ([]string, error) {
 	var names []string
 	packages := slices.Sorted(maps.Keys(tests))
@@ -208,9 +209,10 @@ func selection(tests map[string][]string) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
+		quick := laterTier.ReplaceAllString(source, "")
 		for _, name := range tests[p] {
-			if !strings.Contains(source, "func "+name+"(") {
-				return nil, fmt.Errorf("%s has no %s: correct its name in test/gate/plan.go", p, name)
+			if !strings.Contains(quick, "func "+name+"(") {
+				return nil, fmt.Errorf("%s has no %s, or leaves it to a later tier: correct test/gate/plan.go", p, name)
 			}
 			names = append(names, name)
 		}

@@ -16,3 +16,11 @@ func TestAPackageIsLeftOutOnlyIfNothingInItWouldRun(t *testing.T) {
 		}
 	}
 }
+
+func TestASelectionRejectsATestThatWouldNotRun(t *testing.T) {
+	for name, runs := range map[string]bool{"TestABadDay": true, "TestCase": false, "TestMisspelt": false} {
+		if _, err := selection(map[string][]string{"../badday": {name}}); (err == nil) != runs {
+			t.Errorf("%s: the error is %v", name, err)
+		}
+	}
+}

@@ -111,7 +111,6 @@ func inDoubt(reason string) func(dev.Transfer) bool {
 }
 
 func TestMPESAPayouts(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mpesaRail(t, 1000, `, lowBalance: "960 KES"`)
 		h := startKenya(t, 1000, rail, "")
@@ -164,7 +163,6 @@ func TestAnMPESAPayoutKeepsItsBudget(t *testing.T) {
 const loanRule = `, pullFrom: "1999-01-01T00:00:00Z", references: {rules: [{match: 'L(\d+)', account: 'loan-$1'}]}`
 
 func TestAnMPESAReceiptIsCreditedOnceHoweverItArrives(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mpesaRail(t, 0, loanRule)
 		h := startKenya(t, 0, rail, "")
@@ -261,7 +259,6 @@ func TestSuspenseIsAssignedOrReturnedOnce(t *testing.T) {
 }
 
 func TestMTN(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mtnRail(t, 1000, "")
 		h := startKenya(t, 1000, rail, "")
