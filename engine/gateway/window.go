@@ -14,7 +14,7 @@ import (
 // something else is short, workers for instance, there is none.
 //
 // A short queue stands before each window. Requests arrive in bursts, and a rejected caller stays away for a second, so without a queue
-// the slots would often be idle. A flood keeps the queue full, so its length follows the window's pace: a fixed one would delay every
+// the slots would often be idle. Overload keeps the queue full, so its length follows the window's pace: a fixed one would delay every
 // request on a slow node, and reject many only after their wait.
 type windows struct {
 	starved func() bool // whether goroutines have waited for processors since it was last called
@@ -41,7 +41,7 @@ const (
 	// widenAfter is for how many steps in a row processors must have had time: what a wider window costs shows only some steps later.
 	widenAfter = 5
 	// leastUnderWay is what all windows together allow at least: with fewer, processors rest while the disk is written, and few
-	// commands share a commit. With more, the windows of three small nodes no longer slow a flood down.
+	// commands share a commit. With more, the windows of three small nodes together admit more than they can process.
 	leastUnderWay = 8
 	// maxQueued is how many creations of one tenant may wait before all windows together.
 	maxQueued = 128

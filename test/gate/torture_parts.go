@@ -38,7 +38,7 @@ func (s tortureSteps) add(part, name, command string) { s[part] = append(s[part]
 func (s tortureSteps) addPackage(p, source string) {
 	if p == "./test/chaos" {
 		for _, test := range testFunction.FindAllStringSubmatch(source, -1) {
-			// The marks of a flood are percentiles of five minutes. In a much shorter one, the first seconds would decide them.
+			// The latency targets are percentiles of five minutes of overload. In a much shorter run, its start would decide them.
 			s.add("chaos", test[1],
 				"CHAOS_ROUNDS=${CHAOS_ROUNDS:-short} CHAOS_FLOOD=${CHAOS_FLOOD:-120} CHAOS_RUN='^"+test[1]+"$' test/chaos/torture")
 		}
