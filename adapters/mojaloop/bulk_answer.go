@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -76,20 +77,16 @@ func (p *Participant) await(ctx context.Context, engine JobEngine, b bulk, parts
 		}
 		return err
 	}
-	for pause := 20 * time.Millisecond; ; pause *= 2 {
+	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: time.Second}).Attempts(step) {
 		open, err = look(step, engine, b, parts, begin)
 		switch {
 		case err != nil && step.Err() != nil && ctx.Err() == nil:
 			return max(open, 1), nil // what is not started, the next job starts
-		case err != nil || open == 0 || pause > time.Second:
+		case err != nil || open == 0:
 			return open, err
 		}
-		select {
-		case <-step.Done():
-			return open, ctx.Err()
-		case <-time.After(pause):
-		}
 	}
+	return open, ctx.Err()
 }
 
 // over tells that a bulk expires within the margin, or has.

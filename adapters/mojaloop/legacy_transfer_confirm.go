@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -59,15 +60,12 @@ func fulfilAndConfirm(ctx context.Context, t task[fulfilling], engine Lookup, fu
 
 // awaitState polls until there is a state or an error, for confirmationWait at most.
 func awaitState(ctx context.Context, read func() (string, error)) (state string, err error) {
-	for interval := 20 * time.Millisecond; interval < confirmationWait/2 && state == "" && err == nil; interval *= 2 {
-		select {
-		case <-ctx.Done():
-			return "", ctx.Err()
-		case <-time.After(interval):
+	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: confirmationWait / 2}).Polls(ctx) {
+		if state, err = read(); state != "" || err != nil {
+			return state, err
 		}
-		state, err = read()
 	}
-	return state, err
+	return "", ctx.Err()
 }
 
 // unclaimedState returns the final state of a transfer that the inbox has and no flow waited for, or "". A commit outranks an abort.

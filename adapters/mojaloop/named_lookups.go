@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // PUT /parties does not say which request it responds to, and one identifier may have an account at several DFSPs. So a lookup that
@@ -92,12 +93,7 @@ func queryHolder(ctx context.Context, engine JobEngine, query sdk.Once) (none co
 	if _, _, err := engine.CreateOnce(ctx, query); err != nil {
 		return none, err
 	}
-	for pause := 20 * time.Millisecond; pause < partyLinger/2; pause *= 2 {
-		select {
-		case <-ctx.Done():
-			return none, ctx.Err()
-		case <-time.After(pause):
-		}
+	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: partyLinger / 2}).Polls(ctx) {
 		view, err := engine.Lookup(ctx, query.OnceKey)
 		if err != nil {
 			return none, err
@@ -106,7 +102,7 @@ func queryHolder(ctx context.Context, engine JobEngine, query sdk.Once) (none co
 			return holderIn(view.Variables), nil
 		}
 	}
-	return none, nil
+	return none, ctx.Err()
 }
 
 func holderIn(variables []byte) contract.SchemeAnswer {

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // quoteChecker is a [Starter] that runs the payee's hooks. The result has no outcome while one is running.
@@ -33,17 +34,13 @@ func checkQuote(ctx context.Context, p *Participant, r quoteReply) (contract.Hoo
 	}
 	ctx, cancel := context.WithTimeout(ctx, lease/2)
 	defer cancel()
-	for pause := 20 * time.Millisecond; ; pause *= 2 {
+	for range (retry.Backoff{First: 20 * time.Millisecond}).Attempts(ctx) {
 		run, err := checker.CheckQuote(ctx, r.Body.QuoteID, terms, payment.Leg{Account: r.payee.Account, Name: r.payee.Name})
 		if err != nil || run.Outcome != "" {
 			return run, err
 		}
-		select {
-		case <-ctx.Done():
-			return run, fmt.Errorf("the payee's fees hook is still running: %w", ctx.Err())
-		case <-time.After(pause):
-		}
 	}
+	return contract.HookRun{}, fmt.Errorf("the payee's fees hook is still running: %w", ctx.Err())
 }
 
 // withholdsPromise reports whether a quote leaves out what the payee receives, because only the transfer's flow knows that.

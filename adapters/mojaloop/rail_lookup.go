@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // lookup is a request for a party or a currency provider. key is the path of its response. That names no request and so no journal,
@@ -93,7 +94,7 @@ func (o *openLookup) accepts(response contract.SchemeAnswer) bool {
 func (o *openLookup) await(ctx context.Context, timeout time.Duration) (contract.SchemeAnswer, bool) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	for pause := o.rail.relayAfter; ; pause = min(2*pause, time.Second) {
+	for pause := range (retry.Backoff{First: o.rail.relayAfter, Max: time.Second}).Pauses() {
 		select {
 		case response := <-o.responses:
 			return response, true
@@ -105,6 +106,7 @@ func (o *openLookup) await(ctx context.Context, timeout time.Duration) (contract
 			return response, true
 		}
 	}
+	return contract.SchemeAnswer{}, false
 }
 
 // relayedParty returns the latest response about a party that the inbox has received since a time.

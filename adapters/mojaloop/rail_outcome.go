@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // notice is a kind of memo about a transfer. The value of one is the rejection that its error gives, if it has any.
@@ -117,12 +118,7 @@ func (t transfer) query(ctx context.Context) rail.Result {
 
 // awaitOutcome gives the switch time to respond before an operator's decision takes effect.
 func (t transfer) awaitOutcome(ctx context.Context) (rail.Result, bool) {
-	for pause := 50 * time.Millisecond; pause < 2*time.Second; pause *= 2 {
-		select {
-		case <-ctx.Done():
-			return rail.Result{}, false
-		case <-time.After(pause):
-		}
+	for range (retry.Backoff{First: 50 * time.Millisecond, StopAt: 2 * time.Second}).Polls(ctx) {
 		if p, err := t.payments.Get(ctx, t.op.Payment.Journal); err == nil && p != nil {
 			if result, known := t.outcome(p.Memos); known {
 				return result, true

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Engine is what the scheme's side needs of the engine.
@@ -257,17 +258,12 @@ func (s *Server) sayAgain(m message) {
 	}
 	s.background.Go(func() {
 		defer func() { <-s.room }()
-		for pause := 300 * time.Millisecond; pause < 2*time.Second; pause *= 2 {
+		for range (retry.Backoff{First: 300 * time.Millisecond, StopAt: time.Second}).Attempts(s.life) {
 			what, err := s.send(s.life, m)
 			if what == accepted || what == refused {
 				return
 			}
 			s.Log.Warn("resending a callback failed", "resource", m.resource, "error", err)
-			select {
-			case <-s.life.Done():
-				return
-			case <-time.After(pause):
-			}
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/nodepb"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -34,11 +35,9 @@ func (o *roster) teller(ctx context.Context, p *peer) {
 		case <-ctx.Done():
 			return
 		}
-		for rest := firstAnnounceRest; !o.announce(ctx, p); rest = min(2*rest, lastAnnounceRest) {
-			select {
-			case <-time.After(rest):
-			case <-ctx.Done():
-				return
+		for range (retry.Backoff{First: firstAnnounceRest, Max: lastAnnounceRest}).Attempts(ctx) {
+			if o.announce(ctx, p) {
+				break
 			}
 		}
 	}

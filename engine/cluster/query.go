@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // The questions that a partition's leader answers from its state; see Router.Query.
@@ -133,14 +134,10 @@ func AwaitDefinitions(ctx context.Context, r Asker, keys []int64) {
 			continue // it made them
 		}
 		all.Go(func() {
-			for rest := firstLook; ctx.Err() == nil; rest = min(2*rest, lastLook) {
+			for range (retry.Backoff{First: firstLook, Max: lastLook}).Attempts(ctx) {
 				answer, err := r.Query(ctx, id, QueryKnows, body)
 				if err == nil && len(answer) == 1 && answer[0] == 1 {
 					return
-				}
-				select {
-				case <-time.After(rest):
-				case <-ctx.Done():
 				}
 			}
 		})

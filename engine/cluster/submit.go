@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Submit hands a command to a partition's leader and waits until it is in the log. The answer is
@@ -86,7 +87,7 @@ func (r *Router) insist(ctx context.Context, changed <-chan struct{}, err error,
 	}
 	patience := time.NewTimer(r.config.Patience)
 	defer patience.Stop()
-	for rest := firstTry; ; rest = min(2*rest, lastTry) {
+	for rest := range (retry.Backoff{First: firstTry, Max: lastTry}).Pauses() {
 		again := time.NewTimer(rest)
 		select {
 		case <-changed:
@@ -104,9 +105,10 @@ func (r *Router) insist(ctx context.Context, changed <-chan struct{}, err error,
 		again.Stop()
 		changed = r.table.changed()
 		if err = try(); !errors.Is(err, ErrUnavailable) {
-			return err
+			break
 		}
 	}
+	return err
 }
 
 // maxPosting is how many posted commands may wait for a leader at once; more are dropped.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // firstBackOff is the wait before the second try of what fails; each further one is twice as long.
@@ -237,7 +238,7 @@ func (l *line) untilDue() time.Duration {
 
 // retry calls do until it succeeds, with growing waits; false when the context ended.
 func (l *line) retry(ctx context.Context, what string, do func() error) bool {
-	for backOff := min(firstBackOff, l.config.LongestBackOff); ; backOff = min(2*backOff, l.config.LongestBackOff) {
+	for backOff := range (retry.Backoff{First: firstBackOff, Max: l.config.LongestBackOff}).Pauses() {
 		if ctx.Err() != nil {
 			return false
 		}
@@ -255,12 +256,11 @@ func (l *line) retry(ctx context.Context, what string, do func() error) bool {
 			level = slog.LevelError
 		}
 		l.log.Log(ctx, level, "exporter failed; retrying", "doing", what, "error", err, "in", backOff)
-		select {
-		case <-ctx.Done():
-			return false
-		case <-time.After(backOff):
+		if !retry.Sleep(ctx, backOff) {
+			break
 		}
 	}
+	return false
 }
 
 func (l *line) setFailure(text string) {

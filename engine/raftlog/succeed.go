@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // A leader whose process has ended need not be waited for: a follower that knows it forgets the leader, so that it gives its
@@ -52,7 +54,7 @@ func (r *Replica) succeed(dead raft.ServerID) {
 	defer limit.Stop()
 	vacant := func() bool { return r.Leader() == "" && rf.State() == raft.Follower && rf.CurrentTerm() == term }
 	wait := time.Duration(place) * successionStep
-	for pause := successionPause; ; pause *= 2 {
+	for pause := range (retry.Backoff{First: successionPause}).Pauses() {
 		select {
 		case <-r.stop:
 			return

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // scene is one row at work: a subject, and the streams that it was given.
@@ -104,19 +105,14 @@ func (st *stream) finish() {
 
 // retry does something until it succeeds, as the director does; a place that is well has to take it in time.
 func (st *stream) retry(what string, do func() error) {
-	within(st.scene, what, func() error {
-		for wait := 10 * time.Millisecond; ; wait = min(2*wait, time.Second) {
-			err := do()
-			if err == nil {
-				return nil
+	within(st.scene, what, func() (err error) {
+		for range (retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}).Attempts(st.scene.ctx) {
+			if err = do(); err == nil {
+				break
 			}
 			st.repeats = true
-			select {
-			case <-st.scene.ctx.Done():
-				return err
-			case <-time.After(wait):
-			}
 		}
+		return err
 	})
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // The namespaces of idempotency keys. They never change.
@@ -166,15 +167,16 @@ func Take(ctx context.Context, engine Engine, tenant string, order contract.Batc
 
 // Submit stores the rows in the log and then starts or holds the batch, once. Nothing is paid before that, and an interrupted call
 // leaves only unused rows. It returns sdk.ErrKeyReused if the id was used with another hash, and may be repeated after any other error.
-func Submit(ctx context.Context, engine Engine, s Submission) (Receipt, error) {
+func Submit(ctx context.Context, engine Engine, s Submission) (receipt Receipt, err error) {
 	s.Order.File, s.Order.Payments = s.Rows.Hash(), s.Rows.Count()
-	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		receipt, err := submit(ctx, engine, s)
-		if err == nil || !passing(err) || !wait(ctx, pause) {
-			return receipt, err
-		}
-	}
+	err = retry.While(ctx, engineBackoff, passing, func() (err error) {
+		receipt, err = submit(ctx, engine, s)
+		return err
+	})
+	return receipt, err
 }
+
+var engineBackoff = retry.Backoff{First: 50 * time.Millisecond, Max: time.Second}
 
 func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err error) {
 	var before heldBatch
@@ -272,12 +274,11 @@ const writers = 8
 
 // createOnce repeats the call while the engine takes nothing: the log decides whether an earlier one got through.
 func createOnce(ctx context.Context, engine Engine, once sdk.Once) (created bool, err error) {
-	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+	err = retry.While(ctx, engineBackoff, passing, func() (err error) {
 		_, created, err = engine.CreateOnce(ctx, once)
-		if err == nil || !passing(err) || !wait(ctx, pause) {
-			return created, err
-		}
-	}
+		return err
+	})
+	return created, err
 }
 
 // passing says whether an error is one of the moment: the same call may succeed later.
@@ -347,16 +348,4 @@ func lastStarted(ctx context.Context, engine Engine, b contract.BatchStart) (int
 		return 0, err
 	}
 	return numbers[len(numbers)-1], err
-}
-
-// wait pauses, unless the context ends before.
-func wait(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // How much of the engine batches take, so that single payments do not wait behind them.
@@ -188,7 +189,7 @@ const maxSchemeWait = 90 * time.Second
 func (p payer) awaitScheme(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err error) {
 	const interval = 500 * time.Millisecond
 	for range maxSchemeWait / interval {
-		if !wait(ctx, interval) {
+		if !retry.Sleep(ctx, interval) {
 			return seen, ctx.Err()
 		}
 		seen, err = look(ctx, p.engine, key)
@@ -220,15 +221,12 @@ func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err
 			return seen, err
 		}
 	}
-	for pause := 20 * time.Millisecond; pause < 3*time.Second; pause *= 2 {
-		if !wait(ctx, pause) {
-			return seen, ctx.Err()
-		}
+	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: 3 * time.Second}).Polls(ctx) {
 		if seen, err = look(ctx, p.engine, key); err != nil || seen.ended || seen.stuck {
 			return seen, err
 		}
 	}
-	return seen, nil
+	return seen, ctx.Err()
 }
 
 // payment is the payment of a row as it is now.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Engine is what actions need of the engine. Errors are gRPC statuses: NOT_FOUND for keys that the engine does not know, or
@@ -67,14 +68,10 @@ func passing(err error) bool {
 func eventually(ctx context.Context, limit time.Duration, so func(context.Context) (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
+	for range (retry.Backoff{First: 10 * time.Millisecond, Max: 100 * time.Millisecond}).Attempts(ctx) {
 		if ok, err := so(ctx); ok || err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(pause):
-		}
 	}
+	return nil
 }

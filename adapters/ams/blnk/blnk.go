@@ -27,6 +27,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Options are how a Blnk is reached.
@@ -116,16 +117,17 @@ const writePadding = 4096
 // Go's HTTP server watches for a closed connection only after the body's end, so the write survives a timeout or a crash of payhub too.
 //
 // A write that meets a lock has had no effect. Locks last milliseconds, so it is repeated here.
-func (c *core) write(ctx context.Context, method, path string, body any) (wire.Reply, error) {
+func (c *core) write(ctx context.Context, method, path string, body any) (reply wire.Reply, err error) {
 	if err := ctx.Err(); err != nil {
 		return wire.Reply{}, wire.NotSent{Cause: err}
 	}
-	for backoff := 10 * time.Millisecond; ; backoff *= 2 {
-		reply, err := c.send(context.WithoutCancel(ctx), wire.Request{Method: method, URL: c.url + path, Body: body, Padding: writePadding})
-		if err != nil || reply.Status != http.StatusLocked || backoff > 2*time.Second || !wire.Wait(ctx, backoff) {
-			return reply, err
+	for range (retry.Backoff{First: 10 * time.Millisecond, StopAt: 2 * time.Second}).Attempts(ctx) {
+		reply, err = c.send(context.WithoutCancel(ctx), wire.Request{Method: method, URL: c.url + path, Body: body, Padding: writePadding})
+		if err != nil || reply.Status != http.StatusLocked {
+			break
 		}
 	}
+	return reply, err
 }
 
 func (c *core) send(ctx context.Context, request wire.Request) (wire.Reply, error) {

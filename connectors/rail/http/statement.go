@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // statementPage is the contract's Statement.
@@ -51,27 +52,18 @@ func (r *Rail) Statement(ctx context.Context, from, to time.Time) (rail.Statemen
 }
 
 // A page is requested again after a pause that doubles, or a long statement of an unreliable provider would hardly ever be read whole.
-const (
-	pageRetries = 3
-	pagePause   = 250 * time.Millisecond
-)
+var pageBackoff = retry.Backoff{First: 250 * time.Millisecond, StopAt: 2 * time.Second}
 
-func (r *Rail) readPage(ctx context.Context, query url.Values) (statementPage, error) {
-	for retry := 0; ; retry++ {
+func (r *Rail) readPage(ctx context.Context, query url.Values) (_ statementPage, err error) {
+	for range pageBackoff.Attempts(ctx) {
 		var page statementPage
 		failed := r.call(ctx, "GET /statement", wire.Request{Method: http.MethodGet, URL: "/statement?" + query.Encode()}, &page)
 		if failed == nil {
 			return page, nil
 		}
-		if retry == pageRetries {
-			return page, errors.New(failed.reason)
-		}
-		select {
-		case <-ctx.Done():
-			return page, errors.New(failed.reason)
-		case <-time.After(pagePause << retry):
-		}
+		err = errors.New(failed.reason)
 	}
+	return statementPage{}, err
 }
 
 func (p statementPage) addTo(all *rail.Statement) error {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // catchUpTime is how long a run waits for the operations store.
@@ -20,12 +21,7 @@ const markerMessage = "reconciliation-marker"
 // writes no records, so marker messages are published under varying correlation keys, which select the partition.
 func (s *Service) CatchUp(ctx context.Context) error {
 	since, markers := s.Now(), 0
-	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
-		}
+	for range (retry.Backoff{First: 100 * time.Millisecond, Max: 5 * time.Second}).Polls(ctx) {
 		partitions, err := s.Partitions(ctx)
 		if err == nil {
 			if err = s.behind(ctx, partitions, since); err == nil {
@@ -43,6 +39,7 @@ func (s *Service) CatchUp(ctx context.Context) error {
 			return fmt.Errorf("the operations store did not catch up with the log in %s: %w", catchUpTime, err)
 		}
 	}
+	return ctx.Err()
 }
 
 // behind returns an error unless the store has passed a time on every partition.

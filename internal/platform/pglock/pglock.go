@@ -11,6 +11,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Lease is how long the server keeps the lock of a silent holder.
@@ -43,7 +45,7 @@ func (l Lock) Do(ctx context.Context, work func(context.Context) error) error {
 	defer renewing.Wait()
 	defer release(nil)
 	renewing.Go(func() {
-		for sleep(held, Lease/5) == nil {
+		for retry.Sleep(held, Lease/5) {
 			if _, err := l.try(held, tx); err != nil {
 				release(fmt.Errorf("%w: %w", ErrNotHeld, err))
 			}
@@ -57,14 +59,12 @@ func (l Lock) Do(ctx context.Context, work func(context.Context) error) error {
 }
 
 func (l Lock) acquire(ctx context.Context, tx *sql.Tx) error {
-	for backoff := 10 * time.Millisecond; ; backoff = min(2*backoff, 250*time.Millisecond) {
+	for range (retry.Backoff{First: 10 * time.Millisecond, Max: 250 * time.Millisecond}).Attempts(ctx) {
 		if held, err := l.try(ctx, tx); held || err != nil {
 			return err
 		}
-		if err := sleep(ctx, backoff); err != nil {
-			return err
-		}
 	}
+	return ctx.Err()
 }
 
 // try takes the lock if it is free, or renews its lease.
@@ -74,13 +74,4 @@ func (l Lock) try(ctx context.Context, tx *sql.Tx) (held bool, err error) {
 	const query = `SELECT pg_try_advisory_xact_lock(%s) FROM set_config('idle_in_transaction_session_timeout', '%d', true)`
 	err = tx.QueryRowContext(ctx, fmt.Sprintf(query, l.Key, Lease.Milliseconds())).Scan(&held)
 	return held, err
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
