@@ -72,7 +72,7 @@ func (a *API) createBatch(r *http.Request) reply {
 	if p := a.verify(r, caller, file.signed(a.verifiers[caller.ID])); p != nil {
 		return refuse(p)
 	}
-	in := intake{caller: caller}
+	in := posted{caller: caller}
 	in.headers(r)
 	v := &in.mistakes
 	order := contract.BatchOrder{
@@ -103,7 +103,7 @@ func (a *API) createBatch(r *http.Request) reply {
 }
 
 // acceptBatch validates and routes the rows of a file, and stores the batch.
-func acceptBatch(a *API, r *http.Request, in intake, order contract.BatchOrder, file batchFile, rows *batchRows) reply {
+func acceptBatch(a *API, r *http.Request, in posted, order contract.BatchOrder, file batchFile, rows *batchRows) reply {
 	if p := validateBatch(a, order, file, rows); p != nil {
 		return refuse(p)
 	}
@@ -141,7 +141,7 @@ func batchStartTime(v *violations, written string) int64 {
 }
 
 // beginBatch puts the rows into the log, and then the batch.
-func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, rows *batchRows) reply {
+func (a *API) beginBatch(r *http.Request, in posted, order contract.BatchOrder, rows *batchRows) reply {
 	order.File = rows.rows.Hash()
 	receipt, err := batch.Submit(r.Context(), a.engine, batch.Submission{
 		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), HoldDuplicate: in.caller.HoldDuplicateBatches,

@@ -43,7 +43,7 @@ func (b Batches) retry(r *http.Request) reply {
 }
 
 func (b Batches) readRetry(r *http.Request) (request batch.Retry, p *Problem) {
-	var in intake
+	var in posted
 	if in.caller, p = b.API.caller(r); p != nil {
 		return request, p
 	}

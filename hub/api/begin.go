@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -51,7 +51,7 @@ type work struct {
 	hash      []byte
 	variables any
 	terms     *payment.Terms // nil if it is no payment
-	legacy    *start.Legacy  // nil if only a flow with legs can run the payment
+	legacy    *intake.Legacy // nil if only a flow with legs can run the payment
 	request   *payment.Terms // nil unless it is a request to pay or a refund
 	answer    any
 	with      string // the other institution, if there is one
@@ -91,7 +91,7 @@ func hashOf(body []byte, headers ...string) []byte {
 
 // hash is hashOf for a request with its headers. The first three are always in it, as they were from the beginning; those
 // that came later only when they are there, so that keys from before still match.
-func (in intake) hash(institution string, more ...string) []byte {
+func (in posted) hash(institution string, more ...string) []byte {
 	headers := []string{institution, in.batch, in.institution}
 	for _, later := range append([]string{in.callback, in.program}, more...) {
 		if later != "" {
@@ -105,7 +105,7 @@ func (in intake) hash(institution string, more ...string) []byte {
 }
 
 // begin starts the work and its callback, atomically and once.
-func (a *API) begin(ctx context.Context, in intake, w work) reply {
+func (a *API) begin(ctx context.Context, in posted, w work) reply {
 	answer := ok(w.answer)
 	answer.transactionID = w.id
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: in.caller.ID, API: w.api, Key: w.id}, BodyHash: w.hash, ProcessID: w.flow, Variables: w.variables}
@@ -167,15 +167,15 @@ func (w work) create(ctx context.Context, a *API, once sdk.Once) (created bool, 
 		_, created, err = a.engine.CreateOnce(ctx, once)
 		return created, err
 	}
-	r := start.Request{Once: once, Terms: *w.terms, Legacy: w.legacy, NamesDFSP: w.namesDFSP}
+	r := intake.Request{Once: once, Terms: *w.terms, Legacy: w.legacy, NamesDFSP: w.namesDFSP}
 	if moved := w.terms.Received != "" || w.terms.ReturnOf != ""; !moved {
 		r.Single, r.Validate = w.terms.ExecuteAt <= a.now().UnixMilli(), requirements{a.rails}.validate
 	}
-	return start.On(ctx, a.engine, r)
+	return intake.StartOn(ctx, a.engine, r)
 }
 
 // expired refuses work whose time is over. The repeat of a request that came in time still gets its first answer.
-func (a *API) expired(ctx context.Context, in intake, w work, key sdk.OnceKey) *Problem {
+func (a *API) expired(ctx context.Context, in posted, w work, key sdk.OnceKey) *Problem {
 	var field string
 	switch now := a.now(); {
 	case !w.expires.IsZero() && !now.Before(w.expires):

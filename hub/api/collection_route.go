@@ -5,13 +5,13 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
 // routeCollection starts a valid collection on a rail, or in the tenant's flow for a scheme and an account system. api is the
 // namespace of its key.
-func routeCollection(ctx context.Context, a *API, in intake, request TransferRequest, api, scheme, ams string) reply {
+func routeCollection(ctx context.Context, a *API, in posted, request TransferRequest, api, scheme, ams string) reply {
 	onRail, purpose := in.caller.HasRail(scheme), tenant.PurposeCollection
 	if onRail {
 		purpose = tenant.PurposeRailCollection
@@ -34,7 +34,7 @@ func routeCollection(ctx context.Context, a *API, in intake, request TransferReq
 		w.terms.PayerRail, w.terms.ConfirmMillis = scheme, request.confirmMillis(in.caller)
 		return a.begin(ctx, in, w)
 	}
-	w.legacy = &start.Legacy{}
+	w.legacy = &intake.Legacy{}
 	answer := a.begin(ctx, in, w)
 	template, _ := in.caller.FlowFor(purpose)
 	p = finalIfUndeployed(answer.problem)

@@ -110,7 +110,7 @@ func gsmaRequest(v *violations, f gsmaFacts, payer, payee contract.Party) Transf
 }
 
 // gsmaStarting makes the start variables of a GSMA transaction: the channel request in both forms.
-func (a *API) gsmaStarting(in intake, id string, request TransferRequest, payee string) (starting, error) {
+func (a *API) gsmaStarting(in posted, id string, request TransferRequest, payee string) (starting, error) {
 	s := a.starting(in, id)
 	s.describe(request)
 	channel, err := json.Marshal(map[string]any{

@@ -19,7 +19,7 @@ func (w gsmaWork) railFlow(caller tenant.Tenant) (flow string, onRail bool) {
 
 // routeGSMAOnRail starts a deposit as a collection, and a transfer or transaction as a payout. The payment keeps the namespace of its
 // route, so that a request which is repeated after a change of flows is not paid again.
-func routeGSMAOnRail(a *API, r *http.Request, in intake, w gsmaWork, flow string) reply {
+func routeGSMAOnRail(a *API, r *http.Request, in posted, w gsmaWork, flow string) reply {
 	header := headerPayee
 	route, routed := in.caller.RouteFor(w.request.Payee.PartyIDInfo, w.request.Amount.Currency)
 	if w.api == apiGSMADeposit {

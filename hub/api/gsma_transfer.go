@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -37,12 +37,12 @@ type gsmaWork struct {
 }
 
 // beginGSMA starts a GSMA transaction.
-func (a *API) beginGSMA(r *http.Request, in intake, w gsmaWork) reply {
+func (a *API) beginGSMA(r *http.Request, in posted, w gsmaWork) reply {
 	first := repeat{api: w.api, named: w.named, headers: w.more, answer: w.answer(in.id)}
 	return first.or(r.Context(), a.engine, in, routeGSMA(a, r, in, w))
 }
 
-func routeGSMA(a *API, r *http.Request, in intake, w gsmaWork) reply {
+func routeGSMA(a *API, r *http.Request, in posted, w gsmaWork) reply {
 	if flow, onRail := w.railFlow(in.caller); onRail {
 		return routeGSMAOnRail(a, r, in, w, flow)
 	}
@@ -63,6 +63,6 @@ func routeGSMA(a *API, r *http.Request, in intake, w gsmaWork) reply {
 	}
 	return a.begin(r.Context(), in, work{
 		api: w.api, flow: flow, id: id, hash: in.hash(payee.ID, w.more...), variables: s, answer: w.answer(id), with: payee.ID,
-		terms: new(s.terms()), legacy: &start.Legacy{},
+		terms: new(s.terms()), legacy: &intake.Legacy{},
 	})
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// intake is what every POST that starts something brings, whatever it starts.
-type intake struct {
+// posted is what every POST that starts something brings, whatever it starts.
+type posted struct {
 	caller      tenant.Tenant
 	callerID    string // the caller's own id: the idempotency key
 	id          string // of what it starts; a refund finds its own
@@ -39,7 +39,7 @@ type intake struct {
 }
 
 // take reads what every POST has and checks its signature. A problem is one that keeps the rest from being looked at.
-func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in intake, p *Problem) {
+func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in posted, p *Problem) {
 	if in.caller, p = a.caller(r, tenantHeaders...); p != nil {
 		return in, p
 	}
@@ -64,7 +64,7 @@ func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in int
 }
 
 // overloaded refuses a request that could not begin now whatever its body says: in a flood, parsing bodies is most of what refusals cost.
-func (a *API) overloaded(ctx context.Context, in intake, api string) *Problem {
+func (a *API) overloaded(ctx context.Context, in posted, api string) *Problem {
 	if a.admit == nil || api == apiRefund { // whose id, and so its partition, is not known yet
 		return nil
 	}
@@ -78,7 +78,7 @@ func (a *API) overloaded(ctx context.Context, in intake, api string) *Problem {
 }
 
 // headers reads what every POST may say beside its body.
-func (in *intake) headers(r *http.Request) {
+func (in *posted) headers(r *http.Request) {
 	in.trace, _ = trace.Parse(r.Header.Get(trace.Parent), r.Header.Get(trace.State))
 	in.createdBy = auth.Origin(r.Context())
 	v := &in.mistakes

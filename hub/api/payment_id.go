@@ -18,7 +18,7 @@ const apiReusedKey = "key.reused"
 func Archive(old *archive.Archive) Option { return func(a *API) { a.archive = old } }
 
 // identify sets the id of what a request starts.
-func (a *API) identify(ctx context.Context, in *intake, api string) *Problem {
+func (a *API) identify(ctx context.Context, in *posted, api string) *Problem {
 	first := transactionID(in.caller.ID, api, in.callerID)
 	in.id = first
 	movesMoney := api == apiRequest || slices.Contains(transferAPIs, api)
@@ -70,7 +70,7 @@ func (a *API) boundID(ctx context.Context, tenantID, first string) (string, erro
 }
 
 // bindReusedKey records in the engine which payment a reused key names.
-func (a *API) bindReusedKey(ctx context.Context, in intake, started sdk.OnceKey) error {
+func (a *API) bindReusedKey(ctx context.Context, in posted, started sdk.OnceKey) error {
 	binder, able := a.engine.(interface {
 		BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
 	})

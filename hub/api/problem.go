@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 )
 
 // Problem is the error body of every endpoint, in the form of Payment Hub EE's PhErrorDTO.
@@ -111,7 +111,7 @@ func (v violations) problem() *Problem {
 func engineProblem(ctx context.Context, err error, flow string) *Problem {
 	again := "; repeat the same request with the same " + headerCorrelation
 	var p *Problem
-	var down *start.UnavailableError
+	var down *intake.UnavailableError
 	switch code := status.Code(err); {
 	case errors.As(err, &p):
 		return p

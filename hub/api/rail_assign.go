@@ -6,8 +6,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -52,7 +52,7 @@ func (a *API) Assign(ctx context.Context, tenantID, paymentID, key, account stri
 			Kind: payment.KindAssignment, From: book.Original.Terms.From, Description: book.Original.Terms.Description, CreatedBy: auth.Origin(ctx),
 		},
 	}
-	_, err = start.On(ctx, a.engine, start.Request{Terms: terms, Once: sdk.Once{
+	_, err = intake.StartOn(ctx, a.engine, intake.Request{Terms: terms, Once: sdk.Once{
 		OnceKey: sdk.OnceKey{Tenant: tenantID, API: apiTransfer, Key: id}, BodyHash: hashOf([]byte(account)),
 		ProcessID: contract.PaymentBetweenAccounts, Variables: map[string]string{"note": "assigned from suspense"},
 	}})

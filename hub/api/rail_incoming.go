@@ -171,7 +171,7 @@ func (a *API) receive(ctx context.Context, on *places.Configured, report incomin
 		return a.repeatOf(first.Terms, terms)
 	}
 	// The hash has only the amount, because a confirmation and a statement may spell the same parties differently.
-	answer := a.begin(ctx, intake{caller: receiver}, work{
+	answer := a.begin(ctx, posted{caller: receiver}, work{
 		api: apiCollection, flow: flow, id: id, hash: hashOf([]byte(amount.String())),
 		variables: map[string]string{"note": report.Note}, terms: &terms, answer: Created{id},
 	})

@@ -18,7 +18,7 @@ func (s starting) payoutTerms(route tenant.Route) payment.Terms {
 }
 
 // createPayout serves a POST /channel/transfer whose payee is on a rail of the caller. named is the rail if the caller has named it.
-func (a *API) createPayout(r *http.Request, in intake, request TransferRequest, route tenant.Route, named string) reply {
+func (a *API) createPayout(r *http.Request, in posted, request TransferRequest, route tenant.Route, named string) reply {
 	if request.exchanged(&in.mistakes, false) != "" {
 		return refuse(in.mistakes.problem())
 	}

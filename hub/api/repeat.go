@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
@@ -22,7 +22,7 @@ type repeat struct {
 
 // or returns the first response if the request is a repeat, and otherwise the reply that today's configuration has given. Only a
 // rejected request is looked up, so a new payment costs no read.
-func (r repeat) or(ctx context.Context, engine Engine, in intake, today reply) reply {
+func (r repeat) or(ctx context.Context, engine Engine, in posted, today reply) reply {
 	if !dependsOnConfiguration(today.problem) {
 		return today
 	}
@@ -41,7 +41,7 @@ func dependsOnConfiguration(p *Problem) bool {
 	return p != nil && slices.Contains([]int{http.StatusBadRequest, http.StatusConflict, http.StatusNotImplemented}, p.status)
 }
 
-func (r repeat) find(ctx context.Context, engine Engine, in intake) (bool, error) {
+func (r repeat) find(ctx context.Context, engine Engine, in posted) (bool, error) {
 	key := sdk.OnceKey{Tenant: in.caller.ID, API: r.api, Key: in.id}
 	first, err := engine.Lookup(ctx, key)
 	if err != nil {
@@ -60,7 +60,7 @@ func (r repeat) find(ctx context.Context, engine Engine, in intake) (bool, error
 		slices.Sort(institutions)
 	}
 	for _, institution := range slices.Compact(institutions) {
-		_, _, err := engine.CreateOnce(ctx, start.Probe(key, in.hash(institution, r.headers...)))
+		_, _, err := engine.CreateOnce(ctx, intake.Probe(key, in.hash(institution, r.headers...)))
 		if !errors.Is(err, sdk.ErrKeyReused) {
 			return err == nil, err
 		}

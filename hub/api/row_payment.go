@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -29,17 +29,17 @@ func (s RowStarter) StartRow(ctx context.Context, tenantID string, order contrac
 	if err != nil {
 		return err
 	}
-	_, err = start.On(ctx, s.engine, r)
+	_, err = intake.StartOn(ctx, s.engine, r)
 	if errors.Is(err, sdk.ErrKeyReused) { // only this row has its key, so a recovery has recorded that it was stopped
 		return nil
 	}
 	return err
 }
 
-func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract.BatchRow) (start.Request, error) {
+func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract.BatchRow) (intake.Request, error) {
 	caller, known := a.tenants.Get(tenantID)
 	if !known {
-		return start.Request{}, errors.New("tenant " + tenantID + " is not configured at this hub any more")
+		return intake.Request{}, errors.New("tenant " + tenantID + " is not configured at this hub any more")
 	}
 	request := TransferRequest{
 		ClientRefID: row.RequestID, Payer: PartyRef{row.Payer}, Payee: PartyRef{row.Payee}, Amount: row.Amount, Note: row.Note,
@@ -47,7 +47,7 @@ func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract
 	}
 	body, err := request.channel()
 	if err != nil {
-		return start.Request{}, err
+		return intake.Request{}, err
 	}
 	key := batch.PaymentKey(tenantID, order.ID, row.Row)
 	instruction := rowInstruction(order, row)
@@ -56,7 +56,7 @@ func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract
 	if superseded && !slices.Contains(instruction.RetryOf, row.SupersededBy) {
 		instruction.RetryOf = append(instruction.RetryOf, row.SupersededBy)
 	}
-	s := a.starting(intake{
+	s := a.starting(posted{
 		caller: caller, callerID: row.RequestID, body: body, batch: order.ID, institution: order.Institution, program: order.Program,
 		createdBy: order.CreatedBy, instruction: instruction,
 	}, key.Key)
@@ -71,14 +71,14 @@ func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract
 	hash, err := hex.DecodeString(order.File)
 	once := sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: caller.Flow, Variables: s}
 	if row.Payee.FSP == "" && !caller.MayRouteTo(row.PayeeTenant) {
-		return start.Request{Once: once, Terms: s.terms(), Legacy: &start.Legacy{}, NamesDFSP: row.NamesDefault, Superseded: superseded}, err
+		return intake.Request{Once: once, Terms: s.terms(), Legacy: &intake.Legacy{}, NamesDFSP: row.NamesDefault, Superseded: superseded}, err
 	}
 	route, routed := caller.RouteFor(row.Payee, row.Amount.Currency)
 	if !routed || row.Payee.FSP != "" {
 		route = tenant.Route{Rails: []string{row.PayeeTenant}}
 	}
 	once.ProcessID, _ = caller.FlowFor(tenant.PurposePayout)
-	return start.Request{Once: once, Terms: s.payoutTerms(route)}, err
+	return intake.Request{Once: once, Terms: s.payoutTerms(route)}, err
 }
 
 func rowInstruction(order contract.BatchOrder, row contract.BatchRow) payment.Instruction {

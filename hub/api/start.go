@@ -41,7 +41,7 @@ type starting struct {
 
 // starting makes the variables that are the same for every request. The caller's address for callbacks is no variable of
 // the payment: it is called by callback-delivery alone, which knows which addresses may be.
-func (a *API) starting(in intake, id string) starting {
+func (a *API) starting(in posted, id string) starting {
 	s := starting{ProcessType: "api", AuthType: "NONE", Timer: "PT45S", ProgramID: in.program}
 	s.TransactionID, s.Tenant, s.InitiatorFSP = id, in.caller.ID, in.caller.ID
 	s.ChannelRequest, s.OriginDate = string(in.body), a.now().UnixMilli()

@@ -52,7 +52,7 @@ func (a *API) requestTransaction(r *http.Request) reply {
 }
 
 // routeRequest sends a valid request to pay to the payer's institution.
-func routeRequest(a *API, r *http.Request, in intake, request TransferRequest) reply {
+func routeRequest(a *API, r *http.Request, in posted, request TransferRequest) reply {
 	payer, err := a.tenants.Payee(in.caller, request.Payer.PartyIDInfo.FSP) // the other institution, here the payer's
 	if err != nil {
 		return refuse(problem(http.StatusBadRequest, codePayerFSPID,

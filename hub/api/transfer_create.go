@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -41,7 +41,7 @@ func (a *API) createTransfer(r *http.Request) reply {
 }
 
 // routeTransfer starts a valid transfer on its rail, or with the payee's institution.
-func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest, named, payerCurrency string) reply {
+func (a *API) routeTransfer(r *http.Request, in posted, request TransferRequest, named, payerCurrency string) reply {
 	route, routed := in.caller.RouteFor(request.Payee.PartyIDInfo, request.Amount.Currency)
 	unnamed := named == "" && request.Payee.PartyIDInfo.FSP == ""
 	// Only the scheme converts, so the other rails of its route cannot take a conversion.
@@ -86,7 +86,7 @@ func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest,
 	overScheme := in.caller.Scheme == tenant.SchemeMojaloop
 	w := work{
 		api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID, expires: expires,
-		terms: new(s.terms()), legacy: &start.Legacy{PayerCurrency: payerCurrency, FeesOnTop: overScheme && request.AmountType == "RECEIVE"},
+		terms: new(s.terms()), legacy: &intake.Legacy{PayerCurrency: payerCurrency, FeesOnTop: overScheme && request.AmountType == "RECEIVE"},
 		namesDFSP: !unnamed,
 	}
 	if request.Confirm || in.instruction.ExecuteAt != 0 { // a flow without legs would not stop, so it must not start

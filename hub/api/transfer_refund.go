@@ -93,7 +93,7 @@ func rejectUnknownFields(body []byte, hasAmount bool, v *violations) {
 }
 
 // startRefund has the caller of a request give a payment back.
-func (a *API) startRefund(ctx context.Context, in intake, named string, request RefundRequest) reply {
+func (a *API) startRefund(ctx context.Context, in posted, named string, request RefundRequest) reply {
 	flow, p := flowFor(in.caller, tenant.PurposeRefund)
 	if p != nil {
 		return refuse(p)
@@ -138,7 +138,7 @@ func (a *API) startRefund(ctx context.Context, in intake, named string, request 
 }
 
 // numberedRefund finds the id for a refund of a released flow's payment. Such refunds are numbered, so two that race get the same id.
-func (a *API) numberedRefund(ctx context.Context, in intake, flow, original, owner string) (refundSlot, *Problem) {
+func (a *API) numberedRefund(ctx context.Context, in posted, flow, original, owner string) (refundSlot, *Problem) {
 	given, err := a.refundsOf(ctx, in.caller.ID, original)
 	if err != nil && !errors.Is(err, sdk.ErrNotSupported) { // a plain Zeebe cannot be asked
 		return refundSlot{}, engineProblem(ctx, err, flow)
@@ -208,7 +208,7 @@ func (a *API) Refund(ctx context.Context, tenantID, original, callerID string, a
 	if err != nil {
 		return "", err
 	}
-	answer := a.startRefund(ctx, intake{caller: caller, callerID: callerID, body: body}, original, request)
+	answer := a.startRefund(ctx, posted{caller: caller, callerID: callerID, body: body}, original, request)
 	if answer.problem != nil {
 		return "", answer.problem
 	}

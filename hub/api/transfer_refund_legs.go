@@ -32,7 +32,7 @@ type refundSlot struct {
 func (a *API) refunds() *refund.Service { return refund.New(a.engine, a.tenants, a.archive, a.now) }
 
 // refundSlot finds the id of a refund, and enforces the rule of one refund. owner is the refund that the caller's key belongs to, if any.
-func (a *API) refundSlot(ctx context.Context, in intake, request RefundRequest, flow, original, owner string) (refundSlot, *Problem) {
+func (a *API) refundSlot(ctx context.Context, in posted, request RefundRequest, flow, original, owner string) (refundSlot, *Problem) {
 	book, err := a.refunds().Find(ctx, in.caller.ID, original)
 	if errors.Is(err, refund.ErrNoLegs) {
 		return a.numberedRefund(ctx, in, flow, original, owner)

@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -102,7 +102,7 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	if err != nil {
 		return seen{}, err
 	}
-	if start.IsClaim(view) {
+	if intake.IsClaim(view) {
 		return seen{}, sdk.ErrNotFound
 	}
 	if p := journal.WithLegs(view); p != nil {

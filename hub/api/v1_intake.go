@@ -21,15 +21,15 @@ func V1(a *API) v1.Intake { return v1Intake{a} }
 
 type v1Intake struct{ api *API }
 
-func intakeOf(r *rest.Request, order any) (intake, error) {
+func intakeOf(r *rest.Request, order any) (posted, error) {
 	key, err := r.IdempotencyKey()
 	if err != nil {
-		return intake{}, err
+		return posted{}, err
 	}
 	if r.Header.Get(headerCallback) != "" {
-		return intake{}, rest.Invalid(headerCallback, "belongs to /channel: register a webhook instead")
+		return posted{}, rest.Invalid(headerCallback, "belongs to /channel: register a webhook instead")
 	}
-	in := intake{caller: r.Tenant, callerID: key, createdBy: auth.Origin(r.Context())}
+	in := posted{caller: r.Tenant, callerID: key, createdBy: auth.Origin(r.Context())}
 	in.trace, _ = trace.Parse(r.Header.Get(trace.Parent), r.Header.Get(trace.State))
 	in.order, err = json.Marshal(order)
 	return in, err
@@ -67,7 +67,7 @@ func (i v1Intake) Pay(r *rest.Request, order v1.PaymentRequest) (v1.Started, err
 }
 
 // request starts a request to pay.
-func (i v1Intake) request(r *rest.Request, in intake, request TransferRequest) (v1.Started, error) {
+func (i v1Intake) request(r *rest.Request, in posted, request TransferRequest) (v1.Started, error) {
 	ctx, from := r.Context(), request.Payer.PartyIDInfo.FSP
 	if p := i.api.identify(ctx, &in, apiRequest); p != nil {
 		return v1.Started{}, v1Problem(p)
@@ -99,12 +99,12 @@ func (i v1Intake) request(r *rest.Request, in intake, request TransferRequest) (
 }
 
 // started returns the outcome of an order. A repeated one gets its payment, whatever today's configuration says.
-func (i v1Intake) started(ctx context.Context, in intake, api, named string, today reply) (v1.Started, error) {
+func (i v1Intake) started(ctx context.Context, in posted, api, named string, today reply) (v1.Started, error) {
 	today.problem = finalIfUndeployed(today.problem)
 	return startedBy(in, api, repeat{api: api, named: named}.or(ctx, i.api.engine, in, today))
 }
 
-func startedBy(in intake, api string, answer reply) (v1.Started, error) {
+func startedBy(in posted, api string, answer reply) (v1.Started, error) {
 	if answer.problem != nil {
 		return v1.Started{}, v1Problem(answer.problem)
 	}

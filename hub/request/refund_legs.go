@@ -10,9 +10,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -61,7 +61,7 @@ func reserve(ctx context.Context, book *refund.Book, r payment.Refund, amount co
 }
 
 // create starts a transfer. If it refunds a payment with legs, it gets the reversed legs of that payment.
-func (s starter) create(ctx context.Context, transfer start.Request, in startInput) (*payment.Rejection, error) {
+func (s starter) create(ctx context.Context, transfer intake.Request, in startInput) (*payment.Rejection, error) {
 	if in.Request.RefundOf != "" {
 		book, err := s.refunds.Find(ctx, in.Request.Tenant, in.Request.RefundOf)
 		if err == nil {
@@ -71,7 +71,7 @@ func (s starter) create(ctx context.Context, transfer start.Request, in startInp
 			return nil, err
 		}
 	}
-	_, err := start.On(ctx, s.engine, transfer)
+	_, err := intake.StartOn(ctx, s.engine, transfer)
 	return nil, err
 }
 
@@ -106,12 +106,12 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 	} else if owner.Scheme != tenant.SchemeLocal {
 		once.ProcessID = contract.PaymentBetweenAccounts
 	}
-	_, err = start.On(ctx, s.engine, start.Request{Once: once, Terms: terms})
+	_, err = intake.StartOn(ctx, s.engine, intake.Request{Once: once, Terms: terms})
 	var unbound *hooks.BindingError
 	if errors.As(err, &unbound) && once.ProcessID == owner.Flow {
 		// A flow without money tasks cannot execute legs. If a hook was the cause instead, this start fails too.
 		once.ProcessID = contract.PaymentBetweenAccounts
-		_, err = start.On(ctx, s.engine, start.Request{Once: once, Terms: terms})
+		_, err = intake.StartOn(ctx, s.engine, intake.Request{Once: once, Terms: terms})
 	}
 	return nil, err
 }

@@ -15,9 +15,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -137,11 +137,11 @@ type starting struct {
 }
 
 // transferOf returns the transfer as the payment API would start it.
-func transferOf(payer tenant.Tenant, in startInput) (start.Request, error) {
+func transferOf(payer tenant.Tenant, in startInput) (intake.Request, error) {
 	request, check := in.Request, in.Refund
 	body, err := json.Marshal(request)
 	if err != nil {
-		return start.Request{}, err
+		return intake.Request{}, err
 	}
 	hash := sha256.Sum256(body)
 	id := TransferID(payer.ID, request.Origin)
@@ -156,7 +156,7 @@ func transferOf(payer tenant.Tenant, in startInput) (start.Request, error) {
 	}
 	accounts := []contract.RecordedAccount{check.PayerAccount, check.PayeeAccount}
 	accounts = slices.DeleteFunc(accounts, func(a contract.RecordedAccount) bool { return a.Account == "" })
-	return start.Request{
+	return intake.Request{
 		Once: sdk.Once{
 			OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow,
 			Variables: starting{Times: payer.Times, Start: variables, LatePolicy: payer.LatePolicy, Accounts: accounts},
@@ -165,6 +165,6 @@ func transferOf(payer tenant.Tenant, in startInput) (start.Request, error) {
 			TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant, Payer: request.Payer, Payee: request.Payee,
 			Amount: request.Amount, CorrelationID: request.Origin, RefundOf: request.RefundOf, Instruction: in.instruction(),
 		},
-		Legacy: &start.Legacy{PayerAccount: check.PayerAccount.Account, PayeeAccount: check.PayeeAccount.Account},
+		Legacy: &intake.Legacy{PayerAccount: check.PayerAccount.Account, PayeeAccount: check.PayeeAccount.Account},
 	}, nil
 }

@@ -91,8 +91,14 @@ var layers = []layer{
 	{"exporter/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/payment"}},
 	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth"})},
 	{"hub/internal/payments", slices.Concat(belowHub, []string{"hub/internal/authoring/deployed", "hub/ops", "hub/tenant"})},
+	{"hub/internal/payments/returns", slices.Concat(belowHub, []string{
+		"hub/internal/intake", "hub/internal/payments", "hub/ops", "hub/tenant",
+	})},
+	{"hub/internal/intake", slices.Concat(belowHub, []string{
+		"hub/batch", "hub/callback", "hub/internal/authoring/deployed", "hub/internal/payments", "hub/tenant", "internal/auth",
+	})},
 	{"hub/internal/authoring", slices.Concat(belowHub, []string{
-		"engine", "hub/internal/payments", "hub/internal/server/config", "hub/ops", "hub/tenant",
+		"engine", "hub/internal/intake", "hub/internal/payments", "hub/internal/server/config", "hub/ops", "hub/tenant",
 	})},
 	{"hub/internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal"}},
 	{"hub/internal/cli", []string{everything}},

@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -64,6 +64,6 @@ func dueSettings(h *Host) func(context.Context, *payment.Payment) (payment.Due, 
 		if err != nil {
 			return payment.Due{}, err
 		}
-		return start.Due(ctx, h.Client, tenants, p.Terms)
+		return intake.Due(ctx, h.Client, tenants, p.Terms)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
 	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/hub/sim"
@@ -36,7 +36,7 @@ type Host struct {
 	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
 
 	// Only a hub with tenants has these.
-	starter *start.Starter // every payment starts through it, so that it gets its hooks
+	starter *intake.Starter // every payment starts through it, so that it gets its hooks
 	Inbox   Inbox
 }
 

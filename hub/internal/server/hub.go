@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/hub/console"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/hub/sim"
@@ -76,7 +76,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 		return nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
 	models := deployed.New(store)
-	h.starter = start.New(h.Client, tenants, models, flowDeployer{h.node, h.Client, store}.deployAll)
+	h.starter = intake.NewStarter(h.Client, tenants, models, flowDeployer{h.node, h.Client, store}.deployAll)
 	if err := connectStarter(h); err != nil {
 		return nil, err
 	}

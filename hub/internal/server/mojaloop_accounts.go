@@ -27,7 +27,7 @@ func accountSystemOfTenant(h *Host, tenantID string) (ams.System, bool) {
 	return systems(tenantID)
 }
 
-// ownCustomers returns [start.Starter.OwnCustomer].
+// ownCustomers returns [intake.Starter.OwnCustomer].
 func ownCustomers(h *Host) func(context.Context, string, contract.Party, string) (bool, error) {
 	tenants := map[string]config.Tenant{}
 	for _, t := range h.Hub.Tenants {

@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -57,7 +57,7 @@ func usesPheeFlows(t config.Tenant) bool {
 }
 
 // schemeServer serves the switch's requests to a tenant.
-func schemeServer(t config.Tenant, p *adapter.Participant, starter *start.Starter, box adapter.Inbox) *adapter.Server {
+func schemeServer(t config.Tenant, p *adapter.Participant, starter *intake.Starter, box adapter.Inbox) *adapter.Server {
 	if !usesPheeFlows(t) {
 		return adapter.NewServer(p, starter, box)
 	}

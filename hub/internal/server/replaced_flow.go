@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -20,9 +20,9 @@ const (
 
 // supersededFlows are the released flows that a tenant of each scheme stops running when flows with legs become its default.
 var supersededFlows = map[string][]string{
-	tenant.SchemeLocal:    {flows.LocalTransfer},
-	tenant.SchemeMojaloop: {flows.MojaloopTransfer, flows.MojaloopPartyLookup, flows.MojaloopIncomingTransfer},
-	start.ConversionFlows: {flows.MojaloopExchangeRate, flows.MojaloopExchangeReserve},
+	tenant.SchemeLocal:     {flows.LocalTransfer},
+	tenant.SchemeMojaloop:  {flows.MojaloopTransfer, flows.MojaloopPartyLookup, flows.MojaloopIncomingTransfer},
+	intake.ConversionFlows: {flows.MojaloopExchangeRate, flows.MojaloopExchangeReserve},
 }
 
 // replacedFlow notices that a changed copy of a superseded flow was deployed. An installation that does so relies on its payments running
@@ -39,7 +39,7 @@ type replacedFlow struct {
 }
 
 // paymentModels returns nil if the configuration has chosen the default flows.
-func paymentModels(h *Host, store *ops.Store) *start.Models {
+func paymentModels(h *Host, store *ops.Store) *intake.Models {
 	if h.Hub.DefaultFlows != "" {
 		return nil
 	}
@@ -47,11 +47,11 @@ func paymentModels(h *Host, store *ops.Store) *start.Models {
 		if h.dev { // it follows the flows that its user edits
 			return false, nil
 		}
-		rules, err := start.Rules(ctx, h.Client)
+		rules, err := intake.Rules(ctx, h.Client)
 		return rules != payment.FirstRules, err
 	}
 	configured, replaced := legsByDefault(h.node, h.Hub.Tenants), watchReplacedFlows(h.node, store)
-	return &start.Models{
+	return &intake.Models{
 		Engine: h.Client, Stores: stores, Log: h.log,
 		Infer: func(ctx context.Context, scheme string) (legs, certain bool) {
 			if !configured[scheme] {

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/internal/payment"
@@ -22,7 +22,7 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if err := next.CheckSecrets(settingsKinds); err != nil {
 		return c, f.reject(err)
 	}
-	rules, err := start.Rules(ctx, f.root.workers.client)
+	rules, err := intake.Rules(ctx, f.root.workers.client)
 	if err != nil {
 		return c, err
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/await"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
@@ -84,7 +84,7 @@ func (f finder) byKey(ctx context.Context, key sdk.OnceKey) (found, error) {
 	if err != nil {
 		return found{}, err
 	}
-	if start.IsClaim(view) {
+	if intake.IsClaim(view) {
 		return found{}, sdk.ErrNotFound
 	}
 	return f.read(ctx, key, view)

@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
-	starter "github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
@@ -107,7 +107,7 @@ func (r *run) withLegs(tenants *tenant.Directory, once sdk.Once, terms payment.T
 		terms.PayeeTenant = ""
 	}
 	once.Tenant, terms.Rules = terms.Owner(), payment.CurrentRules
-	once, _, err := starter.Prepare(tenants, once, terms)
+	once, _, err := intake.Prepare(tenants, once, terms)
 	if err != nil {
 		return once, err
 	}

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/register"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -25,7 +25,7 @@ var ErrNotExpired = errors.New("the engine lacks the payment, and it has not exp
 // BookExpired books a return of a payment that has left the engine. It is idempotent. Reports are booked in the order of the register,
 // so concurrent calls judge each by the same earlier ones.
 func (s Service) BookExpired(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
-	if err := start.CheckReturns(ctx, s.Engine); err != nil {
+	if err := intake.CheckReturns(ctx, s.Engine); err != nil {
 		return payment.Booking{}, err
 	}
 	log := register.Register{Engine: s.Engine, Key: sdk.OnceKey{Tenant: p.Terms.Owner(), API: apiExpired, Key: p.Terms.TransactionID}}

@@ -15,10 +15,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -69,7 +69,7 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 		terms.Original = original
 	}
 	terms.TimeoutMillis = p.Terms.TimeoutMillis
-	err := start.Return(ctx, s.Engine, key, terms)
+	err := intake.Return(ctx, s.Engine, key, terms)
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount", id), nil
 	}

@@ -1,4 +1,4 @@
-package start
+package intake
 
 import (
 	"context"
@@ -42,13 +42,13 @@ func (r Request) Unprepared() sdk.Once {
 	return r.Once
 }
 
-// Engine starts instances. The public packages accept any, such as an *sdk.Client, and the server gives them a [Starter].
-type Engine interface {
+// Creator starts instances. The public packages accept any, such as an *sdk.Client, and the server gives them a [Starter].
+type Creator interface {
 	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
 }
 
-// On starts a payment on an engine, by [Starter.Start] if the engine has that. created is false for a repeated request.
-func On(ctx context.Context, engine Engine, r Request) (created bool, err error) {
+// StartOn starts a payment on an engine, by [Starter.Start] if the engine has that. created is false for a repeated request.
+func StartOn(ctx context.Context, engine Creator, r Request) (created bool, err error) {
 	if s, ok := engine.(*Starter); ok {
 		_, created, err = s.Start(ctx, r)
 		return created, err

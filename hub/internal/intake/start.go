@@ -1,5 +1,4 @@
-// Package start starts payments. A payment gets legs if the engine and its flow support them, and otherwise runs as a released flow does.
-package start
+package intake
 
 import (
 	"context"
@@ -50,8 +49,8 @@ type Starter struct {
 	ranWithLegs sync.Map
 }
 
-// New wraps a client.
-func New(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models, deploy func(context.Context) error) *Starter {
+// NewStarter wraps a client.
+func NewStarter(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models, deploy func(context.Context) error) *Starter {
 	return &Starter{Starter: hooks.NewStarter(client, tenants), tenants: tenants, models: models, deploy: deploy}
 }
 

@@ -1,4 +1,4 @@
-package start_test
+package intake_test
 
 import (
 	"context"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -44,7 +44,7 @@ func TestEveryNodeFollowsTheFirstCertainModel(t *testing.T) {
 			{name: "another tenant has its own model", tenant: "b"},
 			{name: "and keeps it", tenant: "b", inferred: true},
 		} {
-			node := start.Models{
+			node := intake.Models{
 				Engine: client, Log: slog.New(slog.DiscardHandler),
 				Infer:    func(context.Context, string) (bool, bool) { return step.inferred, !step.uncertain },
 				Replaced: func(context.Context, string) bool { return step.replaced },
@@ -64,7 +64,7 @@ func TestOnlyANewSinglePaymentNeedsItsPlaces(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		starter := start.New(startEngine(t), tenants, nil, nil)
+		starter := intake.NewStarter(startEngine(t), tenants, nil, nil)
 		down := errors.New("the ledger is down")
 		for _, step := range []struct {
 			name, id                 string
@@ -78,14 +78,14 @@ func TestOnlyANewSinglePaymentNeedsItsPlaces(t *testing.T) {
 		} {
 			starter.Available = func(payment.Terms) error { return step.place }
 			key := sdk.OnceKey{Tenant: dev.PayerBank, API: journal.APITransfer, Key: step.id}
-			_, created, err := starter.Start(t.Context(), start.Request{
+			_, created, err := starter.Start(t.Context(), intake.Request{
 				Once: sdk.Once{OnceKey: key, BodyHash: []byte{1}, ProcessID: contract.PaymentBetweenAccounts}, Single: step.single,
 				Terms: payment.Terms{
 					TransactionID: step.id, Tenant: dev.PayerBank, PayeeTenant: dev.PayeeBank, Amount: contract.Amount{Value: "1", Currency: "USD"},
 					Payer: contract.Party{Type: "MSISDN", ID: dev.Payer}, Payee: contract.Party{Type: "MSISDN", ID: dev.Payee},
 				},
 			})
-			_, refused := errors.AsType[*start.UnavailableError](err)
+			_, refused := errors.AsType[*intake.UnavailableError](err)
 			if created != step.created || refused != step.refused || err != nil && !refused {
 				t.Errorf("%s: created is %t, with the error %v", step.name, created, err)
 			}
