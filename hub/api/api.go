@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/signature"
@@ -95,6 +96,13 @@ func New(engine Engine, tenants *tenant.Directory, options ...Option) *API {
 	}
 	a.log = slog.New(sdk.Masking(a.log.Handler(), "transactionId"))
 	return a
+}
+
+// intake returns the service that starts the API's orders. It follows the API's engine, which a wait or a watch replaces.
+func (a *API) intake() *intake.Service {
+	return &intake.Service{
+		Engine: a.engine, Tenants: a.tenants, Rails: a.rails, Archive: a.archive, Now: a.now, Log: a.log, JobWait: a.jobWait, Admit: a.admit,
+	}
 }
 
 // route is one endpoint of the API.

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -107,7 +108,7 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) contrac
 	payee := batchParty(&v, names.PayeeType, f.PayeeType, names.Payee, f.Payee)
 	institution, rail := b.route(&v, names, f, payee)
 	payee.FSP = rail
-	if institution == b.caller.ID && sameParty(payer, payee) && payer.ID != "" {
+	if institution == b.caller.ID && intake.SameParty(payer, payee) && payer.ID != "" {
 		v.add(codeSameParties, names.Payee, "is the payer")
 	}
 	amount := contract.Amount{Value: f.Amount, Currency: strings.ToUpper(f.Currency)}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 )
@@ -112,7 +113,4 @@ func correlation(r *http.Request, v *violations) string {
 	return id
 }
 
-// printable says whether a text has no control characters and at most n bytes.
-func printable(text string, n int) bool {
-	return len(text) <= n && !strings.ContainsFunc(text, func(c rune) bool { return c < ' ' || c == 0x7f || c == '\uFFFD' })
-}
+func printable(text string, n int) bool { return intake.Printable(text, n) }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -88,7 +89,4 @@ func (l ExtensionList) attributes() map[string]string {
 	return all
 }
 
-// oneLine replaces each run of spaces and control characters with one space.
-func oneLine(text string) string {
-	return strings.Join(strings.FieldsFunc(text, func(c rune) bool { return c <= ' ' || c == 0x7f }), " ")
-}
+func oneLine(text string) string { return intake.OneLine(text) }

@@ -2,7 +2,6 @@ package api
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -84,31 +83,4 @@ func (r *RegistrationRequest) validateAt(v *violations, prefix string) {
 	}
 	text(v, prefix+"accountId", r.AccountID, 128)
 	validateIdentifier(v, prefix+"idType", r.IDType, prefix+"idValue", r.IDValue)
-}
-
-// validateIdentifier checks an identifier of a party that stands in two fields.
-func validateIdentifier(v *violations, typeField, kind, idField, id string) {
-	switch {
-	case kind == "":
-		v.add(codeMissing, typeField, "is missing")
-	case !slices.Contains(partyTypes, kind):
-		v.add(codeFormat, typeField, "must be one of %s", strings.Join(partyTypes, ", "))
-	}
-	switch {
-	case strings.TrimSpace(id) == "":
-		v.add(codeMissing, idField, "is missing")
-	case kind == "MSISDN" && !msisdn.MatchString(id):
-		v.add(codeFormat, idField, "must be a phone number: 5 to 15 digits, with or without a leading +")
-	default:
-		pathSegment(v, idField, id)
-	}
-}
-
-// pathSegment checks an identifier that becomes a segment of a URL's path. Escaping protects everything but . and .., which
-// servers and proxies resolve even when they are escaped (RFC 3986 §6.2.2).
-func pathSegment(v *violations, field, id string) {
-	if id == "." || id == ".." {
-		v.add(codeFormat, field, "must not be . or ..")
-	}
-	text(v, field, id, 128)
 }

@@ -2,12 +2,12 @@ package api
 
 import (
 	"encoding/json"
-	"errors"
 	"regexp"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/intake"
 )
 
 // TransferRequest is the body of POST /channel/transfer and /channel/transactionRequest, with the fields of Payment Hub EE's
@@ -70,8 +70,8 @@ type CustomDatum struct {
 }
 
 var (
-	partyTypes = []string{"MSISDN", "EMAIL", "PERSONAL_ID", "BUSINESS", "DEVICE", "ACCOUNT_ID", "IBAN", "ALIAS"}
-	msisdn     = regexp.MustCompile(`^\+?[0-9]{5,15}$`)
+	partyTypes = intake.PartyTypes
+	msisdn     = intake.MSISDN
 	latitude   = regexp.MustCompile(`^[+-]?(90(\.0+)?|[1-8]?[0-9](\.[0-9]{1,15})?)$`)
 	longitude  = regexp.MustCompile(`^[+-]?(180(\.0+)?|(1[0-7][0-9]|[1-9]?[0-9])(\.[0-9]{1,15})?)$`)
 )
@@ -178,46 +178,4 @@ func validateParty(p contract.Party, v *violations, field string) {
 	validateIdentifier(v, field+".partyIdType", p.Type, field+".partyIdentifier", p.ID)
 	pathSegment(v, field+".partySubIdOrType", p.SubID)
 	text(v, field+".fspId", p.FSP, 64)
-}
-
-// text checks an optional text.
-func text(v *violations, field, value string, n int) {
-	if !printable(value, n) {
-		v.add(codeFormat, field, "must be printable text of at most %d bytes", n)
-	}
-}
-
-// validateAmount checks money as Payment Hub EE orders its checks: there, well formed, above zero.
-func validateAmount(v *violations, field string, a contract.Amount) {
-	validateMoney(v, field+".amount", field+".currency", a)
-}
-
-// validateMoney is validateAmount for an amount and a currency under names of their own.
-func validateMoney(v *violations, amount, currency string, a contract.Amount) {
-	if a.Value == "" {
-		v.add(codeMissing, amount, "is missing: a decimal string such as \"10.50\"")
-	}
-	if a.Currency == "" {
-		v.add(codeMissing, currency, "is missing: three letters of ISO 4217")
-	}
-	if a.Value == "" || a.Currency == "" {
-		return
-	}
-	_, err := money.Parse(a.Value, a.Currency)
-	var wrong *money.Error
-	if !errors.As(err, &wrong) {
-		return
-	}
-	switch wrong.Kind {
-	case money.NotPositive:
-		v.add(codeNegative, amount, "must be above zero")
-	case money.TooPrecise:
-		v.add(codeFormat, amount, "has more decimal places than %s has", a.Currency)
-	case money.TooLarge:
-		v.add(codeFormat, amount, "is too large")
-	case money.UnknownCurrency:
-		v.add(codeFormat, currency, "is not a currency of ISO 4217 (three capital letters)")
-	default:
-		v.add(codeFormat, amount, "must be a decimal number such as 10.50, without sign, exponent or leading zeros")
-	}
 }

@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -68,7 +66,7 @@ func (a *API) routeTransfer(r *http.Request, in posted, request TransferRequest,
 		in.mistakes.add(codeFormat, "confirm", "must be absent: the flow mojaloop-transfer cannot stop for a confirmation")
 		return refuse(in.mistakes.problem())
 	}
-	if payee.ID == in.caller.ID && sameParty(request.Payer.PartyIDInfo, request.Payee.PartyIDInfo) {
+	if payee.ID == in.caller.ID && intake.SameParty(request.Payer.PartyIDInfo, request.Payee.PartyIDInfo) {
 		in.mistakes.add(codeSameParties, "payee", "is the payer")
 		return refuse(in.mistakes.problem())
 	}
@@ -123,12 +121,4 @@ func (a *API) institutions(request TransferRequest, payer tenant.Tenant, named s
 		return tenant.Tenant{}, problem(http.StatusBadRequest, codePayeeFSP, err.Error()).at("payee.partyIdInfo.fspId")
 	}
 	return payee, nil
-}
-
-// sameParty says whether two identifiers of one institution name the same party.
-func sameParty(a, b contract.Party) bool {
-	if a.Type == "MSISDN" {
-		a.ID, b.ID = strings.TrimPrefix(a.ID, "+"), strings.TrimPrefix(b.ID, "+")
-	}
-	return a.Type == b.Type && a.ID == b.ID && a.SubID == b.SubID
 }

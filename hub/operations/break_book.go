@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/reconcile"
@@ -29,6 +30,7 @@ type bookingAPI struct {
 	transfers  *transferActions
 	reconciler *Reconciler
 	rails      places.Set
+	intake     *intake.Service
 }
 
 // bookingRequest is the body of POST /api/v1/breaks/book.
@@ -321,17 +323,11 @@ func (a *bookingAPI) recheck(ctx context.Context, action contract.OperatorAction
 	return reconcile.NewCredit(a.reconciler, t).Check(ctx)
 }
 
-// receiver starts incoming payments; the payment API is one.
-type receiver interface {
-	ReceiveIncoming(ctx context.Context, on *places.Configured, in rail.Incoming) error
-}
-
 // credit reports a row as its rail would have. The receipt is the payment's idempotency key, so a late notification credits nothing.
 func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contract.ActionItem, error) {
 	b := t.Booking
-	payments, receives := a.transfers.refunds.(receiver)
 	on := a.rails.Find(t.Tenant, strings.TrimPrefix(b.Place, ops.PlaceRailPrefix))
-	if !receives || on == nil {
+	if a.intake == nil || on == nil {
 		return failed("%s is not one of the tenant's rails", b.Place), nil
 	}
 	if can, err := on.Capabilities(ctx); err == nil && can.Issuer == "" {
@@ -347,7 +343,7 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 	case problem != "":
 		return failed("nothing is credited: %s", problem), nil
 	}
-	err = payments.ReceiveIncoming(ctx, on, rail.Incoming{
+	err = a.intake.ReceiveIncoming(ctx, on, rail.Incoming{
 		ProviderReference: b.Reference, Payer: contract.Party{Type: "ALIAS"}, Description: b.Text, Account: t.Account, Amount: amount,
 	})
 	switch {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -40,7 +41,15 @@ type Refunds interface {
 
 // Actions lets operators act, by the engine and by refunds; without it they can only look.
 func Actions(e Engine, r Refunds) Option {
-	return func(a *API) { a.engine, a.refunds = e, r }
+	return func(a *API) {
+		a.engine, a.refunds = e, r
+		a.assigner, _ = r.(assigner)
+	}
+}
+
+// Intake lets operators assign money in suspense, and credit the rows of a statement. It must follow [Actions].
+func Intake(service *intake.Service) Option {
+	return func(a *API) { a.intake, a.assigner = service, service }
 }
 
 // Desk settles messages from outside that nobody waited for; [github.com/payhub/payhub/hub/inbox.Inbox] does.

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/dayclose"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
@@ -23,6 +24,8 @@ type API struct {
 	store      *ops.Store
 	engine     Engine
 	refunds    Refunds
+	assigner   assigner
+	intake     *intake.Service
 	exceptions Desk
 	drafts     draftSetup
 	cluster    func(context.Context) Cluster

@@ -28,13 +28,15 @@ func (a *API) subjects() (s subjects) {
 	s.phee = &pheeAPI{store: a.store, maskers: a.maskers}
 	s.inbox = &inboxAPI{store: a.store, exceptions: a.exceptions, perform: a.perform}
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, refunds: a.refunds, log: a.log, maskers: a.maskers, phee: s.phee}
-	s.transferActions = &transferActions{store: a.store, engine: a.engine, refunds: a.refunds, perform: a.perform, bookExpired: a.bookExpired}
+	s.transferActions = &transferActions{
+		store: a.store, engine: a.engine, refunds: a.refunds, assigner: a.assigner, perform: a.perform, bookExpired: a.bookExpired,
+	}
 	s.instances = &instanceAPI{store: a.store}
 	s.instanceActions = &instanceActions{store: a.store, engine: a.engine, gate: a.gate, fourEyes: a.fourEyes, perform: a.perform}
 	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}
 	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: a.reconciler, maskers: a.maskers}
 	s.breaks = &breakAPI{store: a.store, exceptions: a.exceptions, now: a.now, perform: a.perform, inbox: s.inbox}
-	s.bookings = &bookingAPI{breakAPI: s.breaks, transfers: s.transferActions, reconciler: a.reconciler, rails: a.rails}
+	s.bookings = &bookingAPI{breakAPI: s.breaks, transfers: s.transferActions, reconciler: a.reconciler, rails: a.rails, intake: a.intake}
 	s.dayCloses = &dayCloseAPI{store: a.store, perform: a.perform}
 	s.recoveries = &recoveryAPI{recoverySetup: a.recovery, log: a.log, perform: a.perform}
 	s.settings = &settingsAPI{service: a.settings, perform: a.perform}

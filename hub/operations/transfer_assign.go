@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// assigner moves money out of a suspense account; the payment API is one.
+// assigner moves money out of a suspense account. Package api has one too, for programs that do their own wiring.
 type assigner interface {
 	Assign(ctx context.Context, tenant, paymentID, key, account string) (id string, status contract.Status, err error)
 }
@@ -57,14 +57,13 @@ func (a *transferActions) assignTransfer(r *request) (any, error) {
 func (a *transferActions) assign(
 	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
 ) (contract.ActionItem, error) {
-	payments, ok := a.refunds.(assigner)
-	if !ok {
+	if a.assigner == nil {
 		return failed("this hub has no tenants, so it cannot assign"), nil
 	}
 	var id string
 	var now contract.Status
 	err := eventually(ctx, refundTime, func(ctx context.Context) (_ bool, err error) {
-		id, now, err = payments.Assign(auth.WithOperator(ctx, action.By), t.Tenant, t.TransactionID, action.ID, t.Account)
+		id, now, err = a.assigner.Assign(auth.WithOperator(ctx, action.By), t.Tenant, t.TransactionID, action.ID, t.Account)
 		return now.State.Final() || now.State == contract.InDoubt, err
 	})
 	if mustWait(err) {

@@ -31,10 +31,11 @@ var decisionEffects = map[contract.Decision]string{
 
 // transferActions retries, decides, refunds and assigns payments.
 type transferActions struct {
-	store   *ops.Store
-	engine  Engine
-	refunds Refunds
-	perform performFunc
+	store    *ops.Store
+	engine   Engine
+	refunds  Refunds
+	assigner assigner
+	perform  performFunc
 	// bookExpired is nil on a node that serves no payments.
 	bookExpired bookReturn
 }

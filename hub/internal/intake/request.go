@@ -9,11 +9,13 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// Request is a payment to start.
+// Request is a routed payment to start. Without Terms it is an instance that moves no money itself.
 type Request struct {
 	// Once has the idempotency key, the flow, the caller's variables and the companions. Its journal is made from Terms.
 	Once  sdk.Once
 	Terms payment.Terms
+	// Counterparty is the other institution, if there is one.
+	Counterparty string
 	// Single is true if a caller of the payment API waits for the response, and can repeat the request. Other payments wait for their place.
 	Single bool
 	// NamesDFSP is true if the caller has named the payee's institution, so that it is not just the tenant's default.
@@ -30,8 +32,13 @@ type Request struct {
 	callerFallsBack bool
 }
 
+func (r Request) isPayment() bool { return r.Terms.TransactionID != "" }
+
 // Unprepared returns the start for an engine that is no [Starter]. It has no hooks, pins or routing decision.
 func (r Request) Unprepared() sdk.Once {
+	if !r.isPayment() {
+		return r.Once
+	}
 	r.Once.Journal = journal.Open(r.Terms)
 	if r.Legacy != nil {
 		r.Once.Journal = r.Legacy.journal(r.Terms)
@@ -49,23 +56,13 @@ type Creator interface {
 
 // StartOn starts a payment on an engine, by [Starter.Start] if the engine has that. created is false for a repeated request.
 func StartOn(ctx context.Context, engine Creator, r Request) (created bool, err error) {
-	if s, ok := engine.(*Starter); ok {
+	if s, ok := engine.(*Starter); ok && r.isPayment() {
 		_, created, err = s.Start(ctx, r)
 		return created, err
 	}
 	_, created, err = engine.CreateOnce(ctx, r.Unprepared())
 	return created, err
 }
-
-// UnavailableError means that a payment was not started for now: its place is down, a restore is not recovered, or the settings may
-// be outdated.
-type UnavailableError struct{ Cause error }
-
-// Error implements error.
-func (e *UnavailableError) Error() string { return e.Cause.Error() }
-
-// Unwrap returns the cause.
-func (e *UnavailableError) Unwrap() error { return e.Cause }
 
 // Probe returns a start that only compares a hash with that of a known key. It can create nothing, because no process id has a space.
 func Probe(key sdk.OnceKey, hash []byte) sdk.Once {

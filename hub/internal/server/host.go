@@ -36,6 +36,7 @@ type Host struct {
 	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
 
 	// Only a hub with tenants has these.
+	intake  *intake.Service
 	starter *intake.Starter // every payment starts through it, so that it gets its hooks
 	Inbox   Inbox
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -37,6 +38,14 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	var admit api.Admit
 	if gateway != nil && h.Hub.Gateway == "" {
 		admit = gateway.admit
+	}
+	rails, err := h.rails()
+	if err != nil {
+		return nil, err
+	}
+	h.intake = &intake.Service{
+		Engine: h.starter, Tenants: tenants, Rails: rails, Archive: archiveOf(h, store), Now: time.Now,
+		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")), JobWait: h.Hub.JobWait, Admit: admit,
 	}
 	l := h.listeners
 	options := []api.Option{

@@ -31,7 +31,7 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 		return nil, err
 	}
 	intake := places.Intake{
-		URL: publicAddress(h), Receive: payments.ReceiveIncoming,
+		URL: publicAddress(h), Receive: h.intake.ReceiveIncoming,
 		Accepts: func(ctx context.Context, on *places.Configured, in rail.Incoming) bool {
 			return acceptsIncoming(ctx, h, on, in)
 		},

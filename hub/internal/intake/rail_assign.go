@@ -1,4 +1,4 @@
-package api
+package intake
 
 import (
 	"context"
@@ -6,21 +6,21 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Assign moves the money of a tenant's payment from the suspense account to another account, once for each key, and returns the id and
 // the status of that transfer. The status is ABORTED without an id if the payment cannot be assigned.
 //
 // The money is reserved as a refund's is, so it leaves the suspense account once, by an assignment or by a refund.
-func (a *API) Assign(ctx context.Context, tenantID, paymentID, key, account string) (id string, status contract.Status, err error) {
+func (s *Service) Assign(ctx context.Context, tenantID, paymentID, key, account string) (id string, status contract.Status, err error) {
 	impossible := func(reason string) (string, contract.Status, error) {
 		return "", contract.Status{State: contract.Aborted, Reason: reason}, nil
 	}
-	book, err := a.refunds().Find(ctx, tenantID, paymentID)
+	book, err := s.Refunds().Find(ctx, tenantID, paymentID)
 	if errors.Is(err, refund.ErrNoLegs) {
 		return impossible(err.Error())
 	}
@@ -31,7 +31,7 @@ func (a *API) Assign(ctx context.Context, tenantID, paymentID, key, account stri
 	if held.Role != payment.RoleSuspense || held.Account == account {
 		return impossible("the payment's money is not in a suspense account, or is assigned to that same account")
 	}
-	id = transactionID(tenantID, "assign", key)
+	id = journal.TransactionID(tenantID, "assign", key)
 	reserved, rejection, err := book.Reserve(ctx, payment.Refund{TransactionID: id, TransferID: id, Amount: held.Amount})
 	if rejection != nil {
 		return impossible("the money was assigned or refunded before, or cannot be: " + rejection.Reason)
@@ -52,13 +52,17 @@ func (a *API) Assign(ctx context.Context, tenantID, paymentID, key, account stri
 			Kind: payment.KindAssignment, From: book.Original.Terms.From, Description: book.Original.Terms.Description, CreatedBy: auth.Origin(ctx),
 		},
 	}
-	_, err = intake.StartOn(ctx, a.engine, intake.Request{Terms: terms, Once: sdk.Once{
-		OnceKey: sdk.OnceKey{Tenant: tenantID, API: apiTransfer, Key: id}, BodyHash: hashOf([]byte(account)),
+	started := sdk.OnceKey{Tenant: tenantID, API: journal.APITransfer, Key: id}
+	_, err = StartOn(ctx, s.Engine, Request{Terms: terms, Once: sdk.Once{
+		OnceKey: started, BodyHash: Hash([]byte(account)),
 		ProcessID: contract.PaymentBetweenAccounts, Variables: map[string]string{"note": "assigned from suspense"},
 	}})
 	if err != nil {
 		return "", status, err
 	}
-	s, err := a.look(ctx, tenantID, apiTransfer, id)
-	return id, s.status, err
+	view, err := s.Engine.Lookup(ctx, started)
+	if err != nil {
+		return id, status, err
+	}
+	return id, journal.Read(view).Status(), nil
 }

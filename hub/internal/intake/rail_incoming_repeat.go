@@ -1,8 +1,7 @@
-package api
+package intake
 
 import (
 	"context"
-	"net/http"
 
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/places"
@@ -21,24 +20,20 @@ func expiredIncoming(ctx context.Context, store *archive.Archive, report payment
 	return old.Payment
 }
 
-// repeatOf responds to a report that has the issuer and the reference of an earlier one.
-func (a *API) repeatOf(first, report payment.Terms) reply {
+// checkRepeat returns a [*ConflictError] unless a report repeats the earlier one with its issuer and reference.
+func (s *Service) checkRepeat(first, report payment.Terms) error {
 	id := report.TransactionID
 	if first.Amount != report.Amount {
 		return anotherAmount(id)
 	}
-	if railsDisagree(a.rails, first, report) {
-		a.log.Error("two rails with one issuer reported one reference with different parties; only the first report was credited",
+	if railsDisagree(s.Rails, first, report) {
+		s.Log.Error("two rails with one issuer reported one reference with different parties; only the first report was credited",
 			"transactionId", id, "providerReference", report.Received, "firstRail", first.PayerRail, "rail", report.PayerRail)
 		why := "the rail " + first.PayerRail + " has the same issuer, and reported this reference with other parties; " +
 			"each provider needs an issuer of its own"
-		answer := refuse(problem(http.StatusConflict, codeExists, why).at("providerReference"))
-		answer.transactionID = id
-		return answer
+		return &ConflictError{Field: "providerReference", Reason: why, ID: id}
 	}
-	answer := ok(Created{id})
-	answer.transactionID, answer.header = id, http.Header{headerReplayed: {"true"}}
-	return answer
+	return nil
 }
 
 // railsDisagree reports whether two rails name different parties. That happens if an adapter was copied for another provider with its
@@ -50,8 +45,6 @@ func railsDisagree(all places.Set, first, report payment.Terms) bool {
 	return first.Payer != report.Payer || first.Payee != report.Payee
 }
 
-func anotherAmount(transactionID string) reply {
-	answer := refuse(problem(http.StatusConflict, codeExists, "providerReference was reported before with another amount").at("amount"))
-	answer.transactionID = transactionID
-	return answer
+func anotherAmount(id string) error {
+	return &ConflictError{Field: FieldAmount, Reason: "providerReference was reported before with another amount", ID: id}
 }
