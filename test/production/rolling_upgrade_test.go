@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const lastRelease = "a10c71ce"
+const lastRelease = "5571df25"
 
 // releasedBinary builds the last release from the history, unless RELEASE_BIN names its binary.
 func releasedBinary(t *testing.T) string {

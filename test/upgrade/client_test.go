@@ -28,7 +28,7 @@ type request struct {
 
 // reads reports whether the request has no effect, so that it can be repeated until a store has caught up.
 func (r request) reads() bool {
-	return slices.Contains([]string{"GET", "CALLBACKS", "EVENTS"}, r.method) || strings.HasSuffix(r.path, "/search")
+	return slices.Contains([]string{"GET", "CALLBACKS", "EVENTS", "KEYS"}, r.method) || strings.HasSuffix(r.path, "/search")
 }
 
 func (r request) succeeded(response string) bool {
@@ -39,6 +39,7 @@ func (r request) succeeded(response string) bool {
 type client struct {
 	*hub
 	format    int
+	detail    detail
 	variables map[string]string
 	rail      *callingRail
 
@@ -48,7 +49,7 @@ type client struct {
 
 // newClient starts a hub with default settings, and with the features that the release of a data format had.
 func newClient(t *testing.T, binary string, format int) *client {
-	c := &client{hub: &hub{t: t, binary: binary, dir: t.TempDir()}, format: format}
+	c := &client{hub: &hub{t: t, binary: binary, dir: t.TempDir()}, format: format, detail: withValues}
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // A broken callback is missing from the facts.
 		c.mu.Lock()
@@ -63,7 +64,8 @@ func newClient(t *testing.T, binary string, format int) *client {
 		blue = "{id: bluebank, hooks: {payer: {feeAccount: fees, fees: {decision: fees-and-limits}}}}"
 	}
 	if format >= 3 {
-		green = "{id: greenbank, " + startRail(t, "done").setting + "}"
+		c.useRail("done")
+		green = "{id: greenbank, " + railSetting + "}"
 		c.variables["rail"], c.variables["railKey"] = "acme", railKey
 	}
 	c.start(append(args, "--hub.tenants", "["+green+", "+blue+"]")...)
@@ -106,7 +108,9 @@ func (c *client) perform(r request) (response string) {
 		defer c.mu.Unlock()
 		return byField(c.callbacks, r.path, "transferState")
 	case "EVENTS":
-		return byField(c.events(), `"subject":"`+r.path, "type")
+		return byField(c.exported("events"), `"subject":"`+r.path, "type")
+	case "KEYS":
+		return c.startedKeys(r.path)
 	case "FINISH":
 		return c.rail.finish(c.hub, r.path)
 	case "DEPLOY":
@@ -128,8 +132,9 @@ func (c *client) perform(r request) (response string) {
 	return response
 }
 
-func (c *client) events() (lines []string) {
-	files := os.DirFS(filepath.Join(c.dir, "events"))
+// exported returns the lines that a file exporter has written to a folder.
+func (c *client) exported(folder string) (lines []string) {
+	files := os.DirFS(filepath.Join(c.dir, folder))
 	_ = fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
 		text, _ := fs.ReadFile(files, name) // The exporter may not have written it yet.
 		lines = append(lines, strings.Split(string(text), "\n")...)

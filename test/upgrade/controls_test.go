@@ -23,7 +23,7 @@ func TestControlsOfTheRelease(t *testing.T) {
 
 // newControlledClient starts a hub with maker-checker, a GSMA provider, and a rail that is not polled.
 func newControlledClient(t *testing.T, binary string, format int) *client {
-	c := &client{hub: &hub{t: t, binary: binary, dir: t.TempDir()}, format: format, rail: &callingRail{}}
+	c := &client{hub: &hub{t: t, binary: binary, dir: t.TempDir()}, format: format, detail: withValues, rail: &callingRail{}}
 	c.variables = map[string]string{"payer": payer, "payee": payee}
 	serve := func(h http.Handler) string {
 		server := httptest.NewServer(h)

@@ -2,7 +2,8 @@
 // requests that each release has served, and compares the responses, callbacks and events.
 //
 // PAYHUB_BIN names the program to test; without it one is built. The data is testdata/formatN.tar.gz, one archive for
-// each released data format. The responses are in testdata/responses. To record both for a release:
+// each released data format. The responses are in testdata/responses, and the ids and hashes of every
+// entrance in testdata/entrances. To record them for a release:
 //
 //	go test ./test/upgrade -release /path/to/the/released/payhub
 package upgrade

@@ -24,6 +24,8 @@ type hub struct {
 	dir       string
 	process   *executable.Process
 	addresses executable.Addresses
+	// outside is nil unless the hub calls a rail.
+	outside *outside
 }
 
 func must(t *testing.T, err error) {
@@ -37,6 +39,9 @@ func (h *hub) start(args ...string) {
 	h.t.Helper()
 	c := executable.Command(h.binary, append(executable.Dev("--engine.idempotency.retention", century), args...)...)
 	c.Dir = h.dir
+	if h.outside != nil {
+		c.Env = append(c.Env, "HTTP_PROXY="+h.outside.proxy, "NO_PROXY=", "no_proxy=", "PAYHUB_SECRET_ACME="+railKey)
+	}
 	h.process = executable.Start(h.t, c)
 	h.addresses = h.process.Addresses
 }

@@ -2,49 +2,19 @@ package upgrade
 
 import (
 	"fmt"
-	"hash/crc32"
-	"net/http"
-	"net/http/httptest"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
-	"testing"
 )
 
 // legsFormat is the first data format whose archive has payments with legs of every kind, in the data folders rails and scheme.
 const legsFormat = 3
 
-const railKey = "0123456789abcdef0123456789abcdef"
-
-// mockRail is the adapter of the rail acme, at which every operation has the same state.
-type mockRail struct {
-	setting string
-	sends   atomic.Int32
-}
-
-func startRail(t *testing.T, state string) *mockRail {
-	rail := &mockRail{}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/capabilities" {
-			fmt.Fprint(w, `{"operations":["payout","collect"],"idempotent":false,"issuer":"acme"}`)
-			return
-		}
-		if r.Method == http.MethodPut {
-			rail.sends.Add(1)
-		}
-		fmt.Fprintf(w, `{"state":%q,"providerReference":"R-%d"}`, state, crc32.ChecksumIEEE([]byte(r.URL.Path)))
-	}))
-	t.Cleanup(server.Close)
-	rail.setting = fmt.Sprintf("rails: [{id: acme, kind: http, url: %q, pollEvery: 2s, incomingKeys: [%q]}]", server.URL, railKey)
-	return rail
-}
-
 // patient keeps consents and unsent operations from expiring, however old the archive gets.
 const patient = "times: {consentTime: " + century + ", answerTime: " + century + "}"
 
-func (h *hub) startWithRail(rail *mockRail, greenbank string) {
+func (h *hub) startWithRail(greenbank string) {
 	h.start("--data", "rails", "--hub.tenants",
-		fmt.Sprintf("[{id: greenbank, %s, %s%s}, {id: bluebank, %[1]s}]", patient, rail.setting, greenbank))
+		fmt.Sprintf("[{id: greenbank, %s, %s%s}, {id: bluebank, %[1]s}]", patient, railSetting, greenbank))
 }
 
 func (h *hub) startWithScheme() {
@@ -60,7 +30,7 @@ func confirmed(amount string) string {
 
 // leaveInFlight stops one payment of each kind before its end. The amounts are powers of two, so a balance shows what was paid.
 func (h *hub) leaveInFlight() map[string]string {
-	ids, rail := map[string]string{}, startRail(h.t, "pending")
+	ids, rail := map[string]string{}, h.useRail("pending")
 	begin := func(kind, path, body string, headers ...string) {
 		ids[kind] = h.await(`(?:"transactionId":"|/batch/Summary/)([^"]+)`, func() string {
 			return h.do("POST", path, body, append(headers, "X-CorrelationID", kind)...)
@@ -73,7 +43,7 @@ func (h *hub) leaveInFlight() map[string]string {
 	reaches("scheme", `"confirmation"`)
 	h.kill()
 
-	h.startWithRail(rail, ", flows: {payment-transfer: flat-fee}")
+	h.startWithRail(", flows: {payment-transfer: flat-fee}")
 	model, err := filepath.Abs("testdata/flat-fee.bpmn")
 	must(h.t, err)
 	h.run("deploy", model)
@@ -81,7 +51,7 @@ func (h *hub) leaveInFlight() map[string]string {
 	reaches("fee", "RESERVED")
 	h.kill()
 
-	h.startWithRail(rail, "")
+	h.startWithRail("")
 	begin("refunded", "/channel/transfer", transfer("4.00"))
 	reaches("refunded", "COMMITTED")
 	begin("confirmation", "/channel/transfer", confirmed("8.00"))
@@ -113,8 +83,8 @@ func (h *hub) leaveInFlight() map[string]string {
 // finishInFlight lets the payments of leaveInFlight finish. Each must move its money once.
 func (h *hub) finishInFlight(ids map[string]string, afterStart func()) {
 	const accept = `{"accept":true}`
-	rail := startRail(h.t, "done")
-	h.startWithRail(rail, "")
+	rail := h.useRail("done")
+	h.startWithRail("")
 	afterStart()
 	h.complete("approve")
 	h.do("POST", "/channel/transfer/"+ids["confirmation"]+"/consent", accept)
@@ -136,6 +106,9 @@ func (h *hub) finishInFlight(ids map[string]string, afterStart func()) {
 	h.kill()
 
 	h.startWithScheme()
+	if h.format() >= servicesFormat { // The payment has recorded the address of the simulated switch, whose port is new.
+		h.do("POST", "/api/v1/places/greenbank/confirm-move", `{"reason":"test","rail":"mojaloop"}`, "X-Operator", "ann")
+	}
 	afterStart()
 	h.do("POST", "/channel/transfer/"+ids["scheme"]+"/consent", accept)
 	h.awaitGet("/channel/transfer/"+ids["scheme"], `"transferState":"COMMITTED"`)

@@ -12,8 +12,9 @@ import (
 
 var release = flag.String("release", "", "record the data and the responses of this released binary, then test them")
 
-// releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, and 3 by a10c71ce.
-var releasedFormats = []int{1, 2, 3}
+// releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, 3 by a10c71ce, and
+// 4 by 5571df25.
+var releasedFormats = []int{1, 2, 3, 4}
 
 func archive(format int) string { return fmt.Sprintf("testdata/format%d.tar.gz", format) }
 
@@ -25,8 +26,8 @@ var auditing = []string{"--data", "data", "--backup.store", "backups", "--export
 
 // contents names what the release left behind: transaction ids, process instance keys and the incident.
 type contents struct {
-	Payments, Instances, InFlight map[string]string
-	Job, Incident                 string
+	Payments, Instances, InFlight, Services map[string]string
+	Job, Incident                           string
 }
 
 // amounts are those of the payments. Each has its own digit, so a balance shows which were booked how often.
@@ -75,16 +76,25 @@ func writeArchive(t *testing.T, binary string) {
 	if format >= legsFormat {
 		c.InFlight = h.leaveInFlight()
 	}
+	if format >= servicesFormat {
+		c.Services = h.leaveServices()
+	}
 
 	text, err := json.Marshal(c)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(h.dir, "contents.json"), text, 0o600))
+	h.pack(archive(format))
+}
+
+// pack writes the hub's folder to an archive.
+func (h *hub) pack(file string) {
+	t := h.t
 	spare, err := filepath.Glob(filepath.Join(h.dir, "*", "partitions", "*", "state", "LOG*")) // RocksDB's log names this machine
 	must(t, err)
 	for _, file := range spare {
 		must(t, os.Remove(file))
 	}
-	tar(t, "--sparse", "--owner=0", "--group=0", "-czf", archive(format), "-C", h.dir, ".")
+	tar(t, "--sparse", "--owner=0", "--group=0", "-czf", file, "-C", h.dir, ".")
 }
 
 func tar(t *testing.T, args ...string) {

@@ -27,7 +27,8 @@ type script struct {
 	recording string
 	formats   []int
 	start     func(t *testing.T, binary string, format int) *client
-	record    func(*client) []exchange
+	// record is nil if another script writes the recording.
+	record func(*client) []exchange
 }
 
 const (
@@ -48,7 +49,7 @@ func TestResponsesOfTheRelease(t *testing.T) {
 }
 
 func testScript(t *testing.T, s script) {
-	if *release != "" {
+	if *release != "" && s.record != nil {
 		writeResponses(t, s, *release)
 	}
 	binary := executable.Path(t)
@@ -75,7 +76,7 @@ func (c *client) replay(e exchange) {
 	}
 	testkit.Succeeds(c.t, e.Request, func() error {
 		response := c.perform(r)
-		lost := without(e.Facts, factsOf(response, true))
+		lost := without(e.Facts, factsOf(response, c.detail))
 		if len(lost) == 0 && r.succeeded(response) {
 			return nil
 		}
@@ -100,12 +101,17 @@ func readResponses(t *testing.T, recording string) (exchanges []exchange) {
 	return exchanges
 }
 
-// writeResponses records a release twice, and keeps the facts that do not depend on chance.
-func writeResponses(t *testing.T, s script, binary string) {
+// formatOf returns the data format of a binary's new clusters.
+func formatOf(t *testing.T, binary string) int {
 	probe := &hub{t: t, binary: binary, dir: t.TempDir()}
 	probe.start("--data", "data")
-	format := probe.format()
-	probe.kill()
+	defer probe.kill()
+	return probe.format()
+}
+
+// writeResponses records a release twice, and keeps the facts that do not depend on chance.
+func writeResponses(t *testing.T, s script, binary string) {
+	format := formatOf(t, binary)
 	var runs [2][]exchange
 	t.Run("record", func(t *testing.T) {
 		for i := range runs {
@@ -156,7 +162,7 @@ func (c *client) recordScript(file string) (exchanges []exchange) {
 			c.t.Logf("not recorded: %.80s: %.200s", line, response)
 			continue
 		}
-		exchanges = append(exchanges, exchange{line, factsOf(response, true)})
+		exchanges = append(exchanges, exchange{line, factsOf(response, c.detail)})
 	}
 	return exchanges
 }
@@ -178,7 +184,11 @@ func (c *client) recordRoutes() (exchanges []exchange) {
 		if strings.Contains(r.path, "openapi") { // A description may be rewritten.
 			response = response[:3]
 		}
-		exchanges = append(exchanges, exchange{line, factsOf(response, response[0] != '2')})
+		d := withValues
+		if response[0] == '2' {
+			d = onlyTypes
+		}
+		exchanges = append(exchanges, exchange{line, factsOf(response, d)})
 	}
 	return exchanges
 }

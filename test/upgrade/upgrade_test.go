@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
@@ -34,14 +36,14 @@ func testArchive(t *testing.T, binary string, format int) {
 			h.start(auditing...)
 			h.finishAll(c)
 			h.checkUpgradedFlows()
-			h.checkRules("before-raise", false)
+			h.checkRules("before-raise", format)
 			if got := h.format(); got != format {
 				h.t.Errorf("the hub writes format %d before raise-format, want %d", got, format)
 			}
 			h.raiseFormat()
 			h.kill()
 			h.start(auditing...)
-			h.checkRules("after-raise", true)
+			h.checkRules("after-raise", dataformat.Known().Newest)
 			h.verifyAudit()
 		},
 		"finishes in the newest format": func(h *hub, c contents) {
@@ -61,6 +63,10 @@ func testArchive(t *testing.T, binary string, format int) {
 	if format >= legsFormat {
 		tests["finishes every kind in its own format"] = func(h *hub, c contents) { h.finishInFlight(c.InFlight, func() {}) }
 		tests["finishes every kind in the newest format"] = func(h *hub, c contents) { h.finishInFlight(c.InFlight, h.raiseFormat) }
+	}
+	if format >= servicesFormat {
+		tests["finishes the services' work in its own format"] = func(h *hub, c contents) { h.finishServices(c.Services, func() {}) }
+		tests["finishes the services' work in the newest format"] = func(h *hub, c contents) { h.finishServices(c.Services, h.raiseFormat) }
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -101,13 +107,26 @@ func (h *hub) checkUpgradedFlows() {
 	}
 }
 
-// checkRules makes a payment, and checks whether its terms have rules that the release does not know.
-func (h *hub) checkRules(key string, newer bool) {
+// releasedRules has the rules version of the payments that start on each released data format.
+var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1}
+
+// checkRules makes a payment, and checks that its terms have the rules that every node of a data format knows.
+func (h *hub) checkRules(key string, format int) {
+	want, released := releasedRules[format]
+	if !released {
+		want = int(payment.CurrentRules)
+	}
 	id := h.pay(key, "0.50")
 	h.awaitGet("/api/v1/transfers/"+id, `"state":"COMMITTED"`)
 	record := h.do("GET", "/api/v1/transfers/"+id+"/record", "")
-	if got := strings.Contains(record, `"rules":`) || strings.Contains(record, "checkPostings"); got != newer {
-		h.t.Errorf("the payment %s has newer rules: %t, want %t: %s", key, got, newer, record)
+	got := 0
+	if match := regexp.MustCompile(`"rules":(\d+)`).FindStringSubmatch(record); match != nil {
+		got, _ = strconv.Atoi(match[1]) // It has only digits.
+	} else if strings.Contains(record, "checkPostings") {
+		got = 1
+	}
+	if got != want {
+		h.t.Errorf("the payment %s has the rules version %d, want %d: %s", key, got, want, record)
 	}
 }
 
