@@ -12,6 +12,7 @@ cases:
   - name: nothing is held until the reviewer approves
     steps:
       - expect: {state: RECEIVED, balances: {green-1: 1000}}
+      - advance: 5m
       - respond: {review: {complete: {approved: true}}}
     expect: {state: COMMITTED, balances: {green-1: 899.99, blue-1: 100.01}}
 

@@ -26,7 +26,7 @@ func (r *run) newExecutor() *executor.Executor {
 	return &executor.Executor{
 		Systems: func(tenant string) (ams.System, bool) {
 			_, known := r.Setup.Tenants[tenant]
-			return system{r.books.ledger, r.books.ledger, r.places, tenant, r.books.prefix(tenant)}, known
+			return system{r.books.ledger, r.places, tenant, r.books.prefix(tenant)}, known
 		},
 		Rails: func(payment.Place) (rail.Rail, bool) { return mockRail{r.places}, true },
 		Suspense: func(tenant string, currency money.Currency) string {

@@ -6,14 +6,15 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// system is a tenant's part of the shared ledger, as the executor sees it. It has the methods that the executor calls.
+// system is a tenant's part of the shared ledger, as the executor sees it. It does not embed the ledger, because a promoted method
+// would miss the tenant's prefix.
 type system struct {
-	ams.System
-	transferer     ams.Transferer
+	ledger         *ledger.Ledger
 	places         *places
 	tenant, prefix string
 }
@@ -48,7 +49,7 @@ func (s system) send(reference ams.Reference, execute func() ams.Outcome[ams.Rec
 	return ams.Done(receipt)
 }
 
-// LookupParty implements ams.System.
+// LookupParty implements ams.ledger.
 func (s system) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.Party] {
 	result := s.places.lookUp(func(l payment.Leg) bool {
 		return l.Place == payment.Place{Tenant: s.tenant} && l.Party.Type == id.Type && l.Party.ID == id.Identifier
@@ -57,7 +58,16 @@ func (s system) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams
 		return failure[ams.Party](result)
 	}
 	id.Identifier = s.prefix + id.Identifier
-	outcome := s.System.LookupParty(ctx, id)
+	return s.withoutPrefix(s.ledger.LookupParty(ctx, id))
+}
+
+// Validate implements ams.System.
+func (s system) Validate(ctx context.Context, r ams.ValidateRequest) ams.Outcome[ams.Party] {
+	r.Account = s.account(r.Account)
+	return s.withoutPrefix(s.ledger.Validate(ctx, r))
+}
+
+func (s system) withoutPrefix(outcome ams.Outcome[ams.Party]) ams.Outcome[ams.Party] {
 	party, found := outcome.Value()
 	if !found {
 		return outcome
@@ -66,49 +76,49 @@ func (s system) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams
 	return ams.Done(party)
 }
 
-// Quote implements ams.System.
+// Quote implements ams.ledger.
 func (s system) Quote(ctx context.Context, r ams.QuoteRequest) ams.Outcome[ams.Quote] {
 	r.Reference, r.Account = s.key(r.Reference), s.account(r.Account)
-	return s.System.Quote(ctx, r)
+	return s.ledger.Quote(ctx, r)
 }
 
-// Hold implements ams.System. Like the other operations it outlives ctx, because a later step may execute it.
+// Hold implements ams.ledger. Like the other operations it outlives ctx, because a later step may execute it.
 func (s system) Hold(ctx context.Context, r ams.HoldRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Account = s.key(r.Reference), s.account(r.Account)
-		return s.System.Hold(context.WithoutCancel(ctx), r)
+		return s.ledger.Hold(context.WithoutCancel(ctx), r)
 	})
 }
 
-// Book implements ams.System.
+// Book implements ams.ledger.
 func (s system) Book(ctx context.Context, r ams.BookRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Hold = s.key(r.Reference), s.key(r.Hold)
-		return s.System.Book(context.WithoutCancel(ctx), r)
+		return s.ledger.Book(context.WithoutCancel(ctx), r)
 	})
 }
 
-// Release implements ams.System.
+// Release implements ams.ledger.
 func (s system) Release(ctx context.Context, r ams.ReleaseRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Hold = s.key(r.Reference), s.key(r.Hold)
-		return s.System.Release(context.WithoutCancel(ctx), r)
+		return s.ledger.Release(context.WithoutCancel(ctx), r)
 	})
 }
 
-// Credit implements ams.System.
+// Credit implements ams.ledger.
 func (s system) Credit(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Account = s.key(r.Reference), s.account(r.Account)
-		return s.System.Credit(context.WithoutCancel(ctx), r)
+		return s.ledger.Credit(context.WithoutCancel(ctx), r)
 	})
 }
 
-// Reverse implements ams.System.
+// Reverse implements ams.ledger.
 func (s system) Reverse(ctx context.Context, r ams.ReverseRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Original = s.key(r.Reference), s.key(r.Original)
-		return s.System.Reverse(context.WithoutCancel(ctx), r)
+		return s.ledger.Reverse(context.WithoutCancel(ctx), r)
 	})
 }
 
@@ -122,11 +132,11 @@ func (s system) Transfer(ctx context.Context, r ams.TransferRequest) ams.Outcome
 	}
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r = ams.TransferRequest{Reference: s.key(r.Reference), Debits: prefixed(r.Debits), Credits: prefixed(r.Credits)}
-		return s.transferer.Transfer(context.WithoutCancel(ctx), r)
+		return s.ledger.Transfer(context.WithoutCancel(ctx), r)
 	})
 }
 
-// Status implements ams.System.
+// Status implements ams.ledger.
 func (s system) Status(ctx context.Context, reference ams.Reference) ams.Outcome[ams.Status] {
 	switch mocked := s.places.query(string(reference)); mocked.State {
 	case rail.Rejected:
@@ -134,7 +144,7 @@ func (s system) Status(ctx context.Context, reference ams.Reference) ams.Outcome
 	case rail.Unknown:
 		return failure[ams.Status](mocked)
 	}
-	outcome := s.System.Status(ctx, s.key(reference))
+	outcome := s.ledger.Status(ctx, s.key(reference))
 	status, known := outcome.Value()
 	if !known {
 		return outcome
@@ -142,3 +152,25 @@ func (s system) Status(ctx context.Context, reference ams.Reference) ams.Outcome
 	status.Reference = reference
 	return ams.Done(status)
 }
+
+// Balance implements ams.System.
+func (s system) Balance(ctx context.Context, account ams.Account) ams.Outcome[ams.Balance] {
+	outcome := s.ledger.Balance(ctx, s.account(account))
+	balance, found := outcome.Value()
+	if !found {
+		return outcome
+	}
+	balance.Account = account
+	return ams.Done(balance)
+}
+
+// Statement implements ams.System. Only a reconciliation reads statements, and a case runs none.
+func (system) Statement(context.Context, ams.StatementRequest) ams.Outcome[ams.Statement] {
+	return ams.Rejected[ams.Statement](ams.CodeUnsupported, "a scenario has no statements")
+}
+
+// Health implements ams.System.
+func (s system) Health(ctx context.Context) error { return s.ledger.Health(ctx) }
+
+// Capabilities implements ams.System.
+func (s system) Capabilities() ams.Capabilities { return s.ledger.Capabilities() }

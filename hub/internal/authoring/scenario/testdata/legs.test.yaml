@@ -60,3 +60,36 @@ cases:
       - cancel: true
       - respond: {payer.collect: {fault: none}}
     expect: {state: COMMITTED, balances: {blue-1: 0, suspense: 10}}
+---
+# After a pause, the hub looks the customers up again.
+flow: pauses
+payment: {amount: 10 USD}
+cases:
+  - name: a transfer waits before each money task
+    steps: &pauses
+      - advance: 5m
+      - respond: {review: {complete: {}}}
+      - advance: 10m
+    expect: {state: COMMITTED, balances: {green-1: 990, blue-1: 10}}
+
+  - name: a transfer inside one tenant waits
+    payment: {payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}
+    tenants: {greenbank: {accounts: {shop: {balance: 0 USD}}}}
+    steps: *pauses
+    expect: {state: COMMITTED, balances: {green-1: 990, shop: 10}}
+
+  - name: a payout waits
+    payment: {payeeRail: acme}
+    steps: *pauses
+    expect: {state: COMMITTED, balances: {green-1: 990}}
+
+  - name: a collection waits
+    payment: {payerRail: acme}
+    steps: *pauses
+    expect: {state: COMMITTED, balances: {blue-1: 10}}
+
+  - name: a payment waits for its account system
+    flow: payment-between-accounts
+    mocks: {payer.hold: [{fault: unreachable}, {fault: unreachable}, {fault: unreachable}]}
+    steps: [advance: 1m]
+    expect: {state: COMMITTED, balances: {green-1: 990, blue-1: 10}}
