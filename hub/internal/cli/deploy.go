@@ -12,7 +12,6 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/spf13/cobra"
 )
@@ -105,10 +104,8 @@ func deployResources(ctx context.Context, a *app, g gatewayClient, resources []r
 	if slices.ContainsFunc(answer.Processes, func(p deployed) bool { return p.BpmnProcessID == flows.LocalTransfer }) {
 		fmt.Fprintln(a.Err, replacedDefaultWarning)
 	}
-	for _, r := range resources {
-		for _, warning := range moneytask.WithoutLegs(r.name, r.content) {
-			fmt.Fprintln(a.Err, "warning:", warning)
-		}
+	for _, warning := range slices.Concat(warnOfFlowsWithoutLegs(resources)...) {
+		fmt.Fprintln(a.Err, "warning:", warning)
 	}
 	return a.print(answer, func(w io.Writer) {
 		rows := make([][]string, 0, len(answer.Processes))

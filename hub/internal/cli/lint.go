@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
@@ -94,7 +95,9 @@ func lintFiles(ctx context.Context, paths []string, dfsp string) ([]linted, erro
 		resources, err := readResources("lint", paths, dfsp)
 		for i := 0; i < len(resources) && ctx.Err() == nil; i++ {
 			files = append(files, lint(resources[i], dfsp))
-			files[i].Warnings = append(files[i].Warnings, moneytask.WithoutLegs(resources[i].name, resources[i].content)...)
+		}
+		for i, warnings := range warnOfFlowsWithoutLegs(resources[:len(files)]) {
+			files[i].Warnings = append(files[i].Warnings, warnings...)
 		}
 		lintMoneyTasks(files)
 		done <- err
@@ -107,6 +110,15 @@ func lintFiles(ctx context.Context, paths []string, dfsp string) ([]linted, erro
 	case <-ctx.Done():
 	}
 	return nil, failed("lint", "interrupted", "")
+}
+
+// warnOfFlowsWithoutLegs returns the warnings about each resource.
+func warnOfFlowsWithoutLegs(resources []resource) [][]string {
+	var files []sdk.Resource
+	for _, r := range resources {
+		files = append(files, sdk.Resource{Name: r.name, Content: r.content})
+	}
+	return moneytask.WithoutLegs(files)
 }
 
 // lintMoneyTasks checks the files together, because a flow's money tasks may be in the processes that it calls.

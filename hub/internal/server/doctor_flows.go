@@ -2,7 +2,9 @@ package server
 
 import (
 	"context"
+	"slices"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
@@ -21,15 +23,17 @@ func (x examiner) flowsWithoutLegs(ctx context.Context) (findings []doctor.Findi
 	if err != nil {
 		report(doctor.Error, "This could not be checked: "+err.Error(), "Fix the cause, and check again.")
 	}
+	var files []sdk.Resource
 	seen := map[string]bool{} // The processes of one file share its text.
 	for _, d := range latest {
 		if seen[d.XML] || isBuiltIn(versionOf(d)) {
 			continue
 		}
 		seen[d.XML] = true
-		for _, warning := range moneytask.WithoutLegs(d.ResourceName, []byte(d.XML)) {
-			report(doctor.Warning, "The deployed "+warning, "Deploy a version with money tasks, or delete the process.")
-		}
+		files = append(files, sdk.Resource{Name: d.ResourceName, Content: []byte(d.XML)})
+	}
+	for _, warning := range slices.Concat(moneytask.WithoutLegs(files)...) {
+		report(doctor.Warning, "The deployed "+warning, "Deploy a version with money tasks, or delete the process.")
 	}
 	return findings
 }

@@ -14,22 +14,15 @@ import (
 // Lint returns the warnings about the money tasks of some processes, by process. A process that another one calls is checked as a part
 // of its caller, which may have reserved the money or may catch the errors.
 func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
-	known := map[string]*bpmn.Process{}
 	called := map[string]bool{contract.PaymentChecks: true}
 	for _, p := range processes {
-		known[p.ID] = p
 		for _, e := range p.Elements {
 			if calledID(e) != p.ID {
 				called[calledID(e)] = true
 			}
 		}
 	}
-	find := func(id string) *bpmn.Process {
-		if known[id] == nil {
-			known[id] = builtIn(id)
-		}
-		return known[id]
-	}
+	find := finderOf(processes)
 	found := map[*bpmn.Process][]string{}
 	for _, p := range processes {
 		var w warnings
@@ -48,6 +41,20 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 		found[p] = w
 	}
 	return found
+}
+
+// finderOf finds some processes, and otherwise the built-in ones.
+func finderOf(processes []*bpmn.Process) Finder {
+	known := map[string]*bpmn.Process{}
+	for _, p := range processes {
+		known[p.ID] = p
+	}
+	return func(id string) *bpmn.Process {
+		if known[id] == nil {
+			known[id] = builtIn(id)
+		}
+		return known[id]
+	}
 }
 
 func builtIn(id string) *bpmn.Process {

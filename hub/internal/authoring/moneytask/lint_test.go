@@ -32,9 +32,8 @@ func input(target string) string {
 	return `<z:ioMapping><z:input source="=1" target="` + target + `"/></z:ioMapping>`
 }
 
-// process joins elements along paths such as "start a b, a c".
-func process(t *testing.T, id, paths string, elements ...string) *bpmn.Process {
-	t.Helper()
+// modelText joins elements along paths such as "start a b, a c".
+func modelText(id, paths string, elements ...string) string {
 	text := `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0" ` +
 		`targetNamespace="t"><process id="` + id + `" isExecutable="true"><startEvent id="start"/>` + strings.Join(elements, "")
 	for path := range strings.SplitSeq(paths, ",") {
@@ -43,7 +42,12 @@ func process(t *testing.T, id, paths string, elements ...string) *bpmn.Process {
 			text += fmt.Sprintf(`<sequenceFlow id="%s_%s" sourceRef="%[1]s" targetRef="%[2]s"/>`, ids[i-1], ids[i])
 		}
 	}
-	read, err := bpmn.Read(id+".bpmn", []byte(text+`</process></definitions>`))
+	return text + `</process></definitions>`
+}
+
+func process(t *testing.T, id, paths string, elements ...string) *bpmn.Process {
+	t.Helper()
+	read, err := bpmn.Read(id+".bpmn", []byte(modelText(id, paths, elements...)))
 	if err != nil {
 		t.Fatal(err)
 	}

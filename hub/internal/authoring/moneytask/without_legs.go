@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
@@ -20,31 +21,51 @@ var replacements = map[string]contract.Step{
 	contract.JobReverse: contract.StepRelease,
 }
 
-// WithoutLegs warns of each process in a file that moves money with ams.* jobs. It has nothing to say about an unchanged built-in flow,
-// or a file that is no valid process model.
-func WithoutLegs(name string, content []byte) (found []string) {
-	model, err := bpmn.Read(name, content)
-	if err != nil {
-		return nil
-	}
-	for _, p := range model.Processes {
-		if flow, ok := flows.Find(p.ID); ok && bytes.Equal(flow.BPMN(), content) {
-			continue
+// WithoutLegs returns for each file the warnings about its processes that move money with ams.* jobs. It passes over an unchanged
+// built-in flow, a file that is no valid process model, and every part of a flow with money tasks, whose ams.* jobs [Lint] reports.
+func WithoutLegs(files []sdk.Resource) [][]string {
+	inFile := make([][]*bpmn.Process, len(files))
+	for i, file := range files {
+		if model, err := bpmn.Read(file.Name, file.Content); err == nil {
+			inFile[i] = model.Processes
 		}
-		if hints := replacementsIn(p); len(hints) > 0 {
-			found = append(found, fmt.Sprintf("process %s: it has no legs, so a mistake in it can lose money: replace %s",
-				p.ID, strings.Join(hints, ", ")))
+	}
+	withLegs := partsOfFlowsWithLegs(slices.Concat(inFile...))
+	found := make([][]string, len(files))
+	for i, file := range files {
+		for _, p := range inFile[i] {
+			flow, isBuiltIn := flows.Find(p.ID)
+			if withLegs[p.Root()] || isBuiltIn && bytes.Equal(flow.BPMN(), file.Content) {
+				continue
+			}
+			if hints := replacementsIn(p); len(hints) > 0 {
+				found[i] = append(found[i], fmt.Sprintf("process %s: it has no legs, so a mistake in it can lose money: replace %s",
+					p.ID, strings.Join(hints, ", ")))
+			}
 		}
 	}
 	return found
 }
 
-func replacementsIn(p *bpmn.Process) (hints []string) {
-	for _, e := range p.Elements {
-		if e.Task == nil || e.Task.Type == nil || !e.Task.Type.IsStatic() {
+// partsOfFlowsWithLegs returns the root elements of the processes with money tasks, and of those that they call.
+func partsOfFlowsWithLegs(processes []*bpmn.Process) map[*bpmn.Element]bool {
+	find, parts := finderOf(processes), map[*bpmn.Element]bool{}
+	for _, p := range processes {
+		m := newModel(p, find)
+		if !slices.ContainsFunc(m.elements, isMoneyTask) {
 			continue
 		}
-		job, _ := e.Task.Type.Static().AsString()
+		parts[m.root] = true
+		for callee := range m.callers {
+			parts[callee] = true
+		}
+	}
+	return parts
+}
+
+func replacementsIn(p *bpmn.Process) (hints []string) {
+	for _, e := range p.Elements {
+		job := string(stepOf(e))
 		if step, movesMoney := replacements[job]; movesMoney {
 			hints = append(hints, fmt.Sprintf("%s with %s", job, step))
 		}
