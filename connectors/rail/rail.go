@@ -193,6 +193,8 @@ type Return struct {
 	Amount money.Amount
 	// Reason is for callers and operators, so it has no personal data.
 	Reason string
+	// Code is the provider's own code for the cause, such as AC04. It may be empty.
+	Code string
 }
 
 // Scope says what a failure concerns. The zero value declares nothing.

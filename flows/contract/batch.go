@@ -53,6 +53,16 @@ type BatchRetry struct {
 	Of []string `json:"of"`
 	// Since is when the file was accepted, in ms since 1970 UTC.
 	Since int64 `json:"since"`
+	// Risks are the earlier attempts in spite of which an approver has the rows paid again.
+	Risks []BatchRisk `json:"risks,omitempty"`
+}
+
+// BatchRisk is an attempt at a row whose payee may keep some of the money, or may still get it.
+type BatchRisk struct {
+	Row int `json:"row"`
+	// Attempt is the id of the payment. Outcome is unconfirmed or returnedInPart.
+	Attempt string `json:"attempt"`
+	Outcome string `json:"outcome"`
 }
 
 // BatchFile has the fields of a [BatchOrder] that describe its rows.

@@ -119,7 +119,7 @@ type ActionDetails struct {
 	Operation Operation       `json:"operation,omitempty"`                 // decide: which one is in doubt
 	Decision  Decision        `json:"decision,omitempty"`
 	Reference string          `json:"reference,omitempty"` // decide: what the ledger calls it; confirm-move: the new host
-	Amount    *Amount         `json:"amount,omitempty"`    // refund: what to give back; all of it without
+	Amount    *Amount         `json:"amount,omitempty"`    // refund, assign: what to move; all of it without
 	Settle    InboxAction     `json:"settle,omitempty"`    // settle: what is done about the message
 	Attach    *Attachment     `json:"attach,omitempty"`    // settle by attaching: to whom
 

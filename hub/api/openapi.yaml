@@ -1288,6 +1288,7 @@ components:
         draft: {type: boolean, description: "an operator has prepared the batch, so it needs a second user"}
         createdBy: {type: string}
         retryOf: {type: string, description: "the batch in which the rows have failed"}
+        rowsAtRisk: {type: integer, description: "the rows of a retry whose payees may get more than is owed"}
         possibleDuplicateOf: {type: string, description: The id of a recent batch with some of the same rows.}
         duplicateRows: {type: integer, description: The rows that recent batches have paid or may still pay.}
         file: {type: string}
@@ -1303,6 +1304,7 @@ components:
         ongoing: {type: integer, description: "In progress or not started yet."}
         cancelled: {type: integer, description: "Never to be started, because the batch was cancelled."}
         skipped: {type: integer, description: Duplicates that the approver has left out. The percentages are of the other rows.}
+        returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "This and the other amounts are present if the file has one currency."}
@@ -1310,6 +1312,7 @@ components:
         successfulAmount: {type: string}
         failedAmount: {type: string}
         skippedAmount: {type: string}
+        returnedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
     BatchSums:
@@ -1321,6 +1324,7 @@ components:
         successfulAmount: {type: string}
         failedAmount: {type: string}
         skippedAmount: {type: string}
+        returnedAmount: {type: string}
         pendingAmount: {type: string, description: All the rest.}
     TransferRequest:
       type: object
@@ -1640,6 +1644,7 @@ components:
             additionalProperties: false
             properties:
               returnId: {type: string, description: "The provider's id."}
+              providerCode: {type: string, description: "The provider's own code for the cause."}
               transactionId: {type: string, description: "The payment that books the return, or the refund that it is."}
               amount: {$ref: "#/components/schemas/Amount"}
               state: {type: string, enum: [reported, booked, matched, open]}

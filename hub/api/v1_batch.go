@@ -52,7 +52,7 @@ func (i v1Intake) Batch(r *rest.Request, request v1.BatchRequest) (v1.Started, e
 func readOrders(orders []public.Order, rows *batchRows) {
 	for n, o := range orders {
 		rows.row("payments."+strconv.Itoa(n), &v1Names, batchFields{
-			RequestID: cmp.Or(o.Reference, "#"+strconv.Itoa(n+1)), PayerType: o.From.Type, Payer: o.From.ID, PayerName: o.From.Name,
+			RequestID: cmp.Or(o.Reference, batch.DefaultRequestID(n+1)), PayerType: o.From.Type, Payer: o.From.ID, PayerName: o.From.Name,
 			PayeeType: o.To.Type, Payee: o.To.ID, PayeeName: o.To.Name, PayeeFSP: o.To.Institution, BankCode: o.To.BankCode,
 			Amount: o.Amount, Currency: o.Currency, Note: o.Description,
 		})

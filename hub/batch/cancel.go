@@ -51,8 +51,20 @@ func WhyNotSend(ctx context.Context, engine Engine, tenant, id, transactionID st
 			attempts = append(slices.Clip(attempts), late)
 		}
 	}
-	if failed, err := stillFailed(ctx, engine, tenant, attempts); err != nil || failed {
+	var b start
+	if len(view.Variables) > 0 && len(attempts) > 0 {
+		if err := json.Unmarshal(view.Variables, &b); err != nil {
+			return "", err
+		}
+	}
+	switch found, err := obstacle(ctx, engine, tenant, b.Batch.Retry, attempts); {
+	case err != nil, found == outcomeVoid:
 		return "", err
+	case found == outcomeUnconfirmed:
+		return "", errUnconfirmed
 	}
 	return "an earlier attempt at the row has succeeded late, or may have", nil
 }
+
+// errUnconfirmed makes a row wait while its provider is queried about an earlier attempt, as after a callback.
+var errUnconfirmed = errors.New("the rejection of an earlier attempt at the row is not confirmed")

@@ -8,13 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // identity is the same for rows with the same payer, payee, amount and currency. Ids and notes change when a file is exported again.
@@ -55,8 +55,13 @@ func (x *rowIndex) add(row contract.BatchRow) {
 	}
 	id := identify(row)
 	x.count[id]++
-	x.byRequest[identifyRequest(row)] = id
+	if row.RequestID != DefaultRequestID(row.Row) {
+		x.byRequest[identifyRequest(row)] = id
+	}
 }
+
+// DefaultRequestID is the id of a row to which its caller has given none. Every such file has the same ids, so they match no rows.
+func DefaultRequestID(row int) string { return "#" + strconv.Itoa(row) }
 
 // sharedRow is a row of another batch, with the identity of the file's row that it matches.
 type sharedRow struct {
@@ -129,7 +134,7 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sha
 	if err != nil {
 		return nil, err
 	}
-	void := make([]bool, len(rows))
+	void, changed := make([]bool, len(rows)), changedRows(view)
 	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		row := rows[i].number
 		if row > reached {
@@ -137,12 +142,13 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sha
 			return nil
 		}
 		ended := row <= last && !slices.Contains(b.Progress.Open, row)
-		if ended && listsUnpaid(b.Progress) && !slices.Contains(b.Progress.Unpaid, row) {
+		paid := ended && listsUnpaid(b.Progress) && !slices.Contains(b.Progress.Unpaid, row)
+		if paid && !slices.Contains(changed, row) {
 			return nil
 		}
-		status, err := statusOf(ctx, s.engine, PaymentKey(s.tenant, b.Batch.ID, row))
-		cancelled := status.State == "" && row > last && view.Ended
-		void[i] = status.State == contract.Aborted || cancelled
+		p, err := load(ctx, s.engine, PaymentKey(s.tenant, b.Batch.ID, row))
+		cancelled := p == nil && row > last && view.Ended
+		void[i] = outcomeOf(p).freesRow() || cancelled
 		return err
 	})
 	var standing []sharedRow
@@ -184,22 +190,6 @@ func lastReached(ctx context.Context, engine Engine, b contract.BatchStart) (int
 	return lastStarted(ctx, engine, b)
 }
 
-// statusOf returns the status of a payment, with any late success. Its state is empty if there is no such payment.
-func statusOf(ctx context.Context, engine Engine, key sdk.OnceKey) (contract.Status, error) {
-	view, err := engine.Lookup(ctx, key)
-	if errors.Is(err, sdk.ErrNotFound) {
-		return contract.Status{}, nil
-	}
-	if err != nil {
-		return contract.Status{}, err
-	}
-	p, err := journal.Load(ctx, engine, key.Tenant, key.Key, view)
-	if err != nil {
-		return contract.Status{}, err
-	}
-	return p.Status(), nil
-}
-
 func (s duplicateSearch) compareUnstarted(ctx context.Context, other *recentBatch) ([]sharedRow, error) {
 	claimed := contract.BatchOrder{ID: other.Batch, File: other.File, Payments: other.Payments, Retry: other.Retry}
 	if other.approvedBefore {
@@ -234,7 +224,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	}
 	corrected := s.retry != nil || order.Retry != nil
 	match := func(row contract.BatchRow) identity {
-		if id := identify(row); s.rows.count[id] > 0 || !corrected {
+		if id := identify(row); s.rows.count[id] > 0 || !corrected || row.RequestID == DefaultRequestID(row.Row) {
 			return id
 		}
 		return s.rows.byRequest[identifyRequest(row)]

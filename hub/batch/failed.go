@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
-// FailedRow is a row whose payment is ABORTED.
+// FailedRow is a row whose payment is ABORTED, or has come back in whole or part.
 type FailedRow struct {
 	contract.BatchRow
 	TransactionID string        `json:"transactionId"`
@@ -20,6 +20,9 @@ type FailedRow struct {
 	RetriedBy string `json:"retriedBy,omitempty"`
 	// SkippedBy is the last retry that left the row out as a duplicate. The row can be retried again.
 	SkippedBy string `json:"skippedBy,omitempty"`
+	// Outcome says which retry can take the row: void for any, returned for one that names the row, and unconfirmed or returnedInPart
+	// for a draft that names it.
+	Outcome string `json:"outcome"`
 }
 
 // FailedRows returns the failed rows of a batch that has started, or sdk.ErrNotFound.
@@ -47,14 +50,27 @@ func readFailed(ctx context.Context, engine Engine, tenant, id string, earlier r
 	}
 	failed := make([]FailedRow, len(rows))
 	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
-		key := PaymentKey(tenant, id, rows[i].Row)
-		status, err := statusOf(ctx, engine, key)
-		if status.State == contract.Aborted {
-			failed[i] = FailedRow{rows[i], key.Key, status.Code, status.Reason, earlier.owners[rows[i].Row], earlier.skipped[rows[i].Row]}
+		p, err := load(ctx, engine, PaymentKey(tenant, id, rows[i].Row))
+		if now := outcomeOf(p); now != outcomeNone && now != outcomeStanding {
+			failed[i] = failedRow(rows[i], PaymentKey(tenant, id, rows[i].Row).Key, p, earlier)
 		}
 		return err
 	})
 	return b.Batch, slices.DeleteFunc(failed, func(row FailedRow) bool { return row.TransactionID == "" }), err
+}
+
+// codeReturned is the code of a row whose payment is COMMITTED, and has come back.
+const codeReturned contract.Code = "RETURNED"
+
+func failedRow(row contract.BatchRow, id string, p *payment.Payment, earlier retries) FailedRow {
+	status := p.Status()
+	if status.State == contract.Committed {
+		status.Code = codeReturned
+	}
+	return FailedRow{
+		BatchRow: row, TransactionID: id, Code: status.Code, Reason: status.Reason, Outcome: string(outcomeOf(p)),
+		RetriedBy: earlier.owners[row.Row], SkippedBy: earlier.skipped[row.Row],
+	}
 }
 
 // possiblyFailed leaves out the rows that are known to be paid or not started, so that a large batch costs few lookups.
@@ -74,28 +90,6 @@ func possiblyFailed(ctx context.Context, engine Engine, b contract.BatchStart, c
 		}
 		return !listsUnpaid(b.Progress) || slices.Contains(listed, row.Row)
 	})
-}
-
-// EarlierAttempts returns the ids of the payments that a row of a retry repeats, and none for any other batch.
-func EarlierAttempts(tenant string, order contract.BatchOrder, row int) (ids []string) {
-	if order.Retry == nil {
-		return nil
-	}
-	for _, attempt := range order.Retry.Of {
-		ids = append(ids, PaymentKey(tenant, attempt, row).Key)
-	}
-	return ids
-}
-
-// stillFailed reports whether every earlier attempt at a row is ABORTED. A late success may have reopened one.
-func stillFailed(ctx context.Context, engine Engine, tenant string, attempts []string) (bool, error) {
-	for _, id := range attempts {
-		status, err := statusOf(ctx, engine, sdk.OnceKey{Tenant: tenant, API: apiPayment, Key: id})
-		if err != nil || status.State != contract.Aborted {
-			return false, err
-		}
-	}
-	return true, nil
 }
 
 // retries are those of one batch. They are numbered without gaps, and each is stored once under its number after its request has read

@@ -11,6 +11,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -104,4 +106,34 @@ func (f *findings) move(p rowPayment, state contract.State) (err error) {
 
 type journalAppender interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
+}
+
+// withReturns adds what rails have given back of the payments that a batch's journal marks.
+func withReturns(ctx context.Context, engine Engine, s Summary, batch sdk.InstanceView) (Summary, error) {
+	rows := changedRows(batch)
+	returned := make([]money.Amount, len(rows))
+	err := each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
+		p, err := load(ctx, engine, PaymentKey(s.PayerFSP, s.BatchID, rows[i]))
+		if p != nil {
+			returned[i] = payment.Returned(p)
+		}
+		return err
+	})
+	totals := map[string]money.Amount{} // They are within the batch's totals, which did not overflow.
+	for _, amount := range returned {
+		if amount.IsPositive() {
+			s.Returned++
+			amount.Minor += totals[string(amount.Currency)].Minor
+			totals[string(amount.Currency)] = amount
+		}
+	}
+	for i := range s.Amounts {
+		if total, found := totals[s.Amounts[i].Currency]; found {
+			s.Amounts[i].ReturnedAmount = total.Decimal()
+		}
+	}
+	if len(s.Amounts) == 1 {
+		s.Sums = s.Amounts[0]
+	}
+	return s, err
 }

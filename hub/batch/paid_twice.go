@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // messagePaidTwice is the name of a message that no flow waits for, so it goes to the exception queue.
@@ -52,7 +53,7 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 	if first, err := rowOf(key, view); err != nil || first.state == contract.Committed {
 		return row, other, err
 	}
-	if status, err := statusOf(ctx, engine, key); err != nil || status.State == contract.Aborted {
+	if p, err := load(ctx, engine, key); err != nil || isAborted(p) {
 		return row, other, err
 	}
 	if other, err = row.findRetry(ctx, engine, key.Tenant); other.batch == "" && err == nil {
@@ -60,6 +61,8 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 	}
 	return row, other, err
 }
+
+func isAborted(p *payment.Payment) bool { return p != nil && p.Status().State == contract.Aborted }
 
 // findRetry returns the retry that has started with the row and has not failed it. The row need not have a payment yet.
 func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (repeats, error) {
@@ -71,11 +74,11 @@ func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (r
 		if started, err := read(ctx, engine, batchKey(tenant, id), &start{}); err != nil || !started {
 			return repeats{}, err
 		}
-		status, err := statusOf(ctx, engine, PaymentKey(tenant, id, r.Number))
+		p, err := load(ctx, engine, PaymentKey(tenant, id, r.Number))
 		if err != nil {
 			return repeats{}, err
 		}
-		if status.State != contract.Aborted {
+		if !isAborted(p) {
 			return repeats{id, []int{r.Number}}, nil
 		}
 	}

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -15,6 +16,8 @@ type HeldRow struct {
 	Duplicate bool `json:"duplicate,omitempty"`
 	// SucceededLate is true for a duplicate whose own earlier attempt is no longer ABORTED. No decision pays it.
 	SucceededLate bool `json:"succeededLate,omitempty"`
+	// Risk says how the payee could get more than is owed. The approver accepts that.
+	Risk string `json:"risk,omitempty"`
 }
 
 // Preview returns the rows of a held batch, and marks those that an approval of the new rows would skip now. It writes nothing.
@@ -69,8 +72,14 @@ func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others r
 		return marked, nil
 	}
 	return marked, each(ctx, paymentsAtOnce, len(marked), func(ctx context.Context, i int) error {
-		failed, err := stillFailed(ctx, engine, s.Tenant, EarlierAttempts(s.Tenant, s.Batch, marked[i].Row))
-		marked[i].Duplicate, marked[i].SucceededLate = marked[i].Duplicate || !failed, !failed
+		row := &marked[i]
+		attempts := EarlierAttempts(s.Tenant, s.Batch, row.Row)
+		found, err := obstacle(ctx, engine, s.Tenant, s.Batch.Retry, attempts)
+		row.SucceededLate = found == outcomeStanding
+		row.Duplicate = row.Duplicate || row.SucceededLate
+		for _, id := range attempts {
+			row.Risk = cmp.Or(risks[approvedRisk(s.Batch.Retry, id)], row.Risk)
+		}
 		return err
 	})
 }

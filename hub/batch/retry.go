@@ -40,7 +40,7 @@ type Retry struct {
 	Of string
 	// Order has what the request says: CorrelationID, Checksum, TakenAt, CreatedBy, CallbackURL and Draft.
 	Order contract.BatchOrder
-	// Rows is empty for all failed rows that were not retried before.
+	// Rows is empty for all void rows that were not retried before.
 	Rows []Correction
 	// Unclaimed is as in [Submission].
 	Unclaimed []string
@@ -86,9 +86,16 @@ func (r Retry) holdNext(ctx context.Context, engine Engine, earlier retries, cor
 	if err := restored.Check(ctx, engine, time.UnixMilli(original.TakenAt)); err != nil { // a backup lacks the later retries
 		return false, err
 	}
-	selected, corrections, err := r.choose(failed)
+	chosen, corrections, err := r.choose(failed)
 	if err != nil {
 		return false, err
+	}
+	var selected []contract.BatchRow
+	for _, row := range chosen {
+		selected = append(selected, row.BatchRow)
+		if risks[outcome(row.Outcome)] != "" {
+			order.Retry.Risks = append(order.Retry.Risks, contract.BatchRisk{Row: row.Row, Attempt: row.TransactionID, Outcome: row.Outcome})
+		}
 	}
 	if selected, order.Amounts, err = correct(selected, corrections); err != nil {
 		return false, err
@@ -117,12 +124,13 @@ func (r Retry) orderAfter(original contract.BatchOrder, id string) contract.Batc
 	if original.Retry != nil {
 		*order.Retry = *original.Retry
 	}
+	order.Retry.Risks = slices.Clone(order.Retry.Risks)
 	order.Retry.Of = append(slices.Clone(order.Retry.Of), original.ID)
 	return order
 }
 
 // choose returns the rows that the request is for, in the order of the file.
-func (r Retry) choose(failed []FailedRow) (rows []contract.BatchRow, corrections map[int]Correction, err error) {
+func (r Retry) choose(failed []FailedRow) (rows []FailedRow, corrections map[int]Correction, err error) {
 	corrections = map[int]Correction{}
 	for _, c := range r.Rows {
 		i, found := slices.BinarySearchFunc(failed, c.Row, func(row FailedRow, number int) int { return row.Row - number })
@@ -133,14 +141,28 @@ func (r Retry) choose(failed []FailedRow) (rows []contract.BatchRow, corrections
 			return nil, nil, fmt.Errorf("row %d has not failed: %w", c.Row, ErrNotRetryable)
 		case failed[i].RetriedBy != "":
 			return nil, nil, fmt.Errorf("the batch %s retries row %d: %w", failed[i].RetriedBy, c.Row, ErrNotRetryable)
+		case risks[outcome(failed[i].Outcome)] != "" && !r.Order.Draft:
+			return nil, nil, fmt.Errorf("row %d needs an operator's retry with an approver, because %s: %w",
+				c.Row, risks[outcome(failed[i].Outcome)], ErrNotRetryable)
 		}
 		corrections[c.Row] = c
 	}
+	var unnamed []int
 	for _, row := range failed {
 		_, named := corrections[row.Row]
-		if named || len(r.Rows) == 0 && row.RetriedBy == "" {
-			rows = append(rows, row.BatchRow)
+		switch {
+		case named:
+			rows = append(rows, row)
+		case len(r.Rows) > 0, row.RetriedBy != "":
+		case outcome(row.Outcome) == outcomeVoid:
+			rows = append(rows, row)
+		default:
+			unnamed = append(unnamed, row.Row)
 		}
+	}
+	if len(rows) == 0 && len(unnamed) > 0 {
+		return nil, nil, fmt.Errorf("row %d was returned, or its rejection is not confirmed, so a retry must name it: %w",
+			unnamed[0], ErrNotRetryable)
 	}
 	if len(rows) == 0 {
 		return nil, nil, fmt.Errorf("no row is left to retry: %w", ErrNotRetryable)

@@ -67,6 +67,8 @@ type Summary struct {
 	Draft     bool   `json:"draft,omitempty"`
 	CreatedBy string `json:"createdBy,omitempty"`
 	RetryOf   string `json:"retryOf,omitempty"`
+	// RowsAtRisk counts the rows of a retry whose payees may get more than is owed; see [HeldRow.Risk].
+	RowsAtRisk int `json:"rowsAtRisk,omitempty"`
 
 	Counts
 	Sums
@@ -83,6 +85,8 @@ type Counts struct {
 	Ongoing    int `json:"ongoing"`           // on their way, or not started yet
 	Cancelled  int `json:"cancelled"`         // never to be started
 	Skipped    int `json:"skipped,omitempty"` // duplicates that the approver has left out
+	// Returned counts those of the successful payments that their rail has given back, in whole or part.
+	Returned int `json:"returned,omitempty"`
 
 	SuccessPercentage int `json:"successPercentage"` // whole ones, rounded down
 	FailPercentage    int `json:"failPercentage"`
@@ -96,6 +100,8 @@ type Sums struct {
 	FailedAmount     string `json:"failedAmount,omitempty"`
 	SkippedAmount    string `json:"skippedAmount,omitempty"`
 	PendingAmount    string `json:"pendingAmount,omitempty"` // all the rest
+	// ReturnedAmount is the part of SuccessfulAmount that has come back.
+	ReturnedAmount string `json:"returnedAmount,omitempty"`
 }
 
 // Summarize says how far a batch is. The sums are of payments that were started, in whatever state; those that are missing from a
@@ -108,6 +114,11 @@ func Summarize(tenant string, order contract.BatchOrder, sums []contract.BatchSu
 	}
 	if retry := order.Retry; retry != nil {
 		s.RetryOf = retry.Of[len(retry.Of)-1]
+		for _, risk := range retry.Risks {
+			if risk.Attempt == PaymentKey(tenant, s.RetryOf, risk.Row).Key {
+				s.RowsAtRisk++
+			}
+		}
 	}
 	s.Counts = count(order.Payments, sums, status)
 	submitted := order.AsSubmitted()
@@ -212,15 +223,20 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 			return Summary{}, err
 		}
 	}
+	var current []contract.BatchSum
 	if now != nil {
-		if current := now(ctx, id); ended(current) >= ended(sums) && started(current) >= started(sums) {
-			return v.summarize(current, status)
+		current = now(ctx, id)
+	}
+	if now == nil || ended(current) < ended(sums) || started(current) < started(sums) {
+		if current, err = withChanges(ctx, engine, v.BatchStart, view, sums); err != nil {
+			return Summary{}, err
 		}
 	}
-	if sums, err = withChanges(ctx, engine, v.BatchStart, view, sums); err != nil {
+	summary, err := v.summarize(current, status)
+	if err != nil {
 		return Summary{}, err
 	}
-	return v.summarize(sums, status)
+	return withReturns(ctx, engine, summary, view)
 }
 
 func (s start) summarize(sums []contract.BatchSum, status string) (Summary, error) {

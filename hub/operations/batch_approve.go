@@ -46,9 +46,14 @@ func (a *payrollAPI) approve(kind contract.ActionKind) func(*request) (any, erro
 		if kind == contract.ActionApproveNewRows || s.RetryOf != "" && !s.Draft {
 			duplicates = "except those"
 		}
+		effect := fmt.Sprintf("the rows (%d, for %s) are paid, %s that another batch has paid", s.Total, strings.Join(totals, ", "), duplicates)
+		if s.RowsAtRisk > 0 {
+			effect += fmt.Sprintf("; %d of them may be paid twice, because the provider has not confirmed the rejection of the earlier "+
+				"attempt or has returned only a part of it", s.RowsAtRisk)
+		}
 		return a.perform(r, plan{
 			kind: kind, reason: body.Reason, approval: s.Draft, targets: []contract.ActionTarget{{Tenant: s.PayerFSP, Batch: s.BatchID}},
-			effect: fmt.Sprintf("the rows (%d, for %s) are paid, %s that another batch has paid", s.Total, strings.Join(totals, ", "), duplicates),
+			effect: effect,
 		})
 	}
 }

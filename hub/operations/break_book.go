@@ -17,7 +17,6 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
@@ -337,15 +336,13 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 	if err != nil {
 		return failed("the amount: %v", err), nil
 	}
-	switch problem, err := a.claimReferences(ctx, t, receipts.Receipt{On: on, Reference: b.Reference, Amount: amount}); {
-	case err != nil:
+	references, err := reconcile.NewCredit(a.reconciler, t).References(ctx)
+	if err != nil {
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
-	case problem != "":
-		return failed("nothing is credited: %s", problem), nil
 	}
-	err = a.intake.ReceiveIncoming(ctx, on, rail.Incoming{
+	err = a.intake.CreditRow(ctx, on, rail.Incoming{
 		ProviderReference: b.Reference, Payer: contract.Party{Type: "ALIAS"}, Description: b.Text, Account: t.Account, Amount: amount,
-	})
+	}, references)
 	switch {
 	case errors.Is(err, places.ErrConflict):
 		return failed("nothing is credited: %v", err), nil
@@ -353,26 +350,6 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
 	}
 	return succeeded("the incoming payment with the receipt %s is stored", b.Reference), nil
-}
-
-// claimReferences makes a notification under any of the row's references a repeat of the credit, or returns what has come first.
-func (a *bookingAPI) claimReferences(ctx context.Context, t contract.ActionTarget, receipt receipts.Receipt) (problem string, err error) {
-	canonical, err := receipt.Canonical(ctx)
-	if err != nil {
-		return "", err
-	}
-	if canonical != receipt {
-		return "the row that was credited as " + canonical.Reference + " has this reference and amount too", nil
-	}
-	references, err := reconcile.NewCredit(a.reconciler, t).References(ctx)
-	if err != nil {
-		return "", err
-	}
-	other, err := receipt.ClaimForRow(ctx, t.Account, references)
-	if other == "" {
-		return "", err
-	}
-	return "the row names the payment " + other + ", so match it to that", nil
 }
 
 // rulesOf returns the bookings whose rules are in force for the tenant in the path of a request.

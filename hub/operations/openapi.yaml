@@ -1535,7 +1535,7 @@ paths:
       operationId: assignTransfer
       tags: [actions]
       summary: "Move a payment's money from the suspense account to an account"
-      description: "It needs an approval whenever operations.fourEyes is set. The money is assigned or refunded once."
+      description: "It needs an approval whenever operations.fourEyes is set. Money leaves suspense once, unless a refund of the assignment puts it back. Without amount, all that is left is assigned."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -1545,7 +1545,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason, account], properties: {reason: {type: string}, account: {type: string}}}
+            schema: {type: object, required: [reason, account], properties: {reason: {type: string}, account: {type: string}, amount: {type: string}}}
             example: {reason: the customer mistyped it, account: green-1}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -2740,6 +2740,8 @@ components:
         reason: {type: string}
         transactionId: {type: string}
         succeededLate: {type: boolean, description: "preview: an earlier attempt is no longer ABORTED, so no decision pays it"}
+        risk: {type: string, description: "preview: how the payee of a retried row could get more than is owed"}
+        outcome: {type: string, enum: [void, returned, unconfirmed, returnedInPart], description: "of a failed row; unless it is void, a retry must name the row"}
         skippedBy: {type: string, description: "the retry that left a failed row out as a duplicate; it can be retried again"}
         retriedBy: {type: string, description: "the batch that has taken a failed row over"}
     BatchPreview:
@@ -2773,6 +2775,7 @@ components:
         draft: {type: boolean, description: "an operator has prepared the batch, so it needs a second user"}
         createdBy: {type: string}
         retryOf: {type: string, description: "the batch in which the rows have failed"}
+        rowsAtRisk: {type: integer, description: "the rows of a retry whose payees may get more than is owed"}
         file: {type: string}
         purpose: {type: string}
         registeringInstitutionId: {type: string}
@@ -2789,6 +2792,7 @@ components:
         ongoing: {type: integer, description: "in progress or not started yet"}
         cancelled: {type: integer, description: "cancelled before they started"}
         skipped: {type: integer}
+        returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
@@ -2796,6 +2800,7 @@ components:
         successfulAmount: {type: string}
         failedAmount: {type: string}
         skippedAmount: {type: string}
+        returnedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
     SubBatch:
@@ -2813,6 +2818,7 @@ components:
         ongoing: {type: integer, description: "in progress or not started yet"}
         cancelled: {type: integer, description: "cancelled before they started"}
         skipped: {type: integer}
+        returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
@@ -2820,9 +2826,10 @@ components:
         successfulAmount: {type: string}
         failedAmount: {type: string}
         skippedAmount: {type: string}
+        returnedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
-    BatchSums: {type: object, required: [currency, totalAmount, successfulAmount, failedAmount, pendingAmount], additionalProperties: false, properties: {currency: {type: string}, totalAmount: {type: string}, successfulAmount: {type: string}, failedAmount: {type: string}, skippedAmount: {type: string}, pendingAmount: {type: string}}}
+    BatchSums: {type: object, required: [currency, totalAmount, successfulAmount, failedAmount, pendingAmount], additionalProperties: false, properties: {currency: {type: string}, totalAmount: {type: string}, successfulAmount: {type: string}, failedAmount: {type: string}, skippedAmount: {type: string}, returnedAmount: {type: string}, pendingAmount: {type: string}}}
     Details:
       type: object
       required: [payer, payee]
@@ -2868,6 +2875,7 @@ components:
             properties:
               state: {type: string, enum: [reported, booked, matched, open]}
               returnId: {type: string, description: "the provider's id"}
+              providerCode: {type: string, description: "The provider's own code for the cause."}
               transactionId: {type: string, description: "the payment that books the return, or the refund that it is"}
               amount: {$ref: "#/components/schemas/Amount"}
               reason: {type: string}

@@ -30,6 +30,7 @@ func (a *API) subjects() (s subjects) {
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, refunds: a.refunds, log: a.log, maskers: a.maskers, phee: s.phee}
 	s.transferActions = &transferActions{
 		store: a.store, engine: a.engine, refunds: a.refunds, assigner: a.assigner, perform: a.perform, bookExpired: a.bookExpired,
+		intake: a.intake,
 	}
 	s.instances = &instanceAPI{store: a.store}
 	s.instanceActions = &instanceActions{store: a.store, engine: a.engine, gate: a.gate, fourEyes: a.fourEyes, perform: a.perform}

@@ -10,6 +10,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -28,6 +31,7 @@ func (a *transferActions) assignTransfer(r *request) (any, error) {
 	var body struct {
 		why
 		Account string `json:"account"`
+		Amount  string `json:"amount"`
 	}
 	if err := r.read(&body); err != nil {
 		return nil, err
@@ -46,11 +50,70 @@ func (a *transferActions) assignTransfer(r *request) (any, error) {
 	if held == nil || held.Role != payment.RoleSuspense {
 		return nil, refuse(http.StatusConflict, "see payhub transfer suspense", "the payment's money is not in a suspense account")
 	}
-	return a.perform(r, plan{
+	amount, err := a.amountToAssign(r.Context(), t, held, body.Amount)
+	if err != nil {
+		return nil, err
+	}
+	planned := plan{
 		kind: contract.ActionAssign, reason: body.Reason,
-		effect:  fmt.Sprintf("%s goes from the suspense account to the account %s, as a separate payment", held.Amount, body.Account),
+		effect:  fmt.Sprintf("%s goes from the suspense account to the account %s, as a separate payment", amount, body.Account),
 		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: held.Tenant, Instance: t.InstanceKey, Account: body.Account}},
+	}
+	if a.assignsParts(r.Context()) { // More may be left by the time of the approval, and the approver has seen this amount.
+		planned.details.Amount = new(payment.Wire(amount))
+	}
+	return a.perform(r, planned)
+}
+
+// amountToAssign returns the amount that a request names, or else what is left in suspense. The assignment checks it again.
+func (a *transferActions) amountToAssign(ctx context.Context, t ops.Transfer, held *payment.Leg, named string) (money.Amount, error) {
+	if named == "" {
+		err := ops.AddSuspense(ctx, a.store, &t)
+		for _, s := range t.Details.Suspense {
+			isPart := s.Remaining.IsPositive() && s.Remaining != s.Amount
+			if isPart && s.Account == held.Account {
+				return money.Amount{Minor: min(s.Remaining.Minor, held.Amount.Minor), Currency: held.Amount.Currency}, err
+			}
+		}
+		return held.Amount, err
+	}
+	amount, err := money.Parse(named, string(held.Amount.Currency))
+	if err != nil || !amount.IsPositive() || amount.Minor > held.Amount.Minor {
+		return amount, wrong("amount must be a positive decimal of at most %s", held.Amount)
+	}
+	if !a.assignsParts(ctx) {
+		return amount, refuse(http.StatusConflict, "finish the upgrade with payhub cluster raise-format", "a part needs data format 5")
+	}
+	return amount, nil
+}
+
+// assignsParts reports whether every node reads the amount of an assignment. An older one would assign everything.
+func (a *transferActions) assignsParts(ctx context.Context) bool {
+	const firstFormat = 5
+	client, knowsFormat := a.engine.(interface {
+		WritesFormat(ctx context.Context, format int) (bool, error)
 	})
+	if !knowsFormat || a.intake == nil {
+		return false
+	}
+	raised, _ := client.WritesFormat(ctx, firstFormat) // An error gives false, which is the safe result.
+	return raised
+}
+
+// startAssignment starts the transfer of an action, or finds it.
+func (a *transferActions) startAssignment(
+	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
+) (id string, status contract.Status, err error) {
+	ctx = auth.WithOperator(ctx, action.By)
+	if action.Amount == nil {
+		return a.assigner.Assign(ctx, t.Tenant, t.TransactionID, action.ID, t.Account)
+	}
+	amount, err := money.Parse(action.Amount.Value, action.Amount.Currency)
+	if err != nil || a.intake == nil {
+		return "", contract.Status{State: contract.Aborted, Reason: "this hub cannot assign that amount"}, nil
+	}
+	part := intake.Assignment{Tenant: t.Tenant, Payment: t.TransactionID, Key: action.ID, Account: t.Account, Amount: amount}
+	return a.intake.AssignPart(ctx, part)
 }
 
 // assign starts the transfer and waits for its end. Doing it again finds the first one.
@@ -63,7 +126,7 @@ func (a *transferActions) assign(
 	var id string
 	var now contract.Status
 	err := eventually(ctx, refundTime, func(ctx context.Context) (_ bool, err error) {
-		id, now, err = a.assigner.Assign(auth.WithOperator(ctx, action.By), t.Tenant, t.TransactionID, action.ID, t.Account)
+		id, now, err = a.startAssignment(ctx, action, t)
 		return now.State.Final() || now.State == contract.InDoubt, err
 	})
 	if mustWait(err) {

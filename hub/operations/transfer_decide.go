@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -35,7 +36,9 @@ type transferActions struct {
 	engine   Engine
 	refunds  Refunds
 	assigner assigner
-	perform  performFunc
+	// intake assigns parts. It is nil in a program that does its own wiring.
+	intake  *intake.Service
+	perform performFunc
 	// bookExpired is nil on a node that serves no payments.
 	bookExpired bookReturn
 }

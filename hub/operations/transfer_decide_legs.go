@@ -53,6 +53,12 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 		planned.details.Operation, planned.details.Reference = operationName(p, o), d.Reference
 		planned.effect = fmt.Sprintf("payhub first queries %s for %s, and counts it as %s only if that gives no outcome; "+
 			"a later outcome from there overrides the decision", p.PlaceOf(o), o.Reference, d.Decision)
+		if o == p.Contradiction() && d.Decision != contract.DecideDone {
+			return plan{}, refuse(http.StatusConflict, "decide done", "the payment cannot be undone: %s", o.Reason)
+		}
+		if o == p.Contradiction() || p.DoubtfulClaim() != nil {
+			planned.effect = fmt.Sprintf("%s counts as %s, without a query. The doubt is that %s", o.Reference, d.Decision, o.Reason)
+		}
 		planned.details.Pending = !o.Overdue
 		if planned.details.Pending {
 			planned.effect += "; the provider has accepted the operation, and may still execute or reject it"

@@ -172,6 +172,15 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 	if refunded.IsPositive() {
 		r.Refunded = refunded.Decimal()
 	}
+	// Assignments and reversals draw on the same money, and what is in suspense may leave in parts.
+	if t.Payment != nil {
+		left.Minor -= payment.Returned(t.Payment).Minor
+	}
+	for _, held := range t.Details.Suspense {
+		if held.Account == t.Payment.Leg(payment.PayeeLeg).Account {
+			left, allowed = held.Remaining, held.Assignable
+		}
+	}
 	if allowed && left.IsPositive() {
 		r.Refundable = left.Decimal()
 	}

@@ -16,14 +16,14 @@ type Suspense struct {
 	Tenant  string       `json:"tenantId"`
 	Account string       `json:"account"`
 	Amount  money.Amount `json:"amount"`
-	// Remaining is what no COMMITTED exit has taken.
+	// Remaining is what no COMMITTED exit has taken, or what has come back since.
 	Remaining money.Amount `json:"remaining"`
-	// Assignable is true if it is the payee's own money, and no exit has begun.
+	// Assignable is true if it is the payee's own money, and no exit that is under way has taken all of it.
 	Assignable bool           `json:"assignable"`
 	Exits      []SuspenseExit `json:"exits"`
 }
 
-// SuspenseExit is an assignment, a refund or a reversal that is not ABORTED.
+// SuspenseExit is an assignment, a refund or a reversal that is not ABORTED. The refund of an assignment has a negative amount.
 type SuspenseExit struct {
 	TransactionID string       `json:"transactionId"`
 	InstanceKey   int64        `json:"processInstanceKey,string"`
@@ -37,12 +37,14 @@ const (
 	// suspenseReason is a part of such a payment's reason, and wentToSuspense is the condition of the index payments_suspense.
 	suspenseReason = "is in the suspense account"
 	wentToSuspense = "reason LIKE '%" + suspenseReason + "%'"
-	// leftAtOnce spares the decoding of most settled payments: those with one leg in suspense, whose whole amount one exit has taken.
+	// leftAtOnce spares the decoding of most settled payments: those with one leg in suspense, whose whole amount one exit has taken
+	// that no other payment names.
 	leftAtOnce = `reason LIKE 'leg payee %' AND facts NOT LIKE '%"role":"suspense"%"role":"suspense"%'
 		AND EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = payments.transaction_id AND EXISTS (
 			SELECT 1 FROM payments AS x WHERE x.instance_key = n.instance_key AND x.state = 'COMMITTED'
 			AND x.facts LIKE '%"refundOf":"' || payments.transaction_id || '"%'
-			AND payments.facts LIKE '%"role":"suspense","amount":{"amount":"' || x.amount || '","currency":"' || x.currency || '"%'))`
+			AND payments.facts LIKE '%"role":"suspense","amount":{"amount":"' || x.amount || '","currency":"' || x.currency || '"%'
+			AND NOT EXISTS (SELECT 1 FROM payment_names AS r WHERE r.name = x.transaction_id AND r.instance_key <> x.instance_key)))`
 )
 
 // AddSuspense sets what is left of a payment's money in suspense. The payment's own journal does not know how its exits have ended.
@@ -54,21 +56,40 @@ func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
 	if tenants, limited := tenantsOf(ctx); limited { // another tenant's exits are hidden
 		all = slices.DeleteFunc(all, func(x Suspense) bool { return !slices.Contains(tenants, x.Tenant) })
 	}
-	var c condition
-	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?)", t.TransactionID)
-	err := eachPage(ctx, s, transferList, c, "startedAt", func(exit *Transfer) error {
-		if exit.Payment == nil || exit.Payment.Terms.RefundOf != t.TransactionID || exit.State == string(contract.Aborted) {
-			return nil
-		}
-		for i := range all {
-			all[i].subtract(exit)
-		}
-		return nil
-	})
+	exits, err := drawsOn(ctx, s, t.TransactionID)
+	if err != nil {
+		return err
+	}
+	for i := range all {
+		all[i].subtract(exits)
+	}
 	if t.Details.Suspense = all; len(all) > 0 && !inSuspense(t) {
 		t.Reason = strings.Replace(t.Reason, suspenseReason, "has since left the suspense account", 1)
 	}
-	return err
+	return nil
+}
+
+// drawsOn returns the payments that have drawn on one and are not ABORTED. Each assignment is followed by its own refunds.
+func drawsOn(ctx context.Context, s *Store, id string) ([]Transfer, error) {
+	var direct []Transfer
+	var c condition
+	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?)", id)
+	err := eachPage(ctx, s, transferList, c, "startedAt", func(t *Transfer) error {
+		if t.Payment != nil && t.Payment.Terms.RefundOf == id && t.State != string(contract.Aborted) {
+			direct = append(direct, *t)
+		}
+		return nil
+	})
+	var all []Transfer
+	for _, t := range direct {
+		all = append(all, t)
+		if err == nil && t.Payment.Terms.Kind == payment.KindAssignment {
+			var refunds []Transfer
+			refunds, err = drawsOn(ctx, s, t.TransactionID)
+			all = append(all, refunds...)
+		}
+	}
+	return all, err
 }
 
 func inSuspense(t *Transfer) bool {
@@ -96,17 +117,29 @@ func (s *Suspense) isAccountOf(l payment.Leg) bool {
 	return l.Tenant == s.Tenant && l.Account == s.Account && l.Amount.Currency == s.Amount.Currency
 }
 
-func (s *Suspense) subtract(exit *Transfer) {
-	for _, l := range exit.Payment.Legs {
-		if l.Side != payment.Debit || !s.isAccountOf(l) {
-			continue
-		}
-		s.Assignable = false
-		s.Exits = append(s.Exits, SuspenseExit{exit.TransactionID, exit.InstanceKey, exit.State, l.Amount, exit.Details.Payee.Account})
-		if exit.State == string(contract.Committed) {
-			s.Remaining.Minor -= l.Amount.Minor
+func (s *Suspense) subtract(exits []Transfer) {
+	var leaving int64
+	for _, exit := range exits {
+		for _, l := range exit.Payment.Legs {
+			if !s.isAccountOf(l) {
+				continue
+			}
+			taken := l.Amount
+			if l.Side == payment.Credit {
+				if l.ID != payment.PayeeLeg || l.Role == payment.RoleSuspense { // It is an item of its own.
+					continue
+				}
+				taken = taken.Neg()
+			}
+			s.Exits = append(s.Exits, SuspenseExit{exit.TransactionID, exit.InstanceKey, exit.State, taken, exit.Details.Payee.Account})
+			if exit.State == string(contract.Committed) {
+				s.Remaining.Minor -= taken.Minor
+			} else {
+				leaving += max(taken.Minor, 0)
+			}
 		}
 	}
+	s.Assignable = s.Assignable && s.Remaining.Minor > leaving
 }
 
 // OpenSuspense lists the payments of a period that still have money in suspense, oldest first. A page may be short before the last one.

@@ -17,6 +17,8 @@ type Fees struct {
 	Rounding money.Rounding
 	// Refundable lets a refund that another tenant makes return them.
 	Refundable bool
+	// RefundableByLimitedKeys lets a key that is limited to accounts return them.
+	RefundableByLimitedKeys bool
 	// MaxPercent and MaxFlat bound the fees of one payment: they may reach that share of its amount, or the flat amount of its currency.
 	MaxPercent int
 	MaxFlat    map[string]string

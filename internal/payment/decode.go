@@ -25,6 +25,7 @@ func decodeTerms(text []byte) (Terms, error) {
 	t.Screenings = slices.Clone(t.Screenings)
 	t.RateBands = slices.Clone(t.RateBands)
 	t.Route = slices.Clone(t.Route)
+	t.Evidence.Mentions = slices.Clone(t.Evidence.Mentions)
 	t.Details = slices.Clone(t.Details)
 	t.Key.BodyHash = slices.Clone(t.Key.BodyHash)
 	if t.Refund != nil {

@@ -19,4 +19,6 @@
 //  4. Ownership. An operation outlives the task that opened it. The settlement step resolves whatever a flow leaves.
 //  5. One status. [Payment.Status] depends on the journal alone.
 //  6. One record. Whatever changes a payment is an entry of its journal.
+//  7. Once. Money that a rail delivers is credited only after its receipt is claimed; see [Claim].
+//  8. Remainder. A payment on which a refund, a return or an assignment has drawn is never unwound; see [Remainder].
 package payment

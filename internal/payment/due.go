@@ -27,6 +27,40 @@ type Due struct {
 // AwaitsDue reports whether a scheduled payment has yet to take the settings of its date. That precedes its first lookup.
 func AwaitsDue(p *Payment) bool { return p.Terms.ExecuteAt != 0 && p.Due == nil && !p.started() }
 
+// Payer is what the account system has said about the payer when a scheduled payment was accepted.
+type Payer struct {
+	Account string `json:"account,omitempty"`
+	Name    string `json:"name,omitempty"`
+	// Identities are as in [Lookups].
+	Identities map[string]string `json:"identities,omitempty"`
+	// Rejection is set if the party has no account.
+	Rejection Rejection `json:"rejection,omitzero"`
+}
+
+// AwaitsPayer reports whether a scheduled payment has yet to find its payer's account. It does not wait for its date to do so, because
+// an alias such as a phone number may belong to another customer by then.
+func AwaitsPayer(p *Payment) bool {
+	if !p.Terms.Ruleset().PinsPayer || !AwaitsDue(p) {
+		return false
+	}
+	payer := p.Leg(PayerLeg)
+	return !payer.OnRail() && payer.Account == ""
+}
+
+// applyPayer applies the first report of the payer.
+func applyPayer(p *Payment, found *Payer) {
+	if found == nil || !AwaitsPayer(p) {
+		return
+	}
+	if found.Rejection.Code != "" {
+		p.Failure = cmp.Or(p.Failure, new(found.Rejection))
+		return
+	}
+	payer := p.Leg(PayerLeg)
+	payer.Account, payer.Name = found.Account, found.Name
+	p.Lookups.noteIdentities(found.Identities)
+}
+
 // applyDue applies the first report of the settings.
 func applyDue(p *Payment, due *Due) {
 	if due == nil || !AwaitsDue(p) {

@@ -40,6 +40,7 @@ type Report struct {
 	Closed bool  `json:"closed,omitempty"`
 	Owner  int64 `json:"owner,omitempty"`
 
+	Payer   *Payer   `json:"payerAtAcceptance,omitempty"`
 	Due     *Due     `json:"due,omitempty"`
 	Lookup  *Lookup  `json:"lookup,omitempty"`
 	Results []Result `json:"results,omitempty"`
@@ -51,6 +52,8 @@ type Report struct {
 	Suspense map[string]string `json:"suspense,omitempty"`
 	// Returns have their bookings.
 	Returns []Return `json:"returns,omitempty"`
+	// Claims follow [Plan.Claim].
+	Claims []Claim `json:"claims,omitempty"`
 	// Blocked is why the executor cannot continue without an operator.
 	Blocked string `json:"blocked,omitempty"`
 	Memos   []Memo `json:"memos,omitempty"`

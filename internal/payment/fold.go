@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -28,6 +29,7 @@ func (p *Payment) Apply(e Entry) {
 	if err := p.apply(e); err != nil {
 		p.Unreadable = fmt.Sprintf("entry %d: %v", e.Sequence, err)
 	}
+	p.enforceClaims(e.At)
 	if p.Restore != nil {
 		p.History.AuditedUntil = e.Sequence
 	}
@@ -55,6 +57,7 @@ func (p *Payment) apply(e Entry) error {
 	case record.JournalRestored:
 		return p.applyRestore(e)
 	case record.JournalClient: // adapters and operators keep records here, and none of them moves money
+		p.Remainder.note(e)
 	default:
 		return p.Flow.apply(e)
 	}
@@ -217,6 +220,8 @@ func (p *Payment) applySignal(e Entry) error {
 	noteReturns(p, s.Returns)
 	if s.Recovered != nil {
 		noteReturns(p, s.Recovered.Returns)
+		p.noteClaims(s.Recovered.Claims)
+		p.Remainder.Contradicted = cmp.Or(p.Remainder.Contradicted, s.Recovered.Remainder.Contradicted)
 		p.Lookups.noteIdentities(s.Recovered.Lookups.Identities)
 		return p.recover(s.Recovered, e)
 	}
@@ -239,6 +244,9 @@ func (p *Payment) applySignal(e Entry) error {
 		return nil
 	}
 	if s.Decision != nil {
+		if p.decideClaim(o, *s.Decision) {
+			return nil
+		}
 		if o.Overdue || s.WhilePending && Decidable(p, o) {
 			o.Decision = s.Decision
 		}

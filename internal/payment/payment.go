@@ -37,7 +37,10 @@ type Payment struct {
 	Signals int `json:"signals,omitempty"`
 
 	// Returns are what rails have undone of the payment, in the order of their reports.
-	Returns []Return `json:"returns,omitempty"`
+	Returns   []Return  `json:"returns,omitempty"`
+	Remainder Remainder `json:"remainder,omitzero"`
+	// Claims has one result for each receipt that the payer's money has had.
+	Claims []Claim `json:"claims,omitempty"`
 
 	// Inferred is set only for a payment of a released flow, whose legs and operations are a translation.
 	Inferred *Inferred `json:"inferred,omitempty"`
@@ -189,12 +192,14 @@ func (p *Payment) allLegs(state LegState) bool {
 }
 
 // MustComplete reports whether the payment is past its point of no return: the payee was paid, or money was taken from a payer on a rail.
-func (p *Payment) MustComplete() bool {
-	deciding := p.Leg(PayerLeg)
-	if !deciding.OnRail() {
-		deciding = p.Leg(PayeeLeg)
+func (p *Payment) MustComplete() bool { return p.State(p.decidingLeg()) == LegDone }
+
+// decidingLeg is the leg whose outcome decides whether the payment completes or is unwound.
+func (p *Payment) decidingLeg() *Leg {
+	if payer := p.Leg(PayerLeg); payer.OnRail() {
+		return payer
 	}
-	return p.State(deciding) == LegDone
+	return p.Leg(PayeeLeg)
 }
 
 // started reports whether an operation was ever admitted. Money that moved before the payment does not count.

@@ -14,6 +14,8 @@ type Plan struct {
 	Lookup bool
 	// Audit means that the places must be queried for [Payment.Candidates] first.
 	Audit bool
+	// Claim means that the receipt of the payer's money must be claimed first, or that an operator must decide its claim.
+	Claim bool
 	// Screen are credit legs whose customers must pass the screening hooks first.
 	Screen []*Leg
 	// Confirm means that the caller must confirm the payment first.
@@ -28,7 +30,7 @@ type Plan struct {
 
 // Empty reports whether the step is complete.
 func (p Plan) Empty() bool {
-	waits := p.Lookup || p.Audit || len(p.Screen) > 0 || p.Confirm
+	waits := p.Lookup || p.Audit || p.Claim || len(p.Screen) > 0 || p.Confirm
 	moves := len(p.Suspense) > 0 || p.Return != nil || len(p.Operations) > 0
 	return p.Rejection == nil && !waits && !moves
 }
@@ -44,6 +46,9 @@ func (p *Payment) Plan(step contract.Step) Plan {
 	}
 	if awaitsVerification(p) && edits[step] == nil {
 		return Plan{Operations: p.Operations[:1]}
+	}
+	if p.awaitsClaim() && edits[step] == nil {
+		return Plan{Claim: true}
 	}
 	switch step {
 	case contract.StepPrepare, contract.StepHooks:

@@ -69,6 +69,9 @@ func play(t *testing.T, script string) *Payment {
 		return text
 	}
 	apply(Entry{Kind: record.JournalClient, Name: EntryTerms, Variables: encode(terms)})
+	if terms.Received != "" { // Package claim tests the other results.
+		apply(Entry{Kind: record.JournalReport, Variables: encode(Report{Claims: []Claim{{Receipt: terms.Received, State: ClaimWon}}})})
+	}
 	for _, word := range words {
 		if e, fixed := scriptEntries[word]; fixed {
 			apply(e)

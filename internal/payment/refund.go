@@ -20,6 +20,8 @@ type Refund struct {
 	// Amount counts against the amount of the original's terms. Fees is true if the original's fee legs are returned too, in full.
 	Amount money.Amount `json:"amount,omitzero"`
 	Fees   bool         `json:"fees,omitempty"`
+	// ToSuspense is true for the refund of an assignment. Its money goes back to the remainder of the payment that it was assigned from.
+	ToSuspense bool `json:"toSuspense,omitempty"`
 	// Parts are the minor units by which each leg of the original is reversed, by the leg's id.
 	Parts map[string]int64 `json:"parts,omitempty"`
 }
@@ -62,6 +64,9 @@ func Refundable(p *Payment) *Rejection {
 	if p.Terms.ReturnOf != "" && p.Leg(PayeeLeg).Role != RoleSuspense {
 		return refundRejection(contract.CodeNotReversible, "the payment is a return: make a new payout instead")
 	}
+	if r := p.Terms.Refund; r != nil && r.ToSuspense {
+		return refundRejection(contract.CodeNotReversible, "the money is back in suspense: assign or refund the payment that brought it there")
+	}
 	if slices.ContainsFunc(p.side(Debit), func(l *Leg) bool { return l.ID != PayerLeg && l.ID != boughtLeg }) {
 		return refundRejection(contract.CodeNotReversible, "the payment is a refund from several accounts: make a new payment instead")
 	}
@@ -99,6 +104,7 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	if err != nil {
 		return r, refundRejection(contract.CodeInvalidRequest, "the amount that was paid: %v", err)
 	}
+	r.ToSuspense = p.Terms.Kind == KindAssignment
 	held, suspended := inSuspense(p)
 	// Under the first rules, a payment in suspense may have paid fees and splits. One refund can reverse those too.
 	reversesOthers := len(p.Legs) > 2 && (r.Fees || r.Amount.Minor > held.Minor)

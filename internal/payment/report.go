@@ -11,6 +11,7 @@ import (
 // Assume applies a report that the engine has not appended yet, so that its worker can plan what follows.
 func (p *Payment) Assume(r Report, now int64) error {
 	err := p.applyReport(r, now)
+	p.enforceClaims(now)
 	p.noteOutcome(now)
 	return err
 }
@@ -18,6 +19,8 @@ func (p *Payment) Assume(r Report, now int64) error {
 func (p *Payment) applyReport(r Report, now int64) error {
 	p.Lookups.noteReport(r, now)
 	noteReturns(p, r.Returns)
+	p.noteClaims(r.Claims)
+	applyPayer(p, r.Payer)
 	applyDue(p, r.Due)
 	if r.Lookup != nil {
 		p.applyLookup(r.Lookup)
@@ -122,7 +125,10 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 			p.progress(o, r, delivery, now)
 		}
 	case FoundMissing:
-		dispute(o, now)
+		// An account system can still make a posting that it lacks. A rail must not pay what has come back.
+		if !p.PlaceOf(o).OnRail() || !p.withstands(o, now) {
+			dispute(o, now)
+		}
 	case FoundUnchanged:
 		if !o.Unresolved() {
 			o.Unverified, o.Deliveries = false, nil
@@ -193,6 +199,9 @@ func (p *Payment) MayVoid(o *Operation) bool {
 
 // resolve gives an operation its outcome. The failure of an operation that the payment can do without is the payment's failure.
 func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64) {
+	if state != Done && p.withstands(o, now) {
+		return
+	}
 	// A callback that came during this delivery may contradict a failure. One that proved nothing may also have been about a return.
 	mayBeReturned := p.Terms.Ruleset().Returns && o.Notice == nil
 	calledBack := o.Unresolved() && o.Unverified && (state != Done || mayBeReturned)

@@ -20,7 +20,9 @@ type Return struct {
 	Operation string `json:"operation"`
 	// Amount is what came back. It is the zero value if the report had no valid one.
 	Amount money.Amount `json:"amount,omitzero"`
-	Reason string       `json:"reason,omitempty"`
+	// Code is the provider's own code for the cause, such as AC04.
+	Code   string `json:"providerCode,omitempty"`
+	Reason string `json:"reason,omitempty"`
 	// By is the operator who has reported it, and empty if the rail has.
 	By string `json:"by,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
@@ -184,9 +186,14 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
 	if payer.Role == RoleSuspense {
 		to.Role = RoleSuspense
 	}
+	var mentions []string // A statement may name the return by its payout alone.
+	if payout := p.Operation(r.Operation).ProviderReference; payout != "" && payout != r.name() {
+		mentions = []string{payout}
+	}
 	return Terms{
 		TransactionID: id, PayeeTenant: payer.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, Amount: Wire(r.Amount),
 		PayerRail: at.Rail, Received: r.name(), Legs: []Leg{from, to}, Instruction: returnInstruction(p, r, at),
+		Controls: Controls{Evidence: Evidence{Mentions: mentions}},
 	}
 }
 
@@ -212,6 +219,7 @@ func returnInstruction(p *Payment, r Return, at Place) Instruction {
 type ReturnLine struct {
 	ID     string          `json:"returnId,omitempty"`
 	Amount contract.Amount `json:"amount,omitzero"`
+	Code   string          `json:"providerCode,omitempty"`
 	Reason string          `json:"reason,omitempty"`
 	Booking
 }
@@ -219,7 +227,7 @@ type ReturnLine struct {
 // ReturnLines lists the returns of a payment.
 func ReturnLines(p *Payment) (lines []ReturnLine) {
 	for _, r := range p.Returns {
-		line := ReturnLine{ID: r.ID, Reason: r.Reason, Booking: r.Booking}
+		line := ReturnLine{ID: r.ID, Code: r.Code, Reason: r.Reason, Booking: r.Booking}
 		line.State = cmp.Or(r.State, ReturnReported)
 		if r.Amount.IsPositive() {
 			line.Amount = Wire(r.Amount)

@@ -18,6 +18,8 @@ type Controls struct {
 	ConfirmMillis int64 `json:"confirmMillis,omitempty"`
 	// Unverified is true if the rail must confirm the money that was received before anything else happens.
 	Unverified bool `json:"unverified,omitempty"`
+	// Evidence goes with [Terms.Received].
+	Evidence Evidence `json:"evidence,omitzero"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
 	Details json.RawMessage `json:"details,omitempty"`
 }

@@ -34,7 +34,7 @@ func (p *Payment) planSettle() Plan {
 func (p *Payment) Closed() bool {
 	ended := *p
 	ended.Flow.Ended = true
-	return p.Unreadable == "" && p.Restore == nil && ended.planSettle().Empty()
+	return p.Unreadable == "" && p.Restore == nil && !p.awaitsClaim() && ended.planSettle().Empty()
 }
 
 // surplus returns the operation that undoes an attempt which succeeded late, after its leg had got a further attempt or was dropped.

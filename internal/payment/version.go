@@ -8,8 +8,10 @@ type RulesVersion int
 const (
 	// FirstRules are those of data format 3, whose terms name no version.
 	FirstRules RulesVersion = 0
-	// CurrentRules are those of the payments that start on data format 4.
-	CurrentRules RulesVersion = 1
+	// SecondRules are those of data format 4.
+	SecondRules RulesVersion = 1
+	// CurrentRules are those of the payments that start on data format 5.
+	CurrentRules RulesVersion = 2
 )
 
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
@@ -40,11 +42,17 @@ type Ruleset struct {
 	WholeSuspense bool
 	// StrictEdits rejects a second task that uses a default id, and heeds [Settings.MaxFees], [Checks.Strict] and [Checks.RateBands].
 	StrictEdits bool
+
+	// Claims admits the credit of a rail's money only after a [Claim] of its receipt.
+	Claims bool
+	// Remainder keeps a place from unwinding a payment on which a refund, a return or an assignment has drawn.
+	Remainder bool
+	// PinsPayer has a scheduled payment find its payer's account when it is accepted.
+	PinsPayer bool
 }
 
-var rulesets = map[RulesVersion]Ruleset{
-	FirstRules: {},
-	CurrentRules: {
+var rulesets = func() map[RulesVersion]Ruleset {
+	second := Ruleset{
 		Cancels:          true,
 		Queues:           true,
 		CircularRoutes:   true,
@@ -58,8 +66,11 @@ var rulesets = map[RulesVersion]Ruleset{
 		ScreensEveryCredit: true,
 		WholeSuspense:      true,
 		StrictEdits:        true,
-	},
-}
+	}
+	current := second
+	current.Claims, current.Remainder, current.PinsPayer = true, true, true
+	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, CurrentRules: current}
+}()
 
 // Ruleset returns the rules of the payment. The fold has rejected a version that this release does not know.
 func (t Terms) Ruleset() Ruleset { return rulesets[t.Rules] }

@@ -1,9 +1,11 @@
 package rails
 
 import (
+	"fmt"
 	"net/http"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -50,19 +52,24 @@ func (h *hub) expectRefusal(want string, args ...string) string {
 	return errs
 }
 
+// settle decides the doubtful claim of a payment. The approver is told which payment has come first.
+func (h *hub) settle(id, decision, state string) {
+	h.t.Helper()
+	h.expectAt("/api/v1/transfers/"+id, `"state":"IN_DOUBT"`, "Decide rejected if it is the same money")
+	h.run("transfer", "decide", id, decision, "--reason", "test")
+	h.await(id, state)
+}
+
 func TestALateNotificationDoesNotCreditARowAgain(t *testing.T) {
 	for _, c := range []struct{ name, receipt, text, typo, reference string }{
 		{"a typo", "RCP0001", "Paybill", "RCP001", "RCP0001"},
 		{"no receipt", "", "Paybill RCP0001", "RCP001", "RCP0001"},
-		{"another of its references", "BANK0001", "Paybill RCP0001", "", "BANK0001"},
 		{"no reference at all", "", "Deposit", "RCP001", ""},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
 			h := start(t, setup{})
 			id := h.lostPaybill(c.receipt, c.text)
-			if c.typo != "" {
-				h.expectRefusal("a late notification would credit it again", creditShop(id, "--reference", c.typo)...)
-			}
+			h.expectRefusal("a late notification would credit it again", creditShop(id, "--reference", c.typo)...)
 			if c.reference != "" {
 				h.approveAction(h.request(creditShop(id, "--reference", c.reference)...), "DONE")
 			}
@@ -70,6 +77,93 @@ func TestALateNotificationDoesNotCreditARowAgain(t *testing.T) {
 			h.expectBooks("green-1 1000.00, green-shop 7.00")
 		})
 	}
+}
+
+// The word may be the row's receipt, or a loan's number that comes again each month.
+func TestANotificationThatARowMentionsIsHeldForAnOperator(t *testing.T) {
+	for _, c := range []struct{ decision, state, shop string }{{"rejected", "ABORTED", "7.00"}, {"done", "COMMITTED", "14.00"}} {
+		hubtest.Run(t, c.decision, func(t *testing.T) {
+			h := start(t, setup{})
+			h.approveAction(h.request(creditShop(h.lostPaybill("BANK0001", "Paybill RCP0001"))...), "DONE")
+			h.expectBooks("green-1 1000.00, green-shop 7.00")
+			h.rename("renamed")
+			held := h.accepted(h.reportOn("renamed", incomingBody("RCP0001", `"account":"green-shop"`, "7.00")))
+			h.settle(held, c.decision, c.state)
+			time.Sleep(time.Minute)
+			h.await(held, c.state)
+			h.expectBooks("green-1 1000.00, green-shop " + c.shop)
+		})
+	}
+}
+
+func TestARowHoldsOneNotificationThatResemblesItOnARailThatOptsIn(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{rail: ", holdReportsLikeRows: true"})
+		h.approveAction(h.request(creditShop(h.lostPaybill("RCP0001", "Paybill"))...), "DONE")
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+		h.await(h.accepted(h.report("OTHER-1", `"account":"green-shop"`, "8.00")), "COMMITTED")
+		h.settle(h.accepted(h.report("OTHER-2", `"account":"green-shop"`, "7.00")), "rejected", "ABORTED")
+		h.await(h.accepted(h.report("OTHER-3", `"account":"green-shop"`, "7.00")), "COMMITTED")
+		h.expectBooks("green-1 1000.00, green-shop 22.00")
+	})
+}
+
+func TestAReceiptIsCreditedOnceByACollectionOrItsReport(t *testing.T) {
+	for name, wait := range map[string]time.Duration{"before the store has the collection": 0, "afterwards": time.Minute} {
+		withHub(t, "the report comes second, "+name, setup{}, func(h *hub) {
+			h.await(h.collect("acme", "green-shop", "7.00"), "COMMITTED")
+			time.Sleep(wait)
+			h.accepted(h.report("R-1", `"account":""`, "7.00"))
+			time.Sleep(time.Minute)
+			h.expectBooks("green-1 1000.00, green-shop 7.00")
+		})
+	}
+	withHub(t, "the report comes first", setup{}, func(h *hub) {
+		report := h.accepted(h.report("R-1", `"account":"green-shop"`, "7.00"))
+		h.await(report, "COMMITTED")
+		collection := h.collect("acme", "green-shop", "7.00")
+		h.await(collection, "ABORTED")
+		h.expectAt("/v1/payments/"+collection, `"code":"DUPLICATE"`, report)
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+	})
+	withHub(t, "two collections that the rail has confirmed are two payments", setup{}, func(h *hub) {
+		for range 3 {
+			h.await(h.collect("acme", "green-shop", "7.00"), "COMMITTED")
+		}
+		h.expectBooks("green-1 1000.00, green-shop 21.00")
+	})
+}
+
+func TestAReturnDoesNotCreditItsRowAgain(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		payout := h.payOut("7.00")
+		h.await(payout, "COMMITTED")
+		row := h.lostPaybill("RT2600001", "Returned item")
+		h.approveAction(h.request(creditShop(row, "--account", "green-1")...), "DONE")
+		h.expectBooks("green-1 1000.00")
+		h.reportReturn(returned("RT2600001", "7.00"))
+		h.expectReturns(payout, "[{booked}]")
+		time.Sleep(time.Minute)
+		h.expectBooks("green-1 1000.00")
+	})
+}
+
+func TestAClaimComesBackWithItsPaymentAfterARestore(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		backups := t.TempDir()
+		h := start(t, setup{args: []string{"--backup.store", backups}})
+		backUp(h)
+		h.approveAction(h.request(creditShop(h.lostPaybill("BANK0001", "Paybill RCP0001"))...), "DONE")
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+		restoreWith(h, backups, fmt.Sprintf("[{id: greenbank, rails: [{id: acme, kind: http, url: %q, incomingKeys: [%q]}]}, bluebank]",
+			h.adapter.url, incomingKey))
+		held := h.accepted(h.report("RCP0001", `"account":"green-shop"`, "7.00"))
+		time.Sleep(time.Minute)
+		recoverAll(h)
+		h.settle(held, "rejected", "ABORTED")
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+	})
 }
 
 func TestTheRowOfADecidedCollectionIsCreditedOnce(t *testing.T) {
@@ -136,6 +230,9 @@ func TestALateCollectionDoesNotCreditARowAgain(t *testing.T) {
 			h.adapter.respond(none, `{"state":"done","providerReference":"RCP0001"}`)
 			h.callBack(address)
 			time.Sleep(time.Minute)
+			if row[0] != "RCP0001" {
+				h.settle(collection, "rejected", "ABORTED")
+			}
 			h.expectBooks("green-1 1000.00, green-shop 7.00")
 			h.await(collection, "ABORTED")
 		})
@@ -157,7 +254,7 @@ func TestANotificationThatRacesTheApprovalCreditsARowOnce(t *testing.T) {
 	})
 }
 
-// The collection succeeds after the credit's checks, while that waits for notifications.
+// Either may come first, and the other one then waits for an operator or is refused.
 func TestALateCollectionThatRacesTheApprovalCreditsARowOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
@@ -168,10 +265,11 @@ func TestALateCollectionThatRacesTheApprovalCreditsARowOnce(t *testing.T) {
 		action := h.request(creditShop(h.lostPaybill("BANK0001", "Paybill RCP0001"))...)
 
 		h.adapter.respond(none, `{"state":"done","providerReference":"RCP0001"}`)
-		time.AfterFunc(5*time.Second, func() { h.callBack(address) })
-		h.approveAction(action, "DONE")
+		var racing sync.WaitGroup
+		racing.Go(func() { h.callBack(address) })
+		h.Ask(http.MethodPost, "/api/v1/actions/"+action+"/approve", `{"reason":"checked"}`, asJSON, "X-Operator: grace")
+		racing.Wait()
 		time.Sleep(time.Minute)
 		h.expectBooks("green-1 1000.00, green-shop 7.00")
-		h.await(collection, "ABORTED")
 	})
 }

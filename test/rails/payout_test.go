@@ -265,8 +265,12 @@ func TestAPaymentWithOneCallbackKeepsItsBudget(t *testing.T) {
 		hubtest.Run(t, name, func(t *testing.T) {
 			export := t.TempDir()
 			h := start(t, setup{args: dev.ExportTo(export)})
-			h.adapter.respond(pending, done)
-			h.ExpectBudget(export, dev.Budget{Commands: 7, Reads: 1, Records: 85}, func(n int) int {
+			budget := dev.Budget{Commands: 7, Reads: 1, Records: 85}
+			if name == "collection" {
+				budget.Commands++ // It claims its receipt.
+			}
+			h.ExpectBudget(export, budget, func(n int) int {
+				h.adapter.respond(pending, fmt.Sprintf(`{"state":"done","providerReference":"R-%d"}`, n))
 				pay(h)
 				time.Sleep(time.Second)
 				orders, queries := h.adapter.seen()

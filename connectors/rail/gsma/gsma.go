@@ -41,6 +41,8 @@ type Settings struct {
 	} `koanf:"oauth"`
 	// Statement says that the provider serves the statement entries of Account.
 	Statement bool `koanf:"statement"`
+	// Issuer names the provider for good, so that each of its receipts is credited once. Without it, no statement row can be credited.
+	Issuer string `koanf:"issuer" setting:"public"`
 }
 
 // Rail is one provider.
@@ -49,6 +51,7 @@ type Rail struct {
 	client    *api.Client
 	own       contract.Party
 	statement bool
+	issuer    string
 }
 
 // New validates the settings. It sends no request.
@@ -70,7 +73,8 @@ func New(s Settings, client *http.Client) (*Rail, error) {
 		}
 	}
 	c, err := api.New(config)
-	return &Rail{url: s.URL, client: c, own: contract.Party{Type: "ACCOUNT_ID", ID: s.Account}, statement: s.Statement}, err
+	own := contract.Party{Type: "ACCOUNT_ID", ID: s.Account}
+	return &Rail{url: s.URL, client: c, own: own, statement: s.Statement, issuer: s.Issuer}, err
 }
 
 // Identity implements rail.Identifier.
@@ -78,7 +82,7 @@ func (r *Rail) Identity() (address, account string) { return r.url, r.own.ID }
 
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true, Statement: r.statement}, nil
+	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true, Statement: r.statement, Issuer: r.issuer}, nil
 }
 
 func correlationID(op rail.Operation) string {

@@ -83,6 +83,7 @@ type outcome struct {
 	Charge            *decimal    `json:"charge"`
 	Amount            *decimal    `json:"amount"`
 	ReturnID          scalar.Text `json:"returnId"`
+	ReturnCode        scalar.Text `json:"returnCode"`
 	ReturnedAmount    *decimal    `json:"returnedAmount"`
 	RedirectURL       string      `json:"redirectUrl"`
 	OTPRequired       bool        `json:"otpRequired"`
@@ -114,7 +115,7 @@ func (o outcome) push() rail.Push {
 	if push.Result.State != rail.Returned {
 		return push
 	}
-	push.Result.Reason, push.Result.Return = "", &rail.Return{ID: string(o.ReturnID), Reason: o.Reason}
+	push.Result.Reason, push.Result.Return = "", &rail.Return{ID: string(o.ReturnID), Reason: o.Reason, Code: string(o.ReturnCode)}
 	// An adapter that gives only amount may mean what came back, so the operation's own is the last choice.
 	reported := cmp.Or(o.ReturnedAmount, o.Amount)
 	push.ReturnedInFull = reported == nil

@@ -350,6 +350,7 @@ components:
         otpRequired: {type: boolean, description: "With a pending collection: the provider waits for the payer's one-time password."}
         payerMessage: {type: string, description: "With either of those: a text for the payer."}
         returnId: {type: string, description: "With returned: the provider's name for the return, which payhub books once."}
+        returnCode: {type: string, description: "With returned: the provider's own code for the cause, such as AC04."}
         returnedAmount:
           $ref: "#/components/schemas/Amount"
         halted: {type: boolean, description: "With rejected or notSent: the cause is the tenant's own account at the provider."}

@@ -76,7 +76,8 @@ func (r *Rail) Identity() (address, account string) {
 
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
-	can := rail.Capabilities{Idempotent: true}
+	// Each country is an environment, and numbers its own transactions.
+	can := rail.Capabilities{Idempotent: true, Issuer: "mtn " + cmp.Or(r.disbursement, r.collection).environment}
 	if r.disbursement != nil {
 		can.Operations = append(can.Operations, rail.Payout)
 	}

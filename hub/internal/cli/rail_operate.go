@@ -56,9 +56,14 @@ func transferAssignCommand(a *app) *cobra.Command {
 		Example: "  payhub transfer assign 6f2d0c1e-… --account green-1 --reason 'the customer mistyped it'",
 		RunE: func(c *cobra.Command, args []string) error {
 			path := "/api/v1/transfers/" + url.PathEscape(args[0]) + "/assign"
-			return a.perform(c.Context(), "transfer assign", path, o, map[string]any{"account": flagText(c, "account")})
+			body := map[string]any{"account": flagText(c, "account")}
+			if amount := flagText(c, "amount"); amount != "" {
+				body["amount"] = amount
+			}
+			return a.perform(c.Context(), "transfer assign", path, o, body)
 		},
 	}
 	o.flags(c)
+	c.Flags().String("amount", "", "the part to assign, such as 9.50; without it, all that is left")
 	return required(c, "account", "the id of the account at the tenant's account system")
 }

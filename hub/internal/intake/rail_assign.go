@@ -6,17 +6,34 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// Assign moves the money of a tenant's payment from the suspense account to another account, once for each key, and returns the id and
-// the status of that transfer. The status is ABORTED without an id if the payment cannot be assigned.
-//
-// The money is reserved as a refund's is, so it leaves the suspense account once, by an assignment or by a refund.
+// Assignment moves money of a tenant's payment from the suspense account to another account.
+type Assignment struct {
+	Tenant, Payment string
+	// Key is the idempotency key.
+	Key     string
+	Account string
+	// Amount is the zero value for all that is left.
+	Amount money.Amount
+}
+
+// Assign is [Service.AssignPart] for all that is left.
 func (s *Service) Assign(ctx context.Context, tenantID, paymentID, key, account string) (id string, status contract.Status, err error) {
+	return s.AssignPart(ctx, Assignment{Tenant: tenantID, Payment: paymentID, Key: key, Account: account})
+}
+
+// AssignPart starts an assignment, and returns the id and the status of its transfer. The status is ABORTED without an id if the payment
+// cannot be assigned.
+//
+// An assignment draws on the payment's remainder as a refund does, so money leaves the suspense account once.
+func (s *Service) AssignPart(ctx context.Context, a Assignment) (id string, status contract.Status, err error) {
+	tenantID, paymentID, account := a.Tenant, a.Payment, a.Account
 	impossible := func(reason string) (string, contract.Status, error) {
 		return "", contract.Status{State: contract.Aborted, Reason: reason}, nil
 	}
@@ -31,7 +48,15 @@ func (s *Service) Assign(ctx context.Context, tenantID, paymentID, key, account 
 	if held.Role != payment.RoleSuspense || held.Account == account {
 		return impossible("the payment's money is not in a suspense account, or is assigned to that same account")
 	}
-	id = journal.TransactionID(tenantID, "assign", key)
+	id = journal.TransactionID(tenantID, "assign", a.Key)
+	if held.Amount = a.Amount; !a.Amount.IsPositive() {
+		if held.Amount, err = book.Assignable(ctx, id); err != nil {
+			return "", status, err
+		}
+	}
+	if !held.Amount.IsPositive() {
+		return impossible("the money was assigned or refunded before")
+	}
 	reserved, rejection, err := book.Reserve(ctx, payment.Refund{TransactionID: id, TransferID: id, Amount: held.Amount})
 	if rejection != nil {
 		return impossible("the money was assigned or refunded before, or cannot be: " + rejection.Reason)

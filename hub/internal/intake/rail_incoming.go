@@ -30,18 +30,22 @@ type Report struct {
 	Note              string          `json:"note"`
 	// unverified is [rail.Incoming.Unverified].
 	unverified bool
+	evidence   payment.Evidence
 }
 
 // ErrNoCapabilities means that a report cannot be keyed now, because its rail does not respond.
 var ErrNoCapabilities = errors.New("the rail's capabilities cannot be read")
 
-// ReceiveIncoming is [Service.Receive] for a rail in this process, or an operator's credit of a statement's row. An error that no repeat
-// can correct is a places.ErrConflict.
+// ReceiveIncoming is [Service.Receive] for a rail in this process. An error that no repeat can correct is a places.ErrConflict.
 func (s *Service) ReceiveIncoming(ctx context.Context, on *places.Configured, in rail.Incoming) error {
+	return s.receiveIncoming(ctx, on, in, payment.Evidence{})
+}
+
+func (s *Service) receiveIncoming(ctx context.Context, on *places.Configured, in rail.Incoming, evidence payment.Evidence) error {
 	in.Payer.ID, in.Account = in.Payer.ID[:min(len(in.Payer.ID), maxID)], in.Account[:min(len(in.Account), maxID)]
 	report := Report{
 		ProviderReference: in.ProviderReference, Payer: in.Payer, PayerName: in.PayerName, PayerBankCode: in.PayerBankCode,
-		Account: &in.Account, Amount: payment.Wire(in.Amount), unverified: in.Unverified,
+		Account: &in.Account, Amount: payment.Wire(in.Amount), unverified: in.Unverified, evidence: evidence,
 	}
 	err := report.validate()
 	if err == nil {
@@ -134,12 +138,18 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 	}
 	// The hash has only the amount, because a confirmation and a statement may spell the same parties differently.
 	once := sdk.Once{OnceKey: key, BodyHash: Hash([]byte(amount.String())), ProcessID: flow, Variables: map[string]string{"note": report.Note}}
-	return s.startIncoming(ctx, Request{Once: once, Terms: report.terms(on, key.Key, amount)})
+	return s.startIncoming(ctx, receipt, Request{Once: once, Terms: report.terms(on, key.Key, amount)})
 }
 
-func (s *Service) startIncoming(ctx context.Context, r Request) (Accepted, error) {
-	if first := expiredIncoming(ctx, s.Archive, r.Terms); first != nil {
+func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r Request) (Accepted, error) {
+	switch first := s.recordedCredit(ctx, receipt, r.Terms); {
+	case first == nil:
+	case first.Terms.TransactionID == r.Terms.TransactionID:
 		return Accepted{Key: r.Once.OnceKey, Repeated: true}, s.checkRepeat(first.Terms, r.Terms)
+	case r.Terms.Evidence.Row:
+		return Accepted{}, &ConflictError{Reason: "the row names the payment " + first.Terms.TransactionID + ", so match it to that"}
+	default:
+		return Accepted{Key: journal.KeyOf(first.Terms), Repeated: true}, nil
 	}
 	accepted, err := s.start(ctx, r)
 	if errors.Is(err, sdk.ErrKeyReused) {
@@ -165,7 +175,8 @@ func (in Report) terms(on *places.Configured, id string, amount money.Amount) pa
 			Description: in.Note, CreatedBy: payment.CreatedByRail(rail),
 		},
 	}
-	t.Unverified = in.unverified
+	t.Unverified, t.Evidence = in.unverified, in.evidence
+	t.Evidence.HoldIfLikeRow = on.HoldReportsLikeRows && !in.evidence.Row
 	if in.Payee != nil {
 		t.Payee = reportedParty(*in.Payee)
 		return t

@@ -5,19 +5,28 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// expiredIncoming returns the payment of a report if it has left the engine. Unlike a caller's key, a rail's reference never names new
-// money. If the store is down, the account system replays the credit by its reference.
-func expiredIncoming(ctx context.Context, store *archive.Archive, report payment.Terms) *payment.Payment {
+// recordedCredit returns the payment that has credited a report's money, if the report's own key would not lead to it: another payment,
+// or one that has left the engine. Unlike a caller's key, a rail's reference never names new money.
+//
+// A report does not wait for the store. Without it, the claim stops another payment's money, and the account system replays the credit
+// of an expired report by its reference.
+func (s *Service) recordedCredit(ctx context.Context, receipt receipts.Receipt, report payment.Terms) *payment.Payment {
 	ctx, cancel := context.WithTimeout(ctx, archive.OptionalTimeout)
 	defer cancel()
-	old, err := store.Payment(ctx, report.TransactionID, func(p *payment.Payment) bool { return p.Terms.Received == report.Received })
-	if err != nil || !store.Expired(old) {
+	first, err := receipt.Recorded(ctx, s.Archive)
+	if err != nil || first == nil {
 		return nil
 	}
-	return old.Payment
+	id := report.TransactionID
+	if first.Terms.TransactionID != id {
+		return first
+	}
+	expired, _, _ := s.Archive.ExpiredPayment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Received == report.Received })
+	return expired
 }
 
 // checkRepeat returns a [*ConflictError] unless a report repeats the earlier one with its issuer and reference.

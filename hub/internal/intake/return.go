@@ -29,12 +29,16 @@ func Return(ctx context.Context, client *sdk.Client, key sdk.OnceKey, terms paym
 	if err := CheckReturns(ctx, client); err != nil {
 		return err
 	}
+	rules, err := Rules(ctx, client)
+	if err != nil {
+		return err
+	}
 	if err := terms.Validate(); err != nil {
 		return err
 	}
 	hash := sha256.Sum256([]byte(terms.ReturnOf + " " + terms.Amount.Value))
 	once := sdk.Once{OnceKey: key, BodyHash: hash[:], ProcessID: contract.PaymentRailReturn}
-	terms.Rules = payment.CurrentRules
+	terms.Rules = rules
 	terms.Key = journal.RecordKey(once, terms)
 	variables, err := variablesOf(labels{Note: terms.Description}, terms, nil)
 	if err != nil {

@@ -7,14 +7,22 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// currentRulesFormat is the first data format in which every node knows [payment.CurrentRules].
-const currentRulesFormat = 4
+// rulesByFormat has the first data format in which every node knows each rules version, the newest first.
+var rulesByFormat = []struct {
+	format int
+	rules  payment.RulesVersion
+}{{5, payment.CurrentRules}, {4, payment.SecondRules}}
 
 // Rules returns the rules version of a payment that starts now. During a rolling upgrade that is the version which the old nodes know.
 func Rules(ctx context.Context, client *sdk.Client) (payment.RulesVersion, error) {
-	raised, err := client.WritesFormat(ctx, currentRulesFormat)
-	if !raised {
-		return payment.FirstRules, err
+	for _, version := range rulesByFormat {
+		raised, err := client.WritesFormat(ctx, version.format)
+		if err != nil {
+			return payment.FirstRules, err
+		}
+		if raised {
+			return version.rules, nil
+		}
 	}
-	return payment.CurrentRules, nil
+	return payment.FirstRules, nil
 }

@@ -34,6 +34,9 @@ type transit struct {
 func signedLegs(source *model.Payment) (legs []signedLeg) {
 	for _, line := range source.Statement() {
 		l := signedLeg{line.Place, line.Role, parseAmount(line.Amount.Value, line.Amount.Currency)}
+		if r := source.Terms.Refund; r != nil && r.ToSuspense && line.ID == model.PayeeLeg {
+			l.role = model.RoleSuspense
+		}
 		if line.Side == model.Debit {
 			l.amount.Minor = -l.amount.Minor
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/claim"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -43,7 +44,7 @@ func (r *run) recoverPayments(ctx context.Context) error {
 				}
 			case t.Payment == nil && !t.Request:
 				legacyRun{r}.recoverPayment(ctx, t)
-			case t.Payment != nil && t.Payment.Terms.Refund != nil && !void(t.Payment):
+			case t.Payment != nil && t.Payment.Terms.Refund != nil && !payment.IsVoid(t.Payment):
 				refunds = append(refunds, t)
 			}
 		}
@@ -56,8 +57,6 @@ func (r *run) recoverPayments(ctx context.Context) error {
 	}
 	return ctx.Err()
 }
-
-func void(p *payment.Payment) bool { return p.History.Final == contract.Aborted && p.Closed() }
 
 type outcome int
 
@@ -125,14 +124,14 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 			return unchanged, errors.New("its key was used again for a payment of a released flow")
 		}
 		if isUpToDate(current, recorded) {
-			return unchanged, r.keepAlias(ctx, t, view.Key)
+			return unchanged, r.bindKeys(ctx, t, view.Key)
 		}
-		if current.History.Final == contract.Committed && void(recorded) {
+		if current.History.Final == contract.Committed && payment.IsVoid(recorded) {
 			return unchanged, errPaidSince
 		}
 	}
 	if err == nil {
-		err = r.keepAlias(ctx, t, view.Key)
+		err = r.bindKeys(ctx, t, view.Key)
 	}
 	if err != nil {
 		return unchanged, err
@@ -161,8 +160,12 @@ func isUpToDate(current, recorded *payment.Payment) bool {
 	return sameEnd && !slices.ContainsFunc(recorded.Returns, lacks)
 }
 
-// keepAlias lets a collection that has a new instance claim its receipt, which a provider reports under the key of the old one.
-func (r *run) keepAlias(ctx context.Context, t ops.Transfer, instance int64) error {
+// bindKeys brings back a payment's claims. It also lets a collection that has a new instance find its receipt, which a provider
+// reports under the key of the old one.
+func (r *run) bindKeys(ctx context.Context, t ops.Transfer, instance int64) error {
+	if err := claim.Restore(ctx, r.engine, t.Payment, instance); err != nil {
+		return err
+	}
 	terms := t.Payment.Terms
 	if terms.PayerRail == "" || terms.Received != "" || instance == t.InstanceKey {
 		return nil

@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/payments/returns"
@@ -22,24 +22,20 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 		suspense[t.ID] = t.SuspenseAccounts
 	}
 	refunds := refund.New(h.Client, nil, nil, time.Now)
-	return &executor.Executor{
-		Systems: systems, Journals: h.Client, Retention: h.Engine.Idempotency.Retention, Log: h.log,
-		Screen:   newScreener(h).Screen,
-		Suspense: func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] },
-		// A connector has no operations store, so the late refund of an expired payment always needs an operator.
-		Recovered:  func(ctx context.Context, accepted time.Time) error { return restored.Check(ctx, h.Client, accepted) },
-		Recount:    refunds.Recount,
-		BookReturn: returns.Service{Engine: h.Client, Refunds: refunds, Receive: inbox.New(h.Client).Receive}.Book,
-		WhyNotSend: func(ctx context.Context, row payment.Terms) (string, error) {
-			return batch.WhyNotSend(ctx, h.Client, row.Tenant, row.BatchID, row.TransactionID, row.RetryOf)
-		},
-		Reopened: func(ctx context.Context, p *payment.Payment) error {
-			t := p.Terms
-			ended := contract.EndedPayment{
-				TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID,
-			}
-			// A caller is called back once for each change, and each reopening is one.
-			return paymentChanged(ctx, h.Client, ended, contract.Change(p.History.Reopened))
+	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewBarrier(h.Client), refunds: refunds})
+	e.Retention, e.Log = h.Engine.Idempotency.Retention, h.log
+	e.Screen = newScreener(h).Screen
+	e.Suspense = func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] }
+	e.BookReturn = newReturns(h, refunds, inbox.New(h.Client)).Book
+	return e
+}
+
+func newReturns(h *Host, refunds *refund.Service, box *inbox.Inbox) returns.Service {
+	return returns.Service{
+		Engine: h.Client, Refunds: refunds, Receive: box.Receive,
+		Rail: func(at payment.Place) (*places.Configured, error) { return findRail(h, at) },
+		Changed: func(ctx context.Context, p *payment.Payment) error {
+			return batch.RecordChange(ctx, h.Client, endedPayment(p.Terms))
 		},
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/devrail"
 	"github.com/payhub/payhub/hub/tenant"
@@ -78,6 +77,7 @@ func configureRail(n *node, c *places.Configured, r config.Rail, settings map[st
 			return errors.New(`lowBalance must be an amount with its currency, such as "50000 KES"`)
 		}
 	}
+	c.HoldReportsLikeRows = r.HoldReportsLikeRows
 	c.References, err = referencesOf(r.References)
 	if err != nil || !n.HasRole("hub") {
 		return err
@@ -120,13 +120,6 @@ func connectRails(h *Host, e *executor.Executor) error {
 			return r, true
 		}
 		return nil, false
-	}
-	e.ClaimReceipt = func(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error) {
-		on := opened.Find(at.Tenant, at.Rail)
-		if on == nil {
-			return "", errors.New("this node lacks the rail " + at.String())
-		}
-		return receipts.Receipt{On: on, Reference: receipt, Amount: amount}.ClaimForCollection(ctx, collection)
 	}
 	if hub := publicAddress(h); hub != "" {
 		e.CallbackURL = func(owner int64, p *payment.Payment, o *payment.Operation) string {

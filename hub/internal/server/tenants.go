@@ -169,6 +169,7 @@ func tenantFailure(id string, err error) error {
 func feesOf(f config.Fees) tenant.Fees {
 	return tenant.Fees{
 		Accounts: f.Accounts, Rounding: money.Rounding(f.Rounding), Refundable: f.Refundable, MaxPercent: f.MaxPercent, MaxFlat: f.MaxFlat,
+		RefundableByLimitedKeys: f.RefundableByLimitedKeys,
 	}
 }
 

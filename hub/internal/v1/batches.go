@@ -37,6 +37,7 @@ type batchCounts struct {
 	Pending   int `json:"pending"`
 	Cancelled int `json:"cancelled"`
 	Skipped   int `json:"skipped"`
+	Returned  int `json:"returned,omitempty"`
 }
 
 type batchTotal struct {
@@ -44,6 +45,7 @@ type batchTotal struct {
 	Total     string `json:"total"`
 	Committed string `json:"committed"`
 	Aborted   string `json:"aborted"`
+	Returned  string `json:"returned,omitempty"`
 }
 
 func (h batches) create(r *rest.Request) (rest.Response, error) {
@@ -122,11 +124,11 @@ func (h batches) read(r *rest.Request, id string) (batchObject, error) {
 		ID: id, State: s.Status, Purpose: s.Purpose, DuplicateOf: s.PossibleDuplicateOf, CreatedAt: time.UnixMilli(s.CreatedAt).UTC(),
 		Counts: batchCounts{
 			Total: s.Total, Committed: s.Successful, Aborted: s.Failed, InDoubt: s.InDoubt,
-			Pending: s.Ongoing, Cancelled: s.Cancelled, Skipped: s.Skipped,
+			Pending: s.Ongoing, Cancelled: s.Cancelled, Skipped: s.Skipped, Returned: s.Returned,
 		},
 	}
 	for _, sum := range s.Amounts {
-		b.Totals = append(b.Totals, batchTotal{sum.Currency, sum.TotalAmount, sum.SuccessfulAmount, sum.FailedAmount})
+		b.Totals = append(b.Totals, batchTotal{sum.Currency, sum.TotalAmount, sum.SuccessfulAmount, sum.FailedAmount, sum.ReturnedAmount})
 	}
 	if order.ExecuteAt != 0 {
 		b.ExecuteAt = time.UnixMilli(order.ExecuteAt).UTC()

@@ -55,6 +55,10 @@ func (h payments) refund(r *rest.Request) (rest.Response, error) {
 	if err := checkRefundable(r.Viewer, original.Payment, order); err != nil {
 		return rest.Response{}, err
 	}
+	if refunder, _ := h.Tenants.Get(r.Viewer.Tenant); order.ReturnFees && len(r.Viewer.Accounts) > 0 && !refunder.Fees.RefundableByLimitedKeys {
+		return rest.Response{}, rest.Errorf(rest.NotRefundable, "returnFees debits the fee accounts, which this key cannot use "+
+			"unless the tenant sets fees.refundableByLimitedKeys")
+	}
 	started, err := h.Intake.Refund(r, original.Payment, order)
 	if err != nil {
 		return rest.Response{}, err
@@ -101,15 +105,20 @@ func (h payments) show(r *rest.Request, p found) (rest.Response, error) {
 	return rest.OK(shown), err
 }
 
-// Show is [public.Of], except that money which other payments have taken out of suspense is no longer shown there.
+// Show is [public.Of] with what other payments have refunded, or have taken out of suspense.
 func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error) {
 	shown := public.Of(p, viewer)
-	if !shown.InSuspense {
+	drawnOn := len(p.Remainder.Draws) > 0 && viewer.IsParty(p)
+	if !shown.InSuspense && !drawnOn {
 		return shown, nil
 	}
-	left, err := a.Refunds.LeftSuspense(ctx, p)
-	if left {
-		shown.InSuspense, shown.Version = false, shown.Version+1
+	balance, err := a.Refunds.BalanceOf(ctx, p)
+	if err != nil {
+		return shown, err
 	}
-	return shown, err
+	shown.InSuspense, shown.Version = balance.InSuspense, shown.Version+balance.Changes
+	if balance.Refunded.IsPositive() {
+		shown.Refunded = payment.Wire(balance.Refunded)
+	}
+	return shown, nil
 }

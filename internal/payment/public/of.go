@@ -49,8 +49,11 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	for _, r := range payment.ReturnLines(p) {
 		shown.Returns = append(shown.Returns, Return{
 			State: r.State, Amount: r.Amount.Value, Currency: r.Amount.Currency, Reason: r.Reason,
-			Payment: r.TransactionID, ProviderReference: r.ID,
+			Payment: r.TransactionID, ProviderReference: r.ID, ProviderCode: r.Code,
 		})
+	}
+	if returned := payment.Returned(p); returned.IsPositive() {
+		shown.Returned = payment.Wire(returned)
 	}
 	if !v.IsParty(p) {
 		return shareOf(shown)

@@ -26,14 +26,17 @@ type Payment struct {
 	// Failure says why the payment is ABORTED or IN_DOUBT.
 	Failure *Failure `json:"failure,omitempty"`
 	// InSuspense is true while some of the payee's money is in a suspense account. [Of] knows only that it went there.
-	InSuspense  bool      `json:"inSuspense,omitempty"`
-	Fees        []Fee     `json:"fees"`
-	Legs        []Leg     `json:"legs"`
-	Returns     []Return  `json:"returns,omitempty"`
-	Links       Links     `json:"links"`
-	CreatedBy   string    `json:"createdBy,omitempty"`
-	CreatedAt   time.Time `json:"createdAt,omitzero"`
-	CompletedAt time.Time `json:"completedAt,omitzero"`
+	InSuspense bool `json:"inSuspense,omitempty"`
+	// Refunded is the sum of the COMMITTED refunds, which [Of] does not know. Returned is that of the booked returns.
+	Refunded    contract.Amount `json:"refunded,omitzero"`
+	Returned    contract.Amount `json:"returned,omitzero"`
+	Fees        []Fee           `json:"fees"`
+	Legs        []Leg           `json:"legs"`
+	Returns     []Return        `json:"returns,omitempty"`
+	Links       Links           `json:"links"`
+	CreatedBy   string          `json:"createdBy,omitempty"`
+	CreatedAt   time.Time       `json:"createdAt,omitzero"`
+	CompletedAt time.Time       `json:"completedAt,omitzero"`
 }
 
 // Order is what a caller states, and the payment repeats.
@@ -103,6 +106,8 @@ type Return struct {
 	// Payment is the id of the payment that books the return.
 	Payment           string `json:"payment,omitempty"`
 	ProviderReference string `json:"providerReference,omitempty"`
+	// ProviderCode is the provider's own code for the cause, such as AC04.
+	ProviderCode string `json:"providerCode,omitempty"`
 }
 
 // Links are the ids of related things.

@@ -23,18 +23,18 @@ import (
 
 // newExecutor returns the hub's executor on the books and mocks of the case. It needs no Journals, because the ledger writes no memos.
 func (r *run) newExecutor() *executor.Executor {
-	return &executor.Executor{
-		Systems: func(tenant string) (ams.System, bool) {
-			_, known := r.Setup.Tenants[tenant]
-			return system{r.books.ledger, r.places, tenant, r.books.prefix(tenant)}, known
-		},
-		Rails: func(payment.Place) (rail.Rail, bool) { return mockRail{r.places}, true },
-		Suspense: func(tenant string, currency money.Currency) string {
-			return r.Setup.Tenants[tenant].SuspenseAccounts[string(currency)]
-		},
-		Screen: hooks.Screener{Engine: r.engine, Evaluate: r.evaluate, Tenants: r.directory}.Screen,
-		Clock:  func() time.Time { return time.UnixMilli(r.engine.now) },
+	systems := func(tenant string) (ams.System, bool) {
+		_, known := r.Setup.Tenants[tenant]
+		return system{r.books.ledger, r.places, tenant, r.books.prefix(tenant)}, known
 	}
+	e := executor.New(systems, nil, executor.Alone{})
+	e.Rails = func(payment.Place) (rail.Rail, bool) { return mockRail{r.places}, true }
+	e.Suspense = func(tenant string, currency money.Currency) string {
+		return r.Setup.Tenants[tenant].SuspenseAccounts[string(currency)]
+	}
+	e.Screen = hooks.Screener{Engine: r.engine, Evaluate: r.evaluate, Tenants: r.directory}.Screen
+	e.Clock = func() time.Time { return time.UnixMilli(r.engine.now) }
+	return e
 }
 
 // deliver serves the jobs of a step that wait for a worker.

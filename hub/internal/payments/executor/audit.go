@@ -54,8 +54,8 @@ func alreadyKnown(o *payment.Operation, found payment.Result) bool {
 func endAudit(ctx context.Context, d *delivery, report payment.Report) Verdict {
 	p := d.payment
 	var err error
-	if d.Recovered != nil && p.History.AcceptedAt <= p.Restore.At && payment.MayBeginMovement(p) {
-		err = d.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt))
+	if p.History.AcceptedAt <= p.Restore.At && payment.MayBeginMovement(p) {
+		err = d.safeguards.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt))
 	}
 	if err == nil {
 		err = recoverClaim(ctx, d)

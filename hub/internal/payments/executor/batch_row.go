@@ -15,14 +15,14 @@ const freshRow = 5 * time.Second
 func (u unsent) whyNotSend(ctx context.Context) (string, error) {
 	p := u.payment
 	switch {
-	case u.WhyNotSend == nil, p.Terms.BatchID == "":
+	case p.Terms.BatchID == "":
 		return "", nil
 	case !p.Terms.Ruleset().Queues, !p.MayVoid(u.o): // it cannot be withdrawn
 		return "", nil
 	case len(p.Terms.RetryOf) == 0 && payment.Age(p.History.AcceptedAt, u.Now) < freshRow:
 		return "", nil
 	}
-	return u.WhyNotSend(ctx, p.Terms)
+	return u.safeguards.WhyNotSend(ctx, p.Terms)
 }
 
 // mayBeCancelled covers a row that has waited for something else, such as a lookup or a review, and so was never polled.

@@ -22,8 +22,9 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Executor serves money tasks. Only Systems and Journals are required.
+// Executor serves money tasks. [New] sets what every payment needs.
 type Executor struct {
+	safeguards Safeguards
 	// Systems finds the account system of a tenant, and Rails finds a rail.
 	Systems func(tenant string) (ams.System, bool)
 	Rails   func(place payment.Place) (rail.Rail, bool)
@@ -41,22 +42,18 @@ type Executor struct {
 	// Due returns the settings that a scheduled payment takes now.
 	Due func(ctx context.Context, p *payment.Payment) (payment.Due, error)
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
-	Limits func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
-	// Reopened tells those who have learned a payment's final state that it has changed. It must be idempotent.
-	Reopened func(ctx context.Context, p *payment.Payment) error
-	// Recount counts a refund again that has succeeded late, and reports whether its original's refunds now exceed the amount paid.
-	Recount func(ctx context.Context, refund payment.Terms) (exceeds bool, err error)
-	// Recovered returns an error while a payment that was accepted at a time must wait for the recovery after a restore.
-	Recovered    func(ctx context.Context, accepted time.Time) error
-	BookReturn   BookReturn
-	ClaimReceipt ClaimReceipt
-	// WhyNotSend returns why the row of a batch must no longer be sent, or "".
-	WhyNotSend func(ctx context.Context, row payment.Terms) (string, error)
+	Limits     func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
+	BookReturn BookReturn
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.
 	Retention time.Duration
 	// Clock ends a request at its deadline; nil is time.Now.
 	Clock func() time.Time
 	Log   *slog.Logger
+}
+
+// New returns an executor for payments between account systems. Its other fields add rails, hooks and limits.
+func New(systems func(tenant string) (ams.System, bool), journals Journals, safeguards Safeguards) *Executor {
+	return &Executor{Systems: systems, Journals: journals, safeguards: safeguards}
 }
 
 // Journals appends to journals; *sdk.Client is one.
@@ -101,6 +98,8 @@ type delivery struct {
 	memos   *memos
 	put     putMemos
 	delays  delays
+	// claims are those that this delivery has made.
+	claims []payment.Claim
 	// payer returns the lookup of the payer's account that this delivery makes. It is nil if it makes none.
 	payer func() lookedUp
 	// began is the worker's time at the start of the delivery.
@@ -122,8 +121,8 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	}
 	d := &delivery{Executor: e, Journal: journal, step: step, payment: p, memos: newMemos(e.Journals, journal), began: e.now()}
 	reopened := p.History.Reopened
-	if reopened > 0 && e.Reopened != nil {
-		if err := e.Reopened(ctx, p); err != nil {
+	if reopened > 0 {
+		if err := errors.Join(e.safeguards.Reopened(ctx, p), d.announceContradiction(ctx)); err != nil {
 			return d.wait(nil, time.Second, "the change of the payment's status cannot be announced: "+err.Error()), nil
 		}
 	}
@@ -131,7 +130,7 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	if err != nil {
 		return Verdict{}, fmt.Errorf("payment %s: %w", p.Terms.TransactionID, err)
 	}
-	v = withMemos(d, v)
+	v = withNotes(d, v)
 	d.delays.handBack(e, v.Wait)
 	decline(ctx, d, v)
 	if v.Report != nil && slices.ContainsFunc(v.Report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundDone }) {

@@ -45,7 +45,7 @@ type hub struct {
 	terms    payment.Terms
 	flow     string
 	folded   *payment.Payment
-	// announced counts the calls of Executor.Reopened.
+	// announced counts the calls of Safeguards.Reopened.
 	announced int
 }
 
@@ -67,14 +67,11 @@ func newHub(t failer, seed uint64, models ...string) *hub {
 		h.banks[tenant] = b
 		systems[tenant] = transferring{guard.New(b, admitted.Routed{Otherwise: noNotes{}}, h.now), b}
 	}
-	h.executor = &executor.Executor{
-		Systems:   func(tenant string) (ams.System, bool) { return systems[tenant], systems[tenant] != nil },
-		Rails:     func(at payment.Place) (rail.Rail, bool) { return onRail{h.provider, at.Rail}, true },
-		Suspense:  func(_ string, currency money.Currency) string { return suspenseAccounts[currency] },
-		Reopened:  func(context.Context, *payment.Payment) error { h.announced++; return nil },
-		Journals:  noNotes{},
-		Retention: retention,
-	}
+	h.executor = executor.New(func(tenant string) (ams.System, bool) { return systems[tenant], systems[tenant] != nil }, noNotes{},
+		announcing{hub: h})
+	h.executor.Rails = func(at payment.Place) (rail.Rail, bool) { return onRail{h.provider, at.Rail}, true }
+	h.executor.Suspense = func(_ string, currency money.Currency) string { return suspenseAccounts[currency] }
+	h.executor.Retention = retention
 	h.open(nil)
 	deployment := &record.Deployment{TenantID: record.DefaultTenant}
 	for i, model := range append(models, readyFlow(contract.PaymentSettlement)) {
@@ -83,6 +80,16 @@ func newHub(t failer, seed uint64, models ...string) *hub {
 	}
 	h.must(-1, record.DeploymentCreate, deployment)
 	return h
+}
+
+type announcing struct {
+	executor.Alone
+	hub *hub
+}
+
+func (a announcing) Reopened(context.Context, *payment.Payment) error {
+	a.hub.announced++
+	return nil
 }
 
 var suspenseAccounts = map[money.Currency]string{"USD": "suspense", "KES": "kessuspense"}

@@ -42,6 +42,9 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	if err := d.divertRejected(&report); err != nil {
 		return Verdict{}, err
 	}
+	if err := d.claimReceipt(ctx); err != nil {
+		return d.wait(&report, time.Second, waitsForClaim+err.Error()), nil
+	}
 	next := d.payment.Plan(d.step)
 	if next.Empty() || next.Rejection != nil {
 		return d.end(report, next.Rejection), nil
@@ -102,7 +105,9 @@ func (d *delivery) backoff(ctx context.Context, operations []*payment.Operation)
 func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Result {
 	at := d.placeOf(o)
 	switch {
-	case o.Kind == payment.Collect && o.State == payment.Rejected:
+	case o == d.payment.Contradiction():
+		return awaitDecision(o)
+	case o.Kind == payment.Collect && o.State == payment.Rejected && !d.payment.Terms.Ruleset().Claims:
 		return verifyCollection(ctx, d, o, at.query(ctx, o))
 	case !o.Unresolved():
 		return d.verify(o, at.query(ctx, o))

@@ -133,7 +133,8 @@ func (s systemPlace) recheck(ctx context.Context, l *payment.Leg) lookedUp {
 		found.State = rail.Done
 		return found
 	}
-	return lookedUp{Result: failure(s, outcome)}
+	found.Result = failure(s, outcome)
+	return found
 }
 
 var unusableAccount = []ams.Code{ams.CodeAccountFrozen, ams.CodeAccountClosed, ams.CodeAccountNotFound}

@@ -139,14 +139,14 @@ func (m *railMemos) Put(name string, value any) {
 	put.list = append(put.list, memo)
 }
 
-// withMemos adds the memos of the delivery to its report.
-func withMemos(d *delivery, v Verdict) Verdict {
-	if len(d.put.list) == 0 {
+// withNotes adds the memos and the claims of the delivery to its report.
+func withNotes(d *delivery, v Verdict) Verdict {
+	if len(d.put.list) == 0 && len(d.claims) == 0 {
 		return v
 	}
 	if v.Report == nil {
 		v.Report = &payment.Report{Step: d.Step, Blocked: d.payment.Blocked}
 	}
-	v.Report.Memos = d.put.list
+	v.Report.Memos, v.Report.Claims = d.put.list, d.claims
 	return v
 }

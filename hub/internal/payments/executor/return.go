@@ -33,7 +33,10 @@ func runReturn(ctx context.Context, d *delivery, r payment.Return) (Verdict, err
 
 // ReturnOf converts a rail's report of a return to the form that a journal keeps.
 func ReturnOf(o *payment.Operation, reported rail.Return) payment.Return {
-	return payment.Return{ID: shorten(reported.ID), Operation: o.Reference, Amount: reported.Amount, Reason: shorten(reported.Reason)}
+	return payment.Return{
+		ID: shorten(reported.ID), Operation: o.Reference, Amount: reported.Amount,
+		Code: shorten(reported.Code), Reason: shorten(reported.Reason),
+	}
 }
 
 // executed turns Returned into Done with its return, because the money has moved before it came back.

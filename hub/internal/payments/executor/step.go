@@ -15,8 +15,8 @@ const recountBackoff = 15 * time.Second
 // run does what the plan of the step asks for, and plans again with the outcome.
 func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	p := d.payment
-	if d.Recount != nil && payment.IsLateRefund(p) && !p.ExcessAccepted {
-		exceeds, err := d.Recount(ctx, p.Terms)
+	if payment.IsLateRefund(p) && !p.ExcessAccepted {
+		exceeds, err := d.safeguards.Recount(ctx, p.Terms)
 		if err != nil {
 			return d.wait(nil, recountBackoff, "the refunds of the original payment cannot be counted: "+err.Error()), nil
 		}
@@ -31,8 +31,13 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	if p.Draft.Version != version { // the edit was not possible at this delivery's entry, and is now
 		return d.again(payment.Report{}), nil
 	}
+	if err := d.claimReceipt(ctx); err != nil {
+		return d.wait(nil, payment.PollBackoff(p.Collection().Since, d.Now), waitsForClaim+err.Error()), nil
+	}
 	plan := p.Plan(d.step)
 	switch {
+	case plan.Claim: // The signal of the decision wakes the job.
+		return d.wait(nil, time.Hour, "waiting for an operator's decision: "+p.Collection().Reason), nil
 	case plan.Lookup && payment.AwaitsDue(p) && !p.Flow.Ended: // no operation is admitted before the lookup
 		return runDue(ctx, d)
 	case plan.Lookup:

@@ -33,6 +33,8 @@ type Configured struct {
 	// Keys authenticate the reports of incoming payments, and References maps those to accounts.
 	Keys       []string
 	References References
+	// HoldReportsLikeRows becomes [payment.Evidence.HoldIfLikeRow].
+	HoldReportsLikeRows bool
 
 	Gate   *gate.Gate
 	Engine *sdk.Client

@@ -1,5 +1,7 @@
-// Package receipts finds the incoming payment of a provider's reference. The same money can be reported by a notification, by an operator
-// who credits a statement's row, and by the late success of a collection. Only the first of them may credit it.
+// Package receipts finds the payment of a provider's reference, so that an entrance need not start one that would lose its claim.
+//
+// Package claim decides who credits the money. The legacy files take its place for the payments of data format 4, and read what those
+// have left in the engine.
 package receipts
 
 import (
@@ -11,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/claim"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -39,32 +42,53 @@ func (r Receipt) Key(ctx context.Context) (sdk.OnceKey, error) {
 	return sdk.OnceKey{Tenant: tenant, API: journal.APICollection, Key: id}, nil
 }
 
-// creditedBy returns the id of the incoming payment that has the money, under this reference or a synonym; "" if there is none.
-func (r Receipt) creditedBy(ctx context.Context) (string, error) {
-	r, err := r.Canonical(ctx)
+// CreditedBy returns the payment that has the money under this reference or a synonym, with the same amount; nil if there is none.
+func (r Receipt) CreditedBy(ctx context.Context) (*payment.Payment, error) {
+	can, err := r.On.Capabilities(ctx)
+	if err != nil || can.Issuer == "" {
+		return nil, err
+	}
+	holders, err := claim.Holders(ctx, r.On.Engine, r.On.Place.Tenant, can.Issuer, r.Reference)
 	if err != nil {
-		return "", err
+		return nil, err
+	}
+	for _, holder := range holders {
+		if holder.Leg(payment.PayerLeg).Amount == r.Amount {
+			return holder, nil
+		}
+	}
+	if r, err = r.Canonical(ctx); err != nil {
+		return nil, err
 	}
 	return r.ownPayment(ctx)
 }
 
-// ownPayment is creditedBy without synonyms.
-func (r Receipt) ownPayment(ctx context.Context) (string, error) {
+// ownPayment returns the incoming payment under the receipt's key, which may have made no claim; nil if it lacks this money.
+func (r Receipt) ownPayment(ctx context.Context) (*payment.Payment, error) {
 	var view sdk.InstanceView
 	key, err := r.Key(ctx)
 	if err == nil {
 		view, err = r.On.Engine.Lookup(ctx, key)
 	}
 	if errors.Is(err, ErrNoIssuer) || errors.Is(err, sdk.ErrNotFound) {
-		return "", nil
+		return nil, nil
 	}
-	switch p := journal.WithLegs(view); {
+	p := journal.WithLegs(view)
+	switch {
 	case p == nil:
-		return "", err
+		return nil, err
 	case p.Terms.Amount != payment.Wire(r.Amount):
-		return "", nil
+		return nil, nil
 	case p.Status().State == contract.Aborted:
-		return "", nil
+		return nil, nil
 	}
-	return key.Key, nil
+	return p, nil
+}
+
+// idOf returns "" for no payment.
+func idOf(p *payment.Payment) string {
+	if p == nil {
+		return ""
+	}
+	return p.Terms.TransactionID
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // The names of the entries. The first three have a [payment.Refund], and the last one about a refund counts.
@@ -20,9 +21,9 @@ const (
 	// entryClaimed is an accepted refund of a tenant without partial refunds. It has no amount yet.
 	entryClaimed = "refund claimed"
 	// entryReserved is a refund that has passed its check.
-	entryReserved = "refund"
+	entryReserved = payment.EntryDrawReserved
 	// entryFreed is a refund that was found to be ABORTED.
-	entryFreed = "refund freed"
+	entryFreed = payment.EntryDrawFreed
 	// entrySeeded means that a reopened journal has all refunds from before.
 	entrySeeded = "refunds seeded"
 )
@@ -105,6 +106,9 @@ func (b *Book) retry(ctx context.Context, decide func() error) error {
 			return err
 		}
 		b.read(view)
+		if current := journal.WithLegs(view); current != nil { // Its place may have contradicted it meanwhile.
+			b.Original = current
+		}
 	}
 }
 
@@ -161,9 +165,18 @@ func (b *Book) others(id string) []payment.Refund {
 
 func (b *Book) tenant() string { return b.Original.Leg(payment.PayeeLeg).Tenant }
 
+// inSuspense reports whether the payee's money went to suspense. The rule of one refund does not apply to it: it may leave in parts,
+// and what is left must stay payable.
+func (b *Book) inSuspense() bool {
+	return b.Original.Leg(payment.PayeeLeg).Role == payment.RoleSuspense
+}
+
 // Claim makes a refund the payment's only one, before the refund's flow starts. If another refund has not failed, it returns that one.
 func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 	if b.expired && payment.Refundable(b.Original) != nil { // the check will reject it, and needs no journal for that
+		return nil, nil
+	}
+	if b.inSuspense() {
 		return nil, nil
 	}
 	err = b.update(ctx, func() error {
@@ -223,10 +236,11 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 	}
 	r, rejection := b.plan(wanted, b.others(wanted.TransactionID))
 	if rejection != nil && rejection.Code == contract.CodeLimitExceeded {
-		if _, err := b.freeAborted(ctx, wanted.TransactionID); err != nil {
+		remaining, err := b.freeAborted(ctx, wanted.TransactionID)
+		if err != nil {
 			return wanted, nil, err
 		}
-		r, rejection = b.plan(wanted, b.others(wanted.TransactionID))
+		r, rejection = b.plan(wanted, drawsOf(remaining))
 	}
 	if rejection != nil {
 		return r, rejection, nil
@@ -235,7 +249,7 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 }
 
 func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Refund, *payment.Rejection) {
-	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && len(others) > 0 {
+	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && !b.inSuspense() && len(others) > 0 {
 		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
 		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
 	}

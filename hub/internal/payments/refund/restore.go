@@ -41,14 +41,15 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (exceeds 
 	if err != nil {
 		return false, err
 	}
-	err = b.update(ctx, func() error {
+	var others []State
+	err = b.update(ctx, func() (err error) {
 		if _, err := reserveAgain(ctx, b, *transfer.Refund); err != nil {
 			return err
 		}
-		_, err := b.freeAborted(ctx, transfer.Refund.TransactionID)
+		others, err = b.freeAborted(ctx, transfer.Refund.TransactionID)
 		return err
 	})
-	return payment.Exceeds(b.Original, b.others("")), err
+	return payment.Exceeds(b.Original, append(drawsOf(others), *transfer.Refund)), err
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {

@@ -51,7 +51,7 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	if err == nil && whole && r.Amount.Minor > amount.Minor {
 		wanted.Amount, wanted.Fees = amount, true
 	}
-	planned, rejection := payment.PlanRefund(b.Original, wanted, b.others(id))
+	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(refunds))
 	if rejection != nil {
 		return wanted, payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason), nil
 	}

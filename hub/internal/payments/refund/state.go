@@ -28,6 +28,8 @@ type State struct {
 	known bool
 	// void is true if the refund has moved no money and will move none.
 	void bool
+	// back is how many minor units the refunds of an assignment have put back into suspense.
+	back int64
 	// transfer is nil until the refund's payment has started.
 	transfer *payment.Payment
 }
@@ -41,7 +43,7 @@ func (b *Book) state(ctx context.Context, r reservation) (State, error) {
 	s := b.service
 	view, err := s.engine.Lookup(ctx, transferKey(r.Refund))
 	if err == nil {
-		return b.transferState(r.Refund, journal.Read(view)), nil
+		return b.transferState(ctx, r.Refund, journal.Read(view))
 	}
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return State{}, err
@@ -65,17 +67,18 @@ func (b *Book) state(ctx context.Context, r reservation) (State, error) {
 	if err != nil {
 		return State{}, err
 	}
-	return b.transferState(r.Refund, old.Payment), nil
+	return b.transferState(ctx, r.Refund, old.Payment)
 }
 
-func (b *Book) transferState(r payment.Refund, transfer *payment.Payment) State {
+func (b *Book) transferState(ctx context.Context, r payment.Refund, transfer *payment.Payment) (state State, err error) {
 	if of := transfer.Terms.RefundOf; of != "" && of != b.Original.Terms.TransactionID { // the caller's key refunded another payment
-		return State{Refund: r, void: true}
+		return State{Refund: r, void: true}, nil
 	}
-	status := transfer.Status()
-	// A rejection that its place has not confirmed, such as an operator's, may still turn into a success.
-	void := status.State == contract.Aborted && transfer.Inferred == nil && transfer.Closed()
-	return State{Refund: r, Status: status, known: true, void: void, transfer: transfer}
+	state = State{Refund: r, Status: transfer.Status(), known: true, void: payment.IsVoid(transfer), transfer: transfer}
+	if transfer.Terms.Kind == payment.KindAssignment && !state.void {
+		state.back, err = b.service.backInSuspense(ctx, transfer)
+	}
+	return state, err
 }
 
 func (s *Service) requestState(r payment.Refund, view sdk.InstanceView) State {
@@ -117,7 +120,13 @@ func (b *Book) Latest(ctx context.Context) (id string, status contract.Status, e
 	return latest.TransactionID, latest.Status, nil
 }
 
+// states is all without the refunds that are stored nowhere.
 func (b *Book) states(ctx context.Context) ([]State, error) {
+	states, err := b.all(ctx)
+	return slices.DeleteFunc(states, func(s State) bool { return !s.known }), err
+}
+
+func (b *Book) all(ctx context.Context) ([]State, error) {
 	refunds := b.refunds
 	if b.expired && !b.seeded {
 		recorded, err := b.recorded(ctx)
@@ -132,9 +141,8 @@ func (b *Book) states(ctx context.Context) ([]State, error) {
 		if err != nil {
 			return nil, err
 		}
-		if state.known {
-			states = append(states, state)
-		}
+		state.void = state.void || r.freed && !state.known
+		states = append(states, state)
 	}
 	return states, nil
 }
@@ -145,12 +153,7 @@ func Check(ctx context.Context, b *Book, wanted payment.Refund) (*payment.Reject
 	if err != nil {
 		return nil, err
 	}
-	var others []payment.Refund
-	for _, s := range states {
-		if !s.void && s.TransactionID != wanted.TransactionID {
-			others = append(others, s.Refund)
-		}
-	}
+	others := drawsOf(slices.DeleteFunc(states, func(s State) bool { return s.TransactionID == wanted.TransactionID }))
 	wanted.Tenant = b.tenant()
 	_, rejection := b.plan(wanted, others)
 	return rejection, nil

@@ -17,6 +17,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
@@ -28,10 +30,14 @@ import (
 type Service struct {
 	Engine  *sdk.Client
 	Refunds *refund.Service
-	// Archive is needed only by [Service.BookExpired].
+	// Archive is required only by [Service.BookExpired].
 	Archive *archive.Archive
 	// Receive stores a message in the inbox.
 	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
+	// Rail finds a rail, and returns nil if it is not configured.
+	Rail func(at payment.Place) (*places.Configured, error)
+	// Changed tells the batch of a payment that some of it has come back. It must be idempotent.
+	Changed func(ctx context.Context, p *payment.Payment) error
 }
 
 // Book implements executor.BookReturn.
@@ -42,12 +48,49 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 	}
 	booking = payment.JudgeReturn(p, r)
 	if booking.State == "" {
+		booking, err = s.findCredit(ctx, p, r)
+	}
+	if err == nil && booking.State == "" {
 		booking, err = s.start(ctx, p, r)
+	}
+	if err == nil && booking.State == payment.ReturnBooked && p.Terms.BatchID != "" {
+		err = s.Changed(ctx, p)
 	}
 	if err == nil && booking.State == payment.ReturnOpen {
 		err = s.openException(ctx, p, r, booking.Problem)
 	}
 	return booking, err
+}
+
+// findCredit returns the booking of a returned payout whose money another payment has credited, such as a statement's row. Its state is
+// empty if there is none. The return's own payment would lose its claim then, and the original would name a payment that is ABORTED.
+func (s Service) findCredit(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
+	payout := p.Operation(r.Operation)
+	if payout.Kind != payment.Payout || r.ID == "" {
+		return payment.Booking{}, nil
+	}
+	on, err := s.Rail(p.PlaceOf(payout))
+	if err != nil || on == nil {
+		return payment.Booking{}, err
+	}
+	receipt := receipts.Receipt{On: on, Reference: r.ID, Amount: r.Amount}
+	holder, err := receipt.CreditedBy(ctx)
+	if err == nil && holder == nil {
+		holder, err = receipt.Recorded(ctx, s.Archive)
+	}
+	if err != nil || holder == nil {
+		return payment.Booking{}, err
+	}
+	sameMoney := holder.Status().State != contract.Aborted && holder.Leg(payment.PayerLeg).Amount == r.Amount
+	if !sameMoney || holder.Terms.KindOrDefault() != payment.KindIncoming { // The claim of the return's own payment judges any other.
+		return payment.Booking{}, nil
+	}
+	id := holder.Terms.TransactionID
+	if !r.Confirmed && holder.Leg(payment.PayeeLeg).Account != p.Leg(payment.PayerLeg).Account {
+		return payment.OpenReturn("the payment %s has credited it to another account than the payer's: move the money there, "+
+			"and report the return again to record it", id), nil
+	}
+	return payment.Booking{State: payment.ReturnBooked, TransactionID: id}, nil
 }
 
 // start starts the payment of a return, once for each of the provider's return ids.

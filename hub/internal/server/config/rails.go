@@ -24,6 +24,9 @@ type Rail struct {
 	IncomingKeys []string `koanf:"incomingKeys" setting:"secret"`
 	// References maps what the customer typed in an incoming payment to an account; empty takes it as the account's id.
 	References References `koanf:"references" setting:"public"`
+	// HoldReportsLikeRows holds an incoming payment for an operator if a statement row with its amount and account was credited in the
+	// last three days. Set it if the provider's reports and statements may have no reference in common.
+	HoldReportsLikeRows bool `koanf:"holdReportsLikeRows"`
 	// LowBalance is the float below which the rail raises an alert, such as "50000 KES".
 	LowBalance string `koanf:"lowBalance" setting:"public"`
 	// URL is the adapter's http:// or https:// address. It and the following keys are for the kind http.
@@ -82,7 +85,8 @@ type PayerLimit struct {
 
 // isCommonRailKey reports whether the hub reads a key for every kind of rail.
 func isCommonRailKey(key string) bool {
-	return slices.Contains([]string{"id", "kind", "pollevery", "maxpending", "incomingkeys", "references", "lowbalance"}, strings.ToLower(key))
+	common := []string{"id", "kind", "pollevery", "maxpending", "incomingkeys", "references", "holdreportslikerows", "lowbalance"}
+	return slices.Contains(common, strings.ToLower(key))
 }
 
 // customRail is a decode hook that keeps only the common keys of a rail whose kind is not built in. The kind validates the rest.

@@ -72,6 +72,8 @@ type Fees struct {
 	Rounding string `koanf:"rounding"`
 	// Refundable lets a refund that another tenant makes with returnFees debit this tenant's fee accounts.
 	Refundable bool `koanf:"refundable"`
+	// RefundableByLimitedKeys lets a key that is limited to accounts refund with returnFees, which debits the tenant's fee accounts.
+	RefundableByLimitedKeys bool `koanf:"refundableByLimitedKeys"`
 	// MaxPercent rejects a payment whose fees exceed this share of its amount, from 1 to 100. By default there is no bound.
 	MaxPercent int `koanf:"maxPercent"`
 	// MaxFlat maps currencies to a bound that applies where it is higher than that of maxPercent, e.g. USD: "5.00".

@@ -497,6 +497,8 @@ components:
         nextAction: {$ref: '#/components/schemas/NextAction'}
         failure: {$ref: '#/components/schemas/Failure'}
         inSuspense: {type: boolean, description: Some of the payee's money is in a suspense account.}
+        refunded: {$ref: '#/components/schemas/Money'}
+        returned: {$ref: '#/components/schemas/Money'}
         fees: {type: array, items: {$ref: '#/components/schemas/Fee'}}
         legs: {type: array, items: {$ref: '#/components/schemas/Leg'}}
         returns: {type: array, items: {$ref: '#/components/schemas/PaymentReturn'}}
@@ -561,6 +563,7 @@ components:
         reason: {type: string}
         payment: {type: string, description: The payment that books the return.}
         providerReference: {type: string}
+        providerCode: {type: string, description: 'The provider''s own code for the cause, such as AC04.'}
     Links:
       type: object
       properties:
@@ -632,6 +635,7 @@ components:
         pending: {type: integer}
         cancelled: {type: integer}
         skipped: {type: integer, description: Duplicates that an approver has left out.}
+        returned: {type: integer, description: 'Those of the committed rows that have come back, in whole or part.'}
     BatchTotal:
       type: object
       required: [currency, total, committed, aborted]
@@ -640,6 +644,7 @@ components:
         total: {type: string}
         committed: {type: string}
         aborted: {type: string}
+        returned: {type: string, description: The part of committed that has come back.}
     EventType:
       type: string
       enum: [payment.received, payment.reserved, payment.committed, payment.aborted, payment.in_doubt, payment.updated]

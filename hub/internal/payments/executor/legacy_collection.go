@@ -5,17 +5,13 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// ClaimReceipt returns the id of the payment that gets the money of a rail's receipt: the collection, unless another one has come first.
-type ClaimReceipt func(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
-
-// verifyCollection is verify for a collection that has failed. If it succeeds late, operators may have credited its money from a
-// statement meanwhile. That payment then keeps the money, and this one stays ABORTED.
+// verifyCollection is verify for a failed collection under rules without claims. If it succeeds late, operators may have credited its
+// money from a statement meanwhile. That payment then keeps the money, and this one stays ABORTED.
 func verifyCollection(ctx context.Context, d *delivery, o *payment.Operation, answer rail.Result) *payment.Result {
-	if answer.State != rail.Done || d.ClaimReceipt == nil {
+	if answer.State != rail.Done {
 		return d.verify(o, answer)
 	}
 	p := d.payment
@@ -23,7 +19,7 @@ func verifyCollection(ctx context.Context, d *delivery, o *payment.Operation, an
 	if o.Notice != nil {
 		receipt = cmp.Or(o.Notice.Receipt, receipt)
 	}
-	other, err := d.ClaimReceipt(ctx, p.PlaceOf(o), p.Terms.TransactionID, receipt, p.Leg(o.Leg).Amount)
+	other, err := d.safeguards.ClaimLateReceipt(ctx, p.PlaceOf(o), p.Terms.TransactionID, receipt, p.Leg(o.Leg).Amount)
 	if err != nil {
 		d.warn("the receipt of a late collection cannot be checked", "error", err)
 		return nil

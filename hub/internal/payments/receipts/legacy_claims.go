@@ -45,8 +45,8 @@ func (r Receipt) ClaimForCollection(ctx context.Context, collection string) (str
 	if r.Reference == "" {
 		return collection, nil
 	}
-	if id, err := r.creditedBy(ctx); err != nil || id != "" {
-		return id, err
+	if p, err := r.CreditedBy(ctx); err != nil || p != nil {
+		return idOf(p), err
 	}
 	first, err := r.claim(ctx, claimant{TransactionID: collection, Late: true})
 	return first.TransactionID, err

@@ -35,7 +35,7 @@ func (r Receipt) Canonical(ctx context.Context) (Receipt, error) {
 	if i < 0 {
 		return r, err
 	}
-	if id, err := r.ownPayment(ctx); err != nil || id != "" { // its notification came before the declaration
+	if p, err := r.ownPayment(ctx); err != nil || p != nil { // its notification came before the declaration
 		return r, err
 	}
 	var declared synonymEntry
@@ -68,8 +68,8 @@ func (r Receipt) declareSynonyms(ctx context.Context, references []string) (cred
 	case <-time.After(StartTimeout): // a notification that has missed the declaration now has its payment, or has failed
 	}
 	for _, synonym := range synonyms {
-		if id, err := synonym.ownPayment(ctx); err != nil || id != "" {
-			return id, err
+		if p, err := synonym.ownPayment(ctx); err != nil || p != nil {
+			return idOf(p), err
 		}
 	}
 	return "", nil

@@ -1,0 +1,84 @@
+package executor
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/claim"
+)
+
+// The names of the messages that this package puts into the exception queue.
+const (
+	messageCreditedTwice = "rail.credited-twice"
+	messageContradicted  = "payment.contradicted"
+)
+
+const waitsForClaim = "the receipt cannot be claimed yet: "
+
+// claimReceipt claims the receipt of the payer's money, if that is due. The result goes into the delivery's report, so a claim costs
+// no delivery of its own.
+func (d *delivery) claimReceipt(ctx context.Context) error {
+	if d.payment.Unclaimed() == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	result, err := d.acquire(ctx)
+	if err != nil {
+		return err
+	}
+	if result.State != payment.ClaimWon && d.payment.CreditBegun() {
+		reason := "the money was credited before its receipt was known, and " + result.Reason + ": if it is the same money, refund one"
+		if err := d.safeguards.OpenException(ctx, d.payment, messageCreditedTwice, reason); err != nil {
+			return err
+		}
+	}
+	d.claims = append(d.claims, result)
+	return d.assume(payment.Report{Claims: d.claims})
+}
+
+func (d *delivery) acquire(ctx context.Context) (payment.Claim, error) {
+	p := d.payment
+	collection := p.Collection()
+	at := p.PlaceOf(collection)
+	can, known := capabilitiesOf(ctx, d, at)
+	if !known {
+		return d.withoutIssuer(at)
+	}
+	if can.Issuer != "" {
+		// A restore has lost the latest claims, and the recovery brings them back.
+		if err := d.safeguards.Recovered(ctx, time.Time{}); err != nil {
+			return payment.Claim{}, err
+		}
+	}
+	return d.safeguards.Claim(ctx, claim.Claimant{Payment: p, Instance: d.Owner, Issuer: can.Issuer})
+}
+
+// withoutIssuer waits for a rail that does not respond. One that is no longer configured never will, so an operator takes its place.
+func (d *delivery) withoutIssuer(at payment.Place) (payment.Claim, error) {
+	collection := d.payment.Collection()
+	if _, configured := d.Rails(at); configured || !d.expired(collection.Since) {
+		return payment.Claim{}, fmt.Errorf("the capabilities of %s cannot be read", at)
+	}
+	reason := "another payment may have the receipt: that cannot be checked, because the rail " + at.String() + " is not configured"
+	return payment.Claim{Receipt: collection.ProviderReference, State: payment.ClaimDoubtful, Reason: reason}, nil
+}
+
+// announceContradiction opens an exception for a payment that a place has denied after others drew on it.
+func (d *delivery) announceContradiction(ctx context.Context) error {
+	o := d.payment.Contradiction()
+	if o == nil {
+		return nil
+	}
+	return d.safeguards.OpenException(ctx, d.payment, messageContradicted, o.Reason)
+}
+
+// awaitDecision is the work on a contradicted operation. Its place has had its say, so it is neither queried nor sent.
+func awaitDecision(o *payment.Operation) *payment.Result {
+	if o.Decision == nil {
+		return nil
+	}
+	return new(payment.DecisionResult(o))
+}

@@ -1,0 +1,58 @@
+package executor
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/claim"
+)
+
+// Safeguards are the checks and announcements that need more than the payment's own journal. Each method must be idempotent.
+type Safeguards interface {
+	// Recovered returns an error while a payment that was accepted at a time must wait for the recovery after a restore. The zero time
+	// stands for any payment.
+	Recovered(ctx context.Context, accepted time.Time) error
+	// Claim is [claim.Acquire].
+	Claim(ctx context.Context, c claim.Claimant) (payment.Claim, error)
+	// ClaimLateReceipt is for collections under rules without claims. It returns the id of the payment that gets the money of a
+	// receipt: the collection, unless another one has come first.
+	ClaimLateReceipt(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
+	// Recount counts a refund again that has succeeded late, and reports whether its original's refunds now exceed the amount paid.
+	Recount(ctx context.Context, refund payment.Terms) (exceeds bool, err error)
+	// WhyNotSend returns why the row of a batch must no longer be sent, or "".
+	WhyNotSend(ctx context.Context, row payment.Terms) (string, error)
+	// Reopened tells those who have learned a payment's final state that it has changed.
+	Reopened(ctx context.Context, p *payment.Payment) error
+	// OpenException puts a message about a payment into the exception queue.
+	OpenException(ctx context.Context, p *payment.Payment, name, reason string) error
+}
+
+// Alone are the safeguards of a payment that has no other payment beside it, as in the test of a flow.
+type Alone struct{}
+
+// Recovered implements [Safeguards].
+func (Alone) Recovered(context.Context, time.Time) error { return nil }
+
+// Claim implements [Safeguards].
+func (Alone) Claim(_ context.Context, c claim.Claimant) (payment.Claim, error) {
+	return payment.Claim{Receipt: c.Collection().ProviderReference, State: payment.ClaimWon}, nil
+}
+
+// ClaimLateReceipt implements [Safeguards].
+func (Alone) ClaimLateReceipt(_ context.Context, _ payment.Place, collection, _ string, _ money.Amount) (string, error) {
+	return collection, nil
+}
+
+// Recount implements [Safeguards].
+func (Alone) Recount(context.Context, payment.Terms) (bool, error) { return false, nil }
+
+// WhyNotSend implements [Safeguards].
+func (Alone) WhyNotSend(context.Context, payment.Terms) (string, error) { return "", nil }
+
+// Reopened implements [Safeguards].
+func (Alone) Reopened(context.Context, *payment.Payment) error { return nil }
+
+// OpenException implements [Safeguards].
+func (Alone) OpenException(context.Context, *payment.Payment, string, string) error { return nil }

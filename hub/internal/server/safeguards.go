@@ -1,0 +1,87 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/receipts"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/claim"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// safeguards implements executor.Safeguards on the engine.
+type safeguards struct {
+	host    *Host
+	barrier *restored.Barrier
+	// refunds has no operations store, because a connector has none. The late refund of an expired payment always needs an operator.
+	refunds *refund.Service
+}
+
+func (s safeguards) Recovered(ctx context.Context, accepted time.Time) error {
+	return s.barrier.Check(ctx, accepted)
+}
+
+func (s safeguards) Claim(ctx context.Context, c claim.Claimant) (payment.Claim, error) {
+	return claim.Acquire(ctx, s.host.Client, c)
+}
+
+func (s safeguards) ClaimLateReceipt(
+	ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount,
+) (string, error) {
+	on, err := findRail(s.host, at)
+	if err != nil {
+		return "", err
+	}
+	if on == nil {
+		return "", errors.New("this node lacks the rail " + at.String())
+	}
+	return receipts.Receipt{On: on, Reference: receipt, Amount: amount}.ClaimForCollection(ctx, collection)
+}
+
+// findRail returns nil if the node lacks the rail.
+func findRail(h *Host, at payment.Place) (*places.Configured, error) {
+	opened, err := h.rails()
+	return opened.Find(at.Tenant, at.Rail), err
+}
+
+func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (bool, error) {
+	return s.refunds.Recount(ctx, refund)
+}
+
+func (s safeguards) WhyNotSend(ctx context.Context, row payment.Terms) (string, error) {
+	return batch.WhyNotSend(ctx, s.host.Client, row.Tenant, row.BatchID, row.TransactionID, row.RetryOf)
+}
+
+func (s safeguards) Reopened(ctx context.Context, p *payment.Payment) error {
+	// A caller is called back once for each change, and each reopening is one.
+	return paymentChanged(ctx, s.host.Client, endedPayment(p.Terms), contract.Change(p.History.Reopened))
+}
+
+func endedPayment(t payment.Terms) contract.EndedPayment {
+	return contract.EndedPayment{TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID}
+}
+
+func (s safeguards) OpenException(ctx context.Context, p *payment.Payment, name, reason string) error {
+	t := p.Terms
+	variables, err := json.Marshal(map[string]string{"reason": reason})
+	if err != nil {
+		return err
+	}
+	key := journal.KeyOf(t)
+	_, err = inbox.New(s.host.Client).Receive(ctx, contract.Inbound{
+		Tenant: t.Owner(), Channel: contract.ChannelOperator, Source: "payment " + t.TransactionID, Name: name, Key: t.TransactionID,
+		ID: journal.TransactionID(t.TransactionID, name, reason), Variables: variables, Raw: contract.RawMessage{Body: reason},
+		Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "needs an operator"},
+	})
+	return err
+}

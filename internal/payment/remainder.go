@@ -1,0 +1,101 @@
+package payment
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// The names of the entries by which a refund, an assignment or a reversal draws on a payment. Each has a [Refund].
+const (
+	EntryDrawReserved = "refund"
+	EntryDrawFreed    = "refund freed"
+)
+
+// Remainder is what has followed from the money that a payment has moved.
+type Remainder struct {
+	// Draws has the ids of the refunds, assignments and reversals that are reserved.
+	Draws []string `json:"draws,omitempty"`
+	// Contradicted is the reference of the operation that its place has denied after something drew on the payment.
+	Contradicted string `json:"contradicted,omitempty"`
+}
+
+// IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an
+// operator's, may still turn into a success. A flow without legs proves nothing.
+func IsVoid(p *Payment) bool {
+	return p.Status().State == contract.Aborted && p.Inferred == nil && p.Closed()
+}
+
+// ReturnedInFull reports whether the rail has given all of a payout back.
+func ReturnedInFull(p *Payment) bool {
+	o := Returnable(p)
+	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount
+}
+
+// note applies an entry of a client.
+func (r *Remainder) note(e Entry) {
+	if e.Name != EntryDrawReserved && e.Name != EntryDrawFreed {
+		return
+	}
+	var draw Refund
+	if json.Unmarshal(e.Variables, &draw) != nil { // Package refund reports such an entry, and then reserves nothing.
+		return
+	}
+	r.Draws = slices.DeleteFunc(slices.Clone(r.Draws), func(id string) bool { return id == draw.TransactionID })
+	if e.Name == EntryDrawReserved {
+		r.Draws = append(r.Draws, draw.TransactionID)
+	}
+}
+
+// Related lists the payments that have drawn on this one, or may be doing so.
+func (p *Payment) Related() []string {
+	ids := slices.Clone(p.Remainder.Draws)
+	for _, r := range p.Returns {
+		switch {
+		case r.State == ReturnBooked && !slices.Contains(ids, r.TransactionID):
+			ids = append(ids, r.TransactionID)
+		case r.State == "" && p.History.Final == contract.Committed: // Its payment may have started.
+			ids = append(ids, r.name())
+		}
+	}
+	return ids
+}
+
+// Contradiction returns the operation that waits for an operator because its place has denied it too late; nil if there is none.
+func (p *Payment) Contradiction() *Operation {
+	if p.Remainder.Contradicted == "" {
+		return nil
+	}
+	if o := p.Operation(p.Remainder.Contradicted); o != nil && o.Unresolved() {
+		return o
+	}
+	return nil
+}
+
+// withstands keeps the failure of an operation from unwinding a payment on which others have drawn, and reports whether it has done
+// so. Unwinding would give the same money back twice. The payment is in doubt instead, until an operator accepts it as it is booked.
+func (p *Payment) withstands(o *Operation, now int64) bool {
+	if !p.Terms.Ruleset().Remainder || o != p.first(p.decidingLeg()) {
+		return false
+	}
+	if p.Remainder.Contradicted == o.Reference && o.done() { // An operator has seen the contradiction.
+		o.Unverified, o.Deliveries = false, nil
+		return true
+	}
+	related := p.Related()
+	if len(related) == 0 {
+		return false
+	}
+	const maxNamed = 10
+	if len(related) > maxNamed {
+		related = append(related[:maxNamed], "…")
+	}
+	p.Remainder.Contradicted = o.Reference
+	o.State, o.Since, o.Deliveries = Pending, now, nil
+	o.Overdue, o.Unverified, o.Decision, o.ByOperator = true, false, nil, false
+	o.Reason = "an operator decided done, and the place denies it. Nothing was undone, because these payments have already drawn on it: " +
+		strings.Join(related, ", ") + ". Decide done to keep the books as they are, and then book what is left as a return or a refund"
+	return true
+}
