@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/stdlib"
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 	_ "modernc.org/sqlite" // registers the driver "sqlite", in pure Go
 
 	"github.com/payhub/payhub/internal/platform/pglock"
+	"github.com/payhub/payhub/internal/platform/pgpool"
 )
 
 //go:embed migrations/*/*.sql
@@ -26,6 +26,12 @@ var migrations embed.FS
 
 // readers is the number of connections that read while one writes.
 const readers = 4
+
+// writers is the size of the pool that writes to a server. Locks and migrations use it too.
+const writers = 3
+
+// Connections is the most connections that a store opens to PostgreSQL.
+const Connections = readers + writers
 
 // database is where the rows are: a SQLite file, or a PostgreSQL server.
 type database struct {
@@ -92,7 +98,7 @@ func openFile(file string, connections int, pragmas ...string) (*sql.DB, error) 
 // openPostgres takes a server's address. It does not connect: the server may come later.
 func openPostgres(address string) (d database, err error) {
 	d.server = true
-	if d.write, err = openPool(address, writeTime, 3); err != nil {
+	if d.write, err = openPool(address, writeTime, writers); err != nil {
 		return d, err
 	}
 	d.read, err = openPool(address, askTime, readers)
@@ -115,17 +121,14 @@ func openPool(address string, longest time.Duration, connections int) (*sql.DB, 
 	if err != nil {
 		return nil, err
 	}
-	db := stdlib.OpenDB(*c, stdlib.OptionAfterConnect(func(ctx context.Context, conn *pgx.Conn) error {
+	prepare := func(ctx context.Context, conn *pgx.Conn) error {
 		batch := &pgx.Batch{}
 		for name, value := range settings {
 			batch.Queue("SELECT set_config($1, $2, false)", name, value)
 		}
 		return conn.SendBatch(ctx, batch).Close()
-	}))
-	db.SetMaxOpenConns(connections)
-	db.SetMaxIdleConns(connections)
-	db.SetConnMaxIdleTime(5 * time.Minute)
-	return db, nil
+	}
+	return pgpool.Open(c, pgpool.Options{Connections: connections, IdleTime: 5 * time.Minute, Prepare: prepare}), nil
 }
 
 // connection says how a connection is made, and which settings it gets afterwards: PgBouncer rejects them as startup parameters.
@@ -140,7 +143,7 @@ func connection(address string, longest time.Duration) (c *pgx.ConnConfig, setti
 	settings = maps.Clone(abandoned)
 	settings["jit"] = "off" // Compiling a query of the tenant views takes longer than running it.
 	for name, value := range c.RuntimeParams {
-		if name != "application_name" && name != "options" && name != "client_encoding" {
+		if name != "application_name" && name != "options" && name != "client_encoding" && name != "search_path" { // pgpool sets the schema
 			settings[name] = value
 		}
 	}

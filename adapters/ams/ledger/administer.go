@@ -24,6 +24,7 @@ func (l *Ledger) Fund(ctx context.Context, reference string, id ams.Account, amo
 			return none, err
 		}
 		if known != nil {
+			b.found = true
 			return known.replay(op), nil
 		}
 		to, err := b.customer(id)

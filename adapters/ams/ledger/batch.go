@@ -23,6 +23,8 @@ type batch struct {
 	seq      int64
 	// prefetched replaces all queries, unless it is nil.
 	prefetched *prefetched
+	// found is set by a request whose own reference is in the books.
+	found bool
 }
 
 func newBatch(w *writer, now time.Time) *batch {

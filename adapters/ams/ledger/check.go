@@ -91,7 +91,11 @@ func (l *Ledger) Check(ctx context.Context) error { return check(ctx, l.reads) }
 
 // CheckFile proves the books at path (as in Options) without writing to them, while their ledger runs or after it has ended.
 func CheckFile(ctx context.Context, path string) error {
-	db, err := openStore(path).openReader()
+	store, err := openStore(path, "")
+	if err != nil {
+		return fmt.Errorf("check the books: %w", err)
+	}
+	db, err := store.openReader(readers)
 	if err != nil {
 		return fmt.Errorf("check the books: %w", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/platform/pgpool"
 )
 
 // On PostgreSQL, nodes share the books by optimistic concurrency control. A node decides on a snapshot, which blocks no other node, and
@@ -28,6 +29,19 @@ const (
 
 // beginSnapshot has a timeout because an abandoned snapshot would hold back vacuum.
 const beginSnapshot = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL idle_in_transaction_session_timeout = '10s'`
+
+// The two statements that commit. They do nothing in other books than the writer's, and have the server send its warning about a
+// cancelled wait even if it is configured not to.
+const (
+	postStatement = `SELECT post_changes($2), set_config('client_min_messages', 'warning', true) FROM ledger_identity WHERE id = $1`
+	// A row lock is written to the log, so its commit waits for the standby. This kind blocks no other node.
+	confirmStatement = `SELECT set_config('client_min_messages', 'warning', true) FROM ledger_identity WHERE id = $1 FOR KEY SHARE`
+)
+
+var (
+	errWaitCancelled = errors.New("the wait for the synchronous standby was cancelled")
+	errOtherBooks    = errors.New("the connection now leads to other books (a connection pooler needs pool_mode = session)")
+)
 
 // errConflict means that an operation was decided on an outdated view of the books, and has had no effect.
 var errConflict = errors.New("a concurrent operation conflicts with this one")
@@ -85,9 +99,10 @@ func decideAll(requests []request, b *batch) error {
 	return nil
 }
 
+// postChanges commits a batch. It returns nil only once the synchronous standbys, if any, have all that the batch has read and written.
 func (w *writer) postChanges(b *batch) error {
 	if len(b.changes.Operations) == 0 && len(b.touched) == 0 {
-		return nil
+		return w.confirmReads()
 	}
 	for _, a := range b.touched {
 		b.changes.Balances = append(b.changes.Balances, a.change())
@@ -96,7 +111,7 @@ func (w *writer) postChanges(b *batch) error {
 	if err != nil {
 		return err
 	}
-	switch err = w.call(`SELECT post_changes($1)`, string(argument)); {
+	switch err = w.commitOnServer(postStatement, string(argument)); {
 	case err == nil:
 		return nil
 	case hasState(err, "40"): // a serialization failure, as for an account that another session has locked
@@ -107,10 +122,39 @@ func (w *writer) postChanges(b *batch) error {
 		return err
 	}
 	w.failed = fmt.Errorf("commit: %w", err)
-	if hasState(err, "25006", "42", "55P03") { // a standby, a missing privilege or the lock timeout
+	// The SQLSTATEs are those of a standby, a missing privilege and the lock timeout.
+	if errors.Is(err, errOtherBooks) || hasState(err, "25006", "42", "55P03") {
 		return w.failed
 	}
 	return uncertain{w.failed}
+}
+
+// confirmReads makes sure that what a batch has read survives a failover. A commit whose wait for the standby was cancelled is visible
+// without being replicated. The log is replicated in order, so a later write that is confirmed proves it.
+func (w *writer) confirmReads() error {
+	if err := w.commitOnServer(confirmStatement); err != nil {
+		w.failed = fmt.Errorf("confirm that the books are replicated: %w", err)
+	}
+	return w.failed
+}
+
+// commitOnServer runs a statement that is a transaction of its own. Its first parameter is the id of the books.
+func (w *writer) commitOnServer(statement string, args ...any) error {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	w.store.server.waitCancelled.Store(false)
+	result, err := w.conn.ExecContext(ctx, statement, append([]any{*w.identity.Load()}, args...)...)
+	if err != nil {
+		return err
+	}
+	if w.store.server.waitCancelled.Load() {
+		return errWaitCancelled
+	}
+	rows, err := result.RowsAffected()
+	if err == nil && rows == 0 {
+		return errOtherBooks
+	}
+	return err
 }
 
 // call has its own deadline, because a caller that gives up must not end its neighbours' transaction.
@@ -121,10 +165,9 @@ func (w *writer) call(statement string, args ...any) error {
 	return err
 }
 
-// misconfigured reports whether the address, the login, the database, the schema or a privilege is wrong, which waiting does not fix.
+// misconfigured reports whether the owner, the pooler, the login, the database, the schema or a privilege is wrong. Waiting fixes none.
 func misconfigured(err error) bool {
-	_, unreadable := errors.AsType[*pgconn.ParseConfigError](err)
-	return unreadable || hasState(err, "28", "3D", "3F", "42")
+	return errors.Is(err, ErrOtherOwner) || errors.Is(err, pgpool.ErrSharedSessions) || hasState(err, "28", "3D", "3F", "42")
 }
 
 // hasState reports whether the server has responded with one of these SQLSTATE codes or classes.

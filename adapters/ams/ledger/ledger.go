@@ -7,6 +7,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"embed"
@@ -34,6 +35,12 @@ type Options struct {
 	// OnDown, unless nil, lets Open succeed while a PostgreSQL server is down, and gets the cause. Operations are NotSent until it is up.
 	// Each write and each call of Health tries to connect and to migrate. A wrong login, database or schema still fails Open.
 	OnDown func(error)
+	// Owner, unless empty, names the tenant that books on PostgreSQL belong to. The first owner is recorded in them. With another one,
+	// Open and all operations fail with ErrOtherOwner, unless the books were in use before owners were recorded.
+	Owner string
+	// Connections bounds the connections to PostgreSQL: one writes, and the others read. It is at least 2; 0 is DefaultConnections.
+	// Idle ones are closed within seconds.
+	Connections int
 }
 
 // Ledger is one institution's books. It implements ams.System and is safe for concurrent use.
@@ -64,21 +71,23 @@ func Open(ctx context.Context, options Options) (*Ledger, error) {
 	if options.Path == "" {
 		return nil, errors.New("open ledger: no path (name the SQLite file of the books)")
 	}
+	if options.Connections < 0 || options.Connections == 1 {
+		return nil, fmt.Errorf("open ledger: connections is %d, and must be at least 2", options.Connections)
+	}
 	l := &Ledger{now: options.Now, queue: make(chan request), stop: make(chan struct{}), ended: make(chan struct{})}
 	if l.now == nil {
 		l.now = time.Now
 	}
-	l.store = openStore(options.Path)
+	var err error
+	if l.store, err = openStore(options.Path, options.Owner); err != nil {
+		return nil, fmt.Errorf("open ledger on PostgreSQL: %w", err)
+	}
 	name := options.Path
 	if l.store.remote {
 		name = "on PostgreSQL" // the address holds a password
 	}
-	var err error
-	if l.writes, err = sql.Open(l.store.driver, l.store.write); err != nil {
+	if l.writes, err = l.store.openWrites(); err != nil {
 		return nil, fmt.Errorf("open ledger %s: %w", name, err)
-	}
-	if l.store.remote {
-		l.writes.SetMaxIdleConns(0) // a connection that the writer gives up must not be reused
 	}
 	w, err := newWriter(ctx, l.writes, l.store)
 	down := err != nil && l.store.remote && !misconfigured(err)
@@ -88,7 +97,7 @@ func Open(ctx context.Context, options Options) (*Ledger, error) {
 		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), w.close(), l.writes.Close())
 	}
 	l.identity = &w.identity
-	if l.reads, err = l.store.openReader(); err != nil {
+	if l.reads, err = l.store.openReader(cmp.Or(options.Connections, DefaultConnections) - 1); err != nil {
 		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), w.close(), l.writes.Close())
 	}
 	go func() {
@@ -127,7 +136,7 @@ func (l *Ledger) Capabilities() ams.Capabilities {
 	}
 }
 
-// Health goes the way of a write up to the commit: it fails when the books cannot be written any more.
+// Health goes the way of a write: it fails when the books cannot be written any more, or a synchronous standby is missing.
 func (l *Ledger) Health(ctx context.Context) error {
 	return query(ctx, l, func(*batch) (ams.Outcome[struct{}], error) { return ams.Done(struct{}{}), nil }).Err()
 }

@@ -63,6 +63,7 @@ func (l *Ledger) once(ctx context.Context, op operation, decide decide) ams.Outc
 			return none, err
 		}
 		if known != nil {
+			b.found = true
 			return known.replay(op), nil
 		}
 		does, rejection, err := decide(b)

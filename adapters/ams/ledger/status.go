@@ -24,6 +24,7 @@ func (b *batch) status(reference ams.Reference) (ams.Status, error) {
 	if known == nil {
 		return status, err
 	}
+	b.found = true
 	if known.operation == operationFence {
 		status.State, status.By = ams.StateReversed, known.target
 		if known.code == ams.CodeHoldReleased {

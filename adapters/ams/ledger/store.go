@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	_ "github.com/jackc/pgx/v5/stdlib" // registers the database/sql driver "pgx"
+	"github.com/jackc/pgx/v5"
 	"github.com/pressly/goose/v3"
 	"modernc.org/sqlite" // registers the database/sql driver "sqlite", too
 	sqlite3 "modernc.org/sqlite/lib"
@@ -21,11 +21,11 @@ import (
 
 // store is a kind of database that books can be kept in, at an address.
 type store struct {
-	driver     string
 	migrations string // folder below migrations
 	dialect    goose.Dialect
-	// write and read are the addresses for the writer and for reads.
-	write, read string
+	// path is that of a SQLite file. server is nil for a file.
+	path   string
+	server *server
 	// numbered says that parameters are $1, $2 …, not ?.
 	numbered bool
 	// remote says that the database is a server: a connection that broke can be made anew.
@@ -37,17 +37,27 @@ type store struct {
 
 // openStore finds the kind of database by its address: one that begins with postgres:// or postgresql://, or else the path of a
 // SQLite file.
-func openStore(address string) store {
-	if strings.HasPrefix(address, "postgres://") || strings.HasPrefix(address, "postgresql://") {
-		return store{
-			driver: "pgx", migrations: "postgres", dialect: goose.DialectPostgres, write: address, read: address, numbered: true, remote: true,
-			snapshot: sql.LevelRepeatableRead, rules: postgresRules,
-		}
+func openStore(address, owner string) (store, error) {
+	if !strings.HasPrefix(address, "postgres://") && !strings.HasPrefix(address, "postgresql://") {
+		return fileStore(address), nil
 	}
+	config, err := pgx.ParseConfig(address)
 	return store{
-		driver: "sqlite", migrations: "sqlite", dialect: goose.DialectSQLite3, write: dsn(address, false), read: dsn(address, true),
-		rules: sqliteRules,
+		migrations: "postgres", dialect: goose.DialectPostgres, server: &server{config: config, owner: owner}, numbered: true, remote: true,
+		snapshot: sql.LevelRepeatableRead, rules: postgresRules,
+	}, err
+}
+
+func fileStore(path string) store {
+	return store{migrations: "sqlite", dialect: goose.DialectSQLite3, path: path, rules: sqliteRules}
+}
+
+// openWrites returns the pool of the writer.
+func (s store) openWrites() (*sql.DB, error) {
+	if s.remote {
+		return s.server.openWrites(), nil
 	}
+	return sql.Open("sqlite", dsn(s.path, false))
 }
 
 // sql writes a statement the way the database wants its parameters.
@@ -111,13 +121,16 @@ type reader struct {
 	prepared sync.Map // *sql.Stmt by query
 }
 
-func (s store) openReader() (*reader, error) {
-	db, err := sql.Open(s.driver, s.read)
+func (s store) openReader(connections int) (*reader, error) {
+	if s.remote {
+		return &reader{DB: s.server.openPool(s.server.config, connections, s.server.checkOwner), store: s}, nil
+	}
+	db, err := sql.Open("sqlite", dsn(s.path, true))
 	if err != nil {
 		return nil, err
 	}
-	db.SetMaxOpenConns(readers)
-	db.SetMaxIdleConns(readers)
+	db.SetMaxOpenConns(connections)
+	db.SetMaxIdleConns(connections)
 	return &reader{DB: db, store: s}, nil
 }
 

@@ -50,6 +50,9 @@ func (r request) decide(ctx context.Context, b *batch) error {
 // uncertain marks an error after which nobody knows whether the commit is on disk.
 type uncertain struct{ error }
 
+// errReleased makes the next request connect again.
+var errReleased = errors.New("the idle connection was closed")
+
 // submit has the writer run an operation and waits until it is committed.
 func submit[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
 	return enqueue(ctx, l, false, nil, run)
@@ -62,8 +65,11 @@ func query[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[
 
 func enqueue[T any](ctx context.Context, l *Ledger, barrier bool, reads *readSet, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
 	var outcome ams.Outcome[T]
+	var found bool // a posting that has been seen is never reported as not sent
 	r := newRequest(func(b *batch) (err error) {
+		b.found = false
 		outcome, err = run(b)
+		found = found || b.found
 		return err
 	})
 	r.barrier, r.reads = barrier, reads
@@ -85,7 +91,7 @@ func enqueue[T any](ctx context.Context, l *Ledger, barrier bool, reads *readSet
 		switch {
 		case err == nil:
 			return outcome
-		case errors.As(err, &doubt):
+		case found, errors.As(err, &doubt):
 			return ams.Unknown[T](err)
 		default:
 			return ams.NotSent[T](err)
@@ -141,6 +147,11 @@ func (w *writer) connect(ctx context.Context) (err error) {
 		w.migrated = false // the books may have been restored from an older backup
 		return fmt.Errorf("read the id of the books: %w", err)
 	}
+	if w.store.remote {
+		if err := w.store.server.checkOwnerOn(ctx, w.conn); err != nil {
+			return errors.Join(err, w.close())
+		}
+	}
 	w.identity.Store(&id)
 	return w.statements.prepare(ctx, w.conn, w.store)
 }
@@ -159,9 +170,17 @@ func (l *Ledger) write(w *writer) {
 	defer func() { _ = w.close() }() // read-only by then: every commit has been answered
 	batch := make([]request, 0, mostPerCommit)
 	for {
+		var idle <-chan time.Time
+		if w.store.remote && w.conn != nil {
+			idle = time.After(idleTime)
+		}
 		select {
 		case r := <-l.queue:
 			batch = append(batch[:0], r)
+		case <-idle:
+			_ = w.close() // every commit has been answered
+			w.failed = errReleased
+			continue
 		case <-l.stop:
 			return
 		}

@@ -85,7 +85,7 @@ func TestAFullDiskRefusesAndEndsByItself(t *testing.T) {
 	if got := count(t, w, "SELECT count(*) FROM accounts WHERE kind = 'CUSTOMER'"); got != opened+1 {
 		t.Errorf("%d accounts are there, expected %d", got, opened+1)
 	}
-	if err := check(t.Context(), &reader{DB: db, store: openStore("")}); err != nil {
+	if err := check(t.Context(), &reader{DB: db, store: fileStore("")}); err != nil {
 		t.Error(err)
 	}
 }
@@ -148,8 +148,8 @@ func opens(account ams.Account) request {
 
 func bareWriter(t *testing.T) (*writer, *sql.DB) {
 	t.Helper()
-	store := openStore(filepath.Join(t.TempDir(), "books.db"))
-	db, err := sql.Open(store.driver, store.write)
+	store := fileStore(filepath.Join(t.TempDir(), "books.db"))
+	db, err := store.openWrites()
 	if err != nil {
 		t.Fatal(err)
 	}

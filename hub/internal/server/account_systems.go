@@ -38,8 +38,12 @@ func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error
 		if kind := t.AccountSystem.Kind; kind != "" && kind != "ledger" {
 			continue
 		}
-		type ledgerKey struct{ tenant, url string }
-		books, err := keep(n, ledgerKey{t.ID, t.AccountSystem.URL}, func(p process) (*ledger.Ledger, error) {
+		type ledgerKey struct {
+			tenant, url, owner string
+			connections        int
+		}
+		key := ledgerKey{t.ID, t.AccountSystem.URL, ledgerOwner(t), t.AccountSystem.Connections}
+		books, err := keep(n, key, func(p process) (*ledger.Ledger, error) {
 			return startLedger(ctx, p.node, t)
 		})
 		if err != nil {
@@ -57,11 +61,19 @@ func startLedger(ctx context.Context, n *node, t config.Tenant) (*ledger.Ledger,
 		path, hint = ledgerFile(n.Loaded, t.ID), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
 	}
 	var down error
-	books, err := ledger.Open(ctx, ledger.Options{Path: path, OnDown: func(cause error) { down = cause }})
+	books, err := ledger.Open(ctx, ledger.Options{
+		Path: path, Owner: ledgerOwner(t), Connections: t.AccountSystem.Connections, OnDown: func(cause error) { down = cause },
+	})
+	if errors.Is(err, ledger.ErrOtherOwner) {
+		hint = "give each tenant a schema of its own; if they are to share their accounts, set accountSystem.ledgerOwner to that tenant"
+	}
 	if err != nil {
 		return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), hint)
 	}
 	n.onStop("ledger of "+t.ID, func(context.Context) error { return books.Close() })
+	if owner := ledger.OwnerOf(books); owner != "" && owner != ledgerOwner(t) {
+		n.log.Error("a tenant uses the ledger of another one; see payhub doctor", "tenant", t.ID, "owner", owner)
+	}
 	if down != nil {
 		n.log.Error("a ledger is down; the node starts without it and keeps connecting", "tenant", t.ID, "error", down)
 		n.background(func(ctx context.Context) { awaitLedger(ctx, n, t, books) })
@@ -70,6 +82,8 @@ func startLedger(ctx context.Context, n *node, t config.Tenant) (*ledger.Ledger,
 	}
 	return books, nil
 }
+
+func ledgerOwner(t config.Tenant) string { return cmp.Or(t.AccountSystem.LedgerOwner, t.ID) }
 
 // awaitLedger finishes the start of a ledger that was down.
 func awaitLedger(ctx context.Context, n *node, t config.Tenant, books *ledger.Ledger) {

@@ -8,11 +8,8 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"time"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/dataformat"
@@ -57,7 +54,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,
-		"ledger": x.readLedgers, "reconciliation": x.readReconciliations, "scheme-keys": x.readLearned, "recovery": x.readRestore,
+		"ledger": x.readDatabases, "reconciliation": x.readReconciliations, "scheme-keys": x.readLearned, "recovery": x.readRestore,
 	}
 	checks := slices.Sorted(maps.Keys(readers))
 	errs := make([]error, len(checks))
@@ -118,7 +115,7 @@ func (x examiner) readNode(f *doctor.Facts, cluster *operations.Cluster) {
 		f.Reported = append(f.Reported, doctor.Finding{Check: check, Level: level, Problem: problem, Fix: fix})
 	}
 	if cluster != nil {
-		f.Replicas = int(cluster.ReplicationFactor)
+		f.Replicas, f.Nodes = int(cluster.ReplicationFactor), int(cluster.ClusterSize)
 		levels := map[operations.Level]string{operations.Bad: doctor.Error, operations.Wait: doctor.Warning}
 		for _, finding := range cluster.Findings {
 			if finding.Level != operations.Good {
@@ -248,33 +245,6 @@ func (x examiner) readBackups(ctx context.Context, f *doctor.Facts) error {
 		return err
 	}
 	f.Backup = &doctor.Backup{}
-	return nil
-}
-
-func (x examiner) readLedgers(ctx context.Context, f *doctor.Facts) error {
-	const query = `SELECT current_setting('fsync'), current_setting('synchronous_commit'), current_setting('synchronous_standby_names'),
-		(SELECT count(*) FROM pg_stat_replication)`
-	for _, t := range x.Hub.Tenants {
-		if x.ledgers[t.ID] == nil || !strings.HasPrefix(t.AccountSystem.URL, "postgres") {
-			continue
-		}
-		settings, err := pgx.ParseConfig(t.AccountSystem.URL)
-		if err != nil {
-			return fmt.Errorf("the ledger of %s: %w", t.ID, err)
-		}
-		delete(settings.RuntimeParams, "search_path") // no table is read, and PgBouncer rejects it
-		conn, err := pgx.ConnectConfig(ctx, settings)
-		if err != nil {
-			return fmt.Errorf("the ledger of %s: %w", t.ID, err)
-		}
-		l := doctor.Ledger{Tenant: t.ID}
-		err = conn.QueryRow(ctx, query).Scan(&l.Fsync, &l.SynchronousCommit, &l.SynchronousStandby, &l.Standbys)
-		_ = conn.Close(ctx) // only a read was made
-		if err != nil {
-			return fmt.Errorf("the ledger of %s: %w", t.ID, err)
-		}
-		f.Ledgers = append(f.Ledgers, l)
-	}
 	return nil
 }
 

@@ -33,9 +33,11 @@ type Postgres struct {
 	next   atomic.Int64
 }
 
+var testSettings = []string{"-c", "fsync=off", "-c", "max_connections=200", "-c", "shared_buffers=32MB"}
+
 // StartPostgres starts a server of its own in a folder that Stop removes. The error is ErrNoPostgres when there is none.
 func StartPostgres(ctx context.Context) (*Postgres, error) {
-	return startPostgres(ctx, memoryDisk(), "-c", "fsync=off", "-c", "max_connections=200", "-c", "shared_buffers=32MB")
+	return startPostgres(ctx, memoryDisk(), testSettings...)
 }
 
 // StartDurablePostgres is like StartPostgres, with the server's default settings and with its files below a folder.
@@ -99,6 +101,12 @@ func (p *Postgres) start(ctx context.Context, initdb, server string, settings []
 	if text, err := made.CombinedOutput(); err != nil {
 		return fmt.Errorf("initdb: %w: %s", err, bytes.TrimSpace(text))
 	}
+	return p.serve(ctx, server, settings)
+}
+
+// serve starts the server on its data folder and a free port.
+func (p *Postgres) serve(ctx context.Context, server string, settings []string) error {
+	data := filepath.Join(p.folder, "data")
 	port, err := freeport.Port()
 	if err != nil {
 		return err
@@ -174,7 +182,7 @@ func (p *Postgres) Stop() error {
 	if p.admin != nil {
 		all = p.admin.Close()
 	}
-	if p.server != nil && p.server.Process != nil {
+	if p.server != nil && p.server.Process != nil && p.server.ProcessState == nil { // Kill may have ended it
 		all = errors.Join(all, p.server.Process.Signal(syscall.SIGQUIT)) // at once; nothing in it is needed
 		_ = p.server.Wait()                                              // it says that it was told to
 	}

@@ -189,6 +189,11 @@ type AccountSystem struct {
 	URL string `koanf:"url" setting:"url"`
 	// SingleNode is for a ledger in a file, on a member of a cluster. It declares that no other process has the role connectors.
 	SingleNode bool `koanf:"singleNode"`
+	// LedgerOwner is the tenant that a ledger on PostgreSQL belongs to; the default is this one. Tenants that share a ledger, and so
+	// each other's accounts, name the same owner.
+	LedgerOwner string `koanf:"ledgerOwner" setting:"public"`
+	// Connections bounds each node's connections to a ledger on PostgreSQL. It is at least 2; the default is 5.
+	Connections int `koanf:"connections" setting:"public"`
 	// Tenant is the tenant's id at Fineract (Fineract-Platform-TenantId).
 	Tenant string `koanf:"tenant" setting:"public"`
 	// TimeZone is the Fineract tenant's time zone, such as Africa/Nairobi, in which its days begin; the default is UTC.

@@ -38,11 +38,14 @@ type Facts struct {
 	OptionalActions []string
 	// Replicas is the cluster's replication factor, and DataFormat its format; 0 on a node that cannot tell.
 	Replicas, DataFormat, NewestFormat int
+	// Nodes is the size of the cluster; 0 on a node that cannot tell.
+	Nodes int
 
 	Exporters    []Exporter
 	Certificates []Certificate
 	Keys         []Key
 	Ledgers      []Ledger
+	Databases    []Database
 	// Learned are the certificates and keys that are in no file of the node.
 	Learned []Expiry
 	// Backup is nil if this node has not listed the backups.
@@ -73,11 +76,20 @@ type Key struct {
 	Expires           time.Time
 }
 
-// Ledger has the durability settings of the PostgreSQL server behind a tenant's built-in ledger.
+// Ledger describes a tenant's built-in ledger on PostgreSQL, and the durability settings of its server.
 type Ledger struct {
 	Tenant                                       string
 	Fsync, SynchronousCommit, SynchronousStandby string
 	Standbys                                     int
+	// Identity is the id of the books, Owner the tenant that the settings name, and StoredOwner the one that the books name.
+	Identity, Owner, StoredOwner string
+}
+
+// Database is a PostgreSQL server with ledgers or the operations store.
+type Database struct {
+	Address string
+	// PerNode is the most connections that one node opens, and Available how many the server gives to ordinary users.
+	PerNode, Available int
 }
 
 // Backup has the time of the newest complete backup, which is zero if there is none.
@@ -106,7 +118,7 @@ func Examine(f Facts) []Finding {
 	e := &examination{Facts: f, findings: slices.Clone(f.Reported)}
 	for _, check := range []func(){
 		e.access, e.authority, e.approvals, e.keys, e.certificates, e.learned, e.masking, e.outbound,
-		e.cluster, e.exporters, e.backups, e.ledgers, e.tenants, e.reconciliations,
+		e.cluster, e.exporters, e.backups, e.ledgers, e.ledgerOwners, e.connections, e.tenants, e.reconciliations,
 	} {
 		check()
 	}

@@ -87,6 +87,18 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"warning reconciliation: The last":                           func(f *Facts) { f.Reconciliations[0].Failure = "down" },
 		"error reconciliation":                                       func(f *Facts) { f.Reconciliations[0].OpenBreaks = 2 },
 		"warning hub-key":                                            func(f *Facts) { f.Config.Hub.Peers = []map[string]any{{}} },
+		`error ledger: The tenant "a" uses the ledger of "b"`: func(f *Facts) {
+			f.Ledgers[0].Owner, f.Ledgers[0].StoredOwner = "a", "b"
+		},
+		`error ledger: The ledgers of "a" and "c" are copies`: func(f *Facts) {
+			f.Ledgers[0].Identity, f.Ledgers[0].Owner = "id", "a"
+			f.Ledgers = append(f.Ledgers, f.Ledgers[0], f.Ledgers[0])
+			f.Ledgers[1].Tenant = "b" // it declares that it shares the ledger
+			f.Ledgers[2].Tenant, f.Ledgers[2].Owner = "c", "c"
+		},
+		"warning connections: Under load, payhub opens up to 321 connections": func(f *Facts) {
+			f.Nodes, f.Databases = 3, []Database{{PerNode: 107, Available: 97}, {PerNode: 32, Available: 97}}
+		},
 		`warning default-payee: The tenant "a" is its own`: func(f *Facts) {
 			f.Config.Hub.Tenants[0].Scheme, f.Config.Hub.Tenants[0].DefaultPayee = "mojaloop", "a"
 			f.Config.Hub.Tenants[0].Mojaloop.OwnCustomersFirst = true

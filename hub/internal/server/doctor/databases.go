@@ -1,0 +1,36 @@
+package doctor
+
+import "fmt"
+
+// ledgerOwners finds tenants that use the same books although their settings do not say so.
+func (e *examination) ledgerOwners() {
+	const fix = "Give each tenant a schema of its own. If they are to share their accounts, set accountSystem.ledgerOwner of %q to %q."
+	first := map[string]Ledger{} // by identity
+	for _, l := range e.Ledgers {
+		other, shared := first[l.Identity]
+		switch {
+		case l.StoredOwner != "" && l.StoredOwner != l.Owner:
+			e.find("ledger", Error, fmt.Sprintf(fix, l.Tenant, l.StoredOwner),
+				"The tenant %q uses the ledger of %q, and can debit its customers.", l.Tenant, l.StoredOwner)
+		case shared && other.Owner != l.Owner:
+			e.find("ledger", Error,
+				"While it has no open payments, give one of them a new id: UPDATE ledger_identity SET id = md5(random()::text).",
+				"The ledgers of %q and %q are copies with one id, so payhub cannot tell them apart.", other.Tenant, l.Tenant)
+		case !shared && l.Identity != "":
+			first[l.Identity] = l
+		}
+	}
+}
+
+// connections checks that each server has room for all nodes at their busiest. It assumes that they are configured like this one.
+func (e *examination) connections() {
+	nodes := max(e.Nodes, 1)
+	for _, d := range e.Databases {
+		if needed := nodes * d.PerNode; needed > d.Available {
+			e.find("connections", Warning,
+				"Raise max_connections, and the pool size of a pooler; or lower the tenants' accountSystem.connections.",
+				"Under load, payhub opens up to %d connections to PostgreSQL at %s (%d for each node), which accepts %d.",
+				needed, d.Address, d.PerNode, d.Available)
+		}
+	}
+}
