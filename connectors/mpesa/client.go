@@ -44,13 +44,15 @@ type Config struct {
 	HTTP *http.Client
 	// Now is the clock; nil is time.Now.
 	Now func() time.Time
+	// Tokens lets the clients of one app share its token. If it is nil, the client has a token of its own.
+	Tokens ShareTokens
 }
 
 // Client speaks to M-PESA for one business. It is safe for use by many goroutines.
 type Client struct {
 	config Config
 	http   *http.Client
-	tokens *oauth.Source
+	tokens TokenSource
 }
 
 // New makes a client. URLs must be absolute, and nothing of who asks may be missing.
@@ -75,6 +77,9 @@ func New(config Config) (*Client, error) {
 	c.tokens = oauth.NewSource(c.fetchToken, config.Now)
 	if c.http == nil {
 		c.http = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	}
+	if config.Tokens != nil {
+		c.tokens = config.Tokens(config.BaseURL+"\x00"+config.ConsumerKey+"\x00"+config.ConsumerSecret, c.fetchToken)
 	}
 	return c, nil
 }
@@ -116,8 +121,8 @@ func (c *Client) post(ctx context.Context, path string, body, into any) error {
 	}
 }
 
-// tokenAttempts bounds how often one request is sent with a new token. A new token invalidates those of other nodes, so even a
-// fresh one may be rejected.
+// tokenAttempts bounds how often one request is sent with a new token. A new token ends the app's previous one, so even a fresh
+// one may be rejected.
 const tokenAttempts = 3
 
 var errToken = errors.New("the token was rejected (check the consumer key and secret)")

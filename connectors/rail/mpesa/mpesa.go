@@ -65,7 +65,10 @@ type Rail struct {
 }
 
 // New validates the settings. It sends no request.
-func New(s Settings, client *http.Client) (*Rail, error) {
+func New(s Settings, client *http.Client) (*Rail, error) { return NewSharing(s, client, nil) }
+
+// NewSharing is New for a rail that shares its access token with the other clients of its app.
+func NewSharing(s Settings, client *http.Client, tokens daraja.ShareTokens) (*Rail, error) {
 	s.Command, s.ResponseType = cmp.Or(s.Command, "BusinessPayment"), cmp.Or(s.ResponseType, "Completed")
 	s.B2CVersion, s.C2BVersion = cmp.Or(s.B2CVersion, "v3"), cmp.Or(s.C2BVersion, "v2")
 	s.ResendWithin = cmp.Or(s.ResendWithin, time.Hour)
@@ -89,7 +92,7 @@ func New(s Settings, client *http.Client) (*Rail, error) {
 	// Each prompt has a callback address of its own, and only prompts use the passkey. The client requires a value for both.
 	r.client, err = daraja.New(daraja.Config{
 		BaseURL: s.URL, CallbackURL: "https://unused.invalid", Shortcode: s.Shortcode, Till: s.Till, Passkey: cmp.Or(s.Passkey, "unused"),
-		ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret, HTTP: client,
+		ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret, HTTP: client, Tokens: tokens,
 	})
 	return r, err
 }

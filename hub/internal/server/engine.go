@@ -77,6 +77,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	n.onStop("engine", func(context.Context) error { return engine.Close() })
 	if n.Clustered() {
 		n.background(keys.agree)
+		shareTokens(n, engine)
 	}
 	if store != nil && n.Operations.Store != "sqlite" && n.Operations.Source == "engine" {
 		watchStore(n, engine, store)

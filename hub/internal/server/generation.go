@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/sharedtoken"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -23,6 +24,8 @@ type generation struct {
 	version settings.Version
 	// applied is nil if the settings are those of the node's file.
 	applied config.Document
+	// noneApplied is true while the last read of the history found it empty.
+	noneApplied atomic.Bool
 	// inUse is read-locked by each request and job in flight.
 	inUse sync.RWMutex
 }
@@ -48,6 +51,7 @@ type generations struct {
 	wire     func(context.Context, *Host) error
 	follower *follower
 	secrets  secret.Redactor
+	tokens   sharedtoken.Tokens
 
 	current atomic.Pointer[generation]
 	// behind is why the current generation may not have the latest settings; nil if it has them.

@@ -60,6 +60,6 @@ func openBusiness(h *Host, tenant string, s config.MPESA) (pheempesa.Provider, e
 	}
 	return mpesa.New(mpesa.Config{
 		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, mpesaCallbacks), Tenant: tenant, Shortcode: s.Shortcode, Passkey: s.Passkey, Till: s.Till,
-		ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret, HTTP: h.limitedClient(tenant, s.Limits, nil),
+		ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret, HTTP: h.limitedClient(tenant, s.Limits, nil), Tokens: h.darajaTokens,
 	})
 }

@@ -56,7 +56,7 @@ func openMPESARail(e RailEntry, s mpesaRail) (rail.Rail, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mpesa.New(s.Settings, client)
+	return mpesa.NewSharing(s.Settings, client, e.node.darajaTokens)
 }
 
 // checkSoleUser rejects a paybill whose shortcode also prompts elsewhere in this hub. Its confirmations would credit those prompts again.
