@@ -2,6 +2,8 @@ package backup
 
 import (
 	"context"
+	"crypto/md5"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -86,16 +88,34 @@ func (s *s3Store) failed(what, name string, err error) error {
 	return fmt.Errorf("%s %s in the bucket %s: %w", what, s.prefix+name, s.bucket, err)
 }
 
-// Put implements Store: a PUT takes effect whole or not at all, and the server checks the signed
-// digest of the content.
+// Put implements Store. A PUT takes effect whole or not at all. A bucket with Object Lock requires a checksum, and Content-MD5 is the
+// one that every server knows.
 func (s *s3Store) Put(ctx context.Context, name string, content io.ReadSeeker, size int64) error {
-	_, err := s.client.PutObject(ctx, &s3.PutObjectInput{
-		Bucket: &s.bucket, Key: aws.String(s.prefix + name), Body: content, ContentLength: &size,
+	checksum, err := contentMD5(content)
+	if err != nil {
+		return s.failed("write", name, err)
+	}
+	_, err = s.client.PutObject(ctx, &s3.PutObjectInput{
+		Bucket: &s.bucket, Key: aws.String(s.prefix + name), Body: content, ContentLength: &size, ContentMD5: &checksum,
 	})
 	if err != nil {
 		return s.failed("write", name, err)
 	}
 	return nil
+}
+
+// contentMD5 returns the value of that header, and leaves content where it was.
+func contentMD5(content io.ReadSeeker) (string, error) {
+	start, err := content.Seek(0, io.SeekCurrent)
+	if err != nil {
+		return "", err
+	}
+	sum := md5.New()
+	if _, err := io.Copy(sum, content); err != nil {
+		return "", err
+	}
+	_, err = content.Seek(start, io.SeekStart)
+	return base64.StdEncoding.EncodeToString(sum.Sum(nil)), err
 }
 
 // Get implements Store.

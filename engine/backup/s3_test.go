@@ -1,7 +1,10 @@
 package backup_test
 
 import (
+	"crypto/md5"
+	"encoding/base64"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -60,4 +63,27 @@ func TestABucketUsesTheStandardCredentialChain(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantKey("of-the-file")
+}
+
+func TestAnUploadHasTheChecksumThatObjectLockRequires(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Connection", "close")
+		body, err := io.ReadAll(r.Body)
+		if sum := md5.Sum(body); err != nil || r.Header.Get("Content-MD5") != base64.StdEncoding.EncodeToString(sum[:]) {
+			w.WriteHeader(http.StatusBadRequest)
+		}
+	}))
+	defer server.Close()
+	withoutAWS(t)
+	t.Setenv("AWS_ACCESS_KEY_ID", "key")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
+	store, err := backup.Open("s3://bucket?region=eu-west-1&endpoint="+server.URL, os.Getenv)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, content := range []string{"", "a", strings.Repeat("backup", 1<<20)} {
+		if err := store.Put(t.Context(), "a", strings.NewReader(content), int64(len(content))); err != nil {
+			t.Errorf("%d bytes: %v", len(content), err)
+		}
+	}
 }
