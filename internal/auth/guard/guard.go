@@ -114,6 +114,10 @@ var (
 // authenticate returns the subject of an Authorization header, or else of the connection's certificate. An invalid header is never
 // made good by a certificate.
 func (g *Guard) authenticate(ctx context.Context, state *tls.ConnectionState, authorization []string) (*auth.Subject, error) {
+	// This comes first, because the node's own connection outlives the certificate that opened it.
+	if len(authorization) == 1 && subtle.ConstantTimeCompare([]byte(authorization[0]), []byte("Bearer "+g.token)) == 1 {
+		return g.process, nil
+	}
 	var certificate *x509.Certificate
 	if state != nil && len(state.VerifiedChains) > 0 {
 		certificate = state.VerifiedChains[0][0]
@@ -122,8 +126,6 @@ func (g *Guard) authenticate(ctx context.Context, state *tls.ConnectionState, au
 		}
 	}
 	switch {
-	case len(authorization) == 1 && subtle.ConstantTimeCompare([]byte(authorization[0]), []byte("Bearer "+g.token)) == 1:
-		return g.process, nil
 	case len(authorization) > 0 && (g.provider != nil || g.keys != nil): // under plain mTLS the header may be a proxy's
 		return g.bearer(ctx, authorization)
 	case certificate != nil:

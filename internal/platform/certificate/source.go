@@ -252,9 +252,6 @@ func (s *Source) SameNames(c *x509.Certificate) bool {
 	return own != nil && bytes.Equal(own.RawSubject, c.RawSubject) && slices.Equal(own.DNSNames, c.DNSNames)
 }
 
-// Chain returns the current certificate, followed by its intermediates. The caller must not change it.
-func (s *Source) Chain() []*x509.Certificate { return s.current.Load().chain }
-
 // CheckMutual tells why a peer that has the same authorities would not accept this certificate,
 // both when it calls and when it is called: what nodes of one cluster need of each other.
 func (s *Source) CheckMutual() error {

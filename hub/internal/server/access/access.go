@@ -4,7 +4,6 @@ package access
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -16,7 +15,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -57,7 +55,7 @@ func Open(c *config.Config, o Options) (_ *Control, err error) {
 		return a, nil
 	}
 	g := guard.Config{KeyFile: s.APIKeys, CRLFile: s.CRL, RPCRate: s.GRPCRateLimit, Log: o.Log}
-	if !usesProcessToken(s) && o.Certificates != nil {
+	if !hidesHubRole(s) && o.Certificates != nil {
 		g.OwnCertificate = o.Certificates.SameNames
 	}
 	if p := s.OIDC; s.Mode == "oidc" {
@@ -192,19 +190,13 @@ func (s ownStream) Context() context.Context { return s.ctx }
 
 // asOwnProcess adds the credentials of this process to the context of a call.
 func (a *Control) asOwnProcess(ctx context.Context) context.Context {
-	if usesProcessToken(a.config.Gateway.Security) {
-		sent, _ := metadata.FromIncomingContext(ctx)
-		ctx = metadata.NewIncomingContext(ctx, metadata.Join(sent, metadata.Pairs("authorization", "Bearer "+a.Guard.ProcessToken())))
-	} else if a.Certificates != nil {
-		state := tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{a.Certificates.Chain()}} // by OwnCredentials
-		ctx = peer.NewContext(ctx, &peer.Peer{AuthInfo: credentials.TLSInfo{State: state}})
-	}
-	return ctx
+	sent, _ := metadata.FromIncomingContext(ctx)
+	return metadata.NewIncomingContext(ctx, metadata.Join(sent, metadata.Pairs("authorization", "Bearer "+a.Guard.ProcessToken())))
 }
 
-// OwnCredentials are those with which the hub and the connectors call the gateway of their own process. Under oidc that is a token
-// which only this process knows, so payments continue while the identity provider is down. Under mtls it is the listeners' certificate,
-// with that token if money jobs are granted by name.
+// OwnCredentials are those with which the hub and the connectors call the gateway of their own process. Their role comes from a token
+// which only this process knows, so payments continue while the identity provider is down, and when the listeners get a certificate
+// with other names. Under mtls that certificate opens the connection.
 func (a *Control) OwnCredentials() ([]sdk.ClientOption, error) {
 	if a.config.Gateway.Security.Mode == "oidc" {
 		options := []sdk.ClientOption{sdk.WithToken(a.Guard.ProcessToken())}
@@ -219,15 +211,11 @@ func (a *Control) OwnCredentials() ([]sdk.ClientOption, error) {
 	if err := a.Certificates.CheckMutual(); err != nil {
 		return nil, fmt.Errorf("gateway.security: hub and connectors call this node's gateway with its own certificate: %w", err)
 	}
-	options := []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(a.Certificates.Client()))}
-	if usesProcessToken(a.config.Gateway.Security) {
-		options = append(options, sdk.WithToken(a.Guard.ProcessToken()))
-	}
-	return options, nil
+	return []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(a.Certificates.Client())), sdk.WithToken(a.Guard.ProcessToken())}, nil
 }
 
-// usesProcessToken reports whether the listeners' certificate lacks the role hub. Anyone who can read its key could otherwise move
+// hidesHubRole reports whether the listeners' certificate lacks the role hub. Anyone who can read its key could otherwise move
 // money with no approval and no access record.
-func usesProcessToken(s config.Security) bool {
+func hidesHubRole(s config.Security) bool {
 	return s.Mode == "oidc" || s.Mode == "mtls" && s.MoneyJobs == "named"
 }
