@@ -155,3 +155,33 @@ tests:
       - expr: 'ALERTS{alertname="PlaceBacklogOld", alertstate="firing"}'
         eval_time: 17m
         exp_samples: [{labels: 'ALERTS{alertname="PlaceBacklogOld", alertstate="firing", tenant="g", place="g", severity="critical"}', value: 1}]
+
+  - name: a few rejected commands do not page, and a lasting share does
+    interval: 1m
+    input_series:
+      - {series: 'payhub_partition_commands_total{partition="1", instance="a"}', values: '0+6000x30'}
+      - {series: 'payhub_partition_refused_total{partition="1", instance="a"}', values: '0+3x30'}
+      - {series: 'payhub_partition_commands_total{partition="2", instance="a"}', values: '0+6000x30'}
+      - {series: 'payhub_partition_refused_total{partition="2", instance="a"}', values: '0+600x30'}
+      - {series: 'payhub_partition_commands_total{partition="3", instance="a"}', values: '9x30'}
+      - {series: 'payhub_partition_refused_total{partition="3", instance="a"}', values: '0+3x30'}
+    promql_expr_test:
+      - expr: 'count by (partition) (ALERTS{alertname="WorkRefused", alertstate="firing"})'
+        eval_time: 20m
+        exp_samples: [{labels: '{partition="2"}', value: 1}, {labels: '{partition="3"}', value: 1}]
+
+  - name: a failing API names the place that is down
+    interval: 1m
+    input_series:
+      - {series: 'payhub_http_request_duration_seconds_count{endpoint="POST /v1/payments", code="503"}', values: '0+60x30'}
+      - {series: 'payhub_place_down{tenant="greenbank", place="greenbank/mpesa", instance="a"}', values: '1x30'}
+      - {series: 'payhub_place_down{tenant="greenbank", place="greenbank", instance="a"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: PaymentAPIFails
+        exp_alerts:
+          - exp_labels: {endpoint: POST /v1/payments, severity: critical}
+            exp_annotations:
+              summary: 100% of the calls of POST /v1/payments fail
+              description: 'Clients get 5xx. Retrying with the same idempotency key is safe. Places that are down: greenbank/mpesa.'
+              runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentapifails

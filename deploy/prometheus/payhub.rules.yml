@@ -47,7 +47,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value | humanizePercentage }} of the calls of {{ $labels.endpoint }} fail'
-          description: 'Clients get 5xx. Retrying with the same idempotency key is safe.'
+          description: 'Clients get 5xx. Retrying with the same idempotency key is safe. Places that are down:{{ range query "max by (place) (max_over_time(payhub_place_down[5m])) > 0" | sortByLabel "place" }} {{ .Labels.place }}{{ else }} none{{ end }}.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentapifails
       - alert: MessagesOrphaned
         expr: 'max(payhub_inbox_orphans) > 0'
@@ -143,7 +143,8 @@ groups:
           description: 'Process instances are stopped until an operator resolves their incidents.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#incidentsopen
       - alert: WorkRefused
-        expr: 'sum by (partition) (rate(payhub_partition_refused_total[5m])) > 0'
+        # Shedding a short burst is normal, and callers retry.
+        expr: 'sum by (partition) (rate(payhub_partition_refused_total[5m])) > 0.05 * sum by (partition) (rate(payhub_partition_commands_total[5m]))'
         for: 5m
         labels:
           severity: critical
