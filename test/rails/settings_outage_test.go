@@ -90,6 +90,23 @@ func TestANodeThatCannotReadTheSettingsStartsNoPayments(t *testing.T) {
 	})
 }
 
+func TestANodeThatIsCutOffDuringTheFirstApplyLeavesItsFile(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startDev(t)
+		other, outage := startSeparateHub(t, h)
+		outage.on.Store(true)
+		time.Sleep(time.Minute)
+		expectTransfer(h, other, "COMMITTED")
+		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
+		if got := other.Post("new", dev.TransferBody("10.00", "USD")); got.Status != http.StatusServiceUnavailable {
+			t.Errorf("a new payment gets %+v", got)
+		}
+		outage.on.Store(false)
+		time.Sleep(2 * time.Second)
+		expectTransfer(h, other, "ABORTED")
+	})
+}
+
 func TestAFailoverOfTheSettingsOnlyDelaysPayments(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startDev(t)

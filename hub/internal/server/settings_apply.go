@@ -44,9 +44,6 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if c.Diff = base.Diff(next, settingsKinds); len(c.Diff) == 0 {
 		c.Diff = []string{"no value changes"}
 	}
-	if c.Base == 0 {
-		c.Diff = append(c.Diff, "! a node that cannot read this first version stays on its file: run payhub doctor afterwards")
-	}
 	if c.AllowMove {
 		c.Diff = append(c.Diff, "! places with open payments may get another address")
 	}

@@ -58,6 +58,7 @@ func (f *follower) start(ctx context.Context) error {
 			pause = f.catchUp(ctx)
 		}
 	})
+	p.poll(settings.PollInterval/2, f.confirmFile)
 	if p.Hub.Gateway == "" { // readiness does not depend on another process
 		p.onReady("settings", f.ready)
 	}

@@ -15,8 +15,21 @@ func (g *generation) confirm(latest settings.Version, readAt time.Time) bool {
 	if isLatest {
 		g.lease.Renew(readAt)
 	}
-	g.lease.Waive(isLatest && latest.Number == 0)
+	g.noneApplied.Store(isLatest && latest.Number == 0)
 	return isLatest
+}
+
+// confirmFile renews the lease of a node that runs on its file while the history cannot be read.
+func (f *follower) confirmFile(ctx context.Context) {
+	g := f.current.Load()
+	if !g.noneApplied.Load() || !g.lease.Overdue() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, settings.PollInterval)
+	defer cancel()
+	if readAt := time.Now(); f.NoneApplied(ctx) {
+		g.lease.Renew(readAt)
+	}
 }
 
 // requireLease covers the settings that an executor reads itself: the payer's limits, and those of a scheduled payment. Another

@@ -25,18 +25,24 @@ var ErrOutdated = errors.New("this node cannot confirm that it has the latest se
 // Lease records when a version of the settings was last known to be the latest. The zero Lease has expired.
 type Lease struct {
 	expiry atomic.Pointer[time.Time]
-	waived atomic.Bool
 }
 
-// Waive sets whether payments may start after the expiry. They may while a node knows of no applied version, so that a hub on its
-// files does not depend on the partition of the settings.
-func (l *Lease) Waive(waived bool) { l.waived.Store(waived) }
-
-// Renew records that a read which began at a time found no later version.
+// Renew records that a read which began at a time found no later version. It never shortens the lease.
 func (l *Lease) Renew(readAt time.Time) {
 	expiry := readAt.Add(LeaseTerm)
-	l.expiry.Store(&expiry)
+	for {
+		old := l.expiry.Load()
+		if old != nil && old.After(expiry) {
+			return
+		}
+		if l.expiry.CompareAndSwap(old, &expiry) {
+			return
+		}
+	}
 }
+
+// Overdue reports whether a poll should have renewed the lease by now.
+func (l *Lease) Overdue() bool { return time.Until(l.expiresAt()) <= LeaseTerm/2 }
 
 func (l *Lease) expiresAt() time.Time {
 	if expiry := l.expiry.Load(); expiry != nil {
@@ -48,9 +54,6 @@ func (l *Lease) expiresAt() time.Time {
 // Check returns [ErrOutdated] unless the version is recent enough for a payment that began at a time. An outage therefore does not
 // affect earlier payments. The error is also an [sdk.Busy], so a job that waits loses no retry.
 func (l *Lease) Check(began time.Time) error {
-	if l.waived.Load() {
-		return nil
-	}
 	expiry := l.expiresAt()
 	if began.Before(expiry) || time.Now().Before(expiry) { // the engine's clock, which gave began, may be ahead
 		return nil

@@ -133,6 +133,11 @@ func (l Log) Append(ctx context.Context, action contract.OperatorAction, c Chang
 	if err := l.register(v.Digest).Append(ctx, register.Pin(), document); err != nil {
 		return Version{}, err
 	}
+	if c.Base == 0 {
+		if err := l.announce(ctx); err != nil {
+			return Version{}, err
+		}
+	}
 	version := sdk.Append{Name: entryVersion + strconv.Itoa(v.Number), Variables: v, Unique: true}
 	if err := l.register(historyKey).Append(ctx, register.Pin(), version); err != nil {
 		return Version{}, err
