@@ -249,6 +249,10 @@ tracing:
   # percentage of requests without a traceparent that start a trace
   percent: 10
 
+shutdown:
+  # how long a node still serves after SIGTERM while it is not ready, for load balancers
+  delay: 0s
+
 mask:
   # whether exporters mask personal data by default: on or off; logs are always masked
   mode: "on"

@@ -35,6 +35,9 @@ func (l *lifecycle) onWarnings(list func() []string) {
 // notReady lists the reasons why the node is not ready.
 func (l *lifecycle) notReady() (reasons []string) {
 	l = cmp.Or(l.parent, l)
+	if l.leaving.Load() {
+		return []string{"the node is shutting down"}
+	}
 	if phase := l.phase.Load(); phase != nil { // read first: a part registers its check before the start ends
 		reasons = append(reasons, "start: "+*phase)
 	}

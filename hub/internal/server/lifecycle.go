@@ -34,6 +34,7 @@ type lifecycle struct {
 
 	phase   atomic.Pointer[string] // what the start is doing; nil once all parts have started
 	started atomic.Bool            // the node has been ready
+	leaving atomic.Bool            // the node is about to stop, or stops
 	failed  atomic.Bool
 	fatal   chan error // has the first fatal error
 }
@@ -145,6 +146,7 @@ func (l *lifecycle) fail(err error) {
 
 // drain stops the parts. After a fatal error it abandons those that take longer than fatalTimeout, as a crash would.
 func (l *lifecycle) drain() error {
+	l.leaving.Store(true)
 	if !l.failed.Load() {
 		return l.stop(drainTimeout)
 	}

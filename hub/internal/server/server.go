@@ -173,9 +173,24 @@ func serve(ctx context.Context, n *node, addresses map[string]string) error {
 	n.log.Info("payhub is ready", "version", n.options.Version, "grpc", addresses[listenGRPC], "http", addresses[listenHTTP], "management", addresses[listenManagement])
 	select {
 	case <-ctx.Done():
-		n.log.Info("shutting down")
+		return leave(n)
+	case err := <-n.fatal:
+		return fatalFailure(err)
+	}
+}
+
+// leave reports "not ready" for shutdown.delay, while the node still serves.
+func leave(n *node) error {
+	n.leaving.Store(true)
+	n.log.Info("shutting down")
+	select {
+	case <-time.After(n.Shutdown.Delay):
 		return nil
 	case err := <-n.fatal:
-		return failed("payhub", err.Error(), "nothing is acknowledged after this; fix the cause and restart")
+		return fatalFailure(err)
 	}
+}
+
+func fatalFailure(err error) error {
+	return failed("payhub", err.Error(), "nothing is acknowledged after this; fix the cause and restart")
 }

@@ -37,6 +37,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   "engine" (dict "data" "/var/lib/payhub" "clusterId" $name "clusterSize" (int .Values.replicas) "initialContactPoints" $contacts)
   "grpc" (dict "listen" "0.0.0.0:26500") "http" (dict "listen" "0.0.0.0:8080") "management" (dict "listen" "0.0.0.0:9600")
   "node" (dict "listen" "0.0.0.0:26501") "gossip" (dict "listen" "0.0.0.0:26502")
+  "shutdown" (dict "delay" "5s")
   "gateway" (dict "security" (merge (dict "mode" "mtls") $files)) }}
 {{- if .Values.hubKey.existing }}{{- $_ := set $own "hub" (dict "key" "/etc/payhub/hub/hub.key") }}{{- end }}
 {{- range $listener, $l := include "payhub.outside" . | fromYaml }}

@@ -23,6 +23,7 @@ type Config struct {
 	Backup     Backup           `koanf:"backup"`
 	Tracing    Tracing          `koanf:"tracing"`
 	Log        Log              `koanf:"log"`
+	Shutdown   Shutdown         `koanf:"shutdown"`
 	Roles      []string         `koanf:"roles"`
 	Exporters  []map[string]any `koanf:"exporters"`
 	Audit      Audit            `koanf:"audit"`
@@ -66,6 +67,11 @@ type Every struct {
 // Listener is an address to serve at, host:port; empty means off, port 0 means any free port.
 type Listener struct {
 	Listen string `koanf:"listen"`
+}
+
+// Shutdown is how a node stops after SIGTERM.
+type Shutdown struct {
+	Delay time.Duration `koanf:"delay"`
 }
 
 // Peer is the listener for other nodes, with the address they are told, empty means the bound one,

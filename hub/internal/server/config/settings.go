@@ -152,6 +152,7 @@ var settings = []Setting{
 	{"audit.key", "file of the Ed25519 key that exported records are signed with; empty is audit.key in engine.data, made at the first start", text, ""},
 	{"tracing.endpoint", "address of an OpenTelemetry collector that gets traces (OTLP/HTTP), such as http://localhost:4318; empty is none", text, ""},
 	{"tracing.percent", "percentage of requests without a traceparent that start a trace", number, 10},
+	{"shutdown.delay", "how long a node still serves after SIGTERM while it is not ready, for load balancers", duration, "0s"},
 	{"mask.mode", "whether exporters mask personal data by default: on or off; logs are always masked", text, "on"},
 	{
 		"mask.fields",

@@ -60,6 +60,9 @@ func (l *Loaded) validate() error {
 	if l.Hub.MaxJobs < 1 || l.Hub.MaxJobs > 10_000 {
 		refuse("hub.maxJobs", "is %d: must be from 1 to 10000", l.Hub.MaxJobs)
 	}
+	if l.Shutdown.Delay < 0 {
+		refuse("shutdown.delay", "is %s: must not be negative", l.Shutdown.Delay)
+	}
 	if l.Hub.JobWait < 0 {
 		refuse("hub.jobWait", "is %s: must not be negative", l.Hub.JobWait)
 	}
