@@ -12,7 +12,7 @@
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
 // [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier], an [Authorizer], a [ChargeQuoter],
-// a [Resumer] and a [Quoter].
+// a [Resumer], a [RuleDeclarer] and a [Quoter].
 package rail
 
 import (

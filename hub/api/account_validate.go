@@ -10,7 +10,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // ValidationRequest is the body of POST /accounts/validate/{idName}/{idVal}.
@@ -34,8 +36,8 @@ type Validated struct {
 
 // validation is what the flow begins with beside the variables of every request.
 type validation struct {
-	starting
-	// TransactionID hides the one of starting: an instance that has it is a payment, and this one moves no money.
+	intake.Variables
+	// TransactionID hides the one of Variables: an instance that has it is a payment, and this one moves no money.
 	TransactionID *string `json:"transactionId,omitempty"`
 
 	PrimaryIdentifier   Identifier  `json:"primaryIdentifier"`
@@ -66,18 +68,12 @@ func (a *API) validateAccount(r *http.Request) reply {
 	if p := v.problem(); p != nil {
 		return refuse(p)
 	}
-	flow, p := flowFor(in.caller, tenant.PurposeAccountValidation)
-	if p != nil {
-		return refuse(p)
-	}
 	id := transactionID(in.caller.ID, apiValidation, in.callerID)
-	s := validation{a.starting(in, id), nil, primary, request.Secondary, in.caller.AccountSystem}
+	s := validation{in.envelope().Variables(id, a.now()), nil, primary, request.Secondary, in.caller.AccountSystem}
 	party := contract.Party{Type: gsmaKinds[strings.ToLower(primary.Key)], ID: primary.Value}
 	s.Payee, s.PayeeTenant, s.PartyIDType, s.PartyID = party, in.caller.ID, party.Type, party.ID
 	s.Amount, s.Currency, s.DestinationFSP = sum, sum.Currency, in.caller.ID
-	begun := a.begin(r.Context(), in, work{
-		api: apiValidation, flow: flow, id: id, hash: in.hash(in.caller.ID, primary.Key, primary.Value), variables: s,
-	})
+	begun := a.startFlow(r, in, apiValidation, tenant.PurposeAccountValidation, s, primary.Key, primary.Value)
 	if begun.problem != nil {
 		return begun
 	}
@@ -145,7 +141,7 @@ func (i *Identifier) validate(v *violations, field string) {
 
 // awaitLookup waits until the flow has its answer.
 func (a *API) awaitLookup(ctx context.Context, caller tenant.Tenant, id string) (contract.Result, *Problem) {
-	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 500*time.Millisecond) {
+	for range (retry.Backoff{First: 5 * time.Millisecond, Max: 500 * time.Millisecond}).Attempts(ctx) {
 		view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: caller.ID, API: apiValidation, Key: id})
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return contract.Result{}, engineProblem(ctx, err, "")
@@ -159,11 +155,9 @@ func (a *API) awaitLookup(ctx context.Context, caller tenant.Tenant, id string) 
 		if err == nil && view.Ended {
 			return contract.Result{}, internal("the flow ended without a result about the account")
 		}
-		if !wait(ctx, pause) {
-			return contract.Result{}, problem(http.StatusGatewayTimeout, codeTimeOut,
-				"the account system has not responded yet; repeat the same request with the same "+headerCorrelation+" for the result")
-		}
 	}
+	return contract.Result{}, problem(http.StatusGatewayTimeout, codeTimeOut,
+		"the account system has not responded yet; repeat the same request with the same "+headerCorrelation+" for the result")
 }
 
 // notReconciled says why an account was not found.

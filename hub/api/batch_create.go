@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -89,13 +90,13 @@ func (a *API) createBatch(r *http.Request) reply {
 		v.add(codeFormat, headerType, "must be csv for a multipart request and raw for a JSON array, as the body is")
 	}
 	rows := newBatchRows(a.tenants, caller, one(r, v, headerPayee))
-	if p := in.mistakes.problem(); p != nil {
-		return refuse(p)
-	}
 	order.ID = batch.ID(caller.ID, in.callerID)
-	order.Checksum = hex.EncodeToString(hashOf(file.content, rows.payee))
-	rows.required = requirements{a.rails}.forRows(r.Context(), caller.ID, order)
-	today := acceptBatch(a, r, in, order, file, rows)
+	order.Checksum = hex.EncodeToString(intake.Hash(file.content, rows.payee))
+	rows.required = rowRequirements(r.Context(), a.intake(), caller, order)
+	today := refuse(in.mistakes.problem())
+	if today.problem == nil {
+		today = acceptBatch(a, r, in, order, file, rows)
+	}
 	if !dependsOnConfiguration(today.problem) {
 		return today
 	}
@@ -124,8 +125,10 @@ func validateBatch(a *API, order contract.BatchOrder, file batchFile, rows *batc
 	if file.read(rows); rows.problem() != nil {
 		return rows.problem()
 	}
-	_, p := flowFor(rows.caller, tenant.PurposeTransfer)
-	return p
+	if _, err := intake.FlowFor(rows.caller, tenant.PurposeTransfer); err != nil {
+		return problem(http.StatusNotImplemented, codeNotThere, err.Error())
+	}
+	return nil
 }
 
 // batchStartTime returns ms since the epoch, or 0 for an empty string.

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 )
 
 // Batches prepares held batches with the validation and the routes of an API.
@@ -36,13 +37,13 @@ func (b Batches) Draft(
 	}
 	// A client's key has no control character, so it never names a draft.
 	order.ID, order.Draft, order.TakenAt = batch.ID(tenantID, "draft\x1f"+order.CorrelationID), true, a.now().UnixMilli()
-	order.Checksum = hex.EncodeToString(hashOf(content))
+	order.Checksum = hex.EncodeToString(intake.Hash(content))
 	file := batchFile{kind: "csv", content: content}
 	if strings.EqualFold(path.Ext(order.FileName), ".json") {
 		file.kind = "raw"
 	}
 	rows := newBatchRows(a.tenants, owner, "")
-	rows.required = requirements{a.rails}.forRows(ctx, tenantID, order)
+	rows.required = rowRequirements(ctx, a.intake(), owner, order)
 	if p := validateBatch(a, order, file, rows); p != nil {
 		return "", nil, invalidBatch(p)
 	}

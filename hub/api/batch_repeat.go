@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -12,7 +13,12 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 )
 
-// repeatedBatch is [repeat] for a file.
+// dependsOnConfiguration reports whether a problem of a request is final. After any other, the caller repeats the request.
+func dependsOnConfiguration(p *Problem) bool {
+	return p != nil && slices.Contains([]int{http.StatusBadRequest, http.StatusConflict, http.StatusNotImplemented}, p.status)
+}
+
+// repeatedBatch recognizes a file that was accepted before, whatever today's settings say of it.
 type repeatedBatch struct {
 	order contract.BatchOrder
 	file  batchFile

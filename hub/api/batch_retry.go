@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -93,11 +94,11 @@ func (b Batches) HoldRetry(ctx context.Context, r batch.Retry) (id string, creat
 	if err != nil {
 		return "", false, err
 	}
-	r.Order.TakenAt, r.Order.Checksum = a.now().UnixMilli(), hex.EncodeToString(hashOf(corrections, r.Order.CallbackURL))
+	r.Order.TakenAt, r.Order.Checksum = a.now().UnixMilli(), hex.EncodeToString(intake.Hash(corrections, r.Order.CallbackURL))
 	r.Unclaimed = b.unclaimed(ctx, r.Tenant, original.TakenAt)
 	correct := func(failed []contract.BatchRow, corrections map[int]batch.Correction) ([]contract.BatchRow, []money.Amount, error) {
 		rows := newBatchRows(a.tenants, owner, "")
-		rows.required = requirements{a.rails}.forRows(ctx, r.Tenant, original)
+		rows.required = rowRequirements(ctx, a.intake(), owner, original)
 		for i, row := range failed {
 			failed[i] = rows.corrected(row, corrections[row.Row])
 		}

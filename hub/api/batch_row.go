@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -237,21 +236,4 @@ func partyType(name string) string {
 		return "ACCOUNT_ID"
 	}
 	return name
-}
-
-// channel is the request as the body of POST /channel/transfer, without what is empty.
-func (r TransferRequest) channel() ([]byte, error) {
-	fields := map[string]any{
-		"clientRefId": r.ClientRefID, "payer": r.Payer, "payee": r.Payee, "amount": r.Amount,
-	}
-	if t := r.TransactionType; t.Scenario != "" {
-		fields["transactionType"] = map[string]string{"scenario": t.Scenario, "initiator": t.Initiator, "initiatorType": t.InitiatorType}
-	}
-	if len(r.ExtensionList.Extension) > 0 {
-		fields["extensionList"] = r.ExtensionList
-	}
-	if r.Note != "" {
-		fields["note"] = r.Note
-	}
-	return json.Marshal(fields)
 }

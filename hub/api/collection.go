@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // CollectionRequest is the body of POST /channel/collection: a customer pays into an account of the tenant.
@@ -49,38 +51,62 @@ func (a *API) collect(r *http.Request) reply {
 	} else if !schemeName.MatchString(scheme) {
 		v.add(codeFormat, headerScheme, "must be the name of a scheme: at most 32 letters, digits, '_' and '-'")
 	}
-	var request CollectionRequest
-	var payer, account contract.Party
-	if decode(in.body, &request, v) {
-		payer, account = request.parties(v, in.caller.HasRail(scheme))
+	onRail := in.caller.HasRail(scheme)
+	request, order, own := readCollection(&in, onRail)
+	order.Via = scheme
+	answer := warnOfUnread(a.submit(r, in, order, collectionNames), in.body, own, request, instructionFields{}, collectionPayer{})
+	if order.Confirm {
+		return warn(answer, "confirm is true, so the collection waits for POST /channel/transfer/{transactionId}/consent")
+	}
+	return answer
+}
+
+var collectionNames = map[intake.Field]string{
+	intake.FieldPayerName: "payerDetails.name", intake.FieldPayerBankCode: "payerDetails.bankCode", intake.FieldDescription: "note",
+	intake.FieldVia: headerScheme, intake.FieldCallback: headerCallback,
+}
+
+// collectionPayer is what the list of identifiers has no room for.
+type collectionPayer struct {
+	PayerDetails partyFields `json:"payerDetails"`
+}
+
+// readCollection reads the body of a collection. own is that of [readInstruction].
+func readCollection(in *posted, onRail bool) (request CollectionRequest, o intake.Order, own []string) {
+	v := &in.mistakes
+	// confirm may be the caller's own too, so it is read apart from the fields that are validated.
+	members, _ := fastjson.Decode[map[string]json.RawMessage](in.body) // it is canonical
+	confirm := string(members["confirm"])
+	for name := range members {
+		if strings.EqualFold(name, "confirm") {
+			delete(members, name)
+		}
+	}
+	validated, _ := json.Marshal(members) // they were read from JSON
+	var account contract.Party
+	if decode(validated, &request, v) {
+		o.Payer, account = request.parties(v, onRail)
 		validateAmount(v, "amount", request.Amount)
 		text(v, "clientRefId", request.ClientRefID, 128)
 		request.TransactionType.validate(v)
 		validateCustomData(request.CustomData, v)
 	}
-	in.instruction = readInstruction(in.body, v)
-	in.instruction.From = readCollectionPayer(in.body, v)
-	if p := v.problem(); p != nil {
-		return refuse(p)
+	o.Kind, o.API = payment.KindCollection, apiCollection
+	o.Payee, o.Amount = contract.Party{Type: "ACCOUNT_ID", ID: account.ID}, request.Amount
+	o.Channel = intake.Channel{Body: in.body, CustomData: customData(request.CustomData), AccountSystem: accountKinds[account.Type]}
+	_ = json.Unmarshal(members["transactionType"], &o.Details.TransactionType) // it may be absent
+	var payer collectionPayer
+	_ = json.Unmarshal(in.body, &payer) // it skips a value of another type
+	o.Instruction, own = readInstruction(in.body)
+	o.Instruction.From, o.Instruction.Labels.Reference = payer.PayerDetails.profile("payerDetails", &own), request.ClientRefID
+	if slices.Contains(own, "payerDetails.bankCode") {
+		o.Channel.OwnBankCode = intake.FieldPayerBankCode
 	}
-	transfer := TransferRequest{
-		ClientRefID: request.ClientRefID, Payer: PartyRef{payer}, Payee: PartyRef{contract.Party{Type: "ACCOUNT_ID", ID: account.ID}},
-		Amount: request.Amount, TransactionType: request.TransactionType, CustomData: request.CustomData, Confirm: request.Confirm,
+	o.Confirm = confirm == "true" && onRail
+	if !o.Confirm && !slices.Contains([]string{"", "null", "false"}, confirm) {
+		own = append(own, "confirm")
 	}
-	today := routeCollection(r.Context(), a, in, transfer, apiCollection, scheme, accountKinds[account.Type])
-	answer := repeat{api: apiCollection, named: scheme, answer: Created{in.id}}.or(r.Context(), a.engine, in, today)
-	return warnOfUnread(answer, in.body, request, instructionFields{}, collectionPayer{})
-}
-
-type collectionPayer struct {
-	PayerDetails partyFields `json:"payerDetails"`
-}
-
-// readCollectionPayer reads what the list of identifiers has no room for. Like [readInstruction], it skips a name of another type.
-func readCollectionPayer(body []byte, v *violations) payment.Profile {
-	var request collectionPayer
-	_ = json.Unmarshal(body, &request) // the caller has reported a body that is not JSON
-	return request.PayerDetails.profile(v, "payerDetails")
+	return request, o, own
 }
 
 // parties finds the two identifiers: the payer, and the account that is paid into, its kind as its type. A flow without a rail knows

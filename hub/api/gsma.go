@@ -1,11 +1,13 @@
 package api
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // GSMATransaction is a transaction as the GSMA Mobile Money API writes it: the body of POST /channel/gsma/transfer and
@@ -69,13 +71,15 @@ func gsmaParty(v *violations, field string, all []Identifier) (party contract.Pa
 	return party
 }
 
-// parseGSMA reads a transaction and gives it as a channel request too.
-func parseGSMA(body []byte, v *violations) (g GSMATransaction, request TransferRequest) {
+// parseGSMA reads a transaction.
+func parseGSMA(body []byte, v *violations) intake.Order {
+	var g GSMATransaction
 	if !decode(body, &g, v) {
-		return g, request
+		return intake.Order{}
 	}
 	payer, payee := gsmaParty(v, "debitParty", g.DebitParty), gsmaParty(v, "creditParty", g.CreditParty)
-	return g, gsmaRequest(v, gsmaFacts{g.Amount, g.Currency, g.Type, g.SubType, g.Reference, g.Description, g.RequestDate, g.CustomData}, payer, payee)
+	facts := gsmaFacts{g.Amount, g.Currency, g.Type, g.SubType, g.Reference, g.Description, g.RequestDate, g.CustomData}
+	return gsmaOrder(v, facts, payer, payee)
 }
 
 // gsmaFacts are what both forms of a GSMA transaction have in common.
@@ -84,8 +88,8 @@ type gsmaFacts struct {
 	customData                                                    []CustomDatum
 }
 
-// gsmaRequest checks what both forms have in common, and makes the channel request of it.
-func gsmaRequest(v *violations, f gsmaFacts, payer, payee contract.Party) TransferRequest {
+// gsmaOrder validates what both forms have in common.
+func gsmaOrder(v *violations, f gsmaFacts, payer, payee contract.Party) intake.Order {
 	sum := contract.Amount{Value: f.amount, Currency: f.currency}
 	validateMoney(v, "amount", "currency", sum)
 	if f.kind == "" {
@@ -103,22 +107,19 @@ func gsmaRequest(v *violations, f gsmaFacts, payer, payee contract.Party) Transf
 	if len(*v) == 0 && payer == payee {
 		v.add(codeSameParties, "creditParty", "is the debitParty")
 	}
-	return TransferRequest{
-		ClientRefID: f.reference, Payer: PartyRef{payer}, Payee: PartyRef{payee}, Amount: sum, Note: f.description, CustomData: f.customData,
-		TransactionType: TransactionType{Scenario: strings.ToUpper(f.kind), SubScenario: f.subKind, Initiator: "PAYER", InitiatorType: "CONSUMER"},
+	kind := fspiop.TransactionType{Scenario: strings.ToUpper(f.kind), SubScenario: f.subKind, Initiator: "PAYER", InitiatorType: "CONSUMER"}
+	return intake.Order{
+		Payer: payer, Payee: payee, Amount: sum,
+		Instruction: payment.Instruction{Description: oneLine(f.description), Labels: payment.Labels{Reference: f.reference}},
+		Details:     intake.Details{Note: f.description, TransactionType: kind},
+		Channel:     intake.Channel{CustomData: customData(f.customData)},
 	}
 }
 
-// gsmaStarting makes the start variables of a GSMA transaction: the channel request in both forms.
-func (a *API) gsmaStarting(in posted, id string, request TransferRequest, payee string) (starting, error) {
-	s := a.starting(in, id)
-	s.describe(request)
-	channel, err := json.Marshal(map[string]any{
-		"clientRefId": request.ClientRefID, "payer": request.Payer, "payee": request.Payee, "amount": request.Amount,
-		"transactionType": request.TransactionType, "note": request.Note,
-	})
-	s.GSMARequest, s.ChannelRequest = s.ChannelRequest, string(channel)
-	s.PayeeTenant, s.DestinationFSP = payee, payee
-	s.PartyIDType, s.PartyID = request.Payee.PartyIDInfo.Type, request.Payee.PartyIDInfo.ID
-	return s, err
+// gsmaNames returns the names of a GSMA route, on which a header names the institution or the rail.
+func gsmaNames(header string) map[intake.Field]string {
+	return map[intake.Field]string{
+		intake.FieldVia: header, intake.FieldPayeeInstitution: header, intake.FieldDescription: "descriptionText",
+		intake.FieldCallback: headerCallback,
+	}
 }

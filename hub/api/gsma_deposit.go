@@ -3,7 +3,9 @@ package api
 import (
 	"net/http"
 
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Pending is the answer to what the GSMA Mobile Money API calls an asynchronous request.
@@ -25,16 +27,15 @@ func (a *API) gsmaDeposit(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	_, request := parseGSMA(in.body, &in.mistakes)
-	if p := in.mistakes.problem(); p != nil {
-		return refuse(p)
-	}
+	order := parseGSMA(in.body, &in.mistakes)
+	order.Kind, order.API = payment.KindCollection, apiGSMADeposit
+	order.Via = one(r, new(violations), headerScheme) // only a deposit on a rail reads it, and a malformed one names no rail
+	order.Channel.GSMA = &intake.GSMA{Purpose: tenant.PurposeGSMADeposit}
 	method := "polling"
 	if in.callback != "" {
 		method = "callback"
 	}
-	return a.beginGSMA(r, in, gsmaWork{
-		api: apiGSMADeposit, purpose: tenant.PurposeGSMADeposit, named: in.caller.ID, request: request,
-		answer: func(id string) any { return Pending{id, "pending", method, id, pollLimit} },
-	})
+	answer := a.submit(r, in, order, gsmaNames(headerScheme))
+	answer.body = Pending{answer.transactionID, "pending", method, answer.transactionID, pollLimit}
+	return answer
 }

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // GSMATransfer is the body of POST /channel/gsma/transaction: Payment Hub EE's own form of a GSMA transaction.
@@ -48,23 +50,18 @@ func (a *API) gsmaTransaction(r *http.Request) reply {
 		v.add(codeFormat, headerAMS, "must be the name of an account system: at most 32 letters, digits, '_' and '-'")
 	}
 	var g GSMATransfer
-	var request TransferRequest
+	var order intake.Order
 	if decode(in.body, &g, v) {
 		payer, payee := namedParty(v, "payer", g.Payer), namedParty(v, "payee", g.Payee)
 		if g.SubType == "" {
 			v.add(codeMissing, "subType", "is missing: together with type, it selects the flow")
 		}
-		request = gsmaRequest(v, gsmaFacts{g.Amount, g.Currency, g.Type, g.SubType, g.Reference, g.Description, g.RequestDate, g.CustomData}, payer, payee)
+		facts := gsmaFacts{g.Amount, g.Currency, g.Type, g.SubType, g.Reference, g.Description, g.RequestDate, g.CustomData}
+		order = gsmaOrder(v, facts, payer, payee)
 	}
-	named := one(r, v, headerPayee)
-	if p := v.problem(); p != nil {
-		return refuse(p)
-	}
-	return a.beginGSMA(r, in, gsmaWork{
-		api: apiGSMATransaction, purpose: tenant.PurposeGSMATransaction, named: named, request: request,
-		pairs: []string{"{subType}", g.SubType, "{type}", g.Type, "{amsName}", ams}, more: []string{ams},
-		answer: func(id string) any { return Created{id} },
-	})
+	order.Kind, order.API, order.Via = payment.KindTransfer, apiGSMATransaction, one(r, v, headerPayee)
+	order.Channel.GSMA = &intake.GSMA{Purpose: tenant.PurposeGSMATransaction, Type: g.Type, SubType: g.SubType, AMSName: ams}
+	return a.submit(r, in, order, gsmaNames(headerPayee))
 }
 
 // namedParty takes the first identifier of a list.

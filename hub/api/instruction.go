@@ -38,34 +38,31 @@ type partyFields struct {
 	} `json:"partyIdInfo"`
 }
 
-// readInstruction reads the instruction of a channel request. Callers have always been free to send any
-// value in the descriptive fields, so only those that decide where or when money moves are validated.
-func readInstruction(body []byte, v *violations) payment.Instruction {
+// readInstruction reads the instruction of a channel request. Callers were free to send fields of their own before these got a meaning,
+// so a value of another form is no error: it only reaches the flow, in channelRequest. own names those that could have changed where or
+// when money moves.
+func readInstruction(body []byte) (in payment.Instruction, own []string) {
 	var f instructionFields
-	_ = json.Unmarshal(body, &f) // a descriptive value of another type is skipped here, and reaches the flow in channelRequest
-	in := payment.Instruction{
-		From: f.Payer.profile(v, "payer"), To: f.Payee.profile(v, "payee"),
+	_ = json.Unmarshal(body, &f) // it skips a value of another type
+	in = payment.Instruction{
+		From: f.Payer.profile("payer", &own), To: f.Payee.profile("payee", &own),
 		Description: oneLine(f.Note), Purpose: oneLine(f.Purpose), Attributes: f.ExtensionList.attributes(),
 	}
 	in.To.BankCodeOptional = in.To.BankCode != ""
-	if f.ExpiresAt == nil {
-		return in
-	}
 	written, _ := f.ExpiresAt.(string)
-	at, err := time.Parse(time.RFC3339, written)
-	if err != nil || at.UnixMilli() <= 0 {
-		v.add(codeFormat, "expiresAt", "must be a date and time such as 2030-01-31T12:00:00Z")
+	if at, err := time.Parse(time.RFC3339, written); err == nil && at.UnixMilli() > 0 {
+		in.ExpiresAt = at.UnixMilli()
+	} else if f.ExpiresAt != nil {
+		own = append(own, "expiresAt")
 	}
-	in.ExpiresAt = at.UnixMilli()
-	return in
+	return in, own
 }
 
-func (f partyFields) profile(v *violations, field string) payment.Profile {
-	bankCode, isString := f.BankCode.(string)
-	if f.BankCode != nil && !isString {
-		v.add(codeFormat, field+".bankCode", "must be a string, because a number loses its leading zeros")
+func (f partyFields) profile(field string, own *[]string) payment.Profile {
+	bankCode, isString := f.BankCode.(string) // a number would have lost its leading zeros
+	if f.BankCode != nil && (!isString || !printable(bankCode, maxCode)) {
+		bankCode, *own = "", append(*own, field+".bankCode")
 	}
-	text(v, field+".bankCode", bankCode, maxCode)
 	parts := f.PersonalInfo.ComplexName
 	return payment.Profile{
 		Name:       cmp.Or(oneLine(f.Name), oneLine(parts.FirstName+" "+parts.MiddleName+" "+parts.LastName)),

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http"
 	"reflect"
 	"regexp"
 	"slices"
@@ -36,22 +35,25 @@ func quoteAmount(object []byte, path ...string) []byte {
 	return quoted
 }
 
-// warnOfUnread names the fields of an accepted request that only a tenant's flow may read, such as executionDate. known are the types
-// that the hub has read the body into.
-func warnOfUnread(answer reply, body []byte, known ...any) reply {
+// warnOfUnread names the fields of an accepted request that only a tenant's flow may read, such as executionDate. own are those that
+// have the name of one of ours, and known are the types that the hub has read the body into.
+func warnOfUnread(answer reply, body []byte, own []string, known ...any) reply {
 	unread, _ := fastjson.Decode[map[string]json.RawMessage](body) // it is canonical
 	for _, k := range known {
 		for _, f := range jsonFields(reflect.TypeOf(k)) {
 			delete(unread, f.name)
 		}
 	}
-	if len(unread) == 0 || answer.problem != nil {
+	names := slices.Concat(slices.Sorted(maps.Keys(unread)), own)
+	if len(names) == 0 {
 		return answer
 	}
-	if answer.header == nil {
-		answer.header = http.Header{}
+	return warn(answer, "these fields have no effect unless the flow reads them: "+strings.Join(names, ", "))
+}
+
+func warn(answer reply, text string) reply {
+	if answer.problem == nil {
+		answer.header.Add(headerWarning, fmt.Sprintf("299 payhub %+.300q", text))
 	}
-	names := strings.Join(slices.Sorted(maps.Keys(unread)), ", ")
-	answer.header.Add(headerWarning, fmt.Sprintf("299 payhub %+.300q", "these fields have no effect unless the flow reads them: "+names))
 	return answer
 }

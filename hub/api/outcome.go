@@ -19,6 +19,16 @@ type outcome struct {
 	conflict int
 }
 
+// channelNames are the names of a [TransferRequest] and its headers.
+var channelNames = map[intake.Field]string{
+	intake.FieldPayerType: "payer.partyIdInfo.partyIdType", intake.FieldPayerID: "payer.partyIdInfo.partyIdentifier",
+	intake.FieldPayerSubID: "payer.partyIdInfo.partySubIdOrType", intake.FieldPayerInstitution: "payer.partyIdInfo.fspId",
+	intake.FieldPayeeType: "payee.partyIdInfo.partyIdType", intake.FieldPayeeID: "payee.partyIdInfo.partyIdentifier",
+	intake.FieldPayeeSubID: "payee.partyIdInfo.partySubIdOrType", intake.FieldPayeeInstitution: "payee.partyIdInfo.fspId",
+	intake.FieldAmount: "amount.amount", intake.FieldCurrency: "amount.currency", intake.FieldDescription: "note",
+	intake.FieldStartBy: "expiration", intake.FieldVia: headerPayee, intake.FieldCallback: headerCallback,
+}
+
 var faultCodes = map[intake.Fault]string{
 	intake.Malformed: codeFormat, intake.Missing: codeMissing, intake.NotPositive: codeNegative, intake.SameParties: codeSameParties,
 	intake.Expired: codeExpired, intake.Unroutable: codePayeeFSP,
@@ -56,11 +66,18 @@ func (o outcome) reply(ctx context.Context, accepted intake.Accepted, err error)
 }
 
 func (o outcome) problem(ctx context.Context, err error) *Problem {
+	if own, ok := errors.AsType[*Problem](err); ok {
+		return own
+	}
 	if invalid, ok := errors.AsType[*intake.InvalidError](err); ok {
 		return o.violations(invalid.Violations).problem()
 	}
 	if unsupported, ok := errors.AsType[*intake.UnsupportedError](err); ok {
-		p := problem(http.StatusNotImplemented, codeNotThere, unsupported.Reason)
+		reason := unsupported.Reason
+		if unsupported.Instead != "" {
+			reason += ", and " + o.name(unsupported.Instead) + " names none of its rails"
+		}
+		p := problem(http.StatusNotImplemented, codeNotThere, reason)
 		if unsupported.Field != "" {
 			p.at(o.name(unsupported.Field))
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -17,7 +18,7 @@ type RegistrationRequest struct {
 
 // registration is what the flows about registrations begin with beside the variables of every request.
 type registration struct {
-	starting
+	intake.Variables
 	AccountID string                  `json:"accountId,omitempty"`
 	IDType    string                  `json:"idType,omitempty"`
 	IDValue   string                  `json:"idValue,omitempty"`
@@ -52,15 +53,10 @@ func (a *API) beginRegistration(r *http.Request, api, purpose string, body about
 	if p := v.problem(); p != nil {
 		return refuse(p)
 	}
-	flow, p := flowFor(in.caller, purpose)
-	if p != nil {
-		return refuse(p)
-	}
-	id := transactionID(in.caller.ID, api, in.callerID)
-	s := registration{starting: a.starting(in, id)}
+	s := registration{Variables: in.envelope().Variables(transactionID(in.caller.ID, api, in.callerID), a.now())}
 	s.PayeeTenant = in.caller.ID
 	body.begin(&s)
-	return a.begin(r.Context(), in, work{api: api, flow: flow, id: id, hash: in.hash(in.caller.ID), variables: s, answer: Created{id}})
+	return a.startFlow(r, in, api, purpose, s)
 }
 
 func (r *RegistrationRequest) begin(s *registration) {

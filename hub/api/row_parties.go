@@ -1,10 +1,14 @@
 package api
 
 import (
+	"context"
 	"slices"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/sheet"
+	"github.com/payhub/payhub/hub/tenant"
 )
 
 // readsNames reports whether a column has the payer's or the payee's whole name. Of two such columns, the first counts.
@@ -41,5 +45,25 @@ func (b *batchRows) checkParties(v *violations, names *batchFields, row contract
 	}
 	if onRail && b.required != nil {
 		b.required(v, names, row)
+	}
+}
+
+// rowCheck notes the fields that a row lacks for its rail. names says what they are called in its file.
+type rowCheck func(v *violations, names *batchFields, row contract.BatchRow)
+
+// rowRequirements returns the check of a batch's rows. It reads each rail's capabilities once.
+func rowRequirements(ctx context.Context, service *intake.Service, owner tenant.Tenant, order contract.BatchOrder) rowCheck {
+	known := map[string]rail.Capabilities{}
+	return func(v *violations, names *batchFields, row contract.BatchRow) {
+		can, read := known[row.PayeeTenant]
+		if !read {
+			can = service.Capabilities(ctx, owner.ID, row.PayeeTenant)
+			known[row.PayeeTenant] = can
+		}
+		if misfits := intake.RowMisfits(can, intake.RowOrder(owner, order, row), row.PayeeTenant); len(misfits) > 0 {
+			*v = append(*v, outcome{names: map[intake.Field]string{
+				intake.FieldPayeeName: names.PayeeName, intake.FieldPayeeBankCode: names.BankCode, intake.FieldDescription: names.Note,
+			}}.violations(misfits)...)
+		}
 	}
 }

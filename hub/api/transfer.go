@@ -76,14 +76,6 @@ var (
 	longitude  = regexp.MustCompile(`^[+-]?(180(\.0+)?|(1[0-7][0-9]|[1-9]?[0-9])(\.[0-9]{1,15})?)$`)
 )
 
-// parseTransfer reads a body that is known to be a JSON object.
-func parseTransfer(body []byte, v *violations) (r TransferRequest) {
-	if decode(body, &r, v) {
-		r.validate(v)
-	}
-	return r
-}
-
 func (r TransferRequest) validate(v *violations) {
 	validateParty(r.Payer.PartyIDInfo, v, "payer.partyIdInfo")
 	validateParty(r.Payee.PartyIDInfo, v, "payee.partyIdInfo")
@@ -147,18 +139,6 @@ func (l ExtensionList) validate(v *violations) {
 		text(v, "extensionList.extension.key", e.Key, 32)
 		text(v, "extensionList.extension.value", e.Value, 128)
 	}
-}
-
-// exchanged is the currency of the payer's account when it is not the amount's; "" when nothing is exchanged. possible says whether it can
-// be here.
-func (r TransferRequest) exchanged(v *violations, possible bool) string {
-	if r.PayerCurrency == "" || r.PayerCurrency == r.Amount.Currency {
-		return ""
-	}
-	if !possible {
-		v.add(codeFormat, "payerCurrency", "must be the amount's: currencies are exchanged for transfers over a Mojaloop scheme only")
-	}
-	return r.PayerCurrency
 }
 
 func validateCustomData(all []CustomDatum, v *violations) {

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -23,16 +22,6 @@ type Confirmation struct {
 	Total       contract.Amount `json:"total"`
 	PayeeAmount contract.Amount `json:"payeeAmount"`
 	Expiration  string          `json:"expiration"` // RFC 3339
-}
-
-const defaultConfirmTime = 5 * time.Minute
-
-// confirmMillis is how long the caller of a request has to confirm it; 0 if it does not ask for that.
-func (r TransferRequest) confirmMillis(caller tenant.Tenant) int64 {
-	if !r.Confirm {
-		return 0
-	}
-	return cmp.Or(time.Duration(caller.Times.Consent), defaultConfirmTime).Milliseconds()
 }
 
 // confirmationOf returns nil unless the payment waits for its caller.

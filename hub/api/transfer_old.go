@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
@@ -43,7 +44,7 @@ func (a *API) findOld(ctx context.Context, caller tenant.Tenant, id string) (Tra
 func (a *API) findOldByKey(ctx context.Context, caller tenant.Tenant, apis []string, callerID string) (Transfer, *Problem) {
 	for _, api := range apis {
 		first := transactionID(caller.ID, api, callerID)
-		id, err := a.boundID(ctx, caller.ID, first)
+		id, err := a.intake().BoundID(ctx, caller.ID, first)
 		if err != nil {
 			return Transfer{}, readProblem(ctx, err, caller.Flow)
 		}
@@ -57,7 +58,7 @@ func (a *API) findOldByKey(ctx context.Context, caller tenant.Tenant, apis []str
 		if use.ID != "" {
 			return a.findAny(ctx, caller, use.ID)
 		}
-		if api == refundKeys { // a recovered refund may have nothing but its transfer
+		if api == intake.RefundKeys { // a recovered refund may have nothing but its transfer
 			return a.findOld(ctx, caller, first)
 		}
 	}
@@ -76,7 +77,7 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 	if p.Inferred != nil {
 		return t, nil
 	}
-	book, err := a.refunds().OfRecorded(ctx, p)
+	book, err := a.intake().Refunds().OfRecorded(ctx, p)
 	if err != nil {
 		return t, err
 	}

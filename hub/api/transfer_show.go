@@ -11,10 +11,9 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
-	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // Transfer is the answer of GET /channel/transfer/{transactionId}.
@@ -83,52 +82,41 @@ func (a *API) find(ctx context.Context, caller tenant.Tenant, apis []string, id 
 	return Transfer{}, notFound()
 }
 
-// seen is a payment as it is now.
+// seen is a payment as it is now, with its response.
 type seen struct {
+	intake.Seen
 	answer Transfer
-	status contract.Status
-	ended  bool
-	since  time.Time // when it was accepted, or changed after its end
-
-	callerID string // what the caller calls it
 }
-
-// failed tells that it has ended without moving money.
-func (s seen) failed() bool { return s.ended && s.status.State == contract.Aborted }
 
 // look reads one payment.
 func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) {
-	view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: tenantID, API: api, Key: id})
+	key := sdk.OnceKey{Tenant: tenantID, API: api, Key: id}
+	s, err := a.intake().Look(ctx, key)
 	if err != nil {
 		return seen{}, err
 	}
-	if intake.IsClaim(view) {
-		return seen{}, sdk.ErrNotFound
+	t := Transfer{TransactionID: s.ID, TransferID: s.ID, ClientRefID: intake.NamesOf(s.View).Reference}
+	t.State, t.Error = channelState(s.Status)
+	if !s.EndedAt.IsZero() {
+		t.CompletedAt = new(s.EndedAt.UTC().Format(time.RFC3339Nano))
 	}
-	if p := journal.WithLegs(view); p != nil {
-		return a.lookWithLegs(ctx, p, view)
+	if p := s.WithLegs; p != nil {
+		t.Confirmation, t.Exchange, t.TransferDetails = confirmationOf(p), conversionOf(p), detailsOf(p)
+		t.Refunds, err = refundStates(ctx, a.intake().Refunds().Of(p, s.View))
+	} else {
+		err = a.describeWithoutLegs(ctx, key, s, &t)
 	}
-	return a.lookWithoutLegs(ctx, tenantID, api, id, view)
+	return seen{s, t}, err
 }
 
-// lookWithLegs reads a payment whose journal says everything about it.
-func (a *API) lookWithLegs(ctx context.Context, p *payment.Payment, view sdk.InstanceView) (s seen, err error) {
-	id, final := p.Terms.TransactionID, p.History.Final != ""
-	s = seen{status: p.Status(), ended: final, since: view.CreatedAt, callerID: p.Terms.CorrelationID}
-	s.answer = Transfer{TransactionID: id, TransferID: id, ClientRefID: callersOwn(view.Variables).Reference}
-	s.answer.State, s.answer.Error = channelState(s.status)
-	s.answer.Confirmation, s.answer.Exchange = confirmationOf(p), conversionOf(p)
-	changedAt := time.UnixMilli(p.History.ChangedAt).UTC()
-	if final {
-		at := changedAt.Format(time.RFC3339Nano)
-		s.answer.CompletedAt = &at
+func refundStates(ctx context.Context, book *refund.Book) ([]RefundState, error) {
+	refunds, err := book.List(ctx)
+	var states []RefundState
+	for _, r := range refunds {
+		state, _ := channelState(r.Status)
+		states = append(states, RefundState{r.TransactionID, payment.Wire(r.Amount), state})
 	}
-	if p.History.Reopened > 0 {
-		s.since = changedAt
-	}
-	s.answer.TransferDetails = detailsOf(p)
-	s.answer.Refunds, err = refundStates(ctx, a.refunds().Of(p, view))
-	return s, err
+	return states, err
 }
 
 // Status is a payment as a callback tells it; sdk.ErrNotFound when there is none. It implements [callback.Payments].
@@ -137,24 +125,11 @@ func (a *API) Status(ctx context.Context, tenantID, api, key string) (callback.S
 	if err != nil {
 		return callback.Status{}, err
 	}
-	return callback.Status{State: s.status.State, Ended: s.ended, Answer: s.answer, Since: s.since}, nil
+	return callback.Status{State: s.Status.State, Ended: s.Ended, Answer: s.answer, Since: s.Since}, nil
 }
 
 func notFound() *Problem {
 	return problem(http.StatusNotFound, codeNoTransfer, "this tenant has no such transfer")
-}
-
-// paymentNames are the variables that name a payment.
-type paymentNames struct {
-	Reference     string `json:"clientRefId"`
-	ID            string `json:"clientCorrelationId"`
-	TransactionID string `json:"transactionId"`
-}
-
-// callersOwn is what the caller calls a payment; empty when the variables cannot be read: PaymentState says so then.
-func callersOwn(variables []byte) paymentNames {
-	names, _ := fastjson.Decode[paymentNames](variables)
-	return names
 }
 
 // channelState puts a state into the four words of Payment Hub EE: what is in doubt shows as RESERVED, with the reason.

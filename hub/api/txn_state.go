@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 )
 
@@ -59,7 +60,7 @@ func (a *API) txnState(r *http.Request) (shown reply) {
 	}
 	if p != nil && p.status == http.StatusNotFound {
 		if kind != "transactionsReq" {
-			apis = append(slices.Clone(apis), refundKeys)
+			apis = append(slices.Clone(apis), intake.RefundKeys)
 		}
 		t, p = waiting.findOldByKey(r.Context(), caller, apis, callerID)
 	}

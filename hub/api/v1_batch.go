@@ -5,12 +5,24 @@ import (
 	"encoding/hex"
 	"strconv"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/payment/public"
 )
+
+// V1 returns what /v1 shares with /channel: the validation of a batch's rows, and one-time passwords.
+func V1(a *API) v1.Intake { return v1Intake{a} }
+
+type v1Intake struct{ api *API }
+
+// SubmitOTP implements [v1.Intake].
+func (i v1Intake) SubmitOTP(r *rest.Request, id, otp string) error {
+	return v1Problem(submitOTP(r.Context(), i.api, r.Tenant.ID, id, otp))
+}
 
 // v1Names are the fields of a row in /v1.
 var v1Names = batchFields{
@@ -22,30 +34,30 @@ var v1Names = batchFields{
 // Batch implements [v1.Intake].
 func (i v1Intake) Batch(r *rest.Request, request v1.BatchRequest) (v1.Started, error) {
 	a := i.api
-	in, err := intakeOf(r, request)
+	e, err := v1.EnvelopeOf(r, request)
 	if err != nil {
 		return v1.Started{}, err
 	}
+	in := posted{caller: e.Tenant, callerID: e.Key, createdBy: e.CreatedBy}
 	if p := acquire(r.Request, a.files); p != nil {
 		return v1.Started{}, v1Problem(p)
 	}
 	defer func() { <-a.files }()
 	order := contract.BatchOrder{
 		ID: batch.ID(in.caller.ID, in.callerID), CorrelationID: in.callerID, Purpose: request.Purpose, CreatedBy: in.createdBy,
-		TakenAt: a.now().UnixMilli(), ExecuteAt: v1.Millis(request.ExecuteAt), Checksum: hex.EncodeToString(hashOf(in.order)),
+		TakenAt: a.now().UnixMilli(), ExecuteAt: v1.Millis(request.ExecuteAt), Checksum: hex.EncodeToString(intake.Hash(e.Content)),
 	}
 	file, rows := batchFile{orders: request.Payments}, newBatchRows(a.tenants, in.caller, "")
-	rows.required = requirements{a.rails}.forRows(r.Context(), in.caller.ID, order)
+	rows.required = rowRequirements(r.Context(), a.intake(), in.caller, order)
 	answer := acceptBatch(a, r.Request, in, order, file, rows)
 	if dependsOnConfiguration(answer.problem) {
 		answer = repeatedBatch{order, file, rows}.or(r.Context(), a.engine, answer)
 	}
-	answer.transactionID = order.ID
-	started, err := startedBy(in, "", answer)
+	started := v1.Started{Accepted: intake.Accepted{Key: sdk.OnceKey{Key: order.ID}, Repeated: answer.header.Get(headerReplayed) != ""}}
 	if len(r.Viewer.Accounts) == 0 { // they may name the tenant's float
 		started.Warnings = rows.warnings
 	}
-	return started, err
+	return started, v1Problem(answer.problem)
 }
 
 // readOrders reads the payments of a batch of /v1. One without a reference gets its number.

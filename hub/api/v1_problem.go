@@ -2,25 +2,16 @@ package api
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"strings"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 )
 
-// v1Fields has the names in /v1 of the fields that routing can reject.
-var v1Fields = map[string]string{
-	"payee": "to", "payee.name": "to.name", "payee.bankCode": "to.bankCode", "payee.partyIdInfo.fspId": "to.institution",
-	"payerDetails.name": "from.name", "payerDetails.bankCode": "from.bankCode", "note": "description",
-}
-
 // v1Hints rewrites the advice in a description.
-var v1Hints = strings.NewReplacer(
-	headerCorrelation, "Idempotency-Key", "payee.fspId or "+headerPayee, "to.institution", "payee.partyIdInfo.fspId", "to.institution",
-)
+var v1Hints = strings.NewReplacer(headerCorrelation, "Idempotency-Key")
 
 var v1Codes = map[int]rest.Code{
 	http.StatusNotFound:              rest.NotFound,
@@ -31,15 +22,13 @@ var v1Codes = map[int]rest.Code{
 	http.StatusNotImplemented:        rest.NotSupported,
 }
 
-// v1Problem translates a problem, which may be nil.
+// v1Problem translates the problem of a batch or a one-time password, which may be nil.
 func v1Problem(p *Problem) error {
 	switch {
 	case p == nil:
 		return nil
-	case p.Code == codeExists && len(p.Errors) == 0 && p.field(0) == headerCorrelation:
+	case errors.Is(p, sdk.ErrKeyReused):
 		return rest.Errorf(rest.KeyReused, "the Idempotency-Key was used before for another request")
-	case p.Code == codeExists && len(p.Errors) == 0:
-		return rest.Errorf(rest.NotRefundable, "%s", p.Description)
 	case p.status == http.StatusBadRequest:
 		return rest.InvalidFields(v1FieldErrors(p))
 	}
@@ -55,7 +44,7 @@ func v1FieldErrors(p *Problem) (all []rest.FieldError) {
 	}
 	for n, v := range violations {
 		field := p.field(n)
-		name := cmp.Or(v1Fields[field], strings.Replace(field, ", ", ".", 1)) // a row's field follows a comma
+		name := strings.Replace(field, ", ", ".", 1) // a row's field follows a comma
 		if predicate, named := strings.CutPrefix(v.Description, field); named {
 			v.Description = name + predicate
 		}
@@ -70,12 +59,4 @@ func (p *Problem) field(n int) string {
 		return "body"
 	}
 	return p.Parameters[n].Value
-}
-
-// finalIfUndeployed makes the lack of a flow or a hook a final error, because repeating the request does not help.
-func finalIfUndeployed(p *Problem) *Problem {
-	if p == nil || status.Code(p.cause) != codes.NotFound {
-		return p
-	}
-	return problem(http.StatusNotImplemented, codeNotThere, p.Description)
 }

@@ -156,7 +156,8 @@ func transferOf(payer tenant.Tenant, in startInput) (intake.Request, error) {
 	}
 	accounts := []contract.RecordedAccount{check.PayerAccount, check.PayeeAccount}
 	accounts = slices.DeleteFunc(accounts, func(a contract.RecordedAccount) bool { return a.Account == "" })
-	return intake.Request{
+	transfer := intake.Request{
+		Counterparty: request.PayeeTenant,
 		Once: sdk.Once{
 			OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow,
 			Variables: starting{Times: payer.Times, Start: variables, LatePolicy: payer.LatePolicy, Accounts: accounts},
@@ -166,5 +167,9 @@ func transferOf(payer tenant.Tenant, in startInput) (intake.Request, error) {
 			Amount: request.Amount, CorrelationID: request.Origin, RefundOf: request.RefundOf, Instruction: in.instruction(),
 		},
 		Legacy: &intake.Legacy{PayerAccount: check.PayerAccount.Account, PayeeAccount: check.PayeeAccount.Account},
-	}, nil
+	}
+	if variables.IsRtpRequest {
+		transfer.RequestID = request.Origin
+	}
+	return transfer, nil
 }

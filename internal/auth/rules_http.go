@@ -49,6 +49,7 @@ var HTTPRules = map[string]Rule{
 	"POST /v1/payments":              byAccount(Pay),
 	"GET /v1/payments":               byAccount(Pay),
 	"GET /v1/payments/{id}":          byAccount(Pay),
+	"POST /v1/payments/check":        byAccount(Pay),
 	"POST /v1/payments/{id}/confirm": byAccount(Pay),
 	"POST /v1/payments/{id}/cancel":  byAccount(Pay),
 	"POST /v1/payments/{id}/refunds": byAccount(Pay),

@@ -98,7 +98,6 @@ func TestARailGetsTheInstruction(t *testing.T) {
 			{`,"name":"Ada Obi"`, "", "payee.bankCode is missing: the rail acme requires it"},
 			{`,"name":" ","bankCode":"058"`, "", "payee.name is missing"},
 			{`,"name":"Ada Obi","bankCode":58`, "", "payee.bankCode must be a string"},
-			{adaAtHerBank, `,"expiresAt":"tomorrow"`, "expiresAt must be a date"},
 			{adaAtHerBank, `,"expiresAt":"1999-01-01T00:00:00Z"`, "expiresAt has passed"},
 		} {
 			if a := h.Post(h.nextID(), bankBody(c.payee, c.more)); a.Status != http.StatusBadRequest || !strings.Contains(a.Body, c.problem) {

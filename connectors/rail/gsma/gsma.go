@@ -85,6 +85,12 @@ func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
 	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true, Statement: r.statement, Issuer: r.issuer}, nil
 }
 
+// Rules implements rail.RuleDeclarer. It lists the types for which the client sends a key that the GSMA API defines.
+func (r *Rail) Rules(context.Context) (rail.Rules, error) {
+	wallets := rail.Rule{Parties: []rail.PartyForm{{Type: "MSISDN"}, {Type: "ACCOUNT_ID"}, {Type: "EMAIL"}, {Type: "IBAN"}}}
+	return rail.Rules{rail.Payout: wallets, rail.Collect: wallets}, nil
+}
+
 func correlationID(op rail.Operation) string {
 	return uuid.NewSHA1(uuid.Nil, []byte(op.Reference)).String()
 }

@@ -88,6 +88,12 @@ func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	}, err
 }
 
+// Rules implements rail.RuleDeclarer.
+func (r *Rail) Rules(ctx context.Context) (rail.Rules, error) {
+	can, err := r.capabilities.Get(ctx, r.readCapabilities)
+	return can.Rules, err
+}
+
 func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
 	var can capabilities
 	if failed := r.call(ctx, "GET /capabilities", wire.Request{Method: http.MethodGet, URL: "/capabilities"}, &can); failed != nil {

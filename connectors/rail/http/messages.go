@@ -26,6 +26,7 @@ type capabilities struct {
 	BankCodes   string      `json:"bankCodes"`
 
 	Requires map[rail.Kind][]rail.Field `json:"requires"`
+	Rules    rail.Rules                 `json:"rules"`
 }
 
 // order is the contract's Operation.

@@ -265,6 +265,33 @@ components:
             The fields that the provider needs, by the kind of operation: name, bankCode, description, purpose or attributes.KEY.
             payhub rejects a request or a batch that lacks one. A refund needs those of a payout, unless there is the key refund.
           additionalProperties: {type: array, items: {type: string}}
+        rules:
+          type: object
+          description: >-
+            The parties and amounts that the provider accepts, by the kind of operation. payhub applies them when a caller checks a
+            payment. It still sends an operation that breaks one. An absent or empty list allows everything.
+          additionalProperties:
+            type: object
+            properties:
+              parties:
+                type: array
+                items:
+                  type: object
+                  required: [partyIdType]
+                  properties:
+                    partyIdType: {type: string}
+                    pattern: {type: string, description: A regular expression in RE2 syntax that must match the whole identifier.}
+                    hint: {type: string, description: 'Describes the pattern to callers, and continues "must be".'}
+              amounts:
+                type: array
+                items:
+                  type: object
+                  required: [currency]
+                  properties:
+                    currency: {type: string}
+                    unit: {type: string, description: "The smallest unit that the provider moves, such as 1 or 0.05."}
+                    min: {type: string}
+                    max: {type: string}
         issuer:
           type: string
           description: >-

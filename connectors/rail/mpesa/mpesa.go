@@ -141,6 +141,20 @@ func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
 	return can, nil
 }
 
+// Rules implements rail.RuleDeclarer. The bounds of a payout are Safaricom's published ones.
+func (r *Rail) Rules(context.Context) (rail.Rules, error) {
+	return rail.Rules{
+		rail.Payout: {
+			Parties: []rail.PartyForm{{Type: "MSISDN", Pattern: `\+?254[0-9]{9}`, Hint: "a phone number of 12 digits that begins with 254"}},
+			Amounts: []rail.AmountRange{{Currency: "KES", Unit: "1", Min: "10", Max: "250000"}},
+		},
+		rail.Collect: {
+			Parties: []rail.PartyForm{{Type: "MSISDN", Pattern: `\+?[1-9][0-9]{9,14}`, Hint: "a phone number with a country code"}},
+			Amounts: []rail.AmountRange{{Currency: "KES", Unit: "1"}},
+		},
+	}, nil
+}
+
 // Send implements rail.Rail.
 func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	ctx = limit.Patient(ctx)

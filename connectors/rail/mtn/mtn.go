@@ -87,6 +87,12 @@ func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
 	return can, nil
 }
 
+// Rules implements rail.RuleDeclarer. Currencies and bounds differ between MTN's countries, so none are declared.
+func (r *Rail) Rules(context.Context) (rail.Rules, error) {
+	phones := rail.Rule{Parties: []rail.PartyForm{{Type: "MSISDN", Pattern: phoneNumber.String(), Hint: "a phone number"}}}
+	return rail.Rules{rail.Payout: phones, rail.Collect: phones}, nil
+}
+
 // referenceID derives the idempotency key of an operation. MTN asks for a UUID of version 4, so it has those bits.
 func referenceID(reference string) string {
 	id := uuid.NewSHA1(uuid.Nil, []byte(reference))

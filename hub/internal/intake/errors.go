@@ -6,13 +6,14 @@ import (
 )
 
 // Besides the errors of this file, a method of [Service] returns sdk.ErrKeyReused if the key belongs to another request, and a
-// *hooks.BindingError if a flow or a hook is not deployed. After any other error the outcome is unknown, and the caller repeats its request.
+// *hooks.BindingError if a flow or a hook is not deployed. After any other error the outcome may be unknown, so the request is repeated.
 
 // Field names a part of an order. An entrance has its own name for each constant, and shows any other value as it is.
 type Field string
 
 // The fields of an order.
 const (
+	FieldPayer            Field = "payer"
 	FieldPayerType        Field = "payer.type"
 	FieldPayerID          Field = "payer.id"
 	FieldPayerSubID       Field = "payer.subId"
@@ -78,7 +79,7 @@ func (v Violation) Problem(name func(Field) string) string {
 // Violations collects all validation errors of an order, so that its caller can correct them at once.
 type Violations []Violation
 
-// Add adds a violation. The text never quotes a caller's value.
+// Add adds a violation. An argument of type [Field] gets the entrance's name.
 func (v *Violations) Add(fault Fault, field Field, format string, args ...any) {
 	*v = append(*v, Violation{Field: field, Fault: fault, format: format, args: args})
 }
@@ -104,6 +105,14 @@ func (e *InvalidError) Error() string {
 	return string(first.Field) + " " + first.Problem(func(f Field) string { return string(f) })
 }
 
+// ForbiddenError means that the caller is limited to other accounts.
+type ForbiddenError struct{ Field Field }
+
+// Error implements error.
+func (e *ForbiddenError) Error() string {
+	return string(e.Field) + " is not one of the caller's accounts"
+}
+
 // ConflictError means that an order contradicts an earlier payment.
 type ConflictError struct {
 	Field  Field
@@ -120,10 +129,11 @@ func (e *ConflictError) Error() string { return e.Reason }
 // Unwrap returns the cause.
 func (e *ConflictError) Unwrap() error { return e.Cause }
 
-// UnsupportedError means that the tenant's configuration or the engine cannot serve an order. Field may be empty.
+// UnsupportedError means that the tenant's configuration or the engine cannot serve an order.
 type UnsupportedError struct {
-	Field  Field
 	Reason string
+	// Field is the cause, and Instead could have named a rail for the order. Each may be empty.
+	Field, Instead Field
 }
 
 // Error implements error.

@@ -10,7 +10,8 @@ import (
 // an account system derives from the payment's id.
 func (s *Service) startOnZeebe(ctx context.Context, once sdk.Once) (Accepted, error) {
 	if len(once.Companions) > 0 {
-		const why = "the engine behind this hub is a plain Zeebe, which cannot look up payments, so callbacks are not available; nothing was started"
+		const why = "the engine behind this hub is a plain Zeebe, which cannot look up payments, " +
+			"so callbacks are not available; nothing was started"
 		return Accepted{}, &UnsupportedError{Field: FieldCallback, Reason: why}
 	}
 	if _, err := s.Engine.Create(ctx, once.ProcessID, once.Variables); err != nil {

@@ -13,7 +13,7 @@ func payeeDFSP(s *Starter, r Request) string {
 	if t.PayeeRail != tenant.SchemeMojaloop || len(t.Legs) > 0 {
 		return t.Payee.FSP
 	}
-	named := compatOf(r.Once.Variables).DestinationFSP
+	named := r.Counterparty
 	owner, _ := s.tenants.Get(t.Owner())
 	_, isTenant := s.tenants.Get(named)
 	onlyTheDefault := isTenant && named == owner.DefaultPayee && !r.NamesDFSP

@@ -23,7 +23,7 @@ func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 		return err
 	}
 	payee := r.Terms.Payee
-	payee.FSP = cmp.Or(payee.FSP, r.Terms.PayeeTenant, compatOf(r.Once.Variables).DestinationFSP)
+	payee.FSP = cmp.Or(payee.FSP, r.Terms.PayeeTenant, r.Counterparty)
 	if own, err := s.OwnCustomer(ctx, owner.ID, payee, r.Terms.Amount.Currency); !own {
 		return err
 	}

@@ -14,8 +14,11 @@ type Request struct {
 	// Once has the idempotency key, the flow, the caller's variables and the companions. Its journal is made from Terms.
 	Once  sdk.Once
 	Terms payment.Terms
-	// Counterparty is the other institution, if there is one.
+	// Counterparty is the other institution or rail as routing has found it, and may be empty.
 	Counterparty string
+	// Details go to a Mojaloop scheme, and so does RequestID, the id of the request to pay that the payment follows from.
+	Details   Details
+	RequestID string
 	// Single is true if a caller of the payment API waits for the response, and can repeat the request. Other payments wait for their place.
 	Single bool
 	// NamesDFSP is true if the caller has named the payee's institution, so that it is not just the tenant's default.
@@ -62,9 +65,4 @@ func StartOn(ctx context.Context, engine Creator, r Request) (created bool, err 
 	}
 	_, created, err = engine.CreateOnce(ctx, r.Unprepared())
 	return created, err
-}
-
-// Probe returns a start that only compares a hash with that of a known key. It can create nothing, because no process id has a space.
-func Probe(key sdk.OnceKey, hash []byte) sdk.Once {
-	return sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: "repeat probe"}
 }

@@ -78,43 +78,13 @@ func (s *Starter) WithholdsPromise(ctx context.Context, tenantID string, net boo
 	return !owner.Checks.Strict || flow != contract.PaymentCollection // a changed copy may have the default flow's id
 }
 
-// details are the parts of a caller's request that a quote passes on to the payee's institution.
-type details struct {
-	AmountType      json.RawMessage `json:"amountType,omitempty"`
-	TransactionType json.RawMessage `json:"transactionType,omitempty"`
-	Note            json.RawMessage `json:"note,omitempty"`
-	GeoCode         json.RawMessage `json:"geoCode,omitempty"`
-	ExtensionList   json.RawMessage `json:"extensionList,omitempty"`
-	Payer           merchant        `json:"payer,omitzero"`
-	Payee           merchant        `json:"payee,omitzero"`
-}
-
-type merchant struct {
-	Code string `json:"merchantClassificationCode,omitempty"`
-}
-
-// withDetails adds the details to the terms of a payout that may go over a Mojaloop scheme.
-func withDetails(terms payment.Terms, variables any) payment.Terms {
-	if terms.PayeeRail != tenant.SchemeMojaloop && !slices.Contains(terms.Route, tenant.SchemeMojaloop) {
-		return terms
+// withDetails returns the terms, with the details if the payment may go over a Mojaloop scheme.
+func withDetails(r Request) payment.Terms {
+	if r.Terms.PayeeRail == tenant.SchemeMojaloop || slices.Contains(r.Terms.Route, tenant.SchemeMojaloop) {
+		r.Terms.Details, _ = json.Marshal(struct { // it has only strings
+			Details
+			RequestID string `json:"transactionRequestId,omitempty"`
+		}{r.Details, r.RequestID})
 	}
-	given := compatOf(variables)
-	var all struct {
-		details
-		TransactionRequestID string `json:"transactionRequestId,omitempty"`
-	}
-	// The callers have validated these. A refund or a request to pay has no request of a caller.
-	_ = json.Unmarshal([]byte(given.ChannelRequest), &all.details)
-	if given.IsRtpRequest {
-		all.TransactionRequestID = given.ClientCorrelationID
-	}
-	terms.Details, _ = json.Marshal(all)
-	return terms
-}
-
-// compatOf reads the variables of a caller's request. Those that a payment lacks stay empty.
-func compatOf(variables any) (given contract.Compat) {
-	text, _ := json.Marshal(variables)
-	_ = json.Unmarshal(text, &given)
-	return given
+	return r.Terms
 }

@@ -143,7 +143,7 @@ func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
 	if s.CallbackToken != nil && onRail(r.Terms) {
 		r.Terms.CallbackToken = s.CallbackToken(r.Terms.Owner(), r.Terms.TransactionID)
 	}
-	once, calls, err := Prepare(s.tenants, r.Once, withDetails(r.Terms, r.Once.Variables))
+	once, calls, err := Prepare(s.tenants, r.Once, withDetails(r))
 	if err != nil {
 		return sdk.Once{}, err
 	}
@@ -170,7 +170,7 @@ func (s *Starter) repeat(ctx context.Context, once sdk.Once, obstacle error) (sd
 	if err := s.UnlessRepeated(ctx, once.OnceKey, obstacle); err != nil {
 		return sdk.Instance{}, false, err
 	}
-	return s.Client.CreateOnce(ctx, Probe(once.OnceKey, once.BodyHash))
+	return s.Client.CreateOnce(ctx, probe(once.OnceKey, once.BodyHash))
 }
 
 // Prepare turns a start into that of a payment with legs. It completes the terms by the tenants' rules, and adds the hooks that they

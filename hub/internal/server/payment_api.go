@@ -62,7 +62,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
 	routes.Start()
 	orders := &v1.API{
-		Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
+		Orders: h.intake, Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, archiveOf(h, store), time.Now), Now: time.Now, Draining: l.draining,
 	}
 	routes.Add(orders.Routes()...)
@@ -81,7 +81,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if err := startEvents(h, routes, orders, store, network); err != nil {
 		return nil, err
 	}
-	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, api.RowStarter{API: payments})})
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake)})
 	return payments, nil
 }
 

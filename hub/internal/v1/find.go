@@ -84,7 +84,7 @@ func (f finder) byKey(ctx context.Context, key sdk.OnceKey) (found, error) {
 	if err != nil {
 		return found{}, err
 	}
-	if intake.IsClaim(view) {
+	if intake.IsPlaceholder(view) {
 		return found{}, sdk.ErrNotFound
 	}
 	return f.read(ctx, key, view)
@@ -108,9 +108,9 @@ func (f finder) read(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView
 func (f finder) readRequest(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView) (found, error) {
 	request := journal.ReadRequest(view)
 	if owner, _ := f.Tenants.Get(key.Tenant); key.API == journal.APIRequest && owner.Scheme != tenant.SchemeLocal {
-		status, err := f.Intake.RequestStatus(ctx, key)
+		seen, err := f.Orders.Look(ctx, key)
 		request.Terms.PayerRail = owner.Scheme
-		return found{request.WithStatus(status), key, view}, err
+		return found{request.WithStatus(seen.Status), key, view}, err
 	}
 	// The transfer may have started without the request's knowing, for example just before an operator cancelled the request.
 	payer := request.Terms.Tenant

@@ -1,11 +1,23 @@
 package v1
 
 import (
+	"cmp"
+	"encoding/json"
+	"errors"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -31,11 +43,6 @@ type BatchRequest struct {
 	ExecuteAt time.Time      `json:"executeAt"`
 }
 
-// Pulls reports whether the money comes from outside a tenant, which makes the order a collection or a request to pay.
-func (o PaymentRequest) Pulls(tenant string) bool {
-	return o.From.Institution != "" && o.From.Institution != tenant
-}
-
 // Instruction returns the instruction of the order.
 func (o PaymentRequest) Instruction() payment.Instruction {
 	profile := func(p public.Party) payment.Profile {
@@ -55,30 +62,98 @@ func Millis(t time.Time) int64 {
 	return max(1, t.UnixMilli())
 }
 
-// validate checks what the schema cannot say, and that the caller may use the account.
-func (o PaymentRequest) validate(r *rest.Request, now time.Time) error {
-	own, field := o.From, "from"
-	if o.Pulls(r.Tenant.ID) {
-		own, field = o.To, "to"
+// EnvelopeOf returns the envelope of a request with its decoded body.
+func EnvelopeOf(r *rest.Request, body any) (intake.Envelope, error) {
+	key, err := r.IdempotencyKey()
+	if err != nil {
+		return intake.Envelope{}, err
 	}
-	switch {
-	case own.Institution != "" && own.Institution != r.Tenant.ID:
-		return rest.Invalid("to.institution", "or from.institution must be the caller's tenant, %s", r.Tenant.ID)
-	case o.Confirm && !o.ExecuteAt.IsZero():
-		return rest.Invalid("confirm", "cannot go with executeAt, because a scheduled payment is quoted when it is due")
-	case !o.ExpiresAt.IsZero() && !o.ExpiresAt.After(o.ExecuteAt):
-		return rest.Invalid("expiresAt", "must be after executeAt")
-	case o.ExecuteAt.After(now.Add(batch.MaxDelay)):
-		return rest.Invalid("executeAt", "must be at most %d days ahead", batch.MaxDelay/(24*time.Hour))
-	case o.ExpiresAt.UTC().Year() > 9999:
-		return rest.Invalid("expiresAt", "must be before the year 10000")
+	if r.Header.Get(headerCallback) != "" {
+		return intake.Envelope{}, rest.Invalid(headerCallback, "belongs to /channel: register a webhook instead")
 	}
-	return checkAccount(r, field, own)
+	e := intake.Envelope{Tenant: r.Tenant, Accounts: r.Viewer.Accounts, Key: key, CreatedBy: auth.Origin(r.Context())}
+	e.Trace, _ = trace.Parse(r.Header.Get(trace.Parent), r.Header.Get(trace.State))
+	e.Content, err = json.Marshal(body)
+	return e, err
+}
+
+const headerCallback = "X-CallbackURL"
+
+// order returns the order of a request. Money from outside the tenant makes it a collection or a request to pay.
+func (p PaymentRequest) order(e intake.Envelope) intake.Order {
+	o := intake.Order{
+		Envelope: e, Kind: payment.KindTransfer, API: journal.APITransfer, SharedKey: true,
+		Payer: p.From.Identifier(), Payee: p.To.Identifier(), Amount: contract.Amount{Value: p.Amount, Currency: p.Currency},
+		Confirm: p.Confirm, Instruction: p.Instruction(),
+	}
+	o.Details = intake.DetailsOf(o.Instruction)
+	switch from := p.From.Institution; {
+	case e.Tenant.HasRail(from):
+		o.Kind, o.Via = payment.KindCollection, from
+	case from != "" && from != e.Tenant.ID:
+		o.Kind, o.API = payment.KindRequest, journal.APIRequest
+	}
+	if p.ExpiresAt.UTC().Year() > 9999 {
+		o.Rejection = rest.Invalid("expiresAt", "must be before the year 10000")
+	}
+	return o
 }
 
 func checkAccount(r *rest.Request, field string, party public.Party) error {
 	if !r.Viewer.Covers(party.Identifier()) {
-		return rest.Errorf(rest.Forbidden, "%s is not one of the accounts that this key is limited to", field)
+		return forbiddenAccount(field)
 	}
 	return nil
+}
+
+func forbiddenAccount(field string) error {
+	return rest.Errorf(rest.Forbidden, "%s is not one of the accounts that this key is limited to", field)
+}
+
+// fieldNames are the names in /v1 of the fields of an order.
+var fieldNames = map[intake.Field]string{
+	intake.FieldPayer: "from", intake.FieldPayerType: "from.type", intake.FieldPayerID: "from.id", intake.FieldPayerSubID: "from.subId",
+	intake.FieldPayerInstitution: "from.institution", intake.FieldPayerName: "from.name", intake.FieldPayerBankCode: "from.bankCode",
+	intake.FieldPayee: "to", intake.FieldPayeeType: "to.type", intake.FieldPayeeID: "to.id", intake.FieldPayeeSubID: "to.subId",
+	intake.FieldPayeeInstitution: "to.institution", intake.FieldPayeeName: "to.name", intake.FieldPayeeBankCode: "to.bankCode",
+	intake.FieldVia: "from.institution",
+}
+
+func fieldName(f intake.Field) string { return cmp.Or(fieldNames[f], string(f)) }
+
+// problemOf translates an error of package intake. It returns any other as it is, which makes it a 503.
+func problemOf(err error) error {
+	if invalid, ok := errors.AsType[*intake.InvalidError](err); ok {
+		var all []rest.FieldError
+		for _, v := range invalid.Violations {
+			all = append(all, rest.FieldError{Field: fieldName(v.Field), Detail: fieldName(v.Field) + " " + v.Problem(fieldName)})
+		}
+		return rest.InvalidFields(all)
+	}
+	if forbidden, ok := errors.AsType[*intake.ForbiddenError](err); ok {
+		return forbiddenAccount(fieldName(forbidden.Field))
+	}
+	const again = "; repeat the same request with the same Idempotency-Key"
+	var p *rest.Problem
+	switch {
+	case errors.As(err, new(*intake.ConflictError)):
+		p = rest.Errorf(rest.NotRefundable, "%v", err)
+	case errors.Is(err, sdk.ErrKeyReused):
+		p = rest.Errorf(rest.KeyReused, "the Idempotency-Key was used before for another request")
+	case errors.Is(err, sdk.ErrNotFound):
+		p = rest.Errorf(rest.NotFound, "this tenant has no such payment")
+	case errors.As(err, new(*intake.UnsupportedError)), errors.Is(err, sdk.ErrNotSupported):
+		p = rest.Errorf(rest.NotSupported, "%v", err)
+	case errors.As(err, new(*hooks.BindingError)):
+		p = rest.Errorf(rest.NotSupported, "%v; nothing was started (correct that, then repeat the request)", err)
+	case errors.As(err, new(*intake.UnavailableError)):
+		p = rest.Errorf(rest.Unavailable, "%v; nothing was started"+again, err)
+		p.RetryAfter = 5 * time.Second
+	case status.Code(err) == codes.ResourceExhausted:
+		p = rest.Errorf(rest.TooManyRequests, "backpressure: the engine or a tenant's systems are overloaded, or a disk is full"+again)
+	default:
+		return err
+	}
+	p.Cause = err
+	return p
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
@@ -50,8 +51,8 @@ func (h parties) get(r *rest.Request) (rest.Response, error) {
 	query := r.URL.Query()
 	party := public.Party{Type: r.PathValue("type"), ID: r.PathValue("id")}
 	party.Institution, party.BankCode = query.Get("institution"), query.Get("bankCode")
-	if err := h.Intake.CheckParty(party); err != nil {
-		return rest.Response{}, err
+	if err := intake.CheckIdentifier("type", party.Type, "id", party.ID).Err(); err != nil {
+		return rest.Response{}, problemOf(err)
 	}
 	if query.Has("currency") {
 		if err := rest.Check("currency", "Currency", query.Get("currency")); err != nil {

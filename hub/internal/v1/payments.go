@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/await"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/payment"
@@ -18,18 +19,35 @@ type payments struct {
 }
 
 func (h payments) create(r *rest.Request) (rest.Response, error) {
-	var order PaymentRequest
-	if err := r.Decode("PaymentRequest", &order); err != nil {
+	var body PaymentRequest
+	if err := r.Decode("PaymentRequest", &body); err != nil {
 		return rest.Response{}, err
 	}
-	if err := order.validate(r, h.Now()); err != nil {
-		return rest.Response{}, err
-	}
-	started, err := h.Intake.Pay(r, order)
+	envelope, err := EnvelopeOf(r, body)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return h.created(r, started)
+	accepted, err := h.Orders.Submit(r.Context(), body.order(envelope))
+	if err != nil {
+		return rest.Response{}, problemOf(err)
+	}
+	return h.created(r, accepted)
+}
+
+// checked is the response of POST /v1/payments/check.
+type checked struct {
+	Kind        payment.InstructionKind `json:"kind"`
+	Rail        string                  `json:"rail,omitempty"`
+	Institution string                  `json:"institution,omitempty"`
+}
+
+func (h payments) check(r *rest.Request) (rest.Response, error) {
+	var body PaymentRequest
+	if err := r.Decode("PaymentRequest", &body); err != nil {
+		return rest.Response{}, err
+	}
+	plan, err := h.Orders.Check(r.Context(), body.order(intake.Envelope{Tenant: r.Tenant, Accounts: r.Viewer.Accounts}))
+	return rest.OK(checked(plan)), problemOf(err)
 }
 
 func (h payments) get(r *rest.Request) (rest.Response, error) {
@@ -45,25 +63,28 @@ func (h payments) refund(r *rest.Request) (rest.Response, error) {
 	if err := r.Decode("RefundRequest", &order); err != nil {
 		return rest.Response{}, err
 	}
-	if _, err := r.IdempotencyKey(); err != nil { // a malformed request is reported before the state of the payment
+	envelope, err := EnvelopeOf(r, order)
+	if err != nil { // a malformed request is reported before the state of the payment
 		return rest.Response{}, err
 	}
 	original, err := h.find.named(r)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if err := checkRefundable(r.Viewer, original.Payment, order); err != nil {
-		return rest.Response{}, err
+	envelope.Rejection = checkRefundable(r.Viewer, original.Payment, order)
+	labels := payment.Labels{Reference: order.Reference, Metadata: order.Metadata}
+	o := intake.RefundOrder{
+		Envelope: envelope, SharedKey: true, Of: original.Terms.TransactionID, Original: original.Payment, ReturnFees: order.ReturnFees,
+		Reason: order.Description, Instruction: payment.Instruction{Description: order.Description, Labels: labels},
 	}
-	if refunder, _ := h.Tenants.Get(r.Viewer.Tenant); order.ReturnFees && len(r.Viewer.Accounts) > 0 && !refunder.Fees.RefundableByLimitedKeys {
-		return rest.Response{}, rest.Errorf(rest.NotRefundable, "returnFees debits the fee accounts, which this key cannot use "+
-			"unless the tenant sets fees.refundableByLimitedKeys")
+	if order.Amount != "" {
+		o.Amount = &contract.Amount{Value: order.Amount, Currency: original.Terms.Amount.Currency}
 	}
-	started, err := h.Intake.Refund(r, original.Payment, order)
+	accepted, err := h.Orders.SubmitRefund(r.Context(), o)
 	if err != nil {
-		return rest.Response{}, err
+		return rest.Response{}, problemOf(err)
 	}
-	return h.created(r, started)
+	return h.created(r, accepted)
 }
 
 // checkRefundable checks what does not depend on the payment's other refunds.
@@ -86,13 +107,13 @@ func checkRefundable(viewer public.Viewer, p *payment.Payment, order RefundReque
 	return nil
 }
 
-func (h payments) created(r *rest.Request, started Started) (rest.Response, error) {
-	p, err := h.find.byKey(r.Context(), started.Key)
+func (h payments) created(r *rest.Request, accepted intake.Accepted) (rest.Response, error) {
+	p, err := h.find.byKey(r.Context(), accepted.Key)
 	if err != nil {
 		return rest.Response{}, err
 	}
 	shown, err := h.show(r, p)
-	return started.response("/v1/payments/", shown.Body), err
+	return Started{Accepted: accepted}.response("/v1/payments/", shown.Body), err
 }
 
 // show responds with the payment object, after the wait that the caller prefers.

@@ -1,6 +1,6 @@
 // Package v1 serves the payments, parties and batches of /v1.
 //
-// It starts nothing by itself. An [Intake] routes and starts each order with the code that also serves /channel. One payment is read
+// It gives each order to package intake, which routes and starts it. One payment is read
 // from the engine, so it is current, and lists come from the operations store.
 package v1
 
@@ -11,39 +11,32 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/public"
 )
 
-// Intake starts orders, each once for its idempotency key. An error that concerns the caller is a *rest.Problem.
+// Intake is what package api does for /v1. An error that concerns the caller is a *rest.Problem.
 type Intake interface {
-	Pay(r *rest.Request, order PaymentRequest) (Started, error)
-	Refund(r *rest.Request, original *payment.Payment, order RefundRequest) (Started, error)
+	// Batch validates the rows of a batch and stores it, once for its idempotency key.
 	Batch(r *rest.Request, order BatchRequest) (Started, error)
-	// CheckParty validates an identifier.
-	CheckParty(public.Party) error
 	// SubmitOTP passes the payer's one-time password on to the rail of a collection.
 	SubmitOTP(r *rest.Request, id, otp string) error
-	// RequestStatus returns the status of a request to pay that went over a scheme.
-	RequestStatus(ctx context.Context, key sdk.OnceKey) (contract.Status, error)
 }
 
 // Started names what an order has started.
 type Started struct {
-	Key      sdk.OnceKey
-	Replayed bool
+	intake.Accepted
 	Warnings []string
 }
 
 // API serves the routes. Store and BatchTotals are nil on a hub without an operations store.
 type API struct {
+	Orders      *intake.Service
 	Intake      Intake
 	Engine      *sdk.Client
 	Tenants     *tenant.Directory
@@ -63,6 +56,7 @@ func (a *API) Routes() []rest.Route {
 	payments, batches, parties := payments{a, finder{a}}, batches{a}, parties{a, &sync.Map{}}
 	return []rest.Route{
 		{Pattern: "POST /v1/payments", Handle: payments.create},
+		{Pattern: "POST /v1/payments/check", Handle: payments.check},
 		{Pattern: "GET /v1/payments", Handle: payments.list, Query: []string{"state", "reference", "batch", "original", "after", "limit"}},
 		{Pattern: "GET /v1/payments/{id}", Handle: payments.get},
 		{Pattern: "POST /v1/payments/{id}/confirm", Handle: payments.confirm},
@@ -77,7 +71,7 @@ func (a *API) Routes() []rest.Route {
 
 func (s Started) response(collection string, body any) rest.Response {
 	header := http.Header{"Location": {collection + s.Key.Key}}
-	if s.Replayed {
+	if s.Repeated {
 		header.Set("Idempotent-Replayed", "true")
 	}
 	return rest.Response{Status: http.StatusCreated, Header: header, Body: body}

@@ -16,9 +16,13 @@ var globalPartyTypes = []string{"MSISDN", "EMAIL", "IBAN"}
 // DropsBankCode reports whether a rail would ignore a bank code that the party's identifier needs, and so might reach a stranger with
 // the same number. A rail that declares no required fields may be older than bank codes, and still gets the payments that it always got.
 func DropsBankCode(can rail.Capabilities, kind rail.Kind, party contract.Party, stated payment.Profile) bool {
-	needed := stated.BankCode != "" && !slices.Contains(globalPartyTypes, party.Type)
 	asAlways := stated.BankCodeOptional && can.Requires == nil
-	return needed && !asAlways && !can.ReadsBankCodes(kind)
+	return NeedsBankCode(party, stated) && !asAlways && !can.ReadsBankCodes(kind)
+}
+
+// NeedsBankCode reports whether a party has a bank code without which its identifier may be a stranger's.
+func NeedsBankCode(party contract.Party, stated payment.Profile) bool {
+	return stated.BankCode != "" && !slices.Contains(globalPartyTypes, party.Type)
 }
 
 var (

@@ -54,6 +54,33 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/PaymentList'}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/payments/check:
+    post:
+      operationId: checkPayment
+      tags: [payments]
+      summary: Check a payment without creating it
+      description: |
+        Validates and routes the request, and applies the rules that its first rail declares. It looks up no party and no balance.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PaymentRequest'}
+      responses:
+        '200':
+          description: The way that the payment would take now.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [kind]
+                properties:
+                  kind: {type: string, enum: [transfer, payout, collection, request]}
+                  rail: {type: string, description: The first rail that the payment would try.}
+                  institution: {type: string, description: "The other party's institution, if the payment takes no rail."}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/payments/{id}:
     get:
       operationId: getPayment

@@ -13,29 +13,24 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // posted is what every POST that starts something brings, whatever it starts.
 type posted struct {
 	caller      tenant.Tenant
 	callerID    string // the caller's own id: the idempotency key
-	id          string // of what it starts; a refund finds its own
-	reusedKey   bool   // the key named an earlier payment, which has expired
 	body        []byte // canonical
-	order       []byte // of a request to /v1, whose body is a translation
 	callback    string // where to call back; may be empty
 	batch       string
 	institution string
 	program     string
 	createdBy   string
-	instruction payment.Instruction
-	refunded    *payment.Payment // set by /v1, which rejects an impossible refund at once
-	trace       trace.Context    // of the caller; none when it named none, or one that cannot be read
-	mistakes    violations       // in headers; those of the body are added
+	trace       trace.Context // of the caller; none when it named none, or one that cannot be read
+	mistakes    violations    // in headers; those of the body are added
 }
 
 // take reads what every POST has and checks its signature. A problem is one that keeps the rest from being looked at.
@@ -59,8 +54,38 @@ func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in pos
 		return in, p
 	}
 	in.body = quoteAmount(in.body, "amount", "amount")
-	p = a.identify(r.Context(), &in, api)
-	return in, p
+	return in, nil
+}
+
+// envelope must be called after the last mistake is noted.
+func (in posted) envelope() intake.Envelope {
+	e := intake.Envelope{
+		Tenant: in.caller, CreatedBy: in.createdBy, Key: in.callerID, Content: in.body, CallbackURL: in.callback,
+		Batch: in.batch, Registrar: in.institution, Program: in.program, Trace: in.trace,
+	}
+	if p := in.mistakes.problem(); p != nil {
+		e.Rejection = p
+	}
+	return e
+}
+
+// submit gives an order to intake, even one with mistakes: it may repeat a request that an earlier release or setting has accepted.
+func (a *API) submit(r *http.Request, in posted, o intake.Order, names map[intake.Field]string) reply {
+	o.Envelope = in.envelope()
+	accepted, err := a.intake().Submit(r.Context(), o)
+	return outcome{names, in.caller.ConflictStatus}.reply(r.Context(), accepted, err)
+}
+
+// startFlow starts a tenant's flow that moves no money. more are the values besides the body that change what it does.
+func (a *API) startFlow(r *http.Request, in posted, api, purpose string, variables any, more ...string) reply {
+	var accepted intake.Accepted
+	flow, err := intake.FlowFor(in.caller, purpose)
+	if err == nil {
+		key := sdk.OnceKey{Tenant: in.caller.ID, API: api, Key: transactionID(in.caller.ID, api, in.callerID)}
+		once := sdk.Once{OnceKey: key, BodyHash: in.envelope().Hash(in.caller.ID, more...), ProcessID: flow, Variables: variables}
+		accepted, err = a.intake().StartFlow(r.Context(), once)
+	}
+	return outcome{channelNames, in.caller.ConflictStatus}.reply(r.Context(), accepted, err)
 }
 
 // overloaded refuses a request that could not begin now whatever its body says: in a flood, parsing bodies is most of what refusals cost.

@@ -1,0 +1,38 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// The namespaces of idempotency keys, one per API. They never change.
+const (
+	apiTransfer         = journal.APITransfer
+	apiRequest          = journal.APIRequest
+	apiRefund           = journal.APIRefund
+	apiCollection       = journal.APICollection
+	apiGSMATransfer     = journal.APIGSMATransfer
+	apiGSMADeposit      = journal.APIGSMADeposit
+	apiGSMATransaction  = journal.APIGSMATransaction
+	apiRegistration     = "partyRegistration"
+	apiBulkRegistration = "partyRegistration.bulk"
+	apiRemoval          = "partyRegistration.removal"
+	apiHolder           = "partyRegistration.holder"
+	apiValidation       = "accountValidation"
+)
+
+// TransferAPIs are the namespaces of idempotency keys of payments, those that move money.
+func TransferAPIs() []string { return slices.Clone(transferAPIs) }
+
+var transferAPIs = []string{apiTransfer, apiGSMATransfer, apiGSMADeposit, apiGSMATransaction, apiCollection}
+
+// Archive lets callers read and refund the payments that have left the engine, and gives a key that is used again after that a new id.
+// The default is none.
+func Archive(old *archive.Archive) Option { return func(a *API) { a.archive = old } }
+
+// transactionID returns the first id of a caller's key.
+func transactionID(tenantID, api, callerID string) string {
+	return journal.TransactionID(tenantID, api, callerID)
+}
