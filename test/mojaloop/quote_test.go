@@ -196,3 +196,29 @@ func TestThePayerSeesWhatThePayeeGets(t *testing.T) {
 		}
 	})
 }
+
+func TestARequestToPayCarriesItsDetails(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := newPlayed(t, "", "")
+		body := `{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"` + dev.Payer + `"}},` +
+			`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"` + dev.Payee + `"},` +
+			`"name":"Corner Shop","merchantClassificationCode":"5411"},"amount":{"amount":"5","currency":"USD"},"note":"invoice 4711",` +
+			`"transactionType":{"scenario":"PAYMENT","subScenario":"GROCERIES","initiator":"PAYER","initiatorType":"BUSINESS"},` +
+			`"geoCode":{"latitude":"1.5","longitude":"36.8"},"extensionList":{"extension":[{"key":"till","value":"7"}]}}`
+		if a := p.Ask(http.MethodPost, "/channel/transactionRequest", body, asBlue("invoice")...); a.Status != http.StatusOK {
+			t.Fatalf("%d %s", a.Status, a.Body)
+		}
+		p.take("/parties/MSISDN/" + dev.Payer)
+		p.say(http.MethodPut, "pinkbank", fspiop.Parties, "/MSISDN/"+dev.Payer,
+			`{"party":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"`+dev.Payer+`","fspId":"pinkbank"}}}`)
+		sent := p.take("/transactionRequests")
+		if _, problem := fspiop.DecodeTransactionRequestsPost(p.version, []byte(sent)); problem != nil {
+			t.Errorf("the request is invalid: %v", problem)
+		}
+		for _, text := range []string{`"PAYMENT"`, "GROCERIES", `"PAYEE"`, "BUSINESS", "invoice 4711", "Corner Shop", "5411", "36.8", "till"} {
+			if !strings.Contains(sent, text) {
+				t.Errorf("the request has no %s: %s", text, sent)
+			}
+		}
+	})
+}
