@@ -3,6 +3,7 @@ package await
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strconv"
 	"strings"
@@ -21,12 +22,13 @@ const longest = 8 * time.Second
 func Preferred(h http.Header) time.Duration {
 	for _, preferences := range h.Values("Prefer") {
 		for p := range strings.SplitSeq(preferences, ",") {
+			p, _, _ = strings.Cut(p, ";") // no parameter of wait is defined
 			name, value, _ := strings.Cut(p, "=")
 			if !strings.EqualFold(strings.TrimSpace(name), "wait") {
 				continue
 			}
 			seconds, err := strconv.ParseUint(strings.Trim(strings.TrimSpace(value), `"`), 10, 16)
-			if err != nil {
+			if err != nil && !errors.Is(err, strconv.ErrRange) { // a number that is too large gives the largest
 				return 0
 			}
 			return min(time.Duration(seconds)*time.Second, longest)

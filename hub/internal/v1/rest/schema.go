@@ -5,6 +5,7 @@ import (
 	"cmp"
 	_ "embed" // the OpenAPI file
 	"errors"
+	"fmt"
 	"net/http"
 	"path"
 	"slices"
@@ -40,7 +41,7 @@ var schemas = sync.OnceValue(func() map[string]*jsonschema.Schema {
 	return all
 })
 
-// must is for the embedded file, which a test reads.
+// must is for the embedded file, which a test reads, and for values that were read from JSON.
 func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
@@ -58,7 +59,8 @@ func serveJSON(w http.ResponseWriter, _ *http.Request) {
 	_, _ = w.Write(openAPIJSON())
 }
 
-// Decode validates the body against a schema of the OpenAPI file, and decodes it. An empty body is an empty object.
+// Decode validates the body against a schema of the OpenAPI file, and decodes it. An empty body is an empty object, and a
+// member that is null is absent.
 func (r *Request) Decode(schema string, into any) error {
 	body := bytes.TrimPrefix(r.Content, []byte("\ufeff"))
 	if len(body) == 0 {
@@ -68,6 +70,9 @@ func (r *Request) Decode(schema string, into any) error {
 	if err := json.Unmarshal(body, &value); err != nil { // it also rejects duplicate names and invalid UTF-8
 		return Errorf(InvalidRequest, "the body is not valid JSON: %v", err)
 	}
+	if dropNulls(value) {
+		body = must(json.Marshal(value))
+	}
 	if err := Check("body", schema, value); err != nil {
 		return err
 	}
@@ -76,6 +81,24 @@ func (r *Request) Decode(schema string, into any) error {
 		return Invalid(strings.Join(slices.Collect(wrong.JSONPointer.Tokens()), "."), "cannot be read: %v", wrong.Err)
 	}
 	return err
+}
+
+// dropNulls removes the members that are null from the objects in a value, and reports whether there were any.
+func dropNulls(value any) (dropped bool) {
+	switch value := value.(type) {
+	case []any:
+		for _, item := range value {
+			dropped = dropNulls(item) || dropped
+		}
+	case map[string]any:
+		for name, member := range value {
+			if member == nil {
+				delete(value, name)
+			}
+			dropped = dropNulls(member) || member == nil || dropped
+		}
+	}
+	return dropped
 }
 
 // Check validates a named JSON value against a schema of the OpenAPI file.
@@ -105,6 +128,9 @@ func fieldErrors(e *jsonschema.ValidationError, root string) (all []FieldError) 
 	switch k := e.ErrorKind.(type) {
 	case *kind.Schema, *kind.Group, *kind.Reference, *kind.AllOf:
 		for _, cause := range e.Causes {
+			if _, ofKey := cause.ErrorKind.(*kind.PropertyNames); ofKey { // the library goes on to overwrite this error's location
+				cause.InstanceLocation = e.InstanceLocation
+			}
 			all = append(all, fieldErrors(cause, root)...)
 		}
 	case *kind.Required:
@@ -115,6 +141,8 @@ func fieldErrors(e *jsonschema.ValidationError, root string) (all []FieldError) 
 		for _, name := range k.Properties {
 			add("is not a field of this request", name)
 		}
+	case *kind.PropertyNames:
+		add(fmt.Sprintf("has the key %.64q, which is too long or has other characters than visible ASCII", k.Property))
 	case *kind.Type:
 		add("must be a JSON " + strings.Join(k.Want, " or "))
 	case *kind.Pattern:
