@@ -16,14 +16,6 @@ type GSMA struct {
 	Purpose, Type, SubType, AMSName string
 }
 
-// hash is that of the order's request, if it goes to an institution.
-func (o Order) hash(institution string) []byte {
-	if o.Channel.GSMA == nil {
-		return o.Hash(institution)
-	}
-	return o.Hash(institution, o.Channel.GSMA.AMSName)
-}
-
 // routeGSMA uses a rail unless the tenant has a flow of its own for the route. The payment keeps the namespace of its route, so a request
 // that is repeated after a change of flows is not paid again.
 func (s *Service) routeGSMA(o Order, r *Request) error {

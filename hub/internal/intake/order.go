@@ -100,6 +100,14 @@ func (o Order) named() string {
 	return cmp.Or(o.Via, o.Payee.FSP)
 }
 
+// hash is that of the order's request, if it goes to an institution.
+func (o Order) hash(institution string) []byte {
+	if o.Channel.GSMA == nil {
+		return o.Hash(institution)
+	}
+	return o.Hash(institution, o.Channel.GSMA.AMSName)
+}
+
 func (o Order) converts() bool { return o.PayerCurrency != "" && o.PayerCurrency != o.Amount.Currency }
 
 // terms returns those of the order before routing. [Prepare] adds the tenant's settings.

@@ -6,9 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -87,4 +89,71 @@ func withDetails(r Request) payment.Terms {
 		}{r.Details, r.RequestID})
 	}
 	return r.Terms
+}
+
+// bypassScheme turns a Mojaloop tenant's payment to its own customer into a transfer between accounts, because a switch rejects that
+// by default. A tenant's own flow may have checks, so its payments stay as they are.
+func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
+	owner, _ := s.tenants.Get(r.Terms.Owner())
+	if s.OwnCustomer == nil || owner.Scheme != tenant.SchemeMojaloop || !r.isPlainTransfer() {
+		return nil
+	}
+	if flow, err := s.flowOf(ctx, owner, r.Once.ProcessID); flow != contract.PaymentPayout {
+		return err
+	}
+	if rules, err := Rules(ctx, s.Client); rules == payment.FirstRules {
+		return err
+	}
+	payee := r.Terms.Payee
+	payee.FSP = cmp.Or(payee.FSP, r.Terms.PayeeTenant, r.Counterparty)
+	if own, err := s.OwnCustomer(ctx, owner.ID, payee, r.Terms.Amount.Currency); !own {
+		return err
+	}
+	r.Once.ProcessID, r.Legacy = contract.PaymentBetweenAccounts, nil
+	r.Terms.PayeeTenant, r.Terms.PayeeRail = owner.ID, ""
+	r.Terms.Route, r.Terms.Reroute = nil, false
+	return nil
+}
+
+// isPlainTransfer is false if another rail, a decision, a conversion, a request to pay or an earlier payment has chosen the way.
+func (r Request) isPlainTransfer() bool {
+	t := r.Terms
+	routed := t.RoutedBy != "" || cmp.Or(t.PayeeRail, tenant.SchemeMojaloop) != tenant.SchemeMojaloop
+	converts := r.Legacy != nil && r.Legacy.PayerCurrency != ""
+	follows := t.Kind != "" || t.RefundOf != "" || len(t.Legs) > 0
+	return t.PayerRail == "" && !routed && !converts && !follows
+}
+
+// payeeDFSP returns the institution of a payment's payee. Over Mojaloop, a header or a batch's column may name it in place of the
+// party. Without it the payment would go wherever the scheme's oracle points.
+func payeeDFSP(s *Starter, r Request) string {
+	t := r.Terms
+	if t.PayeeRail != tenant.SchemeMojaloop || len(t.Legs) > 0 {
+		return t.Payee.FSP
+	}
+	named := r.Counterparty
+	owner, _ := s.tenants.Get(t.Owner())
+	_, isTenant := s.tenants.Get(named)
+	onlyTheDefault := isTenant && named == owner.DefaultPayee && !r.NamesDFSP
+	if onlyTheDefault || named == tenant.SchemeMojaloop {
+		return t.Payee.FSP
+	}
+	return cmp.Or(t.Payee.FSP, s.SchemeNames[named], named)
+}
+
+const defaultAgreeTime = 5 * time.Minute
+
+// withConversion makes a payout buy its amount with another currency, at a cost that the payer has to confirm.
+func withConversion(terms payment.Terms, owner tenant.Tenant, from string) payment.Terms {
+	terms.Conversion = payment.Conversion{From: money.Currency(from), MaxFeePercent: owner.Fees.MaxPercent}
+	terms.ConfirmMillis = cmp.Or(time.Duration(owner.Times.Agree), defaultAgreeTime).Milliseconds()
+	return terms
+}
+
+// maxFees returns the owner's bound. A conversion starts with that of the lowest cost.
+func maxFees(terms payment.Terms, owner tenant.Tenant) money.Amount {
+	if terms.Converts() {
+		return owner.Fees.Max(payment.Wire(money.Amount{Minor: 1, Currency: terms.Conversion.From}))
+	}
+	return owner.Fees.Max(terms.Amount)
 }
