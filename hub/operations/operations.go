@@ -23,9 +23,6 @@ import (
 type API struct {
 	store      *ops.Store
 	engine     Engine
-	refunds    Refunds
-	assigner   assigner
-	intake     *intake.Service
 	exceptions Desk
 	drafts     draftSetup
 	cluster    func(context.Context) Cluster
@@ -39,6 +36,7 @@ type API struct {
 	tenants    []string
 	recovery   recoverySetup
 
+	paymentSetup
 	placeSetup
 	maskers
 	makerChecker
@@ -46,6 +44,13 @@ type API struct {
 	listeners chan struct{} // as many as there are listeners to events
 	ending    chan struct{}
 	closeOnce sync.Once
+}
+
+// paymentSetup starts the payments of operators' actions.
+type paymentSetup struct {
+	refunds  Refunds
+	assigner assigner
+	intake   *intake.Service
 }
 
 // Option sets something of an API.

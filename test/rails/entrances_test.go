@@ -33,12 +33,13 @@ var entrances = func() []entrance {
 			`"requestingOrganisationTransactionReference":"TheReference",`
 		gsmaParties = `"debitParty":[{"key":"msisdn","value":%q}],"creditParty":[{"key":"msisdn","value":%q}]}`
 		all         = "TheName BankCode TheNote SALA TheAttribute"
+		ofV1        = all + " SubID PartyAttribute OwnAttribute"
 		kept        = "TheReference 2100-01-01"
 	)
 	stranger := outside + `,"attributes":{"k":"PartyAttribute"}}`
 	return []entrance{
-		{"v1 payout", "/v1/payments", "", v1Order(own, stranger, "1", v1Fields), all + " SubID PartyAttribute OwnAttribute", kept + " TheKey"},
-		{"v1 collection", "/v1/payments", "", v1Order(stranger, own, "1", v1Fields), all + " SubID PartyAttribute OwnAttribute", kept + " TheKey"},
+		{"v1 payout", "/v1/payments", "", v1Order(own, stranger, "1", v1Fields), ofV1, kept + " TheKey"},
+		{"v1 collection", "/v1/payments", "", v1Order(stranger, own, "1", v1Fields), ofV1, kept + " TheKey"},
 		{
 			"v1 batch", "/v1/batches", "", `{"purpose":"SALA","payments":[` + v1Order(`{"type":"MSISDN","id":"`+dev.Payer+`"}`,
 				strings.Replace(outside, `"subId":"SubID",`, "", 1)+"}", "1", `,"description":"TheNote","reference":"TheReference"`) + `]}`,
@@ -53,7 +54,7 @@ var entrances = func() []entrance {
 		},
 		{
 			"channel collection", "/channel/collection", "X-Payment-Scheme: acme",
-			`{"payer":[{"key":"MSISDN","value":"` + wallet + `"},{"key":"ACCOUNTID","value":"green-1"}],` +
+			`{"payer":[{"key":"MSISDN","value":"` + wallet + `"},{"key":"ACCOUNTID","value":"green-shop"}],` +
 				`"payerDetails":{"name":"TheName","bankCode":"BankCode"},` + channel,
 			all, kept,
 		},
@@ -112,13 +113,13 @@ func TestEveryEntranceDeliversEveryField(t *testing.T) {
 
 func TestACallersOwnFieldsOnlyReachTheFlow(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{tenant: ", defaultPayee: bluebank"})
+		h := start(t, setup{})
 		transfer := func(payee, more string) string {
 			return fmt.Sprintf(`{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},`+
 				`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}%s},"amount":{"amount":"1","currency":"USD"}%s}`,
 				dev.Payer, dev.Payee, payee, more)
 		}
-		collection := `{"payer":[{"key":"MSISDN","value":"` + wallet + `"},{"key":"ACCOUNTID","value":"green-1"}],` +
+		collection := `{"payer":[{"key":"MSISDN","value":"` + wallet + `"},{"key":"ACCOUNTID","value":"green-shop"}],` +
 			`"amount":{"amount":"1","currency":"USD"},`
 		for _, c := range []struct{ path, body, warning, state string }{
 			{"transfer", transfer("", `,"expiresAt":4000000000`), "expiresAt", "COMMITTED"},

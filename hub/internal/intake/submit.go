@@ -92,7 +92,7 @@ func (o Order) checkParties() (v Violations) {
 			CheckIdentifier(FieldPayeeType, o.Payee.Type, FieldPayeeID, o.Payee.ID), CheckSegment(FieldPayeeSubID, o.Payee.SubID),
 		)
 	}
-	const notCaller = "is not the tenant that sends the request, %s"
+	const notCaller = "must be the caller's tenant, %s"
 	isForeign := func(p contract.Party) bool { return p.FSP != "" && p.FSP != o.Tenant.ID }
 	pays := o.Kind == payment.KindTransfer
 	switch {
