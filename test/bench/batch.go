@@ -10,6 +10,9 @@ import (
 	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
+// batchFiles is the route for files, which may have more rows than a batch of /v1.
+const batchFiles = "/batchtransactions"
+
 // measureBatch compares a payroll with the same one on the last release, each on a new hub.
 func measureBatch(ctx context.Context, b *bench) error {
 	rows := b.size(b.rows)
@@ -42,7 +45,7 @@ func (b *bench) payBatch(ctx context.Context, s *payhub, c *payer, id string, ro
 	return nodes{s}.exported(ctx, func() (result, error) {
 		began, cpu := time.Now(), s.cpu()
 		var created struct{ PollingPath string }
-		if err := c.call(ctx, http.MethodPost, c.bases[0]+"/batchtransactions", id, string(body), &created); err != nil {
+		if err := c.call(ctx, http.MethodPost, c.bases[0]+batchFiles, id, string(body), &created); err != nil {
 			return result{}, err
 		}
 		for {

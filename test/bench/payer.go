@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -24,6 +25,10 @@ const lookAgain = 50 * time.Millisecond
 
 // maxDropped is how many dropped requests a client retries before it fails the run.
 const maxDropped = 20
+
+// maxUnavailable is how many responses with 503 a client retries before it fails the run. /v1 reports a timeout with that status, but
+// also a place that is down.
+const maxUnavailable = 1000
 
 // parties returns the phone numbers between which a caller pays.
 type parties func(caller int) (payer, payee string)
@@ -44,6 +49,8 @@ type payer struct {
 	made    atomic.Int64 // payments, those of warm-ups included
 	shed    atomic.Int64 // requests that were rejected for overload
 	dropped atomic.Int64 // requests whose connection closed without a response
+
+	unavailable atomic.Int64 // responses with 503
 }
 
 func (n nodes) newPayer(between parties) *payer {
@@ -65,29 +72,18 @@ func (c *payer) next(ctx context.Context) func(caller, n int) error {
 func (c *payer) one(ctx context.Context, caller int, id string) error {
 	base := c.bases[caller%len(c.bases)]
 	payer, payee := c.parties(caller)
-	body := `{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"` + payer + `"}},` +
-		`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"` + payee + `"}},` +
-		`"amount":{"amount":"0.01","currency":"USD"}}`
-	var created struct{ TransactionID string }
-	if err := c.call(ctx, http.MethodPost, base+"/channel/transfer", id, body, &created); err != nil {
-		return err
-	}
-	for {
-		var shown struct{ TransferState string }
-		if err := c.call(ctx, http.MethodGet, base+"/channel/transfer/"+created.TransactionID, id, "", &shown); err != nil {
-			return err
-		}
-		switch shown.TransferState {
-		case "COMMITTED":
-			return nil
-		case "RECEIVED", "RESERVED", "": // on its way
-		default:
-			return fmt.Errorf("payment %s is %s", created.TransactionID, shown.TransferState)
-		}
-		if err := pause(ctx, lookAgain); err != nil {
-			return err
+	body := `{"from":{"type":"MSISDN","id":"` + payer + `"},"to":{"type":"MSISDN","id":"` + payee + `"},"amount":"0.01","currency":"USD"}`
+	var payment struct{ ID, State string }
+	err := c.call(ctx, http.MethodPost, base+"/v1/payments", id, body, &payment)
+	for err == nil && (payment.State == "RECEIVED" || payment.State == "RESERVED") {
+		if err = pause(ctx, lookAgain); err == nil {
+			err = c.call(ctx, http.MethodGet, base+"/v1/payments/"+payment.ID, id, "", &payment)
 		}
 	}
+	if err == nil && payment.State != "COMMITTED" {
+		return fmt.Errorf("payment %s is %s", payment.ID, payment.State)
+	}
+	return err
 }
 
 func (c *payer) call(ctx context.Context, method, url, id, body string, into any) error {
@@ -97,8 +93,11 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 	}
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("Platform-TenantId", c.tenant)
-	request.Header.Set("X-CorrelationID", id)
-	request.Header.Set("Type", "raw") // of a batch
+	request.Header.Set("Idempotency-Key", id)
+	if strings.HasSuffix(url, batchFiles) {
+		request.Header.Set("X-CorrelationID", id)
+		request.Header.Set("Type", "raw")
+	}
 	request.Header.Set("Prefer", "wait=8")
 	if c.apiKey != "" {
 		request.Header.Set("Authorization", "Bearer "+c.apiKey)
@@ -116,7 +115,8 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 		return err
 	}
 	overloaded := answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusGatewayTimeout
-	if overloaded { // as a caller should: the same again, later
+	timedOut := answer.StatusCode == http.StatusServiceUnavailable && c.unavailable.Add(1) <= maxUnavailable
+	if overloaded || timedOut { // as a caller should: the same again, later
 		c.shed.Add(1)
 		seconds, _ := strconv.Atoi(answer.Header.Get("Retry-After")) // 0 without the header
 		if err := pause(ctx, max(lookAgain, time.Duration(seconds)*time.Second)); err != nil {

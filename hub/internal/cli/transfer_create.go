@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // transferOrder is what transfer create was asked for.
@@ -47,7 +49,7 @@ func transferCreateCommand(a *app) *cobra.Command {
 	f.StringVar(&o.partyType, "party-type", "MSISDN", "identifier type of both parties: MSISDN, EMAIL, ACCOUNT_ID …")
 	f.StringVar(&o.amount, "amount", "", "amount, such as 10.50")
 	f.StringVar(&o.currency, "currency", "", "currency, such as USD")
-	f.StringVar(&o.id, "id", "", "idempotency key of the payment (X-CorrelationID); generated if empty")
+	f.StringVar(&o.id, "id", "", "idempotency key of the payment; generated if empty")
 	f.BoolVar(&o.watch, "watch", false, "follow the payment to its end and show its steps, and in dev both ledgers")
 	f.DurationVar(&o.wait, "wait", 30*time.Second, "longest time to follow it")
 	return c
@@ -59,31 +61,35 @@ func createTransfer(ctx context.Context, a *app, o transferOrder) error {
 	if o.watch {
 		watch.ledgers(ctx, "before")
 	}
-	party := func(id, fsp string) map[string]any {
-		info := map[string]string{"partyIdType": o.partyType, "partyIdentifier": id}
-		if fsp != "" {
-			info["fspId"] = fsp
-		}
-		return map[string]any{"partyIdInfo": info}
-	}
-	var created struct {
-		TransactionID string `json:"transactionId"`
-	}
-	err := a.callHTTP(ctx, "transfer create", httpCall{
-		method: http.MethodPost, path: "/channel/transfer",
-		header: map[string]string{"Platform-TenantId": o.tenant, "X-CorrelationID": o.id},
-		body: map[string]any{
-			"payer": party(o.payer, ""), "payee": party(o.payee, o.payeeFSP),
-			"amount": map[string]string{"amount": o.amount, "currency": o.currency},
-		},
-	}, &created)
+	id, err := submitTransfer(ctx, a, o)
 	if err != nil {
 		return err
 	}
 	if o.watch {
-		return watch.follow(ctx, created.TransactionID)
+		return watch.follow(ctx, id)
 	}
-	return a.print(map[string]string{"transactionId": created.TransactionID, "correlationId": o.id}, func(w io.Writer) {
-		fmt.Fprintf(w, "transfer %s accepted (your id %s)\n", created.TransactionID, o.id)
+	return a.print(map[string]string{"transactionId": id, "correlationId": o.id}, func(w io.Writer) {
+		fmt.Fprintf(w, "transfer %s accepted (your id %s)\n", id, o.id)
 	})
+}
+
+// submitTransfer orders the payment at /v1, and returns its id.
+func submitTransfer(ctx context.Context, a *app, o transferOrder) (string, error) {
+	if runsOnZeebe(ctx, a, o.tenant) {
+		return submitToChannel(ctx, a, o)
+	}
+	var created public.Payment
+	err := a.callHTTP(ctx, "transfer create", httpCall{
+		method: http.MethodPost, path: "/v1/payments",
+		header: map[string]string{"Platform-TenantId": o.tenant, "Idempotency-Key": o.id},
+		body: public.Order{
+			From:   public.Party{Type: o.partyType, ID: o.payer},
+			To:     public.Party{Type: o.partyType, ID: o.payee, Institution: o.payeeFSP},
+			Amount: o.amount, Currency: o.currency,
+		},
+	}, &created)
+	if err != nil {
+		return resubmitToChannel(ctx, a, o, err)
+	}
+	return created.ID, nil
 }

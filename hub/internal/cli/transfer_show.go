@@ -93,7 +93,7 @@ func transferShowCommand(a *app) *cobra.Command {
 	return c
 }
 
-// transferState asks the payment API, which reads the engine.
+// transferState reads a payment from the engine. It uses /channel, because the commands print that API's states and error codes.
 func transferState(ctx context.Context, a *app, what, tenant, id string) (t channelTransfer, err error) {
 	err = a.callHTTP(ctx, what, httpCall{
 		method: http.MethodGet, path: "/channel/transfer/" + url.PathEscape(id), header: map[string]string{"Platform-TenantId": tenant},

@@ -66,7 +66,7 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 		}
 	}
 	t.ledgers(ctx, "after")
-	t.say("details  http://%s/channel/transfer/%s (header Platform-TenantId: %s)", t.app.httpAddress, id, t.order.tenant)
+	t.say("details  http://%s/v1/payments/%s (header Platform-TenantId: %s)", t.app.httpAddress, id, t.order.tenant)
 	t.say("         http://%s/api/v1/transfers/%s", t.app.httpAddress, id)
 	if t.app.output == "json" {
 		if err := t.app.print(shownTransfer{state, details}, func(io.Writer) {}); err != nil {
