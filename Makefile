@@ -99,7 +99,7 @@ generated: ## generated code is current
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && \
 	for file in $$(cd "$$out" && find . -name '*.go'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
 
-compat: ## the Go API, commands, flags, settings and routes of the last release still exist
+compat: ## the Go API, commands, flags, settings and routes of the releases still exist; prints new exported names
 	.ci/api-check
 	$(GO) test -count=1 -run '^TestReleased' ./hub/internal/cli
 
