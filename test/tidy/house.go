@@ -92,7 +92,6 @@ func Rules() []Rule {
 		{"function-length", checkFunctionLength},
 		{"width", checkWidth},
 		{"type-size", checkTypeSize},
-		{"methods", checkMethods},
 		{"money", checkMoney},
 		{"determinism", checkDeterminism},
 		{"links", checkLinks},

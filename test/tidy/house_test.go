@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "lower the limits of types that have shrunk, and drop the exemptions of wide lines that are gone")
+var update = flag.Bool("update", false, "drop the exemptions of wide lines that are gone")
 
 // TestHouse runs every rule over the whole module.
 func TestHouse(t *testing.T) {
@@ -14,7 +14,7 @@ func TestHouse(t *testing.T) {
 		t.Fatal(err)
 	}
 	if *update {
-		if err := WriteBaselines(house); err != nil {
+		if err := WriteBaseline(house); err != nil {
 			t.Fatal(err)
 		}
 	}

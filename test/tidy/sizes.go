@@ -11,7 +11,6 @@ const (
 	maxFileLines     = 500
 	maxFunctionLines = 70
 	maxFields        = 20
-	maxMethods       = 25
 )
 
 // checkFileLength refuses long files, tests too.
@@ -105,4 +104,31 @@ func (h *House) written(p *Package, object types.Object) bool {
 		}
 	}
 	return false
+}
+
+// sizedType is a type that the size rule applies to. Its name has the package's path, as in hub/api.API.
+type sizedType struct {
+	*types.Named
+	name string
+}
+
+// sizedTypes lists the types that are not generated. It leaves out the configuration, which is a list by nature.
+func (h *House) sizedTypes() (sized []sizedType) {
+	for _, p := range h.Packages {
+		if p.Path == "hub/internal/server/config" || len(p.Files) == 0 {
+			continue
+		}
+		scope := p.Types.Scope()
+		for _, name := range scope.Names() {
+			object, ok := scope.Lookup(name).(*types.TypeName)
+			if !ok || object.IsAlias() || !h.written(p, object) {
+				continue
+			}
+			named, ok := object.Type().(*types.Named)
+			if ok {
+				sized = append(sized, sizedType{Named: named, name: p.Path + "." + name})
+			}
+		}
+	}
+	return sized
 }

@@ -20,13 +20,13 @@ func TestOnlyNewAndChangedLinesMustBeNarrow(t *testing.T) {
 		}
 	}
 	long := strings.Repeat("x", maxColumns)
-	if err := house.writeBaseline(wideLinesBaseline, []string{fingerprint("old: " + long)}); err != nil {
+	if err := house.writeBaseline([]string{fingerprint("old: " + long)}); err != nil {
 		t.Fatal(err)
 	}
 
 	write("a.go", "old: "+long, "changed: "+long, long, strings.Repeat("é", maxColumns), "\t"+long)
 	write("a_test.go", "\t\told:    "+long, "new: "+long) // the old line has moved here, so the one in a.go is a copy
-	if err := WriteBaselines(house); err != nil {         // an update must exempt no further line
+	if err := WriteBaseline(house); err != nil {          // an update must exempt no further line
 		t.Fatal(err)
 	}
 	var got []string

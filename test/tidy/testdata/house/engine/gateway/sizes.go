@@ -1,8 +1,8 @@
 // Package gateway has things that are too large.
 package gateway
 
-// Wide has many fields and methods.
-type Wide struct { // offends: type-size methods
+// Wide has many fields.
+type Wide struct { // offends: type-size
 	F0  int
 	F1  int
 	F2  int
@@ -25,84 +25,6 @@ type Wide struct { // offends: type-size methods
 	F19 int
 	F20 int
 }
-
-// M0 does nothing.
-func (Wide) M0() {}
-
-// M1 does nothing.
-func (Wide) M1() {}
-
-// M2 does nothing.
-func (Wide) M2() {}
-
-// M3 does nothing.
-func (Wide) M3() {}
-
-// M4 does nothing.
-func (Wide) M4() {}
-
-// M5 does nothing.
-func (Wide) M5() {}
-
-// M6 does nothing.
-func (Wide) M6() {}
-
-// M7 does nothing.
-func (Wide) M7() {}
-
-// M8 does nothing.
-func (Wide) M8() {}
-
-// M9 does nothing.
-func (Wide) M9() {}
-
-// M10 does nothing.
-func (Wide) M10() {}
-
-// M11 does nothing.
-func (Wide) M11() {}
-
-// M12 does nothing.
-func (Wide) M12() {}
-
-// M13 does nothing.
-func (Wide) M13() {}
-
-// M14 does nothing.
-func (Wide) M14() {}
-
-// M15 does nothing.
-func (Wide) M15() {}
-
-// M16 does nothing.
-func (Wide) M16() {}
-
-// M17 does nothing.
-func (Wide) M17() {}
-
-// M18 does nothing.
-func (Wide) M18() {}
-
-// M19 does nothing.
-func (Wide) M19() {}
-
-// M20 does nothing.
-func (Wide) M20() {}
-
-// M21 does nothing.
-func (Wide) M21() {}
-
-// M22 does nothing.
-func (Wide) M22() {}
-
-// M23 does nothing.
-func (Wide) M23() {}
-
-// M24 does nothing.
-func (Wide) M24() {}
-
-// M25 does nothing.
-func (Wide) M25() {}
 
 func long() (n int) { // offends: function-length
 	n += 0
