@@ -99,6 +99,7 @@ func Rules() []Rule {
 		{"one-model", checkOneModel},
 		{"page-paths", checkPagePaths},
 		{"architecture", checkArchitecture},
+		{"namespaces", checkNamespaces},
 		{"dependencies", checkDependencies},
 	}
 }
