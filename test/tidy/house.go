@@ -100,6 +100,7 @@ func Rules() []Rule {
 		{"page-paths", checkPagePaths},
 		{"architecture", checkArchitecture},
 		{"namespaces", checkNamespaces},
+		{"examples", checkExamples},
 		{"dependencies", checkDependencies},
 	}
 }
