@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"testing"
+
+	"github.com/payhub/payhub/flows"
 )
 
 // servicesFormat is the first data format whose release has /v1, webhooks, returns, bookings and applied settings.
@@ -76,7 +78,7 @@ func (e entrances) start(c *client, args ...string) {
 func (e entrances) startNew(t *testing.T, binary string, format int) *client {
 	c := e.client(t, binary, format)
 	c.variables["stream"] = "keys"
-	e.start(c, "--exporters", "[{kind: file, dir: keys, filter: {records: [command], include: [CREATED_ONCE]}}]")
+	e.start(c, "--mask.mode", "off", "--exporters", "[{kind: file, dir: keys, filter: {records: [command], include: [CREATED_ONCE]}}]")
 	return c
 }
 
@@ -116,7 +118,7 @@ func (c *client) startedKeys(folder string) string {
 	for _, line := range c.exported(folder) {
 		var exported struct {
 			Value struct {
-				TenantID, API, IdempotencyKey string
+				TenantID, API, IdempotencyKey, BpmnProcessID string
 				start
 			}
 		}
@@ -127,6 +129,7 @@ func (c *client) startedKeys(folder string) string {
 		name := fmt.Sprintf("%s %s %s", v.TenantID, v.API, v.IdempotencyKey)
 		switch _, seen := keys[name]; {
 		case seen:
+		case v.BpmnProcessID == flows.PaymentRecord: // It only claims the key, which the requests that get 409 check.
 		case paymentNamespace.MatchString(v.API):
 			keys[name] = v.start
 		case orderNamespace.MatchString(v.API):

@@ -100,7 +100,8 @@ func TestFactsAllowOnlyAdditions(t *testing.T) {
 }
 
 func TestFactsWithIDsNoticeOneChangedByte(t *testing.T) {
-	const released = `200 {"id":"0b6c1f0e-58a1-5dca-9486-862c6c205760","bodyHash":"q83v","variables":{"originDate":1798601684000,"timer":"PT45S"}}`
+	const released = `200 {"id":"0b6c1f0e-58a1-5dca-9486-862c6c205760","bodyHash":"q83v",` +
+		`"variables":{"originDate":1798601684000,"timer":"PT45S"}}`
 	for _, change := range []struct {
 		from, to   string
 		compatible bool
