@@ -68,7 +68,12 @@ func (h *hub) await(pattern string, read func() string) (found string) {
 // run runs a command against the hub. It must succeed.
 func (h *hub) run(args ...string) string {
 	h.t.Helper()
-	out, err := h.try(args...)
+	var out string
+	var err error
+	testkit.Eventually(h.t, "payhub "+args[0]+" is admitted", func() bool { // load is shed while an fsync is slow
+		out, err = h.try(args...)
+		return err == nil || !strings.Contains(out, "applying backpressure")
+	})
 	if err != nil {
 		h.t.Fatalf("payhub %v: %v\n%s", args, err, out)
 	}
