@@ -42,7 +42,7 @@ func (d *delays) handBack(e *Executor, wait *Wait) {
 	}
 	for _, held := range d.byTicket {
 		held.For = wait.For
-		e.gateOf(held.at).Remember(held.call, held.Wait)
+		wait.For = e.gateOf(held.at).Remember(held.call, held.Wait)
 		if held.Overloaded && held.call.Lane != laneQuery {
 			wait.Overloaded = held.at.String()
 		}

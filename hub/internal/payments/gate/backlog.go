@@ -20,19 +20,23 @@ type waiting struct {
 	due    time.Time
 }
 
-// Remember notes that the job of a call waits in the engine for wait.For, whatever the cause.
-func (g *Gate) Remember(call Call, wait Wait) {
-	if g == nil {
-		return
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	b, now := &g.backlog, g.now()
-	b.prune(now)
-	if b.byTicket == nil {
-		b.byTicket = map[string]waiting{}
-	}
-	b.byTicket[call.Ticket] = waiting{Call: call, queued: wait.Queued, due: now.Add(wait.For)}
+// Remember notes that the job of a call waits in the engine, whatever the cause, and returns for how long: wait.For at most.
+// Nothing wakes a job when its place recovers. So the calls of an outage form a queue, whose oldest look most often.
+func (g *Gate) Remember(call Call, wait Wait) time.Duration {
+	g.locked(func(now time.Time) {
+		b := &g.backlog
+		b.prune(now)
+		b.remove(call.Ticket)
+		if g.health.place.state == open && !wait.Queued && !call.isQuery() {
+			wait.Queued = true
+			wait.For = min(wait.For, time.Duration(b.queuedBefore(call, now)+1)*probeEvery)
+		}
+		if b.byTicket == nil {
+			b.byTicket = map[string]waiting{}
+		}
+		b.byTicket[call.Ticket] = waiting{Call: call, queued: wait.Queued, due: now.Add(wait.For)}
+	})
+	return wait.For
 }
 
 func (b *backlog) remove(ticket string) { delete(b.byTicket, ticket) }

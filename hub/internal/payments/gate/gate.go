@@ -15,6 +15,7 @@ package gate
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -45,6 +46,8 @@ type Call struct {
 	Payout bool
 }
 
+func (c Call) isQuery() bool { return c.Effect == Read && c.Kind != lookups }
+
 // Effect says what a call risks if its place fails.
 type Effect int
 
@@ -73,23 +76,38 @@ type Gate struct {
 	// fell wakes Watch when the place goes down.
 	fell chan struct{}
 
-	mu        sync.Mutex
-	lanes     map[string]*lane
-	kept      map[string]*Slot // by ticket
-	backlog   backlog
-	claims    claims
-	health    health
-	kinds     partialOutages
-	shortages shortages
-	meter     meter
+	mu      sync.Mutex
+	lanes   map[string]*lane
+	kept    map[string]*Slot // by ticket
+	backlog backlog
+	claims  claims
+	health  health
+	relief  relief
+	meter   meter
 }
 
 // New returns a gate whose lanes have so many slots each.
 func New(slots int, now func() time.Time, log *slog.Logger) *Gate {
 	return &Gate{
-		slots: slots, now: now, log: log, fell: make(chan struct{}, 1), kinds: partialOutages{},
-		lanes: map[string]*lane{}, kept: map[string]*Slot{}, claims: claims{}, shortages: shortages{byKind: map[string]*shortage{}},
+		slots: slots, now: now, log: log, fell: make(chan struct{}, 1), lanes: map[string]*lane{}, kept: map[string]*Slot{}, claims: claims{},
+		health: health{narrow: map[scope]*breaker{}, failing: map[string]bool{}},
 	}
+}
+
+// locked runs a function under the gate's lock, unless the gate is nil.
+func (g *Gate) locked(do func(now time.Time)) {
+	if g == nil {
+		return
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	do(g.now())
+}
+
+// holds evaluates a condition under the gate's lock. None holds for a nil gate.
+func (g *Gate) holds(condition func(now time.Time) bool) (result bool) {
+	g.locked(func(now time.Time) { result = condition(now) })
+	return result
 }
 
 // Enter takes a slot for a call, or returns why the call must wait. It blocks for at most a quarter of a second.
@@ -108,7 +126,7 @@ func (g *Gate) Enter(ctx context.Context, call Call) (*Slot, *Wait) {
 	if call.Invited {
 		return g.take(l, call), nil
 	}
-	if wait := g.obstacle(call); wait != nil {
+	if wait := g.health.obstacle(call, g.now()); wait != nil {
 		return nil, wait
 	}
 	if len(l.line) == 0 && g.hasRoom(l, call) {
@@ -122,42 +140,16 @@ func (g *Gate) Enter(ctx context.Context, call Call) (*Slot, *Wait) {
 	return nil, g.queueWait(l, call)
 }
 
-// obstacle returns what holds a call back even if a slot is free; nil if nothing does.
-func (g *Gate) obstacle(call Call) *Wait {
-	now := g.now()
-	if !g.health.admits(call, now) {
-		return &Wait{Reason: "it is down: " + g.health.lastError}
-	}
-	if !g.kinds.admits(call, now) {
-		return &Wait{Reason: "it is down for the operation " + call.Kind + ": " + g.health.lastError}
-	}
-	if s := g.shortages.covering(call, now); s != nil && now.Before(s.nextTrial) {
-		return &Wait{Reason: s.reason}
-	}
-	return nil
-}
-
 // Hinders reports whether a partial outage, a shortage or the last balance stands against a call, even if it could go out as a trial.
 func (g *Gate) Hinders(call Call) bool {
-	if g == nil {
-		return false
-	}
-	if g.Lacks(call.Amount) {
-		return true
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	now := g.now()
-	return g.kinds[call.Kind].isDown(now) || g.shortages.covering(call, now) != nil
+	return g.Lacks(call.Amount) || g.holds(func(now time.Time) bool {
+		return slices.ContainsFunc(g.health.opposing(call, now), func(b *breaker) bool { return b.level != wholePlace })
+	})
 }
 
 func (g *Gate) take(l *lane, call Call) *Slot {
 	now := g.now()
-	g.health.noteTrial(call.Effect, now)
-	g.kinds.noteTrial(call, now)
-	if s := g.shortages.covering(call, now); s != nil {
-		s.nextTrial = now.Add(shortageTrialEvery)
-	}
+	g.health.noteTrial(call, now)
 	if l.running == 0 {
 		l.moved = now
 	}

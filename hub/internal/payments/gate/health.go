@@ -3,154 +3,184 @@ package gate
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 )
 
-const (
-	// downAfter is the number of failures in a row that make a place down.
-	downAfter = 3
-	// refuseAfter is how long a place is down before new payments are refused. They wait out a shorter outage.
-	refuseAfter = 3 * time.Second
+// maxSuspects bounds the payments that a streak of failures remembers.
+const maxSuspects = 256
 
-	// While a place is down, one harmless call goes out at each probeEvery. An unsent operation risks an unknown outcome, so one goes
-	// out at each trialEvery, or at each rareTrialEvery while reads show that the place is unavailable.
-	probeEvery     = 2 * time.Second
-	trialEvery     = 10 * time.Second
-	rareTrialEvery = 5 * time.Minute
-	probeTimeout   = 10 * time.Second
+// lookups is the kind of the reads that come before a send. Queries have kinds of their own.
+const lookups = ""
 
-	// firstRetrial begins the doubling pauses between failing payouts at a rail whose reads fail too.
-	firstRetrial = 45 * time.Second
-
-	// maxRest bounds how long a place stays down although it responds to reads.
-	maxRest = 20 * time.Second
-	// maxSuspects bounds the payments that a streak of failures remembers.
-	maxSuspects = 256
-)
-
-// health is a circuit breaker. A read that succeeds does not prove that sends work, so after a failed send it only lets the next
-// one out: the streak goes on, and one more failure makes the place down again.
+// health has the breakers of a place, and the evidence that drives them.
 type health struct {
-	down bool
-	streak
-	recoveredAt time.Time
-	lastError   string
-	lastErrorAt time.Time
-}
-
-// streak is a run of failures. The zero value means that the last call got a response.
-type streak struct {
-	failures int
-	// suspects are the payments that have failed. Each counts once, so that one bad payment cannot take its place down.
+	place  breaker
+	narrow map[scope]*breaker
+	// suspects are the payments that have failed in the place's streak. Each counts once, so that one bad payment cannot take it down.
 	suspects []string
-	// failedKinds are the kinds of the sends that have failed.
-	failedKinds []string
+	// failing has the lookups and the kinds of send that have failed in the streak, or whose trial has not succeeded yet.
+	failing    map[string]bool
+	probesFail bool
 
-	// The other fields count once the streak has made the place down.
-	downSince time.Time
-	// restUntil is when a read can first bring the place up, and rest doubles each time that this was premature.
-	restUntil time.Time
-	rest      time.Duration
-	// probedAt, triedAt and invitedAt are when the last harmless call, unsent operation and new payment were let through.
-	probedAt, triedAt, invitedAt time.Time
-	readsFail                    bool
+	probedAt, recoveredAt, lastErrorAt time.Time
+	lastError                          string
 }
 
-// onTrial reports whether a place that was down responds to reads, but has not yet taken a send. Operators still see it as down, or a
-// quiet place that fails every send would raise no alert.
-func (h *health) onTrial(now time.Time) bool {
-	return !h.downSince.IsZero() && now.Sub(h.lastErrorAt) < rareTrialEvery
+type scope struct {
+	level level
+	kind  string
 }
 
-// trialInterval is short for a kind that has not failed at a rail, because providers serve queries, payouts and prompts separately.
-func (h *health) trialInterval(call Call) time.Duration {
-	mayWork := call.OnRail && !slices.Contains(h.failedKinds, call.Kind)
+func (h *health) breaker(l level, kind string) *breaker {
+	s := scope{l, kind}
+	if h.narrow[s] == nil {
+		h.narrow[s] = &breaker{level: l}
+	}
+	return h.narrow[s]
+}
+
+// opposing returns the open breakers that cover a call, the widest first. Only that of the place holds back more than unsent operations.
+func (h *health) opposing(call Call, now time.Time) (found []*breaker) {
+	if h.place.state == open {
+		found = append(found, &h.place)
+	}
+	for _, l := range []level{oneKind, shortage} {
+		b := h.breaker(l, call.Kind)
+		if call.Effect == Begin && b.stateAt(now) == open && atLeast(call.Amount, b.from) {
+			found = append(found, b)
+		}
+	}
+	return found
+}
+
+// trialInterval stays short for a kind that has not failed at a rail, because providers serve queries, payouts and prompts separately.
+// No kind gets past lookups that fail.
+func (h *health) trialInterval(b *breaker, call Call) time.Duration {
+	mayWork := call.OnRail && !h.failing[call.Kind] && !h.failing[lookups]
 	switch {
-	case !h.readsFail, mayWork:
-		return trialEvery
+	case b.level != wholePlace, !h.probesFail, mayWork:
+		return policies[b.level].trialEvery
 	case call.Payout:
-		return min(firstRetrial+h.triedAt.Sub(h.downSince), rareTrialEvery)
+		return min(firstRetrial+b.triedAt.Sub(b.openedAt), rareTrialEvery)
 	}
 	return rareTrialEvery
 }
 
-func (h *health) admits(call Call, now time.Time) bool {
-	switch {
-	case !h.down:
-		return true
-	case call.Effect == Begin:
-		return now.Sub(h.triedAt) >= h.trialInterval(call)
+// trialIsDue reports whether an open breaker lets a call through.
+func (h *health) trialIsDue(b *breaker, call Call, now time.Time) bool {
+	if call.Effect != Begin {
+		return now.Sub(h.probedAt) >= probeEvery
 	}
-	return now.Sub(h.probedAt) >= probeEvery
+	return now.Sub(b.triedAt) >= h.trialInterval(b, call)
 }
 
-func (h *health) noteTrial(effect Effect, now time.Time) {
-	switch {
-	case !h.down:
-	case effect == Begin:
-		h.triedAt = now
-	default:
-		h.probedAt = now
-	}
-}
-
-func (h *health) succeed(effect Effect, now time.Time) {
-	if effect != Read || len(h.failedKinds) == 0 {
-		h.streak = streak{}
-	}
-	h.readsFail = false
-	if h.down && !now.Before(h.restUntil) {
-		h.down, h.recoveredAt = false, now
-	}
-}
-
-func (h *health) fail(call Call, response Response, now time.Time) {
-	if call.Effect != Read && !slices.Contains(h.failedKinds, call.Kind) {
-		h.failedKinds = append(h.failedKinds, call.Kind)
-	}
-	if response == Failed {
-		if slices.Contains(h.suspects, call.Payment) {
-			return
+// obstacle returns what holds a call back even if a slot is free; nil if nothing does.
+func (h *health) obstacle(call Call, now time.Time) *Wait {
+	for _, b := range h.opposing(call, now) {
+		if !h.trialIsDue(b, call, now) {
+			return &Wait{Reason: b.reason}
 		}
-		h.suspects = keepLatest(h.suspects, call.Payment, maxSuspects)
 	}
-	h.failures++
-	if h.down || h.failures < downAfter {
+	return nil
+}
+
+// noteTrial presumes that a trial fails, so that no further ones follow while it hangs.
+func (h *health) noteTrial(call Call, now time.Time) {
+	for _, b := range h.opposing(call, now) {
+		if call.Effect == Begin {
+			b.triedAt = now
+		} else {
+			h.probedAt = now
+		}
+		if b.level == wholePlace && !call.isQuery() {
+			h.failing[call.Kind] = true
+		}
+	}
+}
+
+func (h *health) succeed(call Call, now time.Time) {
+	h.probesFail = false
+	h.breaker(oneKind, call.Kind).close()
+	delete(h.failing, lookups)
+	if call.Effect != Read {
+		h.tellOthers(call.Kind, true)
+		clear(h.failing)
+	}
+	if len(h.failing) > 0 {
+		h.place.halfClose(now)
 		return
 	}
-	if h.downSince.IsZero() {
-		h.downSince = now
+	h.place.close()
+	h.suspects = nil
+}
+
+func (h *health) tellOthers(kind string, works bool) {
+	for s, b := range h.narrow {
+		if s.kind != kind && b.failures > 0 {
+			b.othersWork = works
+		}
 	}
-	h.rest = min(max(2*h.rest, time.Second), maxRest)
-	h.down, h.restUntil = true, now.Add(h.rest)
-	h.probedAt, h.triedAt, h.invitedAt = now, now, now
+}
+
+func (h *health) fail(call Call, response Response, reason string, now time.Time) {
+	// An account system can always give the outcome of a request, so its kinds need no breakers.
+	if call.OnRail && call.Kind != lookups {
+		b := h.breaker(oneKind, call.Kind)
+		if call.Effect != Repeat { // the copies of one bad request must not hold back its kind
+			b.fail(now)
+		}
+		if call.Effect == Begin && b.failures == policies[oneKind].threshold { // the outage may have spread to the whole place
+			h.tellOthers(call.Kind, false)
+		}
+		b.reason = "it is down for the operation " + call.Kind + ": " + reason
+		if b.stateAt(now) == open && b.othersWork {
+			return
+		}
+	}
+	if !call.isQuery() {
+		h.failing[call.Kind] = true
+	}
+	switch {
+	case response == Unavailable:
+		h.place.fail(now)
+	case slices.Contains(h.suspects, call.Payment):
+		h.place.failedAt = now
+	default:
+		h.suspects = keepLatest(h.suspects, call.Payment, maxSuspects)
+		h.place.fail(now)
+	}
+	h.place.reason = "it is down: " + reason
 }
 
 // observe updates the health after a call.
 func (g *Gate) observe(call Call, response Response, reason string) {
 	h, now := &g.health, g.now()
-	wasDown := h.down
+	wasDown := h.place.state == open
 	switch response {
 	case Responded:
-		h.succeed(call.Effect, now)
-		g.kinds.succeed(call)
+		h.succeed(call, now)
+	case NoEvidence:
+		if call.Kind == lookups { // the rail has none
+			delete(h.failing, lookups)
+		}
 	case Withheld:
 		h.lastError, h.lastErrorAt = reason, now
 	case Failed, Unavailable:
 		h.lastError, h.lastErrorAt = reason, now
-		if onlyItsKind := g.kinds.fail(call, now); !onlyItsKind {
-			h.fail(call, response, now)
-		}
+		h.fail(call, response, reason, now)
 	}
-	if wasDown && !h.down {
+	switch down := h.place.state == open; {
+	case wasDown && !down:
 		g.log.Info("a place responds again")
+		h.recoveredAt = now
 		for _, l := range g.lanes {
 			l.window = min(l.running+1, l.slots) // calls from before the outage may still hang
 		}
-	}
-	if !wasDown && h.down {
+	case down && !wasDown:
 		g.log.Warn("a place is down, and its payments wait", "error", reason)
+		h.probedAt = now
 		select {
 		case g.fell <- struct{}{}:
 		default:
@@ -160,41 +190,31 @@ func (g *Gate) observe(call Call, response Response, reason string) {
 
 // Down reports whether the place is down.
 func (g *Gate) Down() bool {
-	if g == nil {
-		return false
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.health.down
+	return g.holds(func(time.Time) bool { return g.health.place.state == open })
 }
 
 // RecoveredSince reports whether the place has come up after a time.
 func (g *Gate) RecoveredSince(then time.Time) bool {
-	if g == nil {
-		return false
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.health.recoveredAt.After(then)
+	return g.holds(func(time.Time) bool { return g.health.recoveredAt.After(then) })
 }
 
 // Refuses reports whether a new payment that needs a call should be refused. Now and then it lets one in, because a place that
-// has no working probe and no backlog would otherwise stay down for ever.
+// has no working probe and no backlog would otherwise stay down for ever. A payout can wait for its kind, and a collection cannot.
 func (g *Gate) Refuses(call Call) bool {
-	if g == nil {
+	return g.holds(func(now time.Time) bool {
+		h := &g.health
+		for _, b := range h.opposing(call, now) {
+			canWait := b.level == shortage || b.level == oneKind && call.Payout
+			if canWait || now.Sub(b.openedAt) < refuseAfter {
+				continue
+			}
+			if !h.trialIsDue(b, call, now) || now.Sub(b.invitedAt) < h.trialInterval(b, call) {
+				return true
+			}
+			b.invitedAt = now
+		}
 		return false
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	h, now := &g.health, g.now()
-	if !h.down || now.Sub(h.downSince) < refuseAfter {
-		return false
-	}
-	if h.admits(call, now) && now.Sub(h.invitedAt) >= h.trialInterval(call) {
-		h.invitedAt = now
-		return false
-	}
-	return true
+	})
 }
 
 // Watch probes the place with a read whenever it is down, until ctx ends.
@@ -209,24 +229,24 @@ func (g *Gate) Watch(ctx context.Context, probe func(context.Context) Response) 
 			return
 		case <-g.fell:
 		case <-due:
-			g.probe(ctx, probe)
+			response := runProbe(ctx, probe, g.log)
+			g.locked(func(time.Time) {
+				g.health.probesFail = g.health.place.state == open && response == Unavailable
+				if response == Responded {
+					g.observe(Call{Effect: Read}, response, "")
+				}
+			})
 		}
 	}
 }
 
-func (g *Gate) probe(ctx context.Context, read func(context.Context) Response) {
+func runProbe(ctx context.Context, probe func(context.Context) Response, log *slog.Logger) Response {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	defer func() {
 		if cause := recover(); cause != nil { // an adapter's bug must not end the node
-			g.log.Warn("the probe of a place panicked", "panic", fmt.Sprint(cause))
+			log.Warn("the probe of a place panicked", "panic", fmt.Sprint(cause))
 		}
 	}()
-	response := read(ctx)
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.health.readsFail = g.health.down && response == Unavailable
-	if response == Responded {
-		g.observe(Call{Effect: Read}, response, "")
-	}
+	return probe(ctx)
 }

@@ -61,13 +61,18 @@ func (c Call) goesBefore(other Call) bool {
 }
 
 // hasRoom reports whether a call can have a slot. A batch row leaves one free for each single payment that waits in the engine.
+// Just after a recovery, every call does so for all that have their turn first.
 func (g *Gate) hasRoom(l *lane, call Call) bool {
 	now := g.now()
 	if call.Batch && g.claims.cover(call, now) {
 		return false
 	}
 	free := l.window - l.running
-	if free > 0 && call.Batch {
+	switch {
+	case free <= 0:
+	case g.health.place.state != open && now.Sub(g.health.recoveredAt) < oldestFirstFor:
+		free -= g.backlog.queuedBefore(call, now)
+	case call.Batch:
 		free -= g.backlog.queuedBefore(Call{Lane: call.Lane, Batch: true}, now)
 	}
 	return free > 0 && !now.Before(l.restUntil)
@@ -129,7 +134,7 @@ func (g *Gate) release(l *lane) {
 func (g *Gate) advance(l *lane) {
 	for len(l.line) > 0 {
 		next := l.line[0]
-		if !g.hasRoom(l, next.call) || g.obstacle(next.call) != nil {
+		if !g.hasRoom(l, next.call) || g.health.obstacle(next.call, g.now()) != nil {
 			return
 		}
 		l.line = l.line[1:]

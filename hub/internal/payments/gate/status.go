@@ -58,20 +58,25 @@ func (g *Gate) Status() Status {
 	}
 	slices.Sort(millis)
 	s.State, s.P50Millis, s.P99Millis = StateUp, millis[s.Calls/2], millis[s.Calls*99/100]
-	if g.health.down || g.health.onTrial(g.now()) || g.kinds.anyDown(g.now()) {
+	if g.health.looksDown(g.now()) {
 		s.State = StateDown
 	}
 	return s
 }
 
+// looksDown includes a place that is half-open, or a quiet one that fails every send would raise no alert.
+func (h *health) looksDown(now time.Time) bool {
+	for s, b := range h.narrow {
+		if s.level == oneKind && b.stateAt(now) == open {
+			return true
+		}
+	}
+	return h.place.stateAt(now) != closed
+}
+
 // NoteError records a rejection that may have the tenant's own account as its cause. It holds nothing back.
 func (g *Gate) NoteError(reason string) {
-	if g == nil {
-		return
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.health.lastError, g.health.lastErrorAt = reason, g.now()
+	g.locked(func(now time.Time) { g.health.lastError, g.health.lastErrorAt = reason, now })
 }
 
 const meteredCalls = 200
