@@ -27,8 +27,9 @@ type callers struct {
 	receiver          string
 	requests, refused atomic.Int64
 
-	mu       sync.Mutex
-	webhooks map[string][]webhook // by idempotency key
+	mu        sync.Mutex
+	webhooks  map[string][]webhook // by idempotency key
+	sightings []sighting
 }
 
 func newCallers(hub client, w *World) *callers {
@@ -49,7 +50,7 @@ func newCallers(hub client, w *World) *callers {
 
 func (p *payment) key() string { return fmt.Sprint(p.kind, "-", p.shillings) }
 
-func (p *payment) wantsWebhook() bool { return p.shillings%3 == 0 && !p.arrived() && !p.inBatch }
+func (p *payment) wantsWebhook() bool { return !p.usesV1() && !p.arrived() && !p.inBatch }
 
 // notified gives a payment its webhooks, and reports whether it lacks none.
 func (c *callers) notified(p *payment) bool {
@@ -63,40 +64,23 @@ func (c *callers) notified(p *payment) bool {
 	return len(p.webhooks) > 0 && p.webhooks[len(p.webhooks)-1].TransferState == p.listed.State
 }
 
-// institution returns what the caller names as the payee's institution.
-func (p *payment) institution() string {
-	switch p.to.place {
-	case routed:
-		return ""
-	case mojaloop:
-		return peerDFSP
-	}
-	return p.to.place
-}
-
 func (c *callers) pay(p *payment) {
-	amount := fmt.Sprintf(`"amount":{"amount":"%d","currency":"KES"}`, p.shillings)
-	switch p.kind {
-	case paybill:
+	if p.kind == paybill {
 		p.sent, p.accepted = time.Now(), time.Now()
 		c.mpesa.PayBill(p.from.account, strings.Replace(p.to.account, suspenseAccount, "mistyped", 1), p.shillings, false)
-	case prompt:
-		const body = `{"payer":[{"key":"MSISDN","value":%q},{"key":"ACCOUNTID","value":%q}],%s}`
-		p.submission = c.submit(p, "/channel/collection", fmt.Sprintf(body, p.from.account, p.to.account, amount))
-	default:
-		const body = `{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},` +
-			`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q,"fspId":%q}},%s}`
-		p.submission = c.submit(p, "/channel/transfer", fmt.Sprintf(body, p.from.account, p.to.account, p.institution(), amount))
+		return
 	}
+	path, body := paymentRequest(p)
+	p.submission = c.submit(p, path, body)
 }
 
 // payAndRefund sends the refund only if the original commits.
 func (c *callers) payAndRefund(original, back *payment) {
 	c.pay(original)
 	for time.Since(original.sent) < callerTimeout && c.sleep(10*time.Second) {
-		switch c.statusOf(original.tenant(), original.id) {
+		switch c.statusOf(original) {
 		case committed:
-			back.submission = c.submit(back, "/channel/transfer/"+original.id+"/refund", "{}")
+			back.submission = c.submit(back, refundPath(original), "{}")
 			return
 		case aborted, inDoubt:
 			return
@@ -106,13 +90,8 @@ func (c *callers) payAndRefund(original, back *payment) {
 
 // payBatch sends rows that have the same tenant and the same institution.
 func (c *callers) payBatch(rows []*payment) (batchID string) {
-	var file []string
-	for _, p := range rows {
-		const row = `{"requestId":"%d","debitParty":[{"key":"msisdn","value":%q}],"creditParty":[{"key":"msisdn","value":%q}],` +
-			`"payeeDfspId":%q,"amount":"%[1]d","currency":"KES"}`
-		file = append(file, fmt.Sprintf(row, p.shillings, p.from.account, p.to.account, p.institution()))
-	}
-	s := c.submit(rows[0], "/batchtransactions", "["+strings.Join(file, ",")+"]")
+	path, body := batchRequest(rows)
+	s := c.submit(rows[0], path, body)
 	for _, p := range rows {
 		if p.sent.IsZero() { // otherwise an earlier batch had it
 			p.submission = s
@@ -123,20 +102,27 @@ func (c *callers) payBatch(rows []*payment) (batchID string) {
 
 // submit repeats a request under its idempotency key for as long as the response invites that, and obeys Retry-After.
 func (c *callers) submit(p *payment, path, body string) (s submission) {
-	header := map[string]string{"X-CorrelationID": p.key()}
+	header := map[string]string{"Idempotency-Key": p.key()}
+	if s.throughV1 = p.usesV1(); !s.throughV1 {
+		header = map[string]string{"X-CorrelationID": p.key()}
+	}
 	if p.wantsWebhook() {
 		header["X-CallbackURL"] = c.receiver + "/" + p.key()
 	}
-	if p.kind == prompt {
+	if p.kind == prompt && !s.throughV1 {
 		header["X-Payment-Scheme"] = p.from.place
 	}
 	for s.sent = time.Now(); time.Since(s.sent) < callerTimeout; {
 		c.requests.Add(1)
 		at, got := time.Now(), c.do(p.tenant(), http.MethodPost, path, body, header)
-		var created struct{ TransactionID, PollingPath string }
+		var created struct{ ID, TransactionID, PollingPath string }
 		if got.decode(&created) == nil {
-			s.accepted, s.id = at, created.TransactionID
-			s.batchID = strings.TrimPrefix(created.PollingPath, "/batch/Summary/")
+			s.accepted, s.node = at, got.node
+			if p.inBatch {
+				s.batchID = cmp.Or(created.ID, strings.TrimPrefix(created.PollingPath, "/batch/Summary/"))
+			} else {
+				s.id = cmp.Or(created.TransactionID, created.ID)
+			}
 			if p.shillings%7 == 0 { // this caller missed the response; a second payment would show in the list and the books
 				c.do(p.tenant(), http.MethodPost, path, body, header)
 			}

@@ -56,6 +56,13 @@ var cases = []dayCase{
 		d.inject(sim.Fault{Kind: darajasim.InternalError, Target: "mpesa/payout"}, 0, 20*second)
 		d.stream(toMPESA, 5, second, 10*second)
 	}},
+	{name: "collections-in-an-outage", play: func(d *Day, _ *devHub) {
+		for _, rail := range []string{mpesa, mtn} {
+			d.inject(sim.Fault{Kind: sim.Refused, Target: rail + "/*"}, 5*second, 90*second)
+			d.stream(way{prompt, rail, Amber}, 15, 6*second, minute)
+		}
+	}, leastCommitted: 80},
+	{name: "oldest-first", play: oldestFirst, leastCommitted: 100},
 	{name: "status-queries-down", play: statusQueriesDown, leastCommitted: 100},
 	{name: "fallback-without-float", play: fallbackWithoutFloat, leastCommitted: 100},
 	{name: "first-rail-topped-up", play: firstRailToppedUp, leastCommitted: 100},

@@ -174,11 +174,15 @@ func (d *Day) operate() {
 	}
 }
 
-// statusOf returns a payment's state in the payment API, or the error.
-func (c client) statusOf(tenant, id string) string {
-	var status struct{ TransferState string }
-	if err := c.do(tenant, http.MethodGet, "/channel/transfer/"+id, "", nil).decode(&status); err != nil {
+// statusOf returns a payment's state in the API that has accepted it, or the error.
+func (c client) statusOf(p *payment) string {
+	path := "/channel/transfer/"
+	if p.throughV1 {
+		path = "/v1/payments/"
+	}
+	var status struct{ State, TransferState string }
+	if err := c.do(p.tenant(), http.MethodGet, path+p.id, "", nil).decode(&status); err != nil {
 		return err.Error()
 	}
-	return status.TransferState
+	return cmp.Or(status.TransferState, status.State)
 }

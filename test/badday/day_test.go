@@ -28,13 +28,13 @@ func TestABadDay(t *testing.T) {
 	}
 	hubtest.Test(t, func(t *testing.T) {
 		d, _ := begin(t, testkit.Seed(t))
-		length := 3*time.Minute + time.Duration(payments)*time.Second/2
+		length := 10*time.Minute + time.Duration(payments)*time.Second/2
 		d.Traffic(payments, length)
 		d.Events(8+payments/250, length)
 		for at := 15 * time.Minute; at < length; at += 15 * time.Minute {
 			d.at(at, func() { t.Logf("%v of %v have passed", at, length) })
 		}
-		score := d.End()
+		score := d.End().checkShares()
 		t.Logf("before the day's close: %v", score)
 		d.CloseBooks(score).Expect(t)
 	})

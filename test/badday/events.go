@@ -2,6 +2,8 @@ package badday
 
 import (
 	"cmp"
+	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +20,8 @@ type trouble struct {
 	place, what string
 	// down also excuses a payment that expires.
 	down bool
+	// total means that the place serves no call at all.
+	total bool
 }
 
 // declare records a trouble, and keeps the day going until it is over.
@@ -29,7 +33,10 @@ func (d *Day) declare(t trouble, from, length time.Duration) {
 
 // Outage runs a function during which some places are down.
 func (d *Day) Outage(what string, places []string, during func()) {
-	d.declareDuring(trouble{what: what, down: true}, places, during)
+	ctx, stop := context.WithCancel(d.t.Context())
+	defer stop()
+	d.running.Go(func() { d.watchPlaces(ctx) })
+	d.declareDuring(trouble{what: what, down: true, total: true}, places, during)
 }
 
 // Disruption runs a function during which the hub itself may delay or refuse any payment.
@@ -51,10 +58,16 @@ func (d *Day) inject(fault sim.Fault, from, length time.Duration) {
 	place, operation, _ := strings.Cut(fault.Target, "/")
 	// Mojaloop responds only by callback, so it is down without them.
 	degraded := fault.Kind == sim.Lagging || fault.Kind == simhub.Double || operation == sim.Callback && place != mojaloop
-	d.declare(trouble{place: place, what: fault.Kind + " " + operation, down: !degraded}, from, length)
+	total := operation == "*" && fault.Share == 1 && slices.Contains(outages, fault.Kind)
+	d.declare(trouble{place: place, what: fault.Kind + " " + operation, down: !degraded, total: total}, from, length)
 	d.at(from, func() {
 		if _, err := d.world.faults.Add(fault); err != nil {
 			d.t.Error(err)
+		}
+		if total {
+			ctx, stop := context.WithTimeout(d.t.Context(), length)
+			defer stop()
+			d.watchPlaces(ctx)
 		}
 	})
 }
@@ -73,6 +86,7 @@ func faultAt(places []string, operation string, fault sim.Fault) event {
 
 var (
 	simulated   = []string{mpesa, mtn, bank, mojaloop, Cobalt}
+	outages     = []string{sim.Refused, sim.Hang, sim.Unauthorized, simhub.Unavailable}
 	callingBack = []string{mpesa, mtn, mojaloop}
 )
 
@@ -102,6 +116,18 @@ func (d *Day) Events(count int, length time.Duration) {
 	order := d.dice.Perm(len(events))
 	for i := range count {
 		events[order[i%len(order)]](d, d.within(length), 20*time.Second+d.within(160*time.Second))
+	}
+}
+
+// BriefEvents schedules faults at three places, for a day in real time. Each begins within a period, lasts as long, and leaves no
+// request whose outcome takes minutes to learn.
+func BriefEvents(d *Day, length time.Duration) {
+	for _, fault := range []sim.Fault{
+		{Kind: sim.Refused, Target: mtn + "/*"},
+		{Kind: sim.Refused, Target: Cobalt + "/*"},
+		{Kind: simhub.Double, Target: mpesa + "/" + sim.Callback},
+	} {
+		d.inject(fault, d.within(length), length)
 	}
 }
 

@@ -43,6 +43,7 @@ type response struct {
 	status int
 	header http.Header
 	body   string
+	node   string
 }
 
 func (r response) decode(into any) error {
@@ -53,7 +54,8 @@ func (r response) decode(into any) error {
 }
 
 func (c client) do(as, method, path, body string, header map[string]string) response {
-	r, err := http.NewRequestWithContext(c.t.Context(), method, c.hub.Node().API+path, strings.NewReader(body))
+	node := c.hub.Node().API
+	r, err := http.NewRequestWithContext(c.t.Context(), method, node+path, strings.NewReader(body))
 	if err != nil {
 		return response{body: err.Error()}
 	}
@@ -76,7 +78,7 @@ func (c client) do(as, method, path, body string, header map[string]string) resp
 	if err != nil {
 		return response{body: err.Error()}
 	}
-	return response{got.StatusCode, got.Header, string(text)}
+	return response{got.StatusCode, got.Header, string(text), node}
 }
 
 // get repeats a query until it succeeds.

@@ -20,8 +20,9 @@ const (
 
 // judge counts what went wrong. Each of its rules returns the reason for which it counts a payment, or nothing.
 type judge struct {
-	troubles []trouble
-	calls    []call
+	troubles          []trouble
+	calls             []call
+	acceptedKnowingly map[*payment]bool
 }
 
 func (d *Day) judge() *Score {
@@ -30,22 +31,24 @@ func (d *Day) judge() *Score {
 		s.add(wrongMoney, fmt.Sprintf("no caller asked for the payment %+v", l))
 	}
 	assignBooks(d, s)
-	j, forgotten := judge{d.troubles, d.world.log.sorted()}, 0
+	j, forgotten := judge{d.troubles, d.world.log.sorted(), d.acceptedKnowingly(d.payments, d.troubles)}, 0
 	for _, p := range d.payments {
 		if p.forgotten {
 			forgotten++
 			continue
 		}
 		if p.id != "" {
-			p.status = d.statusOf(p.tenant(), p.id)
+			p.status = d.statusOf(p)
 		}
 		notified := d.notified(p)
+		s.addShares(p, j.couldBeBystander(p))
 		s.addPayment(p, map[count]string{
 			wrongMoney:       j.wrongMoney(p),
 			wrongStatus:      j.wrongStatus(p, notified),
 			needlessFailures: j.needlessFailure(p),
 			needlessDoubt:    j.needlessDoubt(p),
 			bystanders:       j.bystander(p),
+			shutOut:          j.shutOut(p),
 			stuck:            j.stuck(p),
 			unexplained:      j.unexplained(p),
 		})
@@ -165,6 +168,8 @@ func (j judge) needlessFailure(p *payment) string {
 		return "it should have waited for its place"
 	case p.listed.EndedAt-p.listed.StartedAt < (deadline - tolerableDelay).Milliseconds():
 		return "it had not expired"
+	case j.acceptedKnowingly[p]:
+		return "it was accepted although the node knew of the outage"
 	}
 	return ""
 }
@@ -197,24 +202,48 @@ func (j judge) needlessDoubt(p *payment) string {
 	return ""
 }
 
+// uninvolved reports whether only others have had trouble by the end of a period.
+func (j judge) uninvolved(p *payment, during period) bool {
+	own, _ := j.troubled(p, during)
+	return !own && slices.ContainsFunc(j.troubles, func(t trouble) bool { return t.from.Before(during.to) })
+}
+
+func (j judge) couldBeBystander(p *payment) bool {
+	return !p.accepted.IsZero() && p.rejection == "" && j.uninvolved(p, p.life())
+}
+
 func (j judge) bystander(p *payment) string {
-	uninvolved := func(during period) bool {
-		own, _ := j.troubled(p, during)
-		return !own && slices.ContainsFunc(j.troubles, func(t trouble) bool { return t.from.Before(during.to) })
-	}
 	for _, r := range p.refusals {
-		if uninvolved(period{r.at, r.at.Add(tolerableDelay)}) && !j.draining(p, r) {
+		if j.uninvolved(p, period{r.at, r.at.Add(tolerableDelay)}) && !j.draining(p, r) {
 			return "it was refused"
 		}
 	}
 	switch {
-	case p.accepted.IsZero(), p.rejection != "", !uninvolved(p.life()):
+	case !j.couldBeBystander(p):
 	case p.unattended.State == aborted:
 		return "it failed"
 	case p.within > 0 && p.life().length() > p.within:
 		return fmt.Sprint("it took ", p.life().length())
 	case hubtest.InProcess() && !p.isTheEvent && j.idle(p) > tolerableDelay:
 		return fmt.Sprintf("it waited for %v while its places were idle", j.idle(p).Round(time.Millisecond))
+	}
+	return ""
+}
+
+// shutOut counts a caller that was still refused although it had tried for long while its own places had no trouble.
+func (j judge) shutOut(p *payment) string {
+	if len(p.refusals) == 0 {
+		return ""
+	}
+	var out time.Duration
+	for at := p.sent; at.Before(p.refusals[len(p.refusals)-1].at); at = at.Add(time.Second) {
+		excuses := func(t trouble) bool { return slices.Contains(p.places(), t.place) && t.overlaps(period{at, at}) }
+		if !slices.ContainsFunc(j.troubles, excuses) {
+			out += time.Second
+		}
+	}
+	if out > recovery {
+		return fmt.Sprintf("it was refused for %v while its places had no trouble", out)
 	}
 	return ""
 }

@@ -43,6 +43,6 @@ func wrongDecision(d *Day, _ *devHub) {
 	d.pay(p)
 	time.Sleep(90 * second)
 	must(d.t, d.act("/transfers/"+p.id+"/decide", `,"decision":"rejected"`))
-	testkit.Eventually(d.t, "the decision takes effect", func() bool { return d.statusOf(Cobalt, p.id) == aborted })
+	testkit.Eventually(d.t, "the decision takes effect", func() bool { return d.statusOf(p) == aborted })
 	d.declare(trouble{what: "a wrong decision"}, 0, 6*minute)
 }

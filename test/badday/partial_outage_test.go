@@ -1,6 +1,7 @@
 package badday
 
 import (
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
@@ -23,4 +24,25 @@ func fallbackWithoutFloat(d *Day, h *devHub) {
 	now := time.Since(d.began)
 	d.inject(sim.Fault{Kind: sim.Refused, Target: "mpesa/*"}, now+minute, minute)
 	d.stream(way{payout, Amber, routed}, 10, now+minute+second, 40*second)
+}
+
+// oldestFirst has payouts that wait for minutes, so that their own backoffs would bring them back in any order.
+func oldestFirst(d *Day, _ *devHub) {
+	const back = 150 * second
+	d.latency(mpesa, "2s", "2s")
+	d.inject(sim.Fault{Kind: sim.Refused, Target: "mpesa/*"}, 0, back)
+	for i := range 6 {
+		d.payroll(toMPESA, 1, time.Duration(1+25*i)*second) // single payments would be refused
+	}
+	d.t.Cleanup(func() {
+		var sent []time.Duration
+		for _, p := range d.payments {
+			for _, c := range p.calls {
+				sent = append(sent, c.from.Sub(d.began)-back)
+			}
+		}
+		if len(sent) != len(d.payments) || slices.Min(sent) != sent[0] || slices.Max(sent) > 20*second {
+			d.t.Errorf("from the oldest to the newest, the payouts were sent %v after the outage", sent)
+		}
+	})
 }

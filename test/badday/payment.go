@@ -64,6 +64,8 @@ type circumstances struct {
 	within time.Duration
 	// isTheEvent marks a part of the load under test, which is no bystander when it waits behind the rest.
 	isTheEvent bool
+	// ordinary marks the day's traffic, unlike the payments that an event makes.
+	ordinary bool
 	// cancelled is when the hub accepted its cancellation.
 	cancelled time.Time
 	// free is set if staff had removed the fee before the payment.
@@ -75,6 +77,9 @@ type submission struct {
 	sent, accepted time.Time
 	refusals       []refusal
 	id, batchID    string
+	// node has accepted it.
+	node      string
+	throughV1 bool
 }
 
 type refusal struct {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -40,6 +41,18 @@ var planted = map[count]func(*Day){
 		time.Sleep(30 * second)
 		must(d.t, d.act("/rails/amber/mpesa/resume", ""))
 	},
+	shutOut: func(d *Day) {
+		d.hub = shedding{d.hub, time.Now().Add(80 * second)}
+		d.send(0, d.plan(insideAmber))
+	},
+	overRefused: func(d *Day) {
+		d.hub = shedding{d.hub, time.Now().Add(5 * second)}
+		d.send(0, d.plan(insideAmber))
+	},
+	untested: func(d *Day) { // every place has trouble all day
+		d.Traffic(6, second)
+		d.Disruption("nothing", func() { time.Sleep(second) })
+	},
 	stuck: pauseAndPay,
 	unexplained: func(d *Day) { // a paybill payment is neither confirmed nor pulled
 		for target, kind := range map[string]string{"mpesa/callback": simhub.Lost, "mpesa/other": simhub.Unavailable} {
@@ -69,6 +82,46 @@ func (m misreporting) Do(as string, r *http.Request) (*http.Response, error) {
 	return response, err
 }
 
+func respond(status int, body string) *http.Response {
+	return &http.Response{StatusCode: status, Header: http.Header{"Retry-After": {"1"}}, Body: io.NopCloser(strings.NewReader(body))}
+}
+
+// shedding is a hub that refuses new payments until a time.
+type shedding struct {
+	Hub
+	until time.Time
+}
+
+func (s shedding) Do(as string, r *http.Request) (*http.Response, error) {
+	if r.Method == http.MethodPost && time.Now().Before(s.until) {
+		return respond(http.StatusTooManyRequests, ""), nil
+	}
+	return s.Hub.Do(as, r)
+}
+
+// foreseeing is a hub that shows MTN as down before it has called it, and so accepts payments for it.
+type foreseeing struct{ Hub }
+
+func (f foreseeing) Do(as string, r *http.Request) (*http.Response, error) {
+	if r.URL.Path == "/api/v1/places" {
+		return respond(http.StatusOK, `{"items":[{"rail":"mtn","state":"down","lastErrorAt":"`+time.Now().Format(time.RFC3339Nano)+`"}]}`), nil
+	}
+	return f.Hub.Do(as, r)
+}
+
+func TestACollectionThatWasAcceptedInAKnownOutageIsCounted(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		d, _ := begin(t, 1)
+		d.hub = foreseeing{d.hub}
+		d.inject(sim.Fault{Kind: sim.Refused, Target: "mtn/*"}, 0, minute)
+		d.stream(way{prompt, mtn, Amber}, 2, 7*second, 0)
+		if score := d.End(); len(score.findings[needlessFailures]) != 1 {
+			t.Errorf("the score is %v; want one trial and one needless failure", score)
+		}
+	})
+}
+
 func TestAPlantedFaultRaisesItsCount(t *testing.T) {
 	testkit.Integration(t)
 	for _, c := range counts {
@@ -76,7 +129,7 @@ func TestAPlantedFaultRaisesItsCount(t *testing.T) {
 			d, _ := begin(t, 1)
 			d.timeout = 30 * second
 			planted[c](d)
-			if score := d.End(); len(score.findings[c]) != 1 {
+			if score := d.End().checkShares(); len(score.findings[c]) != 1 {
 				t.Errorf("the score is %v; want %s 1\n%v", score, c, score.findings)
 			}
 		})

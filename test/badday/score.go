@@ -15,11 +15,20 @@ const (
 	needlessFailures count = "needless failures"
 	needlessDoubt    count = "needless doubt"
 	bystanders       count = "bystanders"
+	shutOut          count = "shut out"
 	stuck            count = "stuck"
 	unexplained      count = "unexplained"
+	// Only [Score.checkShares] raises these.
+	overRefused count = "over-refused"
+	untested    count = "untested"
 )
 
-var counts = []count{wrongMoney, wrongStatus, needlessFailures, needlessDoubt, bystanders, stuck, unexplained}
+var counts = []count{
+	wrongMoney, wrongStatus, needlessFailures, needlessDoubt, bystanders, shutOut, stuck, unexplained, overRefused, untested,
+}
+
+// maxRefused is the percentage of requests that a bad day may refuse. Each repetition counts.
+const maxRefused = 65
 
 // Score is the result of a day.
 type Score struct {
@@ -30,6 +39,8 @@ type Score struct {
 	payments, committed, unattended, repeated int64
 	requests, refused                         int64
 	openMessages, matchedByHand               int
+	// ordinary counts the day's traffic, and the others are parts of it.
+	ordinary, possibleBystanders, throughV1 int64
 }
 
 func (s *Score) add(c count, finding string) { s.findings[c] = append(s.findings[c], finding) }
@@ -52,6 +63,33 @@ func (s *Score) addPayment(p *payment, reasons map[count]string) {
 	}
 }
 
+func (s *Score) addShares(p *payment, couldBeBystander bool) {
+	if !p.ordinary {
+		return
+	}
+	s.ordinary++
+	if couldBeBystander {
+		s.possibleBystanders++
+	}
+	if p.throughV1 {
+		s.throughV1++
+	}
+}
+
+// checkShares bounds the shares of a whole day. They mean nothing for a short one that consists of its event.
+func (s *Score) checkShares() *Score {
+	if 100*s.refused > maxRefused*s.requests {
+		s.add(overRefused, fmt.Sprintf("%d of %d requests were refused, which is over %d%%", s.refused, s.requests, maxRefused))
+	}
+	if 2*s.possibleBystanders < s.ordinary {
+		s.add(untested, fmt.Sprintf("only %d of %d payments could count as bystanders", s.possibleBystanders, s.ordinary))
+	}
+	if 2*s.throughV1 <= s.ordinary {
+		s.add(untested, fmt.Sprintf("only %d of %d payments went through /v1", s.throughV1, s.ordinary))
+	}
+	return s
+}
+
 // String returns the counts and the shares in one line.
 func (s *Score) String() string {
 	var parts []string
@@ -59,9 +97,11 @@ func (s *Score) String() string {
 		parts = append(parts, fmt.Sprint(c, " ", len(s.findings[c])))
 	}
 	const format = "%s; %d of %d payments committed, %d%% ended without an operator, %d%% were refused at first, " +
-		"%d%% of %d requests refused, %d messages open, %d rows matched by hand"
+		"%d%% of %d requests refused, %d messages open, %d rows matched by hand; " +
+		"of the traffic, %d%% went through /v1 and %d%% could count as bystanders"
 	return fmt.Sprintf(format, strings.Join(parts, ", "), s.committed, s.payments, 100*s.unattended/max(s.payments, 1),
-		100*s.repeated/max(s.payments, 1), 100*s.refused/max(s.requests, 1), s.requests, s.openMessages, s.matchedByHand)
+		100*s.repeated/max(s.payments, 1), 100*s.refused/max(s.requests, 1), s.requests, s.openMessages, s.matchedByHand,
+		100*s.throughV1/max(s.ordinary, 1), 100*s.possibleBystanders/max(s.ordinary, 1))
 }
 
 // Expect logs the score and the events, and fails the test with the story of each counted payment.

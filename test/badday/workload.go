@@ -98,6 +98,7 @@ func (d *Day) sendAndRefund(at time.Duration, p *payment) *payment {
 // Traffic schedules single payments of every kind at random times, and overlapping payrolls with a fifth as many rows. A few
 // payments are refunded, mistyped, or bound to be rejected.
 func (d *Day) Traffic(count int, length time.Duration) {
+	first := len(d.payments)
 	for i := range count {
 		p, at := d.plan(ways[i%len(ways)]), d.within(length)
 		switch unusual := d.dice.IntN(5) == 0; {
@@ -119,6 +120,9 @@ func (d *Day) Traffic(count int, length time.Duration) {
 		at := d.within(length / 2)
 		d.payroll(way{payout, Amber, routed}, min(rows, maxRows), at)
 		d.payroll(way{payout, Cobalt, bank}, min(rows, maxRows), at)
+	}
+	for _, p := range d.payments[first:] {
+		p.ordinary = true
 	}
 }
 

@@ -93,7 +93,7 @@ func startInWorld(t *testing.T, world *badday.World, binary string) (*site, *bal
 	return s, b
 }
 
-// A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides.
+// A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides. Places have faults meanwhile.
 func TestABadDayOnThreeNodes(t *testing.T) {
 	testkit.Integration(t)
 	world, seed := badday.NewWorld(t), testkit.Seed(t)
@@ -102,6 +102,7 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 	day := world.Begin(b, seed)
 	consumer := day.Consume(badday.Amber)
 	day.Traffic(testkit.Scale(65, 400), 5*outage)
+	badday.BriefEvents(day, outage)
 	day.Events(testkit.Scale(0, 4), 2*outage)
 
 	// A lost node may delay any payment. No place is down, so it may fail none.
