@@ -76,6 +76,9 @@ func NewWorld(t *testing.T) *World {
 	return w
 }
 
+// KeepOneToken makes each new token of M-PESA end the previous one. Call it before the hub starts.
+func (w *World) KeepOneToken() { w.mpesa.SingleToken = true }
+
 // byMethod describes a system whose GETs are queries, and whose other requests are writes.
 func byMethod(name string) sim.System {
 	return sim.System{

@@ -97,6 +97,7 @@ func startInWorld(t *testing.T, world *badday.World, binary string) (*site, *bal
 func TestABadDayOnThreeNodes(t *testing.T) {
 	testkit.Integration(t)
 	world, seed := badday.NewWorld(t), testkit.Seed(t)
+	world.KeepOneToken()
 	s, b := startInWorld(t, world, dev.Binary(t))
 	dice, outage := rand.New(rand.NewPCG(seed, 0)), testkit.Scale(8*time.Second, 40*time.Second)
 	day := world.Begin(b, seed)
