@@ -42,6 +42,8 @@ type cronField struct {
 	name     string
 	min, max int
 	names    string
+	// period is the number of values after which the field repeats, if a range may wrap around, as SAT-MON does.
+	period int
 }
 
 var (
@@ -50,7 +52,7 @@ var (
 	cronHour    = cronField{name: "hour", max: 23}
 	cronDay     = cronField{name: "day of month", min: 1, max: 31}
 	cronMonth   = cronField{name: "month", min: 1, max: 12, names: "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC"}
-	cronWeekday = cronField{name: "day of week", max: 7, names: "SUNMONTUEWEDTHUFRISAT"}
+	cronWeekday = cronField{name: "day of week", max: 7, names: "SUNMONTUEWEDTHUFRISAT", period: 7}
 )
 
 func cronMacro(text string) string {
@@ -122,6 +124,9 @@ func (f cronField) parse(item string) (set uint64, err error) {
 			high = low
 		}
 	}
+	if high < low && f.period > 0 {
+		high += f.period
+	}
 	if high < low {
 		return 0, fmt.Errorf("Invalid range! [%d,%d]", low, high)
 	}
@@ -188,7 +193,7 @@ func (w *weekDays) parse(item string) error {
 		return err
 	}
 	set, err := cronWeekday.parse(item)
-	w.set |= set&0x7f | set>>7
+	w.set |= set&0x7f | set>>7 // the days of the following week
 	return err
 }
 

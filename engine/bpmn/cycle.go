@@ -107,27 +107,57 @@ func (c Cycle) skip(due int64, day int, now int64) (_ int64, _, skipped int) {
 		return addClamped(due, n*millis), 0, int(n)
 	}
 	for ; due <= now; skipped++ {
-		last := due
-		if due, day = c.after(due, day); due <= last { // its zone has left out a whole day
-			due = last + (24 * time.Hour).Milliseconds()
-		}
+		due, day = c.after(due, day)
 	}
 	return due, day, skipped
 }
 
-// after adds the interval to a firing. An interval of whole months keeps its day, even after a month that lacks it.
-func (c Cycle) after(from int64, day int) (int64, int) {
-	zone := cmp.Or(c.zone, time.UTC)
-	due := c.interval.after(from, zone)
-	if c.interval.Months == 0 || c.interval != (Interval{Months: c.interval.Months}) {
-		return due, 0
+// after adds the interval to a firing. Days and months keep the local time of day. An interval of whole months keeps its day, even
+// after a month that lacks it.
+func (c Cycle) after(from int64, day int) (due int64, missingDay int) {
+	calendar := Interval{Months: c.interval.Months, Days: c.interval.Days}
+	if calendar == (Interval{}) {
+		return c.interval.After(from), 0
 	}
-	day = cmp.Or(day, time.UnixMilli(from).In(zone).Day())
-	t := time.UnixMilli(due).In(zone)
-	last := time.Date(t.Year(), t.Month()+1, 0, 0, 0, 0, 0, time.UTC).Day()
-	due = t.AddDate(0, 0, min(day, last)-t.Day()).UnixMilli()
-	if day > last {
-		return due, day
+	last := c.scheduled(from)
+	next := time.UnixMilli(calendar.After(last.UnixMilli())).UTC()
+	if c.interval == (Interval{Months: c.interval.Months}) {
+		day = cmp.Or(day, last.Day())
+		next = next.AddDate(0, 0, min(day, lastOfMonth(next))-next.Day())
+		if day > next.Day() {
+			missingDay = day
+		}
 	}
-	return due, 0
+	return addClamped(c.instant(next), c.interval.Millis), missingDay
+}
+
+// scheduled returns the local time for which a firing was scheduled. That is the time of day of the start, if a gap has delayed it.
+func (c Cycle) scheduled(due int64) time.Time {
+	const day = 24 * time.Hour
+	local := c.localTime(due)
+	start := c.localTime(c.start)
+	planned := local.Truncate(day).Add(start.Sub(start.Truncate(day)))
+	if planned.After(local) {
+		planned = planned.Add(-day)
+	}
+	if c.instant(planned) == due {
+		return planned
+	}
+	return local
+}
+
+// localTime returns the date and time of day in the cycle's zone. The result is labelled UTC, so that arithmetic on it meets no gaps.
+func (c Cycle) localTime(instant int64) time.Time {
+	t := time.UnixMilli(instant).In(cmp.Or(c.zone, time.UTC))
+	_, offset := t.Zone()
+	return t.UTC().Add(time.Duration(offset) * time.Second)
+}
+
+// instant is the inverse of localTime. A time that the zone skips is delayed by the length of the gap.
+func (c Cycle) instant(local time.Time) int64 {
+	year, month, day := local.Date()
+	hour, minute, second := local.Clock()
+	instant := time.Date(year, month, day, hour, minute, second, local.Nanosecond(), cmp.Or(c.zone, time.UTC)).UnixMilli()
+	early := local.Sub(c.localTime(instant)) // time.Date may choose either side of a gap
+	return instant + max(early, 0).Milliseconds()
 }

@@ -155,21 +155,18 @@ func allDigits(s string) bool {
 // After is the moment the interval after from, both in milliseconds since the
 // epoch. A day that a month does not have becomes the month's last day. The
 // result is clamped to the range of four-digit-and-more years time.Time holds.
-func (iv Interval) After(from int64) int64 { return iv.after(from, time.UTC) }
-
-// after is After in the calendar of a zone: days and months keep the local time of day.
-func (iv Interval) after(from int64, zone *time.Location) int64 {
+func (iv Interval) After(from int64) int64 {
 	if iv.Months == 0 && iv.Days == 0 {
 		return addClamped(from, iv.Millis)
 	}
-	t := time.UnixMilli(from).In(zone)
+	t := time.UnixMilli(from).UTC()
 	y, m, d := t.Date()
 	months := int64(y)*12 + int64(m) - 1 + iv.Months
 	year, month := int(floorDiv(months, 12)), time.Month(months-floorDiv(months, 12)*12)+1
 	if last := time.Date(year, month+1, 0, 0, 0, 0, 0, time.UTC).Day(); d > last {
 		d = last
 	}
-	moved := time.Date(year, month, d+int(iv.Days), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), zone)
+	moved := time.Date(year, month, d+int(iv.Days), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), time.UTC)
 	return addClamped(moved.UnixMilli(), iv.Millis)
 }
 
