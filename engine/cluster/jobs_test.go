@@ -53,6 +53,35 @@ func TestJobStreamGetsJobsOfEveryPartition(t *testing.T) {
 	})
 }
 
+// An added partition has a leader before the cluster routes to it, so no news of a leader follows.
+func TestAnOpenJobStreamGetsJobsOfAddedPartitions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEngines(t, 2, 3)
+		e.deploy()
+		worker := e.nodes[0]
+		worker.SetShape(Shape{Nodes: 2, ReplicationFactor: 2, Partitions: 1, MessagePartitions: 1})
+		stream, err := worker.OpenJobStream(t.Context(), StreamRequest{Type: "work", Worker: "w", Timeout: 60_000})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer stream.Close()
+		stream.Grant(2)
+		time.Sleep(time.Second)
+		worker.SetShape(Shape{Nodes: 2, ReplicationFactor: 2, Partitions: 3, MessagePartitions: 1})
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		for id := int32(2); id <= 3; id++ { // one is led by another node, and one by the worker's
+			if _, err := e.create(0, id, "work", ""); err != nil {
+				t.Fatal(err)
+			}
+			if job, err := stream.Recv(ctx); err != nil || record.PartitionOf(job.Key) != id {
+				t.Fatalf("got job %d and the error %v, want a job of partition %d", job.Key, err, id)
+			}
+			stream.Grant(1)
+		}
+	})
+}
+
 // A partition whose jobs come all at once gets nearly all credits of a worker, although the others
 // had got their share.
 func TestCreditsGoToWhoUsesThem(t *testing.T) {

@@ -82,6 +82,7 @@ func (r *Router) set(change func(*view)) {
 		next.messages = int32(len(next.ids))
 	}
 	r.view.Store(&next)
+	r.table.wake() // an added partition has a leader before it is in the view, and job streams must register there
 }
 
 // Host says that this node has a replica of a partition, or with nil that it no longer has one. The cluster still has the partition

@@ -47,9 +47,21 @@ func (t *table) learn(partition int32, news leadership) bool {
 	}
 	of := maps.Clone(now.of)
 	of[partition] = news
-	t.now.Store(&tableState{of: of, changed: make(chan struct{})})
-	close(now.changed)
+	t.replace(of)
 	return true
+}
+
+// wake signals a change although the leaders are the same.
+func (t *table) wake() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.replace(t.all())
+}
+
+// replace publishes a new state and wakes those who wait for one. t.mu is held.
+func (t *table) replace(of map[int32]leadership) {
+	old := t.now.Swap(&tableState{of: of, changed: make(chan struct{})})
+	close(old.changed)
 }
 
 // leader is who leads a partition, as far as is known.
