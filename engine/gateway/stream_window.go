@@ -5,24 +5,30 @@ import "time"
 // assumedJobTime is how long a job is assumed to take a worker that has not finished one yet.
 const assumedJobTime = 10 * time.Second
 
+// leasesPerProbe is how many leases pass before a window tests again whether its worker can run one more job at once.
+const leasesPerProbe = 10
+
 // jobWindow bounds the unfinished jobs of one stream. HTTP/2 flow control cannot do that: a client buffers hundreds of jobs, and runs
 // them even after their leases have ended and another worker has them.
 //
-// A worker that declares its concurrency has a fixed window. Any other window follows the time that the worker takes for its jobs.
+// A worker that declares its concurrency has a fixed window. Any other window covers the jobs that the worker is seen to run at once,
+// and a queue that it can finish early in their leases.
 type jobWindow struct {
 	stream   JobStream
 	lease    time.Duration
 	adaptive bool
 
 	// The mutex of underWay guards these fields.
-	size    int
-	jobs    map[int64]*sentJob
-	fastest time.Duration // the shortest time that a job took, which estimates a job that did not queue
+	size   int
+	jobs   map[int64]*sentJob
+	pace   workerPace
+	probed time.Time // when the window last exceeded the worker's concurrency on purpose, or a job timed out
 }
 
 // newJobWindow grants a stream its first credits. declared is the worker's concurrency, or 0.
 func newJobWindow(config *Config, stream JobStream, lease time.Duration, declared int) *jobWindow {
-	w := &jobWindow{stream: stream, lease: lease, adaptive: declared == 0, size: 2 * declared, jobs: map[int64]*sentJob{}, fastest: lease}
+	w := &jobWindow{stream: stream, lease: lease, adaptive: declared == 0, size: 2 * declared, jobs: map[int64]*sentJob{}}
+	w.pace.fastest = lease
 	if w.adaptive {
 		w.size = min(max(int(lease/assumedJobTime), 2), config.StreamCredits)
 	}
@@ -38,24 +44,61 @@ func (w *jobWindow) finish(job *sentJob, now time.Time) (credits int) {
 	if !w.adaptive {
 		return 1
 	}
+	before := w.size
+	running := w.pace.end(job, now)
 	took, lease := now.Sub(job.sent), job.until.Sub(job.sent)
-	if !job.failed {
-		w.fastest = min(w.fastest, took)
-	}
 	// A late job has queued for half of the time that its lease had to spare. The target is lower, so that a worker can slow down.
-	late := w.fastest + (lease-w.fastest)/2
-	target := min(late, max(2*w.fastest, lease/10))
+	late := w.pace.fastest + (lease-w.pace.fastest)/2
+	target := min(late, max(2*w.pace.fastest, lease/10))
 	fitsOneMore := took/time.Duration(job.position) <= target/time.Duration(w.size+1)
 	needsMore := 2*job.position >= w.size
 	switch {
-	case took >= late && w.size > 1:
-		w.size--
-		return 0
-	case took >= late: // the window cannot shrink further
+	case took >= late:
+		w.size = max(w.size-1, 1)
 	case job.failed: // jobs fail at once while their target is down, which says nothing about the pace after it recovers
-	case fitsOneMore && needsMore && w.size < mostAtOnce:
+	case fitsOneMore && needsMore:
 		w.size++
-		return 2
 	}
-	return 1
+	switch {
+	case took >= lease:
+		w.timedOut(job, now)
+	case job.reported && !job.repeated:
+		if w.pace.slowsDown(job, took, target) {
+			w.probed = time.Time{}
+		}
+		w.coverConcurrency(running, now)
+	}
+	w.size = min(w.size, max(mostAtOnce, before))
+	return 1 + w.size - before
+}
+
+// coverConcurrency keeps the window at least as large as the worker's concurrency, however slow its jobs are. As in TCP's slow start,
+// the window doubles for as long as the worker runs more jobs at once than before. After that it probes with a single job.
+func (w *jobWindow) coverConcurrency(running int, now time.Time) {
+	switch {
+	case running > w.pace.concurrency:
+		w.pace.concurrency = running
+		w.size, w.probed = max(w.size, 2*running), now
+	case now.Sub(w.probed)/leasesPerProbe >= w.lease:
+		w.size, w.probed = max(w.size, w.pace.concurrency+1), now
+	default:
+		w.size = max(w.size, w.pace.concurrency)
+	}
+}
+
+// timedOut postpones the next probe. If the job should not have queued, the worker has lost capacity.
+func (w *jobWindow) timedOut(job *sentJob, now time.Time) {
+	w.probed = now
+	if job.position <= w.pace.concurrency {
+		w.pace.concurrency--
+	}
+}
+
+// grace is how long a job keeps its credit after its lease has ended. The worker is probably still running it, so a job that was sent
+// in its place would queue and time out too.
+func (w *jobWindow) grace() time.Duration {
+	if !w.adaptive || w.pace.fastest >= w.lease {
+		return 0
+	}
+	return w.pace.fastest
 }

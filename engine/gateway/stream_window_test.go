@@ -15,24 +15,32 @@ import (
 type bufferingWorker struct {
 	threads         int
 	work            time.Duration
+	varies          func(delivery int64) time.Duration // replaces work, if it is set
 	runs, completed atomic.Int64
 	tasks           sync.WaitGroup
 }
 
 func (w *bufferingWorker) start(ctx context.Context, jobs gatewaypb.Gateway_StreamActivatedJobsClient, reportTo gatewaypb.GatewayClient) {
-	buffer := make(chan int64, 100_000)
+	type task struct {
+		key  int64
+		work time.Duration
+	}
+	buffer := make(chan task, 100_000)
 	w.tasks.Go(func() {
 		defer close(buffer)
 		for job, err := jobs.Recv(); err == nil; job, err = jobs.Recv() {
-			w.runs.Add(1)
-			buffer <- job.Key
+			delivery, work := w.runs.Add(1), w.work
+			if w.varies != nil { // the microseconds keep jobs from ending at the same instant, in a random order
+				work = w.varies(delivery) + time.Duration(delivery)*time.Microsecond
+			}
+			buffer <- task{job.Key, work}
 		}
 	})
 	for range w.threads {
 		w.tasks.Go(func() {
-			for key := range buffer {
-				time.Sleep(w.work)
-				if _, err := reportTo.CompleteJob(ctx, &gatewaypb.CompleteJobRequest{JobKey: key}); err == nil {
+			for job := range buffer {
+				time.Sleep(job.work)
+				if _, err := reportTo.CompleteJob(ctx, &gatewaypb.CompleteJobRequest{JobKey: job.key}); err == nil {
 					w.completed.Add(1)
 				}
 			}
@@ -70,6 +78,52 @@ func TestABacklogRunsOnceAtThePaceOfItsWorkers(t *testing.T) {
 				}
 				time.Sleep(c.within)
 				if runs, completed := int(w.runs.Load()), int(w.completed.Load()); runs != c.jobs || completed != c.jobs {
+					t.Errorf("%d jobs were delivered %d times, and %d are complete", c.jobs, runs, completed)
+				}
+				stop()
+				w.tasks.Wait()
+			})
+		})
+	}
+}
+
+func TestSlowWorkIsNotQueueing(t *testing.T) {
+	const s = time.Second
+	always := func(d time.Duration) func(int64) time.Duration { return func(int64) time.Duration { return d } }
+	slowUnless := func(quick func(job int64) bool) func(int64) time.Duration {
+		return func(job int64) time.Duration {
+			if quick(job) {
+				return s / 10
+			}
+			return 6 * s
+		}
+	}
+	for _, c := range []struct {
+		name          string
+		jobs, threads int
+		work          func(job int64) time.Duration
+		within        time.Duration
+		repeats       int // how many jobs may run twice while the window finds the number of threads
+	}{
+		{"equal jobs", 60, 60, always(6 * s), 31 * s, 0},
+		{"ten times as many", 600, 600, always(6 * s), 55 * s, 0},
+		{"jobs that nearly time out", 60, 60, always(9 * s), 46 * s, 0},
+		{"jobs of 5 to 7 s", 100, 100, func(job int64) time.Duration { return 5*s + time.Duration(job*7%21)*s/10 }, 60 * s, 0},
+		{"a few quick jobs", 100, 100, slowUnless(func(job int64) bool { return job%20 == 1 }), 75 * s, 0},
+		{"jobs that become slow", 100, 100, slowUnless(func(job int64) bool { return job <= 2 }), 75 * s, 0},
+		{"one thread", 30, 1, always(6 * s), 190 * s, 0},
+		{"four threads", 120, 4, always(6 * s), 220 * s, 8},
+		{"four threads that become slow", 120, 4, slowUnless(func(job int64) bool { return job <= 4 }), 220 * s, 8},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				g := withEngine(t, Config{})
+				g.startPaid(t, c.jobs)
+				ctx, stop := context.WithCancel(t.Context())
+				w := &bufferingWorker{threads: c.threads, varies: c.work}
+				w.start(ctx, g.stream(t, ctx, &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Timeout: 10_000}), g.client)
+				time.Sleep(c.within)
+				if runs, completed := int(w.runs.Load()), int(w.completed.Load()); runs > c.jobs+c.repeats || completed != c.jobs {
 					t.Errorf("%d jobs were delivered %d times, and %d are complete", c.jobs, runs, completed)
 				}
 				stop()

@@ -56,7 +56,11 @@ type sentJob struct {
 	position int // the unfinished jobs of its window when it was sent, including itself
 	sent     time.Time
 	until    time.Time // its lease ends; a report may never come
-	failed   bool
+
+	endedBefore int  // the jobs of its window that had ended when it was sent
+	repeated    bool // its worker may still report an earlier delivery, so its time says nothing
+	reported    bool // its worker has completed it, or thrown an error
+	failed      bool
 }
 
 // sent notes a job before it is sent. If it was sent before, its lease had ended there.
@@ -69,6 +73,7 @@ func (u *underWay) sent(key int64, w *jobWindow) {
 	earlier := u.of[key]
 	credits := u.remove(earlier)
 	job := &sentJob{key: key, window: w, position: len(w.jobs) + 1, sent: now, until: now.Add(w.lease)}
+	job.endedBefore, job.repeated = w.pace.ended, earlier != nil
 	u.of[key], w.jobs[key] = job, job
 	u.mu.Unlock()
 	if credits > 0 {
@@ -89,6 +94,9 @@ func (u *underWay) extended(key int64, lease time.Duration) {
 func (u *underWay) reported(key int64) {
 	u.mu.Lock()
 	job := u.of[key]
+	if job != nil {
+		job.reported = true
+	}
 	u.mu.Unlock()
 	u.end(job)
 }
@@ -144,16 +152,19 @@ func (u *underWay) watch(ctx context.Context, w *jobWindow, engine cluster.Asker
 	}
 }
 
-// expire ends the jobs whose lease has ended.
+// expire ends the jobs whose lease and grace have ended.
 func (u *underWay) expire(w *jobWindow, now time.Time) {
-	for _, job := range u.matching(w, func(job *sentJob) bool { return job.until.Before(now) }) {
+	for _, job := range u.matching(w, func(job *sentJob) bool { return job.until.Add(w.grace()).Before(now) }) {
 		u.end(job)
 	}
 }
 
 // reconcile ends the jobs that were canceled, or reported to another gateway behind the same load balancer.
 func (u *underWay) reconcile(ctx context.Context, w *jobWindow, engine cluster.Asker, now time.Time) {
-	jobs := u.matching(w, func(job *sentJob) bool { return now.Sub(job.sent) >= reconcileEvery })
+	jobs := u.matching(w, func(job *sentJob) bool {
+		expiring := job.until.Sub(now) < reconcileEvery // left to expire, because the engine's response would cut its grace short
+		return now.Sub(job.sent) >= reconcileEvery && !expiring
+	})
 	byPartition := map[int32][]int64{}
 	for key := range jobs {
 		id := record.PartitionOf(key)
