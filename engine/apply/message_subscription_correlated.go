@@ -17,6 +17,9 @@ func messageSubscriptionCorrelated(t *state.Tables, r *record.Record) {
 		t.DeleteMessageSubscription(s)
 		return
 	}
+	if s.MessageKey != v.MessageKey { // later messages are still on their way
+		return
+	}
 	s.Correlating, s.MessageKey, s.Variables = false, -1, nil
 	t.PutMessageSubscription(s)
 }

@@ -37,7 +37,7 @@ func (b *backend) Reset() error {
 }
 
 // newestFormat is the data format in which tests run unless they name another.
-const newestFormat = 4
+const newestFormat = 5
 
 // start is 2026-03-29T00:30:00Z: a day on which clocks in Europe are changed.
 const start = 1774744200000

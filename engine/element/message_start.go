@@ -70,17 +70,16 @@ func StartByBufferedMessage(s *step.Step, before *state.StartedByMessage) {
 	if latest == nil {
 		return
 	}
+	var oldest *state.Message
+	var itsStart *state.MessageStart
 	s.View.MessageStartsOf(latest.Key, func(start *state.MessageStart) bool {
-		var next *state.Message
-		s.View.BufferedMessages(before.TenantID, start.MessageName, before.CorrelationKey, func(m *state.Message) bool {
-			if m.Deadline > s.Now() && !s.View.MessageCorrelated(m.Key, before.BpmnProcessID) {
-				next = m
-			}
-			return next == nil
-		})
-		if next != nil {
-			startBy(s, start, next)
+		m := s.View.NextMessage(before.TenantID, start.MessageName, before.CorrelationKey, before.BpmnProcessID, s.Now())
+		if m != nil && (oldest == nil || m.Key < oldest.Key) {
+			oldest, itsStart = m, start
 		}
-		return next == nil
+		return true
 	})
+	if oldest != nil {
+		startBy(s, itsStart, oldest)
+	}
 }

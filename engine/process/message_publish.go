@@ -30,7 +30,7 @@ func publish(s *step.Step, key int64, v record.Message) {
 	if !v.WithOutcome {
 		s.Respond(m.Key, record.MessagePublished, &m.Message)
 	}
-	taken := correlateToSubscriptions(s, m)
+	taken := correlateToSubscriptions(s, m, func(sub *state.MessageSubscription) bool { return accepts(s, sub, m) })
 	started := element.StartByMessage(s, m)
 	if v.WithOutcome {
 		tellOutcome(s, m, taken, started)
@@ -40,16 +40,32 @@ func publish(s *step.Step, key int64, v record.Message) {
 	}
 }
 
-// correlateToSubscriptions gives a message to one waiting instance of each process and returns
-// these instances.
-func correlateToSubscriptions(s *step.Step, m *state.Message) (taken []int64) {
+// accepts reports whether a message can be sent to a subscription now.
+//
+// A non-interrupting subscription takes every message, and commands between partitions keep their order, so it need not confirm one
+// message before it gets the next. Only older buffered messages hold a message back, and only if that message can wait in the buffer.
+func accepts(s *step.Step, sub *state.MessageSubscription, m *state.Message) bool {
+	switch {
+	case !sub.Correlating:
+		return true
+	case sub.IsInterrupting:
+		return false
+	case m.Deadline <= s.Now():
+		return true
+	}
+	next := nextMessage(s, sub)
+	return next != nil && next.Key == m.Key
+}
+
+// correlateToSubscriptions gives a message to one eligible subscription of each process, and returns their instances.
+func correlateToSubscriptions(s *step.Step, m *state.Message, eligible func(*state.MessageSubscription) bool) (taken []int64) {
 	var waiting []*state.MessageSubscription
 	s.View.MessageSubscriptions(m.TenantID, m.Name, m.CorrelationKey, func(sub *state.MessageSubscription) bool {
 		waiting = append(waiting, sub)
 		return true
 	})
 	for _, sub := range waiting {
-		if sub.Correlating || s.View.MessageCorrelated(m.Key, sub.BpmnProcessID) {
+		if s.View.MessageCorrelated(m.Key, sub.BpmnProcessID) || !eligible(sub) {
 			continue
 		}
 		correlate(s, sub, m)
@@ -73,16 +89,14 @@ func correlate(s *step.Step, sub *state.MessageSubscription, m *state.Message) {
 // correlateNext gives a waiting instance the oldest buffered message that its process has not
 // had, and tells whether there was one.
 func correlateNext(s *step.Step, sub *state.MessageSubscription) bool {
-	var next *state.Message
-	s.View.BufferedMessages(sub.TenantID, sub.MessageName, sub.CorrelationKey, func(m *state.Message) bool {
-		if m.Deadline > s.Now() && !s.View.MessageCorrelated(m.Key, sub.BpmnProcessID) {
-			next = m
-		}
-		return next == nil
-	})
+	next := nextMessage(s, sub)
 	if next == nil {
 		return false
 	}
 	correlate(s, sub, next)
 	return true
+}
+
+func nextMessage(s *step.Step, sub *state.MessageSubscription) *state.Message {
+	return s.View.NextMessage(sub.TenantID, sub.MessageName, sub.CorrelationKey, sub.BpmnProcessID, s.Now())
 }

@@ -14,7 +14,14 @@ func messageSubscriptionCorrelate(s *step.Step, command *record.Record) {
 	if sub == nil || !sub.Correlating {
 		return
 	}
-	s.Emit(sub.Key, record.MessageSubscriptionCorrelated, &sub.MessageSubscription)
+	correlated := sub.MessageSubscription
+	if correlated.MessageKey != v.MessageKey { // the subscription stores only the last message that was sent
+		correlated.MessageKey, correlated.Variables = v.MessageKey, nil
+		if m := s.View.Message(v.MessageKey); m != nil {
+			correlated.Variables = m.Variables
+		}
+	}
+	s.Emit(sub.Key, record.MessageSubscriptionCorrelated, &correlated)
 	if sub.IsInterrupting {
 		return
 	}

@@ -23,7 +23,9 @@ func messageSubscriptionReject(s *step.Step, command *record.Record) {
 	}
 	var other *state.MessageSubscription
 	s.View.MessageSubscriptions(m.TenantID, m.Name, m.CorrelationKey, func(sub *state.MessageSubscription) bool {
-		if sub.BpmnProcessID == v.BpmnProcessID && !sub.Correlating && sub.ElementInstanceKey != v.ElementInstanceKey && (!gone || sub.Key < m.Key) {
+		sibling := sub.BpmnProcessID == v.BpmnProcessID && sub.ElementInstanceKey != v.ElementInstanceKey
+		inTime := !gone || sub.Key < m.Key
+		if sibling && inTime && accepts(s, sub, m) {
 			other = sub
 		}
 		return other == nil

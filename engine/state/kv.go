@@ -93,6 +93,7 @@ const (
 	tableRuntimeInstruction
 	tableLargeValue
 	tableLargeItem
+	tableMessageCursor
 	tableCount
 )
 

@@ -1,11 +1,30 @@
 package state
 
-import "github.com/payhub/payhub/engine/record"
+import (
+	"slices"
+
+	"github.com/payhub/payhub/engine/record"
+)
 
 // Message is a buffered message.
 type Message struct {
 	record.Message
 	Key int64 // not in the row: it is the row's key
+}
+
+// messageBuffer identifies the buffered messages of one name and correlation key.
+type messageBuffer struct{ tenant, name, correlationKey string }
+
+func (m *Message) buffer() messageBuffer { return messageBuffer{m.TenantID, m.Name, m.CorrelationKey} }
+
+func (v *View) bufferKey(table Table, b messageBuffer) rowKey {
+	return v.key(table).text(tenantKey(b.tenant)).text(b.name).text(b.correlationKey)
+}
+
+// scanBuffer visits the keys of a buffer's messages in ascending order, beginning at from.
+func (v *View) scanBuffer(b messageBuffer, from int64, visit func(key int64) bool) {
+	prefix := v.bufferKey(tableMessageBuffer, b)
+	v.scanFrom(slices.Clone(prefix.num(from)), prefix, func(key, _ []byte) bool { return visit(lastNum(key)) })
 }
 
 // Message finds a buffered message by its key; nil if there is none.
@@ -26,9 +45,8 @@ func (v *View) HasMessage(key int64) bool {
 // BufferedMessages calls visit with the buffered messages of a name and correlation key, oldest
 // first.
 func (v *View) BufferedMessages(tenant, name, correlationKey string, visit func(*Message) bool) {
-	prefix := v.key(tableMessageBuffer).text(tenantKey(tenant)).text(name).text(correlationKey)
-	v.scanPrefix(prefix, func(key, _ []byte) bool {
-		m := v.Message(lastNum(key))
+	v.scanBuffer(messageBuffer{tenant, name, correlationKey}, 0, func(key int64) bool {
+		m := v.Message(key)
 		return m == nil || visit(m)
 	})
 }
@@ -57,7 +75,7 @@ func (v *View) DueMessages(from, now int64, visit func(key int64) bool) (next in
 // InsertMessage buffers a message.
 func (t *Tables) InsertMessage(m *Message) {
 	t.overlay.insert(t.key(tableMessage).num(m.Key), t.overlay.encode(&m.Message))
-	t.overlay.insert(t.key(tableMessageBuffer).text(tenantKey(m.TenantID)).text(m.Name).text(m.CorrelationKey).num(m.Key), nil)
+	t.overlay.insert(t.bufferKey(tableMessageBuffer, m.buffer()).num(m.Key), nil)
 	t.overlay.insert(t.key(tableMessageDeadline).num(m.Deadline).num(m.Key), nil)
 	if m.MessageID != "" {
 		t.overlay.put(t.messageID(m.TenantID, m.Name, m.CorrelationKey, m.MessageID), nil)
@@ -67,17 +85,23 @@ func (t *Tables) InsertMessage(m *Message) {
 // InsertMessageCorrelated notes that an instance of a process has taken a message.
 func (t *Tables) InsertMessageCorrelated(message int64, processID string) {
 	t.overlay.put(t.key(tableMessageCorrelated).num(message).text(processID), nil)
+	if m := t.Message(message); m != nil {
+		t.advanceMessageCursor(m.buffer(), processID)
+	}
 }
 
 // DeleteMessageCorrelated forgets that an instance of a process has taken a message.
 func (t *Tables) DeleteMessageCorrelated(message int64, processID string) {
 	t.overlay.remove(t.key(tableMessageCorrelated).num(message).text(processID))
+	if m := t.Message(message); m != nil {
+		t.rewindMessageCursor(m, processID)
+	}
 }
 
 // DeleteMessage removes a buffered message.
 func (t *Tables) DeleteMessage(m *Message) {
 	t.overlay.remove(t.key(tableMessage).num(m.Key))
-	t.overlay.remove(t.key(tableMessageBuffer).text(tenantKey(m.TenantID)).text(m.Name).text(m.CorrelationKey).num(m.Key))
+	t.overlay.remove(t.bufferKey(tableMessageBuffer, m.buffer()).num(m.Key))
 	t.overlay.remove(t.key(tableMessageDeadline).num(m.Deadline).num(m.Key))
 	if m.MessageID != "" {
 		t.overlay.remove(t.messageID(m.TenantID, m.Name, m.CorrelationKey, m.MessageID))
@@ -90,6 +114,7 @@ func (t *Tables) DeleteMessage(m *Message) {
 	for _, key := range taken {
 		t.overlay.remove(key)
 	}
+	t.dropMessageCursors(m)
 }
 
 // AwaitedOutcome is the call that waits for what becomes of a message; nil if none does.

@@ -7,7 +7,7 @@ import "github.com/payhub/payhub/engine/record"
 type MessageSubscription struct {
 	record.MessageSubscription
 	Key         int64
-	Correlating bool // a message is on its way to the instance
+	Correlating bool // messages are on their way to the instance; MessageKey is the last of them
 }
 
 // Fields implements the row codec.
