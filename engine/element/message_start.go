@@ -73,7 +73,7 @@ func StartByBufferedMessage(s *step.Step, before *state.StartedByMessage) {
 	var oldest *state.Message
 	var itsStart *state.MessageStart
 	s.View.MessageStartsOf(latest.Key, func(start *state.MessageStart) bool {
-		m := s.View.NextMessage(before.TenantID, start.MessageName, before.CorrelationKey, before.BpmnProcessID, s.Now())
+		m := state.NextMessage(s.View, before.TenantID, start.MessageName, before.CorrelationKey, before.BpmnProcessID, s.Now())
 		if m != nil && (oldest == nil || m.Key < oldest.Key) {
 			oldest, itsStart = m, start
 		}

@@ -98,5 +98,5 @@ func correlateNext(s *step.Step, sub *state.MessageSubscription) bool {
 }
 
 func nextMessage(s *step.Step, sub *state.MessageSubscription) *state.Message {
-	return s.View.NextMessage(sub.TenantID, sub.MessageName, sub.CorrelationKey, sub.BpmnProcessID, s.Now())
+	return state.NextMessage(s.View, sub.TenantID, sub.MessageName, sub.CorrelationKey, sub.BpmnProcessID, s.Now())
 }

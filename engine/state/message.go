@@ -12,19 +12,24 @@ type Message struct {
 	Key int64 // not in the row: it is the row's key
 }
 
-// messageBuffer identifies the buffered messages of one name and correlation key.
-type messageBuffer struct{ tenant, name, correlationKey string }
-
-func (m *Message) buffer() messageBuffer { return messageBuffer{m.TenantID, m.Name, m.CorrelationKey} }
-
-func (v *View) bufferKey(table Table, b messageBuffer) rowKey {
-	return v.key(table).text(tenantKey(b.tenant)).text(b.name).text(b.correlationKey)
+// messageBuffer is the buffered messages of one name and correlation key. Only the view of a Tables can change it.
+type messageBuffer struct {
+	view                         *View
+	tenant, name, correlationKey string
 }
 
-// scanBuffer visits the keys of a buffer's messages in ascending order, beginning at from.
-func (v *View) scanBuffer(b messageBuffer, from int64, visit func(key int64) bool) {
-	prefix := v.bufferKey(tableMessageBuffer, b)
-	v.scanFrom(slices.Clone(prefix.num(from)), prefix, func(key, _ []byte) bool { return visit(lastNum(key)) })
+func bufferOf(t *Tables, m *Message) messageBuffer {
+	return messageBuffer{&t.View, m.TenantID, m.Name, m.CorrelationKey}
+}
+
+func (b messageBuffer) key(table Table) rowKey {
+	return b.view.key(table).text(tenantKey(b.tenant)).text(b.name).text(b.correlationKey)
+}
+
+// scan visits the keys of the messages in ascending order, beginning at from.
+func (b messageBuffer) scan(from int64, visit func(key int64) bool) {
+	prefix := b.key(tableMessageBuffer)
+	b.view.scanFrom(slices.Clone(prefix.num(from)), prefix, func(key, _ []byte) bool { return visit(lastNum(key)) })
 }
 
 // Message finds a buffered message by its key; nil if there is none.
@@ -45,7 +50,7 @@ func (v *View) HasMessage(key int64) bool {
 // BufferedMessages calls visit with the buffered messages of a name and correlation key, oldest
 // first.
 func (v *View) BufferedMessages(tenant, name, correlationKey string, visit func(*Message) bool) {
-	v.scanBuffer(messageBuffer{tenant, name, correlationKey}, 0, func(key int64) bool {
+	messageBuffer{v, tenant, name, correlationKey}.scan(0, func(key int64) bool {
 		m := v.Message(key)
 		return m == nil || visit(m)
 	})
@@ -75,7 +80,7 @@ func (v *View) DueMessages(from, now int64, visit func(key int64) bool) (next in
 // InsertMessage buffers a message.
 func (t *Tables) InsertMessage(m *Message) {
 	t.overlay.insert(t.key(tableMessage).num(m.Key), t.overlay.encode(&m.Message))
-	t.overlay.insert(t.bufferKey(tableMessageBuffer, m.buffer()).num(m.Key), nil)
+	t.overlay.insert(bufferOf(t, m).key(tableMessageBuffer).num(m.Key), nil)
 	t.overlay.insert(t.key(tableMessageDeadline).num(m.Deadline).num(m.Key), nil)
 	if m.MessageID != "" {
 		t.overlay.put(t.messageID(m.TenantID, m.Name, m.CorrelationKey, m.MessageID), nil)
@@ -86,7 +91,7 @@ func (t *Tables) InsertMessage(m *Message) {
 func (t *Tables) InsertMessageCorrelated(message int64, processID string) {
 	t.overlay.put(t.key(tableMessageCorrelated).num(message).text(processID), nil)
 	if m := t.Message(message); m != nil {
-		t.advanceMessageCursor(m.buffer(), processID)
+		bufferOf(t, m).advanceCursor(processID)
 	}
 }
 
@@ -94,14 +99,14 @@ func (t *Tables) InsertMessageCorrelated(message int64, processID string) {
 func (t *Tables) DeleteMessageCorrelated(message int64, processID string) {
 	t.overlay.remove(t.key(tableMessageCorrelated).num(message).text(processID))
 	if m := t.Message(message); m != nil {
-		t.rewindMessageCursor(m, processID)
+		bufferOf(t, m).rewindCursor(processID, message)
 	}
 }
 
 // DeleteMessage removes a buffered message.
 func (t *Tables) DeleteMessage(m *Message) {
 	t.overlay.remove(t.key(tableMessage).num(m.Key))
-	t.overlay.remove(t.bufferKey(tableMessageBuffer, m.buffer()).num(m.Key))
+	t.overlay.remove(bufferOf(t, m).key(tableMessageBuffer).num(m.Key))
 	t.overlay.remove(t.key(tableMessageDeadline).num(m.Deadline).num(m.Key))
 	if m.MessageID != "" {
 		t.overlay.remove(t.messageID(m.TenantID, m.Name, m.CorrelationKey, m.MessageID))
@@ -114,7 +119,7 @@ func (t *Tables) DeleteMessage(m *Message) {
 	for _, key := range taken {
 		t.overlay.remove(key)
 	}
-	t.dropMessageCursors(m)
+	bufferOf(t, m).dropCursors(m.Key)
 }
 
 // AwaitedOutcome is the call that waits for what becomes of a message; nil if none does.

@@ -35,9 +35,9 @@ func (r *messageCursors) Fields(c *record.Codec) {
 
 // NextMessage finds the oldest buffered message of a name and correlation key that a process has not had and whose TTL lasts beyond
 // now; nil if there is none.
-func (v *View) NextMessage(tenant, name, correlationKey, processID string, now int64) (next *Message) {
-	b := messageBuffer{tenant, name, correlationKey}
-	v.scanBuffer(b, v.messageCursor(b, processID), func(key int64) bool {
+func NextMessage(v *View, tenant, name, correlationKey, processID string, now int64) (next *Message) {
+	b := messageBuffer{v, tenant, name, correlationKey}
+	b.scan(b.cursor(processID), func(key int64) bool {
 		if v.MessageCorrelated(key, processID) {
 			return true
 		}
@@ -49,16 +49,16 @@ func (v *View) NextMessage(tenant, name, correlationKey, processID string, now i
 	return next
 }
 
-func (v *View) messageCursors(b messageBuffer) []messageCursor {
-	if row, ok := load[messageCursors](v, v.bufferKey(tableMessageCursor, b)); ok {
+func (b messageBuffer) cursors() []messageCursor {
+	if row, ok := load[messageCursors](b.view, b.key(tableMessageCursor)); ok {
 		return row.list
 	}
 	return nil
 }
 
-// messageCursor returns the message key at which a search for a process begins.
-func (v *View) messageCursor(b messageBuffer, processID string) int64 {
-	for _, cursor := range v.messageCursors(b) {
+// cursor returns the message key at which a search for a process begins.
+func (b messageBuffer) cursor(processID string) int64 {
+	for _, cursor := range b.cursors() {
 		if cursor.processID == processID {
 			return cursor.from
 		}
@@ -66,52 +66,51 @@ func (v *View) messageCursor(b messageBuffer, processID string) int64 {
 	return 0
 }
 
-func (t *Tables) putMessageCursor(b messageBuffer, processID string, from int64) {
-	others := slices.DeleteFunc(t.messageCursors(b), func(cursor messageCursor) bool { return cursor.processID == processID })
+func (b messageBuffer) putCursor(processID string, from int64) {
+	others := slices.DeleteFunc(b.cursors(), func(cursor messageCursor) bool { return cursor.processID == processID })
 	row := messageCursors{list: append(others, messageCursor{processID, from})}
-	t.overlay.put(t.bufferKey(tableMessageCursor, b), t.overlay.encode(&row))
+	b.view.overlay.put(b.key(tableMessageCursor), b.view.overlay.encode(&row))
 }
 
-// advanceMessageCursor moves the cursor of a process past the messages that it has had.
-func (t *Tables) advanceMessageCursor(b messageBuffer, processID string) {
-	if t.Format() < messageCursorFormat {
+// advanceCursor moves the cursor of a process past the messages that it has had.
+func (b messageBuffer) advanceCursor(processID string) {
+	if b.view.Format() < messageCursorFormat {
 		return
 	}
-	from, passed := t.messageCursor(b, processID), 0
-	t.scanBuffer(b, from, func(key int64) bool {
-		if !t.MessageCorrelated(key, processID) {
+	from, passed := b.cursor(processID), 0
+	b.scan(from, func(key int64) bool {
+		if !b.view.MessageCorrelated(key, processID) {
 			return false
 		}
 		from, passed = key+1, passed+1
 		return true
 	})
 	if passed >= messageCursorStep {
-		t.putMessageCursor(b, processID, from)
+		b.putCursor(processID, from)
 	}
 }
 
-// rewindMessageCursor makes a search find a message again that its process has rejected.
-func (t *Tables) rewindMessageCursor(m *Message, processID string) {
-	if m.Key < t.messageCursor(m.buffer(), processID) {
-		t.putMessageCursor(m.buffer(), processID, m.Key)
+// rewindCursor makes a search find a message again that its process has rejected.
+func (b messageBuffer) rewindCursor(processID string, message int64) {
+	if message < b.cursor(processID) {
+		b.putCursor(processID, message)
 	}
 }
 
-// dropMessageCursors deletes the cursors of a buffer if the deleted message was its last one.
-func (t *Tables) dropMessageCursors(deleted *Message) {
-	b := deleted.buffer()
-	if !t.has(t.bufferKey(tableMessageCursor, b)) {
+// dropCursors deletes the cursors of a buffer if the deleted message was its last one.
+func (b messageBuffer) dropCursors(deleted int64) {
+	if !b.view.has(b.key(tableMessageCursor)) {
 		return
 	}
 	// The oldest messages usually expire first. Searching the later ones first avoids a scan over the tombstones of the earlier ones.
-	if !t.buffersFrom(b, deleted.Key) && !t.buffersFrom(b, 0) {
-		t.overlay.remove(t.bufferKey(tableMessageCursor, b))
+	if !b.hasFrom(deleted) && !b.hasFrom(0) {
+		b.view.overlay.remove(b.key(tableMessageCursor))
 	}
 }
 
-// buffersFrom reports whether a buffer has a message with a key of at least from.
-func (v *View) buffersFrom(b messageBuffer, from int64) (found bool) {
-	v.scanBuffer(b, from, func(int64) bool {
+// hasFrom reports whether a buffer has a message with a key of at least from.
+func (b messageBuffer) hasFrom(from int64) (found bool) {
+	b.scan(from, func(int64) bool {
 		found = true
 		return false
 	})
