@@ -18,9 +18,9 @@ var (
 	// elsewhere is run by `make check` or `make torture`.
 	elsewhere = anyPackage(`test/tidy`, `test/chaos`)
 	// sequential gains nothing from the race detector: it has no goroutines, or tests another process. The kit amstest runs with the
-	// race detector in the tests of the adapters.
+	// race detector in the tests of the adapters, and a history takes one step at a time.
 	sequential = anyPackage(`adapters/ams/amstest`, `engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)`,
-		`test/(bench|clients|dist|docs|gate|keycloak|node|production)`)
+		`test/(bench|clients|dist|docs|gate|histories|keycloak|node|production)`)
 	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
 	// scenarios through the same code, and `make torture` runs these packages with the race detector.
 	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|ops|internal/reconcile)`,
@@ -38,7 +38,7 @@ var longest = []string{
 	"./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/badday", "./test/mojaloop", "./engine/core",
 	"./hub/internal/cli", "./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim", "./engine/raftlog",
 	"./exporter/kafka", "./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle", "./test/rails",
-	"./hub/internal/payments/executor",
+	"./hub/internal/payments/executor", "./test/histories",
 }
 
 // raceScenarios are the tests of `make test-race`, by package. They send concurrent requests through the API, the executor, a rail,

@@ -97,6 +97,7 @@ func (s tortureSteps) addSuites() {
 	s.add("badday-large", "100,000 payments", "BADDAY_PAYMENTS=73000 "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
+	s.add("histories", "25 histories", verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25}")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 }
 
@@ -130,6 +131,7 @@ func tortureParts(seed int64) ([]part, error) {
 		{name: "fuzz", weight: 4},
 		{name: "badday-nodes", weight: 6, least: 5 * time.Minute},
 		{name: "badday", weight: 4, least: 2 * time.Minute, repeats: true},
+		{name: "histories", weight: 6, least: 2 * time.Minute, repeats: true},
 		{name: "crash", weight: 2, least: time.Minute, repeats: true},
 		{name: "mojaloop", weight: 3, least: time.Minute, repeats: true},
 		{name: "payments", weight: 3, least: time.Minute, repeats: true},

@@ -1,0 +1,256 @@
+package histories
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// The checks of the judge.
+const (
+	once      = "once"
+	owed      = "owed"
+	books     = "books"
+	views     = "views"
+	authority = "authority"
+	// running is no check: the history could not be played to its end.
+	running = "run"
+)
+
+// finding is a wrong result. Findings of one kind have the same check and summary.
+type finding struct {
+	kind, detail string
+	// about has only the steps that have touched the money, which is the first guess of the shrinker.
+	about history
+}
+
+func (f finding) String() string { return f.kind + ": " + f.detail }
+
+func (w *world) fail(check, summary string, m *money, format string, args ...any) {
+	detail := fmt.Sprintf(format, args...)
+	var about history
+	if m != nil {
+		about = append(history{w.settings}, m.steps...)
+		detail = strings.TrimSpace(fmt.Sprintf("%s has changed the balances by %v. %s", m.name, w.balances(m), detail))
+	}
+	w.findings = append(w.findings, finding{check + ": " + summary, detail, about})
+}
+
+func (w *world) entries() (all []entry) {
+	for _, tenant := range []string{green, blue} {
+		w.cores[tenant].with(func() { all = append(all, w.cores[tenant].entries...) })
+	}
+	return all
+}
+
+// balances returns what a money has added to each account and wallet, by the places' books.
+func (w *world) balances(m *money) map[string]cents {
+	sums := map[string]cents{}
+	for _, e := range w.entries() {
+		if w.ownerOf(e.Reference) == m {
+			sums[e.Account] += e.change()
+		}
+	}
+	w.rail.with(func() {
+		for _, moved := range w.rail.movements {
+			if w.moneyOf(moved) == m {
+				sums[moved.wallet] -= moved.amount
+			}
+		}
+	})
+	maps.DeleteFunc(sums, func(_ string, sum cents) bool { return sum == 0 })
+	return sums
+}
+
+func (w *world) judge() {
+	for _, day := range w.days {
+		w.upload(day, ifChanged)
+	}
+	w.observe()
+	for _, m := range w.monies {
+		w.judgeMoney(m)
+	}
+	w.judgeAuthority()
+	w.judgeSuspense()
+	w.judgeJournal()
+	w.judgeViews()
+	if log := w.hub.log.String(); strings.Contains(log, "panic") {
+		w.fail(running, "the hub has panicked", nil, "%.2000s", log[strings.Index(log, "panic"):])
+	}
+}
+
+// exceptions returns the text of what is open before an operator. Breaks do not count, because a reconciliation names one payment only.
+func (w *world) exceptions() string {
+	var text strings.Builder
+	type message struct{ Key, Source string }
+	for _, m := range list[message](w.hub, operator, "/api/v1/inbox?open=true&") {
+		if m.Source != "reconciliation" {
+			var whole map[string]json.RawMessage
+			w.hub.read(operator, "/api/v1/inbox/"+m.Key, &whole)
+			fmt.Fprintf(&text, "%s %s\n", whole["message"], whole["status"]) // not the payments that only resemble it
+		}
+	}
+	for _, p := range w.payments {
+		if p.State == inDoubt {
+			fmt.Fprintln(&text, p.ID, p.Failure.Message)
+		}
+	}
+	w.hub.trace("the open exceptions are: %.2000s", &text)
+	return text.String()
+}
+
+// isNamed reports whether the exceptions name two of a money's payments, or its only one. A batch stands for its row.
+func (w *world) isNamed(m *money, exceptions string) bool {
+	payments := w.paymentsOf(m)
+	named := filter(payments, func(p *payment) bool {
+		isInBatch := p.Links.Batch != "" && strings.Contains(exceptions, p.Links.Batch)
+		return isInBatch || strings.Contains(exceptions, p.ID) || strings.Contains(exceptions, p.transfer())
+	})
+	return len(named) > 0 && len(named) >= min(2, len(payments))
+}
+
+// failUnless reports a wrong result, unless it has an excuse and an open exception names the payments.
+func (w *world) failUnless(excuse, check, summary string, m *money) {
+	refusals := strings.Join(m.refusals, "; ")
+	switch {
+	case excuse == "":
+		w.fail(check, summary, m, "%s", refusals)
+	case !within(40*time.Second, func() bool { return w.isNamed(m, w.exceptions()) }): // an unmatched report opens after 30 s
+		w.fail(check, summary+", and no exception names the payments", m, "It has an excuse: %s. %s", excuse, refusals)
+	}
+}
+
+// judgeMoney makes the checks once and owed.
+func (w *world) judgeMoney(m *money) {
+	wrong := func(excuse, check, summary string) { w.failUnless(excuse, check, summary, m) }
+	balances := w.balances(m)
+	var sum, received cents
+	for holder, change := range balances {
+		sum += change
+		if holder != m.payer && holder != feeAccount && m.mayCredit[holder] {
+			received += change
+		}
+	}
+	switch {
+	case sum > 0:
+		wrong(m.excuse, once, "the accounts have more than the rail has moved")
+	case sum < 0:
+		wrong(m.excuse, owed, "the accounts have less than the rail has moved")
+	case received > m.amount*cents(m.orders):
+		wrong(m.doubleExcuse, once, "a debt is paid more often than it was ordered")
+	case balances[m.payer] > 0:
+		wrong(m.excuse, once, "the payer has got back more than it paid")
+	case balances[suspense] != 0:
+		wrong(m.excuse, owed, "money cannot leave suspense")
+	}
+	for _, p := range w.paymentsOf(m) {
+		if !p.final() {
+			wrong(m.excuse, owed, fmt.Sprintf("a payment of the kind %s stays %s", p.Kind, p.State))
+		}
+	}
+}
+
+func (w *world) judgeAuthority() {
+	for _, e := range w.entries() {
+		switch m := w.ownerOf(e.Reference); {
+		case e.change() == 0:
+		case m == nil:
+			w.fail(authority, "a posting follows from no order", nil, "%+v", e)
+		case e.change() < 0 && !m.mayDebit[e.Account] && !w.undoesCredit(e):
+			w.fail(authority, "the account "+e.Account+" is debited without authority", m, "%s", e.Reference)
+		case e.change() > 0 && !m.mayCredit[e.Account]:
+			w.fail(authority, "the account "+e.Account+" is credited with a stranger's money", m, "%s", e.Reference)
+		}
+	}
+	for _, m := range w.rail.movements {
+		if w.moneyOf(m) == nil {
+			w.fail(authority, "a movement at the rail follows from no order", nil, "%s", m.operation.reference)
+		}
+	}
+	for _, p := range w.payments {
+		if p.CreatedBy == "" || p.CreatedBy == "anonymous" {
+			w.fail(authority, "a payment of the kind "+p.Kind+" names no actor", w.owners[p.ID], "%s", p.ID)
+		}
+	}
+	for _, it := range w.items {
+		if by := w.paymentOf(it).CreatedBy; it.order != nil && by != "" && by != "key:"+it.order.caller {
+			w.fail(authority, "a payment names another actor than its caller", it.money, "%s names %s", it.name, by)
+		}
+	}
+	type operatorAction struct{ Action struct{ ID, By string } }
+	for _, a := range list[operatorAction](w.hub, operator, "/api/v1/actions?") {
+		if a.Action.By != operator && a.Action.By != deployer {
+			w.fail(authority, "an action names another actor than its operator", nil, "%+v", a)
+		}
+	}
+}
+
+// undoesCredit reports whether a debit takes back what the same payment has credited, as after a contradicted decision.
+func (w *world) undoesCredit(debit entry) bool {
+	transfer := uuidPattern.FindString(debit.Reference)
+	return slices.ContainsFunc(w.entries(), func(e entry) bool {
+		return strings.HasPrefix(e.Reference, transfer) && e.Account == debit.Account && e.change() == -debit.change()
+	})
+}
+
+func (w *world) judgeSuspense() {
+	var balance, listed cents
+	for _, e := range w.entries() {
+		if e.Account == suspense {
+			balance += e.change()
+		}
+	}
+	for _, s := range w.suspenseItems() {
+		for _, part := range s.Details.Suspense {
+			listed += part.Remaining.Amount
+		}
+	}
+	if balance != listed {
+		w.fail(books, "the suspense account differs from its open items", nil, "it has %s, and they add up to %s", balance, listed)
+	}
+}
+
+// judgeJournal compares the sum of the days' journals with greenbank's ledger. A journal leaves out the payments that are not final.
+func (w *world) judgeJournal() {
+	ledger, journal := map[string]cents{}, map[string]cents{}
+	isOpen := func(reference string) bool {
+		return slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() && strings.HasPrefix(reference, p.transfer()) })
+	}
+	accounts := map[string]string{"ann": "customers", "bob": "customers", "shop": "customers", suspense: "suspense", feeAccount: "fee-income"}
+	for _, e := range w.entries() {
+		if !isOpen(e.Reference) {
+			ledger[accounts[e.Account]] += e.change()
+		}
+	}
+	for _, c := range w.cores {
+		var holds map[string]entry
+		c.with(func() { holds = maps.Clone(c.holds) })
+		for _, hold := range holds {
+			if !isOpen(hold.Reference) {
+				w.fail(books, "money stays held for a final payment", w.ownerOf(hold.Reference), "%s", hold.Reference)
+			}
+		}
+	}
+	for _, day := range w.days {
+		var shown struct {
+			Journal []struct {
+				LedgerAccount string
+				Debit, Credit cents
+			}
+		}
+		w.hub.get(operator, "/api/v1/day-closes/greenbank/"+day).into(&shown)
+		for _, line := range shown.Journal {
+			journal[line.LedgerAccount] += line.Credit - line.Debit
+		}
+	}
+	for _, account := range []string{"customers", "suspense", "fee-income"} {
+		if journal[account] != ledger[account] {
+			w.fail(books, "the journal differs from the ledger", nil, "%s has %s in the journal and %s in the ledger",
+				account, journal[account], ledger[account])
+			return
+		}
+	}
+}

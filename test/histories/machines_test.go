@@ -1,0 +1,137 @@
+package histories
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+)
+
+var machineActions = []action{
+	{verb: "freeze", weight: 1, options: "account=ann|shop", onWorld: setStanding(frozen)},
+	{verb: "close", weight: 1, options: "account=shop|bob|cat", onWorld: setStanding(closed)},
+	{
+		verb: "reopen", weight: 4, onWorld: func(w *world, _ step) { w.reopenAccounts() },
+		fitsWorld: func(w *world) bool {
+			return w.cores[green].standings["ann"] != open || w.cores[green].standings["shop"] != open
+		},
+	},
+	{
+		verb: "move-alias", weight: 1, onWorld: (*world).moveAlias,
+		fitsWorld: func(w *world) bool { return w.phones["ann"] == firstPhones["ann"] },
+	},
+	{verb: "lose-response", weight: 1, onWorld: func(w *world, _ step) {
+		w.cores[green].with(func() { w.cores[green].losesResponse = true })
+	}},
+	{verb: "change-fee", weight: 1, options: "to=0|1", onWorld: func(w *world, s step) { w.hub.setFee(parseCents(s.options["to"])) }},
+	{verb: "minute-passes", weight: 1, options: railResponses, onWorld: func(*world, step) { time.Sleep(time.Minute) }},
+	{verb: "days-pass", weight: 1, options: "days=1|3", fitsWorld: isYoung, onWorld: func(w *world, s step) {
+		days, err := strconv.Atoi(s.options["days"])
+		must(err)
+		w.passDays(days)
+	}},
+	{
+		verb: "retention-passes", weight: 1, onWorld: (*world).passRetention,
+		fitsWorld: func(w *world) bool { return isYoung(w) && w.isQuiet() },
+	},
+	{verb: "restart", weight: 1, onWorld: func(w *world, _ step) { w.restart(func() {}) }},
+	{verb: "backup", weight: 1, fitsWorld: func(w *world) bool { return !w.canRestore }, onWorld: (*world).backUp},
+	{verb: "restore", weight: 2, fitsWorld: func(w *world) bool { return w.canRestore }, onWorld: (*world).restore},
+	{verb: "rename-rail", weight: 1, fitsWorld: func(w *world) bool { return w.rail.id == "acme" && w.isQuiet() }, onWorld: (*world).rename},
+}
+
+// isYoung bounds the days of a history, because the judge reconciles each of them.
+func isYoung(w *world) bool { return len(w.days) < 3 }
+
+// isQuiet reports whether nothing is under way. The guide forbids renaming a rail that has open payments.
+func (w *world) isQuiet() bool {
+	isWaiting := func(it *item) bool { return it.status == "NOT_STARTED" && !it.batch.cancelled }
+	return !slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() }) &&
+		!slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.isOpen() || o.unreported }) &&
+		!slices.ContainsFunc(w.items, isWaiting)
+}
+
+func setStanding(standing string) func(*world, step) {
+	return func(w *world, s step) {
+		c := w.cores[tenantOf(s.options["account"])]
+		c.with(func() { c.standings[s.options["account"]] = standing })
+	}
+}
+
+func (w *world) reopenAccounts() {
+	for _, c := range w.cores {
+		c.with(func() {
+			for account := range c.standings {
+				c.standings[account] = open
+			}
+		})
+	}
+}
+
+// moveAlias gives Ann's number to Bob. Ann orders her later payments with a new one.
+func (w *world) moveAlias(step) {
+	const newPhone = "27710000009"
+	c := w.cores[green]
+	c.with(func() { c.aliases[w.phones["ann"]], c.aliases[newPhone] = "bob", "ann" })
+	w.phones["ann"] = newPhone
+}
+
+func (w *world) restart(meanwhile func()) {
+	w.hub.stop()
+	meanwhile()
+	w.hub.start()
+}
+
+// passDays stops the hub meanwhile, because a running one would poll through the night.
+func (w *world) passDays(days int) {
+	w.restart(func() { time.Sleep(time.Duration(days) * 24 * time.Hour) })
+	w.days = append(w.days, today())
+}
+
+func (w *world) passRetention(step) {
+	w.passDays(91)
+	w.era++
+	w.canRestore = false    // the store keeps a savepoint for 14 days
+	time.Sleep(time.Minute) // the engine deletes what has expired
+}
+
+func (w *world) backUp(step) {
+	w.backups++
+	w.hub.run(admin, "backup", "create", "--backup", strconv.Itoa(w.backups), "--management-address", w.hub.addresses.Management)
+	w.canRestore = true
+}
+
+// restore follows the guide: it restores the node, rewinds the store, starts the hub and recovers.
+func (w *world) restore(step) {
+	h := w.hub
+	from := []string{"--from", h.path("backups"), "--backup", strconv.Itoa(w.backups)}
+	w.restart(func() {
+		old := h.data
+		h.data, w.previousStore = h.path(fmt.Sprint("data-", w.backups)), filepath.Join(old, "tail.db")
+		h.run("", append([]string{"backup", "restore", "--data", h.data, "--old-data", old}, from...)...)
+		for _, file := range []string{"operations.db", "operations.db-wal"} {
+			if err := os.Rename(filepath.Join(old, file), filepath.Join(h.data, file)); !errors.Is(err, fs.ErrNotExist) {
+				must(err)
+			}
+		}
+		store := filepath.Join(h.data, "operations.db")
+		h.run("", append([]string{"operations", "rewind", "--without-stream", "--store", store, "--tail", w.previousStore}, from...)...)
+	})
+	if problem := h.act("/recovery", object{}); problem != "" {
+		stop("the recovery fails: %s", problem)
+	}
+	w.canRestore = false
+	clear(w.uploaded)
+	time.Sleep(5 * time.Second) // the recreated payments settle
+}
+
+// rename gives the rail another id. The operator first books its statements, which the new id does not cover.
+func (w *world) rename(step) {
+	w.workStatements()
+	w.restart(func() { w.rail.id = "apex" })
+	w.canRestore = false // the backup has the old id
+}

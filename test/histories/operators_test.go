@@ -1,0 +1,214 @@
+package histories
+
+import (
+	"cmp"
+	"strings"
+	"time"
+)
+
+var operatorActions = []action{
+	{
+		verb: "decide", weight: 10, options: "outcome=done|rejected", onItem: (*world).decide,
+		fitsItem: func(w *world, it *item) bool { return w.operationOf(it).isOpen() && !w.paymentOf(it).final() },
+	},
+	{
+		verb: "book-return", weight: 4, onItem: (*world).bookReturn,
+		fitsItem: func(w *world, it *item) bool {
+			if o := w.operationOf(it); o.isOpen() {
+				return o.Kind == "payout" && w.paymentOf(it).State == committed
+			}
+			return it.id != "" && len(w.rail.returnsOf(w.movementOf(it))) > 0
+		},
+	},
+	{
+		verb: "assign", weight: 10, names: "a", options: "to=shop|bob amount=||half",
+		fitsItem: func(w *world, it *item) bool { return it.id != "" && w.wentToSuspense(it) },
+		onItem: func(w *world, it *item, s step) {
+			it.money.mayCredit[s.options["to"]] = true
+			body := object{"account": s.options["to"]}
+			if s.options["amount"] == "half" {
+				body["amount"] = it.money.amount / 2
+			}
+			w.adopt(w.newItem(s.options["as"], "assignment", it.money), func() { w.hub.act("/transfers/"+it.id+"/assign", body) })
+		},
+	},
+	{
+		verb: "draft-retry", weight: 4, names: "b", options: railResponses, onItem: (*world).draftRetry,
+		fitsItem: func(w *world, row *item) bool {
+			return row.batch != nil && row.batch.era == w.era && w.paymentOf(row).State == aborted
+		},
+	},
+	{
+		verb: "undo-assignment", weight: 8, names: "r", options: "amount=||half by=|operator", onItem: (*world).refund,
+		fitsItem: func(w *world, it *item) bool { return it.kind == "assignment" && w.paymentOf(it).State == committed },
+	},
+	{
+		verb: "statement", weight: 1, options: "file=|replaced|short",
+		fitsWorld: func(w *world) bool { return w.rail.statement(today(), false) != "" },
+		onWorld:   func(w *world, s step) { w.upload(today(), s.options["file"]) },
+	},
+	{verb: "credit-row", weight: 8, fitsItem: hasRow(+1), onItem: bookRow("credit")},
+	{verb: "return-row", weight: 3, fitsItem: hasReturnRow, onItem: bookRow("return")},
+	{verb: "write-off", weight: 2, fitsItem: hasRow(0), onItem: bookRow("write-off")},
+	{
+		verb: "reverse-booking", weight: 4,
+		fitsItem: func(_ *world, it *item) bool { return it.booked != "" },
+		onItem: func(w *world, it *item, _ step) {
+			w.hub.act("/breaks/reverse", object{"ids": []string{it.booked}})
+			it.booked = ""
+		},
+	},
+	{
+		verb: "revoke-key", weight: 1, fitsWorld: func(w *world) bool { return !w.revoked && len(w.played) > 15 },
+		onWorld: func(w *world, _ step) {
+			w.hub.run("", "apikey", "revoke", shopKey, "--file", w.hub.path("keys.json"))
+			w.revoked = true
+		},
+	},
+}
+
+func (w *world) wentToSuspense(it *item) bool {
+	for _, l := range w.paymentOf(it).Legs {
+		if l.Account == suspense && l.Side == "credit" && l.State == done {
+			return true
+		}
+	}
+	return false
+}
+
+// decide is a guess: the rail has not decided yet, so a later step makes it right or wrong.
+func (w *world) decide(it *item, s step) {
+	o := w.operationOf(it)
+	_, name, _ := strings.Cut(o.reference, ":")
+	path, body := "/transfers/"+it.id+"/decide", object{"decision": s.options["outcome"], "operation": name}
+	if o.state == silent {
+		within(time.Minute, func() bool { // a request without a response can be decided only after its deadline
+			var p payment
+			return w.hub.get(green, "/v1/payments/"+it.id).into(&p) && p.State == inDoubt
+		})
+		w.observe()
+	}
+	shown := w.hub.preview(path, body)
+	if w.hub.act(path, body) == "" && strings.Contains(shown, "a later outcome from there overrides the decision") {
+		it.money.excuse = "the approver was shown that the rail may contradict the decision"
+	}
+}
+
+// draftRetry retries a row with an approver, who can free a row that its rail may still pay.
+func (w *world) draftRetry(row *item, s step) {
+	var draft struct{ BatchID string }
+	if !w.hub.post(operator, "/api/v1/batches/"+row.batch.id+"/retry", row.selection(), "X-CorrelationID", s.options["as"]).into(&draft) {
+		return
+	}
+	var preview struct{ Rows []struct{ Risk string } }
+	within(5*time.Second, func() bool { return w.hub.get(approver, "/api/v1/batches/"+draft.BatchID+"/preview").into(&preview) })
+	if len(preview.Rows) > 0 && preview.Rows[0].Risk != "" {
+		row.money.doubleExcuse = "the approver was shown: " + preview.Rows[0].Risk
+	}
+	w.addBatch(s.options["as"], draft.BatchID)
+}
+
+// bookReturn reports the rail's latest return. For a payout that is done only by a decision, the operator has seen the money bounce.
+func (w *world) bookReturn(it *item, _ step) {
+	body := object{"returnId": "BOUNCED-" + it.name}
+	if o := w.operationOf(it); o.isOpen() {
+		o.bounced = true
+	} else {
+		back := last(w.rail.returnsOf(w.movementOf(it)))
+		body = object{"returnId": back.receipt, "amount": abs(back.amount)}
+	}
+	w.hub.act("/transfers/"+it.id+"/return", body)
+}
+
+// ifChanged is the kind of file that replaces the day's statement only if the hub has another one.
+const ifChanged = "if-changed"
+
+// upload reconciles a day with the rail's statement, if that has rows.
+func (w *world) upload(day, file string) {
+	body := object{"tenantId": green, "date": day}
+	var content string
+	w.rail.with(func() { content = w.rail.statement(day, file == "short") })
+	if content != "" && (file != ifChanged || content != w.uploaded[day]) {
+		w.uploaded[day] = content
+		body["statement"] = object{"rail": w.rail.id, "content": []byte(content), "replace": file != ""}
+	}
+	var run struct{ ID, State, Error string }
+	if got := w.hub.post(operator, "/api/v1/reconciliations", body); !got.into(&run) {
+		stop("the reconciliation is refused: %s", got)
+	}
+	within(3*time.Minute, func() bool {
+		w.hub.read(operator, "/api/v1/reconciliations/"+run.ID, &run)
+		return run.State != "RUNNING"
+	})
+	if run.State == "RUNNING" || run.State == "FAILED" {
+		w.fail(books, "a day cannot be reconciled", nil, "%s is %s: %s", day, run.State, run.Error)
+	}
+}
+
+// difference is a break of a reconciliation.
+type difference struct {
+	ID    string
+	Break struct {
+		Kind, TransactionID, Detail string
+		Item                        struct {
+			Row       string `json:"id"`
+			Reference string
+		}
+	}
+}
+
+func (w *world) openBreaks() []*difference {
+	return list[*difference](w.hub, operator, "/api/v1/breaks?state=OPEN&")
+}
+
+// rowOf returns the movement of an item that most likely has a break: its latest return, or else the deposit or the collection.
+func (w *world) rowOf(it *item) *movement {
+	m := w.movementOf(it)
+	if m = cmp.Or(last(w.rail.returnsOf(m)), m); m == nil || m.rail != w.rail.id {
+		return nil
+	}
+	if m.undoes == nil && w.paymentOf(it).State == committed && m.reference == m.receipt {
+		return nil
+	}
+	return m
+}
+
+// hasRow selects the items whose row has money in, or any amount for 0.
+func hasRow(sign cents) func(*world, *item) bool {
+	return func(w *world, it *item) bool {
+		m := w.rowOf(it)
+		return m != nil && m.amount*sign >= 0 && it.booked == ""
+	}
+}
+
+func hasReturnRow(w *world, it *item) bool {
+	return hasRow(0)(w, it) && w.rowOf(it).undoes != nil && it.id != ""
+}
+
+// bookRow uploads the statement, and books the item's row if that has a break.
+func bookRow(as string) func(*world, *item, step) {
+	return func(w *world, it *item, _ step) {
+		m := w.rowOf(it)
+		w.upload(m.day, ifChanged)
+		d := first(w.openBreaks(), func(d *difference) bool { return d.Break.Item.Reference == m.reference })
+		if d == nil {
+			return
+		}
+		body := object{"ids": []string{d.ID}, "as": as}
+		switch {
+		case as == "return":
+			body["transactionId"] = it.id
+		case as == "credit" && m.undoes != nil && it.kind != "refund":
+			body["account"] = it.money.payer
+		case as == "credit":
+			body["account"] = it.money.payee
+		}
+		if w.hub.act("/breaks/book", body) != "" {
+			return
+		}
+		it.booked = d.ID
+		if as == "write-off" {
+			w.writeOffs = append(w.writeOffs, d.ID)
+		}
+	}
+}

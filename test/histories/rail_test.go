@@ -1,0 +1,204 @@
+package histories
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// The states of an operation at the rail. A silent one is pending too, but the rail responds to no request about it.
+const (
+	done     = "done"
+	rejected = "rejected"
+	pending  = "pending"
+	silent   = "silent"
+)
+
+// operation is a payout or a collection that the rail has received.
+type operation struct {
+	Kind, CallbackURL, Alias string
+	Party                    struct{ PartyIdentifier string }
+	Amount                   struct{ Amount cents }
+	Refunds                  struct{ ProviderReference string }
+
+	reference, state string
+	// paid is nil until the money has moved.
+	paid *movement
+	// bounced means that an operator has seen the money come back, so the rail can only reject the operation.
+	bounced bool
+	// unreported means that the rail has not called back or pushed since the state changed.
+	unreported bool
+}
+
+// movement is a row of the rail's books.
+type movement struct {
+	// receipt is in the rail's notifications. The statement shows reference and text.
+	receipt, reference, text string
+	day, rail, wallet        string
+	// amount is positive for money that the tenant has received.
+	amount cents
+	// A movement has an operation or, as a deposit, its money. A return has those of the movement that it undoes.
+	operation *operation
+	money     *money
+	undoes    *movement
+}
+
+// provider is the rail. It keeps the rail contract and its own books, and the history decides its responses.
+type provider struct {
+	mu sync.Mutex
+	// id is the name that the hub has for it now.
+	id string
+	// next has the state that a new operation gets, by wallet. The default is done.
+	next       map[string]string
+	operations []*operation
+	movements  []*movement
+}
+
+func (p *provider) with(do func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	do()
+}
+
+func today() string { return time.Now().UTC().Format(time.DateOnly) }
+
+func (p *provider) move(prefix string, m movement) *movement {
+	m.receipt = fmt.Sprintf("%s%05d", prefix, len(p.movements)+1)
+	m.reference, m.day, m.rail = m.receipt, today(), p.id
+	p.movements = append(p.movements, &m)
+	return &m
+}
+
+// resolve gives an operation a state, and moves its money if that is done.
+func (p *provider) resolve(o *operation, state string) {
+	if original := p.byReceipt(o.Refunds.ProviderReference); original != nil && p.left(original) < o.Amount.Amount {
+		state = rejected // it refunds no money that it has reversed
+	}
+	if o.state = state; state != done {
+		return
+	}
+	m := movement{text: "Collection", wallet: wallets[o.Party.PartyIdentifier], amount: o.Amount.Amount, operation: o}
+	if o.Kind == "payout" {
+		m.text, m.amount = "Payout", -m.amount
+	}
+	o.paid = p.move("RCP", m)
+}
+
+func (p *provider) byReceipt(receipt string) *movement {
+	return first(p.movements, func(m *movement) bool { return m.receipt == receipt || m.reference == receipt })
+}
+
+func (p *provider) returnsOf(original *movement) []*movement {
+	return filter(p.movements, func(m *movement) bool { return m.undoes != nil && m.undoes == original })
+}
+
+// left is the part of a movement that the rail has neither returned nor refunded.
+func (p *provider) left(original *movement) cents {
+	sum := original.amount
+	for _, m := range p.movements {
+		isRefund := m.operation != nil && p.byReceipt(m.operation.Refunds.ProviderReference) == original
+		if m.undoes == original || isRefund {
+			sum += m.amount
+		}
+	}
+	return abs(sum)
+}
+
+func (p *provider) giveBack(original *movement, amount cents) *movement {
+	if original.amount > 0 {
+		amount = -amount
+	}
+	return p.move("RET", movement{
+		text: "Returned item", wallet: original.wallet, amount: amount, operation: original.operation, money: original.money, undoes: original,
+	})
+}
+
+// report returns the outcome that tells of a movement.
+func (m *movement) report() object {
+	if m.undoes == nil {
+		return object{"state": done, "providerReference": m.receipt}
+	}
+	return object{"state": "returned", "providerReference": m.undoes.receipt, "returnId": m.receipt, "returnedAmount": usd(abs(m.amount))}
+}
+
+// outcome returns the rail's latest word on an operation.
+func (p *provider) outcome(o *operation) object {
+	if o.paid == nil {
+		return object{"state": o.state, "code": map[string]string{rejected: "LIMIT_EXCEEDED"}[o.state]}
+	}
+	return cmp.Or(last(p.returnsOf(o.paid)), o.paid).report()
+}
+
+func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if r.URL.Path == "/capabilities" {
+		respond(w, http.StatusOK, object{"operations": []string{"payout", "collect"}, "idempotent": true, "issuer": "acme"})
+		return
+	}
+	reference := strings.TrimPrefix(r.URL.Path, "/operations/")
+	o := first(p.operations, func(o *operation) bool { return o.reference == reference })
+	if o == nil && r.Method == http.MethodPut {
+		o = &operation{reference: reference}
+		if err := json.NewDecoder(r.Body).Decode(o); err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		p.operations = append(p.operations, o)
+		p.resolve(o, cmp.Or(p.next[wallets[o.Party.PartyIdentifier]], done))
+	}
+	switch {
+	case o == nil:
+		respond(w, http.StatusOK, object{"state": "none"})
+	case o.state == silent:
+		w.WriteHeader(http.StatusBadGateway)
+	default:
+		respond(w, http.StatusOK, p.outcome(o))
+	}
+}
+
+// statement returns a day's rows under the rail's present id, or "" if it has none. A short one lacks the last row.
+func (p *provider) statement(day string, short bool) string {
+	var rows []string
+	balance := openingBalance
+	for _, m := range p.movements {
+		balance += m.amount
+		if m.day == day && m.rail == p.id {
+			rows = append(rows, fmt.Sprintf("%s,%s,%s,%s,%s,USD\n", day, m.reference, m.text, m.amount, balance))
+		}
+	}
+	if short && len(rows) > 1 {
+		rows = rows[:len(rows)-1]
+	}
+	if len(rows) == 0 {
+		return ""
+	}
+	return "Date,Reference,Details,Amount,Balance,Currency\n" + strings.Join(rows, "")
+}
+
+func (o *operation) isOpen() bool { return o != nil && (o.state == pending || o.state == silent) }
+
+func abs(c cents) cents { return max(c, -c) }
+
+func filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !keep(x) })
+}
+
+func first[T any](all []*T, fits func(*T) bool) *T {
+	if i := slices.IndexFunc(all, fits); i >= 0 {
+		return all[i]
+	}
+	return nil
+}
+
+func last[T any](all []*T) *T {
+	if len(all) == 0 {
+		return nil
+	}
+	return all[len(all)-1]
+}

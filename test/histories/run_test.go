@@ -1,0 +1,149 @@
+package histories
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+const stepsPerHistory = 30
+
+// result is what a history came to.
+type result struct {
+	played   history
+	findings []finding
+	// pairs has the ordered pairs of verbs that have met on the same money.
+	pairs map[[2]string]bool
+}
+
+func (r result) has(kind string) bool {
+	return slices.ContainsFunc(r.findings, func(f finding) bool { return f.kind == kind })
+}
+
+func (r result) String() string {
+	var text strings.Builder
+	for _, f := range r.findings {
+		text.WriteString("# " + strings.ReplaceAll(f.String(), "\n", " ") + "\n")
+	}
+	return text.String() + r.played.String()
+}
+
+// run starts a world, plays steps in it, lets it settle and judges it.
+func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) {
+	hubtest.Test(t, func(t *testing.T) {
+		w := newWorld(t, settings)
+		defer func() {
+			switch p := recover().(type) {
+			case nil:
+			case stopped:
+				summary, _, _ := strings.Cut(uuidPattern.ReplaceAllString(p.why, "ID"), ":")
+				w.fail(running, summary, nil, "%s", p.why)
+			default:
+				panic(p)
+			}
+			r = result{played: w.played, findings: w.findings, pairs: w.pairs()}
+		}()
+		if *trace {
+			w.hub.trace = t.Logf
+		}
+		if prepare != nil {
+			prepare(w)
+		}
+		w.open()
+		steps(w)
+		w.settle()
+		w.judge()
+		for _, p := range w.payments {
+			w.hub.trace("%+v", *p)
+		}
+	})
+	return r
+}
+
+func (w *world) pairs() map[[2]string]bool {
+	met := map[[2]string]bool{}
+	for _, m := range w.monies {
+		for i, earlier := range m.steps {
+			for _, later := range m.steps[i+1:] {
+				met[[2]string{earlier.verb, later.verb}] = true
+			}
+		}
+	}
+	return met
+}
+
+// replay plays a script. prepare may plant a bug.
+func replay(t *testing.T, h history, prepare func(w *world)) result {
+	return run(t, h[0], prepare, func(w *world) {
+		for _, s := range h[1:] {
+			w.play(s)
+		}
+	})
+}
+
+// random plays the history of a seed. Each step is drawn from those that can happen after the earlier ones.
+func random(t *testing.T, seed int) result {
+	return rapid.Custom(func(source *rapid.T) result {
+		roll := func(n int) (number int) {
+			for range 16 { // rapid's integers favour small values, which would override the weights
+				number *= 2
+				if rapid.Bool().Draw(source, "bit") {
+					number++
+				}
+			}
+			return number % n
+		}
+		settings := step{verb: "hub", subject: choose(roll, []string{"defaults", "init"}), options: map[string]string{
+			"refunds": choose(roll, []string{"", "partial"}), "rows": choose(roll, []string{"", "opaque"}),
+		}}
+		return run(t, settings, nil, func(w *world) {
+			for range stepsPerHistory {
+				w.play(w.draw(roll))
+			}
+		})
+	}).Example(seed)
+}
+
+// shrink deletes steps and then options for as long as a kind of finding stays. It works on the script, because rapid would need
+// hundreds of runs to shrink its draws.
+func shrink(t *testing.T, failed result, kind string, budget time.Duration) result {
+	end := time.Now().Add(budget)
+	keeps := func(h history) bool {
+		if time.Now().After(end) {
+			return false
+		}
+		r := replay(t, h, nil)
+		if r.has(kind) {
+			failed = r
+		}
+		return r.has(kind)
+	}
+	for _, f := range failed.findings {
+		if f.kind == kind && f.about != nil && keeps(f.about) {
+			break
+		}
+	}
+	for size := (len(failed.played) + 2) / 4; size > 0; size /= 2 {
+		for to := len(failed.played); to > 1; to -= size {
+			to = min(to, len(failed.played))
+			keeps(slices.Delete(slices.Clone(failed.played), max(1, to-size), to))
+		}
+	}
+	for i := 0; i < len(failed.played); i++ {
+		for _, name := range []string{"refunds", "via", "wait", "only", "start", "rail", "row", "fees"} {
+			if i < len(failed.played) && failed.played[i].options[name] != "" {
+				simpler := slices.Clone(failed.played)
+				simpler[i].options = maps.Clone(simpler[i].options)
+				delete(simpler[i].options, name)
+				keeps(simpler)
+			}
+		}
+	}
+	return failed
+}

@@ -1,0 +1,235 @@
+package histories
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// settle lets the places finish their work, and then works the queues as a careful operator would.
+func (w *world) settle() {
+	w.hub.trace("everything settles")
+	w.reopenAccounts()
+	for _, o := range slices.Clone(w.rail.operations) {
+		switch {
+		case o.isOpen() && o.bounced:
+			w.resolve(o, rejected, "callback")
+		case o.isOpen():
+			w.resolve(o, done, "callback")
+		case o.unreported:
+			w.report(o, nil, "callback")
+		}
+	}
+	w.finishPayments()
+	w.workStatements()
+	w.emptySuspense()
+	w.payWages()
+}
+
+// finishPayments waits for the payments and batches that are under way. It cancels what was never confirmed, and retries what is stuck.
+func (w *world) finishPayments() {
+	w.observe()
+	for _, b := range w.batches {
+		w.release(b)
+	}
+	for _, it := range w.items {
+		if it.order != nil && w.paymentOf(it).NextAction.Type == "confirm" {
+			w.hub.post(green, "/v1/payments/"+it.id+"/cancel", object{})
+		}
+	}
+	retried := map[string]bool{}
+	within(scheduleAhead+15*time.Second, func() bool {
+		isBusy := slices.ContainsFunc(w.items, func(it *item) bool { return it.status == "NOT_STARTED" && !it.batch.cancelled })
+		for _, p := range w.payments {
+			switch {
+			case p.final(), retried[p.ID]:
+			case p.State == inDoubt && strings.Contains(p.Failure.Message, "Decide rejected if it is the same money"):
+				retried[p.ID], isBusy = true, true
+				w.decideHeld(p)
+			case p.State == inDoubt && w.owners[p.ID] != nil && w.owners[p.ID].excuse != "":
+				// A retry could be the operator's consent to a loss, so the payment stays in doubt.
+			case p.State == inDoubt:
+				retried[p.ID], isBusy = true, true
+				w.hub.act("/transfers/"+p.ID+"/decide", object{"decision": "retry"})
+			default:
+				isBusy = true
+			}
+		}
+		if isBusy {
+			w.observe()
+		}
+		return !isBusy
+	})
+}
+
+// workStatements reverses the write-offs, since every row is a customer's money, and books each row that has a break.
+func (w *world) workStatements() {
+	for _, id := range w.writeOffs {
+		w.hub.act("/breaks/reverse", object{"ids": []string{id}})
+	}
+	w.writeOffs = nil
+	reconcile := func() []*difference {
+		for _, day := range w.days {
+			w.upload(day, ifChanged)
+		}
+		return w.openBreaks()
+	}
+	breaks := reconcile()
+	// The hub credits no row while a payment that may be its own has none, so the matches come first.
+	matches := filter(w.rail.movements, func(m *movement) bool { return w.bookingOf(m) != nil })
+	others := filter(w.rail.movements, func(m *movement) bool { return w.bookingOf(m) == nil })
+	if w.bookRows(breaks, matches) {
+		breaks = reconcile()
+	}
+	w.bookRows(breaks, others)
+}
+
+// bookRows goes through movements in order, so that a deposit is credited before its reversal. It reports whether any had a break.
+func (w *world) bookRows(breaks []*difference, movements []*movement) (found bool) {
+	for _, m := range movements {
+		d := first(breaks, func(d *difference) bool { return d.Break.Item.Row != "" && d.Break.Item.Reference == m.reference })
+		if owner := w.moneyOf(m); d != nil && owner != nil {
+			if problem := w.bookCarefully(d, m, owner); problem != "" {
+				owner.refusals = append(owner.refusals, problem)
+			}
+			w.finishPayments()
+			found = true
+		}
+	}
+	return found
+}
+
+// decideHeld settles a credit that the hub holds because another payment may have credited the same money.
+func (w *world) decideHeld(p *payment) {
+	decision := done
+	for _, m := range w.rail.movements {
+		hasCredited := func(other *payment) bool { return other.State == committed && w.standsFor(other, m) }
+		if w.standsFor(p, m) && slices.ContainsFunc(w.payments, hasCredited) {
+			decision = rejected
+		}
+	}
+	w.hub.act("/transfers/"+p.ID+"/decide", object{"decision": decision})
+}
+
+// takeBack refunds what was assigned from a payment, so that its reversal finds the money in suspense.
+func (w *world) takeBack(original *payment) {
+	for _, p := range w.payments {
+		if p.Kind == "assignment" && p.State == committed && p.Links.Original == original.ID && w.left(p) > 0 {
+			w.hub.act("/transfers/"+p.ID+"/refund", object{"amount": usd(w.left(p))})
+		}
+	}
+}
+
+// left is the part of a payment that no refund, return or assignment has taken.
+func (w *world) left(p *payment) cents {
+	left := p.Amount
+	for _, drawn := range w.payments {
+		isDraw := drawn.Links.Original == p.ID || drawn.Links.Original == p.transfer()
+		if isDraw && drawn.State == committed {
+			left -= w.left(drawn)
+		}
+	}
+	return left
+}
+
+// bookCarefully matches a row to the payment that has booked its money. If there is none, it credits or returns the row.
+func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem string) {
+	body := object{"ids": []string{d.ID}}
+	switch booked := w.bookingOf(m); {
+	case booked != nil:
+		body["as"], body["transactionId"] = "match", booked.transfer()
+	case m.undoes != nil && w.bookingOf(m.undoes) != nil:
+		original := w.bookingOf(m.undoes)
+		w.takeBack(original)
+		body["as"], body["transactionId"], body["reference"] = "return", original.transfer(), m.receipt
+		if problem = w.hub.act("/breaks/book", body); problem == "" {
+			return ""
+		}
+		return problem + w.hub.act("/transfers/"+original.ID+"/return", object{"returnId": m.receipt, "amount": abs(m.amount)})
+	case m.undoes == nil && m.amount > 0:
+		body["as"], body["account"] = "credit", owner.payee
+	default:
+		return "no booking fits the row " + m.reference
+	}
+	return w.hub.act("/breaks/book", body)
+}
+
+// bookingOf returns the payment that stands for a movement, or nil.
+func (w *world) bookingOf(m *movement) *payment {
+	return first(w.payments, func(p *payment) bool { return p.State != aborted && w.standsFor(p, m) })
+}
+
+func (w *world) standsFor(p *payment, m *movement) bool {
+	if m.undoes == nil && m.operation != nil && w.transferOf(m.operation) == p.transfer() {
+		return true
+	}
+	return slices.ContainsFunc(p.Legs, func(l leg) bool { return l.ProviderReference == m.receipt || l.ProviderReference == m.reference })
+}
+
+func (w *world) transferOf(o *operation) string { return uuidPattern.FindString(o.reference) }
+
+// suspenseItem is an entry of the suspense list.
+type suspenseItem struct {
+	TransactionID string
+	Details       struct {
+		Suspense []struct{ Remaining struct{ Amount cents } }
+	}
+}
+
+func (w *world) suspenseItems() []suspenseItem {
+	return list[suspenseItem](w.hub, operator, "/api/v1/suspense?")
+}
+
+// emptySuspense gives the money in suspense to those whom it was meant for.
+func (w *world) emptySuspense() {
+	w.judgeSuspense()
+	items := w.suspenseItems()
+	for _, s := range items {
+		if m := w.owners[s.TransactionID]; m != nil {
+			account := m.payee
+			if isWallet(account) { // a payout has come back
+				account = m.payer
+			}
+			if problem := w.hub.act("/transfers/"+s.TransactionID+"/assign", object{"account": account}); problem != "" {
+				m.refusals = append(m.refusals, problem)
+			}
+		}
+	}
+	if len(items) > 0 {
+		w.observe()
+	}
+}
+
+// payWages pays each wage that its payee does not have: by a retry of a failed or returned row, or else by a new file.
+func (w *world) payWages() {
+	for i, m := range slices.Clone(w.monies) {
+		isUnpaid := func() bool { return w.balances(m)[m.payee] == 0 }
+		rows := filter(w.items, func(it *item) bool { return it.batch != nil && it.money == m })
+		if len(rows) == 0 || !isUnpaid() || slices.ContainsFunc(w.paymentsOf(m), func(p *payment) bool { return !p.final() }) {
+			continue
+		}
+		var refusals []string
+		for n, row := range slices.Backward(rows) {
+			if row.id != "" && row.batch.era == w.era && isUnpaid() {
+				name := fmt.Sprintf("last-retry-%d-%d", i, n)
+				refusal := w.retry(row, name)
+				if strings.Contains(refusal, "needs an operator's retry with an approver") {
+					w.draftRetry(row, step{options: map[string]string{"as": name}})
+				}
+				refusals = append(refusals, refusal)
+				w.finishPayments()
+			}
+		}
+		if len(refusals) > 0 && isUnpaid() {
+			w.fail(owed, "no retry pays an unpaid wage", m, "%q", refusals)
+		}
+		if isUnpaid() {
+			w.sendBatch(fmt.Sprint("last-file-", i), rowsOf(rows[:1]), step{})
+			w.finishPayments()
+		}
+		if isUnpaid() {
+			w.fail(owed, "no new file pays an unpaid wage", m, "")
+		}
+	}
+}

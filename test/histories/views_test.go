@@ -1,0 +1,188 @@
+package histories
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// judgeViews compares each payment of /v1 with the books, and every other view with /v1.
+func (w *world) judgeViews() {
+	feed := &receiver{latest: map[string]payment{}, seen: map[string]bool{}}
+	for _, e := range list[event](w.hub, green, "/v1/events?") {
+		feed.add(e)
+	}
+	type listing struct{ TransactionID, State string }
+	console := map[string]string{}
+	for _, l := range list[listing](w.hub, operator, "/api/v1/transfers?") {
+		console[l.TransactionID] = l.State
+	}
+	for _, listed := range filter(w.payments, func(p *payment) bool { return !p.onlyBlue }) {
+		m, p := w.owners[listed.ID], &payment{}
+		if got := w.hub.get(green, "/v1/payments/"+listed.ID); !got.into(p) {
+			w.fail(views, "a listed payment cannot be read", m, "%s: %s", listed.ID, got)
+			continue
+		}
+		w.judgeLegs(p)
+		others := map[string]*payment{"the list": listed, "the feed": feed.payment(p.ID), "the webhook": w.receiver.payment(p.ID)}
+		for view, other := range others {
+			if p.final() && (other.State != p.State || !maps.Equal(other.postings(), p.postings())) {
+				w.fail(views, view+" differs from the payment", m, "%+v is shown as %+v", p, other)
+			}
+		}
+		if state := console[p.transfer()]; state != p.State && len(p.Legs) > 0 {
+			w.fail(views, "/api/v1 differs from the payment", m, "the %s %s is %s, and is shown as %q", p.Kind, p.ID, p.State, state)
+		}
+		w.judgeRefundable(p)
+	}
+	for _, it := range w.items {
+		w.judgeItem(it)
+	}
+	for _, b := range w.batches {
+		w.judgeCounts(b)
+	}
+	w.judgeAudit()
+}
+
+// postings returns what a payment says that it has added to greenbank's accounts.
+func (p *payment) postings() map[string]cents {
+	sums := map[string]cents{}
+	for _, l := range p.Legs {
+		if l.State == done && l.Rail == "" && l.Tenant == green {
+			sums[l.Account] += map[string]cents{"credit": l.Amount, "debit": -l.Amount}[l.Side]
+		}
+	}
+	maps.DeleteFunc(sums, func(_ string, sum cents) bool { return sum == 0 })
+	return sums
+}
+
+func (w *world) judgeLegs(p *payment) {
+	if !p.final() || w.owners[p.ID] == nil {
+		return
+	}
+	m, posted := w.owners[p.ID], map[string]cents{}
+	for _, e := range w.entries() {
+		if strings.HasPrefix(e.Reference, p.transfer()) && tenantOf(e.Account) == green {
+			posted[e.Account] += e.change()
+		}
+	}
+	maps.DeleteFunc(posted, func(_ string, sum cents) bool { return sum == 0 })
+	if !maps.Equal(posted, p.postings()) || p.State == aborted && len(posted) > 0 {
+		w.fail(views, "a payment's legs differ from the ledger", m, "%+v has posted %v", p, posted)
+	}
+	for _, o := range w.rail.operations {
+		if w.transferOf(o) != p.transfer() || (o.paid != nil) == (p.State == committed) {
+			continue
+		}
+		// A collection whose money another payment has credited stays ABORTED, or it would show that money twice.
+		if o.paid == nil || w.bookingOf(o.paid) == nil {
+			w.failUnless(m.excuse, views, "a "+p.Kind+" is "+p.State+", and "+o.state+" at the rail", m)
+		}
+	}
+}
+
+// judgeRefundable checks that money which refunds and assignments have taken is not offered again.
+func (w *world) judgeRefundable(p *payment) {
+	left := w.left(p)
+	if left == p.Amount {
+		return
+	}
+	var record struct{ Refundable cents }
+	w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").into(&record)
+	if record.Refundable > max(left, 0) {
+		w.fail(views, "more is shown as refundable than is left", w.owners[p.ID], "%s of %s, with %s left", record.Refundable, p.ID, left)
+	}
+}
+
+// judgeItem checks that an accepted order is listed, and that /channel agrees.
+func (w *world) judgeItem(it *item) {
+	if it.order == nil || it.id == "" {
+		return
+	}
+	p := w.paymentOf(it)
+	if p.ID == "" {
+		w.fail(views, "an accepted "+it.kind+" is not listed", it.money, "%s is %s", it.name, it.id)
+		return
+	}
+	var shown struct{ TransferState string }
+	got := w.hub.get(cmp.Or(map[string]string{blue: blue}[it.order.caller], green), "/channel/transfer/"+it.id)
+	if got.into(&shown); p.final() && shown.TransferState != p.State {
+		w.fail(views, "/channel differs from the payment", it.money, "%s is %s, and is shown as %s", it.name, p.State, got)
+	}
+}
+
+func (w *world) judgeCounts(b *batch) {
+	if b.era != w.era {
+		return
+	}
+	var shown struct{ Counts map[string]int }
+	w.hub.read(green, "/v1/batches/"+b.id, &shown)
+	states, returned := map[string]int{}, 0
+	for _, row := range b.rows {
+		states[w.paymentOf(row).State]++
+		if m := w.movementOf(row); m != nil && w.rail.left(m) == 0 {
+			returned++
+		}
+	}
+	counts := shown.Counts
+	if len(b.rows) == 0 && counts["committed"]+counts["aborted"] == 0 {
+		return // a batch that has never started has no result file
+	}
+	notStarted := counts["skipped"] + counts["cancelled"]
+	if counts["committed"] != states[committed] || counts["aborted"] != states[aborted] || notStarted != states[""] {
+		w.fail(views, "a batch's counts differ from its payments", nil, "%s has %v, and its payments are %v", b.name, counts, states)
+	}
+	if counts["returned"] < returned {
+		w.fail(views, "a batch's counts hide a returned row", nil, "%s has %v", b.name, counts)
+	}
+}
+
+// judgeAudit compares the last event of each payment in the audit stream with /v1.
+func (w *world) judgeAudit() {
+	time.Sleep(2 * time.Second) // the exporter flushes
+	w.hub.stop()
+	type auditEvent struct {
+		Time time.Time
+		Data struct{ TransactionID, State string }
+	}
+	latest := map[string]auditEvent{}
+	must(filepath.WalkDir(w.hub.path("audit"), func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.Contains(path, ".jsonl") {
+			return err
+		}
+		for line := range bytes.Lines(readStream(path)) {
+			var e auditEvent
+			if json.Unmarshal(line, &e) == nil && !e.Time.Before(latest[e.Data.TransactionID].Time) {
+				latest[e.Data.TransactionID] = e
+			}
+		}
+		return nil
+	}))
+	for _, p := range w.payments {
+		if state := latest[p.transfer()].Data.State; p.final() && len(p.Legs) > 0 && state != p.State {
+			w.fail(views, "the audit stream differs from the payment", w.owners[p.ID], "the %s %s is %s, and is shown as %q",
+				p.Kind, p.ID, p.State, state)
+		}
+	}
+}
+
+func readStream(path string) []byte {
+	content, err := os.ReadFile(path)
+	must(err)
+	if !strings.HasSuffix(path, ".gz") {
+		return content
+	}
+	reader, err := gzip.NewReader(bytes.NewReader(content))
+	must(err)
+	content, err = io.ReadAll(reader)
+	must(err)
+	return content
+}

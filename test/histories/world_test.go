@@ -1,0 +1,417 @@
+package histories
+
+import (
+	"cmp"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+// Ann, Bob and the shop bank at greenbank, and Cat at bluebank. Wes and Zoe have wallets at the rail.
+var (
+	firstPhones = map[string]string{
+		"ann": "27710000001", "bob": "27710000002", "shop": "27710000003", "cat": "27710000004", "wes": "254700000001", "zoe": "254700000002",
+	}
+	wallets = map[string]string{firstPhones["wes"]: "wes", firstPhones["zoe"]: "zoe"}
+)
+
+// The tenant's own accounts.
+const (
+	suspense   = "suspense"
+	feeAccount = "fees"
+)
+
+// The states of a payment that the suite tells apart.
+const (
+	committed = "COMMITTED"
+	aborted   = "ABORTED"
+	inDoubt   = "IN_DOUBT"
+)
+
+func isWallet(customer string) bool { return wallets[firstPhones[customer]] != "" }
+
+func tenantOf(customer string) string {
+	if customer == "cat" {
+		return blue
+	}
+	return green
+}
+
+// money is one debt or one deposit, with everything that follows from it.
+type money struct {
+	name, payer, payee string
+	amount             cents
+	// orders is how often the payer has asked to pay it. It is 0 if the order was refused or was not the payer's.
+	orders int
+	// mayDebit and mayCredit have the accounts that were authorised.
+	mayDebit, mayCredit map[string]bool
+	// excuse names a risk that an approver was shown, or a contract that a place has broken.
+	excuse string
+	// doubleExcuse is the same for paying the debt twice.
+	doubleExcuse string
+	// sentOn and sentFrom are the day and the payer's number of the last file that had this wage.
+	sentOn, sentFrom string
+	// refusals has what the hub responded when the careful operator tried to put it right.
+	refusals []string
+	// steps are those that have touched it.
+	steps history
+}
+
+// item is something that a script can name: an order, a row, a deposit, a refund or an assignment.
+type item struct {
+	name, kind string
+	money      *money
+	// id is that of its payment, once it has one.
+	id string
+	// order is a caller's request, which can be repeated.
+	order   *order
+	deposit *movement
+	// typed is the account that the payer of a deposit has named.
+	typed string
+	batch *batch
+	// booked is the break of its row, if an operator has booked that.
+	booked string
+	// status is a row's status in the result file.
+	status string
+}
+
+// order is a request with an idempotency key.
+type order struct {
+	caller, path, key string
+	body              any
+	// era counts the retentions that had passed when it was last sent.
+	era int
+}
+
+type batch struct {
+	name, id string
+	rows     []*item
+	order    *order
+	era      int
+	// cancelled means that its rows are no longer owed unless they are sent again.
+	cancelled bool
+}
+
+// payment is the payment object of /v1.
+type payment struct {
+	ID, Kind, State, CreatedBy string
+	Version                    int
+	Amount                     cents
+	InSuspense                 bool
+	NextAction                 struct{ Type string }
+	Failure                    struct{ Code, Message string }
+	Links                      struct{ Batch, Original, Transfer string }
+	Legs                       []leg
+	Returns                    []struct{ State, Payment string }
+	// onlyBlue means that greenbank does not see it.
+	onlyBlue bool
+}
+
+type leg struct {
+	Side, Tenant, Rail, Account, State, ProviderReference string
+	Amount                                                cents
+}
+
+func (p *payment) final() bool { return p.State == committed || p.State == aborted }
+
+// transfer is the id that begins the references at the places.
+func (p *payment) transfer() string { return cmp.Or(p.Links.Transfer, p.ID) }
+
+// world has the places, the hub, and the record of what the history has done.
+type world struct {
+	hub      *hub
+	settings step
+	cores    map[string]*core // by tenant
+	rail     *provider
+	urls     map[string]string // of the places
+	phones   map[string]string // the customers' present numbers
+	receiver *receiver
+
+	monies  []*money
+	items   []*item
+	batches []*batch
+	// payments is the hub's list after the last step, oldest first. owners has their money, by id and by transfer.
+	payments []*payment
+	owners   map[string]*money
+
+	// days are those on which the hub has run.
+	days []string
+	// era counts the retentions that have passed.
+	era int
+	// backups counts them, and canRestore is true while the latest one has not been restored.
+	backups       int
+	canRestore    bool
+	previousStore string
+	revoked       bool
+
+	// uploaded has the statement that the hub last got for each day.
+	uploaded map[string]string
+	// writeOffs has the breaks that operators have written off.
+	writeOffs []string
+
+	played   history
+	findings []finding
+}
+
+func newWorld(t *testing.T, settings step) *world {
+	time.Sleep(9 * time.Hour) // a payment at midnight may be on either day's statement
+	w := &world{
+		settings: settings, rail: &provider{id: "acme"}, owners: map[string]*money{}, phones: map[string]string{}, days: []string{today()},
+		cores:    map[string]*core{green: newCore("ann", "bob", "shop", suspense, feeAccount), blue: newCore("cat")},
+		receiver: &receiver{latest: map[string]payment{}, seen: map[string]bool{}}, played: history{settings},
+		uploaded: map[string]string{},
+	}
+	w.urls = map[string]string{"rail": hubtest.NewServer(t, w.rail).URL, "receiver": hubtest.NewServer(t, w.receiver).URL}
+	for tenant, c := range w.cores {
+		w.urls[tenant] = hubtest.NewServer(t, c.handler()).URL
+	}
+	for customer, phone := range firstPhones {
+		w.phones[customer] = phone
+	}
+	w.hub = newHub(t, w.flags)
+	return w
+}
+
+func (w *world) open() {
+	w.hub.start()
+	w.hub.setFee(2_00)
+	if got := w.hub.post(green, "/v1/webhooks", object{"url": w.urls["receiver"]}, "Idempotency-Key", "receiver"); !got.ok() {
+		stop("the webhook is refused: %s", got)
+	}
+}
+
+// isInit reports whether the hub has the settings that payhub init writes.
+func (w *world) isInit() bool { return w.settings.subject == "init" }
+
+// hasOpaqueRows reports whether a statement's row may lack the receipt. The tenant must declare that in the rail's settings.
+func (w *world) hasOpaqueRows() bool { return w.settings.options["rows"] == "opaque" }
+
+func (w *world) flags() []string {
+	tenants := map[string]object{}
+	for tenant := range w.cores {
+		tenants[tenant] = object{
+			"id": tenant, "accountSystem": object{"kind": "http", "url": w.urls[tenant]}, "partialRefunds": w.settings.options["refunds"] != "",
+		}
+		if w.isInit() {
+			tenants[tenant]["duplicateBatches"] = "hold"
+			tenants[tenant]["fees"] = object{"maxPercent": 25}
+			tenants[tenant]["checks"] = object{"strict": true}
+			tenants[tenant]["reconciliation"] = object{"daily": "02:00", "timeZone": "UTC"}
+		}
+	}
+	rail := object{"id": w.rail.id, "kind": "http", "url": w.urls["rail"], "incomingKeys": []string{incomingKey}}
+	if w.hasOpaqueRows() {
+		rail["holdReportsLikeRows"] = true
+	}
+	tenants[green]["rails"] = []object{rail}
+	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": []string{w.rail.id}}}
+	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
+	tenants[green]["hooks"] = object{"payer": object{"fees": object{"decision": "tariff"}, "feeAccount": feeAccount}}
+	text, err := json.Marshal([]object{tenants[green], tenants[blue]})
+	must(err)
+	flags := []string{
+		"--hub.tenants", string(text), "--backup.store", w.hub.path("backups"),
+		"--exporters", fmt.Sprintf("[{id: audit, kind: file, dir: %q, payments: true, filter: {records: [none]}}]", w.hub.path("audit")),
+	}
+	if w.isInit() {
+		flags = append(flags, "--operations.fourEyes", "refund,decide,settle,approve-batch,cancel,retry,recover")
+	}
+	if w.previousStore != "" {
+		flags = append(flags, "--operations.previousStore", w.previousStore)
+	}
+	return flags
+}
+
+func (w *world) newMoney(name, payer, payee string, amount cents) *money {
+	m := &money{name: name, payer: payer, payee: payee, amount: amount}
+	m.mayDebit = map[string]bool{suspense: true}
+	m.mayCredit = map[string]bool{payer: true, payee: true, suspense: true, feeAccount: true}
+	w.monies = append(w.monies, m)
+	return m
+}
+
+func (w *world) newItem(name, kind string, m *money) *item {
+	it := &item{name: name, kind: kind, money: m}
+	w.items = append(w.items, it)
+	return it
+}
+
+func (w *world) item(name string) *item {
+	return first(w.items, func(it *item) bool { return it.name == name })
+}
+
+func (w *world) batch(name string) *batch {
+	return first(w.batches, func(b *batch) bool { return b.name == name })
+}
+
+// paymentOf returns an item's payment as the hub last showed it, or an empty one.
+func (w *world) paymentOf(it *item) *payment {
+	return cmp.Or(first(w.payments, func(p *payment) bool { return p.ID == it.id }), &payment{})
+}
+
+func (w *world) paymentsOf(m *money) []*payment {
+	return filter(w.payments, func(p *payment) bool { return w.owners[p.ID] == m })
+}
+
+// ownerOf returns the money of a reference at a place, or nil.
+func (w *world) ownerOf(reference string) *money {
+	transfer, _, _ := strings.Cut(reference, ":")
+	return w.owners[transfer]
+}
+
+func (w *world) moneyOf(m *movement) *money {
+	if m.operation == nil {
+		return m.money
+	}
+	return w.ownerOf(m.operation.reference)
+}
+
+// operationOf returns the operation that the rail has for an item, or nil.
+func (w *world) operationOf(it *item) (o *operation) {
+	if it.id == "" {
+		return nil
+	}
+	prefix := cmp.Or(w.paymentOf(it).transfer(), it.id) + ":"
+	w.rail.with(func() {
+		o = last(filter(w.rail.operations, func(o *operation) bool { return strings.HasPrefix(o.reference, prefix) }))
+	})
+	return o
+}
+
+// movementOf returns what the rail has moved for an item, or nil.
+func (w *world) movementOf(it *item) *movement {
+	if o := w.operationOf(it); o != nil {
+		return o.paid
+	}
+	return it.deposit
+}
+
+// observe lets the hub work, and then finds the money of each payment that it lists.
+func (w *world) observe() {
+	time.Sleep(1500 * time.Millisecond) // lists are up to a second behind
+	for _, b := range w.batches {
+		mayStart := func(row *item) bool { return row.id == "" && row.status != "SKIPPED" }
+		if b.era == w.era && (len(b.rows) == 0 || slices.ContainsFunc(b.rows, mayStart)) {
+			w.readResult(b)
+		}
+	}
+	w.payments = list[*payment](w.hub, green, "/v1/payments?")
+	slices.Reverse(w.payments)
+	w.addBluebanksView()
+	for range 2 { // a recovery may list a payment before its original
+		for _, p := range w.payments {
+			if m := cmp.Or(w.owners[p.ID], w.owners[p.Links.Original], w.receiptOwner(p)); m != nil {
+				w.owners[p.ID], w.owners[p.transfer()] = m, m
+			}
+		}
+	}
+	for _, it := range w.items {
+		if incoming := w.paymentsOf(it.money); it.deposit != nil && len(incoming) > 0 {
+			it.id = cmp.Or(first(incoming, func(p *payment) bool { return p.Kind == "incoming" && p.State != aborted }), incoming[0]).ID
+		}
+	}
+}
+
+// addBluebanksView adds what only the other side sees: who has ordered a payment, what it waits for, and refunds that were rejected.
+func (w *world) addBluebanksView() {
+	if !slices.ContainsFunc(w.monies, func(m *money) bool { return m.payer == "cat" || m.payee == "cat" }) {
+		return
+	}
+	for _, theirs := range list[*payment](w.hub, blue, "/v1/payments?") {
+		p := first(w.payments, func(p *payment) bool { return p.ID == theirs.ID })
+		if p == nil {
+			theirs.onlyBlue, w.payments = true, append(w.payments, theirs)
+			continue
+		}
+		p.CreatedBy, p.NextAction = cmp.Or(p.CreatedBy, theirs.CreatedBy), cmp.Or(p.NextAction, theirs.NextAction)
+	}
+}
+
+// receiptOwner returns the money of the receipt that an incoming payment credits.
+func (w *world) receiptOwner(p *payment) *money {
+	for _, l := range p.Legs {
+		if m := w.rail.byReceipt(l.ProviderReference); m != nil && p.Kind == "incoming" {
+			return w.moneyOf(m)
+		}
+	}
+	return nil
+}
+
+// readResult gives a batch's rows their payments and their status.
+func (w *world) readResult(b *batch) {
+	got := w.hub.get(operator, "/api/v1/batches/"+b.id+"/result.csv")
+	if !got.ok() {
+		w.hub.trace("    the result of %s is %s", b.name, got)
+		return
+	}
+	lines, err := csv.NewReader(strings.NewReader(got.body)).ReadAll()
+	must(err)
+	for _, line := range lines[1:] {
+		cell := func(name string) string { return line[slices.Index(lines[0], name)] }
+		name := b.name + "." + cell("row")
+		row := w.item(name)
+		if row == nil {
+			row = w.newItem(name, "row", w.debt(wallets[cell("payee_identifier")], parseCents(cell("amount"))))
+			row.batch, b.rows = b, append(b.rows, row)
+		}
+		if row.id, row.status = cell("transaction_id"), cell("status"); row.id != "" {
+			w.owners[row.id] = row.money
+		}
+	}
+}
+
+// debt returns the wage that Ann owes. Equal rows of different batches are the same debt.
+func (w *world) debt(payee string, amount cents) *money {
+	name := fmt.Sprintf("the wage of %s for %s", amount, payee)
+	if m := first(w.monies, func(m *money) bool { return m.name == name }); m != nil {
+		return m
+	}
+	m := w.newMoney(name, "ann", payee, amount)
+	m.mayDebit["ann"] = true
+	return m
+}
+
+// receiver follows the webhook guide: it deduplicates by the event's id, and keeps the highest version of each payment.
+type receiver struct {
+	mu     sync.Mutex
+	seen   map[string]bool
+	latest map[string]payment
+}
+
+type event struct {
+	ID   string
+	Data payment
+}
+
+func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+	var e event
+	if err := json.NewDecoder(request.Body).Decode(&e); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	r.add(e)
+}
+
+func (r *receiver) add(e event) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	known, isKnown := r.latest[e.Data.ID]
+	if !r.seen[e.ID] && (!isKnown || e.Data.Version > known.Version) {
+		r.latest[e.Data.ID] = e.Data
+	}
+	r.seen[e.ID] = true
+}
+
+func (r *receiver) payment(id string) *payment {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return new(r.latest[id])
+}
