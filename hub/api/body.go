@@ -10,13 +10,15 @@ import (
 	"net/http"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 
-// Bounds of a request's body.
-const (
-	maxBody  = 64 << 10 // bytes
-	maxDepth = 16       // objects and arrays within each other
-)
+// maxBody bounds a request's body, in bytes.
+const maxBody = 64 << 10
+
+// objectLimits allow as many values as fit into maxBody. They also bound one row of a batch, whose body is far larger.
+var objectLimits = jsonlimit.Limits{Depth: 16, Items: maxBody / 2, Members: maxBody / 2, Values: maxBody / 2}
 
 // byteOrderMark is what Windows editors put in front of UTF-8. A JSON parser may ignore it (RFC 8259 §8.1).
 const byteOrderMark = "\ufeff"
@@ -63,9 +65,12 @@ func canonicalObject(text []byte) ([]byte, error) {
 	if !utf8.Valid(text) {
 		return nil, errors.New("is not UTF-8")
 	}
+	if exceeded := objectLimits.Check(text); exceeded != nil {
+		return nil, exceeded
+	}
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
-	value, err := canonicalValue(d, 0)
+	value, err := canonicalValue(d)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +83,7 @@ func canonicalObject(text []byte) ([]byte, error) {
 	return json.Marshal(value)
 }
 
-func canonicalValue(d *json.Decoder, depth int) (any, error) {
+func canonicalValue(d *json.Decoder) (any, error) {
 	token, err := d.Token()
 	if err != nil {
 		var syntax *json.SyntaxError
@@ -91,11 +96,8 @@ func canonicalValue(d *json.Decoder, depth int) (any, error) {
 	if !ok {
 		return token, nil
 	}
-	if depth++; depth > maxDepth {
-		return nil, fmt.Errorf("is nested deeper than %d levels", maxDepth)
-	}
 	if delim == '[' {
-		return canonicalArray(d, depth)
+		return canonicalArray(d)
 	}
 	object, seen := map[string]any{}, map[string]bool{}
 	for d.More() {
@@ -112,17 +114,17 @@ func canonicalValue(d *json.Decoder, depth int) (any, error) {
 		} else {
 			seen[folded] = true
 		}
-		if object[key], err = canonicalValue(d, depth); err != nil {
+		if object[key], err = canonicalValue(d); err != nil {
 			return nil, err
 		}
 	}
 	return object, closing(d)
 }
 
-func canonicalArray(d *json.Decoder, depth int) (any, error) {
+func canonicalArray(d *json.Decoder) (any, error) {
 	array := []any{}
 	for d.More() {
-		v, err := canonicalValue(d, depth)
+		v, err := canonicalValue(d)
 		if err != nil {
 			return nil, err
 		}

@@ -76,12 +76,13 @@ func (l ExtensionList) attributes() map[string]string {
 	if len(l.Extension) == 0 {
 		return nil
 	}
-	all := map[string]string{}
+	byKey := map[string][]string{}
 	for _, e := range l.Extension {
-		if earlier, twice := all[e.Key]; twice {
-			e.Value = earlier + ", " + e.Value
-		}
-		all[e.Key] = e.Value
+		byKey[e.Key] = append(byKey[e.Key], e.Value)
+	}
+	all := map[string]string{}
+	for key, values := range byKey {
+		all[key] = strings.Join(values, ", ")
 	}
 	return all
 }

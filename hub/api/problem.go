@@ -99,7 +99,7 @@ func (v violations) problem() *Problem {
 	v = slices.Clone(v)
 	slices.SortStableFunc(v, func(a, b violation) int { return rank(a.Code) - rank(b.Code) })
 	p := problem(http.StatusBadRequest, v[0].Code, v[0].Description)
-	for _, x := range v {
+	for _, x := range v[:min(len(v), maxMistakes)] {
 		p.Parameters = append(p.Parameters, KeyValue{"field", x.field})
 		p.Errors = append(p.Errors, x.Violation)
 	}

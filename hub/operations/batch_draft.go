@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 
 // Drafter validates rows and stores them as a held batch; [github.com/payhub/payhub/hub/api.Batches] is one.
@@ -44,6 +45,9 @@ type payrollAPI struct {
 
 // maxUpload is the payment API's 32 MiB, in base64.
 const maxUpload = 43 << 20
+
+// retryLimits fit a correction of every field in each row of the largest batch.
+var retryLimits = jsonlimit.Limits{Depth: 16, Items: 200_000, Members: 100, Values: 1_500_000}
 
 // slowly gives an endpoint the time to read or write every row of a large batch.
 func slowly(endpoint func(*request) (any, error)) func(*request) (any, error) {
@@ -81,14 +85,14 @@ func (a *payrollAPI) find(r *request) (batch.Summary, error) {
 }
 
 // newDraft reads a request's body, and returns the order with what every draft has.
-func (a *payrollAPI) newDraft(r *request, body any) (order contract.BatchOrder, err error) {
+func (a *payrollAPI) newDraft(r *request, shape jsonlimit.Limits, body any) (order contract.BatchOrder, err error) {
 	if err := r.plain(); err != nil {
 		return order, err
 	}
 	if a.drafter == nil {
 		return order, refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it has no batches")
 	}
-	if err := r.readUpTo(maxUpload, body); err != nil {
+	if err := r.readWithin(maxUpload, shape, body); err != nil {
 		return order, err
 	}
 	order.Draft, order.CreatedBy = true, auth.Origin(auth.WithOperator(r.Context(), r.actor))
@@ -104,7 +108,7 @@ func (a *payrollAPI) upload(r *request) (any, error) {
 		Content   []byte    `json:"content"`
 		ExecuteAt time.Time `json:"executeAt"`
 	}
-	order, err := a.newDraft(r, &body)
+	order, err := a.newDraft(r, bodyLimits, &body)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +127,7 @@ func (a *payrollAPI) retry(r *request) (any, error) {
 	var body struct {
 		Rows []batch.Correction `json:"rows"`
 	}
-	order, err := a.newDraft(r, &body)
+	order, err := a.newDraft(r, retryLimits, &body)
 	if err != nil {
 		return nil, err
 	}

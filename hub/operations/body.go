@@ -12,11 +12,15 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/jsonlimit"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 // maxBody bounds a request's body, in bytes.
 const maxBody = 256 << 10
+
+// bodyLimits allow as many values as fit into maxBody. A larger body carries a file, which is one string.
+var bodyLimits = jsonlimit.Limits{Depth: 1_000, Items: maxBody / 2, Members: maxBody / 2, Values: maxBody / 2}
 
 // why is part of the body of every action.
 type why struct {
@@ -28,7 +32,10 @@ type why struct {
 func (r *request) read(into any) error { return r.readUpTo(maxBody, into) }
 
 // readUpTo is read with another size limit.
-func (r *request) readUpTo(limit int64, into any) error {
+func (r *request) readUpTo(limit int64, into any) error { return r.readWithin(limit, bodyLimits, into) }
+
+// readWithin is read with other limits of size and shape.
+func (r *request) readWithin(limit int64, shape jsonlimit.Limits, into any) error {
 	if t, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || t != "application/json" {
 		return refuse(http.StatusUnsupportedMediaType, "send Content-Type: application/json", "the body must be JSON")
 	}
@@ -39,6 +46,9 @@ func (r *request) readUpTo(limit int64, into any) error {
 	}
 	if err != nil {
 		return wrong("the body could not be read completely")
+	}
+	if exceeded := shape.Check(text); exceeded != nil {
+		return wrong("the body %v", exceeded)
 	}
 	r.body = text
 	d := json.NewDecoder(bytes.NewReader(text))

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/go-jose/go-jose/v4"
+
 	"github.com/payhub/payhub/connectors/sdk"
 	payhub "github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/auth"
@@ -210,4 +212,11 @@ func (h *hub) pay(id string) (transaction, instance string) {
 		return shown.field("state") == "COMMITTED" && shown.field("endedAt") != "<nil>"
 	})
 	return transaction, instance
+}
+
+// tokenOfEveryRole returns the Authorization header of a user who may call every route.
+func (h *hub) tokenOfEveryRole() string {
+	claims := h.idp.Claims("root", nil)
+	claims["groups"] = auth.Roles()
+	return "Bearer " + authtest.Sign(h.t, jose.ES256, h.idp.Key(), claims)
 }

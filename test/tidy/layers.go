@@ -71,7 +71,9 @@ var layers = []layer{
 		"internal/platform/atomicfile", "internal/platform/certificate",
 	}},
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
-	{"engine/gateway", []string{"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/platform/certificate"}},
+	{"engine/gateway", []string{
+		"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/platform/certificate", "internal/platform/jsonlimit",
+	}},
 	{"internal/platform", nil},
 	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
 	{"flows", nil},

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/payhub/payhub/adapters/mojaloop/canonical"
+	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 
 // reader reads one body: each part is checked as it is taken, and the first problem is kept. Members are found by their exact names
@@ -27,6 +28,9 @@ type node struct {
 	present bool
 }
 
+// bodyLimits fit a bulk of 1,000 quotes with every extension list filled.
+var bodyLimits = jsonlimit.Limits{Depth: 1_000, Items: 100_000, Members: 100_000, Values: 500_000}
+
 // decode reads a body with what knows its shape. Errors: 3104 too large, 3102 empty, 3101 no JSON object, else the shape's first.
 func decode[T any](version Version, body []byte, shape func(*reader, node) T) (T, *Error) {
 	var zero T
@@ -38,6 +42,9 @@ func decode[T any](version Version, body []byte, shape func(*reader, node) T) (T
 	}
 	if !utf8.Valid(body) {
 		return zero, NewError(CodeMalformedSyntax, "the body is not UTF-8")
+	}
+	if exceeded := bodyLimits.Check(body); exceeded != nil {
+		return zero, NewError(CodeTooLargePayload, "the body "+exceeded.Reason)
 	}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()

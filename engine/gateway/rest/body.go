@@ -10,7 +10,11 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
+
+// bodyLimits bound what is decoded into structs. Variables are passed on as text, and have the engine's limits.
+var bodyLimits = jsonlimit.Limits{Depth: 1_000, Items: 100_000, Members: 100_000, Values: 200_000, Raw: []string{"variables"}}
 
 // read reads the JSON body strictly: a field that is not known is refused, since a misspelt one would be lost. No body,
 // or null, leaves what into points to as it is.
@@ -21,6 +25,9 @@ func (c *call) read(into any) error {
 	kind, _, err := mime.ParseMediaType(c.Header.Get("Content-Type"))
 	if err != nil || kind != "application/json" && !strings.HasSuffix(kind, "+json") {
 		return invalid("the body's Content-Type is %q, expected application/json", c.Header.Get("Content-Type"))
+	}
+	if exceeded := bodyLimits.Check(c.body); exceeded != nil {
+		return invalid("the body %v", exceeded)
 	}
 	return decode(c.body, into)
 }

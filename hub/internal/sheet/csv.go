@@ -16,6 +16,9 @@ import (
 // maxHeaderLine bounds the lines that are tried as the header, so that the search takes constant time.
 const maxHeaderLine = 32 << 10
 
+// maxCells is the width of a spreadsheet, which may export all its empty columns.
+const maxCells = 16_384
+
 func readCSV(content []byte, v Visitor) *Error {
 	text, guessed, problem := decode(content)
 	if problem != nil {
@@ -37,6 +40,9 @@ func readCSV(content []byte, v Visitor) *Error {
 			above = append(above, Row{Line: skipped, Cells: cells})
 		}
 	}
+	if line := tooWide(text[offset:], separator); line > 0 {
+		return &Error{fmt.Sprintf("line %d", skipped+line), fmt.Sprintf("has more than %d columns", maxCells)}
+	}
 	reader := newReader(text[offset:], separator)
 	for header := true; ; header = false {
 		cells, err := reader.Read()
@@ -55,6 +61,26 @@ func readCSV(content []byte, v Visitor) *Error {
 			return nil
 		}
 	}
+}
+
+// tooWide returns the line in which a row exceeds maxCells, or 0. Package csv would allocate for every cell before it returns the row.
+func tooWide(text string, separator rune) int {
+	line, cells, quoted := 1, 1, false
+	for _, c := range text {
+		switch {
+		case c == '"':
+			quoted = !quoted
+		case c == '\n' && quoted:
+			line++
+		case c == '\n':
+			line, cells = line+1, 1
+		case c == separator && !quoted:
+			if cells++; cells > maxCells {
+				return line
+			}
+		}
+	}
+	return 0
 }
 
 func newReader(text string, separator rune) *csv.Reader {

@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
@@ -138,13 +137,18 @@ type camtReader struct {
 	totalsAt int
 }
 
+// maxWarnings bounds the warnings about balances.
+const maxWarnings = 100
+
 func readCamt(content []byte, visit func(Row) error) (Summary, error) {
 	text, _, err := xmltext.ToUTF8(content)
 	if err != nil {
 		return Summary{}, err
 	}
-	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: xml.NewDecoder(bytes.NewReader(text))}
-	c.decoder.CharsetReader = func(_ string, converted io.Reader) (io.Reader, error) { return converted, nil }
+	if err := checkXMLLimits(text); err != nil {
+		return Summary{}, err
+	}
+	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: newXMLDecoder(text)}
 	c.summary.FeesIncluded = true
 	reports := 0
 	for {
@@ -189,7 +193,7 @@ func (c *camtReader) readElement(start xml.StartElement, line int) error {
 		}
 		c.summary.Skipped++
 		l, listed := balanceTypes[strings.ToUpper(strings.TrimSpace(b.Type))]
-		if !listed {
+		if !listed && len(c.summary.Warnings) < maxWarnings {
 			warning := fmt.Sprintf("line %d: the balance of the unknown type %.16q was not checked", line, b.Type)
 			c.summary.Warnings = append(c.summary.Warnings, warning)
 		}

@@ -88,7 +88,10 @@ const maxFieldErrors = 100
 // InvalidFields returns the problem of one or more fields.
 func InvalidFields(all []FieldError) *Problem {
 	p := Errorf(InvalidRequest, "%s", all[0].Detail)
-	if len(all) > 1 {
+	switch {
+	case len(all) >= maxFieldErrors:
+		p.Detail += fmt.Sprintf(" (and at least %d more)", len(all)-1)
+	case len(all) > 1:
 		p.Detail += fmt.Sprintf(" (and %d more)", len(all)-1)
 	}
 	p.Errors = all[:min(len(all), maxFieldErrors)]

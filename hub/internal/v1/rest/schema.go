@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -18,6 +19,8 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
+
+	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 
 //go:embed openapi.yaml
@@ -59,12 +62,18 @@ func serveJSON(w http.ResponseWriter, _ *http.Request) {
 	_, _ = w.Write(openAPIJSON())
 }
 
+// bodyLimits fit the largest request, which is a batch of 10,000 payments with 17 values each.
+var bodyLimits = jsonlimit.Limits{Depth: 16, Items: 10_000, Members: 1_000, Values: 200_000}
+
 // Decode validates the body against a schema of the OpenAPI file, and decodes it. An empty body is an empty object, and a
 // member that is null is absent.
 func (r *Request) Decode(schema string, into any) error {
 	body := bytes.TrimPrefix(r.Content, []byte("\ufeff"))
 	if len(body) == 0 {
 		body = []byte("{}")
+	}
+	if exceeded := bodyLimits.Check(body); exceeded != nil {
+		return Invalid(cmp.Or(exceeded.Field, "body"), "%s", exceeded.Reason)
 	}
 	var value any
 	if err := json.Unmarshal(body, &value); err != nil { // it also rejects duplicate names and invalid UTF-8
@@ -103,10 +112,37 @@ func dropNulls(value any) (dropped bool) {
 
 // Check validates a named JSON value against a schema of the OpenAPI file.
 func Check(name, schema string, value any) error {
-	if invalid, ok := errors.AsType[*jsonschema.ValidationError](schemas()[schema].Validate(value)); ok {
-		all := fieldErrors(invalid, name)
-		slices.SortStableFunc(all, func(a, b FieldError) int { return cmp.Compare(a.Field, b.Field) })
-		return InvalidFields(all)
+	all := firstItemErrors(schemas()[schema], value)
+	if len(all) < maxFieldErrors {
+		all = validate(schemas()[schema], value, name)
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(all, func(a, b FieldError) int { return cmp.Compare(a.Field, b.Field) })
+	return InvalidFields(all)
+}
+
+// firstItemErrors validates the items of an object's arrays one by one, until it has as many errors as a response lists. The validator
+// has no such limit, and would build the errors of every row.
+func firstItemErrors(schema *jsonschema.Schema, value any) (all []FieldError) {
+	object, _ := value.(map[string]any)
+	for name, property := range schema.Properties {
+		if property.Items2020 == nil {
+			continue
+		}
+		items, _ := object[name].([]any)
+		for i := 0; i < len(items) && len(all) < maxFieldErrors; i++ {
+			all = append(all, validate(property.Items2020, items[i], "", name, strconv.Itoa(i))...)
+		}
+	}
+	return all
+}
+
+// validate returns the errors of a value that lies at a path of the document named root.
+func validate(schema *jsonschema.Schema, value any, root string, at ...string) []FieldError {
+	if invalid, ok := errors.AsType[*jsonschema.ValidationError](schema.Validate(value)); ok {
+		return fieldErrors(invalid, root, at)
 	}
 	return nil
 }
@@ -120,9 +156,9 @@ var patternHints = map[string]string{
 
 var english = message.NewPrinter(language.English)
 
-func fieldErrors(e *jsonschema.ValidationError, root string) (all []FieldError) {
+func fieldErrors(e *jsonschema.ValidationError, root string, at []string) (all []FieldError) {
 	add := func(detail string, member ...string) {
-		field := cmp.Or(strings.Join(slices.Concat(e.InstanceLocation, member), "."), root)
+		field := cmp.Or(strings.Join(slices.Concat(at, e.InstanceLocation, member), "."), root)
 		all = append(all, FieldError{Field: field, Detail: field + " " + detail})
 	}
 	switch k := e.ErrorKind.(type) {
@@ -131,7 +167,7 @@ func fieldErrors(e *jsonschema.ValidationError, root string) (all []FieldError) 
 			if _, ofKey := cause.ErrorKind.(*kind.PropertyNames); ofKey { // the library goes on to overwrite this error's location
 				cause.InstanceLocation = e.InstanceLocation
 			}
-			all = append(all, fieldErrors(cause, root)...)
+			all = append(all, fieldErrors(cause, root, at)...)
 		}
 	case *kind.Required:
 		for _, name := range k.Missing {
