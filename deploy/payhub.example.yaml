@@ -168,6 +168,8 @@ hub:
   defaultFlows: ""
   # time without progress after which a running payment gets an incident; 0s raises none
   stallTimeout: 1h0m0s
+  # where config apply accepts {{secrets.NAME}}: anywhere, or strict (secrets, user names, URLs)
+  secretReferences: anywhere
   # proxy for client callbacks, http(s)://[user:password@]host:port; empty is none
   callbackProxy: ""
   # hubs that unmatched messages are forwarded to: a list of {name, url, publicKey, ca}

@@ -17,7 +17,7 @@
 // replaced with the secret. `payhub config show` masks all of these values.
 //
 // `payhub config apply` stores the settings of rails and account systems in the log, so it accepts a literal text or number only in a
-// field with the tag setting:"public", setting:"url" or setting:"file". Any other counts as a secret, and must be a reference.
+// field with the tag setting:"public", "user", "url" or "file". Any other counts as a secret, and must be a reference.
 //
 // A part's constructor validates its settings and must not connect to anything: `payhub config show` calls it too, and a system
 // that is down must not keep the hub from starting. `payhub config apply` calls the constructors again, and closes the previous parts

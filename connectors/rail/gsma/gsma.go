@@ -33,10 +33,10 @@ type Settings struct {
 	// Account is the accountid of the tenant at the provider. Payouts debit it, and collections credit it.
 	Account  string `koanf:"account" setting:"public"`
 	APIKey   string `koanf:"apiKey" setting:"secret"`
-	ClientID string `koanf:"clientId" setting:"public"`
+	ClientID string `koanf:"clientId" setting:"user"`
 	OAuth    struct {
 		TokenURL     string `koanf:"tokenUrl" setting:"url"`
-		ClientID     string `koanf:"clientId" setting:"public"`
+		ClientID     string `koanf:"clientId" setting:"user"`
 		ClientSecret string `koanf:"clientSecret" setting:"secret"`
 	} `koanf:"oauth"`
 	// Statement says that the provider serves the statement entries of Account.

@@ -33,7 +33,7 @@ type Settings struct {
 	// Passkey turns on prompts.
 	Passkey string `koanf:"passkey" setting:"secret"`
 	// Initiator and SecurityCredential turn on payouts, reversals and the balance. Command is the kind of the payouts.
-	Initiator          string `koanf:"initiator" setting:"public"`
+	Initiator          string `koanf:"initiator" setting:"user"`
 	SecurityCredential string `koanf:"securityCredential" setting:"secret"`
 	Command            string `koanf:"command" setting:"public"`
 	// ResendWithin is how long a payout that M-PESA has not acknowledged is repeated under its key; the default is an hour.

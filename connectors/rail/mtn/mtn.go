@@ -39,7 +39,7 @@ type Settings struct {
 // Credentials are those of one product.
 type Credentials struct {
 	SubscriptionKey string `koanf:"subscriptionKey" setting:"secret"`
-	APIUser         string `koanf:"apiUser" setting:"public"`
+	APIUser         string `koanf:"apiUser" setting:"user"`
 	APIKey          string `koanf:"apiKey" setting:"secret"`
 }
 

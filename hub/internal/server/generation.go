@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -156,7 +157,9 @@ func (s *generations) dormantView(ctx context.Context, applied config.Document) 
 // readSecret remembers the value, so that it can be removed from errors.
 func (s *generations) readSecret(ctx context.Context, name string) (string, error) {
 	value, err := secrets(s.root.Loaded).Secret(ctx, name)
+	quoted := strconv.Quote(value)
 	s.secrets.Add(value)
+	s.secrets.Add(quoted[1 : len(quoted)-1]) // as %q writes it
 	return value, err
 }
 

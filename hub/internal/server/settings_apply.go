@@ -22,6 +22,11 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if err := next.CheckSecrets(settingsKinds); err != nil {
 		return c, f.reject(err)
 	}
+	if f.root.Hub.SecretReferences == config.StrictReferences {
+		if err := next.CheckReferences(settingsKinds); err != nil {
+			return c, f.reject(err)
+		}
+	}
 	rules, err := intake.Rules(ctx, f.root.workers.client)
 	if err != nil {
 		return c, err
@@ -47,7 +52,17 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if c.AllowMove {
 		c.Diff = append(c.Diff, "! places with open payments may get another address")
 	}
-	return c, f.exclusively(ctx, func() error { return f.reject(f.checkOffline(ctx, next, c.AllowMove)) })
+	return c, f.exclusively(ctx, func() error { return f.check(ctx, next, c.AllowMove, f.checkOffline) })
+}
+
+type documentCheck func(ctx context.Context, next config.Document, allowMove bool) error
+
+// check runs a check that resolves a document's secrets, and rejects the document with an error that has none of them.
+func (f *follower) check(ctx context.Context, d config.Document, allowMove bool, run documentCheck) error {
+	if err := run(ctx, d, allowMove); err != nil {
+		return f.reject(errors.New(f.explain(ctx, d, allowMove, err)))
+	}
+	return nil
 }
 
 // checkOffline makes the checks of `payhub config show`, and those against what is deployed and what is open.
@@ -67,7 +82,7 @@ func (f *follower) checkOffline(ctx context.Context, next config.Document, allow
 			wrong = append(wrong, fmt.Errorf("%s%w", key, err))
 		}
 	})
-	if len(wrong) > 0 {
+	if len(wrong) > 0 || f.current.Load() == nil { // a node that is starting has no settings to compare them with
 		return errors.Join(wrong...)
 	}
 	return f.checkTransition(ctx, h, allowMove)
@@ -111,7 +126,11 @@ func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c 
 	if history.Latest().Number != c.Base {
 		return settings.Version{}, settings.Superseded(history.Latest())
 	}
-	if err := f.exclusively(ctx, func() error { return f.reject(f.try(ctx, c)) }); err != nil {
+	next, err := config.DecodeDocument(c.Document)
+	if err != nil {
+		return settings.Version{}, f.reject(err)
+	}
+	if err := f.exclusively(ctx, func() error { return f.check(ctx, next, c.AllowMove, f.try) }); err != nil {
 		return settings.Version{}, err
 	}
 	v, err := f.Append(ctx, action, c)
@@ -121,23 +140,16 @@ func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c 
 	return v, err
 }
 
-func (f *follower) try(ctx context.Context, c settings.Change) error {
-	next, err := config.DecodeDocument(c.Document)
-	if err != nil {
-		return err
-	}
+func (f *follower) try(ctx context.Context, next config.Document, allowMove bool) error {
 	trial, err := f.build(ctx, next)
 	if err != nil {
 		return err
 	}
 	defer discard(trial.Host)
-	return f.checkTransition(ctx, trial.Host, c.AllowMove)
+	return f.checkTransition(ctx, trial.Host, allowMove)
 }
 
-// reject returns nil for nil.
+// reject is for errors that quote no resolved value. It must not redact them: a caller could then test guesses of a secret.
 func (f *follower) reject(cause error) error {
-	if cause == nil {
-		return nil
-	}
-	return fmt.Errorf("%w: %s", settings.ErrRejected, f.explain(cause))
+	return fmt.Errorf("%w: %s", settings.ErrRejected, cause.Error())
 }

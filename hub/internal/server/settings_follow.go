@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -128,7 +127,7 @@ func (f *follower) catchUp(ctx context.Context) time.Duration {
 	if err = f.exclusively(ctx, func() error { return f.change(ctx, latest, readAt) }); err == nil || ctx.Err() != nil {
 		return settings.PollInterval
 	}
-	err = fmt.Errorf("version %d cannot be used: %s", latest.Number, f.explain(err))
+	err = fmt.Errorf("version %d cannot be used: %w", latest.Number, err)
 	if before := f.behind.Swap(&err); before == nil || (*before).Error() != err.Error() {
 		f.root.log.Error("this node accepts no payments until it has the latest settings", "error", err)
 	}
@@ -153,7 +152,7 @@ func (f *follower) change(ctx context.Context, latest settings.Version, readAt t
 	}
 	next, err := f.build(ctx, document)
 	if err != nil {
-		return err
+		return errors.New(f.explain(ctx, document, true, err))
 	}
 	next.version = latest
 	next.confirm(latest, readAt)
@@ -176,9 +175,4 @@ func (f *follower) read(ctx context.Context, v settings.Version) (config.Documen
 		return nil, err
 	}
 	return config.DecodeDocument(text)
-}
-
-// explain returns the text of an error about settings, without the secrets that it may quote.
-func (f *follower) explain(err error) string {
-	return f.secrets.Redact(strings.ReplaceAll(err.Error(), "start: ", ""))
 }

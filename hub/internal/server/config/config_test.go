@@ -47,7 +47,10 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		Gateway: Gateway{Security{Mode: "none", Engine: []string{}, Hosts: []string{}, Roles: []RoleBinding{}, OIDC: OIDC{
 			UsernameClaim: "preferred_username", GroupsClaim: "groups", Scopes: []string{"openid", "profile"}, IdleTimeout: 15 * time.Minute, MaxAge: 12 * time.Hour,
 		}}}, Connectors: Connectors{Clients: []string{}, Custom: []map[string]any{}, HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}}},
-		Hub:        Hub{Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour},
+		Hub: Hub{
+			Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour,
+			SecretReferences: "anywhere",
+		},
 		Operations: Operations{Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour}, Log: Log{"info", "text"},
 		Backup: Backup{Recipients: []string{}},
 		Roles:  []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},

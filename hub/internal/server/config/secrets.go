@@ -21,6 +21,8 @@ import (
 const (
 	classPublic = "public"
 	classSecret = "secret"
+	// classUser is the public half of a credential, such as a user name or a client id. It may be written as a secret too.
+	classUser = "user"
 	// classURL is public, apart from its credentials and its query.
 	classURL = "url"
 	// classFile is public, and may differ between nodes.
@@ -115,7 +117,7 @@ func (l leaf) risk() string {
 		return "holds a secret: " + fix
 	case l.class == classURL && !isPublicURL(literal):
 		return "may hold a secret: it must be a URL; for its password and each value of its query, " + fix
-	case l.class == classURL, l.class == classPublic, l.class == classFile, needsNoTag(l.of):
+	case l.class == classURL, l.class == classPublic, l.class == classUser, l.class == classFile, needsNoTag(l.of):
 		return ""
 	}
 	return "is not declared public: " + fix + `, or tag its field with setting:"public"`

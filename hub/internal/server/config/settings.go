@@ -112,6 +112,7 @@ var settings = []Setting{
 		"flows of a tenant that binds none: legs or released; empty is legs unless the tenant depends on a released flow", text, "",
 	},
 	{"hub.stallTimeout", "time without progress after which a running payment gets an incident; 0s raises none", duration, "1h"},
+	{"hub.secretReferences", "where config apply accepts {{secrets.NAME}}: anywhere, or strict (secrets, user names, URLs)", text, "anywhere"},
 	{"hub.callbackProxy", "proxy for client callbacks, http(s)://[user:password@]host:port; empty is none", text, ""},
 	{"hub.peers", "hubs that unmatched messages are forwarded to: a list of {name, url, publicKey, ca}", objects, []any{}},
 	{"connectors.clients", "common names allowed to call /inbox/v1/messages under mtls", texts, []string{}},

@@ -208,7 +208,7 @@ type AccountSystem struct {
 	// Precision is for the kind blnk: that of all its balances, such as 10000. 0 is each currency's minor unit.
 	Precision int `koanf:"precision" setting:"public"`
 	// User and Password are for basic authentication.
-	User     string `koanf:"user" setting:"public"`
+	User     string `koanf:"user" setting:"user"`
 	Password string `koanf:"password" setting:"secret"`
 	// OAuth replaces basic authentication with the client credentials grant.
 	OAuth OAuth `koanf:"oauth"`
@@ -227,7 +227,7 @@ type AccountSystem struct {
 // OAuth is a client's registration at an authorization server, for the client credentials grant.
 type OAuth struct {
 	TokenURL     string `koanf:"tokenUrl" setting:"url"`
-	ClientID     string `koanf:"clientId" setting:"public"`
+	ClientID     string `koanf:"clientId" setting:"user"`
 	ClientSecret string `koanf:"clientSecret" setting:"secret"`
 }
 
@@ -308,7 +308,7 @@ type GSMA struct {
 	CallbackURL string `koanf:"callbackUrl" setting:"url"`
 	// APIKey and ClientID are sent when set (X-API-Key, X-Client-Id).
 	APIKey   string `koanf:"apiKey" setting:"secret"`
-	ClientID string `koanf:"clientId" setting:"public"`
+	ClientID string `koanf:"clientId" setting:"user"`
 	// OAuth gets the bearer token for the provider; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
 	// Limits apply to the provider, like accountSystem.limits.
