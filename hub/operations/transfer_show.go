@@ -56,7 +56,7 @@ func (a *transferAPI) translateLegs(ctx context.Context, t *ops.Transfer) error 
 		return nil
 	}
 	if err == nil && instance == t.InstanceKey {
-		t.Details.Legs = p.Statement()
+		t.Details.Legs = ops.LegsOf(ctx, t.Tenant, p)
 	}
 	return err
 }

@@ -170,6 +170,7 @@ func (s *Store) matches(ctx context.Context, i Inbound) ([]Match, error) {
 	err := s.each(ctx, "SELECT "+transferList.columns+" FROM payments"+c.sql()+" ORDER BY abs(started_at - ?) LIMIT 200", append(c.args, i.Since), func(r row) error {
 		var t Transfer
 		err := transferList.scan(r, &t)
+		t.narrow(ctx)
 		if because := inCommon(f, t); len(because) > 0 {
 			found = append(found, Match{t, because})
 		}

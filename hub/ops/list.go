@@ -206,6 +206,9 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 		if err := l.scan(&at, &item); err != nil {
 			return err
 		}
+		if t, isPayment := any(&item).(*Transfer); isPayment {
+			t.narrow(ctx)
+		}
 		page.Items, cursors = append(page.Items, item), append(cursors, at.cursor())
 		return nil
 	})

@@ -76,7 +76,9 @@ func (s *Store) unsettled(ctx context.Context, o *Overview) error {
 	const first = " FROM payments WHERE instance_key = (SELECT instance_key" + open + " ORDER BY started_at + 0, instance_key LIMIT 1)"
 	oldest := s.one(ctx, "SELECT "+transferList.columns+first, nil, func(r row) error {
 		o.OldestWaiting = &Transfer{}
-		return transferList.scan(r, o.OldestWaiting)
+		err := transferList.scan(r, o.OldestWaiting)
+		o.OldestWaiting.narrow(ctx)
+		return err
 	})
 	if errors.Is(oldest, ErrNotFound) {
 		oldest = nil

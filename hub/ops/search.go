@@ -141,6 +141,7 @@ func (s *Store) searchErrors(ctx context.Context, text string, found *Found) err
 	var aborted condition
 	aborted.where("instance_key IN (SELECT instance_key FROM payments WHERE kind = ? AND state = ? ORDER BY started_at DESC LIMIT ?)", kindTransfer, string(contract.Aborted), recentErrors)
 	aborted.failed(text)
+	aborted.sharesFailure(ctx)
 	transfers, err := list(ctx, s, transferList, aborted, Page{Limit: mostFound})
 	if err == nil {
 		found.Transfers = transfers.Items

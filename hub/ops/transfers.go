@@ -90,6 +90,9 @@ func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[T
 	if err != nil {
 		return List[Transfer]{}, err
 	}
+	if f.Error != "" {
+		filter.sharesFailure(ctx)
+	}
 	filter.ofFewPayments(ctx)
 	c, err := filter.plan(ctx, s)
 	if err != nil {
@@ -204,6 +207,7 @@ func (s *Store) Transfer(ctx context.Context, id string) (t Transfer, err error)
 	if err != nil {
 		return t, err
 	}
+	t.narrow(ctx)
 	events, err := s.History(ctx, t.InstanceKey)
 	t.Steps = stepsOf(events)
 	return t, err

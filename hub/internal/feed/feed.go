@@ -115,12 +115,16 @@ func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
 		}
 	}
 	page := Page{Events: []Event{}, Next: Cursor{}}
+	waits := false
 	for range maxScanned {
 		s := oldest(streams)
 		if s == nil || len(page.Events) == q.Limit {
 			break
 		}
 		event, visible, err := f.show(ctx, s.peek(), q.Viewer)
+		if waits = err == nil && !visible && mayBecomeVisible(s.peek(), q.Viewer); waits {
+			break
+		}
 		if err = errors.Join(err, s.advance(ctx)); err != nil {
 			return Page{}, err
 		}
@@ -131,11 +135,17 @@ func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
 	for _, s := range streams {
 		page.Next[s.Partition] = s.at
 	}
-	page.More = oldest(streams) != nil
+	page.More = !waits && oldest(streams) != nil
 	if _, err := f.check(ctx, after); err != nil { // the retention may have deleted a block between two queries
 		return Page{}, err
 	}
 	return page, nil
+}
+
+// mayBecomeVisible reports whether an event may be that of an account which was opened after the viewer's aliases were looked up. The
+// cursor must not pass it before the next lookup.
+func mayBecomeVisible(e *ops.PaymentEvent, v public.Viewer) bool {
+	return !v.UnresolvedAt.IsZero() && e.Timestamp >= v.UnresolvedAt.UnixMilli() && slices.Contains(e.Tenants, v.Tenant)
 }
 
 // check returns the store's ranges if a cursor is within all of them.

@@ -15,9 +15,10 @@ import (
 )
 
 const (
-	// Each lookup is an instance in the audit stream, so an account that was found is kept for longer than a failure.
+	// Each lookup is an instance in the audit stream, so an account that was found is kept for longer than a failure. aliasRetry is
+	// also how long the events of a key wait while one of its aliases has no account.
 	aliasTTL   = 10 * time.Minute
-	aliasRetry = time.Minute
+	aliasRetry = 15 * time.Second
 	// aliasWait is how long a request waits for lookups. They continue after that, so a repeated request finds their results.
 	aliasWait       = 2 * time.Second
 	parallelLookups = 8
@@ -30,7 +31,8 @@ type aliasCache struct {
 }
 
 type aliasEntry struct {
-	account string // empty if the alias has none
+	account string    // empty if the alias has none
+	askedAt time.Time // when the lookup began that the account system last responded to
 	expires time.Time
 }
 
@@ -39,13 +41,13 @@ type aliasEntry struct {
 func (a *API) Resolve(ctx context.Context, viewer public.Viewer) (public.Viewer, error) {
 	ctx, cancel := context.WithTimeout(ctx, aliasWait)
 	defer cancel()
-	ids := make([]string, len(viewer.Accounts))
+	entries := make([]aliasEntry, len(viewer.Accounts))
 	var lookups errgroup.Group
 	lookups.SetLimit(parallelLookups)
 	for i, name := range viewer.Accounts {
 		if alias := public.ParseAccount(name); alias.Type != public.AccountID {
 			lookups.Go(func() (err error) {
-				ids[i], err = a.accountOf(ctx, viewer.Tenant, alias)
+				entries[i], err = a.accountOf(ctx, viewer.Tenant, alias)
 				return err
 			})
 		}
@@ -54,16 +56,20 @@ func (a *API) Resolve(ctx context.Context, viewer public.Viewer) (public.Viewer,
 		return viewer, err
 	}
 	viewer.Accounts = slices.Clip(viewer.Accounts)
-	for _, id := range ids {
-		if id != "" {
-			viewer.Accounts = append(viewer.Accounts, public.Account(contract.Party{Type: public.AccountID, ID: id}))
+	for _, e := range entries {
+		switch {
+		case e.account != "":
+			viewer.Accounts = append(viewer.Accounts, public.Account(contract.Party{Type: public.AccountID, ID: e.account}))
+		case e.askedAt.IsZero(): // it is no alias
+		case viewer.UnresolvedAt.IsZero() || e.askedAt.Before(viewer.UnresolvedAt):
+			viewer.UnresolvedAt = e.askedAt
 		}
 	}
 	return viewer, nil
 }
 
 // accountOf returns the last known account of an alias while its account system does not respond.
-func (a *API) accountOf(ctx context.Context, tenantID string, alias contract.Party) (string, error) {
+func (a *API) accountOf(ctx context.Context, tenantID string, alias contract.Party) (aliasEntry, error) {
 	key := tenantID + " " + public.Account(alias)
 	if entry, _ := a.aliases.get(key); !a.Now().Before(entry.expires) && ctx.Err() == nil {
 		select {
@@ -73,14 +79,15 @@ func (a *API) accountOf(ctx context.Context, tenantID string, alias contract.Par
 	}
 	entry, known := a.aliases.get(key)
 	if !known {
-		return "", rest.Errorf(rest.Unavailable, "the accounts of this key cannot be looked up now; repeat the request")
+		return entry, rest.Errorf(rest.Unavailable, "the accounts of this key cannot be looked up now; repeat the request")
 	}
-	return entry.account, nil
+	return entry, nil
 }
 
 func (a *API) refreshAlias(key, tenantID string, alias contract.Party) error {
 	ctx, cancel := context.WithTimeout(a.Draining, 2*lookupTimeout)
 	defer cancel()
+	askedAt := a.Now()
 	result, err := parties{API: a}.atTenant(ctx, tenantID, tenantID, alias, "")
 	if result.Code == contract.CodePartyNotFound && alias.Type == "MSISDN" { // a key names a number without its plus sign
 		alias.ID = "+" + alias.ID
@@ -88,11 +95,13 @@ func (a *API) refreshAlias(key, tenantID string, alias contract.Party) error {
 	}
 	switch last, known := a.aliases.get(key); {
 	case result.Outcome == contract.Done:
-		a.aliases.entries.Store(key, aliasEntry{result.Account, a.Now().Add(aliasTTL)})
+		a.aliases.entries.Store(key, aliasEntry{result.Account, askedAt, a.Now().Add(aliasTTL)})
 	case result.Code == contract.CodePartyNotFound:
-		a.aliases.entries.Store(key, aliasEntry{"", a.Now().Add(aliasRetry)})
-	case known, result.isRejected(): // the lookup of a frozen or closed account does not name it
-		a.aliases.entries.Store(key, aliasEntry{last.account, a.Now().Add(aliasRetry)})
+		a.aliases.entries.Store(key, aliasEntry{"", askedAt, a.Now().Add(aliasRetry)})
+	case result.isRejected(): // the lookup of a frozen or closed account does not name it
+		a.aliases.entries.Store(key, aliasEntry{last.account, askedAt, a.Now().Add(aliasRetry)})
+	case known:
+		a.aliases.entries.Store(key, aliasEntry{last.account, last.askedAt, a.Now().Add(aliasRetry)})
 	}
 	return err
 }

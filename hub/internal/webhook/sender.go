@@ -120,7 +120,7 @@ func (s *sender) round(ctx context.Context, w webhook) (more bool, err error) {
 
 // readFeed returns the webhook's events behind its stored cursor.
 func (s *sender) readFeed(ctx context.Context, w webhook, stored string) (feed.Page, error) {
-	query := feed.Query{Viewer: public.Viewer{Tenant: w.Tenant}, Keep: w.wants, Limit: batchSize}
+	query := feed.Query{Viewer: public.Viewer{Tenant: w.Tenant, Caller: w.Owner}, Keep: w.wants, Limit: batchSize}
 	if w.Owner != "" {
 		if query.Viewer.Accounts = s.Accounts(w.Owner, w.Tenant); len(query.Viewer.Accounts) == 0 {
 			return feed.Page{}, errors.New("its owner's key has just ended") // no accounts would mean all

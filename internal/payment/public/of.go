@@ -11,10 +11,10 @@ import (
 
 // Of returns a payment as a viewer sees it. The result shares maps with p, and must not be changed.
 func Of(p *payment.Payment, v Viewer) Payment {
-	t, status := p.Terms, p.Status()
+	t, status, sight := p.Terms, p.Status(), v.SightOf(p)
 	shown := Payment{
 		ID: ID(t), Kind: kindOf(p), State: status.State, Version: versionOf(p), Order: orderOf(p),
-		Failure: failureOf(p, status, v), Fees: []Fee{}, Legs: []Leg{}, CreatedAt: timeOf(p.History.AcceptedAt),
+		Failure: sight.Failure(status), Fees: []Fee{}, Legs: []Leg{}, CreatedAt: timeOf(p.History.AcceptedAt),
 		Links: Links{Original: cmp.Or(t.Original, t.ReturnOf, t.RefundOf), Providers: p.ProviderReferences()},
 	}
 	if shown.ID != t.TransactionID {
@@ -23,7 +23,7 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	if status.State.Final() {
 		shown.CompletedAt = timeOf(p.History.ChangedAt)
 	}
-	if v.Ordered(p) {
+	if sight.Order {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
 		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
 		shown.NextAction = nextAction(p)
@@ -38,6 +38,9 @@ func Of(p *payment.Payment, v Viewer) Payment {
 		shown.Fees = append(shown.Fees, Fee{Bearer: fee.Bearer, Amount: fee.Amount})
 	}
 	for _, l := range p.Statement() {
+		if !sight.Payer && l.Side == payment.Debit && accountOf(p, l, v) == "" {
+			l.ProviderReference = ""
+		}
 		shown.Legs = append(shown.Legs, Leg{
 			ID: l.ID, Side: l.Side, Role: l.Role, Amount: l.Amount, Place: l.Place, State: l.State, ProviderReference: l.ProviderReference,
 			Account: accountOf(p, l, v),
@@ -143,31 +146,6 @@ func legOf(p *payment.Payment, id string) payment.Leg {
 		return payment.Leg{Place: payment.Place{Tenant: t.Owner(), Rail: t.PayerRail}, Party: t.Payer}
 	}
 	return payment.Leg{Place: payment.Place{Tenant: cmp.Or(t.PayeeTenant, t.Tenant), Rail: t.PayeeRail}, Party: t.Payee}
-}
-
-// rejectingParty names the party to which each step of a status belongs.
-var rejectingParty = map[string]string{
-	contract.VarPayerLookup: "from", contract.VarHold: "from",
-	contract.VarPayeeLookup: "to", contract.VarQuote: "to", contract.VarCredit: "to",
-}
-
-func failureOf(p *payment.Payment, s contract.Status, v Viewer) *Failure {
-	if s.State == contract.InDoubt {
-		return &Failure{Code: contract.Code(contract.InDoubt), Message: s.Reason}
-	}
-	if s.State != contract.Aborted {
-		return nil
-	}
-	f := &Failure{Code: cmp.Or(s.Code, contract.CodeOther), Message: s.Reason, Party: rejectingParty[s.Step]}
-	if v.Pays(p) || legOf(p, payment.PayerLeg).OnRail() {
-		return f
-	}
-	// A payee learns neither the payer's screening nor the payer's balance.
-	screened := p.Failure != nil && p.Failure.ByHook && s.Code != contract.CodePayeeRejected && s.Code != contract.CodeHookFailed
-	if screened || s.Code == contract.CodeInsufficientFunds || s.Code == contract.CodeLimitExceeded {
-		return &Failure{Code: contract.CodePayerRejected, Message: "the payer's institution rejected the payment", Party: "from"}
-	}
-	return f
 }
 
 // accountOf returns the account of a line if it is the viewer's.

@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
@@ -14,6 +15,11 @@ type Viewer struct {
 	Tenant string `json:"tenant"`
 	// Accounts limit the viewer to some of the tenant's customers, unless the list is empty. Each is written as [Account] does.
 	Accounts []string `json:"accounts,omitempty"`
+
+	// Caller names the key of a viewer with Accounts, as [payment.Instruction] names a payment's creator.
+	Caller string `json:"caller,omitempty"`
+	// UnresolvedAt is when an alias among Accounts was last found to have no account, if there is such an alias. It may have one since.
+	UnresolvedAt time.Time `json:"-"`
 
 	all bool
 }
@@ -54,10 +60,8 @@ func (v Viewer) Covers(party contract.Party) bool {
 	return len(v.Accounts) == 0 || slices.Contains(v.Accounts, Account(party))
 }
 
-// Sees reports whether the viewer is on either side of a payment, or has another of its legs, such as a split or a fee.
-func (v Viewer) Sees(p *payment.Payment) bool {
-	return v.IsParty(p) || slices.ContainsFunc(p.Legs, v.owns) || slices.ContainsFunc(p.Dropped, v.owns)
-}
+// Sees reports whether the viewer may know of a payment: it is on either side, or has another leg such as a split or a fee.
+func (v Viewer) Sees(p *payment.Payment) bool { return v.SightOf(p).Visible }
 
 // Tenants lists the tenants whose viewers may see a payment.
 func Tenants(p *payment.Payment) []string {
@@ -79,13 +83,8 @@ func (v Viewer) Pays(p *payment.Payment) bool { return v.owns(legOf(p, payment.P
 // Receives reports whether the viewer is on the payee's side.
 func (v Viewer) Receives(p *payment.Payment) bool { return v.owns(legOf(p, payment.PayeeLeg)) }
 
-// Ordered reports whether the viewer is on the side that has ordered a payment.
-func (v Viewer) Ordered(p *payment.Payment) bool {
-	if p.Terms.Kind == payment.KindRequest || legOf(p, payment.PayerLeg).OnRail() {
-		return v.Receives(p)
-	}
-	return v.Pays(p)
-}
+// Ordered reports whether the viewer has ordered a payment.
+func (v Viewer) Ordered(p *payment.Payment) bool { return v.SightOf(p).Order }
 
 func (v Viewer) owns(l payment.Leg) bool {
 	switch {

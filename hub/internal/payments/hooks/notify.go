@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // apiNotification is the namespace of the idempotency keys of payment-notification and of the hooks that it starts.
@@ -59,8 +60,8 @@ func Notify(ctx context.Context, engine Engine, now time.Time, n contract.Notifi
 	if !n.Final && !doubt || outcome.State == n.Notified {
 		return n, nil
 	}
-	if n.Tenant != n.Owner && p.Failure != nil && p.Failure.ByHook && !isShared(outcome.Code) {
-		outcome.Code, outcome.Reason = contract.CodePayerRejected, "the payer's institution rejected the payment"
+	if n.Tenant != n.Owner {
+		outcome = public.EventFor(p, n.Tenant, outcome)
 	}
 	key := notificationKey(n)
 	key.Key += ":" + string(outcome.State)
@@ -73,11 +74,6 @@ func Notify(ctx context.Context, engine Engine, now time.Time, n contract.Notifi
 	}
 	n.Notified = outcome.State
 	return n, err
-}
-
-// isShared reports whether the code of a hook's rejection tells the payee nothing about the payer's screening.
-func isShared(code contract.Code) bool {
-	return code == contract.CodePayeeRejected || code == contract.CodeHookFailed
 }
 
 // NotifyAgain watches a payment again whose final state has changed, such as an ABORTED one that succeeded late. It is idempotent,

@@ -49,7 +49,8 @@ func (s *Server) read(route Route, r *http.Request) (*Request, error) {
 	if err := checkQuery(r.URL.RawQuery, route.Query); err != nil {
 		return nil, err
 	}
-	request := &Request{Request: r, Tenant: t, Viewer: public.Viewer{Tenant: t.ID, Accounts: auth.Accounts(r.Context())}}
+	viewer := public.Viewer{Tenant: t.ID, Accounts: auth.Accounts(r.Context()), Caller: auth.Origin(r.Context())}
+	request := &Request{Request: r, Tenant: t, Viewer: viewer}
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		return request, nil
 	}

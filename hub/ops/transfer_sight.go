@@ -1,0 +1,98 @@
+package ops
+
+import (
+	"context"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// narrow removes from a row what the context's tenants may not know of it. Payment stays whole, and is never sent.
+func (t *Transfer) narrow(ctx context.Context) {
+	if inScope(ctx, t.Tenant) && inScope(ctx, t.PayeeTenant) {
+		return
+	}
+	viewer := public.Viewer{Tenant: t.Tenant}
+	if t.Tenant == "" || !inScope(ctx, t.Tenant) {
+		viewer.Tenant = t.PayeeTenant
+	}
+	p, status := t.forSight()
+	sight, d := viewer.SightOf(p), &t.Details
+	if !sight.Order {
+		t.CorrelationID = public.SharedKey(p.Terms, t.CorrelationID)
+		t.ClientRef, d.BatchID, d.BatchRow, d.Institution, d.CreatedBy = "", "", 0, "", ""
+	}
+	if sight.Payer {
+		return
+	}
+	if f := sight.Failure(status); f != nil {
+		t.Reason = f.Message
+		if d.Code != "" {
+			d.Code = string(f.Code)
+		}
+	}
+	d.Payer.Account = ""
+	d.Movements = slices.DeleteFunc(d.Movements, func(m Movement) bool { return !inScope(ctx, m.Tenant) })
+	narrowLegs(ctx, d.Legs)
+}
+
+// LegsOf returns the legs of a payment that is paid from a tenant, as the context's tenants may see them.
+func LegsOf(ctx context.Context, payer string, p *payment.Payment) []payment.Line {
+	legs := p.Statement()
+	if !inScope(ctx, payer) {
+		narrowLegs(ctx, legs)
+	}
+	return legs
+}
+
+// inScope reports whether a context covers a tenant. The empty tenant is a side outside the hub.
+func inScope(ctx context.Context, tenant string) bool {
+	tenants, limited := tenantsOf(ctx)
+	return !limited || tenant == "" || slices.Contains(tenants, tenant)
+}
+
+func narrowLegs(ctx context.Context, legs []payment.Line) {
+	public.HideOtherLegs(legs, func(tenant string) bool { return inScope(ctx, tenant) })
+}
+
+// forSight returns the payment of a row. That of a request, or of a flow without legs, has only what [public.Viewer.SightOf] reads.
+func (t *Transfer) forSight() (*payment.Payment, contract.Status) {
+	if t.Payment != nil {
+		return t.Payment, t.Payment.Status()
+	}
+	p := &payment.Payment{Terms: payment.Terms{TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant}}
+	status := contract.Status{State: contract.State(t.State), Code: contract.Code(t.Details.Code), Reason: t.Reason}
+	if t.Tenant == "" {
+		p.Terms.PayerRail = "scheme"
+	}
+	if t.Request && t.Details.Original == "" {
+		p.Terms.Kind = payment.KindRequest
+	}
+	if t.Request && t.State == string(contract.RequestRejected) {
+		status.State = contract.Aborted
+	}
+	for _, m := range t.Details.Movements {
+		if m.Outcome != contract.Done && status.Step == "" {
+			status.Step = string(m.Operation)
+		}
+	}
+	return p, status
+}
+
+// sharesFailure keeps a search by error from finding the failures that [Transfer.narrow] replaces.
+func (c *condition) sharesFailure(ctx context.Context) {
+	if _, limited := tenantsOf(ctx); !limited {
+		return
+	}
+	var shared condition
+	var codes []string
+	for _, code := range public.SharedCodes {
+		codes = append(codes, string(code))
+	}
+	shared.among("code", codes)
+	const byPayee = `code NOT IN ('` + string(contract.CodeInsufficientFunds) + `', '` + string(contract.CodeLimitExceeded) + `')
+		AND (facts LIKE '%"step":"` + contract.VarPayeeLookup + `"%' OR facts LIKE '%"step":"` + contract.VarCredit + `"%')`
+	c.where("(tenant = '' OR "+ofTenant+" OR state = 'COMMITTED' OR "+byPayee+" OR "+shared.text[0]+")", shared.args...)
+}
