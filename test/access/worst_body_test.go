@@ -81,18 +81,16 @@ func (file openAPI) fillings(schema map[string]any) map[string]filling {
 	return all
 }
 
-// documentedFillings returns the fillings of every documented request, by requestFor its route.
-func (h *hub) documentedFillings() map[string]map[string]filling {
-	all := map[string]map[string]filling{}
+// eachDocumentedRequest visits the schema of every POST in the hub's OpenAPI files, with requestFor its route.
+func (h *hub) eachDocumentedRequest(visit func(request string, file openAPI, schema map[string]any)) {
 	for _, prefix := range []string{"", "/v1", "/api/v1"} {
 		var file openAPI
 		h.must(json.Unmarshal([]byte(h.want(http.StatusOK, h.as("viewer", "GET "+prefix+"/openapi.json", "")).body), &file))
 		for path := range file.at(file, "paths") {
 			schema := file.at(file, "paths", path, "post", "requestBody", "content", "application/json", "schema")
-			all[requestFor(prefix+strings.TrimPrefix(path, prefix))] = file.fillings(schema)
+			visit(requestFor(prefix+strings.TrimPrefix(path, prefix)), file, schema)
 		}
 	}
-	return all
 }
 
 const batchHeader = "request_id,payment_mode,payer_identifier_type,payer_identifier," +
@@ -131,7 +129,8 @@ func TestNoBodyCostsFarMoreMemoryThanItsSize(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, newProvider(t))
 		token := h.tokenOfEveryRole()
-		documented, undocumented := h.documentedFillings(), undocumentedFillings()
+		documented, undocumented := map[string]map[string]filling{}, undocumentedFillings()
+		h.eachDocumentedRequest(func(request string, file openAPI, schema map[string]any) { documented[request] = file.fillings(schema) })
 		for _, request := range []string{"POST /v1/batches", "POST /api/v1/batches/1/retry", "POST /batchtransactions"} {
 			if len(documented[request]) == 0 {
 				t.Errorf("no array was found in the schema of %s", request)

@@ -31,22 +31,22 @@ func (g *Guard) HTTP(next http.Handler) http.Handler {
 		mux.HandleFunc("GET /auth/callback", g.sessions.callback)
 		mux.HandleFunc("POST /auth/logout", g.sessions.logout)
 	}
-	return route(g, auth.HTTPRules, g.sessions, mux)
+	return route(g, auth.HTTPRules, g.sessions, nameOf, mux)
 }
 
 // Management guards the management listener. It accepts no session, because browsers send cookies to every port of a host.
 func (g *Guard) Management(next http.Handler) http.Handler {
-	return route(g, auth.ManagementRules, nil, next)
+	return route(g, auth.ManagementRules, nil, managementNameOf, next)
 }
 
 // route finds a request's rule as the handler's own mux finds its route.
-func route(g *Guard, rules map[string]auth.Rule, s *sessions, next http.Handler) http.Handler {
+func route(g *Guard, rules map[string]auth.Rule, s *sessions, name func(*http.Request) string, next http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	for pattern, rule := range rules {
-		mux.Handle(pattern, &gate{g, rule, s, next})
+		mux.Handle(pattern, &gate{g, rule, s, name, next})
 	}
 	if _, ok := rules["/"]; !ok {
-		mux.Handle("/", &gate{g, auth.Rule{Action: auth.Identify}, s, http.HandlerFunc(noRule)})
+		mux.Handle("/", &gate{g, auth.Rule{Action: auth.Identify}, s, name, http.HandlerFunc(noRule)})
 	}
 	return mux
 }
@@ -60,6 +60,7 @@ type gate struct {
 	*Guard
 	rule     auth.Rule
 	sessions *sessions
+	name     func(*http.Request) string // of a request in its access record
 	next     http.Handler
 }
 
@@ -73,7 +74,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		g.next.ServeHTTP(w, r)
 		return
 	}
-	entry := Entry{What: r.Method + " " + r.URL.Path, Remote: r.RemoteAddr}
+	entry := Entry{What: g.name(r), Remote: r.RemoteAddr}
 	subject, err := g.subject(w, r)
 	if err != nil {
 		g.challenge(w, r, entry, err)
@@ -102,7 +103,7 @@ func (g *gate) serve(w http.ResponseWriter, r *http.Request, subject *auth.Subje
 	changes := r.Method != http.MethodGet && r.Method != http.MethodHead
 	recorded := changes && (slices.Contains(administrative, action) || action == auth.Tasks && subject.Supervised(action, g.rule.Resource))
 	recorded = recorded || slices.Contains(auth.Downloads, r.Pattern)
-	if action == auth.Administer { // elsewhere a query may hold personal data
+	if action == auth.Administer && !strings.HasPrefix(r.URL.Path, "/api/") { // elsewhere a query may hold personal data
 		entry.What = r.Method + " " + r.URL.RequestURI()
 	}
 	if recorded { // before it runs: the process may not live to record the result

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"log/slog"
-	"regexp"
 	"sync/atomic"
 	"time"
 
@@ -101,7 +100,7 @@ func LogEntry(log *slog.Logger, e Entry) {
 	}
 	line := slog.NewRecord(time.Now(), level, "request "+e.Outcome, 0)
 	// The log does not mask the first two.
-	line.Add("management", withoutAccount(e.What), "commonName", e.Who, "via", e.Via, "remote", e.Remote)
+	line.Add("management", e.What, "commonName", e.Who, "via", e.Via, "remote", e.Remote)
 	if e.Status != "" {
 		line.Add("status", e.Status)
 	}
@@ -112,14 +111,6 @@ func LogEntry(log *slog.Logger, e Entry) {
 		line.Add("omitted", e.Omitted)
 	}
 	_ = log.Handler().Handle(context.Background(), line) // there is nowhere else to report a failing log
-}
-
-// accountInPath matches the routes whose path names an account or a party. The path is decoded, so the name may contain slashes.
-var accountInPath = regexp.MustCompile(`(?s)(/ledgers/[^/]+/accounts/|/accounts/validate/[^/]+/).+?(/fund|/block|/unblock)?$`)
-
-// withoutAccount hides the account in a request's method and path.
-func withoutAccount(what string) string {
-	return accountInPath.ReplaceAllString(what, "${1}***${2}")
 }
 
 // Publish hands entries to the engine, in order, until ctx ends. It repeats one that failed, so an ID can appear twice. At the end it

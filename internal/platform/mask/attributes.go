@@ -7,7 +7,7 @@ import (
 
 // isAttributes reports whether a field has a payment's attributes, whose keys are a caller's free text as much as their values.
 func isAttributes(name []byte) bool {
-	return string(name) == "attributes" || string(name) == "extensionList"
+	return string(name) == "attributes" || string(name) == "metadata" || string(name) == "extensionList"
 }
 
 // attributes hides the rest of an object, with the keys of its strings. Any other key is structure, such as FSPIOP's extension.

@@ -159,6 +159,7 @@ type siblings struct {
 	variable bool // value is a string of JSON
 	party    bool // name is a holder's
 	payment  bool // value is one of the objects that describe a payment
+	refund   bool // reason is the text of a refund's caller
 	event    bool // variables are those of a PROCESS_EVENT
 }
 
@@ -183,6 +184,12 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 		if p.masker.parties && p.atString() {
 			t = hide
 		}
+	case "originalTransactionId":
+		seen.refund = true
+	case "reason":
+		if seen.refund && t == patterns {
+			t = p.masker.of([]byte("refundReason"))
+		}
 	case "name", "key":
 		if seen.party && string(name) == "name" && t == patterns { // of a lookup's result, where it is the holder's
 			t = p.masker.of([]byte("holder"))
@@ -190,6 +197,9 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 		if at := p.at; p.atString() {
 			text, _ := p.text()
 			seen.named, seen.hasName, p.at = p.masker.of(text), string(name) == "name", at
+			if seen.hasName && seen.named == patterns && string(text) == "reason" { // the variable in which a refund has its caller's text
+				seen.named = p.masker.of([]byte("refundReason"))
+			}
 			seen.payment = isPaymentObject(text)
 		}
 	case "inputValue": // of a decision table, whose record does not say which variable it came from

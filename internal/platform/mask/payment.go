@@ -6,7 +6,7 @@ package mask
 // isPaymentObject reports whether a member or a variable describes a payment or its parties.
 func isPaymentObject(name []byte) bool {
 	switch string(name) {
-	case "payer", "payee", "party", "from", "to", "legs", "instruction", "payerLookup", "payeeLookup", "callerLabels":
+	case "payer", "payee", "party", "from", "to", "legs", "instruction", "paymentInstruction", "payerLookup", "payeeLookup", "callerLabels":
 		return true
 	}
 	return false
@@ -19,7 +19,7 @@ func (m *Masker) ofPaymentField(name []byte) treatment {
 		return m.of([]byte("holder"))
 	case "description":
 		return m.of([]byte("note"))
-	case "attributes":
+	case "attributes", "metadata":
 		return m.of([]byte("extensionList"))
 	}
 	return patterns
