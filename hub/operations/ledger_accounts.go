@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // Ledgers lets operators manage the accounts of the built-in ledgers, given by tenant.
@@ -125,6 +126,16 @@ func checkAliases(ctx context.Context, books *ledger.Ledger, account ams.Account
 		if owner, taken := books.LookupParty(ctx, ams.PartyID(alias)).Value(); taken && owner.Account != account {
 			return refuse(http.StatusConflict, "use another alias", "alias %d belongs to the account %s", i+1, owner.Account)
 		}
+		if alias.Type != public.AccountID || alias.Identifier == string(account) {
+			continue
+		}
+		if _, exists := books.Balance(ctx, ams.Account(alias.Identifier)).Value(); exists {
+			return refuse(http.StatusConflict, "use another alias", "alias %d is the id of another account", i+1)
+		}
+	}
+	byID := ams.PartyID{Type: public.AccountID, Identifier: string(account)}
+	if owner, taken := books.LookupParty(ctx, byID).Value(); taken && owner.Account != account {
+		return refuse(http.StatusConflict, "use another id", "the id is an alias of the account %s", owner.Account)
 	}
 	return nil
 }

@@ -53,3 +53,25 @@ func TestAKeyKeepsToItsAccounts(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAliasCannotTakeTheIDOfAnotherAccount(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t), "--operations.fourEyes", "open-account")
+		open := func(account, alias string) response {
+			return h.as("operator", "POST /api/v1/ledgers/greenbank/accounts", `{"reason":"test","account":"`+account+
+				`","displayName":"Holder","currency":"USD","aliases":[{"partyIdType":"ACCOUNT_ID","partyIdentifier":"`+alias+`"}]}`)
+		}
+		approve := func(request response) string {
+			id := h.want(http.StatusAccepted, request).field("action", "id")
+			h.as("approver", "POST /api/v1/actions/"+id+"/approve", `{"reason":"test"}`)
+			time.Sleep(2 * time.Second)
+			return h.as("approver", "GET /api/v1/actions/"+id, "").field("state")
+		}
+		h.want(http.StatusConflict, open("other", "green-1"))
+		// Each of these is valid while it waits for its approval, so only the ledger can reject the later ones.
+		first, takesID, hasTakenID := open("first", "second"), open("third", "first"), open("second", "fourth")
+		if states := approve(first) + " " + approve(takesID) + " " + approve(hasTakenID); states != "DONE FAILED FAILED" {
+			t.Errorf("the openings are %s", states)
+		}
+	})
+}

@@ -46,6 +46,15 @@ export function suspense() {
     await checker.done();
   });
 
+  test('the page of an action shows the holder and every alias of a new account', async () => {
+    const aliases = [{ partyIdType: 'MSISDN', partyIdentifier: '27719990001' }, { partyIdType: 'ALIAS', partyIdentifier: 'school' }];
+    const body = { reason: 'a new customer', account: 'school-1', displayName: 'Hill School', currency: 'USD', aliases };
+    const { action } = await call('POST', '/api/v1/ledgers/greenbank/accounts', body);
+    const { page, done } = await open(`/actions/${action.id}`);
+    for (const text of ['Hill School', 'MSISDN 27719990001', 'ALIAS school']) await page.getByText(text).waitFor();
+    await done();
+  });
+
   test('a date filter has the time zone of the rows', async () => {
     const { transactionId, startedAt } = await paid({ amount: '0.77' });
     const east = new Date(startedAt).getUTCHours() >= 12; // so that the local date is not that of UTC

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -39,16 +40,39 @@ func (l *Ledger) OpenAccount(ctx context.Context, spec AccountSpec) error {
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) { return b.open(spec) }).Err()
 }
 
-func (b *batch) open(spec AccountSpec) (effect, *ams.Rejection, error) {
-	for _, alias := range spec.Aliases {
+// accountID is the type of the alias by which a payment names an account's id.
+const accountID = "ACCOUNT_ID"
+
+// checkNames rejects an account whose id or alias already stands for another account. Ids and the aliases of the type ACCOUNT_ID are
+// one namespace: otherwise an account could get the payments that name another one.
+func (b *batch) checkNames(spec AccountSpec) (*ams.Rejection, error) {
+	ownID := ams.PartyID{Type: accountID, Identifier: string(spec.Account)}
+	for _, alias := range append(slices.Clone(spec.Aliases), ownID) {
 		var owner ams.Account
 		err := b.aliasOwner.QueryRowContext(b.ctx, alias.Type, alias.Identifier, alias.SubID).Scan(&owner)
 		if err == nil {
-			return effect{}, rejection(ams.CodeInvalidRequest, "%s %s is already an alias of account %q", alias.Type, alias.Identifier, owner), nil
+			return rejection(ams.CodeInvalidRequest, "%s %s is already an alias of account %q", alias.Type, alias.Identifier, owner), nil
 		}
 		if !errors.Is(err, sql.ErrNoRows) {
-			return effect{}, nil, fmt.Errorf("read alias %s %s: %w", alias.Type, alias.Identifier, err)
+			return nil, fmt.Errorf("read alias %s %s: %w", alias.Type, alias.Identifier, err)
 		}
+		if alias.Type != accountID || alias.Identifier == ownID.Identifier {
+			continue
+		}
+		other, err := b.load(ams.Account(alias.Identifier))
+		if err != nil {
+			return nil, err
+		}
+		if other != nil {
+			return rejection(ams.CodeInvalidRequest, "%s %s is the id of another account", alias.Type, alias.Identifier), nil
+		}
+	}
+	return nil, nil
+}
+
+func (b *batch) open(spec AccountSpec) (effect, *ams.Rejection, error) {
+	if taken, err := b.checkNames(spec); taken != nil || err != nil {
+		return effect{}, taken, err
 	}
 	from, err := b.internal(opening, spec.Opening.Currency)
 	if err != nil {

@@ -24,6 +24,9 @@ func Request(a contract.OperatorAction) []string {
 	}
 	for _, t := range a.Targets {
 		add("target", Target(t))
+		add("job", key(t.Job))
+		add("token", key(t.Token))
+		add("at element", t.Element)
 		if b := t.Booking; b != nil {
 			add(string(b.Kind), strings.Join(strings.Fields(fmt.Sprintln(b.Place, b.Amount.Value, b.Amount.Currency, b.Reference, b.Text)), " "))
 			add("reverses", string(b.Reverses))
@@ -52,6 +55,10 @@ func Request(a contract.OperatorAction) []string {
 	add("figures", string(a.DayClose))
 	add("operation", string(a.Operation))
 	add("decision", string(a.Decision))
+	if a.Pending {
+		add("pending", "the provider had accepted the operation, and had not finished it")
+	}
+	add("identity", a.Identity)
 	add("settle", string(a.Settle))
 	if a.Attach != nil {
 		add("attach", jsonText(a.Attach))

@@ -2,6 +2,8 @@ package actiontext
 
 import (
 	"encoding/json"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,6 +28,27 @@ func TestARequestShowsWhatIsApproved(t *testing.T) {
 		}
 		if got := strings.Join(Request(a), "|"); got != want {
 			t.Errorf("%s: got %q, want %q", action, got, want)
+		}
+	}
+}
+
+func TestEveryFieldOfAnActionIsShown(t *testing.T) {
+	a := contract.OperatorAction{Targets: []contract.ActionTarget{{Rail: "acme"}}}
+	bare := Request(a)
+	for _, fields := range []reflect.Value{reflect.ValueOf(&a.ActionDetails).Elem(), reflect.ValueOf(&a.Targets[0]).Elem()} {
+		for field, value := range fields.Fields() {
+			if field.Name == "Rail" || field.Name == "Instance" { // an instance is shown only if nothing else names the target
+				continue
+			}
+			for _, sample := range []string{`"x"`, `7`, `true`, `"2026-01-05T00:00:00Z"`, `{"kind":"x","displayName":"x","place":"x"}`} {
+				if json.Unmarshal([]byte(sample), value.Addr().Interface()) == nil {
+					break
+				}
+			}
+			if slices.Equal(Request(a), bare) {
+				t.Errorf("an approver does not see %s", field.Name)
+			}
+			value.SetZero()
 		}
 	}
 }

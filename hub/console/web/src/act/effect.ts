@@ -6,6 +6,25 @@ import { named, t } from '../texts/index.svelte';
 
 export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal' : action.kind);
 
+// The fields that the action's page presents in its own words. It lists every other one as it is, so an approver misses no new field.
+const presented = new Set([
+  'id', 'kind', 'by', 'subject', 'reason', 'at', 'targets', 'approval', 'until', 'tenantId', 'variables', 'operation', 'decision', 'pending',
+  'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements',
+]);
+
+const textOf = (value: unknown): string =>
+  value !== null && typeof value === 'object' ? Object.values(value).map(textOf).join(' ') : String(value);
+
+/** The other fields of an action, as pairs of a path and a value. An item of a list is one value. */
+export function otherDetails({ action }: Action): [string, string][] {
+  const flat = (path: string, value: unknown): [string, string][] => {
+    if (Array.isArray(value)) return value.map(item => [path, textOf(item)]);
+    if (value === null || typeof value !== 'object') return [[path, String(value)]];
+    return Object.entries(value).flatMap(([name, member]) => flat(`${path}.${name}`, member));
+  };
+  return Object.entries(action).filter(([name]) => !presented.has(name)).flatMap(([name, value]) => flat(name, value));
+}
+
 /** It is empty for an action whose own fields say it all, and while its payment or batch is not known. */
 export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPreview): string {
   if (batch?.status === 'HELD') {

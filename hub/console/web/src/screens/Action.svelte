@@ -1,7 +1,7 @@
 <script lang="ts">
   import { answer } from '../act/acts';
   import { ask } from '../act/ask.svelte';
-  import { effectOf, titleOf } from '../act/effect';
+  import { effectOf, otherDetails, titleOf } from '../act/effect';
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import { placeName } from '../api/rails';
@@ -56,6 +56,7 @@
           {#if a.action.elements}<dt>{t('migrate.mapping')}</dt><dd class="mono wrap">{Object.entries(a.action.elements).map(([from, target]) => `${from} → ${target}`).join(', ')}</dd>{/if}
           {#if a.action.amount}<dt>{t('payment.amount')}</dt><dd>{money(a.action.amount.amount, a.action.amount.currency)}</dd>{/if}
           {#if a.action.variables}<dt>{t('variables')}</dt><dd><Command variables={a.action.variables} deploys={['engine', 'apply-settings'].includes(a.action.kind)} /></dd>{/if}
+          {#if otherDetails(a).length}<dt>{t('action.details')}</dt><dd class="wrap">{#each otherDetails(a) as [path, value], i (i)}<div><span class="mono soft">{path}</span> {value}</div>{/each}</dd>{/if}
           {#if a.approval}<dt>{a.approval.approve ? t('action.approved') : t('action.refused')}</dt><dd class="wrap">{a.approval.by}, <Time at={a.approval.at} />: {a.approval.reason}</dd>
           {:else if a.action.approval}<dt>{t('action.approval')}</dt><dd>{t('action.approval.needed')}{#if a.action.until}, {t('action.approval.until')} <Time at={a.action.until} />{/if}</dd>{/if}
           <dt>{t('action.id')}</dt><dd><Id value={a.action.id} what={t('action.id')} /></dd>

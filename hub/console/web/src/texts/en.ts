@@ -486,6 +486,7 @@ export const en = {
   'action.approval.until': 'expires',
   'action.approved': 'Approved by',
   'action.refused': 'Rejected by',
+  'action.details': 'Details',
   'action.targets': 'Targets and results',
   'action.WAITING': 'Pending approval',
   'action.RUNNING': 'In progress',

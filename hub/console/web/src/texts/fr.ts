@@ -487,6 +487,7 @@ export const fr: Texts = {
   'action.approval.until': 'expire',
   'action.approved': 'Approuvée par',
   'action.refused': 'Rejetée par',
+  'action.details': 'Détails',
   'action.targets': 'Cibles et résultats',
   'action.WAITING': 'En attente d’approbation',
   'action.RUNNING': 'En cours',
