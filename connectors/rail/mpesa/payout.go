@@ -26,24 +26,6 @@ const (
 	timeoutPath = "timeout"
 )
 
-// payoutResults is the allow-list of result codes after which nothing was paid. The same codes mean other things for a prompt.
-var payoutResults = map[string]rail.Result{
-	"1":          halted(rail.ScopeAmount, "the shortcode's utility account has insufficient funds"),
-	"2":          rejected(contract.CodeLimitExceeded, "the amount is below M-PESA's minimum"),
-	"3":          rejected(contract.CodeLimitExceeded, "the amount is above M-PESA's maximum"),
-	"4":          rejected(contract.CodeLimitExceeded, "the amount would exceed the daily limit"),
-	"8":          rejected(contract.CodeLimitExceeded, "the payee's balance would exceed its maximum"),
-	"11":         halted(rail.ScopeKind, "the shortcode's account is not active"),
-	"21":         halted(rail.ScopeKind, "the initiator lacks the role for this request"),
-	"2001":       locked("the initiator's credential is wrong"),
-	"2006":       halted(rail.ScopeKind, "the shortcode's account is not active"),
-	"2028":       halted(rail.ScopeKind, "the shortcode lacks the product for this request"),
-	"2040":       rejected(contract.CodePartyNotFound, "the payee is not registered with M-PESA"),
-	"8006":       locked("the initiator's credential is locked"),
-	"R000002":    rejected(contract.CodeOriginalNotFound, "M-PESA does not know the receipt to reverse"),
-	"SFC_IC0003": rejected(contract.CodePartyNotFound, "the payee does not exist"),
-}
-
 // Errors of a request.
 const (
 	errorDuplicate    = "500.002.1001" // Daraja also gives it for an internal error, so only the message proves a duplicate
@@ -190,7 +172,7 @@ func (r *Rail) readPayout(op rail.Operation, request *http.Request, body []byte)
 	if listed, ok := payoutResults[code]; ok { // a failure has a TransactionID too, which is no receipt
 		return listed
 	}
-	return rail.Result{Reason: fmt.Sprintf("M-PESA's result code %.32q is not listed", code)}
+	return rail.Result{Reason: cmp.Or(undecidedResults[code], fmt.Sprintf("M-PESA's result code %.32q is not listed", code))}
 }
 
 // readStatus reads the result of a status query, whose own code only says whether the query worked.
