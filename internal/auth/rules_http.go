@@ -309,14 +309,3 @@ var HTTPRules = map[string]Rule{
 	"POST /v2/batch-operation-items/search":                           byTenant(Query),
 	"POST /v2/process-definitions/{key}/statistics/element-instances": whole(Query),
 }
-
-// Downloads are the routes that export many payments as a file. Each request is recorded in the audit stream.
-var Downloads = []string{
-	"GET /api/v1/transfers.csv",
-	"POST /api/v1/transactionRequests",
-	"GET /api/v1/batches/{id}/result.csv",
-	"GET /api/v1/reconciliations/{id}/report.csv",
-	"GET /api/v1/day-closes/{tenant}/{date}/positions.csv",
-	"GET /api/v1/day-closes/{tenant}/{date}/journal.csv",
-	"GET /api/v1/day-closes/{tenant}/{date}/close.xlsx",
-}

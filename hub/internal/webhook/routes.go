@@ -135,7 +135,8 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.Response{Status: http.StatusCreated, Body: s.showWithSecret(w)}, s.queueOf(w).Open(ctx)
+	header := http.Header{"Location": {"/v1/webhooks/" + w.ID}} // the access record names it too
+	return rest.Response{Status: http.StatusCreated, Header: header, Body: s.showWithSecret(w)}, s.queueOf(w).Open(ctx)
 }
 
 func (s *Service) list(r *rest.Request) (rest.Response, error) {

@@ -16,9 +16,6 @@ import (
 	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
-// administrative are the actions whose changes are always recorded.
-var administrative = []auth.Action{auth.Administer, auth.Repair, auth.Money, auth.Approve, auth.Refuse}
-
 // HTTP guards the HTTP listener. It serves /auth/ itself.
 func (g *Guard) HTTP(next http.Handler) http.Handler {
 	mux := http.NewServeMux()
@@ -97,15 +94,16 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	g.serve(w, r.WithContext(ctx), subject, entry)
 }
 
-// serve runs the handler, and records an administrative request, a download or a denial by the handler.
+// serve runs the handler, and records a change, a download or a denial by the handler.
 func (g *gate) serve(w http.ResponseWriter, r *http.Request, subject *auth.Subject, entry Entry) {
 	action := g.rule.Action
 	changes := r.Method != http.MethodGet && r.Method != http.MethodHead
-	recorded := changes && (slices.Contains(administrative, action) || action == auth.Tasks && subject.Supervised(action, g.rule.Resource))
+	recorded := changes && (auth.RecordsChanges(r.Pattern, g.rule) || action == auth.Tasks && subject.Supervised(action, g.rule.Resource))
 	recorded = recorded || slices.Contains(auth.Downloads, r.Pattern)
 	if action == auth.Administer && !strings.HasPrefix(r.URL.Path, "/api/") { // elsewhere a query may hold personal data
 		entry.What = r.Method + " " + r.URL.RequestURI()
 	}
+	entry.routine = action == auth.Pay
 	if recorded { // before it runs: the process may not live to record the result
 		entry.Outcome = accepted
 		g.Trail.record(entry)
@@ -118,6 +116,9 @@ func (g *gate) serve(w http.ResponseWriter, r *http.Request, subject *auth.Subje
 		entry.Outcome = denied
 		g.Trail.record(entry)
 	case recorded:
+		if created := response.Header().Get("Location"); created != "" {
+			entry.Reason = "created " + created
+		}
 		g.Trail.record(entry)
 	case action == auth.Administer:
 		LogEntry(g.Trail.log, entry)

@@ -29,6 +29,9 @@ type Entry struct {
 	Reason  string `json:"reason,omitempty"`
 	// Omitted counts the entries since the last one that a bound kept out of the stream.
 	Omitted int64 `json:"omitted,omitempty"`
+
+	// routine marks a payment client's request. Such entries fill at most half of the queue, so that a client cannot crowd out the staff's.
+	routine bool
 }
 
 const (
@@ -68,6 +71,10 @@ func (t *Trail) record(e Entry) {
 	e.ID, e.At, e.Omitted = rand.Text(), time.Now().UTC(), t.omitted.Swap(0)
 	e.What, e.Reason = fmt.Sprintf("%.300s", e.What), fmt.Sprintf("%.300s", e.Reason)
 	LogEntry(t.log, e)
+	if e.routine && len(t.queue) >= queueSize/2 {
+		t.omitted.Add(e.Omitted + 1)
+		return
+	}
 	select {
 	case t.queue <- e:
 		t.queued.Add(1)
