@@ -207,6 +207,12 @@ var batchActions = []action{
 		onBatch: func(w *world, b *batch, s step) { w.sendBatch(s.options["as"], rowsOf(b.rows), s) },
 	},
 	{
+		verb: "pay-others", weight: 3, names: "b", options: "start=||later" + railResponses, fitsBatch: anyBatch,
+		onBatch: func(w *world, b *batch, s step) {
+			w.sendBatch(s.options["as"], strings.NewReplacer("wes", "zoe", "zoe", "wes").Replace(rowsOf(b.rows)), s)
+		},
+	},
+	{
 		verb: "correct", weight: 1, names: "b", options: "via=||channel" + railResponses, fitsBatch: anyBatch,
 		onBatch: func(w *world, b *batch, s step) {
 			kept := filter(b.rows, func(row *item) bool { return row.money.amount != 10_00 })
@@ -227,7 +233,11 @@ var batchActions = []action{
 			p := w.paymentOf(row)
 			return row.batch != nil && row.batch.era == w.era && (p.State == aborted || len(p.Returns) > 0)
 		},
-		onItem: func(w *world, row *item, s step) { w.retry(row, s.options["as"]) },
+		onItem: func(w *world, row *item, s step) {
+			if w.retry(row, s.options["as"]) == "" {
+				w.judgeRetry(last(w.batches), row.money)
+			}
+		},
 	},
 	{
 		verb: "cancel-batch", weight: 2,

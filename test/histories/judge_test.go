@@ -153,6 +153,20 @@ func (w *world) judgeMoney(m *money) {
 	}
 }
 
+// judgeRetry checks at once that a retry skips no wage whose attempts have all failed, because a later file could hide that.
+func (w *world) judgeRetry(retry *batch, m *money) {
+	w.observe()
+	mayPay := func(row *item) bool {
+		hasFailed := w.paymentOf(row).State == aborted && !w.operationOf(row).isOpen()
+		return row.money == m && row.status != "SKIPPED" && !hasFailed
+	}
+	isSkipped := len(retry.rows) == 1 && retry.rows[0].status == "SKIPPED"
+	// After an operator's decision the hub may not have the rail's own outcome yet.
+	if isSkipped && m.excuse == "" && !slices.ContainsFunc(w.items, mayPay) {
+		w.fail(owed, "a retry skips a wage that no other row pays", m, "%s", retry.name)
+	}
+}
+
 func (w *world) judgeAuthority() {
 	for _, e := range w.entries() {
 		switch m := w.ownerOf(e.Reference); {

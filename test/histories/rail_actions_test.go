@@ -90,6 +90,7 @@ func (w *world) deposit(s step) {
 // notify reports the receipt of a deposit or a collection as an incoming payment.
 func (w *world) notify(it *item, s step) {
 	m := w.movementOf(it)
+	m.notified = true
 	account := cmp.Or(it.typed, it.money.payee)
 	switch {
 	case s.options["account"] == "blank":

@@ -46,6 +46,7 @@ type movement struct {
 	operation *operation
 	money     *money
 	undoes    *movement
+	notified  bool
 }
 
 // provider is the rail. It keeps the rail contract and its own books, and the history decides its responses.

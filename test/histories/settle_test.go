@@ -23,8 +23,19 @@ func (w *world) settle() {
 	}
 	w.finishPayments()
 	w.workStatements()
+	w.notifyLate()
 	w.emptySuspense()
 	w.payWages()
+}
+
+// notifyLate delivers the notifications that are still missing, after their rows have been credited by the receipts that they show.
+func (w *world) notifyLate() {
+	for _, it := range w.items {
+		if d := it.deposit; d != nil && !d.notified && strings.Contains(d.reference+d.text, d.receipt) {
+			w.notify(it, step{})
+			w.finishPayments()
+		}
+	}
 }
 
 // finishPayments waits for the payments and batches that are under way. It cancels what was never confirmed, and retries what is stuck.
