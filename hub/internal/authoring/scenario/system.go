@@ -49,7 +49,7 @@ func (s system) send(reference ams.Reference, execute func() ams.Outcome[ams.Rec
 	return ams.Done(receipt)
 }
 
-// LookupParty implements ams.ledger.
+// LookupParty implements ams.System.
 func (s system) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.Party] {
 	result := s.places.lookUp(func(l payment.Leg) bool {
 		return l.Place == payment.Place{Tenant: s.tenant} && l.Party.Type == id.Type && l.Party.ID == id.Identifier
@@ -76,13 +76,13 @@ func (s system) withoutPrefix(outcome ams.Outcome[ams.Party]) ams.Outcome[ams.Pa
 	return ams.Done(party)
 }
 
-// Quote implements ams.ledger.
+// Quote implements ams.System.
 func (s system) Quote(ctx context.Context, r ams.QuoteRequest) ams.Outcome[ams.Quote] {
 	r.Reference, r.Account = s.key(r.Reference), s.account(r.Account)
 	return s.ledger.Quote(ctx, r)
 }
 
-// Hold implements ams.ledger. Like the other operations it outlives ctx, because a later step may execute it.
+// Hold implements ams.System. Like the other operations it outlives ctx, because a later step may execute it.
 func (s system) Hold(ctx context.Context, r ams.HoldRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Account = s.key(r.Reference), s.account(r.Account)
@@ -90,7 +90,7 @@ func (s system) Hold(ctx context.Context, r ams.HoldRequest) ams.Outcome[ams.Rec
 	})
 }
 
-// Book implements ams.ledger.
+// Book implements ams.System.
 func (s system) Book(ctx context.Context, r ams.BookRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Hold = s.key(r.Reference), s.key(r.Hold)
@@ -98,7 +98,7 @@ func (s system) Book(ctx context.Context, r ams.BookRequest) ams.Outcome[ams.Rec
 	})
 }
 
-// Release implements ams.ledger.
+// Release implements ams.System.
 func (s system) Release(ctx context.Context, r ams.ReleaseRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Hold = s.key(r.Reference), s.key(r.Hold)
@@ -106,7 +106,7 @@ func (s system) Release(ctx context.Context, r ams.ReleaseRequest) ams.Outcome[a
 	})
 }
 
-// Credit implements ams.ledger.
+// Credit implements ams.System.
 func (s system) Credit(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Account = s.key(r.Reference), s.account(r.Account)
@@ -114,7 +114,7 @@ func (s system) Credit(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams
 	})
 }
 
-// Reverse implements ams.ledger.
+// Reverse implements ams.System.
 func (s system) Reverse(ctx context.Context, r ams.ReverseRequest) ams.Outcome[ams.Receipt] {
 	return s.send(r.Reference, func() ams.Outcome[ams.Receipt] {
 		r.Reference, r.Original = s.key(r.Reference), s.key(r.Original)
@@ -136,7 +136,7 @@ func (s system) Transfer(ctx context.Context, r ams.TransferRequest) ams.Outcome
 	})
 }
 
-// Status implements ams.ledger.
+// Status implements ams.System.
 func (s system) Status(ctx context.Context, reference ams.Reference) ams.Outcome[ams.Status] {
 	switch mocked := s.places.query(string(reference)); mocked.State {
 	case rail.Rejected:
