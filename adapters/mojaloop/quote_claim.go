@@ -19,7 +19,7 @@ const (
 // maxAttempts bounds the transfers of one quote or transaction.
 const maxAttempts = 16
 
-// attempts are the transfers under one id. Each has a key of its own, and takes the next key only if the one before is ABORTED.
+// attempts are the transfers under one id. Each has a key of its own, and takes the next key only if the one before is void.
 type attempts sdk.OnceKey
 
 func transactionAttempts(tenant, payerFSP, id string) attempts {
@@ -38,11 +38,19 @@ func (a attempts) claim(ctx context.Context, engine Keys, instance int64) (bool,
 			return err == nil, err
 		}
 		earlier, err := engine.Lookup(ctx, a.key(n))
-		if err != nil || stateOf(earlier) != contract.Aborted {
+		if err != nil || !isVoid(earlier) {
 			return false, err
 		}
 	}
 	return false, nil
+}
+
+// isVoid reports whether a transfer frees its quote. One without legs has no better proof than its state.
+func isVoid(transfer sdk.InstanceView) bool {
+	if p := railview.Of(transfer, railID); p != nil {
+		return p.Void
+	}
+	return stateOf(transfer) == contract.Aborted
 }
 
 // last returns the latest transfer, or nil if there is none with legs.

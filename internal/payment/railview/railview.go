@@ -37,6 +37,8 @@ type Payment struct {
 	Memos      payment.Memos
 	// Restored is true if a restore may have lost memos. Auditing is true while it may have lost operations too.
 	Restored, Auditing bool
+	// Void is true if the payment has moved no money and will move none.
+	Void bool
 	// Full is true if the payment should get only the memos that decide an outcome.
 	Full bool
 }
@@ -66,7 +68,7 @@ func Of(view sdk.InstanceView, rail string) *Payment {
 		Status: p.Status(), Final: p.History.Final,
 		AcceptedAt: time.UnixMilli(p.History.AcceptedAt), ChangedAt: time.UnixMilli(p.History.ChangedAt),
 		Memos: payment.MemosOf(entries, rail), Full: p.Signals >= maxSignals,
-		Restored: !payment.RestoredAt(entries).IsZero(), Auditing: p.Restore != nil,
+		Restored: !payment.RestoredAt(entries).IsZero(), Auditing: p.Restore != nil, Void: payment.IsVoid(p),
 	}
 	for _, o := range p.Operations {
 		if p.PlaceOf(o).Rail != rail || o.Kind == payment.Reverse {
