@@ -202,6 +202,9 @@ func (a *bookingAPI) paymentOf(ctx context.Context, body *bookingRequest, c ops.
 	if errors.Is(err, ops.ErrNotFound) {
 		return t, refuse(http.StatusNotFound, "see payhub transfer list", "%s has no payment %q", c.Tenant, short(id))
 	}
+	if err == nil {
+		t, err = transferOfRefund(ctx, a.store, t)
+	}
 	if err != nil {
 		return t, err
 	}
