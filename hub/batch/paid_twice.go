@@ -53,7 +53,11 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 	if first, err := rowOf(key, view); err != nil || first.state == contract.Committed {
 		return row, other, err
 	}
-	if p, err := load(ctx, engine, key); err != nil || isAborted(p) {
+	p, err := load(ctx, engine, key)
+	if err != nil || p == nil || isAborted(p) {
+		return row, other, err
+	}
+	if other, err = findEarlierAttempt(ctx, engine, p); other.batch != "" || err != nil {
 		return row, other, err
 	}
 	if other, err = row.findRetry(ctx, engine, key.Tenant); other.batch == "" && err == nil {
@@ -63,6 +67,20 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 }
 
 func isAborted(p *payment.Payment) bool { return p != nil && p.Status().State == contract.Aborted }
+
+// findEarlierAttempt returns the batch of an attempt that a retry repeats, and that has succeeded late before the retry did.
+func findEarlierAttempt(ctx context.Context, engine Engine, retry *payment.Payment) (repeats, error) {
+	for _, id := range retry.Terms.RetryOf {
+		earlier, err := load(ctx, engine, sdk.OnceKey{Tenant: retry.Terms.Tenant, API: apiPayment, Key: id})
+		if err != nil {
+			return repeats{}, err
+		}
+		if outcomeOf(earlier) == outcomeStanding {
+			return repeats{batch: earlier.Terms.BatchID}, nil
+		}
+	}
+	return repeats{}, nil
+}
 
 // findRetry returns the retry that has started with the row and has not failed it. The row need not have a payment yet.
 func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (repeats, error) {
