@@ -165,10 +165,15 @@ func (b *Book) others(id string) []payment.Refund {
 
 func (b *Book) tenant() string { return b.Original.Leg(payment.PayeeLeg).Tenant }
 
-// inSuspense reports whether the payee's money went to suspense. The rule of one refund does not apply to it: it may leave in parts,
-// and what is left must stay payable.
+// inSuspense reports whether the payee's money went to suspense.
 func (b *Book) inSuspense() bool {
 	return b.Original.Leg(payment.PayeeLeg).Role == payment.RoleSuspense
+}
+
+// leavesInParts reports whether the rule of one refund does not apply: money in suspense must stay payable, and a wrong assignment
+// must be undone whole.
+func (b *Book) leavesInParts() bool {
+	return b.inSuspense() || b.Original.Terms.Kind == payment.KindAssignment
 }
 
 // Claim makes a refund the payment's only one, before the refund's flow starts. If another refund has not failed, it returns that one.
@@ -176,7 +181,7 @@ func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 	if b.expired && payment.Refundable(b.Original) != nil { // the check will reject it, and needs no journal for that
 		return nil, nil
 	}
-	if b.inSuspense() {
+	if b.leavesInParts() {
 		return nil, nil
 	}
 	err = b.update(ctx, func() error {
@@ -249,7 +254,7 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 }
 
 func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Refund, *payment.Rejection) {
-	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && !b.inSuspense() && len(others) > 0 {
+	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && !b.leavesInParts() && len(others) > 0 {
 		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
 		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
 	}

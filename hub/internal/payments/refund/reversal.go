@@ -3,6 +3,7 @@ package refund
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -51,7 +52,7 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	if err == nil && whole && r.Amount.Minor > amount.Minor {
 		wanted.Amount, wanted.Fees = amount, true
 	}
-	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(refunds))
+	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(b.lessReturned(refunds)))
 	if rejection != nil {
 		return wanted, payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason), nil
 	}
@@ -59,6 +60,21 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 		return wanted, payment.OpenReturn("%s cannot be divided among the payment's legs", r.Amount), nil
 	}
 	return planned, payment.Booking{}, b.put(ctx, entryReserved, planned)
+}
+
+// lessReturned counts what the rail has returned of each refund as back with the payee. Money that came back to suspense is an item of
+// its own, and a refund from several accounts is not divided again, so those count whole.
+func (b *Book) lessReturned(refunds []State) []State {
+	refunds = slices.Clone(refunds)
+	for i, r := range refunds {
+		if b.inSuspense() || r.transfer == nil || r.transfer.Terms.KindOrDefault() != payment.KindRefund {
+			continue
+		}
+		if r.Parts[payment.PayerLeg] == r.Amount.Minor && r.Parts[payment.PayeeLeg] == r.Amount.Minor {
+			refunds[i].back = payment.Returned(r.transfer).Minor
+		}
+	}
+	return refunds
 }
 
 // matchOwnRefund finds the refund that a provider reports as a reversal. Booking that again would debit the payee twice.

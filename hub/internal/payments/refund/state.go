@@ -28,7 +28,7 @@ type State struct {
 	known bool
 	// void is true if the refund has moved no money and will move none.
 	void bool
-	// back is how many minor units the refunds of an assignment have put back into suspense.
+	// back is how many of its minor units have come back to the original's payee.
 	back int64
 	// transfer is nil until the refund's payment has started.
 	transfer *payment.Payment
