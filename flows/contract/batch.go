@@ -97,6 +97,14 @@ type BatchRow struct {
 	// SupersededBy is the id of a failed payment that the row repeats, and that has succeeded late. The row's own payment must then
 	// move no money. It is set when the row starts, and is not stored.
 	SupersededBy string `json:"-"`
+	// PayerAtAcceptance is set when a row of a scheduled batch or of a retry starts, and is not stored with the row.
+	PayerAtAcceptance *BatchPayer `json:"-"`
+}
+
+// BatchPayer is the account that a row's payer had when the batch was accepted. It is the zero value if the payer had none.
+type BatchPayer struct {
+	Account string `json:"account,omitempty"`
+	Name    string `json:"name,omitempty"`
 }
 
 // BatchProgress is how far a batch has come.

@@ -42,8 +42,10 @@ type Payments interface {
 type payer struct {
 	engine   Engine
 	payments Payments
-	windows  *sync.Map // *window by tenant
-	now      func() time.Time
+	// finder is nil if payments cannot find accounts.
+	finder  payerFinder
+	windows *sync.Map // *window by tenant
+	now     func() time.Time
 }
 
 type (
@@ -53,7 +55,8 @@ type (
 
 // Handler serves contract.JobBatchPay. Whatever a step does, it does once, however often it comes.
 func Handler(engine Engine, payments Payments) sdk.Handler {
-	p := payer{engine, payments, &sync.Map{}, time.Now}
+	p := payer{engine: engine, payments: payments, windows: &sync.Map{}, now: time.Now}
+	p.finder, _ = payments.(payerFinder)
 	handling := sdk.Handling[stepInput, stepAnswer]{Do: p.step, Calls: func(in stepInput) string { return "batches of " + in.Request.Tenant }}
 	return sdk.HandleWith(contract.JobBatchPay, handling, sdk.MaxJobs(stepsAtOnce), sdk.Lease(10*time.Second))
 }
@@ -82,6 +85,9 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 	next := s.Progress
 	if seconds := secondsUntilDue(s.Batch, p.now()); seconds > 0 {
 		next.Pause = seconds
+		if p.pinPayers(ctx, s) != nil { // The batch's date does not wait for this.
+			next.Pause = min(seconds, payerRetrySeconds)
+		}
 		return next, nil
 	}
 	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid)}
@@ -128,7 +134,11 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 	if err := restored.Check(ctx, p.engine, time.UnixMilli(s.Batch.TakenAt)); err != nil {
 		return 0, err
 	}
-	rows, err := Part(ctx, p.engine, s.Tenant, s.Batch, s.Progress.Started/contract.BatchPart)
+	part := s.Progress.Started / contract.BatchPart
+	rows, err := Part(ctx, p.engine, s.Tenant, s.Batch, part)
+	if err == nil {
+		err = p.addPayers(ctx, s, part, rows)
+	}
 	if err != nil {
 		return 0, err
 	}

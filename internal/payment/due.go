@@ -47,6 +47,28 @@ func AwaitsPayer(p *Payment) bool {
 	return !payer.OnRail() && payer.Account == ""
 }
 
+// PinnedPayer is the account that the payer of a row had when its file was accepted.
+type PinnedPayer struct {
+	Account string `json:"account,omitempty"`
+	Name    string `json:"name,omitempty"`
+	// Unknown is true if the party had no account. One that it has got since may be a stranger's.
+	Unknown bool `json:"unknown,omitempty"`
+}
+
+// pinPayer applies [Controls.PinnedPayer] to the first legs.
+func pinPayer(p *Payment) {
+	pinned := p.Terms.PinnedPayer
+	switch {
+	case !p.Terms.Ruleset().PinsPayer:
+	case pinned.Unknown:
+		const reason = "the payer had no account when the batch was accepted"
+		p.Failure = &Rejection{Code: contract.CodePartyNotFound, Reason: reason, Step: contract.VarPayerLookup}
+	case pinned.Account != "":
+		payer := p.Leg(PayerLeg)
+		payer.Account, payer.Name = pinned.Account, pinned.Name
+	}
+}
+
 // applyPayer applies the first report of the payer.
 func applyPayer(p *Payment, found *Payer) {
 	if found == nil || !AwaitsPayer(p) {

@@ -77,6 +77,7 @@ func (p *Payment) open(e Entry) (err error) {
 		return err
 	}
 	p.Legs = legs
+	pinPayer(p)
 	if p.Terms.Received != "" {
 		received := p.propose(p.Leg(PayerLeg), Collect, nil)
 		received.State, received.ProviderReference, received.Since = Done, p.Terms.Received, e.At

@@ -18,6 +18,8 @@ type Controls struct {
 	ConfirmMillis int64 `json:"confirmMillis,omitempty"`
 	// Unverified is true if the rail must confirm the money that was received before anything else happens.
 	Unverified bool `json:"unverified,omitempty"`
+	// PinnedPayer is set for a row of a scheduled batch or of a retry.
+	PinnedPayer PinnedPayer `json:"payerAtAcceptance,omitzero"`
 	// Evidence goes with [Terms.Received].
 	Evidence Evidence `json:"evidence,omitzero"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.

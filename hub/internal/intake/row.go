@@ -66,6 +66,9 @@ func (s *Service) routeRow(tenantID string, order contract.BatchOrder, row contr
 	hash, err := hex.DecodeString(order.File)
 	key := batch.PaymentKey(tenantID, order.ID, row.Row)
 	r := Request{Once: sdk.Once{OnceKey: key, BodyHash: hash}, Terms: o.terms(key.Key), Details: o.Details, Counterparty: row.PayeeTenant}
+	if pinned := row.PayerAtAcceptance; pinned != nil {
+		r.Terms.PinnedPayer = payment.PinnedPayer{Account: pinned.Account, Name: pinned.Name, Unknown: pinned.Account == ""}
+	}
 	if row.Payee.FSP == "" && !owner.MayRouteTo(row.PayeeTenant) {
 		r.Once.ProcessID, r.Terms.PayeeTenant = owner.Flow, row.PayeeTenant
 		r.Legacy, r.NamesDFSP, r.Superseded = &Legacy{}, row.NamesDefault, superseded

@@ -81,7 +81,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if err := startEvents(h, routes, orders, store, network); err != nil {
 		return nil, err
 	}
-	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake)})
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, batchPayments{h.intake, h.Client})})
 	return payments, nil
 }
 

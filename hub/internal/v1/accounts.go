@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/lookup"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -85,20 +86,20 @@ func (a *API) accountOf(ctx context.Context, tenantID string, alias contract.Par
 }
 
 func (a *API) refreshAlias(key, tenantID string, alias contract.Party) error {
-	ctx, cancel := context.WithTimeout(a.Draining, 2*lookupTimeout)
+	ctx, cancel := context.WithTimeout(a.Draining, 2*lookup.Timeout)
 	defer cancel()
 	askedAt := a.Now()
-	result, err := parties{API: a}.atTenant(ctx, tenantID, tenantID, alias, "")
+	result, err := lookup.AtTenant(ctx, a.Engine, tenantID, tenantID, alias, "")
 	if result.Code == contract.CodePartyNotFound && alias.Type == "MSISDN" { // a key names a number without its plus sign
 		alias.ID = "+" + alias.ID
-		result, err = parties{API: a}.atTenant(ctx, tenantID, tenantID, alias, "")
+		result, err = lookup.AtTenant(ctx, a.Engine, tenantID, tenantID, alias, "")
 	}
 	switch last, known := a.aliases.get(key); {
 	case result.Outcome == contract.Done:
 		a.aliases.entries.Store(key, aliasEntry{result.Account, askedAt, a.Now().Add(aliasTTL)})
 	case result.Code == contract.CodePartyNotFound:
 		a.aliases.entries.Store(key, aliasEntry{"", askedAt, a.Now().Add(aliasRetry)})
-	case result.isRejected(): // the lookup of a frozen or closed account does not name it
+	case result.IsRejected(): // the lookup of a frozen or closed account does not name it
 		a.aliases.entries.Store(key, aliasEntry{last.account, askedAt, a.Now().Add(aliasRetry)})
 	case known:
 		a.aliases.entries.Store(key, aliasEntry{last.account, last.askedAt, a.Now().Add(aliasRetry)})

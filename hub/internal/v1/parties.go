@@ -3,48 +3,28 @@ package v1
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/json"
 	"sync"
-	"time"
 
 	"golang.org/x/time/rate"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/lookup"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
-const (
-	// lookupsPerSecond slows down a caller that harvests names.
-	lookupsPerSecond = 10
-	lookupTimeout    = 8 * time.Second
-	// apiLookup is the namespace of the instances that look a party up.
-	apiLookup = "party.lookup"
-)
+// lookupsPerSecond slows down a caller that harvests names.
+const lookupsPerSecond = 10
 
 // parties serves /v1/parties.
 type parties struct {
 	*API
 	limiters *sync.Map // *rate.Limiter by caller
-}
-
-// lookedUp is what an account system, a rail or a scheme knows of a party.
-type lookedUp struct {
-	contract.Result
-	Name        string `json:"name"`
-	Institution string `json:"fspId"`
-	Account     string `json:"account"`
-}
-
-func (l lookedUp) isRejected() bool {
-	return l.Outcome == contract.Rejected && l.Code != contract.CodeTimeout
 }
 
 func (h parties) get(r *rest.Request) (rest.Response, error) {
@@ -70,14 +50,14 @@ func (h parties) get(r *rest.Request) (rest.Response, error) {
 	case result.Outcome == contract.Done:
 		party.Name, party.Institution = result.Name, result.Institution
 		return rest.OK(party), nil
-	case result.isRejected():
+	case result.IsRejected():
 		return rest.Response{}, rest.Errorf(rest.NotFound, "the party cannot be paid: %s", cmp.Or(result.Reason, string(result.Code)))
 	}
 	return rest.Response{}, rest.Errorf(rest.Unavailable, "the party's institution did not respond; repeat the request")
 }
 
 // lookUp finds a party where a payment to it would go.
-func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.Party, currency string) (lookedUp, error) {
+func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.Party, currency string) (lookup.Result, error) {
 	id, at := party.Identifier(), party.Institution
 	id.FSP = ""
 	if route, routed := caller.RouteFor(id, currency); routed && at == "" {
@@ -87,54 +67,28 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 		return h.onRail(rail.WithBankCode(ctx, party.BankCode), caller.ID, at, id)
 	}
 	if party.BankCode != "" {
-		return lookedUp{}, rest.Invalid("bankCode", "needs a rail: name one as institution")
+		return lookup.Result{}, rest.Invalid("bankCode", "needs a rail: name one as institution")
 	}
 	if caller.Scheme == tenant.SchemeMojaloop && at != caller.ID {
-		return h.byFlow(ctx, caller.ID, flows.MojaloopPartyLookup, map[string]any{
-			"tenant": caller.ID, "party": party.Identifier(), "partyTimeout": lookupTimeout.Seconds(),
+		return lookup.ByFlow(ctx, h.Engine, caller.ID, flows.MojaloopPartyLookup, map[string]any{
+			"tenant": caller.ID, "party": party.Identifier(), "partyTimeout": lookup.Timeout.Seconds(),
 		})
 	}
 	holder, err := h.Tenants.Payee(caller, at)
 	if err != nil {
-		return lookedUp{}, rest.Invalid("institution", "must be a tenant of this hub, or one of the rails %v", caller.Rails)
+		return lookup.Result{}, rest.Invalid("institution", "must be a tenant of this hub, or one of the rails %v", caller.Rails)
 	}
-	return h.atTenant(ctx, caller.ID, holder.ID, id, currency)
+	return lookup.AtTenant(ctx, h.Engine, caller.ID, holder.ID, id, currency)
 }
 
-func (h parties) atTenant(ctx context.Context, caller, holder string, id contract.Party, currency string) (lookedUp, error) {
-	result, err := h.byFlow(ctx, caller, flows.AccountValidation, map[string]any{
-		contract.VarTenant: holder, contract.VarPayee: id, contract.VarAmount: contract.Amount{Currency: currency},
-	})
-	result.Institution = holder
-	return result, err
-}
-
-// byFlow runs a lookup on the engine, because another node may be the one that reaches the account system or the scheme.
-func (h parties) byFlow(ctx context.Context, tenantID, flow string, variables map[string]any) (lookedUp, error) {
-	key := sdk.OnceKey{Tenant: tenantID, API: apiLookup, Key: rand.Text()}
-	if _, _, err := h.Engine.CreateOnce(ctx, sdk.Once{OnceKey: key, BodyHash: []byte{1}, ProcessID: flow, Variables: variables}); err != nil {
-		return lookedUp{}, err
-	}
-	view, err := h.Engine.Await(ctx, key, lookupTimeout)
-	if err != nil {
-		return lookedUp{}, err
-	}
-	if !view.Ended {
-		return lookedUp{}, cancelInstance(ctx, h.Engine, view.Key)
-	}
-	var results struct{ PayeeLookup, Result lookedUp }
-	err = json.Unmarshal(view.Variables, &results)
-	return cmp.Or(results.PayeeLookup, results.Result), err
-}
-
-func (h parties) onRail(ctx context.Context, tenantID, railID string, party contract.Party) (lookedUp, error) {
+func (h parties) onRail(ctx context.Context, tenantID, railID string, party contract.Party) (lookup.Result, error) {
 	rails, err := h.Rails()
 	on := rails.Find(tenantID, railID)
 	if err != nil || on == nil {
-		return lookedUp{}, err
+		return lookup.Result{}, err
 	}
 	name, answer := on.FindParty(ctx, party)
-	result := lookedUp{Name: name, Institution: railID}
+	result := lookup.Result{Name: name, Institution: railID}
 	switch {
 	case answer.State == rail.Done && name == "":
 		return result, rest.Errorf(rest.NotSupported, "the rail %s gives no names", railID)
