@@ -53,7 +53,8 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (exceeds 
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {
-	return s.find(ctx, transfer.Refund.Tenant, transfer.RefundOf, []string{transfer.PayeeTenant})
+	paid := transfer.Refund.Tenant // A collection of /v1 is among the transfers of its payee.
+	return s.find(ctx, paid, transfer.RefundOf, []string{transfer.PayeeTenant, paid})
 }
 
 func reserveAgain(ctx context.Context, b *Book, r payment.Refund) (appended bool, err error) {
