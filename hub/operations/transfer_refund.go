@@ -107,7 +107,7 @@ func (a *transferActions) refundable(ctx context.Context, t ops.Transfer, amount
 			return refuse(http.StatusUnprocessableEntity, "refund at most the amount paid, in the same currency", "the payment is %s %s, and the refund is %s %s", t.Amount, t.Currency, amount.Value, amount.Currency)
 		}
 	}
-	if t.Payment != nil && t.Payment.Leg(payment.PayeeLeg).Role == payment.RoleSuspense { // It may leave in parts.
+	if t.Payment != nil && payment.LeavesInParts(t.Payment) {
 		return nil
 	}
 	if several, ok := a.refunds.(interface{ AllowsPartialRefunds(tenant string) bool }); ok && several.AllowsPartialRefunds(t.PayeeTenant) {

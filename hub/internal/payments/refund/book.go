@@ -170,18 +170,12 @@ func (b *Book) inSuspense() bool {
 	return b.Original.Leg(payment.PayeeLeg).Role == payment.RoleSuspense
 }
 
-// leavesInParts reports whether the rule of one refund does not apply: money in suspense must stay payable, and a wrong assignment
-// must be undone whole.
-func (b *Book) leavesInParts() bool {
-	return b.inSuspense() || b.Original.Terms.Kind == payment.KindAssignment
-}
-
 // Claim makes a refund the payment's only one, before the refund's flow starts. If another refund has not failed, it returns that one.
 func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 	if b.expired && payment.Refundable(b.Original) != nil { // the check will reject it, and needs no journal for that
 		return nil, nil
 	}
-	if b.leavesInParts() {
+	if payment.LeavesInParts(b.Original) {
 		return nil, nil
 	}
 	err = b.update(ctx, func() error {
@@ -254,7 +248,7 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 }
 
 func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Refund, *payment.Rejection) {
-	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && !b.leavesInParts() && len(others) > 0 {
+	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && !payment.LeavesInParts(b.Original) && len(others) > 0 {
 		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
 		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
 	}
