@@ -175,6 +175,13 @@ func (c Callbacks) apply(ctx context.Context, view sdk.InstanceView, call callba
 	if o == nil || !p.PlaceOf(o).OnRail() {
 		return errNoOperation
 	}
+	// Nobody can read this callback or query its rail, and it may report a late success or a return.
+	if at := p.PlaceOf(o); !o.Unresolved() && c.Rails.Find(at.Tenant, at.Rail) == nil {
+		reason := "the rail " + at.Rail + " has called back, and is no longer configured: add it again, or ask its provider about the payment"
+		if err := c.openException(ctx, messageRemovedRail, p, o, rail.Result{Reason: reason}); err != nil {
+			return err
+		}
+	}
 	return c.signal(ctx, view.Key, p, o, c.read(ctx, call, view.Key, p, o))
 }
 
@@ -217,6 +224,7 @@ const channelRail = "rail"
 const (
 	messageOtherAmount  = "rail.other-amount"
 	messageOtherOutcome = "rail.other-outcome"
+	messageRemovedRail  = "rail.not-configured"
 )
 
 // contradiction returns the name of the message for a callback that contradicts a success; empty if it does not.
@@ -232,11 +240,11 @@ func contradiction(o *payment.Operation, proven rail.Result) string {
 	return ""
 }
 
-// openException reports a callback that contradicts an operation for which money may have been posted already.
+// openException reports a callback that may contradict an operation for which money may have been posted already.
 func (c Callbacks) openException(ctx context.Context, name string, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
 	at := p.PlaceOf(o)
 	variables, _ := json.Marshal(map[string]string{"reason": proven.Reason, "providerReference": proven.ProviderReference}) // strings
-	states := map[string]string{messageOtherAmount: "another amount", messageOtherOutcome: "another outcome"}
+	states := map[string]string{messageOtherAmount: "another amount", messageOtherOutcome: "another outcome", messageRemovedRail: "unknown"}
 	_, err := c.Receive(ctx, contract.Inbound{
 		Tenant: at.Tenant, Channel: channelRail, Source: at.Rail, Name: name, Key: p.Terms.TransactionID, ID: name + " " + o.Reference,
 		Variables: variables, Aliases: c.aliases(p.Terms.TransactionID), Facts: contract.Facts{State: states[name]},

@@ -248,7 +248,12 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 }
 
 func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Refund, *payment.Rejection) {
-	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && !payment.LeavesInParts(b.Original) && len(others) > 0 {
+	owner, _ := b.service.tenants.Get(wanted.Tenant)
+	if payer := b.Original.Leg(payment.PayerLeg); payer.OnRail() && !owner.MayRouteTo(payer.Rail) {
+		reason := "the money came over the rail " + payer.Rail + ", which is no longer configured: add it again, or make a new payout"
+		return wanted, &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
+	}
+	if !owner.PartialRefunds && !payment.LeavesInParts(b.Original) && len(others) > 0 {
 		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
 		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
 	}
