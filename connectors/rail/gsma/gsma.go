@@ -82,7 +82,8 @@ func (r *Rail) Identity() (address, account string) { return r.url, r.own.ID }
 
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true, Statement: r.statement, Issuer: r.issuer}, nil
+	kinds := []rail.Kind{rail.Payout, rail.Collect}
+	return rail.Capabilities{Operations: kinds, Idempotent: true, Statement: r.statement, Issuer: r.issuer}, nil
 }
 
 // Rules implements rail.RuleDeclarer. It lists the types for which the client sends a key that the GSMA API defines.

@@ -62,7 +62,8 @@ func (e *engine) LookupInstance(_ context.Context, instance int64) (view sdk.Ins
 func (e *engine) append(instance int64, kind, name string, variables any) {
 	text, _ := json.Marshal(variables)
 	sequence := int32(len(e.journals[instance]) + 1)
-	e.journals[instance] = append(e.journals[instance], sdk.JournalEntry{Sequence: sequence, At: e.now, Kind: kind, Name: name, Variables: text})
+	entry := sdk.JournalEntry{Sequence: sequence, At: e.now, Kind: kind, Name: name, Variables: text}
+	e.journals[instance] = append(e.journals[instance], entry)
 }
 
 func (e *engine) payment(instance int64) *payment.Payment {

@@ -42,7 +42,8 @@ func TestAPullThatFindsNoKnownPaymentIsAFault(t *testing.T) {
 		"pulls begin later":       {lister{from: began.Add(time.Minute)}, listedWithin, false},
 	} {
 		now := began
-		on := &Configured{Rail: c.rail, Now: func() time.Time { return now }, Log: slog.Default(), listener: http.NotFoundHandler()}
+		on := &Configured{Rail: c.rail, Now: func() time.Time { return now }, Log: slog.Default()}
+		on.listener = http.NotFoundHandler()
 		intake := Intake{Receive: func(context.Context, *Configured, rail.Incoming) error { return nil }}
 		for _, in := range known {
 			if err := (hub{on, intake}).Receive(t.Context(), in); err != nil {

@@ -46,6 +46,11 @@ type Configured struct {
 	pause        pauseCache
 	balance      atomic.Pointer[Balance]
 	meter        meter
+	listening
+}
+
+// listening is the state of a rail that receives its provider's notifications itself.
+type listening struct {
 	// listener is the handler of a rail.Listener, and recovered is the time up to which its payments have been pulled.
 	listener  http.Handler
 	recovered time.Time
