@@ -76,11 +76,19 @@ export const refund = (x: Transfer, record: PaymentRecord): Act => ({
   command: v => ['transfer', 'refund', idOf(x), ...(v.amount === x.amount ? [] : options({ amount: v.amount, currency: x.currency }))],
 });
 
-export const assign = (x: Transfer): Act => ({
-  title: 'suspense.assign.title', subject: money(x), button: 'suspense.assign', path: `/api/v1/transfers/${enc(idOf(x))}/assign`,
-  fields: [{ name: 'account', label: 'legs.account', kind: 'text', needed: true }],
-  body: v => ({ account: v.account.trim() }), command: v => ['transfer', 'assign', idOf(x), '--account', v.account.trim()],
-});
+/** Assigns what a payment still has in suspense, or a part of it. */
+export function assign(x: Transfer, held: Suspense): Act {
+  const part = (typed: string): string | undefined => (typed.trim() === held.remaining.amount ? undefined : typed.trim());
+  return {
+    title: 'suspense.assign.title', subject: money(x), button: 'suspense.assign', path: `/api/v1/transfers/${enc(idOf(x))}/assign`,
+    fields: [
+      { name: 'account', label: 'legs.account', kind: 'text', needed: true },
+      { name: 'amount', label: 'payment.amount', kind: 'text', initial: held.remaining.amount, needed: true },
+    ],
+    body: v => ({ account: v.account.trim(), amount: part(v.amount) }),
+    command: v => ['transfer', 'assign', idOf(x), '--account', v.account.trim(), ...options({ amount: part(v.amount) })],
+  };
+}
 
 /** Refunds what a payment still has in suspense. */
 export function sendBack(x: Transfer, held: Suspense): Act {

@@ -14,16 +14,23 @@ interface Row {
   code?: string;
 }
 
-export interface FailedRow extends Row { transactionId: string; reason?: string; retriedBy?: string; skippedBy?: string }
+export interface FailedRow extends Row {
+  transactionId: string;
+  outcome: 'void' | 'returned' | 'unconfirmed' | 'returnedInPart';
+  reason?: string;
+  retriedBy?: string;
+  skippedBy?: string;
+}
 export interface Correction { row: number; payeeId?: string; payeeName?: string; bankCode?: string }
 
 /** A batch as the engine has it. It has totals and rows only while it is held. */
 export interface BatchPreview extends Omit<Batch, 'processInstanceKey'> {
   draft?: boolean;
   duplicateRows?: number;
+  rowsAtRisk?: number;
   possibleDuplicateOf?: string;
   totals: { payeeFsp: string; all: Amount; new: Amount; float?: Amount; short?: boolean }[];
-  rows: (Row & { holder?: string; duplicate?: boolean })[];
+  rows: (Row & { holder?: string; duplicate?: boolean; risk?: string })[];
   pages: number;
 }
 

@@ -121,6 +121,7 @@ export interface Batch {
   ongoing: number;
   cancelled: number;
   skipped?: number;
+  returned?: number;
   executeAt?: number;
   createdBy?: string;
   retryOf?: string;

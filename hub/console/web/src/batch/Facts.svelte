@@ -18,6 +18,7 @@
     {#if b.possibleDuplicateOf}(<a href={to('/batches/' + part(b.possibleDuplicateOf))}>{t('batch.duplicates.of')}</a>){/if}
   </dd>
 {/if}
+{#if b.rowsAtRisk}<dt>{t('batch.atRisk')}</dt><dd class="bad">{t('batch.atRisk.about', { rows: count(b.rowsAtRisk) })}</dd>{/if}
 {#if b.totals.length > 1}
   <dt>{t('payment.amount')}</dt><dd><strong>{b.amounts.map(a => money(a.totalAmount, a.currency)).join(' + ')}</strong></dd>
 {/if}

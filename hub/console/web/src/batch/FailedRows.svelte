@@ -18,7 +18,9 @@
   const list = load(s => { void known; return batches.failedRows(id, page, s); });
   const edits = $state<Record<number, Partial<batches.Correction>>>({});
   const omitted = $state<Record<number, boolean>>({});
-  const selected = $derived((list.data?.rows ?? []).filter(r => !r.retriedBy && !omitted[r.row]).map(r => ({ ...edits[r.row], row: r.row })));
+  // A row that is not void is retried only if the operator selects it.
+  const isOmitted = (r: batches.FailedRow): boolean => omitted[r.row] ?? r.outcome !== 'void';
+  const selected = $derived((list.data?.rows ?? []).filter(r => !r.retriedBy && !isOmitted(r)).map(r => ({ ...edits[r.row], row: r.row })));
 
   const fieldsOf = (r: batches.FailedRow) =>
     ([['payeeId', r.payee.partyIdentifier], ['payeeName', r.payeeName], ['bankCode', r.bankCode]] as const).filter(([, value]) => value);
@@ -43,11 +45,12 @@
         {#each rows as r (r.row)}
           <div class="row">
             {#if !r.retriedBy}
-              <input type="checkbox" aria-label={t('batch.retry.row', { row: r.row })} bind:checked={() => !omitted[r.row], on => { omitted[r.row] = !on; }} />
+              <input type="checkbox" aria-label={t('batch.retry.row', { row: r.row })} bind:checked={() => !isOmitted(r), on => { omitted[r.row] = !on; }} />
             {/if}
             <p class="wrap">
               <a href={to('/payments/' + part(r.transactionId))}>{t('batch.row')} {r.row}: {money(r.amount.amount, r.amount.currency)}</a><br />
               <span class="soft small">{r.reason ?? r.code}</span>
+              {#if r.outcome !== 'void'}<br /><span class="wait small">{t(`batch.outcome.${r.outcome}`)}</span>{/if}
               {#if r.skippedBy}<br /><a class="wait small" href={to('/batches/' + part(r.skippedBy))}>{t('batch.retry.skipped')}</a>{/if}
             </p>
             {#if r.retriedBy}
@@ -56,7 +59,7 @@
               {#each fieldsOf(r) as [name, value] (name)}
                 <label>
                   <span>{t(`batch.${name}`)}</span>
-                  <input type="text" required disabled={omitted[r.row]} autocomplete="off" spellcheck="false"
+                  <input type="text" required disabled={isOmitted(r)} autocomplete="off" spellcheck="false"
                     bind:value={() => edits[r.row]?.[name] ?? value, typed => { edits[r.row] = { ...edits[r.row], [name]: typed }; }} />
                 </label>
               {/each}

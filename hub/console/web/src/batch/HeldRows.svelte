@@ -20,7 +20,11 @@
     <tbody>
       {#each batch.rows as r (r.row)}
         <tr>
-          <td>{r.row} {#if r.duplicate}<span class="count wait">{t('batch.duplicate')}</span>{/if}</td>
+          <td>
+            {r.row}
+            {#if r.duplicate}<span class="count wait">{t('batch.duplicate')}</span>{/if}
+            {#if r.risk}<span class="count wait" title={r.risk}>{t('batch.atRisk')}</span>{/if}
+          </td>
           <td class="end"><strong>{money(r.amount.amount, r.amount.currency)}</strong></td>
           <td class="wide wrap" data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
           <td class="wide wrap" data-label={t('payment.payee')}>

@@ -35,7 +35,7 @@
 <section class="card facts">
   <BatchBar batch={b} />
   <dl class="facts">
-    {#each ['successful', 'failed', 'inDoubt', 'ongoing', 'cancelled', 'skipped'] as const as n (n)}
+    {#each ['successful', 'returned', 'failed', 'inDoubt', 'ongoing', 'cancelled', 'skipped'] as const as n (n)}
       {#if b[n]}<dt>{t(`batch.${n}`)}</dt><dd>{count(b[n])}</dd>{/if}
     {/each}
     {#each b.amounts as { currency, successfulAmount, totalAmount } (currency)}
@@ -50,7 +50,10 @@
   <section class="card"><header><h2>{t('batch.inDoubt')}</h2></header><TransferRows transfers={doubts.data.items} label={t('batch.inDoubt')} /></section>
 {/if}
 <!-- The list is read again when its number changes. That reads the whole file, so a running batch does it only a few times. -->
-{#if b.failed}<FailedRows id={batchId} failed={b.status === 'IN_PROGRESS' ? Math.min(b.failed, 20) : b.failed} />{/if}
+{#if b.failed || b.returned}
+  {@const unpaid = b.failed + (b.returned ?? 0)}
+  <FailedRows id={batchId} failed={b.status === 'IN_PROGRESS' ? Math.min(unpaid, 20) : unpaid} />
+{/if}
 <section class="card">
   <header><h2>{t('payments')}</h2></header>
   <Answer of={all}>

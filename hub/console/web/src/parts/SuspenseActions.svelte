@@ -14,6 +14,6 @@
 {#if held?.exits.some(exit => exit.state !== 'COMMITTED')}
   <span class="soft small">{t('suspense.leaving')}</span>
 {:else if held}
-  {#if held.assignable}<button type="button" onclick={() => ask(assign(transfer), done)}>{t('suspense.assign')}</button>{/if}
+  {#if held.assignable}<button type="button" onclick={() => ask(assign(transfer, held), done)}>{t('suspense.assign')}</button>{/if}
   <button type="button" onclick={() => ask(sendBack(transfer, held), done)}>{t('suspense.return')}</button>
 {/if}
