@@ -28,6 +28,9 @@ func (s starter) checkWithLegs(ctx context.Context, job sdk.Job[refundInput], bo
 	if outcome, claimed := s.claimKey(ctx, in); !claimed {
 		return outcome
 	}
+	if rejection := book.Unpayable(); rejection != nil {
+		return rejectCheck(rejection.Code, "%s", rejection.Reason)
+	}
 	amount := *cmp.Or(in.Request.Amount, new(payment.RefundableAmount(original, in.ReturnFees)))
 	wanted := payment.Refund{TransactionID: in.TransactionID, TransferID: TransferID(in.Request.Tenant, in.TransactionID), Fees: in.ReturnFees}
 	terms, rejection, err := reserve(ctx, book, wanted, amount)

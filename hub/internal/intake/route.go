@@ -160,7 +160,8 @@ const (
 // routeRequest sends a request to pay to the payer's institution. Its instance moves no money: the payer's consent starts a transfer.
 func (s *Service) routeRequest(o Order, r Request) (Request, error) {
 	payer, err := s.Tenants.Payee(o.Tenant, o.Payer.FSP) // the other institution, here the payer's
-	if err != nil && o.SharedKey { // the same request with a rail is a collection
+	if err != nil && o.SharedKey {
+		// The same request with a rail is a collection.
 		return r, invalid(WrongPayerInstitution, FieldPayerInstitution, "must be a tenant of this hub, or one of the rails %v", o.Tenant.Rails)
 	}
 	if err != nil {

@@ -170,6 +170,17 @@ func (b *Book) inSuspense() bool {
 	return b.Original.Leg(payment.PayeeLeg).Role == payment.RoleSuspense
 }
 
+// Unpayable returns why a refund cannot reach the payer; nil if it can.
+func (b *Book) Unpayable() *payment.Rejection {
+	owner, _ := b.service.tenants.Get(b.tenant())
+	payer := b.Original.Leg(payment.PayerLeg)
+	if !payer.OnRail() || owner.MayRouteTo(payer.Rail) {
+		return nil
+	}
+	reason := "the money came over the rail " + payer.Rail + ", which is no longer configured: add it again, or make a new payout"
+	return &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
+}
+
 // Claim makes a refund the payment's only one, before the refund's flow starts. If another refund has not failed, it returns that one.
 func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 	if b.expired && payment.Refundable(b.Original) != nil { // the check will reject it, and needs no journal for that
@@ -249,10 +260,6 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 
 func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Refund, *payment.Rejection) {
 	owner, _ := b.service.tenants.Get(wanted.Tenant)
-	if payer := b.Original.Leg(payment.PayerLeg); payer.OnRail() && !owner.MayRouteTo(payer.Rail) {
-		reason := "the money came over the rail " + payer.Rail + ", which is no longer configured: add it again, or make a new payout"
-		return wanted, &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
-	}
 	if !owner.PartialRefunds && !payment.LeavesInParts(b.Original) && len(others) > 0 {
 		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
 		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
