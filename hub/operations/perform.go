@@ -53,6 +53,9 @@ type plan struct {
 	details contract.ActionDetails
 	// approval makes a second person agree, whatever the configuration says.
 	approval bool
+	// check keeps a dry run from showing an effect that the action cannot have. It may be nil. A real request skips it, because that
+	// may repeat an action which has had its effect, and the action checks the same again.
+	check func(context.Context) error
 }
 
 // keyOfAction is the idempotency key of an action, and how it is found again.
@@ -80,6 +83,11 @@ func (a *API) perform(r *request, p plan) (any, error) {
 		return nil, refuse(http.StatusNotFound, "check the current state: it may have been resolved or have ended", "there is nothing to %s", p.kind)
 	case len(p.targets) > maxTargets:
 		return nil, refuse(http.StatusUnprocessableEntity, "narrow the filter", "the action has more than %d targets", maxTargets)
+	}
+	if dry && p.check != nil {
+		if err := p.check(r.Context()); err != nil {
+			return nil, err
+		}
 	}
 	if dry {
 		return Preview{p.kind, len(p.targets), p.targets, p.approval || a.needsApproval(p.kind, p.details), p.effect}, nil

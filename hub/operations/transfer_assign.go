@@ -55,7 +55,7 @@ func (a *transferActions) assignTransfer(r *request) (any, error) {
 		return nil, err
 	}
 	planned := plan{
-		kind: contract.ActionAssign, reason: body.Reason,
+		kind: contract.ActionAssign, reason: body.Reason, check: a.checkDraw(t, payment.Wire(amount)),
 		effect:  fmt.Sprintf("%s goes from the suspense account to the account %s, as a separate payment", amount, body.Account),
 		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: held.Tenant, Instance: t.InstanceKey, Account: body.Account}},
 	}

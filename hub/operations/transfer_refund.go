@@ -56,7 +56,7 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 		back = *body.Amount
 	}
 	return a.perform(r, plan{
-		kind: contract.ActionRefund, reason: body.Reason, details: contract.ActionDetails{Amount: body.Amount},
+		kind: contract.ActionRefund, reason: body.Reason, details: contract.ActionDetails{Amount: body.Amount}, check: a.checkDraw(t, back),
 		effect:  fmt.Sprintf("%s %s is refunded from %s to %s as a separate payment", back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP),
 		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.PayeeTenant, Instance: t.InstanceKey}},
 	})

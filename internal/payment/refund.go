@@ -119,6 +119,9 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 		return r, refundRejection(contract.CodeLimitExceeded, "the refund exceeds the amount paid")
 	case r.Amount.Minor > paid.Minor-before.Amount.Minor:
 		left := money.Amount{Minor: max(0, paid.Minor-before.Amount.Minor), Currency: paid.Currency}
+		if suspended {
+			return r, refundRejection(contract.CodeLimitExceeded, "the payment has only %s left in suspense", left)
+		}
 		return r, refundRejection(contract.CodeLimitExceeded,
 			"with the payment's other refunds, the total would exceed the amount paid; %s is left to refund", left)
 	case r.Fees && before.Fees:

@@ -85,7 +85,11 @@ func TestARefundedAssignmentPutsItsMoneyBackInSuspense(t *testing.T) {
 
 		h.run("transfer", "assign", paid, "--account", "green-1", "--amount", "15.00", "--reason", "test")
 		h.expectAt("/api/v1/suspense", `"remaining":{"amount":"5.00","currency":"USD"},"assignable":true`)
-		h.Command("transfer", "assign", paid, "--account", "green-1", "--amount", "6.00", "--reason", "too much")
+		tooMuch := []string{"transfer", "assign", paid, "--account", "green-1", "--amount", "6.00", "--reason", "too much"}
+		if _, out, errs := h.Command(append(tooMuch, "--dry-run")...); !strings.Contains(errs, "only 5.00 USD left in suspense") {
+			h.t.Errorf("a dry run of too much prints %s%s", out, errs)
+		}
+		h.Command(tooMuch...)
 		h.run("transfer", "assign", paid, "--account", "green-shop", "--reason", "the rest")
 		h.expectBooks("green-1 1015.00, green-shop 5.00")
 		h.expectAt("/api/v1/transfers/"+paid, "has since left the suspense account")
