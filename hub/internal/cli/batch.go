@@ -147,6 +147,9 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 	err := a.print(s, func(w io.Writer) {
 		for _, sum := range s.Amounts {
 			fmt.Fprintf(w, "  %s: %s of %s paid, %s failed, %s pending\n", sum.Currency, sum.SuccessfulAmount, sum.TotalAmount, sum.FailedAmount, sum.PendingAmount)
+			if sum.ReturnedAmount != "" {
+				fmt.Fprintf(w, "  %s: %s of what was paid has been returned\n", sum.Currency, sum.ReturnedAmount)
+			}
 		}
 		if s.ExecuteAt != 0 {
 			fmt.Fprintf(w, "  scheduled for %s\n", time.UnixMilli(s.ExecuteAt).UTC().Format(time.RFC3339))

@@ -66,8 +66,9 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 		}
 	}
 	t.ledgers(ctx, "after")
-	t.say("details  http://%s/v1/payments/%s (header Platform-TenantId: %s)", t.app.httpAddress, id, t.order.tenant)
-	t.say("         http://%s/api/v1/transfers/%s", t.app.httpAddress, id)
+	_, base, _ := t.app.httpClient() // the requests before this have used it
+	t.say("details  %s/v1/payments/%s (header Platform-TenantId: %s)", base, id, t.order.tenant)
+	t.say("         %s/api/v1/transfers/%s", base, id)
 	if t.app.output == "json" {
 		if err := t.app.print(shownTransfer{state, details}, func(io.Writer) {}); err != nil {
 			return err

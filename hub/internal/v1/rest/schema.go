@@ -181,6 +181,10 @@ func fieldErrors(e *jsonschema.ValidationError, root string, at []string) (all [
 		add(fmt.Sprintf("has the key %.64q, which is too long or has other characters than visible ASCII", k.Property))
 	case *kind.Type:
 		add("must be a JSON " + strings.Join(k.Want, " or "))
+	case *kind.MinLength:
+		add(fmt.Sprintf("is too short: its least length is %d", k.Want))
+	case *kind.MaxLength:
+		add(fmt.Sprintf("must have at most %d characters", k.Want))
 	case *kind.Pattern:
 		add(cmp.Or(patternHints[path.Base(e.SchemaURL)], "must match "+k.Want))
 	default:
