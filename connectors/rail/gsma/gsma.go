@@ -36,7 +36,7 @@ type Settings struct {
 	ClientID string `koanf:"clientId" setting:"user"`
 	OAuth    struct {
 		TokenURL     string `koanf:"tokenUrl" setting:"url"`
-		ClientID     string `koanf:"clientId" setting:"user"`
+		ClientID     string `koanf:"clientId" setting:"public"`
 		ClientSecret string `koanf:"clientSecret" setting:"secret"`
 	} `koanf:"oauth"`
 	// Statement says that the provider serves the statement entries of Account.
