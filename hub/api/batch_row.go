@@ -13,10 +13,11 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 )
 
-// Bounds of a batch. Mistakes beyond the most that are listed are counted.
+// Bounds of a batch. Mistakes beyond the most that are listed are counted, until reading stops at maxCounted.
 const (
 	maxRows     = 200_000
 	maxMistakes = 100
+	maxCounted  = 10_000
 )
 
 // batchFields are the fields of a row, as text; in csvNames and rawNames they hold what the fields are called.
@@ -84,7 +85,7 @@ func (b *batchRows) warn(text string) {
 }
 
 // full reports that reading more rows is pointless: the file is rejected for its size or its mistakes.
-func (b *batchRows) full() bool { return b.rows.Count() > maxRows || b.count > maxRows }
+func (b *batchRows) full() bool { return b.rows.Count() > maxRows || b.count > maxCounted }
 
 // addAll notes the mistakes of one row.
 func (b *batchRows) addAll(where string, all violations) {
@@ -219,7 +220,11 @@ func (b *batchRows) problem() *Problem {
 	}
 	p := b.mistakes.problem()
 	if p != nil && b.count > maxMistakes {
-		p.Errors = append(p.Errors, Violation{categories[codeFormat], codeFormat, fmt.Sprintf("the file has %d more errors", b.count-maxMistakes)})
+		rest := fmt.Sprintf("the file has %d more errors", b.count-maxMistakes)
+		if b.full() {
+			rest += ", and was not read to its end"
+		}
+		p.Errors = append(p.Errors, Violation{categories[codeFormat], codeFormat, rest})
 	}
 	return p
 }

@@ -17,7 +17,7 @@ func TestALimitedKeyReturnsFeesOnlyIfItsTenantAllowsIt(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(flows, "sharing.bpmn"), []byte(sharingFlow()), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			tenants := "[{id: greenbank, fees: " + fees + ", flows: {payment-transfer: sharing}}, bluebank]"
+			tenants := "[{id: greenbank, fees: " + fees + ", flows: {payment-transfer: sharing}}, bluebank, redbank]"
 			h := startWith(t, newProvider(t), "--flows", flows, "--hub.tenants", tenants)
 			caller := func(name string, flags ...string) func(request, body string) response {
 				key, _ := h.command(nil, append([]string{"apikey", "create", name, "--tenant", "greenbank", "--file", h.keyFile()}, flags...)...)
