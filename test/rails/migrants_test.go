@@ -66,7 +66,7 @@ func TestTheCallersOfPaymentHubEEAreServed(t *testing.T) {
 	})
 }
 
-func TestACollectionHonoursOrRejectsConfirm(t *testing.T) {
+func TestACollectionHonoursConfirmOrWarnsOfIt(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
 		collect := func(scheme string, confirm bool) dev.Answer {
@@ -76,7 +76,7 @@ func TestACollectionHonoursOrRejectsConfirm(t *testing.T) {
 				"X-CorrelationID: "+h.nextID(), "X-Payment-Scheme: "+scheme)
 		}
 		expectResponse(t, "a misspelt rail", collect("acne", false), 400, "[acme simrail]")
-		expectResponse(t, "a flow without legs", collect("mpesa", true), 400, "confirm needs")
+		expectResponse(t, "a flow without legs", collect("mpesa", true), 200, "reads them: confirm")
 		status, began := "/channel/transfer/"+h.accepted(collect("acme", true)), time.Now()
 		expectResponse(t, "the quote", h.Ask(http.MethodGet, status, "", asGreenbank, "Prefer: wait=8"), 200, `"confirmation"`)
 		if time.Since(began) >= 8*time.Second {
