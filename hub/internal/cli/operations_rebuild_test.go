@@ -107,6 +107,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	recorded.lock.Lock()
 	defer recorded.lock.Unlock()
 	t.Logf("%d records, %d rows", len(recorded.records), len(live))
+	t.Run("by the command", func(t *testing.T) { n.rebuiltByCommand(t, dir, live) })
 	for _, every := range []int{1, 7, 100_000} {
 		file := filepath.Join(dir, fmt.Sprint(every, ".db"))
 		rebuild(t, file, recorded.records, every)
@@ -114,14 +115,14 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 			t.Errorf("filled anew, %d records at once:\n%s", every, diff)
 		}
 	}
-	t.Run("by the command", func(t *testing.T) { n.rebuiltByCommand(t, dir, live) })
 	t.Run("at a PostgreSQL server", func(t *testing.T) {
 		address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
 		rebuild(t, address, recorded.records, 50)
-		if diff := cmp.Diff(unpacked(t, livePath, live), unpacked(t, address, rows(t, "pgx", address))); diff != "" {
+		frozen := filepath.Join(dir, "100000.db") // It equals the node's own store, which may have moved on since.
+		if diff := cmp.Diff(unpacked(t, frozen, live), unpacked(t, address, rows(t, "pgx", address))); diff != "" {
 			t.Error(diff)
 		}
 	})
