@@ -64,6 +64,9 @@ func (s *Service) SubmitRefund(ctx context.Context, o RefundOrder) (Accepted, er
 	id, err := refund.ByKey(ctx, s.Engine, o.Tenant.ID, o.Key)
 	key := sdk.OnceKey{Tenant: o.Tenant.ID, API: journal.APIRefund, Key: id}
 	if id != "" && err == nil {
+		_, err = s.Engine.Lookup(ctx, key) // only a known key can be probed
+	}
+	if id != "" && err == nil {
 		_, _, err = s.Engine.CreateOnce(ctx, probe(key, o.Hash(o.Of, o.Key)))
 	}
 	if isNoRepeat(err) || id == "" && err == nil {
