@@ -22,6 +22,9 @@ func (p *Postgres) PgBouncerFor(t testing.TB, settings ...string) (pooled func(a
 	if err != nil {
 		path, err = exec.LookPath("/usr/sbin/pgbouncer")
 	}
+	if err != nil && os.Getenv("CI") == "true" {
+		t.Fatal("PgBouncer is not installed, although make setup-test installs it")
+	}
 	if err != nil {
 		t.Skip("PgBouncer is not installed (apt-get install pgbouncer)")
 	}
