@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// outcome says whether the payment of a row lets the row be paid again. The values are stored in [contract.BatchRetry.Risks], and are
+// outcome decides whether the payment of a row lets the row be paid again. The values are stored in [contract.BatchRetry.Risks], and are
 // those of [FailedRow.Outcome].
 type outcome string
 

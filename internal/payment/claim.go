@@ -36,7 +36,7 @@ type Claim struct {
 	DecidedBy string `json:"decidedBy,omitempty"`
 }
 
-// ClaimState says whether a payment may credit the money of a receipt.
+// ClaimState records whether a payment may credit the money of a receipt.
 type ClaimState string
 
 // The states of a claim. Only an operator's decision changes one, from doubtful to won or lost.

@@ -120,7 +120,7 @@ func (w *world) giveBack(it *item, s step) {
 		amount = min(amount, (abs(original.amount)+1)/2)
 	}
 	if original.amount > 0 {
-		for account := range it.money.mayCredit { // the rail takes it back from whoever has got it
+		for account := range it.money.mayCredit { // the rail takes it back from the account that has it
 			it.money.mayDebit[account] = it.money.mayDebit[account] || account != feeAccount
 		}
 	}
