@@ -34,7 +34,7 @@ export function hostile() {
     const s = await open('/', {
       route: c => c.route('**/api/v1/**', r => {
         const path = new URL(r.request().url()).pathname;
-        if (path.endsWith('/events')) return r.fulfill({ contentType: 'text/event-stream', body: ': hello\n\n' });
+        if (path.endsWith('/events')) return; // The stream stays open. Each time that it ends, the console reads everything again.
         const answer = answerFor(hostile, path);
         return r.fulfill(typeof answer === 'string' ? { body: answer } : { json: answer });
       }),
@@ -43,12 +43,15 @@ export function hostile() {
       await visit(s.page, path);
       await s.page.locator('main').getByText('alert(document.domain)').locator('visible=true').first().waitFor().catch(e => { throw new Error(`${path}: ${e.message}`); });
       if (/payments\/|instances|processes\//.test(path)) await s.page.locator('.djs-shape').first().waitFor();
+      await s.page.waitForFunction(() => !document.querySelector('main .outline, main [aria-busy=true]'));
       await s.page.evaluate(() => document.querySelectorAll('details').forEach(d => { d.open = true; }));
       for (const button of ['Retry', 'Refund', 'Attach', 'Approve', 'Resolve']) {
         const act = s.page.getByRole('main').getByRole('button', { name: button, exact: true }).first();
         if (!await act.isVisible()) continue;
         await act.click();
-        await s.page.keyboard.press('Escape');
+        const dialog = s.page.getByRole('dialog');
+        await dialog.getByRole('button', { name: 'Close' }).click();
+        await dialog.waitFor({ state: 'detached' });
       }
       assert.deepEqual(await s.page.evaluate(made), [], path);
     }

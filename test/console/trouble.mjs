@@ -1,4 +1,5 @@
 // What an operator sees when something is wrong between the page and payhub.
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { open } from './browser.mjs';
 
@@ -13,6 +14,26 @@ export function trouble() {
     await s.page.getByRole('table').first().waitFor();
     await s.context.setOffline(false);
     await s.page.getByRole('alert').waitFor({ state: 'detached' });
+    await s.done();
+  });
+
+  test('a slow response is shown although changes keep coming', async () => {
+    let reconnections = 0, release;
+    const released = new Promise(resolve => { release = resolve; });
+    const dropped = [];
+    const s = await open('/incidents', {
+      route: async c => {
+        c.on('requestfailed', r => { if (r.url().includes('/api/v1/incidents')) dropped.push(r.url()); });
+        await c.route('**/api/v1/incidents*', r => released.then(() => r.continue()).catch(() => {}));
+        await c.route('**/api/v1/events', r => {
+          if (++reconnections === 3) return release();
+          return r.fulfill({ contentType: 'text/event-stream', body: 'event: reset\ndata: {}\n\n' });
+        });
+      },
+    });
+    await released;
+    await s.page.locator('main [aria-busy]').first().waitFor();
+    assert.deepEqual(dropped, []);
     await s.done();
   });
 

@@ -18,27 +18,38 @@ export function load<T>(read: (signal: AbortSignal) => Promise<T>, concerns: (ch
   let turn = $state(0);
   let last = 0;
   let soon: ReturnType<typeof setTimeout> | undefined;
+  let outdated = false;
 
   const again = () => { turn++; };
+  /** A refresh waits for the request that is under way. If it replaced that, a hub that is slow and busy would never be shown. */
+  const refresh = () => {
+    clearTimeout(soon);
+    outdated = busy;
+    if (!busy) soon = setTimeout(again, Math.max(0, 500 - (Date.now() - last))); // many changes are read once
+  };
+  const ended = () => {
+    busy = false;
+    if (outdated) refresh();
+  };
   $effect(() => {
     void turn;
     const stop = new AbortController();
     const answer = read(stop.signal);
     untrack(() => { busy = true; });
+    clearTimeout(soon);
+    outdated = false;
     last = Date.now();
     answer.then(
-      found => { if (!stop.signal.aborted) { data = found; problem = undefined; busy = false; } },
-      thrown => { if (!stop.signal.aborted) { problem = problemOf(thrown); busy = false; } },
+      found => { if (!stop.signal.aborted) { data = found; problem = undefined; ended(); } },
+      thrown => { if (!stop.signal.aborted) { problem = problemOf(thrown); ended(); } },
     );
     return () => stop.abort();
   });
   $effect(() => {
     const stop = listen(change => {
-      if (change && !concerns(change)) return;
-      clearTimeout(soon);
-      soon = setTimeout(again, Math.max(0, 500 - (Date.now() - last))); // many changes are read once
+      if (!change || concerns(change)) refresh();
     });
-    const timer = every ? setInterval(() => { if (!document.hidden) again(); }, every) : undefined;
+    const timer = every ? setInterval(() => { if (!document.hidden && !busy) again(); }, every) : undefined;
     return () => { stop(); clearTimeout(soon); clearInterval(timer); };
   });
   return { get data() { return data; }, get problem() { return problem; }, get busy() { return busy; }, again };
