@@ -35,6 +35,8 @@ type Subject struct {
 	Grants []Grant
 	// Accounts limit an API key to some customers of its tenant, unless the list is empty.
 	Accounts []string
+	// ReadOnly limits an API key to the requests that change nothing.
+	ReadOnly bool
 	// Groups are the values of a token's groups claim. A user task's candidate groups are compared with them.
 	Groups []string
 }

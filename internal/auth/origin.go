@@ -22,3 +22,9 @@ func Origin(ctx context.Context) string {
 	}
 	return "anonymous"
 }
+
+// KeyOrigin returns the [Origin] of the requests that were made with the API keys of a name.
+func KeyOrigin(name string) string { return KeyPrefix + name }
+
+// KeyPrefix begins the name of every subject that is an API key.
+const KeyPrefix = "key:"

@@ -1,9 +1,12 @@
 package auth
 
-import "slices"
+import (
+	"net/url"
+	"slices"
+)
 
-// Downloads are the routes that export many payments as a file. Each request is recorded in the audit stream.
-var Downloads = []string{
+// downloads are the routes that export many payments as a file.
+var downloads = []string{
 	"GET /api/v1/transfers.csv",
 	"POST /api/v1/transactionRequests",
 	"GET /api/v1/batches/{id}/result.csv",
@@ -11,6 +14,14 @@ var Downloads = []string{
 	"GET /api/v1/day-closes/{tenant}/{date}/positions.csv",
 	"GET /api/v1/day-closes/{tenant}/{date}/journal.csv",
 	"GET /api/v1/day-closes/{tenant}/{date}/close.xlsx",
+}
+
+// downloadsOnCommand are the lists that become a file with the parameter command.
+var downloadsOnCommand = []string{"GET /api/v1/batch/detail", "GET /api/v1/batch/transactions"}
+
+// IsDownload reports whether a request to a route exports payments as a file. Each such request gets an access record.
+func IsDownload(pattern string, address *url.URL) bool {
+	return slices.Contains(downloads, pattern) || slices.Contains(downloadsOnCommand, pattern) && address.Query().Has("command")
 }
 
 // Starts are the routes that create a payment or a batch, which names its creator. An access record would add nothing but load.
@@ -29,17 +40,22 @@ var Starts = []string{
 }
 
 // lookups are the routes that only read, although they have a body and an action that may write.
-var lookups = []string{"POST /accounts/validate/{type}/{party}"}
+var lookups = []string{"POST /accounts/validate/{type}/{party}", "POST /v1/payments/check"}
 
 // The actions whose HTTP requests get no access record of their own.
 var (
 	readingActions = []Action{Identify, Connect, ReadPayments, Read, ReadActions, Query, Inspect, Observe}
 	// engineActions are checked again as RPCs, which records those of users. The engine's own records cover the work of programs.
-	engineActions = []Action{Deploy, Start, Modify, TakeJobs, FinishJobs, Tasks, Deliver, Simulate}
+	engineActions = []Action{Deploy, Start, Modify, TakeJobs, FinishJobs, Tasks, Simulate}
 )
+
+// OnlyReads reports whether a route changes nothing, whatever its method is.
+func OnlyReads(pattern string, rule Rule) bool {
+	return slices.Contains(readingActions, rule.Action) || slices.Contains(lookups, pattern)
+}
 
 // RecordsChanges reports whether a request to a route gets an access record, unless its method only reads. A new route or action does.
 func RecordsChanges(pattern string, rule Rule) bool {
-	exempt := slices.Contains(readingActions, rule.Action) || slices.Contains(engineActions, rule.Action)
-	return !rule.Public() && !exempt && !slices.Contains(Starts, pattern) && !slices.Contains(lookups, pattern)
+	exempt := OnlyReads(pattern, rule) || slices.Contains(engineActions, rule.Action) || slices.Contains(Starts, pattern)
+	return !rule.Public() && !exempt
 }

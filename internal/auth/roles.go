@@ -115,6 +115,7 @@ type Assignment struct {
 	Tenants  []string `json:"tenants,omitempty"`
 	JobTypes []string `json:"jobTypes,omitempty"`
 	Accounts []string `json:"accounts,omitempty"`
+	ReadOnly bool     `json:"readOnly,omitempty"`
 }
 
 // Validate rejects an unknown role, and a limit that would leave the role without any use.
@@ -129,6 +130,8 @@ func (a Assignment) Validate() error {
 		return fmt.Errorf("the role %s cannot be limited to tenants, because all tenants share the engine", a.Role)
 	case len(a.JobTypes) > 0 && a.Role != Worker:
 		return fmt.Errorf("the role %s cannot be limited to job types: only a worker can", a.Role)
+	case a.ReadOnly && a.Role != PaymentClient:
+		return fmt.Errorf("only a %s can be read-only: use the role %s for other reads", PaymentClient, Viewer)
 	case slices.Contains(a.Tenants, "") || slices.Contains(a.JobTypes, ""):
 		return fmt.Errorf("the role %s has an empty tenant or job type", a.Role)
 	case slices.ContainsFunc(a.JobTypes, func(t string) bool { return strings.Contains(t, "\n") }):
@@ -147,6 +150,7 @@ func NewSubject(name, via string, assignments ...Assignment) *Subject {
 		}
 		g.Tenants, g.JobTypes = a.Tenants, a.JobTypes
 		s.Accounts = append(s.Accounts, a.Accounts...)
+		s.ReadOnly = s.ReadOnly || a.ReadOnly
 		s.Grants, s.Roles = append(s.Grants, g), append(s.Roles, a.Role)
 	}
 	slices.Sort(s.Roles)

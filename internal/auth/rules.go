@@ -8,6 +8,16 @@ type Rule struct {
 	Resource Resource
 	// ByAccount is true if the handler keeps to the accounts that its caller is limited to.
 	ByAccount bool
+	// ForStaff is true if the route only shows what the operations API does, so that Read admits a caller too.
+	ForStaff bool
+}
+
+// For returns the rule that applies to a subject.
+func (r Rule) For(s *Subject) Rule {
+	if r.ForStaff && !s.May(r.Action, r.Resource) && s.May(Read, r.Resource) {
+		r.Action = Read
+	}
+	return r
 }
 
 // Public reports whether the route needs no credential.
@@ -24,6 +34,12 @@ func byTenant(a Action) Rule { return Rule{Action: a, Resource: Resource{AnyTena
 // byAccount is the rule of a route whose handler filters by tenant and by account.
 func byAccount(a Action) Rule {
 	return Rule{Action: a, Resource: Resource{AnyTenant: true}, ByAccount: true}
+}
+
+// orStaff also admits the users who may read the operations API. The response must have no personal data, because it is not masked.
+func orStaff(r Rule) Rule {
+	r.ForStaff = true
+	return r
 }
 
 // byJobType is the rule of a route whose handler filters by job type.

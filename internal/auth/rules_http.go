@@ -58,6 +58,8 @@ var HTTPRules = map[string]Rule{
 	"GET /v1/batches/{id}":           byAccount(Pay),
 	"POST /v1/batches/{id}/cancel":   byAccount(Pay),
 
+	"GET /v1/accounts/{type}/{party}/balance": byAccount(Pay),
+
 	// Events and webhooks.
 	"GET /v1/events":                                   byAccount(Pay),
 	"POST /v1/webhooks":                                byAccount(Pay),
@@ -82,7 +84,7 @@ var HTTPRules = map[string]Rule{
 	"POST /channel/gsma/deposit":                          byTenant(Pay),
 	"POST /channel/gsma/transaction":                      byTenant(Pay),
 	"POST /batchtransactions":                             byTenant(Pay),
-	"GET /batch/Summary/{id}":                             byTenant(Pay),
+	"GET /batch/Summary/{id}":                             orStaff(byTenant(Pay)),
 	"POST /channel/partyRegistration":                     byTenant(Pay),
 	"POST /channel/partyRegistration/bulk":                byTenant(Pay),
 	"POST /channel/partyRegistration/removal":             byTenant(Pay),
@@ -187,6 +189,12 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/batches/{id}/approve":          byTenant(Money),
 	"POST /api/v1/batches/{id}/approve-new-rows": byTenant(Money),
 	"POST /api/v1/batches/{id}/reject":           byTenant(Money),
+
+	// What payment clients have set up.
+	"GET /api/v1/webhooks":                          byTenant(Read),
+	"POST /api/v1/webhooks/{tenant}/{id}/disable":   byTenant(Repair),
+	"GET /api/v1/api-keys/{tenant}/{key}/leftovers": byTenant(Read),
+	"POST /api/v1/api-keys/{tenant}/{key}/stop":     byTenant(Repair),
 
 	// After a restore.
 	"GET /api/v1/settings":  whole(Read),

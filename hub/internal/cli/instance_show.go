@@ -5,11 +5,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/hub/operations"
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // shownInstance is the answer of instance show, read at the partition's leader.
@@ -44,6 +48,9 @@ func instanceShowCommand(a *app) *cobra.Command {
 			}
 			return a.withGateway(c.Context(), "instance show", func(ctx context.Context, g gatewayClient) error {
 				r, err := g.engine.Lookup(ctx, &enginepb.LookupRequest{By: &enginepb.LookupRequest_ProcessInstanceKey{ProcessInstanceKey: key}})
+				if status.Code(err) == codes.PermissionDenied { // the engine neither masks nor filters by tenant
+					return showStoredInstance(ctx, a, key)
+				}
 				if err != nil {
 					return err
 				}
@@ -52,6 +59,31 @@ func instanceShowCommand(a *app) *cobra.Command {
 			})
 		},
 	}
+}
+
+// showStoredInstance prints an instance as the console shows it.
+func showStoredInstance(ctx context.Context, a *app, key int64) error {
+	var d operations.InstanceDetail
+	if err := a.callHTTP(ctx, "instance show", httpCall{method: http.MethodGet, path: fmt.Sprint("/api/v1/instances/", key)}, &d); err != nil {
+		return err
+	}
+	s := shownInstance{
+		ProcessInstanceKey: d.Key, ProcessDefinitionKey: d.DefinitionKey, BpmnProcessID: d.ProcessID, Version: d.Version,
+		State: string(d.State), CreatedAt: timeText(d.StartedAt), EndedAt: timeText(d.EndedAt), Incidents: []shownIncident{},
+	}
+	variables := map[string]json.RawMessage{}
+	for _, v := range d.Variables {
+		if v.ScopeKey == key {
+			variables[v.Name] = v.Value
+		}
+	}
+	s.Variables, _ = json.Marshal(variables) // the values were read from JSON
+	for _, i := range d.Incidents {
+		if i.ResolvedAt == 0 {
+			s.Incidents = append(s.Incidents, shownIncident{i.Key, i.ErrorType, i.Error, i.ElementID, i.JobKey})
+		}
+	}
+	return a.print(s, s.text)
 }
 
 func shownInstanceOf(r *enginepb.LookupResponse) shownInstance {

@@ -76,6 +76,7 @@ func publishAccessRecords(n *node, a *access.Control, publish publisher) {
 	if a.Guard == nil {
 		return
 	}
+	a.RecordStart()
 	n.background(a.Guard.AuditKeys)
 	n.background(func(ctx context.Context) {
 		a.Guard.Trail.Publish(ctx, func(ctx context.Context, e guard.Entry) error {

@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth/guard"
 )
 
 // bindings are the flows and hooks of a hub's tenants.
@@ -93,9 +94,9 @@ func (b *bindings) audit(t tenant.Tenant, when string) {
 		bound = append(bound, call.Role+"."+call.Hook+"="+call.Process+call.Decision)
 	}
 	for _, id := range slices.Sorted(maps.Keys(t.Pins)) {
-		bound = append(bound, "pin="+id+":"+t.Pins[id]) // with an @ it would be masked as an e-mail address
+		bound = append(bound, "pin="+id+":"+t.Pins[id])
 	}
-	b.access.Guard.Trail.RecordSetting("bindings of "+t.ID+" "+when, strings.Join(append(bound, "flow="+t.Flow), " "))
+	b.access.Guard.Trail.RecordChange("", "bindings of "+t.ID+" "+when, guard.Effect{Changes: append(bound, "flow="+t.Flow)})
 }
 
 func rebind(n *node, tenants *tenant.Directory) (changed []string, err error) {

@@ -207,6 +207,9 @@ func (l *listeners) serveTLS(name string, handler http.Handler, security *tls.Co
 	// Schemes and providers call under names of their choosing, and a rejected callback would leave a payment in doubt.
 	strict := name != listenScheme && name != listenCallbacks && (len(s.Hosts) > 0 || n.dev && security == nil)
 	handler = httpguard.Browsers(httpguard.Hosts{Names: s.Hosts, Strict: strict}, handler)
+	if name == listenHTTP {
+		handler = httpguard.Identify(handler)
+	}
 	server := &http.Server{Handler: handler, TLSConfig: security, ReadTimeout: requestTimeout, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}
 	server.RegisterOnShutdown(l.drain)
 	listener := l.bound[name]

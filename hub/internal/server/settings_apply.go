@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -121,6 +122,7 @@ func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c 
 		return settings.Version{}, err
 	}
 	if v, applied := history.Find(action.ID); applied {
+		f.recordApplied(v, c) // the node that applied it may have stopped before it could
 		return v, nil
 	}
 	if history.Latest().Number != c.Base {
@@ -135,9 +137,17 @@ func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c 
 	}
 	v, err := f.Append(ctx, action, c)
 	if err == nil {
+		f.recordApplied(v, c)
 		sleep(ctx, settings.LeaseTerm) // the action reports success only when no lease of an older version is left
 	}
 	return v, err
+}
+
+// recordApplied puts the diff into an access record, because exporters mask the variables of the action.
+func (f *follower) recordApplied(v settings.Version, c settings.Change) {
+	if g := f.root.listeners.access.Guard; g != nil {
+		g.Trail.RecordChange(v.By, fmt.Sprintf("settings version %d applied by action %s", v.Number, v.Action), guard.Effect{Changes: c.Diff})
+	}
 }
 
 func (f *follower) try(ctx context.Context, next config.Document, allowMove bool) error {

@@ -199,11 +199,14 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 	if rule.Action == auth.FinishJobs {
 		ctx = gateway.WithJobTypes(ctx, jobTypesFor(g.Policy(), s, request, supervised))
 	}
-	recorded := supervised || flow != "" || rule.Action == auth.Deploy && !s.Internal
+	// A worker that cancels or modifies an instance can stop a payment, and the engine's own record names no caller.
+	intervenes := rule.Action == auth.Modify && !s.Internal && !slices.Contains(s.Roles, auth.Hub)
+	recorded := supervised || intervenes || flow != "" || rule.Action == auth.Deploy && !s.Internal
 	if !recorded {
 		return handler(ctx, request)
 	}
 	entry := Entry{Who: s.Name, Via: s.Via, What: strings.TrimSpace(method + " " + flow), Remote: remote(ctx), Outcome: accepted}
+	entry.routine = intervenes && !supervised
 	if supervised && g.Policy().EngineFourEyes {
 		id, err := g.approved(auth.NewContext(ctx, auth.Access{Subject: s, Action: rule.Action}), s, method, request.(proto.Message))
 		if err != nil {

@@ -23,7 +23,7 @@ import (
 )
 
 // No token may have the name of this process, or one of an API key.
-const processName, keyNamePrefix = "payhub", "key:"
+const processName, keyNamePrefix = "payhub", auth.KeyPrefix
 
 // Config says which credentials a guard accepts.
 type Config struct {

@@ -5,10 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -71,20 +71,21 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		g.next.ServeHTTP(w, r)
 		return
 	}
-	entry := Entry{What: g.name(r), Remote: r.RemoteAddr}
+	entry := Entry{What: g.name(r), Remote: r.RemoteAddr, RequestID: httpguard.RequestID(w)}
 	subject, err := g.subject(w, r)
 	if err != nil {
 		g.challenge(w, r, entry, err)
 		return
 	}
 	entry.Who, entry.Via = subject.Name, subject.Via
-	if err := subject.Admit(g.rule); err != nil {
+	rule := g.rule.For(subject)
+	if err := admit(subject, rule, r); err != nil {
 		entry.Outcome, entry.Status, entry.Reason = denied, "403", err.Error()
 		g.Trail.record(entry)
 		reject(w, r, http.StatusForbidden, err.Error())
 		return
 	}
-	ctx := auth.NewContext(r.Context(), auth.Access{Subject: subject, Action: g.rule.Action})
+	ctx := auth.NewContext(r.Context(), auth.Access{Subject: subject, Action: rule.Action})
 	ctx = httpguard.WithCaller(context.WithValue(ctx, remoteKey{}, r.RemoteAddr), subject.Name)
 	if r.URL.Path == "/api/v1/events" {
 		var cancel context.CancelFunc
@@ -94,16 +95,27 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	g.serve(w, r.WithContext(ctx), subject, entry)
 }
 
+func admit(subject *auth.Subject, rule auth.Rule, r *http.Request) error {
+	if subject.ReadOnly && hasWritingMethod(r) && !auth.OnlyReads(r.Pattern, rule) {
+		return fmt.Errorf("%q is read-only", subject.Name)
+	}
+	return subject.Admit(rule)
+}
+
+func hasWritingMethod(r *http.Request) bool {
+	return r.Method != http.MethodGet && r.Method != http.MethodHead
+}
+
 // serve runs the handler, and records a change, a download or a denial by the handler.
 func (g *gate) serve(w http.ResponseWriter, r *http.Request, subject *auth.Subject, entry Entry) {
 	action := g.rule.Action
-	changes := r.Method != http.MethodGet && r.Method != http.MethodHead
+	changes := hasWritingMethod(r)
 	recorded := changes && (auth.RecordsChanges(r.Pattern, g.rule) || action == auth.Tasks && subject.Supervised(action, g.rule.Resource))
-	recorded = recorded || slices.Contains(auth.Downloads, r.Pattern)
+	recorded = recorded || auth.IsDownload(r.Pattern, r.URL)
 	if action == auth.Administer && !strings.HasPrefix(r.URL.Path, "/api/") { // elsewhere a query may hold personal data
 		entry.What = r.Method + " " + r.URL.RequestURI()
 	}
-	entry.routine = action == auth.Pay
+	entry.routine = action == auth.Pay || action == auth.Deliver
 	if recorded { // before it runs: the process may not live to record the result
 		entry.Outcome = accepted
 		g.Trail.record(entry)

@@ -6,14 +6,14 @@ import (
 )
 
 // AccountsOf returns the accounts that all valid, limited keys of a caller share, for work that outlasts a request. name is that of
-// the keys' subject. The result is empty if the caller has no such key, or if g is nil.
+// the keys' subject. The result is sorted. It is empty if the caller has no such key, or if g is nil.
 func AccountsOf(g *Guard, name, tenant string, now time.Time) (shared []string) {
 	if g == nil || g.keys == nil {
 		return nil
 	}
-	for _, k := range g.keys.get() {
+	for _, k := range g.keys.get().bySubject[name] {
 		switch {
-		case name != keyNamePrefix+k.Name, !slices.Contains(k.Tenants, tenant):
+		case !slices.Contains(k.Tenants, tenant):
 		case k.Revoked, !now.Before(k.Expires), len(k.Accounts) == 0:
 		case shared == nil:
 			shared = slices.Clone(k.Accounts)
@@ -21,5 +21,6 @@ func AccountsOf(g *Guard, name, tenant string, now time.Time) (shared []string) 
 			shared = slices.DeleteFunc(shared, func(account string) bool { return !slices.Contains(k.Accounts, account) })
 		}
 	}
+	slices.Sort(shared)
 	return shared
 }

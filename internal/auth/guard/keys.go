@@ -78,14 +78,20 @@ func ParseKeys(content []byte) (keys []Key, err error) {
 	return keys, nil
 }
 
-// keyIndex has keys by hash.
-type keyIndex map[string]Key
+// keyIndex has the keys of a file by their hashes, and by the names of their subjects.
+type keyIndex struct {
+	byHash    map[string]Key
+	bySubject map[string][]Key
+}
 
 func indexKeys(content []byte) (keyIndex, error) {
 	keys, err := ParseKeys(content)
-	index := keyIndex{}
+	index := keyIndex{byHash: map[string]Key{}, bySubject: map[string][]Key{}}
 	for _, k := range keys {
-		index[k.Hash] = k
+		index.byHash[k.Hash] = k
+	}
+	for _, k := range index.byHash {
+		index.bySubject[keyNamePrefix+k.Name] = append(index.bySubject[keyNamePrefix+k.Name], k)
 	}
 	return index, err
 }
@@ -102,7 +108,7 @@ func (k Key) CheckTenants(known []string) error {
 
 // subject rejects a key with an unknown tenant by itself. Rejecting its file would also ignore the revocations in it.
 func (index keyIndex) subject(secret string, now time.Time, tenants []string) (*auth.Subject, error) {
-	switch k, known := index[hashKey(secret)]; {
+	switch k, known := index.byHash[hashKey(secret)]; {
 	case !known:
 		return nil, errors.New("the API key is unknown")
 	case k.Revoked:

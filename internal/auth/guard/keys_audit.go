@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -19,10 +20,11 @@ func (g *Guard) AuditKeys(ctx context.Context) {
 	if g.keys == nil {
 		return
 	}
-	index := g.keys.get()
+	index := g.keys.get().byHash
 	content, _ := json.Marshal(index) // it was read from JSON
 	// A digest that differs from the last one shows a change while the node was down.
-	g.Trail.RecordSetting("API keys at start", fmt.Sprintf("%d keys, digest %x", len(index), sha256.Sum256(content)))
+	state := fmt.Sprintf("%d keys, digest %x", len(index), sha256.Sum256(content))
+	g.Trail.RecordChange("", "API keys at start", Difference(nil, []string{state}))
 	for {
 		select {
 		case <-ctx.Done():
@@ -34,26 +36,46 @@ func (g *Guard) AuditKeys(ctx context.Context) {
 }
 
 // recordKeyChanges runs before a reloaded file takes effect.
-func (t *Trail) recordKeyChanges(before, after keyIndex) {
-	record := func(k Key, change string) {
-		details := fmt.Sprintf("role %s, tenants %v, job types %v, owner %q, expires %s",
-			k.Role, k.Tenants, k.JobTypes, k.Owner, k.Expires.Format(time.RFC3339))
-		t.RecordSetting(fmt.Sprintf("API key %s of %s %s", k.ID, k.Name, change), details)
+func (t *Trail) recordKeyChanges(previous, next keyIndex) {
+	before, after := previous.byHash, next.byHash
+	record := func(old, k Key, change string) {
+		effect := Difference(old.settings(), k.settings())
+		effect.AccountsRemoved = parseAccounts(without(old.Accounts, k.Accounts))
+		effect.AccountsAdded = parseAccounts(without(k.Accounts, old.Accounts))
+		t.RecordChange("", fmt.Sprintf("API key %s of %s %s", cmp.Or(k.ID, old.ID), cmp.Or(k.Name, old.Name), change), effect)
 	}
 	for _, hash := range slices.Sorted(maps.Keys(before)) {
 		if _, kept := after[hash]; !kept {
-			record(before[hash], "removed")
+			record(before[hash], Key{}, "removed")
 		}
 	}
 	for _, hash := range slices.Sorted(maps.Keys(after)) {
 		old, known := before[hash]
 		switch k := after[hash]; {
 		case !known:
-			record(k, "added")
+			record(old, k, "added")
 		case k.Revoked && !old.Revoked:
-			record(k, "revoked")
+			record(old, k, "revoked")
 		case !reflect.DeepEqual(k, old):
-			record(k, "changed")
+			record(old, k, "changed")
 		}
 	}
+}
+
+// settings lists the fields of a key as its file has them, so that no new field is left out. The zero Key has none.
+func (k Key) settings() (lines []string) {
+	if k.Hash == "" {
+		return nil
+	}
+	content, _ := json.Marshal(k) // it was read from JSON
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(content, &fields)
+	delete(fields, "sha256")
+	if len(k.Accounts) > 0 {
+		fields["accounts"] = fmt.Append(nil, len(k.Accounts))
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		lines = append(lines, fmt.Sprintf("%s is %s", name, fields[name]))
+	}
+	return lines
 }

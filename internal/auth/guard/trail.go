@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -27,10 +28,13 @@ type Entry struct {
 	Outcome string `json:"outcome"`
 	Status  string `json:"status,omitempty"`
 	Reason  string `json:"reason,omitempty"`
+	// RequestID is that of an HTTP request's response.
+	RequestID string `json:"requestId,omitempty"`
+	Effect
 	// Omitted counts the entries since the last one that a bound kept out of the stream.
 	Omitted int64 `json:"omitted,omitempty"`
 
-	// routine marks a payment client's request. Such entries fill at most half of the queue, so that a client cannot crowd out the staff's.
+	// routine marks a program's request. Such entries fill at most half of the queue, so that a client cannot crowd out the staff's.
 	routine bool
 }
 
@@ -83,9 +87,13 @@ func (t *Trail) record(e Entry) {
 	}
 }
 
-// RecordSetting records a security setting that the node has read from a file. The node does not know who wrote it.
-func (t *Trail) RecordSetting(what, value string) {
-	t.record(Entry{Who: processName, Via: "file", What: what, Outcome: completed, Reason: value})
+// RecordChange records what a change of keys, roles or settings has done. by is empty if the node has read the change from a file.
+func (t *Trail) RecordChange(by, what string, effect Effect) {
+	entry := Entry{Who: by, Via: "action", What: what, Outcome: completed, Effect: effect}
+	if by == "" {
+		entry.Who, entry.Via = processName, "file"
+	}
+	t.record(entry)
 }
 
 // Flush waits until the engine has the entries recorded so far, or ctx ends.
@@ -113,6 +121,12 @@ func LogEntry(log *slog.Logger, e Entry) {
 	}
 	if e.Reason != "" {
 		line.Add("reason", e.Reason)
+	}
+	if e.RequestID != "" {
+		line.Add("requestId", e.RequestID)
+	}
+	if len(e.Changes) > 0 {
+		line.Add("changes", strings.Join(e.Changes, "; "))
 	}
 	if e.Omitted > 0 {
 		line.Add("omitted", e.Omitted)

@@ -30,7 +30,8 @@ var (
 	staffRecords = []string{"access", "action", "approval", "actionSuspension", "actionCancellation", "operator"}
 	staffFields  = map[string]treatment{
 		"who": keep, "subject": keep, "owner": keep,
-		"via": harmless, "what": harmless, "remote": harmless, "reason": harmless, "from": harmless, "to": harmless,
+		"changes": keep, // of keys, roles and settings
+		"via":     harmless, "what": harmless, "remote": harmless, "reason": harmless, "from": harmless, "to": harmless,
 	}
 )
 

@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/auth/guard"
 )
 
 // Roles returns the role bindings that are in force.
@@ -16,14 +17,49 @@ func (a *Control) Roles() []config.RoleBinding {
 
 // SetRoles replaces the role bindings, and records a change in the audit stream. After an error the previous ones stay in force.
 func (a *Control) SetRoles(roles []config.RoleBinding) error {
-	if a.Guard == nil || reflect.DeepEqual(roles, a.Roles()) {
+	before := a.Roles()
+	if a.Guard == nil || reflect.DeepEqual(roles, before) {
 		return nil
 	}
 	if err := a.update(func(c *config.Config) { c.Gateway.Security.Roles = roles }); err != nil {
 		return fmt.Errorf("gateway.security.%w", err)
 	}
-	a.Guard.Trail.RecordSetting("roles changed", fmt.Sprintf("%+v", roles))
+	a.Guard.Trail.RecordChange("", "roles changed", guard.Difference(grants(before), grants(roles)))
 	return nil
+}
+
+// RecordStart records the access settings of the node's file, which may have been edited while the node was down.
+func (a *Control) RecordStart() {
+	c := a.config
+	state := append(grants(a.Roles()),
+		fmt.Sprintf("operations.fourEyes is %q", c.Operations.FourEyes),
+		fmt.Sprintf("operations.operators is %q", c.Operations.Operators),
+		fmt.Sprintf("gateway.security.engine is %q", c.Gateway.Security.Engine),
+		fmt.Sprintf("connectors.clients is %q", c.Connectors.Clients))
+	a.Guard.Trail.RecordChange("", "roles at start", guard.Difference(nil, state))
+}
+
+// grants has a line for each certificate and each group that has a role.
+func grants(roles []config.RoleBinding) (lines []string) {
+	for _, r := range roles {
+		role := r.Role
+		if len(r.Tenants) > 0 {
+			role += fmt.Sprintf(" for the tenants %q", r.Tenants)
+		}
+		if len(r.JobTypes) > 0 {
+			role += fmt.Sprintf(" for the job types %q", r.JobTypes)
+		}
+		if len(r.MemberOf) > 0 {
+			role += fmt.Sprintf(" as a member of %q", r.MemberOf)
+		}
+		for _, name := range r.Certificates {
+			lines = append(lines, "certificate "+name+" is "+role)
+		}
+		for _, name := range r.Groups {
+			lines = append(lines, "group "+name+" is "+role)
+		}
+	}
+	return lines
 }
 
 // SetTenants replaces the tenants, and with them their clients.

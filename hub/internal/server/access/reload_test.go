@@ -1,7 +1,9 @@
 package access
 
 import (
+	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/server/config"
@@ -34,5 +36,21 @@ func TestRolesAndClientsChangeWithoutARestart(t *testing.T) {
 	a.SetTenants([]config.Tenant{{ID: "redbank", Clients: []string{"ada"}}})
 	if !may(auth.Pay, "redbank") {
 		t.Error("the client of a new tenant may not pay")
+	}
+}
+
+func TestAChangeOfRolesIsRecordedAsItsDifference(t *testing.T) {
+	roles := []config.RoleBinding{{Role: "viewer"}, {Role: "approver", Certificates: []string{"grace"}}}
+	for n := range 100 {
+		roles[0].Certificates = append(roles[0].Certificates, fmt.Sprint("support-", n))
+	}
+	var log strings.Builder
+	c := &config.Config{Gateway: config.Gateway{Security: config.Security{Mode: "mtls", Roles: roles}}}
+	a, err := Open(c, Options{Log: slog.New(slog.NewTextHandler(&log, nil))})
+	if err == nil {
+		err = a.SetRoles([]config.RoleBinding{roles[0], {Role: "approver", Certificates: []string{"eve"}}})
+	}
+	if want := `"- certificate grace is approver; + certificate eve is approver"`; err != nil || !strings.Contains(log.String(), want) {
+		t.Errorf("the log has %s (%v)", log.String(), err)
 	}
 }

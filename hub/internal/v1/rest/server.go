@@ -19,6 +19,7 @@ import (
 
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // The defaults of a route.
@@ -82,7 +83,7 @@ func (s *Server) serve(route Route, w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	response, err := s.call(route, r.WithContext(ctx))
 	// Bodies, paths and the details of problems may hold personal data, so they are not logged.
-	level, attrs := slog.LevelInfo, []any{"endpoint", route.Pattern, "took", s.Now().Sub(began)}
+	level, attrs := slog.LevelInfo, []any{"endpoint", route.Pattern, "requestId", httpguard.RequestID(w), "took", s.Now().Sub(began)}
 	if err != nil {
 		p := problemOf(err)
 		response, attrs = p.response(), append(attrs, "errorCode", p.Code, "cause", p.Cause)
