@@ -21,7 +21,7 @@ func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payme
 	t.fail(err)
 	t.events = append(t.events, PaymentEvent{
 		Progress:    Progress{Position: change.Positions[i], Timestamp: change.Journal[i].At.UnixMilli()},
-		InstanceKey: key, Updated: kind == public.Updated, Tenants: public.Tenants(p), Snapshot: snapshot,
+		InstanceKey: key, Updated: kind == public.Updated, Tenants: public.Tenants(p), Snapshot: snapshot, topics: public.Topics(p),
 	})
 }
 
@@ -34,7 +34,8 @@ func writeEvents(t *transaction, c *Changes) {
 	slices.SortFunc(t.events, func(a, b PaymentEvent) int { return cmp.Compare(a.Position, b.Position) })
 	for events := range slices.Chunk(t.events, eventsPerBlock) {
 		last := events[len(events)-1]
-		t.exec("INSERT INTO event_blocks (partition, position, timestamp, events) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING",
+		t.exec("INSERT INTO event_blocks (partition, position, timestamp, events, has_topics) VALUES (?, ?, ?, ?, 1) ON CONFLICT DO NOTHING",
 			c.Partition, last.Position, last.Timestamp, t.store.blocks.encode(events))
+		writeTopics(t, c.Partition, events)
 	}
 }

@@ -19,6 +19,9 @@ type CallerFilter struct {
 	Names []string
 	// Customers are ids of parties or accounts. Unless the list is empty, a payment must mention one.
 	Customers []string
+	// CreatedBy is the key or the user that has ordered a payment.
+	CreatedBy string
+	Started   Period
 }
 
 // requestStatesOf has the states of the requests that callers see as payments in a state.
@@ -65,6 +68,11 @@ func (f CallerFilter) list(ctx context.Context, s *Store, kind string, p Page) (
 		}
 	}
 	filter.withLegAt(f.Tenant)
+	filter.within("started_at", f.Started)
+	if f.CreatedBy != "" && kind == kindTransfer {
+		quoted, _ := json.Marshal(f.CreatedBy) // a string always has a JSON form
+		filter.where("facts LIKE ? ESCAPE '!'", `%"createdBy":`+likeText(string(quoted))+"%")
+	}
 	if len(f.Customers) > 0 && kind == kindTransfer { // the row of a refund's request has no parties
 		var args []any
 		for _, id := range f.Customers {

@@ -7,6 +7,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestWhatRetentionDeletesIsGoneFromTheFiles(t *testing.T) {
@@ -43,4 +47,31 @@ func TestWhatRetentionDeletesIsGoneFromTheFiles(t *testing.T) {
 	if inFiles() {
 		t.Error("the name is still in the store's files")
 	}
+}
+
+func TestRetentionRemovesTheTextOfAnOldBooking(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "operations.db")
+	s, err := Open(t.Context(), file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	booking := contract.Booking{Kind: contract.BookCharge, Text: "fee of Zelphira", Rule: &contract.BookingRule{Text: "fee"}}
+	err = s.update(t.Context(), func(t *transaction) {
+		for id, at := range map[string]int64{"old": 1000, "new": time.Now().UnixMilli()} {
+			putBooking(t, contract.OperatorAction{}, contract.ActionTarget{Tenant: "green", Break: id, Booking: &booking}, at)
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	retaining, err := Open(t.Context(), file, Retention(time.Hour))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer retaining.Close()
+	testkit.Eventually(t, "only the old text is gone", func() bool {
+		all, err := NewBookings(s).List(t.Context(), "green")
+		return err == nil && len(all) == 2 && all[0].Text == "" && all[0].Rule.Text == "fee" && all[1].Text == booking.Text
+	})
 }

@@ -18,6 +18,8 @@ type PaymentEvent struct {
 	Tenants []string `json:"tenants"`
 	// Snapshot is the folded journal after the change, as JSON.
 	Snapshot []byte `json:"-"`
+
+	topics []int64 // only while the event is being written
 }
 
 // EventBlock is a run of events of one partition. The snapshots repeat each other, so they are compressed together: a line with the

@@ -42,7 +42,11 @@ func (l EventLog) Ranges(ctx context.Context) (ranges []EventRange, err error) {
 // Blocks returns the first blocks of a partition that end at a position or later.
 func (l EventLog) Blocks(ctx context.Context, partition int32, from int64, limit int) (blocks []EventBlock, err error) {
 	const query = "SELECT events FROM event_blocks WHERE partition = ? AND position >= ? ORDER BY position LIMIT ?"
-	err = l.store.each(ctx, query, []any{partition, from, limit}, func(r row) error {
+	return l.blocks(ctx, query, partition, from, limit)
+}
+
+func (l EventLog) blocks(ctx context.Context, query string, args ...any) (blocks []EventBlock, err error) {
+	err = l.store.each(ctx, query, args, func(r row) error {
 		block := EventBlock{decoder: l.store.blocks.decoder}
 		err := r.Scan(&block.frame)
 		blocks = append(blocks, block)
@@ -87,6 +91,7 @@ func (l EventLog) forget(ctx context.Context, before int64) (n int, err error) {
 				t.exec("UPDATE event_partitions SET deleted_position = ?, deleted_timestamp = ? WHERE partition = ? AND deleted_position < ?",
 					end.Position, end.Timestamp, of.Partition, end.Position)
 				t.exec("DELETE FROM event_blocks WHERE partition = ? AND position <= ?", of.Partition, end.Position)
+				t.exec("DELETE FROM event_topics WHERE partition = ? AND position <= ?", of.Partition, end.Position)
 			})
 		}
 		if err != nil {

@@ -27,6 +27,10 @@ func (s *Store) retain(ctx context.Context) {
 			n, err = NewEventLog(s).forget(ctx, before)
 			deleted = deleted || n > 0
 		}
+		if err == nil && n < retentionStep {
+			n, err = forgetBookingTexts(ctx, s, before)
+			deleted = deleted || n > 0
+		}
 		if err == nil && n < retentionStep && deleted {
 			deleted = !s.truncateLog(ctx)
 		}

@@ -165,6 +165,7 @@ func (r *rewind) finish(t *transaction) {
 		t.exec("UPDATE positions SET position = ?, timestamp = ? WHERE partition = ?", p.Position, p.Timestamp, p.partition)
 		t.exec("UPDATE event_partitions SET through = ? WHERE partition = ?", p.Position, p.partition)
 		t.exec("DELETE FROM event_blocks WHERE partition = ? AND position > ?", p.partition, p.Position)
+		t.exec("DELETE FROM event_topics WHERE partition = ? AND position > ?", p.partition, p.Position)
 	}
 	const takenAt = "(SELECT min(taken_at) FROM savepoints WHERE backup = ?)"
 	// Webhooks read the feed again, and skip the events that are still in their delivery log.

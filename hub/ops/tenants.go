@@ -94,6 +94,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"before_images", noRows},
 	{"event_blocks", noRows},
 	{"event_partitions", noRows},
+	{"event_topics", noRows},
 	{"webhook_changes", noRows},
 	{"webhook_cursors", noRows},
 	{"webhook_deliveries", noRows},

@@ -35,3 +35,11 @@ func WebhookChanges(ctx context.Context, s *Store) (entries []sdk.JournalEntry, 
 	})
 	return entries, err
 }
+
+// ForgetWebhook deletes the entries that have the address of a deleted webhook. The deletion stays, so that a recovery repeats it.
+func ForgetWebhook(ctx context.Context, s *Store, id string) error {
+	return s.update(ctx, func(t *transaction) {
+		t.exec(`DELETE FROM webhook_changes WHERE entry LIKE ? ESCAPE '!' AND entry NOT LIKE '%"deleted":true%'`,
+			`%"id":"`+likeText(id)+`"%`)
+	})
+}

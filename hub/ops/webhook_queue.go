@@ -25,6 +25,8 @@ type WebhookDelivery struct {
 	// At is the time of the event. DueAt is that of the next attempt, or of the last one unless the delivery is pending.
 	At    time.Time `json:"-"`
 	DueAt time.Time `json:"-"`
+	// Scope identifies the accounts that Event was rendered for. It is empty for all of a tenant's, and if an earlier release queued it.
+	Scope string `json:"-"`
 }
 
 // WebhookAttempt is one request to a receiver. Error is empty if it succeeded.
@@ -49,6 +51,19 @@ func WebhookQueues(ctx context.Context, s *Store) (queues []WebhookQueue, err er
 		return err
 	})
 	return queues, err
+}
+
+// DueWebhooks returns the ids of the webhooks that have a delivery to attempt at a time.
+func DueWebhooks(ctx context.Context, s *Store, now time.Time) (ids []string, err error) {
+	const query = `SELECT webhook FROM webhook_cursors AS c
+		WHERE (SELECT min(due_at) FROM webhook_deliveries AS d WHERE d.webhook = c.webhook AND state = 'pending') <= ?`
+	err = s.each(ctx, query, []any{now.UnixMilli()}, func(r row) error {
+		var id string
+		err := r.Scan(&id)
+		ids = append(ids, id)
+		return err
+	})
+	return ids, err
 }
 
 // Open creates the queue with an empty cursor, unless it exists.
@@ -80,7 +95,7 @@ type WebhookClaim struct {
 	Limit         int
 }
 
-const deliveryColumns = "event_id, event, state, failures, attempts, event_at, due_at"
+const deliveryColumns = "event_id, event, state, failures, attempts, event_at, due_at, scope"
 
 // Claim queues new events, moves the cursor and leases deliveries, in one transaction. Those with the fewest failures go first, so
 // events that a receiver always rejects block no others.
@@ -94,8 +109,8 @@ func (q WebhookQueue) Claim(ctx context.Context, c WebhookClaim) (leased []Webho
 			t.exec("UPDATE webhook_cursors SET next = ? WHERE webhook = ?", c.To, q.Webhook)
 			for _, d := range c.New {
 				t.exec("INSERT INTO webhook_deliveries (webhook, "+deliveryColumns+") "+
-					"VALUES (?, ?, ?, 'pending', 0, '[]', ?, ?) ON CONFLICT DO NOTHING",
-					q.Webhook, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli())
+					"VALUES (?, ?, ?, 'pending', 0, '[]', ?, ?, ?) ON CONFLICT DO NOTHING",
+					q.Webhook, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli(), d.Scope)
 			}
 			t.flush()
 		}
@@ -111,7 +126,7 @@ func collectDeliveries(into *[]WebhookDelivery) func(row) error {
 		var d WebhookDelivery
 		var event, attempts []byte
 		var at, dueAt int64
-		err := r.Scan(&d.EventID, &event, &d.State, &d.Failures, &attempts, &at, &dueAt)
+		err := r.Scan(&d.EventID, &event, &d.State, &d.Failures, &attempts, &at, &dueAt, &d.Scope)
 		err = errors.Join(err, json.Unmarshal(attempts, &d.Attempts))
 		d.Event, d.At, d.DueAt = event, time.UnixMilli(at).UTC(), time.UnixMilli(dueAt).UTC()
 		*into = append(*into, d)
@@ -166,6 +181,11 @@ func (q WebhookQueue) Prune(ctx context.Context, before time.Time) error {
 	return q.delete(ctx, " AND state IN ('succeeded', 'failed') AND due_at < ?", before.UnixMilli())
 }
 
+// PrunePending deletes the pending deliveries that have been due since before a time, as those of a paused webhook are.
+func (q WebhookQueue) PrunePending(ctx context.Context, before time.Time) error {
+	return q.delete(ctx, " AND state = 'pending' AND due_at < ?", before.UnixMilli())
+}
+
 // Drop deletes the queue.
 func (q WebhookQueue) Drop(ctx context.Context) error {
 	if err := q.delete(ctx, ""); err != nil {
@@ -176,6 +196,11 @@ func (q WebhookQueue) Drop(ctx context.Context) error {
 
 // delete works in small transactions, because the exporter waits for each.
 func (q WebhookQueue) delete(ctx context.Context, condition string, args ...any) error {
+	first := "SELECT 1 FROM webhook_deliveries WHERE webhook = ?" + condition + " LIMIT 1"
+	err := q.Store.one(ctx, first, append([]any{q.Webhook}, args...), func(row) error { return nil })
+	if errors.Is(err, ErrNotFound) { // an idle webhook costs no write
+		return nil
+	}
 	statement := "DELETE FROM webhook_deliveries WHERE webhook = ? AND event_id IN " +
 		"(SELECT event_id FROM webhook_deliveries WHERE webhook = ?" + condition + " LIMIT ?) RETURNING 1"
 	args = append(append([]any{q.Webhook, q.Webhook}, args...), retentionStep)

@@ -8,12 +8,14 @@
 //
 // An event is named by the log position of its journal entry. A cursor therefore outlives a change of leader, a failover of the
 // database and a rebuild of the store. A read continues exactly behind its cursor, or fails.
+// It uses the index of topics to skip the blocks that have nothing for its viewer.
 package feed
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -68,6 +70,10 @@ type Page struct {
 	Next   Cursor
 	// More is true if the feed continues behind Next. Events may be empty even then.
 	More bool
+	// Topics are those of the viewer, with its aliases resolved. They are nil if the feed has no event behind the cursor.
+	Topics []int64
+	// Unresolved is true if an alias of the viewer has no account yet, so that its topics may grow.
+	Unresolved bool
 }
 
 // Start returns the cursor before the first retained event at or after a time.
@@ -78,17 +84,7 @@ func (f Feed) Start(ctx context.Context, since time.Time) (Cursor, error) {
 	}
 	cursor := Cursor{}
 	for _, r := range ranges {
-		end, err := f.Log.EndBefore(ctx, r.Partition, since.UnixMilli())
-		if err != nil {
-			return nil, err
-		}
-		if end.Position < r.Deleted.Position {
-			end = r.Deleted
-		}
-		s, err := openStream(ctx, f.Log, r, mark{end, r.Epoch})
-		for err == nil && s.hasNext() && s.peek().Timestamp < since.UnixMilli() {
-			err = s.advance(ctx)
-		}
+		s, err := f.streamSince(ctx, r, since)
 		if err != nil {
 			return nil, err
 		}
@@ -97,24 +93,49 @@ func (f Feed) Start(ctx context.Context, since time.Time) (Cursor, error) {
 	return cursor, nil
 }
 
+// streamSince opens a partition before its first retained event at or after a time.
+func (f Feed) streamSince(ctx context.Context, r ops.EventRange, since time.Time) (*stream, error) {
+	end, err := f.Log.EndBefore(ctx, r.Partition, since.UnixMilli())
+	if err != nil {
+		return nil, err
+	}
+	if end.Position < r.Deleted.Position {
+		end = r.Deleted
+	}
+	r.Last = max(r.Last, end.Position) // the block may be newer than the range
+	s, err := openStream(ctx, f.Log, r, mark{end, r.Epoch}, filter{})
+	for err == nil && s.hasNext() && s.peek().Timestamp < since.UnixMilli() {
+		err = s.advance(ctx)
+	}
+	return s, err
+}
+
 // Read returns the next events of a query. Those of one payment are in order, and the others roughly so.
 func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
 	ranges, err := f.check(ctx, after)
 	if err != nil {
 		return Page{}, err
 	}
+	page := Page{Events: []Event{}, Next: Cursor{}}
+	hasNews := func(r ops.EventRange) bool { return r.Last > after[r.Partition].Position }
+	if slices.ContainsFunc(ranges, hasNews) { // an idle feed causes no lookups
+		if q.Viewer, err = f.resolve(ctx, q.Viewer); err != nil {
+			return Page{}, err
+		}
+		page.Topics, page.Unresolved = q.Viewer.Topics(), !q.Viewer.UnresolvedAt.IsZero()
+	}
 	streams := make([]*stream, len(ranges))
 	for i, r := range ranges {
-		if streams[i], err = openStream(ctx, f.Log, r, after[r.Partition]); err != nil {
+		var only filter
+		if hasNews(r) {
+			if only, err = f.filterOf(ctx, r, q.Viewer); err != nil {
+				return Page{}, err
+			}
+		}
+		if streams[i], err = openStream(ctx, f.Log, r, after[r.Partition], only); err != nil {
 			return Page{}, err
 		}
 	}
-	if f.Payments != nil && oldest(streams) != nil { // an idle feed causes no lookups
-		if q.Viewer, err = f.Payments.Resolve(ctx, q.Viewer); err != nil {
-			return Page{}, err
-		}
-	}
-	page := Page{Events: []Event{}, Next: Cursor{}}
 	waits := false
 	for range maxScanned {
 		s := oldest(streams)
@@ -136,10 +157,52 @@ func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
 		page.Next[s.Partition] = s.at
 	}
 	page.More = !waits && oldest(streams) != nil
-	if _, err := f.check(ctx, after); err != nil { // the retention may have deleted a block between two queries
+	// Between two queries, the retention may have deleted a block, or a failover may have lost one.
+	if _, err := f.check(ctx, after, page.Next); err != nil {
 		return Page{}, err
 	}
 	return page, nil
+}
+
+func (f Feed) resolve(ctx context.Context, viewer public.Viewer) (public.Viewer, error) {
+	if f.Payments == nil {
+		return viewer, nil
+	}
+	return f.Payments.Resolve(ctx, viewer)
+}
+
+// filterOf skips the blocks of others, except those that may become the viewer's.
+func (f Feed) filterOf(ctx context.Context, r ops.EventRange, viewer public.Viewer) (filter, error) {
+	before := int64(math.MaxInt64)
+	if !viewer.UnresolvedAt.IsZero() {
+		before = viewer.UnresolvedAt.UnixMilli()
+	}
+	through, err := f.Log.EndBefore(ctx, r.Partition, before)
+	return filter{viewer.Topics(), through}, err
+}
+
+// Find returns an event of some time as a viewer sees it. found is false if it may not, or if the feed no longer has the event.
+func (f Feed) Find(ctx context.Context, viewer public.Viewer, id string, at time.Time) (event Event, found bool, err error) {
+	ranges, err := f.Log.Ranges(ctx)
+	if err != nil {
+		return Event{}, false, err
+	}
+	if viewer, err = f.resolve(ctx, viewer); err != nil {
+		return Event{}, false, err
+	}
+	for _, r := range ranges {
+		s, err := f.streamSince(ctx, r, at)
+		for err == nil && s.hasNext() && s.peek().Timestamp == at.UnixMilli() {
+			if event, found, err = f.show(ctx, s.peek(), viewer); err != nil || found && event.ID == id {
+				return event, err == nil, err
+			}
+			err = s.advance(ctx)
+		}
+		if err != nil {
+			return Event{}, false, err
+		}
+	}
+	return Event{}, false, nil
 }
 
 // mayBecomeVisible reports whether an event may be that of an account which was opened after the viewer's aliases were looked up. The
@@ -148,12 +211,18 @@ func mayBecomeVisible(e *ops.PaymentEvent, v public.Viewer) bool {
 	return !v.UnresolvedAt.IsZero() && e.Timestamp >= v.UnresolvedAt.UnixMilli() && slices.Contains(e.Tenants, v.Tenant)
 }
 
-// check returns the store's ranges if a cursor is within all of them.
-func (f Feed) check(ctx context.Context, cursor Cursor) ([]ops.EventRange, error) {
+// check returns the store's ranges if some cursors are within all of them.
+func (f Feed) check(ctx context.Context, cursors ...Cursor) ([]ops.EventRange, error) {
 	ranges, err := f.Log.Ranges(ctx)
-	if err != nil {
-		return nil, err
+	for _, cursor := range cursors {
+		if err == nil {
+			err = f.within(ctx, ranges, cursor)
+		}
 	}
+	return ranges, err
+}
+
+func (f Feed) within(ctx context.Context, ranges []ops.EventRange, cursor Cursor) error {
 	all := slices.Clone(ranges)
 	for partition := range cursor {
 		if !slices.ContainsFunc(ranges, func(r ops.EventRange) bool { return r.Partition == partition }) {
@@ -163,14 +232,14 @@ func (f Feed) check(ctx context.Context, cursor Cursor) ([]ops.EventRange, error
 	for _, r := range all {
 		switch at := cursor[r.Partition]; {
 		case at.epoch != r.Epoch:
-			return nil, errGap
+			return errGap
 		case at.Position < r.Deleted.Position:
-			return nil, errDeleted
+			return errDeleted
 		case at.Position > r.Stored.Position:
-			return nil, f.whyAhead(ctx, at, r)
+			return f.whyAhead(ctx, at, r)
 		}
 	}
-	return ranges, nil
+	return nil
 }
 
 // whyAhead distinguishes a store that will be refilled up to a mark from a log that has lost the mark.

@@ -1,6 +1,7 @@
 package feed_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,7 @@ type store struct {
 	address    string
 	shift      int64
 	restoredAt int64
+	payer      string // replaces the account
 }
 
 func sqlite(t *testing.T) string { return filepath.Join(t.TempDir(), "operations.db") }
@@ -46,7 +48,7 @@ func open(t *testing.T, address string) *store {
 // fill writes a partition's log up to each of some positions, with one transaction for each.
 func (s *store) fill(partition int32, ends ...int64) {
 	const terms = `{"transactionId":"%d-%d","tenantId":"green","payeeTenantId":"blue","amount":{"amount":"1.00","currency":"USD"},
-		"payer":{"partyIdType":"MSISDN","partyIdentifier":"%d"},"payee":{"partyIdType":"MSISDN","partyIdentifier":"9"}}`
+		"payer":{"partyIdType":"MSISDN","partyIdentifier":"%s"},"payee":{"partyIdType":"MSISDN","partyIdentifier":"9"}}`
 	for _, end := range ends {
 		stored, err := s.Progress(s.t.Context(), partition)
 		must(s.t, err)
@@ -57,7 +59,7 @@ func (s *store) fill(partition int32, ends ...int64) {
 			key := record.Key(partition, position)
 			c.Payments[key] = &ops.PaymentChange{ChangedAt: at, Positions: []int64{position}, Journal: []sdk.JournalEntry{{
 				Sequence: 1, At: time.UnixMilli(at), Kind: record.JournalClient, Name: "terms",
-				Variables: fmt.Appendf(nil, terms, partition, position, position%3),
+				Variables: fmt.Appendf(nil, terms, partition, position, cmp.Or(s.payer, fmt.Sprint(position%3))),
 			}}}
 		}
 		must(s.t, s.Apply(s.t.Context(), c))
@@ -113,6 +115,41 @@ func TestAViewerGetsEachOfItsEventsOnce(t *testing.T) {
 			t.Errorf("%+v: %d events (%v)", c, len(ids), err)
 		}
 	}
+}
+
+// checkTopics reads for an account that has one event, behind a thousand of others.
+func checkTopics(t *testing.T, address string) {
+	s := open(t, address)
+	s.fill(1, 1000)
+	s.payer = "7"
+	s.fill(1, 1001)
+	s.payer = ""
+	s.fill(1, 1010)
+	seller := public.Viewer{Tenant: "green", Accounts: []string{"MSISDN/7"}}
+	var page feed.Page
+	var err error
+	allocations := testing.AllocsPerRun(1, func() { page, err = s.feed().Read(t.Context(), nil, feed.Query{Viewer: seller, Limit: 10}) })
+	if err != nil || len(page.Events) != 1 || page.More || allocations > 2000 { // decoding an event takes more than ten
+		t.Fatalf("one read has %d events for %v allocations, and more is %t (%v)", len(page.Events), allocations, page.More, err)
+	}
+	if rest, _, err := s.drain(green, page.Next); err != nil || len(rest) > 0 {
+		t.Errorf("the cursor is %d events before the end (%v)", len(rest), err)
+	}
+	for after, want := range map[int64]bool{1000: true, 1001: false} {
+		topics, complete, err := s.feed().Log.Topics(t.Context(), 1, after, 1010)
+		if err != nil || !complete || slices.Contains(topics, seller.Topics()[0]) != want {
+			t.Errorf("after %d, the topics are %v (%t, %v)", after, topics, complete, err)
+		}
+	}
+}
+
+func TestALimitedViewerSkipsTheEventsOfOthers(t *testing.T) { checkTopics(t, sqlite(t)) }
+
+func TestALimitedViewerSkipsTheEventsOfOthersOnPostgreSQL(t *testing.T) {
+	testkit.Integration(t)
+	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
+	must(t, err)
+	checkTopics(t, address)
 }
 
 func TestACursorContinuesOrFails(t *testing.T) { checkCursors(t, sqlite) }

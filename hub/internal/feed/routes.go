@@ -2,7 +2,6 @@ package feed
 
 import (
 	"errors"
-	"time"
 
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 )
@@ -36,9 +35,9 @@ func (f Feed) list(r *rest.Request) (rest.Response, error) {
 
 func (f Feed) cursorOf(r *rest.Request) (Cursor, error) {
 	query := r.URL.Query()
-	since, err := time.Parse(time.RFC3339, query.Get("since"))
-	if err != nil && query.Has("since") {
-		return nil, rest.Invalid("since", "must be a time such as 2026-01-31T08:00:00Z")
+	since, err := r.Time("since")
+	if err != nil {
+		return nil, err
 	}
 	if query.Get("after") == "" {
 		return f.Start(r.Context(), since)

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -163,4 +164,17 @@ func (r *Request) Limit(standard, most int) (int, error) {
 		return 0, Invalid("limit", "must be a number from 1 to %d", most)
 	}
 	return limit, nil
+}
+
+// Time returns a query parameter that is a time; zero if it is absent.
+func (r *Request) Time(name string) (time.Time, error) {
+	query := r.URL.Query()
+	if !query.Has(name) {
+		return time.Time{}, nil
+	}
+	t, err := time.Parse(time.RFC3339, query.Get(name))
+	if err != nil {
+		return t, Invalid(name, "must be a time such as 2026-01-31T08:00:00Z")
+	}
+	return t, nil
 }
