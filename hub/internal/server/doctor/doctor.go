@@ -117,7 +117,7 @@ func (e *examination) find(check, level, fix, format string, args ...any) {
 func Examine(f Facts) []Finding {
 	e := &examination{Facts: f, findings: slices.Clone(f.Reported)}
 	for _, check := range []func(){
-		e.access, e.authority, e.approvals, e.keys, e.certificates, e.learned, e.masking, e.outbound,
+		e.access, e.authority, e.approvals, e.keys, e.certificates, e.learned, e.masking, e.retention, e.outbound,
 		e.cluster, e.exporters, e.backups, e.ledgers, e.ledgerOwners, e.connections, e.tenants, e.reconciliations,
 	} {
 		check()

@@ -18,8 +18,8 @@ func healthy() Facts {
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Engine: config.Engine{ClusterSize: 3},
 		Node:       config.Peer{Security: config.Certificates{Cert: "node.crt"}},
 		Gateway:    config.Gateway{Security: config.Security{Mode: "mtls", MoneyJobs: "named", Roles: []config.RoleBinding{{Role: "approver"}}}},
-		Operations: config.Operations{Store: "postgres://db", FourEyes: []string{"refund", "engine"}},
-		Backup:     config.Backup{Store: "/backups", Interval: time.Hour, Recipients: []string{"age1"}},
+		Operations: config.Operations{Store: "postgres://db", FourEyes: []string{"refund", "engine"}, Retention: time.Hour},
+		Backup:     config.Backup{Store: "/backups", Interval: time.Hour, Retention: time.Hour, Recipients: []string{"age1"}},
 		Mask:       config.Mask{Mode: "on", Fields: []string{"usual", "unlisted"}},
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
 		Hub: config.Hub{
@@ -48,6 +48,8 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 	}
 	for want, harm := range map[string]func(*Facts){
 		"error access: Clients are not":                              func(f *Facts) { f.Config.Gateway.Security.Mode = "none" },
+		"warning retention: The operations":                          func(f *Facts) { f.Config.Operations.Retention = 0 },
+		"warning retention: Backups":                                 func(f *Facts) { f.Config.Backup.Retention = 0 },
 		"warning money-jobs":                                         func(f *Facts) { f.Config.Gateway.Security.MoneyJobs = "" },
 		"warning strict-checks":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Checks.Strict = false },
 		"warning unbounded-fees":                                     func(f *Facts) { f.Config.Hub.Tenants[0].Fees.MaxPercent = 0 },

@@ -127,6 +127,17 @@ func (e *examination) masking() {
 	}
 }
 
+// retention finds personal data that is kept for ever.
+func (e *examination) retention() {
+	if o := e.Config.Operations; o.Store != "none" && o.Retention == 0 {
+		e.find("retention", Warning, "Set operations.retention to the period that your law requires, such as 87600h.",
+			"The operations store keeps payments, events and statements with their personal data for ever.")
+	}
+	if b := e.Config.Backup; e.Config.HasRole("engine") && b.Store != "" && b.Retention == 0 {
+		e.find("retention", Warning, "Set backup.retention, for example to 168h.", "Backups hold personal data and are kept for ever.")
+	}
+}
+
 func (e *examination) outbound() {
 	if e.Config.HasRole("connectors") && len(e.Config.Connectors.HTTP.Hosts) == 0 {
 		e.find("outbound", Warning, "List the allowed hosts in connectors.http.hosts.", "A deployed model may call any host.")
