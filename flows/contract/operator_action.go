@@ -62,7 +62,7 @@ const (
 func ActionKinds() []ActionKind {
 	kinds := append([]ActionKind{
 		ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle,
-		ActionApproveBatch, ActionEngine, ActionApplySettings, ActionBook,
+		ActionApproveBatch, ActionEngine, ActionApplySettings, ActionBook, ActionDisableWebhook, ActionStopKey,
 	}, slices.Concat(accountActions, railActions)...)
 	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay, ActionApproveNewRows, ActionRecover, ActionSkipRecovery)
 }
@@ -104,6 +104,7 @@ type ActionTarget struct {
 	Element       string `json:"elementId,omitempty"`                 // move of a batch: where the token stands
 	Break         string `json:"breakId,omitempty"`                   // of a reconciliation
 	Day           string `json:"day,omitempty"`                       // sign-day: the date, of Tenant
+	Webhook       string `json:"webhookId,omitempty"`                 // of Tenant
 
 	Booking *Booking `json:"booking,omitempty"` // book: what becomes of Break
 }

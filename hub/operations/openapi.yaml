@@ -1408,6 +1408,82 @@ paths:
             application/json:
               schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Rail"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/webhooks:
+    get:
+      operationId: listWebhooks
+      tags: [actions]
+      summary: "List the webhooks with their creators"
+      description: "The list has one page. A viewer gets only the scheme and the host of each URL."
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}}
+        - {name: createdBy, in: query, description: "such as key:shop", schema: {type: string}}
+      responses:
+        "200":
+          description: The webhooks, oldest first.
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Webhook"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/webhooks/{tenant}/{id}/disable:
+    post:
+      operationId: disableWebhook
+      tags: [actions]
+      summary: "Disable a webhook"
+      description: "Nothing more is sent to it. It cannot be enabled again."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: the receiver is unknown}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/api-keys/{tenant}/{key}/leftovers:
+    get:
+      operationId: listKeyLeftovers
+      tags: [actions]
+      summary: "List what continues without an API key"
+      description: "Its webhooks, its scheduled, running and held batches, and its payments that can still be cancelled."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: key, in: path, required: true, description: "the name of the key", schema: {type: string}}
+      responses:
+        "200":
+          description: Up to 1,000 of them.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Leftovers"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/api-keys/{tenant}/{key}/stop:
+    post:
+      operationId: stopKey
+      tags: [actions]
+      summary: "Stop what continues without an API key"
+      description: "Disables the listed webhooks, and cancels the listed batches and payments."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: key, in: path, required: true, description: "the name of the key", schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: the key has leaked}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/recovery:
     post:
       operationId: recover
@@ -2450,7 +2526,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, sign-day, approve-new-rows, recover, skip-recovery]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
     Target:
       type: object
       additionalProperties: false
@@ -2465,10 +2541,38 @@ components:
         elementId: {type: string}
         inboxKey: {type: string, description: "an inbound message"}
         batchId: {type: string}
+        webhookId: {type: string}
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
         day: {type: string, format: date}
         rail: {type: string}
+    Webhook:
+      type: object
+      additionalProperties: false
+      required: [id, tenantId, url, limited, createdBy, createdAt, changedBy, state]
+      properties:
+        id: {type: string}
+        tenantId: {type: string}
+        url: {type: string}
+        types: {type: array, items: {type: string}}
+        limited: {type: boolean, description: "it gets only the events of its creator's accounts"}
+        createdBy: {type: string, description: "empty if an earlier release has not kept it"}
+        createdAt: {type: string, format: date-time}
+        changedBy: {type: string}
+        state: {type: string, enum: [active, paused, disabled]}
+        problem: {type: string}
+    Leftovers:
+      type: object
+      additionalProperties: false
+      required: [items, more]
+      properties:
+        more: {type: boolean, description: "further ones are listed once these are stopped"}
+        items:
+          type: array
+          items:
+            type: object
+            required: [kind, id, detail]
+            properties: {kind: {type: string, enum: [webhook, batch, payment]}, id: {type: string}, detail: {type: string}}
     Place:
       type: object
       required: [tenantId, kind, state, backlog]
@@ -2541,6 +2645,7 @@ components:
         elementId: {type: string}
         inboxKey: {type: string}
         batchId: {type: string}
+        webhookId: {type: string}
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
         day: {type: string, format: date}

@@ -51,6 +51,7 @@ type paymentSetup struct {
 	refunds  Refunds
 	assigner assigner
 	intake   *intake.Service
+	clients  clientSetup
 }
 
 // Option sets something of an API.
@@ -162,6 +163,10 @@ func (a *API) lists(s subjects) []route {
 func (a *API) actions(s subjects) []route {
 	routes := []route{
 		{"GET", "/api/v1/batches/held", Read, s.payroll.listHeld},
+		{"GET", "/api/v1/webhooks", Read, s.clients.listWebhooks},
+		{"POST", "/api/v1/webhooks/{tenant}/{id}/disable", Repair, s.clients.disableWebhook},
+		{"GET", "/api/v1/api-keys/{tenant}/{key}/leftovers", Read, s.clients.listLeftovers},
+		{"POST", "/api/v1/api-keys/{tenant}/{key}/stop", Repair, s.clients.stopKey},
 		{"POST", "/api/v1/transfers/{id}/retry", Repair, s.transferActions.retryTransfer},
 		{"POST", "/api/v1/transfers/{id}/decide", Money, s.transferActions.decideTransfer},
 		{"POST", "/api/v1/transfers/{id}/refund", Money, s.transferActions.refundTransfer},

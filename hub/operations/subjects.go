@@ -20,6 +20,7 @@ type subjects struct {
 	settings        *settingsAPI
 	ledgers         *ledgerAPI
 	rails           *railAPI
+	clients         *clientAPI
 	places          *placeAPI
 	payroll         *payrollAPI
 }
@@ -43,6 +44,7 @@ func (a *API) subjects() (s subjects) {
 	s.settings = &settingsAPI{service: a.settings, perform: a.perform}
 	s.ledgers = &ledgerAPI{ledgers: a.ledgers, perform: a.perform}
 	s.rails = &railAPI{store: a.store, rails: a.rails, perform: a.perform}
+	s.clients = &clientAPI{clientSetup: a.clients, store: a.store, tenants: a.tenants, perform: a.perform}
 	s.places = &placeAPI{store: a.store, directory: &a.directory, log: a.log, perform: a.perform, now: a.now}
 	s.payroll = &payrollAPI{
 		draftSetup: a.drafts, placeSetup: &a.placeSetup, store: a.store, engine: a.engine, tenants: a.tenants, now: a.now, perform: a.perform,

@@ -61,7 +61,7 @@ func (l *logBuffer) Write(p []byte) (int, error) { l.Lock(); defer l.Unlock(); r
 func (l *logBuffer) String() string { l.Lock(); defer l.Unlock(); return l.text.String() }
 
 type hub struct {
-	t                      *testing.T
+	t                      testing.TB
 	idp                    *authtest.Provider
 	dir                    string
 	log                    logBuffer
@@ -76,19 +76,19 @@ func (h *hub) must(err error) {
 	}
 }
 
-func newProvider(t *testing.T) *authtest.Provider {
+func newProvider(t testing.TB) *authtest.Provider {
 	idp := authtest.NewProvider(t)
 	idp.Issuer = hubtest.NewServer(t, idp).URL
 	return idp
 }
 
 // start runs payhub dev under oidc, with three tenants.
-func start(t *testing.T, idp *authtest.Provider, flags ...string) *hub {
+func start(t testing.TB, idp *authtest.Provider, flags ...string) *hub {
 	return startWith(t, idp, append([]string{"--hub.tenants", "[greenbank, bluebank, redbank]"}, flags...)...)
 }
 
 // startWith leaves the tenants to the flags.
-func startWith(t *testing.T, idp *authtest.Provider, flags ...string) *hub {
+func startWith(t testing.TB, idp *authtest.Provider, flags ...string) *hub {
 	h := &hub{t: t, idp: idp, dir: t.TempDir()}
 	var roles []map[string]any
 	for group, a := range groups() {

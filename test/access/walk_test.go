@@ -199,7 +199,8 @@ func TestEveryEndpointAdmitsOnlyItsRoles(t *testing.T) {
 				continue
 			}
 			for group, assignment := range all {
-				want := auth.NewSubject(group, "token", assignment).May(e.rule.Action, e.rule.Resource)
+				want := auth.NewSubject(group, "token", assignment).May(e.rule.Action, e.rule.Resource) ||
+					e.rule.ForStaff && auth.NewSubject(group, "token", assignment).May(auth.Read, e.rule.Resource)
 				got := e.call([]string{"Bearer " + h.idp.Token(group)})
 				if got == http.StatusUnauthorized || (got != http.StatusForbidden) != want {
 					t.Errorf("%s by %s: status %d, allowed %v", e.name, group, got, want)

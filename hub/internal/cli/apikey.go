@@ -35,7 +35,7 @@ func apiKeyCommand(a *app) *cobra.Command {
 	f := &keyFile{app: a}
 	c := group("apikey", "create, list, rotate and revoke API keys in the file that nodes reload",
 		"  payhub apikey create shop --tenant greenbank --file keys.json",
-		f.createCommand(), f.listCommand(), f.rotateCommand(), f.revokeCommand())
+		f.createCommand(), f.listCommand(), f.rotateCommand(), f.revokeCommand(), keyLeftoversCommand(a), keyStopCommand(a))
 	c.PersistentFlags().StringVar(&f.path, "file", a.env("PAYHUB_GATEWAY_SECURITY_API_KEYS"), "the file of gateway.security.apiKeys (PAYHUB_GATEWAY_SECURITY_API_KEYS)")
 	return c
 }
@@ -143,6 +143,7 @@ func (f *keyFile) createCommand() *cobra.Command {
 	c.Flags().StringVar((*string)(&assignment.Role), "role", string(auth.PaymentClient), "role of the key")
 	c.Flags().StringSliceVar(&assignment.Tenants, "tenant", nil, "tenants that the key is limited to")
 	c.Flags().StringSliceVar(&assignment.Accounts, "account", nil, "accounts that the key is limited to, such as MSISDN/27710101999")
+	c.Flags().BoolVar(&assignment.ReadOnly, "read-only", false, "let a payment client's key change nothing")
 	c.Flags().StringSliceVar(&assignment.JobTypes, "job-type", nil, "job types that a worker's key is limited to")
 	c.Flags().DurationVar(&lifetime, "expires", keyLifetime, "lifetime of the key")
 	c.Flags().StringVar(&f.owner, "owner", "", "name or subject (sub) of the user who holds the key, and so cannot approve what it requests")
@@ -182,18 +183,30 @@ func (f *keyFile) rotateCommand() *cobra.Command {
 
 func (f *keyFile) revokeCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "revoke ID|NAME", Short: "revoke a key, or all keys of a caller", Args: arguments(1, 1, "a key's id or a caller's name"),
+		Use: "revoke ID|NAME", Short: "revoke a key or all keys of a caller, and show what they leave behind",
+		Args:    arguments(1, 1, "a key's id or a caller's name"),
 		Example: "  payhub apikey revoke shop --file keys.json",
-		RunE: func(_ *cobra.Command, args []string) error {
-			return f.change(func(keys []guard.Key) ([]guard.Key, error) {
+		RunE: func(c *cobra.Command, args []string) error {
+			var revoked []tenantKey
+			err := f.change(func(keys []guard.Key) ([]guard.Key, error) {
 				err := failed("apikey revoke", "no key has this id or name", "see payhub apikey list")
 				for i, k := range keys {
-					if k.ID == args[0] || k.Name == args[0] {
-						keys[i].Revoked, err = true, nil
+					if k.ID != args[0] && k.Name != args[0] {
+						continue
+					}
+					keys[i].Revoked, err = true, nil
+					for _, tenant := range k.Tenants {
+						if at := (tenantKey{tenant, k.Name}); k.Role == auth.PaymentClient && !slices.Contains(revoked, at) {
+							revoked = append(revoked, at)
+						}
 					}
 				}
 				return keys, err
 			})
+			if err == nil {
+				afterRevocation(c, f.app, revoked)
+			}
+			return err
 		},
 	}
 }
@@ -210,6 +223,9 @@ func (f *keyFile) listCommand() *cobra.Command {
 				var rows [][]string
 				for _, k := range keys {
 					limits := strings.Join(slices.Concat(k.Tenants, k.Accounts, k.JobTypes), ",")
+					if k.ReadOnly {
+						limits += ",read-only"
+					}
 					rows = append(rows, []string{k.ID, k.Name, string(k.Role), limits, k.Expires.Format(time.RFC3339), keyState(k)})
 				}
 				table(w, []string{"ID", "NAME", "ROLE", "LIMITED TO", "EXPIRES", "STATE"}, rows)

@@ -146,6 +146,19 @@ func openAccountSystems(h *Host) (systemsByTenant, error) {
 	})
 }
 
+// reachableSystem returns a tenant's account system, or nil for a built-in ledger that this node has not opened.
+func reachableSystem(h *Host, tenant string) (ams.System, error) {
+	systems, err := h.accountSystems()
+	if err != nil {
+		return nil, err
+	}
+	system, _ := systems(tenant)
+	if books, isLedger := system.(*ledger.Ledger); isLedger && books == nil {
+		return nil, nil
+	}
+	return system, nil
+}
+
 // openAccountSystem opens the account system of a tenant. books is its ledger, if it has one.
 func openAccountSystem(n *node, t config.Tenant, notes guard.Notes, books *ledger.Ledger) (ams.System, error) {
 	settings, err := accountSystemSettings(n, t)

@@ -14,10 +14,12 @@ import (
 )
 
 // startEvents serves the event feed and the webhooks. store may be nil.
-func startEvents(h *Host, routes *rest.Server, payments feed.Payments, store *ops.Store, network callback.Network) error {
+func startEvents(
+	h *Host, routes *rest.Server, payments feed.Payments, store *ops.Store, network callback.Network,
+) (*webhook.Service, error) {
 	key, err := SigningKey(hubKeyFile(h.Loaded))
 	if err != nil {
-		return failed("start", "hub.key: "+err.Error(), "")
+		return nil, failed("start", "hub.key: "+err.Error(), "")
 	}
 	events := feed.Feed{Log: ops.NewEventLog(store), Payments: payments, RestoredAt: func(ctx context.Context) (time.Time, error) {
 		last, err := restored.Last(ctx, h.Client)
@@ -38,7 +40,7 @@ func startEvents(h *Host, routes *rest.Server, payments feed.Payments, store *op
 	if store != nil {
 		h.background(webhooks.Run)
 	}
-	return nil
+	return webhooks, nil
 }
 
 func needsStore(*rest.Request) (rest.Response, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -37,7 +38,8 @@ type Host struct {
 
 	// Only a hub with tenants has these.
 	intake  *intake.Service
-	starter *intake.Starter // every payment starts through it, so that it gets its hooks
+	starter *intake.Starter   // every payment starts through it, so that it gets its hooks
+	clients operations.Option // gives operators the webhooks and the orders of payment clients
 	Inbox   Inbox
 }
 

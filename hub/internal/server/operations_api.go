@@ -45,7 +45,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 		options = append(options, operations.Rails(all), operations.Places(directory), operations.Settings(h.generations.follower))
 		options = append(options, operations.Actions(operator{h.Client}, h.intake))
 		options = append(options, operations.Inbox(payments.inbox), operations.Reconciles(reconciler))
-		options = append(options, operations.Intake(h.intake), operations.Tenants(tenantIDs(h.Hub.Tenants)...))
+		options = append(options, operations.Intake(h.intake), h.clients, operations.Tenants(tenantIDs(h.Hub.Tenants)...))
 	}
 	a := operations.New(store, append(options, operations.Doctor(doctor.examine))...)
 	a.Register(h.listeners.routes)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
@@ -20,6 +21,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
@@ -64,6 +66,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	orders := &v1.API{
 		Orders: h.intake, Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, archiveOf(h, store), time.Now), Now: time.Now, Draining: l.draining,
+		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },
 	}
 	routes.Add(orders.Routes()...)
 
@@ -78,9 +81,11 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	h.onClose(caller.Close)
 	checks := callback.Await(h.listeners.draining, h.Client, api.Watches(payments, h.Client), time.Now)
 	h.workers.serve("callbacks", []sdk.Handler{checks, callback.Deliver(caller)})
-	if err := startEvents(h, routes, orders, store, network); err != nil {
+	webhooks, err := startEvents(h, routes, orders, store, network)
+	if err != nil {
 		return nil, err
 	}
+	h.clients = operations.Clients(webhooks, orders)
 	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, batchPayments{h.intake, h.Client})})
 	return payments, nil
 }

@@ -78,7 +78,7 @@ func (h payments) confirmQuote(ctx context.Context, p found, seen *float64) (_ f
 }
 
 func (h payments) accept(r *rest.Request, p found) (found, error) {
-	p, err := h.consent(r, p, true)
+	p, err := h.consent(r.Context(), r.Viewer, p, true)
 	if err != nil {
 		return p, err
 	}
@@ -94,11 +94,10 @@ func consentOf(request found) contract.Outcome {
 }
 
 // consent responds to a request to pay if that still waits, and reads it again. The first response counts.
-func (h payments) consent(r *rest.Request, p found, accept bool) (found, error) {
+func (h payments) consent(ctx context.Context, viewer public.Viewer, p found, accept bool) (found, error) {
 	if p.Terms.Kind != payment.KindRequest || p.Terms.PayerRail != "" {
 		return p, nil
 	}
-	ctx := r.Context()
 	past := func(stage payment.RequestStage) func(found) bool {
 		return func(p found) bool { return payment.StageOf(p.Payment) != stage }
 	}
@@ -106,7 +105,7 @@ func (h payments) consent(r *rest.Request, p found, accept bool) (found, error) 
 	if payment.StageOf(p.Payment) != payment.RequestAwaitsPayer {
 		return p, nil
 	}
-	if !r.Viewer.Pays(p.Payment) {
+	if !viewer.Pays(p.Payment) {
 		if _, _, err := h.Engine.AppendJournal(ctx, sdk.Append{Instance: p.view.Key, Name: journal.EntryWithdrawn, Unique: true}); err != nil {
 			return p, err
 		}
@@ -138,17 +137,17 @@ func (h payments) cancel(r *rest.Request) (rest.Response, error) {
 	if !declines && !r.Viewer.Ordered(p.Payment) {
 		return rest.Response{}, rest.Errorf(rest.Forbidden, "only the side that has ordered a payment can cancel it")
 	}
-	if p, err = h.consent(r, p, false); err != nil {
-		return rest.Response{}, err
-	}
-	if p, err = h.stop(r.Context(), p); err != nil {
+	if p, err = h.stop(r.Context(), r.Viewer, p); err != nil {
 		return rest.Response{}, err
 	}
 	return h.show(r, p)
 }
 
 // stop cancels a payment. The journal decides a race with the executor, so a success means that the payee is not paid.
-func (h payments) stop(ctx context.Context, p found) (_ found, err error) {
+func (h payments) stop(ctx context.Context, viewer public.Viewer, p found) (_ found, err error) {
+	if p, err = h.consent(ctx, viewer, p, false); err != nil {
+		return p, err
+	}
 	if payment.MayCancel(p.Payment) {
 		if p, err = h.signal(ctx, p, payment.SignalCancellation, payment.Signal{}); err != nil {
 			return p, err

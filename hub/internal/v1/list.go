@@ -1,8 +1,10 @@
 package v1
 
 import (
+	"context"
 	"errors"
 	"net/url"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -16,6 +18,8 @@ const (
 	defaultPage = 50
 	maxPage     = 200
 )
+
+var listParameters = []string{"state", "kind", "createdFrom", "createdBefore", "reference", "batch", "original", "after", "limit"}
 
 type paymentList struct {
 	Items []public.Payment `json:"items"`
@@ -48,7 +52,7 @@ func (h payments) list(r *rest.Request) (rest.Response, error) {
 	}
 	page := paymentList{Items: []public.Payment{}, Next: rows.Next}
 	for _, row := range rows.Items {
-		p, err := h.listed(r, row)
+		p, err := h.listed(r.Context(), row)
 		if err != nil {
 			return rest.Response{}, err
 		}
@@ -68,10 +72,19 @@ func (h payments) list(r *rest.Request) (rest.Response, error) {
 
 func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, error) {
 	f := ops.CallerFilter{Tenant: r.Tenant.ID, State: contract.State(query.Get("state"))}
-	if query.Has("state") {
-		if err := rest.Check("state", "State", query.Get("state")); err != nil {
-			return f, err
+	for _, enum := range [][2]string{{"state", "State"}, {"kind", "Kind"}} {
+		if name := enum[0]; query.Has(name) {
+			if err := rest.Check(name, enum[1], query.Get(name)); err != nil {
+				return f, err
+			}
 		}
+	}
+	var err error
+	if f.Started.From, err = boundOf(r, "createdFrom"); err != nil {
+		return f, err
+	}
+	if f.Started.To, err = boundOf(r, "createdBefore"); err != nil {
+		return f, err
 	}
 	f.Names = []string{query.Get("reference"), query.Get("batch")}
 	if id := query.Get("original"); id != "" && len(id) <= maxID {
@@ -90,12 +103,21 @@ func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, e
 	return f, nil
 }
 
+// boundOf returns a query parameter as a bound of an [ops.Period]. It rounds up, because payments begin at whole milliseconds.
+func boundOf(r *rest.Request, name string) (int64, error) {
+	t, err := r.Time(name)
+	if err != nil || !r.URL.Query().Has(name) {
+		return 0, err
+	}
+	return max(t.Add(time.Millisecond-1).UnixMilli(), 1), nil // 0 would mean no bound
+}
+
 // listed returns the payment of a row, and nil for a request whose transfer has a row of its own.
-func (h payments) listed(r *rest.Request, row ops.Transfer) (*payment.Payment, error) {
+func (h payments) listed(ctx context.Context, row ops.Transfer) (*payment.Payment, error) {
 	if row.Payment != nil {
 		return row.Payment, nil
 	}
-	p, err := h.find.current(r.Context(), row)
+	p, err := h.find.current(ctx, row)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
 		return nil, nil
@@ -106,7 +128,9 @@ func (h payments) listed(r *rest.Request, row ops.Transfer) (*payment.Payment, e
 }
 
 func matches(p public.Payment, query url.Values) bool {
-	values := map[string]string{"state": string(p.State), "reference": p.Reference, "batch": p.Links.Batch, "original": p.Links.Original}
+	values := map[string]string{
+		"state": string(p.State), "kind": string(p.Kind), "reference": p.Reference, "batch": p.Links.Batch, "original": p.Links.Original,
+	}
 	for name, value := range values {
 		if query.Has(name) && query.Get(name) != value {
 			return false

@@ -21,7 +21,7 @@ import (
 // lookupsPerSecond slows down a caller that harvests names.
 const lookupsPerSecond = 10
 
-// parties serves /v1/parties.
+// parties serves /v1/parties and /v1/accounts.
 type parties struct {
 	*API
 	limiters *sync.Map // *rate.Limiter by caller
@@ -39,9 +39,8 @@ func (h parties) get(r *rest.Request) (rest.Response, error) {
 			return rest.Response{}, err
 		}
 	}
-	limiter, _ := h.limiters.LoadOrStore(r.Tenant.ID+" "+auth.Origin(r.Context()), rate.NewLimiter(lookupsPerSecond, lookupsPerSecond))
-	if !limiter.(*rate.Limiter).AllowN(h.Now(), 1) {
-		return rest.Response{}, rest.Errorf(rest.TooManyRequests, "a caller may make %d lookups a second", lookupsPerSecond)
+	if err := h.limit(r); err != nil {
+		return rest.Response{}, err
 	}
 	result, err := h.lookUp(r.Context(), r.Tenant, party, query.Get("currency"))
 	switch {
@@ -54,6 +53,14 @@ func (h parties) get(r *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.Errorf(rest.NotFound, "the party cannot be paid: %s", cmp.Or(result.Reason, string(result.Code)))
 	}
 	return rest.Response{}, rest.Errorf(rest.Unavailable, "the party's institution did not respond; repeat the request")
+}
+
+func (h parties) limit(r *rest.Request) error {
+	limiter, _ := h.limiters.LoadOrStore(r.Tenant.ID+" "+auth.Origin(r.Context()), rate.NewLimiter(lookupsPerSecond, lookupsPerSecond))
+	if !limiter.(*rate.Limiter).AllowN(h.Now(), 1) {
+		return rest.Errorf(rest.TooManyRequests, "a caller may make %d lookups a second", lookupsPerSecond)
+	}
+	return nil
 }
 
 // lookUp finds a party where a payment to it would go.

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
@@ -36,15 +37,17 @@ type Started struct {
 
 // API serves the routes. Store and BatchTotals are nil on a hub without an operations store.
 type API struct {
-	Orders      *intake.Service
-	Intake      Intake
-	Engine      *sdk.Client
-	Tenants     *tenant.Directory
-	Rails       func() (places.Set, error)
-	Refunds     *refund.Service
-	Store       *ops.Store
-	BatchTotals batch.Now
-	Now         func() time.Time
+	Orders  *intake.Service
+	Intake  Intake
+	Engine  *sdk.Client
+	Tenants *tenant.Directory
+	Rails   func() (places.Set, error)
+	// AccountSystem returns that of a tenant, and nil if this node cannot reach it.
+	AccountSystem func(tenant string) (ams.System, error)
+	Refunds       *refund.Service
+	Store         *ops.Store
+	BatchTotals   batch.Now
+	Now           func() time.Time
 	// Draining ends every wait when the node stops.
 	Draining context.Context
 
@@ -57,12 +60,13 @@ func (a *API) Routes() []rest.Route {
 	return []rest.Route{
 		{Pattern: "POST /v1/payments", Handle: payments.create},
 		{Pattern: "POST /v1/payments/check", Handle: payments.check},
-		{Pattern: "GET /v1/payments", Handle: payments.list, Query: []string{"state", "reference", "batch", "original", "after", "limit"}},
+		{Pattern: "GET /v1/payments", Handle: payments.list, Query: listParameters},
 		{Pattern: "GET /v1/payments/{id}", Handle: payments.get},
 		{Pattern: "POST /v1/payments/{id}/confirm", Handle: payments.confirm},
 		{Pattern: "POST /v1/payments/{id}/cancel", Handle: payments.cancel},
 		{Pattern: "POST /v1/payments/{id}/refunds", Handle: payments.refund},
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"institution", "currency", "bankCode"}},
+		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
 		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: 8 << 20},
 		{Pattern: "GET /v1/batches/{id}", Handle: batches.get},
 		{Pattern: "POST /v1/batches/{id}/cancel", Handle: batches.cancel, Timeout: time.Minute},

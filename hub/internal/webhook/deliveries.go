@@ -56,7 +56,12 @@ func (s *Service) listDeliveries(r *rest.Request) (rest.Response, error) {
 		found, page.Next = found[:limit], fmt.Sprintf("%d.%s", last.At.UnixMilli(), last.EventID)
 	}
 	for _, d := range found {
-		page.Items = append(page.Items, showDelivery(d))
+		switch visible, err := s.rescope(r.Context(), &d, r.Viewer); {
+		case err != nil:
+			return rest.Response{}, err
+		case visible:
+			page.Items = append(page.Items, showDelivery(d))
+		}
 	}
 	return rest.OK(page), err
 }
@@ -79,8 +84,15 @@ func (s *Service) resend(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	if w.Disabled != "" {
+		return rest.Response{}, errDisabled
+	}
 	d, err := s.queueOf(w).Resend(r.Context(), r.PathValue("event"), s.Now())
-	if errors.Is(err, ops.ErrNotFound) {
+	visible := false
+	if err == nil {
+		visible, err = s.rescope(r.Context(), &d, r.Viewer) // the sender checks that too
+	}
+	if errors.Is(err, ops.ErrNotFound) || err == nil && !visible {
 		err = rest.Errorf(rest.NotFound, "the webhook's log has no such event")
 	}
 	return rest.Response{Status: http.StatusAccepted, Body: showDelivery(d)}, err

@@ -67,7 +67,11 @@ func (r *registry) compact(ctx context.Context) error {
 
 func (r *registry) snapshot() (s snapshot) {
 	for i, change := range r.changes {
-		isCurrent := !change.Deleted && change.Serial == r.find(change.ID).Serial
+		latest := r.find(change.ID)
+		isCurrent := !change.Deleted && change.Serial == latest.Serial
+		if change.CreatedBy = latest.CreatedBy; latest.Deleted {
+			change.URL = ""
+		}
 		if isCurrent || i >= len(r.changes)-keptChanges {
 			s.Changes = append(s.Changes, change)
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// Recover repeats the creations, rotations and deletions that a store from before a restore has, and the engine lacks. It is idempotent.
+// Recover repeats the changes of webhooks that a store from before a restore has, and the engine lacks. It is idempotent.
 func Recover(ctx context.Context, engine register.Engine, old *ops.Store) error {
 	entries, err := ops.WebhookChanges(ctx, old)
 	if err != nil {
@@ -39,13 +39,16 @@ func recoverOne(ctx context.Context, engine register.Engine, w webhook) error {
 	}
 }
 
-// supersedes reports whether a recorded webhook replaces the engine's, which may be nil. A deletion on either side is final.
+// supersedes reports whether a recorded webhook replaces the engine's, which may be nil. A deletion on either side is final,
+// and so is a disabling.
 func supersedes(recorded webhook, current *webhook) bool {
 	switch {
 	case current == nil:
 		return !recorded.Deleted
 	case current.Deleted:
 		return false
+	case current.Disabled != "":
+		return recorded.Deleted
 	}
-	return recorded.Deleted || recorded.ChangedAt.After(current.ChangedAt)
+	return recorded.Deleted || recorded.Disabled != "" || recorded.ChangedAt.After(current.ChangedAt)
 }

@@ -31,6 +31,7 @@ type registry struct {
 	next   string // the generation that follows, once this one is closed
 	// changes are in order. webhooks has the last change of each webhook, also of a recently deleted one, oldest webhook first.
 	changes, webhooks []webhook
+	positions         map[string]int // in webhooks, by id
 }
 
 func readRegistry(ctx context.Context, engine register.Engine, tenant string) (*registry, error) {
@@ -65,22 +66,40 @@ func (r *registry) fold(entries []sdk.JournalEntry) (err error) {
 		r.changes = append(r.changes, read.Changes...)
 	}
 	slices.SortStableFunc(r.changes, func(a, b webhook) int { return cmp.Compare(a.Serial, b.Serial) })
-	positions := map[string]int{}
+	r.positions = map[string]int{}
 	for _, w := range r.changes {
-		if i, known := positions[w.ID]; known {
-			r.webhooks[i] = w
+		previous := r.find(w.ID)
+		w.CreatedBy = creatorOf(w, previous)
+		if previous != nil {
+			*previous = w
 			continue
 		}
-		positions[w.ID] = len(r.webhooks)
+		r.positions[w.ID] = len(r.webhooks)
 		r.webhooks = append(r.webhooks, w)
 	}
 	slices.SortStableFunc(r.webhooks, func(a, b webhook) int { return a.CreatedAt.Compare(b.CreatedAt) })
+	for i, w := range r.webhooks {
+		r.positions[w.ID] = i
+	}
 	return nil
+}
+
+// creatorOf is empty if an earlier release has rotated a tenant's webhook, and has then dropped its first entry.
+func creatorOf(change webhook, previous *webhook) string {
+	switch {
+	case change.CreatedBy != "":
+		return change.CreatedBy
+	case previous != nil:
+		return previous.CreatedBy
+	case change.Rotation == "":
+		return change.By
+	}
+	return change.Owner
 }
 
 // find returns nil for an unknown id.
 func (r *registry) find(id string) *webhook {
-	if i := slices.IndexFunc(r.webhooks, func(w webhook) bool { return w.ID == id }); i >= 0 {
+	if i, known := r.positions[id]; known {
 		return &r.webhooks[i]
 	}
 	return nil

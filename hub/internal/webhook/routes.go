@@ -27,6 +27,8 @@ func (s *Service) Routes() []rest.Route {
 	}
 }
 
+var errDisabled = rest.Errorf(rest.InvalidState, "the webhook is disabled: delete it, and create another one")
+
 type handler = func(*rest.Request) (rest.Response, error)
 
 // changing repeats a handler that has lost a race for the register, and then notifies the senders.
@@ -43,16 +45,20 @@ func (s *Service) changing(handle handler) handler {
 
 // shown is a webhook in a response.
 type shown struct {
-	ID      string   `json:"id"`
-	URL     string   `json:"url"`
-	Types   []string `json:"types,omitempty"`
-	Owner   string   `json:"owner,omitempty"`
-	Secret  string   `json:"secret,omitempty"`
-	Problem string   `json:"problem,omitempty"`
+	ID         string   `json:"id"`
+	URL        string   `json:"url"`
+	Types      []string `json:"types,omitempty"`
+	StopOnGone bool     `json:"stopOnGone,omitempty"`
+	Owner      string   `json:"owner,omitempty"`
+	Secret     string   `json:"secret,omitempty"`
+	Disabled   bool     `json:"disabled,omitempty"`
+	Problem    string   `json:"problem,omitempty"`
 }
 
 func (s *Service) show(w webhook) shown {
-	return shown{ID: w.ID, URL: w.URL, Types: w.Types, Owner: w.Owner, Problem: s.obstacle(w)}
+	return shown{
+		ID: w.ID, URL: w.URL, Types: w.Types, StopOnGone: w.StopOnGone, Owner: w.Owner, Disabled: w.Disabled != "", Problem: s.obstacle(w),
+	}
 }
 
 func (s *Service) showWithSecret(w webhook) shown {
@@ -98,8 +104,9 @@ func (s *Service) named(r *rest.Request) (*registry, webhook, error) {
 // requested returns the webhook of a request's body.
 func (s *Service) requested(r *rest.Request) (w webhook, err error) {
 	var body struct {
-		URL   string   `json:"url"`
-		Types []string `json:"types"`
+		URL        string   `json:"url"`
+		Types      []string `json:"types"`
+		StopOnGone bool     `json:"stopOnGone"`
 	}
 	if err := r.Decode("WebhookRequest", &body); err != nil {
 		return w, err
@@ -109,6 +116,7 @@ func (s *Service) requested(r *rest.Request) (w webhook, err error) {
 		return w, rest.Invalid("url", "is rejected: %v", err)
 	}
 	w = webhook{Tenant: r.Tenant.ID, Owner: ownerOf(r), URL: body.URL, Types: body.Types, Salt: rand.Text(), By: auth.Origin(r.Context())}
+	w.StopOnGone, w.CreatedBy = body.StopOnGone, w.By
 	w.ID, err = requestID(r)
 	w.Seal = s.Key.seal(w)
 	return w, err
@@ -127,7 +135,7 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	switch earlier := all.find(w.ID); {
 	case earlier == nil:
 		err = all.put(ctx, w, s.Now())
-	case earlier.Deleted, earlier.URL != w.URL, !slices.Equal(earlier.Types, w.Types):
+	case earlier.Deleted, earlier.URL != w.URL, !slices.Equal(earlier.Types, w.Types), earlier.StopOnGone != w.StopOnGone:
 		err = rest.Errorf(rest.KeyReused, "the Idempotency-Key belongs to another webhook, or to a deleted one")
 	default:
 		w = *earlier
@@ -158,8 +166,7 @@ func (s *Service) remove(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	tombstone := webhook{ID: w.ID, Tenant: w.Tenant, Owner: w.Owner, Deleted: true, By: auth.Origin(r.Context())}
-	return rest.Response{Status: http.StatusNoContent}, all.append(r.Context(), tombstone)
+	return rest.Response{Status: http.StatusNoContent}, all.append(r.Context(), w.tombstone(auth.Origin(r.Context())))
 }
 
 func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
@@ -176,6 +183,9 @@ func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
 	all, w, err := s.named(r)
 	if err != nil {
 		return rest.Response{}, err
+	}
+	if w.Disabled != "" {
+		return rest.Response{}, errDisabled
 	}
 	if !all.hasRotation(w.ID, rotation) {
 		w.PreviousSalt, w.PreviousUntil = w.Salt, s.Now().Add(time.Duration(body.OverlapSeconds)*time.Second)

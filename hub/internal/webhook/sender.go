@@ -2,200 +2,188 @@ package webhook
 
 import (
 	"context"
-	"crypto/tls"
-	"encoding/json"
 	"errors"
+	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/internal/feed"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/payment/public"
 )
 
-const (
-	// batchSize is how many requests one node has in flight to one webhook.
-	batchSize = 32
-	// lease outlasts the timeout of a request.
-	lease = 20 * time.Second
-	// maxFailures ends a delivery after about retryPeriod.
-	maxFailures = 100
-	retryPeriod = 72 * time.Hour
-	// loggedAttempts is how many of a delivery's last attempts are kept.
-	loggedAttempts = 10
-	// saveInterval is how often a cursor is stored while no event is for its webhook.
-	saveInterval = time.Minute
-)
+// lease outlasts the timeout of a request.
+const lease = 20 * time.Second
 
-var (
-	retryBackoff = sdk.Backoff{Min: 5 * time.Second, Max: time.Hour, Factor: 2}
-	// downBackoff slows a sender whose rounds fail, so that the backlog of a dead receiver stays in the feed.
-	downBackoff = sdk.Backoff{Min: time.Second, Max: time.Minute, Factor: 2}
-
-	errDown = errors.New("the receiver has accepted none of a full batch")
-)
-
-// sender delivers to one webhook. It shares no connection with another, so a receiver that hangs delays only itself.
+// sender delivers to one webhook. It shares no connection with another, so a receiver that hangs delays only itself. Each request has
+// a slot of its own, so an event that hangs delays no other.
 type sender struct {
-	*Config
+	*Service
 	webhook atomic.Pointer[webhook]
 	queue   ops.WebhookQueue
 	caller  *callback.Caller
 	wake    signal
 	stop    context.CancelFunc
+	// accounts are the owner's at the last update. They belong to the goroutine of [Service.Run].
+	accounts []string
 
-	// Invariant: no event between the stored cursor skippedFrom and skippedTo is for this webhook.
-	skippedFrom, skippedTo string
-	savedAt                time.Time
+	results  chan result
+	requests sync.WaitGroup
+
+	// These belong to the goroutine of run.
+	reader   reader
+	pace     pace
+	inFlight int
+	finished []result // not stored yet
+	isGone   bool     // the receiver has ended the webhook with a 410
+	// hasBacklog is true if the queue may have deliveries that were never attempted. Further events then stay in the feed.
+	hasBacklog bool
 }
 
-func newSender(c *Config, w webhook, stop context.CancelFunc) *sender {
-	s := &sender{Config: c, queue: c.queueOf(w), caller: callback.NewCaller(c.policy, c.Now, c.Network), wake: make(signal, 1), stop: stop}
-	s.webhook.Store(&w)
+func newSender(service *Service, w webhook, stop context.CancelFunc) *sender {
+	s := &sender{
+		Service: service, queue: service.queueOf(w), caller: callback.NewCaller(service.policy, service.Now, service.Network),
+		wake: make(signal, 1), stop: stop, results: make(chan result, maxInFlight), pace: pace{window: maxInFlight},
+	}
+	s.reader = reader{Config: &service.Config, dispatcher: service.dispatcher, wake: s.wake}
+	s.update(w)
 	return s
+}
+
+// update gives the sender the current state of its webhook, and wakes it if that or its owner's accounts have changed.
+func (s *sender) update(w webhook) {
+	viewer, _ := s.viewerOf(w) // the sender reports an owner without a key
+	previous := s.webhook.Swap(&w)
+	if previous != nil && (previous.Serial != w.Serial || !slices.Equal(s.accounts, viewer.Accounts)) {
+		s.wake.raise()
+	}
+	s.accounts = viewer.Accounts
 }
 
 func (s *sender) run(ctx context.Context) {
 	defer s.caller.Close()
+	defer s.dispatcher.subscribe(s.wake, nil)
+	defer s.requests.Wait()
 	for failures := 0; ctx.Err() == nil; {
-		more, err := s.round(ctx, *s.webhook.Load())
+		wait, err := s.round(ctx, *s.webhook.Load())
 		if err != nil && ctx.Err() == nil {
 			failures++
 			s.Log.Warn("a webhook is behind; retrying", "webhook", s.queue.Webhook, "tenant", s.queue.Tenant, "error", err)
-			sleep(ctx, downBackoff.After(failures))
+			sleep(ctx, pauseBackoff.After(failures))
 			continue
 		}
 		failures = 0
-		if !more {
-			select {
-			case <-s.wake: // at least once in syncInterval, which starts the retries
-			case <-ctx.Done():
-			}
+		if wait > 0 {
+			s.await(ctx, wait)
 		}
 	}
 }
 
-// round queues the next events, and sends one batch. It reports whether more work may be waiting.
-func (s *sender) round(ctx context.Context, w webhook) (more bool, err error) {
+// await returns when there may be work.
+func (s *sender) await(ctx context.Context, wait time.Duration) {
+	select {
+	case r := <-s.results:
+		s.observe(r)
+	case <-s.wake:
+	case <-time.After(wait):
+	case <-ctx.Done():
+	}
+}
+
+func (s *sender) observe(r result) {
+	s.inFlight, s.finished = s.inFlight-1, append(s.finished, r)
+	s.isGone = s.isGone || r.status == http.StatusGone && s.webhook.Load().StopOnGone
+	if s.pace.observe(r, s.Now()) {
+		s.Log.Warn("a webhook's receiver is down or overloaded; pausing", "webhook", s.queue.Webhook, "tenant", s.queue.Tenant,
+			"status", r.status)
+	}
+}
+
+// round stores the results that have come, and fills the free slots. It returns how long the sender may sleep.
+func (s *sender) round(ctx context.Context, w webhook) (wait time.Duration, err error) {
+	if err := s.finish(ctx); err != nil {
+		return 0, err
+	}
+	if s.isGone {
+		return syncInterval, s.Disable(ctx, w.Tenant, w.ID, "receiver", "its receiver has responded with 410")
+	}
 	if obstacle := s.obstacle(w); obstacle != "" {
-		return false, errors.New(obstacle)
+		s.Log.Warn("a webhook is paused", "webhook", w.ID, "tenant", w.Tenant, "error", obstacle)
+		s.reader.unsubscribe()
+		s.awaitUpdate(ctx, w)
+		return 0, nil
+	}
+	if pause := s.pace.resumeAt.Sub(s.Now()); pause > 0 {
+		return pause, nil
+	}
+	if s.inFlight >= s.pace.window {
+		return lease, nil
+	}
+	return s.fill(ctx, w)
+}
+
+// awaitUpdate waits until the obstacle of a paused webhook is gone, or a result has come.
+func (s *sender) awaitUpdate(ctx context.Context, w webhook) {
+	for ctx.Err() == nil && len(s.finished) == 0 && s.obstacle(w) != "" {
+		s.await(ctx, time.Minute)
+		w = *s.webhook.Load()
+	}
+}
+
+// finish stores the results of the attempts that have ended.
+func (s *sender) finish(ctx context.Context) error {
+	for len(s.results) > 0 {
+		s.observe(<-s.results)
+	}
+	byLease := map[int64][]ops.WebhookDelivery{}
+	for _, r := range s.finished {
+		byLease[r.leaseEnd.UnixMilli()] = append(byLease[r.leaseEnd.UnixMilli()], r.WebhookDelivery)
+	}
+	var err error
+	for leaseEnd, deliveries := range byLease {
+		err = errors.Join(err, s.queue.Finish(ctx, time.UnixMilli(leaseEnd), deliveries))
+	}
+	if err == nil {
+		s.finished = nil
+	}
+	return err
+}
+
+// fill queues the next events, and starts as many attempts as the window has room for.
+func (s *sender) fill(ctx context.Context, w webhook) (wait time.Duration, err error) {
+	viewer, err := s.viewerOf(w)
+	if err != nil {
+		return 0, err
 	}
 	stored, dueAt, err := s.queue.Head(ctx)
 	if err != nil {
-		return false, err
+		return 0, err
 	}
-	page, err := s.readFeed(ctx, w, stored)
-	if err != nil {
-		return false, err
+	claim := ops.WebhookClaim{From: stored, To: stored, Limit: s.pace.window - s.inFlight}
+	if !s.hasBacklog {
+		if wait, err = s.reader.read(ctx, w, viewer, &claim); err != nil {
+			return 0, err
+		}
 	}
 	now := s.Now()
-	claim := ops.WebhookClaim{From: stored, To: page.Next.String(), Now: now, LeaseEnd: now.Add(lease), Limit: batchSize}
-	for _, e := range page.Events {
-		body, err := json.Marshal(e)
-		if err != nil {
-			return false, err
-		}
-		claim.New = append(claim.New, ops.WebhookDelivery{EventID: e.ID, Event: body, At: e.Timestamp})
-	}
+	claim.Now, claim.LeaseEnd, s.hasBacklog = now, now.Add(lease), false
 	retryIsDue := !dueAt.IsZero() && !dueAt.After(now)
-	saveIsDue := claim.To != stored && now.Sub(s.savedAt) >= saveInterval
-	if len(claim.New) == 0 && !retryIsDue && !saveIsDue {
-		s.skippedFrom, s.skippedTo = stored, claim.To
-		return page.More, nil
+	if len(claim.New) == 0 && !retryIsDue && s.reader.skip(claim) {
+		return wait, nil
 	}
 	batch, err := s.queue.Claim(ctx, claim)
 	if err != nil {
-		return false, err
+		return 0, err
 	}
-	s.savedAt = now
-	if len(batch) == 0 {
-		return page.More, nil
+	if len(batch) == 0 && len(claim.New) > 0 { // another node has moved the cursor, perhaps not as far
+		return 0, nil
 	}
-	return true, s.send(ctx, w, batch, claim.LeaseEnd)
-}
-
-// readFeed returns the webhook's events behind its stored cursor.
-func (s *sender) readFeed(ctx context.Context, w webhook, stored string) (feed.Page, error) {
-	query := feed.Query{Viewer: public.Viewer{Tenant: w.Tenant, Caller: w.Owner}, Keep: w.wants, Limit: batchSize}
-	if w.Owner != "" {
-		if query.Viewer.Accounts = s.Accounts(w.Owner, w.Tenant); len(query.Viewer.Accounts) == 0 {
-			return feed.Page{}, errors.New("its owner's key has just ended") // no accounts would mean all
-		}
+	isRetry := func(d ops.WebhookDelivery) bool { return d.Failures > 0 }
+	s.hasBacklog = len(batch) == claim.Limit && !slices.ContainsFunc(batch, isRetry)
+	s.inFlight += len(batch)
+	for _, d := range batch {
+		s.requests.Go(func() { s.results <- s.attempt(ctx, w, viewer, d) })
 	}
-	if stored == s.skippedFrom {
-		stored = s.skippedTo
-	}
-	if cursor, err := feed.ParseCursor(stored); err == nil {
-		page, err := s.Feed.Read(ctx, cursor, query)
-		if !errors.Is(err, feed.ErrGone) {
-			return page, err
-		}
-		s.Log.Error("a webhook may have missed events, and continues with those of the last three days", "webhook", w.ID, "error", err)
-	}
-	// The webhook is new, or the store is. The queue ignores the events that it has had.
-	since := slices.MaxFunc([]time.Time{w.CreatedAt, s.Now().Add(-retryPeriod)}, time.Time.Compare)
-	cursor, err := s.Feed.Start(ctx, since)
-	if err != nil {
-		return feed.Page{}, err
-	}
-	return s.Feed.Read(ctx, cursor, query)
-}
-
-func (s *sender) send(ctx context.Context, w webhook, batch []ops.WebhookDelivery, leaseEnd time.Time) error {
-	var requests sync.WaitGroup
-	for i := range batch {
-		requests.Go(func() { s.attempt(ctx, w, &batch[i]) })
-	}
-	requests.Wait()
-	if err := s.queue.Finish(ctx, leaseEnd, batch); err != nil {
-		return err
-	}
-	succeeded := func(d ops.WebhookDelivery) bool { return d.State == ops.DeliverySucceeded }
-	if len(batch) == batchSize && !slices.ContainsFunc(batch, succeeded) {
-		return errDown
-	}
-	return nil
-}
-
-// attempt sends one request, and records its result in d.
-func (s *sender) attempt(ctx context.Context, w webhook, d *ops.WebhookDelivery) {
-	began := s.Now()
-	status, err := s.caller.Post(ctx, w.Tenant, w.URL, s.Key.sign(w, d.EventID, d.Event, began), d.Event)
-	d.Attempts = append(d.Attempts, ops.WebhookAttempt{At: began.UTC(), Status: status, Error: explain(err)})
-	d.Attempts, d.DueAt = d.Attempts[max(0, len(d.Attempts)-loggedAttempts):], s.Now()
-	if err == nil {
-		d.State = ops.DeliverySucceeded
-		return
-	}
-	if d.Failures++; d.Failures >= maxFailures {
-		d.State = ops.DeliveryFailed
-		s.Log.Warn("a webhook's delivery has failed for the last time", "webhook", w.ID, "event", d.EventID, "error", err)
-		return
-	}
-	backoff := retryBackoff.After(d.Failures)
-	if refused, ok := errors.AsType[*callback.Refused](err); ok {
-		backoff = max(backoff, refused.RetryAfter)
-	}
-	d.DueAt = d.DueAt.Add(backoff)
-}
-
-// explain describes a failure to the webhook's owner. The error's own text may have addresses of the hub's network.
-func explain(err error) string {
-	switch {
-	case err == nil:
-		return ""
-	case errors.As(err, new(*callback.Refused)):
-		return "the status is not 2xx"
-	case errors.Is(err, callback.ErrForbidden):
-		return "the address is not allowed"
-	case errors.Is(err, context.DeadlineExceeded):
-		return "the request timed out"
-	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return "the receiver's certificate is not valid"
-	}
-	return "the receiver cannot be reached"
+	return wait, nil
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -23,9 +22,6 @@ const (
 	tailInterval = 100 * time.Millisecond
 	// syncInterval is how long a node may overlook a change of a webhook that another node has made.
 	syncInterval = 5 * time.Second
-	// logRetention is how long a delivery is listed after its last attempt.
-	logRetention  = 7 * 24 * time.Hour
-	pruneInterval = 10 * time.Minute
 )
 
 // Config is what a [Service] needs.
@@ -45,7 +41,8 @@ type Config struct {
 // Service manages webhooks through its routes, and delivers to them while it runs.
 type Service struct {
 	Config
-	changed signal // by a request to this node
+	changed    signal // by a request to this node
+	dispatcher *dispatcher
 
 	// These belong to the goroutine of Run.
 	senders map[string]*sender // by the webhook's id
@@ -65,7 +62,9 @@ func (s signal) raise() {
 
 // New returns a service that does not run yet.
 func New(c Config) *Service {
-	return &Service{Config: c, changed: make(signal, 1), senders: map[string]*sender{}, read: map[string]bool{}}
+	return &Service{
+		Config: c, changed: make(signal, 1), dispatcher: newDispatcher(c.Feed.Log), senders: map[string]*sender{}, read: map[string]bool{},
+	}
 }
 
 // Run delivers events until ctx ends.
@@ -77,14 +76,15 @@ func (s *Service) Run(ctx context.Context) {
 		}
 	}
 	defer s.running.Wait()
-	s.running.Go(func() { s.prune(ctx) })
+	s.running.Go(func() { s.retain(ctx) })
 	syncs := time.Tick(syncInterval)
 	s.changed.raise()
-	var ends []ops.EventRange
 	for {
 		var tail <-chan time.Time
 		if len(s.senders) > 0 {
 			tail = time.After(tailInterval)
+		} else {
+			clear(s.dispatcher.ends)
 		}
 		select {
 		case <-ctx.Done():
@@ -94,14 +94,7 @@ func (s *Service) Run(ctx context.Context) {
 		case <-syncs:
 			s.sync(ctx)
 		case <-tail:
-			before := ends
-			ends, _ = s.Feed.Log.Ranges(ctx) // the senders report an outage
-			if slices.EqualFunc(before, ends, func(a, b ops.EventRange) bool { return a.Last == b.Last }) {
-				continue
-			}
-		}
-		for _, sender := range s.senders {
-			sender.wake.raise()
+			_ = s.dispatcher.dispatch(ctx) // the exporter reports an outage
 		}
 	}
 }
@@ -141,47 +134,38 @@ func (s *Service) sync(ctx context.Context) {
 			}
 		}
 	}
+	s.wakeDue(ctx)
+}
+
+// wakeDue starts the retries, also those of deliveries that another node has leased and not finished.
+func (s *Service) wakeDue(ctx context.Context) {
+	if len(s.senders) == 0 {
+		return
+	}
+	due, _ := ops.DueWebhooks(ctx, s.Store, s.Now()) // the next sync repeats it
+	for _, id := range due {
+		if sender, runs := s.senders[id]; runs {
+			sender.wake.raise()
+		}
+	}
 }
 
 // apply starts, updates or stops the sender of a webhook.
 func (s *Service) apply(ctx context.Context, w webhook) {
 	current, runs := s.senders[w.ID]
+	hasEnded := w.Deleted || w.Disabled != ""
 	switch {
-	case runs && w.Deleted:
+	case runs && hasEnded:
 		current.stop()
 		delete(s.senders, w.ID)
 	case runs:
-		current.webhook.Store(&w)
-	case !w.Deleted:
+		current.update(w)
+	case !hasEnded:
 		ctx, stop := context.WithCancel(ctx)
-		started := newSender(&s.Config, w, stop)
+		started := newSender(s, w, stop)
 		s.senders[w.ID] = started
 		s.running.Go(func() { started.run(ctx) })
 	}
-}
-
-// prune deletes old deliveries, and the queues of deleted webhooks.
-func (s *Service) prune(ctx context.Context) {
-	for sleep(ctx, pruneInterval) {
-		queues, err := ops.WebhookQueues(ctx, s.Store)
-		for _, q := range queues {
-			err = errors.Join(err, s.pruneQueue(ctx, q))
-		}
-		if err != nil && ctx.Err() == nil {
-			s.Log.Warn("old webhook deliveries could not be deleted; retrying", "error", err)
-		}
-	}
-}
-
-func (s *Service) pruneQueue(ctx context.Context, q ops.WebhookQueue) error {
-	r, err := readRegistry(ctx, s.Engine, q.Tenant)
-	if err != nil {
-		return err
-	}
-	if w := r.find(q.Webhook); w == nil || w.Deleted {
-		return q.Drop(ctx)
-	}
-	return q.Prune(ctx, s.Now().Add(-logRetention))
 }
 
 func (c *Config) queueOf(w webhook) ops.WebhookQueue {
@@ -196,11 +180,14 @@ func (c *Config) policy(tenant string) (callback.Policy, bool) {
 
 // obstacle explains why this node sends nothing to a webhook; empty if it does.
 func (c *Config) obstacle(w webhook) string {
-	switch {
-	case !c.Key.sealed(w):
+	if w.Disabled != "" {
+		return "it is disabled: " + w.Disabled
+	}
+	if !c.Key.sealed(w) {
 		return "its secret was made with another hub.key: give all nodes the same one, or rotate the secret"
-	case w.Owner != "" && len(c.Accounts(w.Owner, w.Tenant)) == 0:
-		return "its owner has no valid API key with limited accounts"
+	}
+	if _, err := c.viewerOf(w); err != nil {
+		return err.Error()
 	}
 	return ""
 }

@@ -3,6 +3,8 @@
 // A tenant's webhooks are entries of a register in the engine, so they are replicated and backed up. Each webhook is a consumer of the
 // feed, with a cursor and a queue in the operations store. Every hub node runs one sender for each webhook, and leases keep them
 // from sending the same delivery. A delivery costs the engine nothing, and a dead receiver holds back only its own cursor.
+//
+// A sender sleeps until the node's dispatcher sees a new event with one of its topics, so an idle webhook adds no work to a payment.
 package webhook
 
 import (
@@ -27,6 +29,8 @@ type webhook struct {
 	Owner string   `json:"owner,omitempty"`
 	URL   string   `json:"url"`
 	Types []string `json:"types,omitempty"`
+	// StopOnGone lets the receiver disable the webhook with the status 410.
+	StopOnGone bool `json:"stopOnGone,omitempty"`
 	// The secrets are derived from these salts, so that the log has none. The previous one signs until PreviousUntil.
 	Salt          string    `json:"salt"`
 	PreviousSalt  string    `json:"previousSalt,omitempty"`
@@ -36,12 +40,20 @@ type webhook struct {
 	// Seal proves that a node with the same key has written the entry.
 	Seal    string `json:"seal"`
 	Deleted bool   `json:"deleted,omitempty"`
-	By      string `json:"by"`
+	// Disabled is why nothing is sent any more. It is final.
+	Disabled string `json:"disabled,omitempty"`
+	// By has made this change. An entry of an earlier release has no CreatedBy.
+	By        string `json:"by"`
+	CreatedBy string `json:"createdBy,omitempty"`
 	// Serial orders a tenant's changes across the generations of its register.
 	Serial int64 `json:"serial"`
 	// CreatedAt and ChangedAt default to the time of the entry, which is by the engine's clock like the times of events.
 	CreatedAt time.Time `json:"createdAt,omitzero"`
 	ChangedAt time.Time `json:"changedAt,omitzero"`
+}
+
+func (w webhook) tombstone(by string) webhook {
+	return webhook{ID: w.ID, Tenant: w.Tenant, Owner: w.Owner, Deleted: true, By: by}
 }
 
 func (w webhook) wants(e feed.Event) bool {

@@ -101,6 +101,7 @@ func Target(t contract.ActionTarget) string {
 	add("account", t.Account)
 	add("batch", t.Batch)
 	add("rail", t.Rail)
+	add("webhook", t.Webhook)
 	add("break", t.Break)
 	add("day", t.Day)
 	add("message", t.Message)

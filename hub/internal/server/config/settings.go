@@ -138,7 +138,8 @@ var settings = []Setting{
 		"actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, " +
 			"pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, " +
 			"delete-backup, pause-exporter; " +
-			"any entry includes recover, skip-recovery, fund, set-variables, resolve, move and migrate, and engine too where roles are configured",
+			"any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, " +
+			"and engine too where roles are configured",
 		texts,
 		[]string{},
 	},

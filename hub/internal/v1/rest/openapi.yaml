@@ -6,6 +6,7 @@ info:
     One request makes a transfer, a payout, a collection or a request to pay, and returns one payment object.
     An unknown field or query parameter is a 400. Responses may gain fields.
     After a 429, a 5xx or no response, repeat the same request with the same `Idempotency-Key`.
+    Every response has the header `X-Request-Id`, which the hub's log and audit stream have too.
 servers:
   - url: /
 security:
@@ -42,6 +43,9 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - {name: state, in: query, description: Only this state., schema: {$ref: '#/components/schemas/State'}}
+        - {name: kind, in: query, description: Only this kind., schema: {$ref: '#/components/schemas/Kind'}}
+        - {name: createdFrom, in: query, description: Created at this time or later., schema: {type: string, format: date-time}}
+        - {name: createdBefore, in: query, description: Created before this time., schema: {type: string, format: date-time}}
         - {name: reference, in: query, description: The caller's reference., schema: {$ref: '#/components/schemas/Line'}}
         - {name: batch, in: query, description: The id of a batch., schema: {$ref: '#/components/schemas/Line'}}
         - {name: original, in: query, description: A refunded or returned payment., schema: {$ref: '#/components/schemas/Line'}}
@@ -164,6 +168,25 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Party'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/accounts/{type}/{id}/balance:
+    get:
+      operationId: getBalance
+      tags: [parties]
+      summary: Read a balance
+      description: |
+        The key must list the account under this identifier. The request counts as a lookup.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: type, in: path, required: true, schema: {$ref: '#/components/schemas/PartyType'}}
+        - $ref: '#/components/parameters/ID'
+        - {name: subId, in: query, description: That of the party., schema: {$ref: '#/components/schemas/Line'}}
+      responses:
+        '200':
+          description: The balance as the account system has it now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Balance'}
         default: {$ref: '#/components/responses/Problem'}
   /v1/batches:
     post:
@@ -357,6 +380,9 @@ components:
       example: wait=5
     ID: {name: id, in: path, required: true, schema: {type: string, minLength: 1}}
   headers:
+    RequestID:
+      description: Identifies this request in the hub's log and audit stream.
+      schema: {type: string}
     Replayed:
       description: Is `true` if an earlier request had this idempotency key.
       schema: {type: string}
@@ -369,6 +395,7 @@ components:
         cancelPayment: {operationId: cancelPayment, parameters: {id: '$response.body#/id'}}
         refundPayment: {operationId: refundPayment, parameters: {id: '$response.body#/id'}}
       headers:
+        X-Request-Id: {$ref: '#/components/headers/RequestID'}
         Idempotent-Replayed: {$ref: '#/components/headers/Replayed'}
       content:
         application/json:
@@ -379,6 +406,7 @@ components:
         getBatch: {operationId: getBatch, parameters: {id: '$response.body#/id'}}
         cancelBatch: {operationId: cancelBatch, parameters: {id: '$response.body#/id'}}
       headers:
+        X-Request-Id: {$ref: '#/components/headers/RequestID'}
         Idempotent-Replayed: {$ref: '#/components/headers/Replayed'}
       content:
         application/json:
@@ -386,6 +414,7 @@ components:
     Problem:
       description: An error, as RFC 9457 defines it.
       headers:
+        X-Request-Id: {$ref: '#/components/headers/RequestID'}
         Retry-After: {description: Seconds to wait after a 429 or 503., schema: {type: integer}}
       content:
         application/problem+json:
@@ -417,6 +446,7 @@ components:
       pattern: '^([1-9][0-9]{0,17}(\.[0-9]{1,4})?|0\.0{0,3}[1-9][0-9]{0,3})$'
     Currency: {type: string, description: A code of ISO 4217., pattern: '^[A-Z]{3}$'}
     State: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}
+    Kind: {type: string, enum: [transfer, payout, collection, incoming, request, refund, return, assignment]}
     PartyType: {type: string, enum: [MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS]}
     Text: {type: string, maxLength: 140, pattern: "^[^\\x00-\\x1f\\x7f-\\x9f\uFFFD]*$"}
     Line: {type: string, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
@@ -496,6 +526,15 @@ components:
         name: {type: string}
         bankCode: {type: string}
         attributes: {$ref: '#/components/schemas/Strings'}
+    Balance:
+      type: object
+      required: [account, currency, booked, held, available]
+      properties:
+        account: {type: string}
+        currency: {type: string}
+        booked: {type: string}
+        held: {type: string, description: Reserved by open payments.}
+        available: {type: string}
     Money:
       type: object
       required: [amount, currency]
@@ -507,7 +546,7 @@ components:
       required: [id, kind, state, version, from, to, amount, currency, fees, legs, links]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [transfer, payout, collection, incoming, request, refund, return, assignment]}
+        kind: {$ref: '#/components/schemas/Kind'}
         state: {$ref: '#/components/schemas/State'}
         version: {type: integer, description: 'Grows with every change, and may also grow without one.'}
         from: {$ref: '#/components/schemas/Party'}
@@ -697,6 +736,7 @@ components:
       properties:
         url: {type: string, pattern: '^https?://[!#-;=?-~]+$', maxLength: 512}
         types: {type: array, description: The default is all., minItems: 1, uniqueItems: true, items: {$ref: '#/components/schemas/EventType'}}
+        stopOnGone: {type: boolean, description: A response with the status 410 disables the webhook.}
     RotationRequest:
       type: object
       additionalProperties: false
@@ -710,6 +750,8 @@ components:
         url: {type: string}
         types: {type: array, items: {$ref: '#/components/schemas/EventType'}}
         owner: {type: string, description: The key whose accounts limit the webhook.}
+        stopOnGone: {type: boolean}
+        disabled: {type: boolean, description: An operator or a 410 has ended its deliveries for good.}
         secret: {type: string}
         problem: {type: string, description: Why the node that responds sends nothing to this webhook.}
     WebhookList:

@@ -12,6 +12,11 @@ const presented = new Set([
   'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements',
 ]);
 
+// The same for the fields of a target.
+const presentedOfTarget = new Set([
+  'tenantId', 'transactionId', 'processInstanceKey', 'inboxKey', 'account', 'batchId', 'rail', 'breakId', 'day', 'webhookId', 'booking',
+]);
+
 const textOf = (value: unknown): string =>
   value !== null && typeof value === 'object' ? Object.values(value).map(textOf).join(' ') : String(value);
 
@@ -22,7 +27,10 @@ export function otherDetails({ action }: Action): [string, string][] {
     if (value === null || typeof value !== 'object') return [[path, String(value)]];
     return Object.entries(value).flatMap(([name, member]) => flat(`${path}.${name}`, member));
   };
-  return Object.entries(action).filter(([name]) => !presented.has(name)).flatMap(([name, value]) => flat(name, value));
+  const others = (object: object, known: Set<string>, prefix: string) =>
+    Object.entries(object).filter(([name]) => !known.has(name)).flatMap(([name, value]) => flat(prefix + name, value));
+  const ofTargets = action.targets.flatMap((target, i) => others(target, presentedOfTarget, `targets.${i + 1}.`));
+  return [...others(action, presented, ''), ...ofTargets];
 }
 
 /** It is empty for an action whose own fields say it all, and while its payment or batch is not known. */

@@ -256,10 +256,11 @@ export interface Inbound {
 }
 
 export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'book' | 'sign-day' | 'migrate' | 'engine'
-  | 'pause-rail' | 'resume-rail' | 'register-rail' | 'assign' | 'confirm-move' | 'apply-settings' | 'return';
+  | 'pause-rail' | 'resume-rail' | 'register-rail' | 'assign' | 'confirm-move' | 'apply-settings' | 'return'
+  | 'disable-webhook' | 'stop-key';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED' | 'SUSPENDED' | 'CANCELLED';
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; booking?: Booking; day?: string; rail?: string }
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; booking?: Booking; day?: string; rail?: string; webhookId?: string }
 
 export interface Action {
   processInstanceKey: string;

@@ -1,0 +1,51 @@
+package v1
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// Waiting returns up to limit of the payments that a caller has ordered for a tenant, and that can still be cancelled. The rows of
+// batches are left out.
+func (a *API) Waiting(ctx context.Context, tenant, creator string, limit int) (all []public.Payment, err error) {
+	h, viewer := payments{a, finder{a}}, public.Viewer{Tenant: tenant}
+	for _, state := range []contract.State{contract.Received, contract.Reserved} {
+		filter, page := ops.CallerFilter{Tenant: tenant, State: state, CreatedBy: creator}, ops.Page{Limit: maxPage}
+		for more := true; more && len(all) < limit; more = page.After != "" {
+			rows, err := ops.CallerPayments(ctx, a.Store, filter, page)
+			if err != nil {
+				return nil, err
+			}
+			for _, row := range rows.Items {
+				p, err := h.listed(ctx, row)
+				if err != nil {
+					return nil, err
+				}
+				if p != nil && p.Terms.CreatedBy == creator && viewer.Ordered(p) && isWaiting(p) {
+					all = append(all, public.Of(p, viewer))
+				}
+			}
+			page.After = rows.Next
+		}
+	}
+	return all[:min(len(all), limit)], nil
+}
+
+func isWaiting(p *payment.Payment) bool {
+	awaitsPayer := payment.StageOf(p) == payment.RequestAwaitsPayer && p.Terms.PayerRail == ""
+	return p.Terms.BatchID == "" && (payment.MayCancel(p) || awaitsPayer)
+}
+
+// Cancel cancels a tenant's payment as its own request would. If it is too late for that, the error is a *rest.Problem.
+func (a *API) Cancel(ctx context.Context, tenant, id string) error {
+	h, viewer := payments{a, finder{a}}, public.Viewer{Tenant: tenant}
+	p, err := h.find.byID(ctx, viewer, id)
+	if err == nil {
+		_, err = h.stop(ctx, viewer, p)
+	}
+	return err
+}

@@ -1,0 +1,106 @@
+package webhook
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"hash/crc32"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/hub/internal/feed"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+const (
+	// saveInterval is how often a cursor is stored while no event is for its webhook.
+	saveInterval = time.Minute
+	// An idle webhook reads the feed after one to two refreshIntervals. That keeps its cursor ahead of the shortest retention, and
+	// finds an alias that has moved to another account.
+	refreshInterval = 10 * time.Minute
+)
+
+// reader is a sender's consumer of the feed.
+type reader struct {
+	*Config
+	dispatcher *dispatcher
+	wake       signal
+	// scope identifies the accounts that the subscription is for.
+	scope        string
+	isSubscribed bool
+	isUnresolved bool
+
+	// Invariant: no event between the stored cursor skippedFrom and skippedTo is for this webhook.
+	skippedFrom, skippedTo string
+	savedAt                time.Time
+}
+
+// read adds the events behind the stored cursor to a claim. It returns how long the sender may wait for the dispatcher.
+func (r *reader) read(ctx context.Context, w webhook, viewer public.Viewer, claim *ops.WebhookClaim) (wait time.Duration, err error) {
+	if scope := scopeOf(viewer); !r.isSubscribed || scope != r.scope {
+		// Until a read has resolved the aliases, any event of the tenant may be the viewer's.
+		r.dispatcher.subscribe(r.wake, public.Viewer{Tenant: w.Tenant}.Topics())
+		r.scope, r.isSubscribed = scope, true
+	}
+	page, err := r.readPage(ctx, w, viewer, claim.From)
+	if err != nil {
+		return 0, err
+	}
+	claim.To = page.Next.String()
+	for _, e := range page.Events {
+		body, err := json.Marshal(e)
+		if err != nil {
+			return 0, err
+		}
+		claim.New = append(claim.New, ops.WebhookDelivery{EventID: e.ID, Event: body, At: e.Timestamp, Scope: r.scope})
+	}
+	if page.Topics != nil {
+		r.isUnresolved = page.Unresolved
+		page.More = r.dispatcher.subscribe(r.wake, page.Topics) || page.More
+	}
+	switch {
+	case page.More:
+		return 0, nil
+	case r.isUnresolved: // the alias's future account has no topic yet
+		return syncInterval, nil
+	}
+	spread := time.Duration(crc32.ChecksumIEEE([]byte(w.ID))) * time.Millisecond % refreshInterval
+	return refreshInterval + spread, nil
+}
+
+func (r *reader) unsubscribe() {
+	r.dispatcher.subscribe(r.wake, nil)
+	r.isSubscribed = false
+}
+
+// skip reports whether a claim without events need not be stored yet, and then remembers its cursor.
+func (r *reader) skip(claim ops.WebhookClaim) bool {
+	if claim.To != claim.From && claim.Now.Sub(r.savedAt) >= saveInterval {
+		r.savedAt = claim.Now
+		return false
+	}
+	r.skippedFrom, r.skippedTo = claim.From, claim.To
+	return true
+}
+
+func (r *reader) readPage(ctx context.Context, w webhook, viewer public.Viewer, stored string) (feed.Page, error) {
+	query := feed.Query{Viewer: viewer, Keep: w.wants, Limit: maxInFlight}
+	if stored == r.skippedFrom {
+		stored = r.skippedTo
+	}
+	if cursor, err := feed.ParseCursor(stored); err == nil {
+		page, err := r.Feed.Read(ctx, cursor, query)
+		if !errors.Is(err, feed.ErrGone) {
+			return page, err
+		}
+		r.Log.Error("a webhook may have missed events, and continues with those of the last three days", "webhook", w.ID, "error", err)
+	}
+	// The webhook is new, or the store is. The queue ignores the events that it has had.
+	since := slices.MaxFunc([]time.Time{w.CreatedAt, r.Now().Add(-retryPeriod)}, time.Time.Compare)
+	cursor, err := r.Feed.Start(ctx, since)
+	if err != nil {
+		return feed.Page{}, err
+	}
+	return r.Feed.Read(ctx, cursor, query)
+}
