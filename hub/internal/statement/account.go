@@ -15,6 +15,11 @@ type account struct {
 	name             string
 	currency         money.Currency
 	opening, closing figure
+	// stated are the balance lines of a table, which may have some on each page.
+	stated []statedBalance
+	// isPage reports that it is a page of a bank's statement, and no notification or intraday report. file is its name in an archive.
+	isPage bool
+	file   string
 	// all has every row, and settled those that moved money. Files differ in which their totals add up.
 	all, settled sums
 	// subtotals has, for each column, both sums at its last total.
@@ -32,6 +37,13 @@ type figure struct {
 	minor int64
 }
 
+// statedBalance is a balance line, with the sums of the settled rows above it.
+type statedBalance struct {
+	figure
+	label label
+	above sums
+}
+
 // sums are those of the columns.
 type sums struct{ debits, credits, fees int64 }
 
@@ -45,13 +57,15 @@ func (a *account) amount(minor int64) money.Amount {
 
 func (s *sums) add(r Row) {
 	s.fees += r.Fee
-	if r.takenBack {
+	if r.TakenBack && r.Amount.Minor > 0 {
 		s.debits -= r.Amount.Minor
 		return
 	}
 	s.debits += max(-r.Amount.Minor, 0)
 	s.credits += max(r.Amount.Minor, 0)
 }
+
+func (s sums) moved() int64 { return s.credits - s.debits }
 
 // maxSum leaves room to add a few sums without an overflow.
 const maxSum = math.MaxInt64 / 8
@@ -97,28 +111,51 @@ func (a *account) checkTotal(s *Summary, line int, column string, stated int64) 
 	}
 }
 
-// stateBalance records a balance line. One that is brought forward to a further page repeats the one that was carried forward.
-func (a *account) stateBalance(s *Summary, l label, line int, minor int64) {
-	switch {
-	case l == closingLabel:
-		a.closing = figure{line, minor}
-	case a.opening.line == 0:
-		a.opening = figure{line, minor}
-	case a.closing.line > 0:
-		s.check(line, "opening balance", a.amount(minor), a.amount(a.closing.minor))
-		a.closing = figure{}
+// readStated takes a table's first opening balance and its last closing balance, and checks those between its pages.
+func (a *account) readStated(s *Summary) {
+	slices.SortStableFunc(a.stated, func(x, y statedBalance) int { return x.line - y.line })
+	var openings []int64
+	var earlierClosing figure
+	for _, b := range a.stated {
+		if b.label == closingLabel {
+			earlierClosing, a.closing = a.closing, b.figure
+			continue
+		}
+		a.opening, openings = cmp.Or(a.opening, b.figure), append(openings, b.minor)
+		if len(openings) > 1 && b.minor == a.closing.minor && b.above.moved() != a.settled.moved() {
+			a.closing = earlierClosing // it was only carried forward
+		}
+	}
+	if a.opening.line == 0 {
+		return
+	}
+	for _, b := range a.stated {
+		// A page may repeat the balances of the whole statement, or have its own closing balance above its rows.
+		repeats := b.label == openingLabel && b.minor == a.opening.minor
+		if b.label == closingLabel {
+			repeats = b.figure == a.closing || b.minor == a.closing.minor || slices.Contains(openings[1:], b.minor)
+		}
+		computed := a.opening.minor + b.above.moved()
+		if !repeats && b.minor != computed-b.above.fees {
+			s.check(b.line, "balance between two pages", a.amount(b.minor), a.amount(computed))
+		}
 	}
 }
 
 // finish checks the balances, and adds them to the summary.
 func (a *account) finish(s *Summary) {
-	moved, found := a.settled.credits-a.settled.debits, len(s.Discrepancies)
+	moved, found := a.settled.moved(), len(s.Discrepancies)
+	a.readStated(s)
 	switch {
 	case a.balances == 0:
 	case a.balances < a.rows || 2*a.repeats >= a.balances && a.repeats > 0:
 		s.warn("the %s balance column does not change with each row, so it was not checked", a.currency)
 	default:
 		a.followBalance(s)
+	}
+	if (a.opening.line == 0) != (a.closing.line == 0) {
+		s.warn("the balance in line %d was not checked: the statement lacks its other one", a.opening.line+a.closing.line)
+		a.inferOtherBalance()
 	}
 	if a.opening.line == 0 || a.closing.line == 0 {
 		return
@@ -128,6 +165,17 @@ func (a *account) finish(s *Summary) {
 	}
 	s.FeesIncluded = s.FeesIncluded || a.settled.fees > 0 && a.closing.minor == a.opening.minor+moved
 	s.Balances = append(s.Balances, Balance{a.name, a.amount(a.opening.minor), a.amount(a.closing.minor)})
+}
+
+// inferOtherBalance completes a page that has one balance, so that this is still checked against the adjacent pages and days.
+func (a *account) inferOtherBalance() {
+	switch {
+	case !a.isPage:
+	case a.opening.line == 0:
+		a.opening = figure{a.closing.line, a.closing.minor - a.settled.moved()}
+	default:
+		a.closing = figure{a.opening.line, a.opening.minor + a.settled.moved()}
+	}
 }
 
 // followBalance checks that the running balances form one chain, and takes from its ends the balances that no line states.

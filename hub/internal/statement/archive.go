@@ -3,6 +3,7 @@ package statement
 import (
 	"archive/zip"
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -27,7 +28,7 @@ func readArchive(content []byte, visit func(Row) error) (all Summary, err error)
 		return all, err
 	}
 	slices.SortFunc(archive.File, func(a, b *zip.File) int { return strings.Compare(a.Name, b.Name) })
-	left := uint64(sheet.MaxUnpacked)
+	left, seen := uint64(sheet.MaxUnpacked), copies{}
 	for _, f := range archive.File {
 		if f.FileInfo().IsDir() || strings.HasPrefix(path.Base(f.Name), ".") { // macOS adds hidden files
 			continue
@@ -36,14 +37,29 @@ func readArchive(content []byte, visit func(Row) error) (all Summary, err error)
 			return all, fmt.Errorf("the archive holds more than %d MiB: send it in parts", sheet.MaxUnpacked>>20)
 		}
 		left -= f.UncompressedSize64
+		var rows []Row
 		one, err := readMember(f, func(r Row) error {
-			r.File = f.Name
-			return visit(r)
+			rows = append(rows, r)
+			return nil
 		})
 		if err != nil {
 			return all, fmt.Errorf("%.100q: %w", f.Name, err)
 		}
+		all.Format, all.FeesIncluded = one.Format, true
 		all.include(f.Name, one)
+		isCopy := seen.add(one, rows)
+		for _, page := range one.pages {
+			if page.file = f.Name; !isCopy {
+				all.pages = append(all.pages, page)
+			}
+		}
+		ofPage := !isCopy && slices.ContainsFunc(one.pages, func(a *account) bool { return a.isPage })
+		for _, r := range rows {
+			r.File, r.OfPage = f.Name, ofPage
+			if err := visit(r); err != nil {
+				return all, err
+			}
+		}
 	}
 	if all.Format == "" {
 		return all, errors.New("the archive is empty")
@@ -69,19 +85,45 @@ func readMember(f *zip.File, visit func(Row) error) (Summary, error) {
 	return Summary{}, errors.New("it is neither camt nor MT940: remove it from the archive, and send a table by itself")
 }
 
-// include adds the summary of a file to that of its archive.
-func (s *Summary) include(name string, file Summary) {
-	s.Format, s.FeesIncluded = file.Format, true
-	s.Skipped += file.Skipped
-	for _, b := range file.Balances {
-		if !slices.Contains(s.Balances, b) { // an archive may have a file twice
-			s.Balances = append(s.Balances, b)
-		}
+// copies has the files of an archive by their balances.
+type copies map[string][]member
+
+type member struct {
+	format Format
+	isPage bool
+	rows   string // a digest
+}
+
+// add reports whether a file repeats an earlier one, in the same or in another format. Two pages with the same balances and other rows
+// are no copies.
+func (c copies) add(file Summary, rows []Row) (isCopy bool) {
+	m, balances, digest := member{format: file.Format}, "", sha256.New()
+	for _, a := range file.pages {
+		m.isPage = m.isPage || a.isPage
+		balances += fmt.Sprintln(a.name, a.currency, a.opening.minor, a.closing.minor, a.settled.moved())
 	}
-	for _, d := range file.Discrepancies {
-		s.check(d.Line, fmt.Sprintf("%s in %.100q", d.What, name), d.Stated, d.Computed)
+	for _, r := range rows {
+		fmt.Fprintln(digest, r.Amount, r.References)
 	}
-	for _, warning := range file.Warnings {
-		s.warn("%.100q: %s", name, warning)
+	m.rows = string(digest.Sum(nil))
+	isCopy = slices.ContainsFunc(c[balances], func(o member) bool { return o == m || o.format != m.format || o.isPage != m.isPage })
+	c[balances] = append(c[balances], m)
+	return isCopy
+}
+
+// include adds the findings of a part. name is that of its file in an archive, and otherwise empty.
+func (s *Summary) include(name string, part Summary) {
+	s.Skipped += part.Skipped
+	s.Balances = append(s.Balances, part.Balances...)
+	s.FeesIncluded = s.FeesIncluded || part.FeesIncluded
+	where := ""
+	if name != "" {
+		where = fmt.Sprintf(" in %.100q", name)
+	}
+	for _, d := range part.Discrepancies {
+		s.check(d.Line, d.What+where, d.Stated, d.Computed)
+	}
+	for _, warning := range part.Warnings {
+		s.warn("%s%s", warning, where)
 	}
 }

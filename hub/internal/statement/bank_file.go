@@ -34,16 +34,51 @@ func (b *bankFile) setBalance(l label, line int, amount money.Amount) {
 
 func (b *bankFile) count(r Row) error { return b.account(r.Amount.Currency).add(r, number{}) }
 
-// endStatement checks the balances of the current statement.
-func (b *bankFile) endStatement() {
+// endStatement adds the accounts of the current statement to the pages.
+func (b *bankFile) endStatement(isPage bool) {
 	for _, a := range b.accounts {
-		if (a.opening.line == 0) != (a.closing.line == 0) {
-			b.summary.warn("the balance in line %d was not checked: the statement lacks its other one", a.opening.line+a.closing.line)
-		}
-		a.name = b.name
-		a.finish(&b.summary)
+		a.name, a.isPage = b.name, isPage
 	}
-	b.accounts = nil
+	b.summary.pages, b.accounts = append(b.summary.pages, b.accounts...), nil
+}
+
+// checkPages checks the balances of each page against its rows. Pages without balances of their own are checked together.
+func (s *Summary) checkPages() {
+	type key struct {
+		name     string
+		currency money.Currency
+	}
+	var joined []*account
+	last := map[key]*account{}
+	for _, page := range s.pages {
+		k := key{page.name, page.currency}
+		if first := last[k]; first != nil && page.continues(first) {
+			first.settled.credits += page.settled.credits
+			first.settled.debits += page.settled.debits
+			first.closing, first.file = page.closing, page.file
+			continue
+		}
+		last[k], joined = page, append(joined, page)
+	}
+	for _, a := range joined {
+		var own Summary
+		a.finish(&own)
+		s.include(a.file, own)
+	}
+	s.pages = nil
+}
+
+// continues reports whether a page shares its balances with the one before it. Either the first page has only the opening balance and
+// the last one only the closing balance, or each page has both.
+func (a *account) continues(first *account) bool {
+	if !a.isPage || !first.isPage || first.opening.line == 0 {
+		return false
+	}
+	if first.closing.line == 0 {
+		return a.opening.line == 0
+	}
+	isComplete := first.opening.minor+first.settled.moved() == first.closing.minor
+	return !isComplete && a.opening.minor == first.opening.minor && a.closing.minor == first.closing.minor
 }
 
 // joinPages leaves one balance for each account and currency. Its pages may come in any order, and a gap between two is a discrepancy.

@@ -33,7 +33,7 @@ func (a camtAmount) signed(indicator string) (money.Amount, error) {
 	return amount, fmt.Errorf("CdtDbtInd is %.20q, and must be CRDT or DBIT", indicator)
 }
 
-// balanceTypes has ISO's codes. Available and interim balances have no label, because they do not follow from the entries.
+// balanceTypes has ISO's codes. Available and interim balances have no label, because they need not follow from the entries.
 var balanceTypes = map[string]label{
 	"OPBD": openingLabel, "PRCD": openingLabel, "CLBD": closingLabel,
 	"OPAV": noLabel, "CLAV": noLabel, "FWAV": noLabel, "ITAV": noLabel, "ITBD": noLabel, "INFO": noLabel, "XPCD": noLabel,
@@ -135,6 +135,8 @@ type camtReader struct {
 	// totals are those of the current statement, in the line totalsAt. They come before its entries.
 	totals   camtTotals
 	totalsAt int
+	// interim are its interim booked balances, by currency.
+	interim map[money.Currency][]figure
 }
 
 // maxWarnings bounds the warnings about balances.
@@ -149,7 +151,7 @@ func readCamt(content []byte, visit func(Row) error) (Summary, error) {
 		return Summary{}, err
 	}
 	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: newXMLDecoder(text)}
-	c.summary.FeesIncluded = true
+	c.summary.FeesIncluded, c.interim = true, map[money.Currency][]figure{}
 	reports := 0
 	for {
 		token, err := c.decoder.Token()
@@ -166,7 +168,7 @@ func readCamt(content []byte, visit func(Row) error) (Summary, error) {
 		case xml.EndElement:
 			if slices.Contains([]string{"Stmt", "Ntfctn", "Rpt"}, t.Name.Local) {
 				reports++
-				line, err = c.totalsAt, c.endReport()
+				line, err = c.totalsAt, c.endReport(t.Name.Local == "Stmt")
 			}
 		}
 		if err != nil {
@@ -192,17 +194,22 @@ func (c *camtReader) readElement(start xml.StartElement, line int) error {
 			return err
 		}
 		c.summary.Skipped++
-		l, listed := balanceTypes[strings.ToUpper(strings.TrimSpace(b.Type))]
+		code := strings.ToUpper(strings.TrimSpace(b.Type))
+		l, listed := balanceTypes[code]
 		if !listed && len(c.summary.Warnings) < maxWarnings {
 			warning := fmt.Sprintf("line %d: the balance of the unknown type %.16q was not checked", line, b.Type)
 			c.summary.Warnings = append(c.summary.Warnings, warning)
 		}
-		if l == noLabel {
+		if l == noLabel && code != "ITBD" {
 			return nil
 		}
 		amount, err := b.Amount.signed(b.Indicator)
 		if err != nil {
 			return err
+		}
+		if l == noLabel {
+			c.interim[amount.Currency] = append(c.interim[amount.Currency], figure{line, amount.Minor})
+			return nil
 		}
 		c.setBalance(l, line, amount)
 	case "TxsSummry":
@@ -218,7 +225,7 @@ func (c *camtReader) readElement(start xml.StartElement, line int) error {
 	return nil
 }
 
-func (c *camtReader) endReport() error {
+func (c *camtReader) endReport(isPage bool) error {
 	for _, total := range [][2]string{{"amount", c.totals.All}, {"credit", c.totals.Credits}, {"debit", c.totals.Debits}} {
 		if total[1] == "" || len(c.accounts) != 1 { // a sum has no currency
 			continue
@@ -230,9 +237,26 @@ func (c *camtReader) endReport() error {
 		c.accounts[0].checkTotal(&c.summary, c.totalsAt, total[0], stated.Minor)
 	}
 	c.totals = camtTotals{}
-	c.endStatement()
+	if isPage {
+		c.useInterimBalances()
+	}
+	clear(c.interim)
+	c.endStatement(isPage)
 	c.name = ""
 	return nil
+}
+
+// useInterimBalances gives a page the balances that it lacks. Between the pages of a statement, these are interim ones.
+func (c *camtReader) useInterimBalances() {
+	for _, a := range c.accounts {
+		interim := c.interim[a.currency]
+		if a.opening.line == 0 && (len(interim) > 1 || len(interim) == 1 && a.closing.line > 0) {
+			a.opening, interim = interim[0], interim[1:]
+		}
+		if a.opening.line > 0 && a.closing.line == 0 && len(interim) > 0 {
+			a.closing = interim[len(interim)-1]
+		}
+	}
 }
 
 // readEntry passes on an entry, or each transaction of a batch entry.

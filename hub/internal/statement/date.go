@@ -1,10 +1,21 @@
 package statement
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+)
+
+// DateOrder says how a date such as 01/02/2026 is read.
+type DateOrder string
+
+// The orders.
+const (
+	DayFirst   DateOrder = "dmy"
+	MonthFirst DateOrder = "mdy"
 )
 
 var (
@@ -12,38 +23,104 @@ var (
 	serialDate     = regexp.MustCompile(`^(\d{5})([.,]\d+)?$`)
 	timeOfDay      = regexp.MustCompile(`[T ,+]+\d{1,2}:\d\d.*$|Z$`)
 	dateSeparators = strings.NewReplacer(", ", "-", "/", "-", ".", "-", " ", "-")
-	dateLayouts    = []string{
-		"2006-1-2", "2-1-2006", "1-2-2006", "2-1-06", "1-2-06", "20060102", "060102", "20060102150405",
-		"2-Jan-2006", "2-Jan-06", "2-January-2006", "Jan-2-2006", "January-2-2006",
+	plainLayouts   = []string{
+		"2006-1-2", "20060102", "060102", "20060102150405", "2-Jan-2006", "2-Jan-06", "2-January-2006", "Jan-2-2006", "January-2-2006",
 	}
+	orderedLayouts = map[DateOrder][]string{DayFirst: {"2-1-2006", "2-1-06"}, MonthFirst: {"1-2-2006", "1-2-06"}}
 )
 
-// Day returns the row's date in the form 2026-05-31, or "" if it has none that can be read. A date such as 01/02/2026 gets the reading
-// that is nearer to the day of its statement, and preferably not after it.
+// parseDate returns the zero time unless a date has one of some layouts.
+func parseDate(date string, layouts []string) time.Time {
+	text := dateSeparators.Replace(timeOfDay.ReplaceAllString(strings.TrimSpace(date), ""))
+	for _, layout := range layouts {
+		if day, err := time.Parse(layout, text); err == nil {
+			return day
+		}
+	}
+	return time.Time{}
+}
+
+// Day returns the row's date in the form 2026-05-31, or "" if it has none that can be read. A row that was stored without the order of
+// its file gets the reading that is nearer to the day of its statement.
 func (r *Row) Day(statementDay time.Time) string {
-	text := dateSeparators.Replace(timeOfDay.ReplaceAllString(strings.TrimSpace(r.Date), ""))
-	if text == "" {
+	if r.Date == "" {
 		return ""
 	}
-	var best time.Time
+	order := r.order
+	if order == "" {
+		dates := dateSurvey{day: statementDay}
+		dates.add(r.Date, r.Line)
+		order, _ = dates.order("") // one date has no conflict
+	}
+	day := parseDate(r.Date, slices.Concat(plainLayouts, orderedLayouts[order]))
 	if serial := serialDate.FindStringSubmatch(r.Date); serial != nil {
 		days, _ := strconv.Atoi(serial[1]) // it has matched digits
-		best = time.Date(1899, 12, 30+days, 0, 0, 0, 0, time.UTC)
+		day = time.Date(1899, 12, 30+days, 0, 0, 0, 0, time.UTC)
 	}
-	distance := func(day time.Time) time.Duration {
-		ahead := day.Sub(statementDay)
-		if ahead >= 2*24*time.Hour { // a statement looks back
-			return max(ahead, 365*24*time.Hour)
-		}
-		return ahead.Abs()
-	}
-	for _, layout := range dateLayouts {
-		if day, err := time.Parse(layout, text); err == nil && distance(day) < distance(best) {
-			best = day
-		}
-	}
-	if best.IsZero() {
+	if day.IsZero() {
 		return ""
 	}
-	return best.Format(time.DateOnly)
+	return day.Format(time.DateOnly)
+}
+
+// dateSurvey finds the one order of a file's dates.
+type dateSurvey struct {
+	day time.Time // that of the statement
+	// last is the date of the row before, which most rows repeat.
+	last string
+	// onlyDayFirst and onlyMonthFirst cite the first date that has no other reading.
+	onlyDayFirst, onlyMonthFirst string
+	// dayFirst and monthFirst add up the distances of each reading from the statement's day, in days.
+	dayFirst, monthFirst int64
+	// ambiguous reports that a date has two readings, and anchored that a reading is within a day of the statement's.
+	ambiguous, anchored bool
+}
+
+func (s *dateSurvey) add(date string, line int) {
+	if date == s.last {
+		return
+	}
+	s.last = date
+	dayFirst, monthFirst := parseDate(date, orderedLayouts[DayFirst]), parseDate(date, orderedLayouts[MonthFirst])
+	switch {
+	case dayFirst.Equal(monthFirst):
+	case monthFirst.IsZero() && s.onlyDayFirst == "":
+		s.onlyDayFirst = fmt.Sprintf("%.40q in line %d", date, line)
+	case dayFirst.IsZero() && s.onlyMonthFirst == "":
+		s.onlyMonthFirst = fmt.Sprintf("%.40q in line %d", date, line)
+	case !dayFirst.IsZero() && !monthFirst.IsZero():
+		one, other := s.distance(dayFirst), s.distance(monthFirst)
+		s.dayFirst, s.monthFirst = s.dayFirst+one, s.monthFirst+other
+		s.ambiguous, s.anchored = true, s.anchored || min(one, other) <= 1
+	}
+}
+
+// distance counts a later day as a year at least, because a statement looks back.
+func (s *dateSurvey) distance(day time.Time) int64 {
+	ahead := int64(day.Sub(s.day).Round(24*time.Hour) / (24 * time.Hour))
+	if ahead >= 2 {
+		return max(ahead, 365)
+	}
+	return abs(ahead)
+}
+
+// order returns the declared order, or else the one that fits all dates, or else the one that puts them nearer to the statement's day.
+func (s *dateSurvey) order(declared DateOrder) (DateOrder, error) {
+	switch {
+	case s.onlyDayFirst != "" && s.onlyMonthFirst != "":
+		return "", fmt.Errorf("the date %s begins with the day, and %s with the month: export the file again, without a spreadsheet",
+			s.onlyDayFirst, s.onlyMonthFirst)
+	case declared == DayFirst && s.onlyMonthFirst != "", declared == MonthFirst && s.onlyDayFirst != "":
+		return "", fmt.Errorf("the date %s does not have the order %s: check --date-order", s.onlyDayFirst+s.onlyMonthFirst, declared)
+	case declared != "":
+		return declared, nil
+	case s.onlyMonthFirst != "", s.onlyDayFirst == "" && s.monthFirst < s.dayFirst:
+		return MonthFirst, nil
+	}
+	return DayFirst, nil
+}
+
+// isGuess reports whether neither the dates nor the statement's day show the order.
+func (s *dateSurvey) isGuess() bool {
+	return s.ambiguous && !s.anchored && s.onlyDayFirst+s.onlyMonthFirst == ""
 }

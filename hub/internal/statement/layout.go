@@ -17,6 +17,25 @@ type Layout struct {
 	Columns map[string]string
 	// Currency is that of rows which name none.
 	Currency string
+	// Directions maps the file's marks, such as S and H, to in or out.
+	Directions map[string]string
+	DateOrder  DateOrder
+}
+
+// markSigns are the values of Layout.Directions.
+var markSigns = map[string]int64{"in": 1, "out": -1}
+
+// signOf returns the sign that a direction mark stands for, or 0. If a layout has marks, no other letter counts: D may be a deposit.
+func (l Layout) signOf(mark string) int64 {
+	for own, direction := range l.Directions {
+		if strings.EqualFold(strings.TrimSpace(own), mark) {
+			return markSigns[direction]
+		}
+	}
+	if len(l.Directions) > 0 && len(fold(mark)) == 1 {
+		return 0
+	}
+	return directionWords[fold(mark)]
 }
 
 // headings are the folded headings that are recognised without a layout, the preferred one first.
@@ -56,6 +75,20 @@ func (l Layout) Validate() error {
 		if fold(l.Columns[name]) == "" {
 			return fmt.Errorf("the heading of the column %s is empty", name)
 		}
+	}
+	for _, mark := range slices.Sorted(maps.Keys(l.Directions)) {
+		sign := markSigns[l.Directions[mark]]
+		if sign == 0 || strings.TrimSpace(mark) == "" {
+			return fmt.Errorf("the direction mark %.40q must have a text, and mean in or out", mark)
+		}
+		for other, direction := range l.Directions {
+			if strings.EqualFold(strings.TrimSpace(other), strings.TrimSpace(mark)) && markSigns[direction] != sign {
+				return fmt.Errorf("the direction mark %.40q means both in and out", mark)
+			}
+		}
+	}
+	if l.DateOrder != "" && orderedLayouts[l.DateOrder] == nil {
+		return fmt.Errorf("the order of dates is dmy or mdy, not %.40q", l.DateOrder)
 	}
 	if l.Currency == "" {
 		return nil
@@ -196,10 +229,10 @@ func kindOf(format Format, text string, amount money.Amount) Kind {
 	return Payment
 }
 
-// suggest records what a description says. Only a reversal counts, because that needs a second row which undoes it.
+// suggest records what a description says. Only a reversal counts, because that explains no row by itself.
 func (r *Row) suggest(kind Kind) {
 	if kind == Reversal && r.Kind == Payment {
-		r.Kind = kind
+		r.Kind, r.Described = kind, true
 		return
 	}
 	r.Hint = kind

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -57,12 +58,12 @@ func readMT940(content []byte, visit func(Row) error) (Summary, error) {
 	m := &mt940Reader{bankFile: bankFile{summary: Summary{Format: MT940}, visit: visit}}
 	var field mt940Field
 	number := 0
-	for line := range strings.Lines(text + "\n:20:") { // the further tag ends the last field
+	for line := range strings.Lines(text) {
 		number++
 		line = strings.TrimSuffix(line, "\n")
 		trimmed := strings.Trim(line, " \t\x01\x03\x1a")
 		tag := mt940Tag.FindStringSubmatch(trimmed)
-		if tag == nil {
+		if tag == nil || !m.mayFollow(field, tag[1]) {
 			if trimmed != "" && trimmed != "-" && !strings.HasPrefix(trimmed, "-}") {
 				field.lines, field.whole = append(field.lines, trimmed), append(field.whole, line)
 			}
@@ -74,13 +75,31 @@ func readMT940(content []byte, visit func(Row) error) (Summary, error) {
 		_, rest, _ := strings.Cut(line, tag[0])
 		field = mt940Field{tag[1], number, []string{trimmed[len(tag[0]):]}, []string{rest}}
 	}
-	if m.accounts != nil || field.tag != "20" {
+	if err := m.readField(field); err != nil {
+		return m.summary, fmt.Errorf("line %d: %w", field.line, err)
+	}
+	if m.accounts != nil {
 		return m.summary, errors.New("the file ends before the closing balance (:62F:), so it may be cut off")
 	}
-	if len(m.summary.Balances) == 0 {
+	if len(m.summary.pages) == 0 {
 		return m.summary, errors.New("the file has no opening balance (:60F:)")
 	}
 	return m.summary, nil
+}
+
+// entryTags are those that can follow an entry or its description.
+var entryTags = []string{"61", "86", "NS", "62F", "62M", "60F", "60M"}
+
+// mayFollow reports whether a tag can begin the next field. Otherwise its line continues a text, as when 14:25:07 is wrapped after 14.
+func (m *mt940Reader) mayFollow(f mt940Field, tag string) bool {
+	switch {
+	case f.tag != "61" && f.tag != "86" && f.tag != "NS":
+		return true
+	case m.accounts != nil:
+		return slices.Contains(entryTags, tag)
+	}
+	// The text is a remark after the closing balance, and the next page begins with :20:.
+	return f.tag != "86" || !strings.HasPrefix(tag, "25")
 }
 
 func (m *mt940Reader) readField(f mt940Field) error {
@@ -109,7 +128,7 @@ func (m *mt940Reader) readField(f mt940Field) error {
 			return errors.New("the statement has no opening balance (:60F:)")
 		}
 		err := m.readBalance(f, closingLabel)
-		m.endStatement()
+		m.endStatement(true)
 		return err
 	case "61":
 		return m.readEntry(f)

@@ -16,6 +16,8 @@ type Preview struct {
 	Problem  string     `json:"problem,omitempty"`
 	Headings []string   `json:"headings"`
 	Rows     [][]string `json:"rows"`
+	// Columns has the headings that are recognised, by the names of their columns.
+	Columns map[string]string `json:"columns,omitempty"`
 }
 
 // Inspect tries to read the first row of a file. If that fails and the file is a table, the result has its first rows.
@@ -33,6 +35,10 @@ func Inspect(content []byte, options Options) Preview {
 	// Title rows often have a label and a value, so a wider row is more likely the header.
 	for v.width = 3; v.width >= 2 && len(v.Headings) == 0; v.width-- {
 		_ = sheet.Read(content, v) // Problem has the cause
+	}
+	v.Columns = map[string]string{}
+	for name, i := range options.Layout.locate(v.Headings).at {
+		v.Columns[name] = v.Headings[i]
 	}
 	return v.Preview
 }

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/google/uuid"
@@ -20,8 +21,9 @@ import (
 // Row is one movement on a statement.
 type Row struct {
 	Line int `json:"line"`
-	// File is the name of its file within an archive. Such files may overlap.
-	File string `json:"file,omitempty"`
+	// File is the name of its file within an archive. Such files may overlap, unless they are pages of a statement.
+	File   string `json:"file,omitempty"`
+	OfPage bool   `json:"ofPage,omitempty"`
 	// References are the names that may identify its payment, best first. Those of a reversal begin with that of the original.
 	References []string `json:"references,omitempty"`
 	// Receipt is the reference that the file declares as the row's own. EntryID is set if the provider gives each entry an id.
@@ -39,6 +41,10 @@ type Row struct {
 	Kind   Kind   `json:"kind,omitempty"`
 	// Hint is the kind that the description suggests. Anyone can write a description, so it explains nothing.
 	Hint Kind `json:"hint,omitempty"`
+	// Described reports that only its description makes it a reversal.
+	Described bool `json:"described,omitempty"`
+	// TakenBack reports that it is written into the debit or credit column with the opposite sign.
+	TakenBack bool `json:"takenBack,omitempty"`
 	// Date is as the file writes it.
 	Date string `json:"date,omitempty"`
 
@@ -47,8 +53,8 @@ type Row struct {
 	Receiver string `json:"-"`
 	// Text is the description. It may hold personal data.
 	Text string `json:"text,omitempty"`
-	// takenBack reports that it is money in, written into the debit column.
-	takenBack bool
+	// order is that of its file's dates.
+	order DateOrder
 }
 
 // Status is what a statement says became of a movement.
@@ -102,6 +108,9 @@ type Summary struct {
 	// Discrepancies are the totals and balances that do not agree with the rows.
 	Discrepancies []Discrepancy
 	Warnings      []string
+
+	// pages are those of a bank's file. [Read] joins them, and checks their balances.
+	pages []*account
 }
 
 // Balance is the balance of one account and currency before and after the rows.
@@ -142,6 +151,8 @@ type Options struct {
 	Window string
 	// UsualCurrency is assumed, with a warning, for a table that names none.
 	UsualCurrency string
+	// Day is that of the statement. It decides the order of day and month, if neither the layout nor the dates do.
+	Day time.Time
 }
 
 // Read visits the rows of a statement. It returns the first error of visit unchanged.
@@ -166,6 +177,7 @@ func Read(content []byte, options Options, visit func(Row) error) (Summary, erro
 	if err != nil && visitErr == nil {
 		return summary, fmt.Errorf("statement: %w", err)
 	}
+	summary.checkPages()
 	summary.joinPages()
 	return summary, visitErr
 }
@@ -229,8 +241,11 @@ var (
 )
 
 // Names returns the references, and for a row without one of its own, the long numbers in its description. These may be phone numbers,
-// so they serve only to look for a payment.
+// so they serve only to look for a payment. A sweep or interest must name no payment, so each word of its description counts.
 func (r *Row) Names() []string {
+	if r.Kind == Sweep || r.Kind == Interest {
+		return slices.Concat(r.References, referenceLike.FindAllString(r.Text, maxReferences))
+	}
 	if r.Receipt != "" {
 		return r.References
 	}

@@ -38,6 +38,7 @@ type table struct {
 	accountName string
 	// debitSign is the sign with which the debit column writes money out.
 	debitSign int64
+	order     DateOrder
 }
 
 func newTable(options Options, visit func(Row) error) *table {
@@ -47,7 +48,9 @@ func newTable(options Options, visit func(Row) error) *table {
 // readTable stops at the first row that it cannot read, because a skipped row would hide a break or cause one.
 func readTable(content []byte, options Options, visit func(Row) error) (Summary, error) {
 	t := newTable(options, visit)
-	t.debitSign = debitSignOf(content, options)
+	if err := t.survey(content); err != nil {
+		return t.summary, err
+	}
 	problem := sheet.Read(content, t)
 	switch own := options.Layout.Columns; {
 	case problem == sheet.ErrNoHeader:
@@ -87,6 +90,10 @@ func (t *table) IsHeader(cells []string) bool { return t.layoutFor(cells).locate
 // Header implements sheet.Visitor.
 func (t *table) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
 	t.layout = t.layoutFor(header.Cells)
+	t.layout.DateOrder = cmp.Or(t.options.Layout.DateOrder, t.layout.DateOrder)
+	if own := t.options.Layout.Directions; len(own) > 0 {
+		t.layout.Directions = own
+	}
 	t.format, t.header, t.columns = format, header, t.layout.locate(header.Cells)
 	t.summary.Format, t.summary.Layout = formatOf(header.Cells), t.layout.Name
 	t.fallback = cmp.Or(t.options.Layout.Currency, t.layout.Currency, t.currency)
@@ -159,6 +166,9 @@ func (t *table) Row(row sheet.Row) bool {
 }
 
 func (t *table) readRow(row sheet.Row) error {
+	if t.hasSwallowedRow(row) {
+		return errors.New(`a cell in quotes contains what looks like further rows: write each " that belongs to a text twice`)
+	}
 	if skipped, err := t.readDecoration(row); skipped || err != nil {
 		t.summary.Skipped++
 		return err
@@ -194,6 +204,17 @@ func (t *table) readRow(row sheet.Row) error {
 	return t.visit(r)
 }
 
+// hasSwallowedRow reports whether a cell of several lines has a line with as many cells as a row. Two stray quotes make such a cell.
+func (t *table) hasSwallowedRow(row sheet.Row) bool {
+	if t.format.Separator == 0 {
+		return false
+	}
+	return slices.ContainsFunc(row.Cells, func(cell string) bool {
+		return strings.Contains(cell, "\n") && strings.Count(cell, string(t.format.Separator)) >= max(len(t.header.Cells)-1, 2) &&
+			amountInText.MatchString(strings.ReplaceAll(cell, string(t.format.Separator), " "))
+	})
+}
+
 // Elsewhere implements sheet.Visitor. Rows that continue on another worksheet would be missing from the statement.
 func (t *table) Elsewhere(worksheet string, _ bool, row sheet.Row) bool {
 	if t.err != nil {
@@ -225,15 +246,20 @@ func (t *table) cell(row sheet.Row, name string) string {
 	return ""
 }
 
+// date returns the date of a row as a spreadsheet shows it.
+func (t *table) date(row sheet.Row) string {
+	if row.Shown != nil && t.cell(row, "date") != "" {
+		return row.Shown[t.at["date"]]
+	}
+	return t.cell(row, "date")
+}
+
 func (t *table) currencyOf(row sheet.Row) (money.Currency, error) {
 	return money.ParseCurrency(strings.ToUpper(cmp.Or(t.cell(row, "currency"), t.fallback)))
 }
 
 func (t *table) parse(row sheet.Row) (r Row, err error) {
-	r = Row{Line: row.Line, Date: t.cell(row, "date"), Sender: t.cell(row, "sender"), Receiver: t.cell(row, "receiver")}
-	if row.Shown != nil && r.Date != "" {
-		r.Date = row.Shown[t.at["date"]]
-	}
+	r = Row{Line: row.Line, Date: t.date(row), order: t.order, Sender: t.cell(row, "sender"), Receiver: t.cell(row, "receiver")}
 	beyond := row.Cells[min(len(row.Cells), len(t.header.Cells)):]
 	if t.format.Separator != 0 && strings.Join(beyond, "") != "" {
 		return r, errors.New("it has more cells than the header: put values that contain the separator into quotes")
@@ -244,7 +270,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	}
 	description, kind := t.cell(row, "description"), t.cell(row, "type")
 	if id+description+kind == "" {
-		return r, errors.New("the id is empty")
+		return r, errors.New("the id is empty, and the line is not a total, a balance or a note of several words")
 	}
 	if r.Status, err = t.status(row); err != nil {
 		return r, err
@@ -258,7 +284,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	r.Account, r.Receipt, r.Kind = t.accountName, firstReference(id), cmp.Or(r.Kind, kindOf(t.summary.Format, kind, r.Amount))
 	r.suggest(kindOf(t.summary.Format, description, r.Amount))
 	if t.summary.Format != Table { // these providers write the description of their own movements themselves
-		r.Kind, r.EntryID = cmp.Or(r.Kind, r.Hint), r.Receipt
+		r.Kind, r.EntryID, r.Described = cmp.Or(r.Kind, r.Hint), r.Receipt, false
 	}
 	if r.Kind != Payment || r.Hint != Payment {
 		linked, err := t.identifier(row, "linked")
@@ -266,6 +292,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 			return r, err
 		}
 		r.addReferences(linked)
+		r.Described = r.Described && linked == ""
 	}
 	r.addReferences(schemeid.FromULID(id)) // a scheme that uses ISO 20022 knows our payments by their ULIDs
 	for i, heading := range t.header.Cells[:min(len(row.Cells), len(t.header.Cells))] {

@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -37,13 +36,14 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 		case r.Amount.Minor != 0:
 			return errors.New("it has both a debit and a credit")
 		case name == "debit" && !n.marked && n.minor*t.debitSign < 0: // a debit that is taken back
-			r.Amount.Minor, r.Directed, r.takenBack = abs(n.minor), true, true
+			r.Amount.Minor, r.Directed, r.TakenBack = abs(n.minor), true, true
 		case name == "debit":
 			r.Amount.Minor, r.Directed = -abs(n.minor), true
 		case name == "credit" && t.summary.Format == Mojaloop: // what a participant receives lowers its position at the switch
 			r.Amount.Minor, r.Directed = abs(n.minor), true
 		default:
 			r.Amount.Minor, r.Directed = n.minor, name == "credit" || n.marked || t.has("balance")
+			r.TakenBack = name == "credit" && n.minor < 0 && !n.marked && t.has("debit")
 		}
 	}
 	if stated && r.Amount.Minor == 0 && r.Fee != 0 {
@@ -56,17 +56,18 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 	if !t.has("amount") || r.Amount.Minor == 0 {
 		return nil
 	}
-	sign, known := directionWords[fold(t.cell(row, "direction"))]
-	if t.has("direction") && !known {
-		return fmt.Errorf("the direction %.40q is unknown: use DR or CR", t.cell(row, "direction"))
+	sign := t.layout.signOf(t.cell(row, "direction"))
+	if t.has("direction") && sign == 0 {
+		return fmt.Errorf("the direction %.40q is unknown: name the bank's marks, as in --direction S=out --direction H=in",
+			t.cell(row, "direction"))
 	}
-	if !known { // some banks put the direction into the type column
-		sign, known = directionWords[fold(t.cell(row, "type"))]
+	if sign == 0 { // some banks put the direction into the type column
+		sign = t.layout.signOf(t.cell(row, "type"))
 	}
-	if known && sign > 0 && r.Amount.Minor < 0 {
+	if sign > 0 && r.Amount.Minor < 0 {
 		return errors.New("it is marked as a credit, and its amount is negative")
 	}
-	if known {
+	if sign != 0 {
 		r.Amount.Minor, r.Directed = sign*abs(r.Amount.Minor), true
 	}
 	return nil
@@ -88,13 +89,13 @@ func (t *table) numberAt(row sheet.Row, i int, currency money.Currency) (number,
 	if strings.ContainsFunc(row.Cells[i], func(r rune) bool { return isForeignSymbol(r, currency) }) {
 		return number{}, fmt.Errorf("has the symbol of another currency than %s", currency)
 	}
-	text, sign, marked := unsigned(row.Cells[i], currency)
+	text, sign, marked := t.unsigned(row.Cells[i], currency)
 	if text == "" {
 		return number{}, nil
 	}
 	bare := sheet.Row{Cells: []string{text}}
 	if row.Shown != nil {
-		shown, _, _ := unsigned(row.Shown[i], currency)
+		shown, _, _ := t.unsigned(row.Shown[i], currency)
 		bare.Shown = []string{shown}
 	}
 	scale, _ := currency.Scale()
@@ -131,11 +132,16 @@ var signs = []struct {
 }
 
 // unsigned strips the currency and the sign from an amount: -1.50, 1.50-, (1.50), 1.50 DR, $1.50, USD 1.50.
-func unsigned(text string, currency money.Currency) (digits string, sign int64, marked bool) {
+func (t *table) unsigned(text string, currency money.Currency) (digits string, sign int64, marked bool) {
 	trim := func(text string) string {
 		return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Sc, r) })
 	}
 	text = trim(strings.Replace(strings.ReplaceAll(text, "−", "-"), string(currency), "", 1))
+	if digits := strings.TrimRightFunc(text, unicode.IsLetter); len(t.layout.Directions) > 0 {
+		if sign := t.layout.signOf(text[len(digits):]); sign != 0 {
+			return trim(digits), sign, true
+		}
+	}
 	for _, s := range signs {
 		if rest, ok := strings.CutPrefix(text, s.before); ok && strings.HasSuffix(rest, s.after) {
 			return trim(strings.TrimSuffix(rest, s.after)), s.sign, s.marked
@@ -154,30 +160,3 @@ func isForeignSymbol(r rune, currency money.Currency) bool {
 	unit, _ := iso.ParseISO(string(currency)) // an unknown currency has no symbol
 	return !strings.ContainsRune(fmt.Sprint(iso.NarrowSymbol(unit))+furtherSymbols[currency], r)
 }
-
-// debitSignOf returns the sign that most cells of a table's debit column have. Some banks write every debit as negative.
-func debitSignOf(content []byte, options Options) int64 {
-	counter := &debitCounter{table: newTable(options, nil)}
-	_ = sheet.Read(content, counter)     // the second reading reports it
-	if counter.summary.Format != Table { // providers list a reversal in the other column
-		return 0
-	}
-	return cmp.Or(int64(cmp.Compare(counter.surplus, 0)), counter.first)
-}
-
-// debitCounter is a sheet.Visitor that counts how many more debits are positive than negative.
-type debitCounter struct {
-	*table
-	surplus, first int64
-}
-
-func (c *debitCounter) Row(row sheet.Row) bool {
-	currency, _ := c.currencyOf(row) // it is only stripped
-	digits, sign, marked := unsigned(c.cell(row, "debit"), currency)
-	if l, _ := c.labelOf(row); l == noLabel && !marked && strings.ContainsAny(digits, "123456789") {
-		c.surplus, c.first = c.surplus+sign, cmp.Or(c.first, sign)
-	}
-	return c.has("debit") && c.summary.Format == Table
-}
-
-func (*debitCounter) Elsewhere(string, bool, sheet.Row) bool { return false }

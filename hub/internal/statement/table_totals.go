@@ -59,6 +59,9 @@ var accountLabels = []string{"account", "accountno", "accountnumber", "accountty
 func accountIn(row sheet.Row) string {
 	var parts []string
 	cells := filledCells(row)
+	if len(cells) == 1 { // the label and the name share a cell
+		cells = strings.SplitN(cells[0], ":", 2)
+	}
 	for i := 1; i < len(cells); i++ {
 		if slices.Contains(accountLabels, fold(cells[i-1])) {
 			parts = append(parts, accountName(cells[i]))
@@ -106,6 +109,10 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 		return true, nil
 	}
 	filled := filledCells(row)
+	headsPage := t.accountName != "" && len(filled) <= 2 && row.Cells[0] != ""
+	if headsPage && accountIn(row) != "" {
+		return true, t.checkAccount(accountIn(row))
+	}
 	if len(filled) == 1 {
 		text := filled[0]
 		separators := max(strings.Count(text, ";"), strings.Count(text, "\t"), strings.Count(text, "|"), strings.Count(text, ",")-1)
@@ -125,6 +132,14 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 		return t.isNote(row), nil
 	}
 	return true, t.readFigure(row, l, at)
+}
+
+// checkAccount accepts the heading of a further page only if it names the account of the first.
+func (t *table) checkAccount(name string) error {
+	if !strings.Contains(" "+t.accountName+" ", " "+name+" ") {
+		return errors.New("it names another account than the top of the file: send each account as a file of its own")
+	}
+	return nil
 }
 
 // isNote reports whether a row of several cells has nothing of a movement, like a heading or the second line of a description.
@@ -147,13 +162,15 @@ func (t *table) readFigure(row sheet.Row, l label, at int) error {
 	})
 	column := columnOfTotal(row.Cells[at])
 	totalOfAbsentColumn := l == totalLabel && column != "" && !t.has(column)
-	if len(filled) == 0 || totalOfAbsentColumn && len(filled) == 1 {
+	// The heading of a further page has its values beside their labels, whatever the columns below hold.
+	headsPage := l != totalLabel && at == 0 && strings.HasSuffix(row.Cells[0], ":") && row.Cells[1] != ""
+	if len(filled) == 0 || headsPage || totalOfAbsentColumn && len(filled) == 1 {
 		t.readLabels(row)
 		return nil
 	}
 	currency, err := t.currencyOf(row)
 	if err != nil && t.last == "" {
-		t.labelled = append(t.labelled, labelled{l, "", row, t.at[filled[0]]})
+		t.postpone(l, "", row, t.at[filled[0]])
 		return nil
 	}
 	if err != nil {
@@ -169,10 +186,10 @@ func (t *table) readFigure(row sheet.Row, l label, at int) error {
 			t.checkTotal(a, row, name, n.minor)
 			continue
 		}
-		if name == "debit" || name == "amount" && directionWords[fold(t.cell(row, "direction"))] < 0 {
+		if name == "debit" || name == "amount" && t.layout.signOf(t.cell(row, "direction")) < 0 {
 			n.minor = -abs(n.minor)
 		}
-		a.stateBalance(&t.summary, l, row.Line, n.minor)
+		a.stated = append(a.stated, statedBalance{figure{row.Line, n.minor}, l, a.settled})
 		break
 	}
 	return nil
@@ -197,6 +214,17 @@ type labelled struct {
 	column string
 	row    sheet.Row
 	at     int
+	// above are the sums of the settled rows above it.
+	above sums
+}
+
+// postpone keeps a figure until its currency is known.
+func (t *table) postpone(l label, column string, row sheet.Row, at int) {
+	figure := labelled{label: l, column: column, row: row, at: at}
+	if a := t.accounts[t.last]; a != nil {
+		figure.above = a.settled
+	}
+	t.labelled = append(t.labelled, figure)
 }
 
 // columnOfTotal returns the column that a label such as "Total Paid In" names, or "".
@@ -225,9 +253,9 @@ func (t *table) readLabels(row sheet.Row) {
 		case slices.Contains(headings["window"], name), name == "settlementid":
 			t.summary.Window = value
 		case l == totalLabel && fold(cell) == "total" && t.has("amount"):
-			t.labelled = append(t.labelled, labelled{l, "amount", row, next})
+			t.postpone(l, "amount", row, next)
 		case l == openingLabel, l == closingLabel, l == totalLabel && columnOfTotal(cell) != "":
-			t.labelled = append(t.labelled, labelled{l, columnOfTotal(cell), row, next})
+			t.postpone(l, columnOfTotal(cell), row, next)
 		}
 	}
 }
@@ -264,10 +292,8 @@ func (t *table) finish() error {
 		case !n.stated:
 		case l.label == totalLabel:
 			a.checkTotal(&t.summary, l.row.Line, cmp.Or(l.column, "amount"), n.minor)
-		case l.label == openingLabel:
-			a.opening = figure{l.row.Line, n.minor}
 		default:
-			a.closing = figure{l.row.Line, n.minor}
+			a.stated = append(a.stated, statedBalance{figure{l.row.Line, n.minor}, l.label, l.above})
 		}
 	}
 	for _, currency := range slices.Sorted(maps.Keys(t.accounts)) {
