@@ -6,11 +6,11 @@ import { fits, open, visit } from './browser.mjs';
 import { approve, call, eventually, paid } from './hub.mjs';
 
 /** Reconciles a tenant's day with a statement, and returns the finished run. */
-export async function reconcile(tenantId, date, content, name = 'statement.csv') {
+export async function reconcile(tenantId, date, content, name = 'statement.csv', hub = { call }) {
   const statement = content && { name, content: Buffer.from(content).toString('base64') };
-  const { id } = await call('POST', '/api/v1/reconciliations', { tenantId, date, statement });
+  const { id } = await hub.call('POST', '/api/v1/reconciliations', { tenantId, date, statement });
   return eventually('the run has ended', async () => {
-    const run = await call('GET', `/api/v1/reconciliations/${id}`);
+    const run = await hub.call('GET', `/api/v1/reconciliations/${id}`);
     return run.state !== 'RUNNING' && run;
   });
 }
@@ -22,7 +22,7 @@ export async function payOut(amount) {
 }
 
 /** Fills in the dialog that a button opens, and submits it. */
-async function act(page, button, fields) {
+export async function act(page, button, fields) {
   await page.getByRole('button', { name: button, exact: true }).click();
   const dialog = page.getByRole('dialog');
   for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(value);

@@ -30,12 +30,14 @@ await new Promise(listening => slowRail.listen(0, '127.0.0.1', listening).unref(
 const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address().port}"}]`;
 
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a released flow; a refund needs a second person.
-const tenants = `[greenbank, {id: bluebank, partialRefunds: true, rails: ${rails}}, `
+const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}}, {id: bluebank, partialRefunds: true, rails: ${rails}}, `
   + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank}, '
   + '{id: goldbank, flows: {payment-transfer: local-transfer}}]';
+// Importing this module as hub.mjs?fourEyes=… starts a further hub.
+const fourEyes = new URL(import.meta.url).searchParams.get('fourEyes') ?? '[refund]';
 let log = '';
 const free = ['grpc', 'http', 'management'].flatMap(l => [`--${l}-listen`, '127.0.0.1:0']);
-const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, '--hub.tenants', tenants, '--operations.fourEyes', '[refund]'], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, '--hub.tenants', tenants, '--operations.fourEyes', fourEyes], { env, stdio: ['ignore', 'pipe', 'pipe'] });
 for (const out of [hub.stdout, hub.stderr]) out.on('data', d => { log = (log + d).slice(-20_000); });
 process.on('exit', () => hub.kill()); // also when the test itself breaks
 const ended = new Promise(r => hub.on('exit', r));

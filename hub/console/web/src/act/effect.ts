@@ -4,7 +4,8 @@ import type { Action, Transfer } from '../api/types';
 import { money, party } from '../format';
 import { named, t } from '../texts/index.svelte';
 
-export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal' : action.kind);
+export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal'
+  : action.targets[0]?.statement?.replacedBy ? 'replace-statement' : action.kind);
 
 // The fields that the action's page presents in its own words. It lists every other one as it is, so an approver misses no new field.
 const presented = new Set([

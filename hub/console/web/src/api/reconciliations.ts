@@ -1,12 +1,12 @@
 // Reconciliation runs and their breaks.
 import { get, post } from './call';
-import type { BookingKind, List, Sum } from './types';
+import type { BookingKind, List, StatementTarget, Sum } from './types';
 
 export const sums = ['hubDebits', 'booksDebits', 'hubCredits', 'booksCredits', 'booksFees', 'statement', 'statementFees'] as const;
 
 export const kinds = [
   'missing-in-books', 'missing-in-statement', 'missing-in-hub', 'duplicate', 'different-amount', 'different-direction', 'different-account',
-  'different-state', 'stale-hold', 'wrong-total', 'balance-gap',
+  'different-state', 'stale-hold', 'wrong-total', 'balance-gap', 'suspense-difference',
 ];
 
 export interface Statement {
@@ -20,6 +20,7 @@ export interface Statement {
   reported: number;
   explained: (Sum & { kind: string; currency: string })[];
   balances: { account?: string; currency: string; opening: string; closing: string }[];
+  newAccounts?: string[];
 }
 
 export interface Run {
@@ -32,6 +33,9 @@ export interface Run {
   statement?: { name?: string };
   state: 'RUNNING' | 'CLEAN' | 'BREAKS' | 'FAILED';
   error?: string;
+  held?: { newAccounts?: string[]; knownAccounts?: string[]; replaces?: StatementTarget[] };
+  withdraws?: string[];
+  withdrawn?: boolean;
   createdAt: number | string;
   result?: {
     payments: number;
@@ -70,12 +74,15 @@ export interface Break {
 }
 
 const all = '/api/v1/reconciliations';
-const at = (id: string) => all + '/' + encodeURIComponent(id);
+export const at = (id: string) => all + '/' + encodeURIComponent(id);
 
 export const runs = (after: string, s: AbortSignal) => get<List<Run>>(all, { after, limit: 50 }, s);
 export const run = (id: string, s: AbortSignal) => get<Run>(at(id), {}, s);
 export const breaks = (id: string, after: string, s: AbortSignal) => get<List<Break>>(at(id) + '/breaks', { after, limit: 100 }, s);
 export const report = (id: string) => at(id) + '/report.csv?bom=true';
+
+/** The state of a run as a list shows it. */
+export const standing = (r: Run) => (r.withdrawn ? 'WITHDRAWN' : r.held ? 'HELD' : r.state);
 
 export function base64(file: File): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -87,16 +94,43 @@ export function base64(file: File): Promise<string> {
 }
 
 /** What a file does not say by itself. */
-export interface Layout { columns: Record<string, string>; currency: string; rail: string; account: string; window: string; saveAs: string; replace: boolean }
+export interface Layout {
+  columns: Record<string, string>; currency: string; rail: string; account: string; window: string; saveAs: string; replace: boolean;
+  /** The direction marks of money out and in, with commas between them. */
+  out: string; in: string;
+  dateOrder: string;
+}
 
 /** The beginning of a file that cannot be read as it is. */
-export interface Sample { problem?: string; headings: string[]; rows: string[][] }
+export interface Sample { problem?: string; headings: string[]; rows: string[][]; columns?: Record<string, string> }
 
 export const sample = async (tenantId: string, file: File) =>
   post<Sample>('/api/v1/statements/preview', { tenantId, statement: { content: await base64(file) } });
 
+interface Request { tenantId: string; date: string; statement?: object }
+
+/** The last request that was sent, so that its file can be sent again when the user accepts a new account. */
+let last: { run: string; request: Request } | undefined;
+
+async function send(request: Request, dryRun: boolean, key: string) {
+  const started = await post<Run>(all, request, { dryRun }, { 'X-CorrelationID': key });
+  last = { run: started.id, request };
+  return started;
+}
+
 export async function start(tenantId: string, date: string, dryRun: boolean, file: File | undefined, layout: Layout, key: string) {
+  const { out, in: into, ...options } = layout;
+  const marks = (text: string, direction: string) => text.split(',').map(mark => [mark.trim(), direction]).filter(([mark]) => mark);
+  const directions = Object.fromEntries([...marks(out, 'out'), ...marks(into, 'in')]);
   const columns = Object.fromEntries(Object.entries(layout.columns).filter(([, heading]) => heading));
-  const statement = file && { ...layout, columns, name: file.name, content: await base64(file) };
-  return post<Run>(all, { tenantId, date, statement }, { dryRun }, { 'X-CorrelationID': key });
+  const statement = file && { ...options, columns, directions, knownAccountsOnly: true, name: file.name, content: await base64(file) };
+  return send({ tenantId, date, statement }, dryRun, key);
+}
+
+export const hasFileOf = (id: string) => last?.run === id;
+
+/** Sends the file of the last run again, and lets it add its account. */
+export function addAccount(key: string) {
+  const { request } = last!;
+  return send({ ...request, statement: { ...request.statement, knownAccountsOnly: false } }, false, key);
 }

@@ -255,12 +255,17 @@ export interface Inbound {
   matches?: { transfer: Transfer; because: string[] }[];
 }
 
-export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'book' | 'sign-day' | 'migrate' | 'engine'
+export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'book' | 'withdraw-statement' | 'sign-day' | 'migrate' | 'engine'
   | 'pause-rail' | 'resume-rail' | 'register-rail' | 'assign' | 'confirm-move' | 'apply-settings' | 'return'
   | 'disable-webhook' | 'stop-key';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED' | 'SUSPENDED' | 'CANCELLED';
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; booking?: Booking; day?: string; rail?: string; webhookId?: string }
+export interface StatementTarget {
+  reconciliationId: string; name?: string; replacedBy?: string; openBreaks: number;
+  breaks?: { breakId: string; kind: string; amount: { amount: string; currency: string } }[];
+}
+
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; booking?: Booking; statement?: StatementTarget; day?: string; rail?: string; webhookId?: string }
 
 export interface Action {
   processInstanceKey: string;

@@ -15,6 +15,7 @@
   import Booking from '../parts/Booking.svelte';
   import Command from '../parts/Command.svelte';
   import Id from '../parts/Id.svelte';
+  import StatementBreaks from '../parts/StatementBreaks.svelte';
   import Time from '../parts/Time.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
   import { part, to } from '../route.svelte';
@@ -74,7 +75,7 @@
       {/if}
       <section class="card"><header><h2>{t('action.targets')}</h2></header>
         <ul>{#each a.actionResult?.items ?? a.action.targets as x, i (i)}
-          <li>{#if x.account || x.webhookId}<span class="mono wrap">{x.tenantId} / {x.account ?? `webhook ${x.webhookId}`}</span>{:else if x.rail || a.action.kind === 'confirm-move'}<a class="mono wrap" href={to('/places')}>{placeName(x)}</a>{:else}<a class="mono wrap" href={address(x)}>{x.breakId || (x.day && `${x.tenantId}, ${x.day}`) || x.batchId || x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if x.booking}<Booking booking={x.booking} />{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
+          <li>{#if x.account || x.webhookId}<span class="mono wrap">{x.tenantId} / {x.account ?? `webhook ${x.webhookId}`}</span>{:else if x.rail || a.action.kind === 'confirm-move'}<a class="mono wrap" href={to('/places')}>{placeName(x)}</a>{:else}<a class="mono wrap" href={address(x)}>{x.breakId || (x.day && `${x.tenantId}, ${x.day}`) || x.batchId || x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if x.booking}<Booking booking={x.booking} />{/if}{#if x.statement}<StatementBreaks statement={x.statement} />{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
         {/each}</ul>
       </section>
     </div>

@@ -38,6 +38,9 @@
               <dt>{t('payment.state')}</dt><dd><Badge kind="payment" value={b.state ?? ''} /></dd>
               <dt>{t('payment')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(b.processInstanceKey))}>{b.transactionId}</a></dd>
             </dl>
+          {:else if b.kind === 'suspense-difference'}
+            <p class="sum">{money(b.amount, b.currency)}</p>
+            <dl class="facts"><dt>{t('break.suspense.items')}</dt><dd><a href={to('/suspense', { tenant: c.tenantId })}>{t('break.suspense.list')}</a></dd></dl>
           {:else}<p class="sum soft">{t('breaks.nothing')}</p>{/if}
         </section>
         <section class="card" aria-label={named('breaks.in', b.source)}><header><h2>{named('breaks.in', b.source)}</h2>{#if b.place && b.place !== 'books'}<span class="soft small">{place(b.place)}</span>{/if}</header>

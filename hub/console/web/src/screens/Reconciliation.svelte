@@ -1,17 +1,26 @@
 <script lang="ts">
+  import { ask } from '../act/ask.svelte';
+  import { changeStatement } from '../act/statements';
+  import * as payhub from '../api/payhub';
   import * as api from '../api/reconciliations';
   import type { List } from '../api/types';
   import { amount, count, money, place } from '../format';
   import { load } from '../load.svelte';
+  import ActionRows from '../parts/ActionRows.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import More from '../parts/More.svelte';
+  import StatementHold from '../parts/StatementHold.svelte';
   import Time from '../parts/Time.svelte';
   import { part, route, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
   const run = load(s => api.run(id, s), () => false, 2000);
+  const target = $derived(run.data?.held?.replaces?.[0].reconciliationId ?? id);
+  const actions = load(s => payhub.actions({ target }, s), c => !!c.actions, 5000);
+  const pending = $derived(actions.data?.items.some(a => a.state === 'WAITING' || a.state === 'RUNNING') ?? false);
+  const replaced = $derived(actions.data?.items.some(a => a.state === 'DONE') ?? false);
   const found = $derived(run.data?.result?.breaks ?? 0);
   const breaks = load(s => (found ? api.breaks(id, route.query.get('after') ?? '', s) : Promise.resolve<List<api.Break>>({ items: [] })), c => !!c.actions, 10_000);
 </script>
@@ -23,17 +32,27 @@
         <div>
           <p class="small"><a href={to('/reconciliations')}>{t('reconciliations')}</a></p>
           <h1 tabindex="-1">{r.tenantId}, {r.date} ({r.timeZone})</h1>
-          <p class="row soft"><Badge kind="run" value={r.state} /><span>{t(r.dryRun ? 'run.by.dry' : 'run.by', { name: r.by })}, <Time at={r.createdAt} />{#if r.statement?.name}, {r.statement.name}{/if}</span></p>
+          <p class="row soft"><Badge kind="run" value={api.standing(r)} /><span>{t(r.dryRun ? 'run.by.dry' : 'run.by', { name: r.by })}, <Time at={r.createdAt} />{#if r.statement?.name}, {r.statement.name}{/if}</span></p>
         </div>
         {#if r.result}
           <div class="row">
             <a class="button" href={api.report(id)} download="reconciliation.csv">{t('run.report')}</a>
             {#if !r.dryRun && r.result.carried !== undefined}<a class="button" href={to(`/days/${part(r.tenantId)}/${r.date}`)}>{t('run.close')}</a>{/if}
+            {#if r.result.statement && !r.dryRun && !r.withdrawn && !pending}
+              <button type="button" onclick={() => ask(changeStatement(r, 'withdraw'), () => { run.again(); actions.again(); })}>{t('statement.withdraw')}</button>
+            {/if}
           </div>
         {/if}
       </header>
-      {#if r.error}<p class="card pad bad wrap" role="alert">{r.error}</p>{/if}
+      {#if r.held}<StatementHold run={r} requested={pending || replaced} done={actions.again} />
+      {:else if r.error}<p class="card pad bad wrap" role="alert">{r.error}</p>{/if}
+      {#if r.withdrawn}<p class="card pad wait">{t('statement.withdrawn')}</p>{/if}
+      {#if r.result && !r.statement}
+        {#each r.withdraws ?? [] as earlier (earlier)}<p class="card pad"><a href={to('/reconciliations/' + part(earlier))}>{t('statement.withdrawal')}</a></p>{/each}
+      {/if}
+      {#if actions.data?.items.length}<section class="card"><header><h2>{t('statement.actions')}</h2></header><ActionRows actions={actions.data.items} /></section>{/if}
       {#if r.result}
+        {#if r.result.statement?.newAccounts && !r.withdrawn}<p class="card pad wait wrap">{t('statement.new', { account: r.result.statement.newAccounts.join(', ') })}</p>{/if}
         {#each r.result.warnings as warning, i (i)}<p class="card pad wait wrap">{warning}</p>{/each}
         {#if r.result.carried || r.result.cleared}<p class="card pad">{t('run.carried', { payments: count(r.result.carried ?? 0), breaks: count(r.result.cleared ?? 0) })}</p>{/if}
         {#if r.result.statement}

@@ -18,7 +18,7 @@
   const list = load(s => api.runs(route.query.get('after') ?? '', s), () => false, 5000);
   const tenants = load(finance.tenants);
   const columns = ['id', 'amount', 'debit', 'credit', 'direction', 'status', 'currency', 'fee', 'balance', 'description'] as const;
-  const layout = $state<api.Layout>({ columns: {}, currency: '', rail: '', account: '', window: '', saveAs: '', replace: false });
+  const layout = $state<api.Layout>({ columns: {}, currency: '', rail: '', account: '', window: '', saveAs: '', replace: false, out: '', in: '', dateOrder: '' });
   let tenant = $state(route.query.get('tenant') ?? '');
   let date = $state(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
   let files = $state<FileList>();
@@ -31,8 +31,13 @@
     const file = files?.[0], id = tenant.trim();
     sample = undefined;
     if (!file || !tenants.data?.some(x => x.id === id)) return;
-    api.sample(id, file).then(found => { if (file === files?.[0] && found.headings.length) sample = found; }, thrown => { problem = problemOf(thrown); });
+    api.sample(id, file).then(found => { if (file === files?.[0] && found.headings.length) show(found); }, thrown => { problem = problemOf(thrown); });
   });
+
+  function show(found: api.Sample) {
+    sample = found;
+    for (const name of ['date', ...columns]) if (found.columns?.[name]) layout.columns[name] ||= found.columns[name];
+  }
 
   const columnOf = (heading: string) => Object.keys(layout.columns).find(name => layout.columns[name] === heading) ?? '';
 
@@ -59,13 +64,14 @@
       <label><span>{t('run.tenant')}</span><input required list="tenants" bind:value={tenant} /></label>
       <datalist id="tenants">{#each tenants.data ?? [] as x (x.id)}<option value={x.id}></option>{/each}</datalist>
       <label><span>{t('run.date')}</span><input required type="date" bind:value={date} /></label>
-      <label><span>{t('run.file')}</span><input type="file" bind:files onchange={() => { layout.columns = {}; layout.saveAs = ''; }} /></label>
+      <label><span>{t('run.file')}</span><input type="file" bind:files onchange={() => { layout.columns = {}; layout.saveAs = layout.out = layout.in = layout.dateOrder = ''; }} /></label>
       <label class="row"><input type="checkbox" bind:checked={dryRun} />{t('run.dry')}</label>
       <button class="main" disabled={busy}>{t('run.start')}</button>
       {#if files?.length}
         <details open={!!sample}><summary>{t('layout')}</summary>
           <p class="soft small">{t(sample ? 'layout.ask' : 'layout.about')}</p>
           {#if sample}
+            {#if sample.columns?.direction}<p class="soft small">{t('layout.ask.marks')}</p>{/if}
             <div class="scroll"><table aria-label={t('layout')}>
               <thead><tr>{#each sample.headings as heading, i (i)}
                 <th>{#if heading}<label><span>{heading}</span><select value={columnOf(heading)} onchange={e => choose(heading, e.currentTarget.value)}>
@@ -78,6 +84,10 @@
           {/if}
           <div class="fields">
             {#each sample ? [] : columns as name (name)}<label><span>{t(`layout.column.${name}`)}</span><input bind:value={layout.columns[name]} /></label>{/each}
+            {#each ['out', 'in'] as const as name (name)}<label><span>{t(`layout.marks.${name}`)}</span><input bind:value={layout[name]} oninput={() => { if (sample) layout.saveAs ||= files?.[0].name ?? ''; }} /></label>{/each}
+            <label><span>{t('layout.dateOrder')}</span><select bind:value={layout.dateOrder}>
+              <option value="">{t('layout.dateOrder.any')}</option><option value="dmy">31/12/2026</option><option value="mdy">12/31/2026</option>
+            </select></label>
             {#each ['currency', 'rail', 'account', 'window', 'saveAs'] as const as name (name)}<label><span>{t(`layout.${name}`)}</span><input bind:value={layout[name]} /></label>{/each}
           </div>
           <label class="row replace"><input type="checkbox" bind:checked={layout.replace} />{t('layout.replace')}</label>
@@ -95,9 +105,9 @@
             <tbody>
               {#each page.items as r (r.id)}
                 <tr class="leads">
-                  <td><Badge kind="run" value={r.state} /></td>
+                  <td><Badge kind="run" value={api.standing(r)} /></td>
                   <td><a data-lead href={to('/reconciliations/' + part(r.id))}>{r.date}</a></td>
-                  <td class="wrap">{r.tenantId}{#if r.statement?.name}{' '}<span class="soft small">{r.statement.name}</span>{/if}</td>
+                  <td class="wrap">{r.tenantId}{#if r.statement?.name}{' '}<span class="soft small">{r.statement.name}</span>{:else if r.withdraws}{' '}<span class="soft small">{t('action.kind.withdraw-statement')}</span>{/if}</td>
                   <td class="end" data-label={t('payments')}>{#if r.result}{count(r.result.payments)}{/if}</td>
                   <td class="end" data-label={t('run.breaks')}>{#if r.result}{count(r.result.breaks)}{/if}</td>
                   <td class="end soft push"><Time at={r.createdAt} /></td>

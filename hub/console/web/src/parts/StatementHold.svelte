@@ -1,0 +1,51 @@
+<script lang="ts">
+  // Asks about a file that was not stored: it has a new account, or replaces a statement with open breaks.
+  import { ask } from '../act/ask.svelte';
+  import { once } from '../act/once';
+  import { changeStatement } from '../act/statements';
+  import { type Problem, problemOf } from '../api/problem';
+  import * as api from '../api/reconciliations';
+  import { go, part, to } from '../route.svelte';
+  import { t } from '../texts/index.svelte';
+  import StatementBreaks from './StatementBreaks.svelte';
+  import Trouble from './Trouble.svelte';
+
+  let { run, requested, done }: { run: api.Run; requested: boolean; done: () => void } = $props();
+  const key = once();
+  let problem = $state.raw<Problem>();
+
+  async function add() {
+    try {
+      go(to('/reconciliations/' + part((await api.addAccount(key)).id)));
+    } catch (thrown) { problem = problemOf(thrown); }
+  }
+</script>
+
+<section class="card">
+  {#if run.held?.newAccounts}
+    <header><h2>{t('hold.account')}</h2></header>
+    <div class="body">
+      <p class="wrap"><strong>{t('statement.new', { account: run.held.newAccounts.join(', ') })}</strong></p>
+      {#if run.held.knownAccounts}<p class="wrap">{t('hold.account.known', { account: run.held.knownAccounts.join(', ') })}</p>{/if}
+      <p>{t(api.hasFileOf(run.id) ? 'hold.account.effect' : 'hold.account.again')}</p>
+      <div class="row">
+        <a class="button" href={to('/reconciliations', { tenant: run.tenantId })}>{t('hold.other')}</a>
+        {#if api.hasFileOf(run.id)}<button type="button" onclick={add}>{t('hold.account.add')}</button>{/if}
+      </div>
+      {#if problem}<Trouble {problem} />{/if}
+    </div>
+  {:else}
+    <header><h2>{t('hold.replace')}</h2></header>
+    <div class="body">
+      {#each run.held?.replaces ?? [] as statement (statement.reconciliationId)}<StatementBreaks {statement} />{/each}
+      {#if !requested}
+        <p>{t('hold.replace.effect')}</p>
+        <div class="row"><button type="button" class="main" onclick={() => ask(changeStatement(run, 'replace'), done)}>{t('statement.replace')}</button></div>
+      {/if}
+    </div>
+  {/if}
+</section>
+
+<style>
+  .body { display: grid; gap: .6rem; padding: .7rem 1rem 1rem; }
+</style>
