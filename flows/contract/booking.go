@@ -51,3 +51,25 @@ type BookingRule struct {
 	Text  string `json:"descriptionText"`
 	Limit string `json:"limit"`
 }
+
+// ActionWithdrawStatement takes statements out of the reconciliation, or replaces them. Each target has a [StatementTarget].
+const ActionWithdrawStatement ActionKind = "withdraw-statement"
+
+// StatementTarget is a statement that is withdrawn.
+type StatementTarget struct {
+	// Run is the reconciliation that has stored it, and Name that of its file.
+	Run  string `json:"reconciliationId"`
+	Name string `json:"name,omitempty"`
+	// ReplacedBy is the held reconciliation whose file takes its place, if there is one.
+	ReplacedBy string `json:"replacedBy,omitempty"`
+	// OpenBreaks counts those that it had at the request. Breaks are the first of them.
+	OpenBreaks int              `json:"openBreaks"`
+	Breaks     []StatementBreak `json:"breaks,omitempty"`
+}
+
+// StatementBreak is an open break that a withdrawal may clear.
+type StatementBreak struct {
+	ID     string `json:"breakId"`
+	Kind   string `json:"kind"`
+	Amount Amount `json:"amount"`
+}

@@ -62,7 +62,7 @@ const (
 func ActionKinds() []ActionKind {
 	kinds := append([]ActionKind{
 		ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle,
-		ActionApproveBatch, ActionEngine, ActionApplySettings, ActionBook, ActionDisableWebhook, ActionStopKey,
+		ActionApproveBatch, ActionEngine, ActionApplySettings, ActionBook, ActionDisableWebhook, ActionStopKey, ActionWithdrawStatement,
 	}, slices.Concat(accountActions, railActions)...)
 	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay, ActionApproveNewRows, ActionRecover, ActionSkipRecovery)
 }
@@ -107,6 +107,8 @@ type ActionTarget struct {
 	Webhook       string `json:"webhookId,omitempty"`                 // of Tenant
 
 	Booking *Booking `json:"booking,omitempty"` // book: what becomes of Break
+
+	Statement *StatementTarget `json:"statement,omitempty"` // withdraw-statement: of Tenant and Day
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.

@@ -40,6 +40,9 @@ func (a *API) needsApproval(kind contract.ActionKind, details contract.ActionDet
 	if len(a.fourEyes) == 0 {
 		return false
 	}
+	if kind == contract.ActionWithdrawStatement { // with open breaks, its plan asks for the approval of a dismissal
+		return slices.Contains(a.fourEyes, kind)
+	}
 	if kind == contract.ActionApproveNewRows && !slices.Contains(a.fourEyes, kind) {
 		kind = contract.ActionApproveBatch
 	}

@@ -707,7 +707,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, properties: {problem: {type: string}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
+              schema: {type: object, properties: {problem: {type: string}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/breaks/compensate:
     post:
@@ -979,6 +979,64 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Breaks"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/reconciliations/{id}/withdraw:
+    post:
+      operationId: withdrawStatement
+      tags: [actions]
+      summary: "Withdraw the statement of a run"
+      description: "Its day is reconciled again without it. With open breaks, it needs the approval that a dismissal needs."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], additionalProperties: false, properties: {reason: {type: string}}}
+            example: {reason: it was the wrong file}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        "202":
+          description: "Accepted and durably stored; the action is running or pending approval"
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/reconciliations/{id}/replace:
+    post:
+      operationId: replaceStatements
+      tags: [actions]
+      summary: "Let the file of a held run replace statements that have open breaks"
+      description: "It always needs an approval."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], additionalProperties: false, properties: {reason: {type: string}}}
+            example: {reason: it was the wrong file}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        "202":
+          description: "Accepted and durably stored; the action is running or pending approval"
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/reconciliations/{id}/report.csv:
     get:
@@ -2526,7 +2584,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
     Target:
       type: object
       additionalProperties: false
@@ -2544,6 +2602,7 @@ components:
         webhookId: {type: string}
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
+        statement: {$ref: "#/components/schemas/StatementTarget"}
         day: {type: string, format: date}
         rail: {type: string}
     Webhook:
@@ -2648,6 +2707,7 @@ components:
         webhookId: {type: string}
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
+        statement: {$ref: "#/components/schemas/StatementTarget"}
         day: {type: string, format: date}
         rail: {type: string}
         done: {type: boolean}
@@ -3252,7 +3312,10 @@ components:
         window: {type: string, description: "the settlement window whose rows are read"}
         account: {type: string, description: "the rail's account; selects one of a file's several"}
         replace: {type: boolean, description: "withdraws the day's earlier statements of the account"}
-        saveAs: {type: string, description: "saves columns, currency, covers and rail under this name, for later files with these headings"}
+        directions: {type: object, additionalProperties: {type: string, enum: [in, out]}, description: "what the file's direction marks mean"}
+        dateOrder: {type: string, enum: [dmy, mdy]}
+        knownAccountsOnly: {type: boolean, description: "holds a file that would add an account to its rail"}
+        saveAs: {type: string, description: "saves columns, currency, directions, dateOrder, covers and rail under this name, for later files with these headings"}
     Reconciliation:
       type: object
       required: [id, tenantId, date, timeZone, by, dryRun, state, createdAt]
@@ -3267,6 +3330,18 @@ components:
         statement: {$ref: "#/components/schemas/Statement"}
         state: {type: string, enum: [RUNNING, CLEAN, BREAKS, FAILED]}
         error: {type: string, description: "why it FAILED"}
+        held:
+          type: object
+          description: "it FAILED only because its statement needs an operator's decision"
+          additionalProperties: false
+          properties:
+            newAccounts: {type: array, items: {type: string}}
+            knownAccounts: {type: array, items: {type: string}}
+            replaces: {type: array, items: {$ref: "#/components/schemas/StatementTarget"}}
+            fromRail: {type: boolean}
+        withdraws: {type: array, items: {type: string}, description: "the runs whose statements it withdraws or replaces for an action"}
+        approved: {type: boolean, description: "a second operator has approved that action"}
+        withdrawn: {type: boolean, description: "its own statement has been withdrawn or replaced since"}
         createdAt: {$ref: "#/components/schemas/Time"}
         endedAt: {$ref: "#/components/schemas/Time"}
         phase: {type: string, enum: [waiting, payments, statement, books, comparing]}
@@ -3303,7 +3378,7 @@ components:
         statement: {$ref: "#/components/schemas/Sum"}
         statementFees: {$ref: "#/components/schemas/Sum"}
     Sum: {type: object, required: [count, amount], additionalProperties: false, properties: {count: {type: integer}, amount: {type: string}}}
-    BreakKind: {type: string, enum: [missing-in-books, missing-in-statement, missing-in-hub, duplicate, different-amount, different-account, different-state, stale-hold, different-direction, wrong-total, balance-gap]}
+    BreakKind: {type: string, enum: [missing-in-books, missing-in-statement, missing-in-hub, duplicate, different-amount, different-account, different-state, stale-hold, different-direction, wrong-total, balance-gap, suspense-difference]}
     Break:
       type: object
       required: [number, kind, source, transactionId, detail, fingerprint, open]
@@ -3329,6 +3404,16 @@ components:
         fingerprint: {type: string, description: "the same in every run that finds this break"}
         inboxKey: {type: string, description: "its entry in the exception queue, /api/v1/inbox/{key}"}
         open: {type: boolean, description: "the break waits for an operator"}
+    StatementTarget:
+      type: object
+      required: [reconciliationId, openBreaks]
+      additionalProperties: false
+      properties:
+        reconciliationId: {type: string}
+        name: {type: string}
+        replacedBy: {type: string, description: "the held run whose file takes its place"}
+        openBreaks: {type: integer}
+        breaks: {type: array, description: "the first 20", items: {type: object, properties: {breakId: {type: string}, kind: {$ref: "#/components/schemas/BreakKind"}, amount: {type: object}}}}
     StatementSummary:
       type: object
       description: "rows is the sum of matched, carried, reported and the counts of explained"
@@ -3345,6 +3430,7 @@ components:
         carried: {type: integer, description: "rows of payments in flight"}
         reported: {type: integer, description: "rows that are part of a break"}
         repeated: {type: integer, description: "rows that an earlier statement has too"}
+        newAccounts: {type: array, items: {type: string}, description: "the accounts that the rail's earlier statements do not have"}
         otherLines: {type: integer, description: "totals, balances, headings, notes, and rows of other windows"}
         explained:
           type: array

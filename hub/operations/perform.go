@@ -109,6 +109,9 @@ func (a *API) alone(ctx context.Context, action contract.OperatorAction) error {
 	}
 	for _, t := range action.Targets[:min(len(action.Targets), 10)] {
 		target := cmp.Or(t.TransactionID, t.Message, t.Batch, t.Break)
+		if t.Statement != nil {
+			target = t.Statement.Run
+		}
 		if key := cmp.Or(t.Incident, t.Instance); target == "" && key != 0 {
 			target = strconv.FormatInt(key, 10)
 		}

@@ -55,6 +55,7 @@ type reconciliationAPI struct {
 	maskers
 	store      *ops.Store
 	reconciler *Reconciler
+	perform    performFunc
 }
 
 // startReconciliation serves POST /api/v1/reconciliations.

@@ -36,7 +36,7 @@ func (a *API) subjects() (s subjects) {
 	s.instances = &instanceAPI{store: a.store}
 	s.instanceActions = &instanceActions{store: a.store, engine: a.engine, gate: a.gate, fourEyes: a.fourEyes, perform: a.perform}
 	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}
-	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: a.reconciler, maskers: a.maskers}
+	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: a.reconciler, maskers: a.maskers, perform: a.perform}
 	s.breaks = &breakAPI{store: a.store, exceptions: a.exceptions, now: a.now, perform: a.perform, inbox: s.inbox}
 	s.bookings = &bookingAPI{breakAPI: s.breaks, transfers: s.transferActions, reconciler: a.reconciler, rails: a.rails, intake: a.intake}
 	s.dayCloses = &dayCloseAPI{store: a.store, perform: a.perform}

@@ -101,6 +101,9 @@ func targetNames(t contract.ActionTarget) (names []string) {
 	if t.Break != "" {
 		names = append(names, t.Break)
 	}
+	if t.Statement != nil {
+		names = append(names, t.Statement.Run)
+	}
 	for _, key := range []int64{t.Instance, t.Incident} {
 		if key != 0 {
 			names = append(names, strconv.FormatInt(key, 10))

@@ -24,6 +24,24 @@ type Reconciliation struct {
 	Processed int64  `json:"processed,omitempty"`
 	// Result is set when the state is CLEAN or BREAKS.
 	Result *ReconciliationResult `json:"result,omitempty"`
+	// Held is set if the run has failed only because its statement needs an operator's decision.
+	Held *StatementHold `json:"held,omitempty"`
+	// Withdraws are the runs whose statements an operator action withdraws, or replaces with this run's. Approved reports that a second
+	// operator has agreed.
+	Withdraws []string `json:"withdraws,omitempty"`
+	Approved  bool     `json:"approved,omitempty"`
+	// Withdrawn reports that its own statement has been withdrawn or replaced since.
+	Withdrawn bool `json:"withdrawn,omitempty"`
+}
+
+// StatementHold is why a statement was not stored.
+type StatementHold struct {
+	// NewAccounts are on no earlier statement of the rail, and KnownAccounts are.
+	NewAccounts   []string `json:"newAccounts,omitempty"`
+	KnownAccounts []string `json:"knownAccounts,omitempty"`
+	// Replaces are the statements that it would replace, which needs an approval. The store keeps the file for that, unless FromRail is set.
+	Replaces []contract.StatementTarget `json:"replaces,omitempty"`
+	FromRail bool                       `json:"fromRail,omitempty"`
 }
 
 // ReconciliationState is the state of a run.
@@ -45,17 +63,22 @@ type StatementOptions struct {
 	Columns map[string]string `json:"columns,omitempty"`
 	// Currency is that of rows which name none.
 	Currency string `json:"currency,omitempty"`
+	// Directions maps the file's direction marks, such as S and H, to in or out. DateOrder is dmy or mdy.
+	Directions map[string]string `json:"directions,omitempty"`
+	DateOrder  string            `json:"dateOrder,omitempty"`
 	// Covers narrows the payments that must be on the statement: incoming, outgoing, external.
 	Covers []string `json:"covers,omitempty"`
 	// Rail is the id of the one rail whose payments must be on it. Without it, that follows from the payments that its rows match.
 	Rail string `json:"rail,omitempty"`
 	// Account names the rail's account at its provider. In a file with several accounts, it selects one.
 	Account string `json:"account,omitempty"`
+	// KnownAccountsOnly holds a file that would add an account to its rail.
+	KnownAccountsOnly bool `json:"knownAccountsOnly,omitempty"`
 	// Replace withdraws the day's earlier statements of the same account, for a file that corrects them.
 	Replace bool `json:"replace,omitempty"`
 	// Window selects the rows of one settlement window.
 	Window string `json:"window,omitempty"`
-	// SaveAs saves Columns, Currency, Covers and Rail under a name. They then apply to the tenant's later files with these headings.
+	// SaveAs saves the options from Columns to Rail under a name. They then apply to the tenant's later files with these headings.
 	SaveAs string `json:"saveAs,omitempty"`
 }
 
@@ -118,13 +141,14 @@ const (
 	BreakDifferentDirection BreakKind = "different-direction"
 	BreakWrongTotal         BreakKind = "wrong-total"
 	BreakBalanceGap         BreakKind = "balance-gap"
+	BreakSuspense           BreakKind = "suspense-difference"
 )
 
 // BreakKinds lists every kind.
 func BreakKinds() []BreakKind {
 	return []BreakKind{
 		BreakMissingInBooks, BreakMissingInStatement, BreakMissingInHub, BreakDuplicate, BreakDifferentAmount, BreakDifferentAccount,
-		BreakDifferentState, BreakStaleHold, BreakDifferentDirection, BreakWrongTotal, BreakBalanceGap,
+		BreakDifferentState, BreakStaleHold, BreakDifferentDirection, BreakWrongTotal, BreakBalanceGap, BreakSuspense,
 	}
 }
 

@@ -114,6 +114,9 @@ func (t *transaction) saveRun(lease Lease, until time.Time, run Reconciliation, 
 		string(run.State), until.UnixMilli(), t.encode(run), lease.ID, lease.Attempt)
 	if run.State != ReconciliationRunning {
 		t.exec("UPDATE reconciliations SET statement = NULL WHERE id = ?", lease.ID)
+	}
+	awaitsApproval := run.Held != nil && len(run.Held.Replaces) > 0
+	if run.State != ReconciliationRunning && !awaitsApproval {
 		t.exec("DELETE FROM reconciliation_files WHERE run = ?", lease.ID)
 	}
 	// Consecutive numbers keep the breaks together in the indexes. A random one for each would write a page for each.
@@ -158,15 +161,27 @@ func scanJSON(r row, into any, more ...any) error {
 }
 
 var reconciliationList = listing[Reconciliation]{
-	columns: "report", table: "reconciliations", key: "seq",
+	columns: "report, EXISTS (SELECT 1 FROM statements WHERE statements.run = reconciliations.id)", table: "reconciliations", key: "seq",
 	sorts: map[string]order{"createdAt": {column: "created_at"}, "date": {"day", true}}, first: "createdAt",
-	scan: func(r row, run *Reconciliation) error { return scanJSON(r, run) },
+	scan: func(r row, run *Reconciliation) error {
+		var stored bool
+		err := scanJSON(r, run, &stored)
+		run.Withdrawn = !stored && !run.DryRun && run.Result != nil && run.Result.Statement != nil
+		return err
+	},
 }
 
 // Get returns a run, or ErrNotFound.
 func (r Reconciliations) Get(ctx context.Context, id string) (run Reconciliation, err error) {
-	err = r.store.one(ctx, "SELECT report FROM reconciliations WHERE id = ?", []any{id}, func(r row) error { return scanJSON(r, &run) })
+	query := "SELECT " + reconciliationList.columns + " FROM reconciliations WHERE id = ?"
+	err = r.store.one(ctx, query, []any{id}, func(r row) error { return reconciliationList.scan(r, &run) })
 	return run, err
+}
+
+// HeldFile returns the statement of a run that waits for the approval of a replacement, or ErrNotFound.
+func (r Reconciliations) HeldFile(ctx context.Context, id string) (content []byte, err error) {
+	err = r.store.one(ctx, "SELECT content FROM reconciliation_files WHERE run = ?", []any{id}, func(r row) error { return r.Scan(&content) })
+	return content, err
 }
 
 // ReconciliationFilter selects runs. Empty fields match all.

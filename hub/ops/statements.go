@@ -29,6 +29,8 @@ type StatementSummary struct {
 	OtherLines int64              `json:"otherLines"`
 	Explained  []ExplainedRows    `json:"explained"`
 	Balances   []StatementBalance `json:"balances"`
+	// NewAccounts are those of its accounts that the earlier statements of its rail do not have.
+	NewAccounts []string `json:"newAccounts,omitempty"`
 }
 
 // ExplainedRows are rows of one kind that need no payment: charge, interest, sweep, reversal, unsettled or booked.
@@ -69,6 +71,8 @@ type StoredStatement struct {
 	FeesIncluded bool `json:"feesIncluded,omitempty"`
 	// Replaces are the runs whose statements it has replaced.
 	Replaces []string `json:"replaces,omitempty"`
+	// Repeats are the runs that have stored some of its rows before.
+	Repeats []string `json:"repeats,omitempty"`
 }
 
 // StatementAccount is an account at a provider. Key is its name, or empty for a place's first account in a currency: files need not
@@ -157,7 +161,7 @@ func (s Statements) Layouts(ctx context.Context, tenant string) ([]StatementOpti
 // RunOutcome is what a finished run leaves for later runs and for the day close.
 type RunOutcome struct {
 	Figures DayFigures
-	// Statement is nil if the run had none. Replaced are the runs whose statements it replaces.
+	// Statement is nil if the run had none. Replaced are the runs whose statements it replaces or withdraws.
 	Statement *StoredStatement
 	Replaced  []string
 	// Cleared are the open breaks whose records agree now.
@@ -181,6 +185,7 @@ func (r Reconciliations) Finish(ctx context.Context, lease Lease, run Reconcilia
 		}
 		if s := run.Statement; s != nil && s.SaveAs != "" {
 			layout := StatementOptions{SaveAs: s.SaveAs, Columns: s.Columns, Currency: s.Currency, Covers: s.Covers, Rail: s.Rail}
+			layout.Directions, layout.DateOrder = s.Directions, s.DateOrder
 			t.exec(`INSERT INTO statement_layouts (tenant, name, record) VALUES (?, ?, ?)
 				ON CONFLICT (tenant, name) DO UPDATE SET record = excluded.record`, run.Tenant, s.SaveAs, t.encode(layout))
 		}

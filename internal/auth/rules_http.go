@@ -215,6 +215,8 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/booking-rules/{tenant}":                   byTenant(Read),
 	"POST /api/v1/booking-rules/{tenant}/{id}/end":         byTenant(Money),
 	"POST /api/v1/statements/preview":                      byTenant(Repair),
+	"POST /api/v1/reconciliations/{id}/withdraw":           byTenant(Money),
+	"POST /api/v1/reconciliations/{id}/replace":            byTenant(Money),
 	"POST /api/v1/breaks/book":                             byTenant(Money),
 	"POST /api/v1/breaks/reverse":                          byTenant(Money),
 	"POST /api/v1/breaks/assign":                           byTenant(Repair),

@@ -132,7 +132,10 @@ func (w *world) upload(day, file string) {
 		w.uploaded[day] = content
 		body["statement"] = object{"rail": w.rail.id, "content": []byte(content), "replace": file != ""}
 	}
-	var run struct{ ID, State, Error string }
+	var run struct {
+		ID, State, Error string
+		Held             *struct{}
+	}
 	if got := w.hub.post(operator, "/api/v1/reconciliations", body); !got.into(&run) {
 		stop("the reconciliation is refused: %s", got)
 	}
@@ -140,6 +143,11 @@ func (w *world) upload(day, file string) {
 		w.hub.read(operator, "/api/v1/reconciliations/"+run.ID, &run)
 		return run.State != "RUNNING"
 	})
+	if run.Held != nil { // it replaces a statement with open breaks
+		if run.Error = w.hub.act("/reconciliations/"+run.ID+"/replace", object{}); run.Error == "" {
+			return
+		}
+	}
 	if run.State == "RUNNING" || run.State == "FAILED" {
 		w.fail(books, "a day cannot be reconciled", nil, "%s is %s: %s", day, run.State, run.Error)
 	}

@@ -204,7 +204,9 @@ func (w *world) flags() []string {
 			tenants[tenant]["duplicateBatches"] = "hold"
 			tenants[tenant]["fees"] = object{"maxPercent": 25}
 			tenants[tenant]["checks"] = object{"strict": true}
-			tenants[tenant]["reconciliation"] = object{"daily": "02:00", "timeZone": "UTC"}
+			tenants[tenant]["reconciliation"] = object{
+				"daily": "02:00", "timeZone": "UTC", "compareSuspense": true, "maxExplained": object{"charge": object{"USD": "50.00"}},
+			}
 		}
 	}
 	rail := object{"id": w.rail.id, "kind": "http", "url": w.urls["rail"], "incomingKeys": []string{incomingKey}}

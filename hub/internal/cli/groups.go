@@ -13,7 +13,7 @@ var commandGroups = []struct {
 }{
 	{"Get started:", []string{"dev", "login", "logout"}},
 	{"Payment operators:", []string{"account", "action", "batch", "inbox", "place", "rail", "task", "transfer", "webhook"}},
-	{"Finance and audit:", []string{"audit", "break", "day", "reconcile"}},
+	{"Finance and audit:", []string{"audit", "break", "day", "reconcile", "statement"}},
 	{"Flow authors:", []string{"convert", "decision", "deploy", "dmn", "feel", "flow", "lint", "resource"}},
 	{"Integrators:", []string{"ams", "connector", "mojaloop", "sim"}},
 	{"Engine operators:", []string{"incident", "instance", "job", "message", "signal", "timer"}},

@@ -62,13 +62,16 @@ func reconcileCommand(a *app) *cobra.Command {
 	flags.StringArrayVar(&f.columns, "column", nil,
 		"NAME=HEADING: the statement's heading for a column such as id, amount or status; may be repeated")
 	flags.StringVar(&f.statement.Currency, "currency", "", "currency of statement rows that name none")
+	flags.StringToStringVar(&f.statement.Directions, "direction", nil, "MARK=in or MARK=out: what a direction mark means; may be repeated")
+	flags.StringVar(&f.statement.DateOrder, "date-order", "", "dmy or mdy: how the statement writes a date such as 01/02/2026")
+	flags.BoolVar(&f.statement.KnownAccountsOnly, "known-accounts-only", false, "fail if the statement would add an account to its rail")
 	flags.StringSliceVar(&f.statement.Covers, "covers", nil, "the payments that must be on the statement: incoming or outgoing, external; all by default")
 	flags.StringVar(&f.statement.Rail, "rail", "", "the rail that the statement is about; without --statement, it is read from that rail")
 	flags.StringVar(&f.statement.Account, "account", "", "the rail's account that the statement is about; selects one of a file's several")
 	flags.BoolVar(&f.statement.Replace, "replace", false, "the statement corrects the day's earlier ones of its account, which are withdrawn")
 	flags.StringVar(&f.statement.Window, "window", "", "read only the rows of this settlement window")
 	flags.StringVar(&f.statement.SaveAs, "save-layout", "",
-		"save --column, --currency, --covers and --rail under a name, for later files like this one")
+		"save --column, --currency, --direction, --date-order, --covers and --rail under a name, for later files like this one")
 	flags.BoolVar(&f.bom, "bom", false, "begin the CSV file with a byte order mark, which Excel needs to read accents")
 	flags.StringVar(&f.csv, "csv", "", "write the full report to this CSV file")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "store nothing but the report")
@@ -80,8 +83,9 @@ func reconcileCommand(a *app) *cobra.Command {
 // readStatement adds the statement file to the request.
 func (f *reconcileFlags) readStatement() error {
 	if f.file == "" {
-		if len(f.columns)+len(f.statement.Covers) > 0 || f.statement.Currency+f.statement.Window+f.statement.SaveAs != "" {
-			const what = "--column, --currency, --covers, --window and --save-layout describe a statement"
+		o := f.statement
+		if len(f.columns)+len(o.Covers)+len(o.Directions) > 0 || o.Currency+o.DateOrder+o.Window+o.SaveAs != "" {
+			const what = "--column, --currency, --direction, --date-order, --covers, --window and --save-layout describe a statement"
 			return usage("reconcile", what, "name its file with --statement")
 		}
 		if f.statement.Rail == "" && (f.statement.Account != "" || f.statement.Replace) {
@@ -133,7 +137,7 @@ func runReconciliation(ctx context.Context, a *app, f reconcileFlags) error {
 		return err
 	}
 	if out.Result == nil {
-		return failed("reconcile", out.Error, "")
+		return failed("reconcile", out.Error, heldHint(&out.Reconciliation))
 	}
 	out.Breaks = []ops.Break{}
 	for after, more := "", true; more; more = after != "" && a.output == "json" {
@@ -216,6 +220,12 @@ func (o *reconcileOutput) text(w io.Writer) {
 	}
 	if r.Statement != nil {
 		printStatement(w, r)
+		for _, name := range r.Statement.NewAccounts {
+			fmt.Fprintf(w, "  NEW ACCOUNT: no earlier statement has %q\n", name)
+		}
+		if len(r.Statement.NewAccounts) > 0 && !o.DryRun {
+			fmt.Fprintf(w, "  if this is the wrong file: payhub statement withdraw %s --reason …\n", o.ID)
+		}
 	}
 	sum := func(s ops.Sum) string { return fmt.Sprintf("%s (%d)", s.Amount, s.Count) }
 	var rows [][]string

@@ -104,7 +104,7 @@ func (a *app) root() *cobra.Command {
 		messageCommand(a), inboxCommand(a), actionCommand(a), timerCommand(a),
 		connectorCommand(a), chaosCommand(a), simCommand(a), backupCommand(a), auditCommand(a), clusterCommand(a), rebalanceCommand(a),
 		exporterCommand(a),
-		operationsCommand(a), reconcileCommand(a), breakCommand(a), dayCommand(a),
+		operationsCommand(a), reconcileCommand(a), statementCommand(a), breakCommand(a), dayCommand(a),
 	)
 	root.AddCommand(loginCommand(a), logoutCommand(a), apiKeyCommand(a), webhookCommand(a))
 	root.AddCommand(healthCommand(a), manCommand())

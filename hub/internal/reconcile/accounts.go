@@ -98,3 +98,25 @@ func hasAccountsOf(c, old *ops.StoredStatement) bool {
 		return !slices.ContainsFunc(c.Accounts, func(a ops.StatementAccount) bool { return a.Key == o.Key && a.Currency == o.Currency })
 	})
 }
+
+// findNewAccounts notes the named accounts that no earlier statement of the rail has. A statement of no known rail is compared with
+// all others. The first statement has nothing to be compared with.
+func (r *intake) findNewAccounts(c *ops.StoredStatement) error {
+	var earlier []ops.StatementAccount
+	for _, old := range r.statements {
+		if sharePlace(c, &old) || placeOf(c) == "" {
+			earlier = append(earlier, old.Accounts...)
+		}
+	}
+	known := namesOfAccounts(earlier)
+	added := slices.DeleteFunc(namesOfAccounts(c.Accounts), func(name string) bool { return slices.Contains(known, name) })
+	if len(earlier) == 0 || len(added) == 0 {
+		return nil
+	}
+	c.Summary.NewAccounts = added
+	if !r.options.KnownAccountsOnly || r.removal.dryRun {
+		return nil
+	}
+	hold := ops.StatementHold{NewAccounts: added, KnownAccounts: known}
+	return heldError{hold, "the file has an account that no earlier statement has: check that it is the right file"}
+}

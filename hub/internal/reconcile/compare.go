@@ -33,6 +33,7 @@ type group struct {
 	lines    []line
 	breaks   []openBreak
 	gaps     []gap
+	suspense []suspenseBalance
 }
 
 // posting is a movement in the books.
@@ -82,6 +83,9 @@ type rules struct {
 	statements []ops.StoredStatement
 	current    *ops.StoredStatement
 	bookings   bookings
+	limits     typeLimits
+	// suspense has the suspense accounts that are compared, by currency.
+	suspense map[string]string
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
 }
@@ -96,6 +100,7 @@ func (r *rules) judge(g *group) (v verdict) {
 		r.judgeBooks(g, &v)
 	}
 	r.judgeStatements(g, &v)
+	judgeSuspense(g, &v)
 	r.bookings.reopen(v.findings)
 	return v
 }

@@ -29,18 +29,6 @@ type accountedRow struct {
 	rule string
 }
 
-// rowSet has a group's rows by what they say.
-type rowSet struct {
-	// paid are the settled rows that nothing reverses, and reversed the rows that reverse or are reversed.
-	paid, reversed, unsettled []line
-	// orphans are the reversals whose original is on no statement.
-	orphans []line
-	// own are the place's own movements, such as charges.
-	own []line
-}
-
-func (s *rowSet) ofPayment() []line { return slices.Concat(s.paid, s.reversed, s.orphans, s.unsettled) }
-
 // unbookedRows accounts for the rows that bookings and rules explain, and returns the others. p may be nil.
 func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 	for _, l := range g.lines {
@@ -49,8 +37,13 @@ func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 		}
 		l.booked = r.bookings.amounts[l.ID]
 		l.Amount.Minor -= l.booked
+		l.inBalance = len(r.statementOf(l).Summary.Balances) > 0
+		if p != nil && !r.limits.mayAccompany(l, p) {
+			l.Kind = statement.Payment
+		}
 		var rule *ops.Booking
-		if l.booked == 0 && l.Kind == statement.Payment && l.moves() && (p == nil || !p.matches(l)) {
+		needsRule := l.Kind == statement.Payment || l.isTyped() && !r.limits.explain(l.Kind, l.size())
+		if l.booked == 0 && needsRule && l.moves() && (p == nil || !p.matches(l)) {
 			rule = r.bookings.ruleFor(l, r.statementOf(l))
 		}
 		switch {
@@ -76,62 +69,6 @@ func (r *rules) statementOf(l line) *ops.StoredStatement {
 		return r.current
 	}
 	return &r.statements[slices.IndexFunc(r.statements, func(s ops.StoredStatement) bool { return s.Run == l.Run })]
-}
-
-// sortRows pairs each reversal with the row that it undoes. p may be nil.
-func sortRows(rows []line, p *payment) (s rowSet) {
-	hasPayment := slices.ContainsFunc(rows, func(l line) bool { return l.Kind == statement.Payment })
-	mixed := slices.ContainsFunc(rows, func(l line) bool { return (l.Amount.Minor < 0) != (rows[0].Amount.Minor < 0) })
-	var reversals []line
-	for _, l := range rows {
-		// A payer can write "service charge" on a payment.
-		misnamed := p != nil && !hasPayment && p.matches(l)
-		switch {
-		case l.Status == statement.Failed || l.Status == statement.Pending:
-			s.unsettled = append(s.unsettled, l)
-		case l.Status == statement.Reversed || l.Kind == statement.Reversal:
-			reversals = append(reversals, l)
-		case l.Kind != statement.Payment && !misnamed:
-			s.own = append(s.own, l)
-		case p == nil && l.Receipt == "" && l.Text != "": // a word that two descriptions share does not make one undo the other
-			s.paid = append(s.paid, l)
-		case !mixed || !s.reverse(l, func(o line) bool { return o.Directed == l.Directed && o.Amount == l.Amount.Neg() }):
-			s.paid = append(s.paid, l)
-		}
-	}
-	for _, l := range reversals {
-		undoes := func(o line) bool {
-			sameWay := o.Directed && l.Directed && o.Amount == l.Amount && l.Status == statement.Settled
-			return o.size() == l.size() && !sameWay
-		}
-		switch {
-		case s.reverse(l, undoes):
-		case l.Status == statement.Reversed: // the original itself, marked as reversed
-			s.reversed = append(s.reversed, l)
-		default:
-			s.orphans = append(s.orphans, l)
-		}
-	}
-	// Some providers mark the original as reversed, and list the reversal too.
-	s.orphans = slices.DeleteFunc(s.orphans, func(l line) bool {
-		marked := slices.ContainsFunc(s.reversed, func(o line) bool { return o.Status == statement.Reversed && o.size() == l.size() })
-		if marked {
-			s.reversed = append(s.reversed, l)
-		}
-		return marked
-	})
-	return s
-}
-
-// reverse moves a row and the first paid one that it undoes to the reversed rows. It reports false if there is none.
-func (s *rowSet) reverse(l line, undoes func(line) bool) bool {
-	i := slices.IndexFunc(s.paid, undoes)
-	if i < 0 {
-		return false
-	}
-	s.reversed = append(s.reversed, s.paid[i], l)
-	s.paid = slices.Delete(s.paid, i, i+1)
-	return true
 }
 
 // judgeStatements compares the tenant's signed leg of a payment with the rows of all statements, and accounts for each row.
@@ -167,8 +104,14 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 	account(slices.Concat(s.reversed, s.orphans), unlessOpen(rowReversal))
 	account(s.unsettled, unlessOpen(rowUnsettled))
 	for _, l := range s.own {
-		account([]line{l}, rowFate(l.Kind))
+		if r.limits.explain(l.Kind, l.size()) {
+			account([]line{l}, rowFate(l.Kind))
+			continue
+		}
+		account([]line{l}, rowReported)
+		v.findings = append(v.findings, r.aboveLimit(g, l))
 	}
+	r.reportFees(g, v)
 	v.countRows(&s)
 }
 

@@ -61,6 +61,9 @@ func (s *Service) execute(ctx context.Context, lease ops.Lease, statement []byte
 		e.report.Phase = phaseWaiting
 	default:
 		e.report.State, e.report.Error = ops.ReconciliationFailed, err.Error()
+		if held := (heldError{}); errors.As(err, &held) {
+			e.report.Held = &held.StatementHold
+		}
 	}
 	if e.report.State != ops.ReconciliationRunning {
 		e.report.EndedAt = s.Now().UnixMilli()
@@ -85,10 +88,11 @@ type storedHistory struct {
 	ops.Days
 	cases    ops.BreakCases
 	bookings ops.Bookings
+	store    *ops.Store
 }
 
 func historyOf(s *ops.Store) storedHistory {
-	return storedHistory{ops.NewStatements(s), ops.NewDays(s), ops.NewBreakCases(s), ops.NewBookings(s)}
+	return storedHistory{ops.NewStatements(s), ops.NewDays(s), ops.NewBreakCases(s), ops.NewBookings(s), s}
 }
 
 func (h storedHistory) Bookings(ctx context.Context, tenant string) ([]ops.Booking, error) {
@@ -101,6 +105,22 @@ func (h storedHistory) EachOpen(ctx context.Context, tenant, run string, visit f
 
 func (h storedHistory) Find(ctx context.Context, ids []string) ([]ops.BreakCase, error) {
 	return h.cases.Find(ctx, ids)
+}
+
+func (h storedHistory) EachInSuspense(ctx context.Context, tenant string, visit func(ops.Suspense)) error {
+	for page := (ops.Page{Limit: batchSize}); ; {
+		open, err := ops.OpenSuspense(ctx, h.store, ops.Period{}, page)
+		for _, t := range open.Items {
+			for _, held := range t.Details.Suspense {
+				if held.Tenant == tenant && held.Remaining.IsPositive() {
+					visit(held)
+				}
+			}
+		}
+		if page.After = open.Next; err != nil || open.Next == "" {
+			return err
+		}
+	}
 }
 
 func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
@@ -118,6 +138,8 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		payments: ops.NewPaymentRecords(e.store), history: historyOf(e.store),
 		system: tenant.System, catchUp: e.CatchUp,
 	}
+	r.limits, r.suspense = tenant.MaxExplained, tenant.SuspenseAccounts
+	r.removal = removal{withdraws: request.Withdraws, approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun}
 	if request.Statement != nil && len(statement) == 0 {
 		r.rail = tenant.Statements[request.Statement.Rail]
 	}

@@ -34,6 +34,16 @@ type line struct {
 	Elsewhere bool `json:",omitempty"`
 	// booked is the part of its amount that bookings account for, and that Amount lacks.
 	booked int64
+	// inBalance reports that its statement has balances, which the row has changed if it moves.
+	inBalance bool
+}
+
+// part names the rows of its statement that cannot repeat each other: those of one file in an archive, or of all its pages.
+func (l line) part() string {
+	if l.OfPage {
+		return ""
+	}
+	return l.File
 }
 
 func (l line) size() amount { return amount(l.Amount).abs() }
@@ -77,7 +87,7 @@ func (s *sourced) repeats(o *sourced) bool {
 		return false
 	case !placed && s.Account != "" && o.Account != "" && s.Account != o.Account:
 		return false
-	case s.Amount != o.Amount && s.Directed == o.Directed:
+	case s.Amount != o.Amount && s.Directed == o.Directed, s.adjoins(o):
 		return false
 	}
 	sameFormat := s.from.Summary.Format == o.from.Summary.Format
@@ -95,6 +105,25 @@ func (s *sourced) repeats(o *sourced) bool {
 	}
 	// Without a date, a reference such as CHARGES may be that of every day's charge.
 	return s.from.Date == o.from.Date || strings.ContainsFunc(s.Key, unicode.IsDigit)
+}
+
+// adjoins reports whether two rows are on consecutive pages: one statement opens at the balance that the other closes at.
+func (s *sourced) adjoins(o *sourced) bool {
+	a, b := s.balance(), o.balance()
+	if a == nil || b == nil || a.Opening == b.Opening || a.Closing == b.Closing {
+		return false
+	}
+	return a.Closing == b.Opening || b.Closing == a.Opening
+}
+
+// balance returns that of the row's account on its statement, or nil.
+func (s *sourced) balance() *ops.StatementBalance {
+	for i, b := range s.from.Summary.Balances {
+		if b.Account == s.Account && b.Currency == string(s.Amount.Currency) {
+			return &s.from.Summary.Balances[i]
+		}
+	}
+	return nil
 }
 
 func foldText(text string) string { return strings.ToLower(strings.Join(strings.Fields(text), " ")) }
@@ -132,13 +161,14 @@ type rowShape struct {
 func distinct(tenant string, copies []*sourced) *rowIndex {
 	slices.SortStableFunc(copies, func(a, b *sourced) int {
 		ownLast := cmp.Compare(a.Listed, b.Listed)
-		return cmp.Or(ownLast, cmp.Compare(a.from.StoredAt, b.from.StoredAt), cmp.Compare(a.from.Date, b.from.Date))
+		return cmp.Or(ownLast, cmp.Compare(a.from.StoredAt, b.from.StoredAt), cmp.Compare(a.from.Date, b.from.Date),
+			cmp.Compare(a.part(), b.part()))
 	})
 	x := &rowIndex{tenant: tenant, byID: map[string]*sourced{}, occurrences: map[string]int{}}
 	var run, file string
 	for _, s := range copies {
-		if s.ID == "" && (s.from.Run != run || s.File != file) {
-			run, file, x.unclaimed = s.from.Run, s.File, map[rowShape][]*sourced{}
+		if s.ID == "" && (s.from.Run != run || s.part() != file) {
+			run, file, x.unclaimed = s.from.Run, s.part(), map[rowShape][]*sourced{}
 			for _, earlier := range x.rows {
 				shape := rowShape{earlier.size(), earlier.Status}
 				x.unclaimed[shape] = append(x.unclaimed[shape], earlier)

@@ -24,6 +24,9 @@ func (r *run) loadOpenBreaks(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if c.Break.Kind == ops.BreakSuspense { // every run compares the present balance
+			return r.addOpenBreaks(ctx, []ops.BreakCase{*c})
+		}
 		// A break stays open if its evidence has expired, or is in the books after the days that this run reads.
 		if day.from.Before(r.expired) || c.Break.Source == sourceBooks && c.Date > r.date {
 			return nil

@@ -76,7 +76,12 @@ func (x bookings) reopen(findings []finding) {
 
 // loadFormerMatches adds the payments to which the day's rows are no longer matched. They may lack a row again, and be of another day.
 func (r *intake) loadFormerMatches(ctx context.Context) error {
-	return r.lookUp(ctx, r.bookings.formerMatches[r.date], func(t *ops.PaymentRecord, p payment) {
+	return r.compareAgain(ctx, r.bookings.formerMatches[r.date])
+}
+
+// compareAgain makes the payments with some names part of the comparison, whatever their day.
+func (r *intake) compareAgain(ctx context.Context, names []string) error {
+	return r.lookUp(ctx, names, func(t *ops.PaymentRecord, p payment) {
 		if p.concerns(r.tenant) {
 			r.addPayment(t, p, true)
 		}

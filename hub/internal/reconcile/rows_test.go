@@ -27,6 +27,7 @@ func TestSignedLegsAreMatchedAndEveryRowIsAccountedFor(t *testing.T) {
 	const (
 		bank   = "Reference,Debit,Credit,Description\n"
 		clean  = bank + "out,10,,\nin,,10,\n"
+		typed  = "Reference,Debit,Credit,Type\nout,10,,\nin,,10,\n"
 		mpesa  = "Receipt No.,Paid In,Withdrawn,Reason Type,Linked Transaction ID\nQX1,10,,Pay Bill Online,\n"
 		scheme = "senderDFSPId,receiverDFSPId,hubTxnID,reconciliationAmount,status\n"
 	)
@@ -35,7 +36,11 @@ func TestSignedLegsAreMatchedAndEveryRowIsAccountedFor(t *testing.T) {
 		bank + "invoice-7,10,,\nQX1,,10,\n":     "2 matched",
 		bank + "out,,10,\nin,10,,\n":            "in different-direction, out different-direction, 0 matched",
 		clean + "out,,10,\n":                    "out different-state, 1 matched",
-		clean + "x,3,,\nx,,3,\n":                "2 matched, reversal 0.00",
+		clean + "x,3,,\nx,,3,\n":                "x missing-in-hub, x missing-in-hub, 2 matched",
+		clean + "x,3,,\nx,,3,Reversal\n":        "x missing-in-hub, x missing-in-hub, 2 matched",
+		clean + "x,3,,\nx,-3,,\n":               "2 matched, reversal 0.00",
+		clean + "000,3,,\n000,-3,,\n":           "000 missing-in-hub, 000 missing-in-hub, 2 matched",
+		clean + "out,3,,\nout,,3,\n":            "out duplicate, 1 matched",
 		clean + "f,2.50,,Monthly ledger fee\n":  "f missing-in-hub, 2 matched",
 		clean + "x,50,,school fees\n":           "x missing-in-hub, 2 matched",
 		bank + "out,10,,Service fee\nin,,10,\n": "2 matched",
@@ -45,6 +50,12 @@ func TestSignedLegsAreMatchedAndEveryRowIsAccountedFor(t *testing.T) {
 		"id,amount\nout,-10\nin,10\n": "2 matched",
 		"id,amount\nout,10\nin,-10\n": "in different-direction, out different-direction, 0 matched",
 		"id,amount\nin,10\n":          "out missing-in-statement, 1 matched",
+
+		typed + "x,3,,\nx,,3,Reversal\n": "2 matched, reversal 0.00",
+		typed + "out,,10,Funds in\n":     "out different-state, 1 matched",
+		typed + "out,,4,Interest\n":      "out duplicate, 1 matched",
+		typed + "out,10,,Commission\n":   "out duplicate, 1 matched",
+		typed + "out,1,,Commission\n":    "2 matched, charge -1.00",
 
 		mpesa: "1 matched, 1 uncovered",
 		mpesa + "QX1,,-1,Pay Bill Charge,\nQX2,,-9,Organization Settle To Bank Account,\n": "1 matched, charge -1.00, sweep -9.00, 1 uncovered",

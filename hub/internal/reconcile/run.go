@@ -43,6 +43,7 @@ type history interface {
 	Figures(ctx context.Context, tenant string) ([]ops.DayFigures, error)
 	EachOpen(ctx context.Context, tenant, run string, visit func(*ops.BreakCase) error) error
 	Find(ctx context.Context, ids []string) ([]ops.BreakCase, error)
+	EachInSuspense(ctx context.Context, tenant string, visit func(ops.Suspense)) error
 }
 
 // recorder receives what a run finds.
@@ -62,6 +63,7 @@ type run struct {
 	recorder
 	id      string
 	options *ops.StatementOptions
+	removal removal
 	// rail is set if the statement is read from there.
 	rail     StatementRail
 	payments Payments
@@ -117,9 +119,11 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		r.loadOpenBreaks,
 		rows.loadHistory, // after the breaks, so that it has the statement of each
 		func(ctx context.Context) error { return rows.loadStatement(ctx, statement) },
+		rows.withdraw,
 		rows.loadRowsOfDay,
 		func(ctx context.Context) error { return r.loadPostings(ctx, listed, false) },
 		r.loadHolds,
+		r.loadSuspense,
 		r.catchUp, // for payments that began while the books were read
 		r.loadUnmatched,
 		func(ctx context.Context) error {

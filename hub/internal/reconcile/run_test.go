@@ -38,7 +38,8 @@ type world struct {
 	statements   bool
 	found        []string
 	// rail is the declared rail of a statement.
-	rail string
+	rail   string
+	limits typeLimits
 }
 
 // pay adds a payment of 10.00 USD from green to blue.
@@ -181,7 +182,7 @@ func (w *world) try(t *testing.T, statement string) (*run, error) {
 	day, _ := dayOf("2026-05-31", nairobi)
 	w.found = nil
 	r := &run{
-		rules: rules{tenant: "green", date: "2026-05-31", day: day, began: at("720h")}, id: "run", recorder: w,
+		rules: rules{tenant: "green", date: "2026-05-31", day: day, began: at("720h"), limits: w.limits}, id: "run", recorder: w,
 		payments: w, history: noHistory{},
 		system: w, catchUp: func(context.Context) error { return nil },
 	}

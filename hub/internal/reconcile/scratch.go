@@ -23,6 +23,7 @@ const (
 	lineItem
 	breakItem
 	gapItem
+	suspenseItem
 )
 
 // scratch is a temporary SQLite file that groups items by payment. After an error it does nothing, and err holds the first one.
@@ -216,6 +217,8 @@ func (g *group) add(kind itemKind, data []byte) error {
 		return appendJSON(&g.holds, data)
 	case gapItem:
 		return appendJSON(&g.gaps, data)
+	case suspenseItem:
+		return appendJSON(&g.suspense, data)
 	case breakItem:
 		return appendJSON(&g.breaks, data)
 	}

@@ -30,6 +30,10 @@ type Tenant struct {
 	Statements map[string]StatementRail
 	// AccountCodes are its own names for the accounts of the journal.
 	AccountCodes map[string]string
+	// MaxExplained has the largest amount that a row's type explains, by charge, interest or sweep, and by currency. Empty is no limit.
+	MaxExplained map[string]map[string]string
+	// SuspenseAccounts are those that are compared with their open items, by currency.
+	SuspenseAccounts map[string]string
 }
 
 // Engine is what the service needs of the engine. An *sdk.Client implements it.
@@ -38,7 +42,7 @@ type Engine interface {
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 }
 
-// Options configure a Service. All but Rails, Retention, Decide and Upgrading are required.
+// Options configure a Service. All but Rails, Retention, Decide, Upgrading and DismissalsNeedApproval are required.
 type Options struct {
 	Tenants map[string]Tenant
 	// Rails has the ids of each tenant's rails.
@@ -53,6 +57,8 @@ type Options struct {
 	Decide func(ctx context.Context, key string, d contract.InboxDecision) (got string, settled bool, err error)
 	// Upgrading reports whether some node may not know bookings yet. Its store would drop them.
 	Upgrading func(context.Context) (bool, error)
+	// DismissalsNeedApproval keeps one operator from removing a statement that has open breaks.
+	DismissalsNeedApproval bool
 	// PaymentAPIs are the namespaces of idempotency keys under which payments are found.
 	PaymentAPIs []string
 	// Folder holds the scratch files. The service empties it.
@@ -82,8 +88,8 @@ func New(store *ops.Store, options Options) *Service {
 // InvalidError is a request that cannot be run.
 type InvalidError struct{ error }
 
-// Start validates and queues a run with the request's ID, Tenant, Date, By, DryRun and Statement. It is idempotent by the ID.
-// A Statement without content is read from its rail.
+// Start validates and queues a run with the request's ID, Tenant, Date, By, DryRun, Statement, Withdraws and Approved. It is idempotent
+// by the ID. A Statement without content is read from its rail.
 func (s *Service) Start(ctx context.Context, request ops.Reconciliation, statement []byte) (ops.Reconciliation, error) {
 	if err := s.validate(request, statement); err != nil {
 		return request, InvalidError{err}

@@ -24,7 +24,10 @@ const (
 )
 
 func layoutOf(o ops.StatementOptions) statement.Layout {
-	return statement.Layout{Name: o.SaveAs, Columns: o.Columns, Currency: o.Currency}
+	return statement.Layout{
+		Name: o.SaveAs, Columns: o.Columns, Currency: o.Currency,
+		Directions: o.Directions, DateOrder: statement.DateOrder(o.DateOrder),
+	}
 }
 
 // checkStatementOptions validates options before a file is read with them.
@@ -95,6 +98,8 @@ type intake struct {
 	// accounts are those of the run's statement, and otherRows counts the rows of the file that are not the selected account's.
 	accounts  []ops.StatementAccount
 	otherRows int64
+	// removed are the statements that the run replaces or withdraws.
+	removed []ops.StoredStatement
 }
 
 // readOptions returns how a tenant's file is read.
@@ -116,6 +121,7 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 		return err
 	}
 	options := readOptions(*r.options, saved)
+	options.Day, _ = time.Parse(time.DateOnly, r.date) // it was validated
 	if len(r.currencies) == 1 {
 		options.UsualCurrency = string(r.currencies[0])
 	}
@@ -160,6 +166,9 @@ func (r *intake) readRows(ctx context.Context, content []byte, options statement
 	var batch []statement.Row
 	summary, err := readStatement(ctx, r.run, content, options, func(row statement.Row) error {
 		r.progress(phaseStatement)
+		if selects && row.Account == "" {
+			return fmt.Errorf("line %d names no account, and the file has several: send each account as a file of its own", row.Line)
+		}
 		if selects && row.Account != r.options.Account {
 			r.otherRows++
 			return nil
@@ -283,6 +292,9 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 	if err := assignAccounts(c, r.statements); err != nil {
 		return err
 	}
+	if err := r.findNewAccounts(c); err != nil {
+		return err
+	}
 	c.From, c.To = r.day.from.UnixMilli(), min(r.day.to.UnixMilli(), r.began.Add(cutoffMargin).UnixMilli()+1)
 	if summary.Window != "" && s.first > 0 {
 		c.From, c.To = s.first-cutoffMargin.Milliseconds(), s.last+cutoffMargin.Milliseconds()+1
@@ -291,7 +303,7 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 		if !replaces(c, &old, declared.Replace) {
 			return false
 		}
-		c.Replaces = append(c.Replaces, old.Run)
+		c.Replaces, r.removed = append(c.Replaces, old.Run), append(r.removed, old)
 		r.outcome.changedDays[old.Date] = c.StoredAt
 		return true
 	})
@@ -301,7 +313,7 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 			c.From = min(c.From, old.To-2*cutoffMargin.Milliseconds())
 		}
 	}
-	r.current, r.outcome.Replaced = c, c.Replaces
+	r.current = c
 	r.statements = append(r.statements, *c)
 	return nil
 }

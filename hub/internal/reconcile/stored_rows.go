@@ -157,6 +157,9 @@ func (r *intake) merge(ctx context.Context) error {
 				moved.add(s)
 			}
 			r.place(g.key, s)
+			if s.Run != "" && s.Listed > 0 && !slices.Contains(r.current.Repeats, s.Run) {
+				r.current.Repeats = append(r.current.Repeats, s.Run)
+			}
 			if s.Run != "" {
 				continue
 			}

@@ -3,20 +3,15 @@ package reconcile
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// findWithdrawn adds a gap for each of the day's bookings whose row a corrected statement no longer has. present has the ids of the
+// findWithdrawn adds a gap for each of the day's bookings whose row no statement has any more. present has the ids of the
 // booked rows that the run has read.
 func (r *intake) findWithdrawn(ctx context.Context, present map[string]bool) error {
-	corrects := func(s ops.StoredStatement) bool { return s.Date == r.date && len(s.Replaces) > 0 }
-	if !slices.ContainsFunc(r.statements, corrects) {
-		return nil
-	}
 	for row, b := range r.bookings.ofRows {
 		if b.Day != r.date || present[row] || r.bookings.amounts[row] == 0 {
 			continue
@@ -34,7 +29,7 @@ func (r *intake) findWithdrawn(ctx context.Context, present map[string]bool) err
 
 // withdrawnFinding returns the break whose booking cancels that of a withdrawn row.
 func (x bookings) withdrawnFinding(g *group, b *contract.Booking, current *ops.StoredStatement) finding {
-	detail := fmt.Sprintf("the row %s is booked as a %s, but its statement was replaced: book this break to cancel that", b.Key, b.Kind)
+	detail := fmt.Sprintf("the row %s is booked as a %s, but no statement has it now: book this break to cancel that", b.Key, b.Kind)
 	f := newFinding(g, nil, ops.BreakBalanceGap, sourceStatement, "", detail)
 	f.found(amount{-x.amounts[b.Row], money.Currency(b.Amount.Currency)})
 	f.Place, f.carried = b.Place, placeOf(current) != b.Place
@@ -49,7 +44,7 @@ func (x bookings) withdrawnFinding(g *group, b *contract.Booking, current *ops.S
 func (x bookings) checkWithdrawn(b contract.Booking) (problem string) {
 	left := x.amounts[b.Row] + signedMinor(b.Amount.Value, b.Amount.Currency)
 	if b.Kind.NamesPayment() || left != 0 {
-		return "the row's statement was replaced"
+		return "the row's statement was replaced or withdrawn"
 	}
 	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
@@ -11,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
@@ -42,7 +44,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		system, _ := systems(t.ID)
 		tenants[t.ID] = operations.ReconciledTenant{
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
-			AccountCodes: t.Reconciliation.AccountCodes,
+			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
 		}
 		rails[t.ID] = railIDs(t)
 		if t.Scheme == tenant.SchemeMojaloop {
@@ -56,6 +58,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		Tenants: tenants, Rails: rails, Engine: client, Receive: box.Receive, Decide: box.Decide,
 		PaymentAPIs: append(api.TransferAPIs(), contract.APISchemeTransfers),
 		Folder:      filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
+		DismissalsNeedApproval: slices.Contains(n.Operations.FourEyes, string(contract.ActionSettle)),
 		Upgrading: func(ctx context.Context) (bool, error) {
 			rules, err := intake.Rules(ctx, client)
 			return rules == payment.FirstRules, err
@@ -68,6 +71,13 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 	n.background(r.Serve)
 	n.telemetry.WatchReconciliation(r)
 	return r, nil
+}
+
+func comparedSuspense(t config.Tenant) map[string]string {
+	if !t.Reconciliation.CompareSuspense {
+		return nil
+	}
+	return t.SuspenseAccounts
 }
 
 func statementRails(h *Host, tenant string) map[string]operations.StatementRail {

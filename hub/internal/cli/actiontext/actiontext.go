@@ -27,6 +27,7 @@ func Request(a contract.OperatorAction) []string {
 		add("job", key(t.Job))
 		add("token", key(t.Token))
 		add("at element", t.Element)
+		addStatement(add, t.Statement)
 		if b := t.Booking; b != nil {
 			add(string(b.Kind), strings.Join(strings.Fields(fmt.Sprintln(b.Place, b.Amount.Value, b.Amount.Currency, b.Reference, b.Text)), " "))
 			add("reverses", string(b.Reverses))
@@ -133,4 +134,17 @@ func oneLine(text string) string {
 func jsonText(value any) string {
 	text, _ := json.Marshal(value) // the value was read from JSON
 	return string(text)
+}
+
+// addStatement words a statement that is withdrawn. s may be nil.
+func addStatement(add func(name, value string), s *contract.StatementTarget) {
+	if s == nil {
+		return
+	}
+	add("statement", fmt.Sprintf("%q of run %s", s.Name, s.Run))
+	add("replaced by the file of run", s.ReplacedBy)
+	add("open breaks", strconv.Itoa(s.OpenBreaks))
+	for _, b := range s.Breaks {
+		add("break", fmt.Sprint(b.ID, " ", b.Kind, " ", b.Amount.Value, " ", b.Amount.Currency))
+	}
 }

@@ -138,10 +138,15 @@ type Reconciliation struct {
 	Daily string `koanf:"daily"`
 	// AccountCodes maps accounts of the day's journal, such as rail:mpesa or provider-charges:mpesa, to those of your general ledger.
 	AccountCodes map[string]string `koanf:"accountCodes"`
+	// MaxExplained bounds the rows of a statement that their type alone explains.
+	MaxExplained MaxExplained `koanf:"maxExplained"`
+	// CompareSuspense compares the balance of each suspense account with its open items. The accounts must have no other use.
+	CompareSuspense bool `koanf:"compareSuspense"`
 }
 
 // validate checks the settings of a tenant.
 func (r Reconciliation) validate(tenant string, refuse func(key, format string, args ...any)) {
+	r.MaxExplained.validate(tenant, refuse)
 	if _, err := time.LoadLocation(r.TimeZone); err != nil {
 		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", tenant, r.TimeZone)
 	}

@@ -1,0 +1,63 @@
+package reconcile
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/statement"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// typeLimits has the largest decimal amount that a row's type explains, by kind and currency. Without any, a type explains every amount.
+type typeLimits map[string]map[string]string
+
+// isTyped reports whether the provider declares a row as its own movement.
+func (l line) isTyped() bool { return ownCategories[l.Kind] != "" }
+
+// explain reports whether the type alone accounts for an amount. Once a tenant has limits, what they do not list is not explained.
+func (t typeLimits) explain(kind statement.Kind, size amount) bool {
+	limit := t[string(kind)][string(size.Currency)]
+	return len(t) == 0 || size.Minor <= signedMinor(limit, string(size.Currency))
+}
+
+// mayAccompany reports whether a row that names a payment keeps its type. Only a charge can be the provider's own, and one that may be
+// the payment's return or its second execution does not count as that.
+func (t typeLimits) mayAccompany(l line, p *payment) bool {
+	if l.Kind != statement.Charge {
+		return !l.isTyped()
+	}
+	if l.Amount.Minor > 0 {
+		return false
+	}
+	hasItsAmount := p.Amount.Currency != "" && p.matches(l)
+	return !hasItsAmount || len(t) > 0 && t.explain(l.Kind, l.size())
+}
+
+// aboveLimit returns the break of a row that its type does not explain.
+func (r *rules) aboveLimit(g *group, l line) finding {
+	detail := fmt.Sprintf("the statement declares this row as %s, but reconciliation.maxExplained does not allow that much", l.Kind)
+	l.Hint = l.Kind
+	f := r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail)
+	if l.Amount.Minor < 0 { // money out under a payment's reference is no return of it
+		f.Item.Bookings = slices.DeleteFunc(f.Item.Bookings, func(kind contract.BookingKind) bool {
+			return kind == contract.BookReturn && len(g.payments) > 0
+		})
+	}
+	return f
+}
+
+// reportFees reports the charges above the limit that rows have in their fee column. The journal has them, so they cannot be booked.
+func (r *rules) reportFees(g *group, v *verdict) {
+	for _, l := range g.lines {
+		fee := amount{l.Fee, l.Amount.Currency}
+		if l.Fee == 0 || !l.moves() || r.limits.explain(statement.Charge, fee) {
+			continue
+		}
+		const detail = "the row has a fee, and reconciliation.maxExplained does not allow a charge of that much"
+		f := newFinding(g, r.principal(g), ops.BreakDifferentAmount, sourceStatement, sideFee, detail)
+		f.found(fee)
+		f.Evidence, f.Place, f.carried, f.subject = r.cite(l), placeOf(r.statementOf(l)), l.Listed == 0, fmt.Sprint(l.ID, " ", l.Fee)
+		v.findings = append(v.findings, f)
+	}
+}
