@@ -62,9 +62,14 @@ func withdrawable(all []ops.StoredStatement, run string) (ops.StoredStatement, e
 		return ops.StoredStatement{}, InvalidError{errors.New("the run has no stored statement: it may be withdrawn or replaced already")}
 	}
 	s := all[i]
+	isGone := func(run string) bool {
+		return !slices.ContainsFunc(all, func(o ops.StoredStatement) bool { return o.Run == run })
+	}
 	for _, later := range all {
 		unrecorded := later.Summary.Repeated > 0 && len(later.Repeats) == 0 && later.StoredAt > s.StoredAt && sharePlace(&s, &later)
-		if slices.Contains(later.Repeats, run) || unrecorded {
+		repeatsReplaced := len(s.Replaces) > 0 && later.StoredAt < s.StoredAt && sharePlace(&s, &later) &&
+			slices.ContainsFunc(later.Repeats, isGone)
+		if slices.Contains(later.Repeats, run) || unrecorded || repeatsReplaced {
 			return s, InvalidError{fmt.Errorf("the statement %.100q of %s repeats its rows: withdraw that first (run %s), or replace this one",
 				later.Name, later.Date, later.Run)}
 		}
@@ -159,6 +164,10 @@ func breaksOf(ctx context.Context, h history, s *ops.StoredStatement, cases []op
 func (r *intake) loadDependents(ctx context.Context, s *ops.StoredStatement) error {
 	next := ""
 	for _, o := range r.statements {
+		if slices.Contains(o.Repeats, s.Run) {
+			r.warn(fmt.Sprintf("the statement %.100q of %s repeats rows of the replaced one: send it again, or it loses those that are gone",
+				o.Name, o.Date))
+		}
 		if o.Date > s.Date && sharePlace(s, &o) && r.current == nil { // chainBalances does it for a replacement
 			next = min(cmp.Or(next, o.Date), o.Date)
 		}

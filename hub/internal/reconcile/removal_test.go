@@ -121,6 +121,9 @@ func TestAWithdrawalUndoesWhatReliedOnTheFile(t *testing.T) {
 		m.send("both", 2, ofBank, heading+sweep1+sweep2)
 		expect(t, m.withdraw("first", "", true),
 			`the statement "both" of 2000-01-02 repeats its rows: withdraw that first (run both), or replace this one`)
+		corrected := m.send("corrected", 1, ops.StatementOptions{Rail: "bank", Replace: true}, heading+sweep1)
+		expect(t, fmt.Sprint(len(corrected.Result.Warnings), " ", m.standing()), "1 "+swept2)
+		expect(t, fmt.Sprint(strings.Contains(m.withdraw("corrected", "", true), "repeats its rows")), "true")
 		expect(t, m.withdraw("both", "", false)+" "+m.standing(), "CLEAN "+swept1)
 	})
 }
