@@ -61,7 +61,7 @@ var layers = []layer{
 		"internal/platform/retry",
 	}},
 	{"engine/cluster/link", []string{"internal/platform/certificate"}},
-	{"engine/cluster/gossip", []string{"internal/platform/atomicfile"}},
+	{"engine/cluster/gossip", []string{"internal/platform/atomicfile", "internal/platform/network"}},
 	{"engine/cluster/placement", []string{"engine/dataformat"}},
 	{"engine/cluster", []string{"engine/partition", "engine/record", "engine/delivery", "engine/nodepb", "internal/platform/retry"}},
 	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat"}},
@@ -73,6 +73,7 @@ var layers = []layer{
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
 	{"engine/gateway", []string{
 		"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/platform/certificate", "internal/platform/jsonlimit",
+		"internal/platform/retry",
 	}},
 	{"internal/platform", nil},
 	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // Sockets are the TCP and the UDP socket of the gossip, on one port.
@@ -27,11 +29,11 @@ func Bind(address string) (*Sockets, error) {
 	}
 	for range attempts {
 		var tcp net.Listener
-		if tcp, err = net.Listen("tcp", address); err != nil {
+		if tcp, err = network.Listen(address); err != nil {
 			return nil, fmt.Errorf("gossip cannot listen: %w", err)
 		}
 		var udp net.PacketConn
-		if udp, err = net.ListenPacket("udp", tcp.Addr().String()); err == nil {
+		if udp, err = network.ListenPacket(tcp.Addr().String()); err == nil {
 			return &Sockets{TCP: tcp, UDP: udp}, nil
 		}
 		err = errors.Join(err, tcp.Close())

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 const (
@@ -180,7 +182,7 @@ func (t *transport) DialAddressTimeout(a memberlist.Address, timeout time.Durati
 
 // DialTimeout opens a stream to an address.
 func (t *transport) DialTimeout(addr string, timeout time.Duration) (net.Conn, error) {
-	conn, err := net.DialTimeout("tcp", addr, min(timeout, dialTimeout))
+	conn, err := network.Dialer(&net.Dialer{Timeout: min(timeout, dialTimeout)})(context.Background(), "tcp", addr)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-// Package network opens the TCP listeners and connections of a single-node hub, so that tests can replace the machine's
+// Package network opens the listeners and connections of a hub with one node, so that tests can replace the machine's
 // network with one in memory. A fake clock needs that: testing/synctest does not advance time while a goroutine waits on a socket.
 //
 // HTTP clients that use or clone http.DefaultTransport need nothing from here; the test harness replaces that transport.
@@ -12,9 +12,10 @@ import (
 	"google.golang.org/grpc"
 )
 
-// Network is a replacement for the machine's TCP stack.
+// Network is a replacement for the machine's sockets.
 type Network interface {
 	Listen(address string) (net.Listener, error)
+	ListenPacket(address string) (net.PacketConn, error)
 	Dial(ctx context.Context, address string) (net.Conn, error)
 }
 
@@ -35,6 +36,14 @@ func Listen(address string) (net.Listener, error) {
 		return (*n).Listen(address)
 	}
 	return net.Listen("tcp", address)
+}
+
+// ListenPacket opens a UDP socket.
+func ListenPacket(address string) (net.PacketConn, error) {
+	if n := replacement.Load(); n != nil {
+		return (*n).ListenPacket(address)
+	}
+	return net.ListenPacket("udp", address)
 }
 
 // Dialer returns d.DialContext, or its equivalent on the replacement, where d.ControlContext can still reject an address.
