@@ -130,10 +130,13 @@ var appliers = [own + 12][24]applier{
 		record.CommandDistributionAcknowledged: commandDistributionAcknowledged,
 	},
 	record.CreatedOnceValue - 1000 + own: {
-		record.CreatedOnceCreated: createdOnceChanged,
-		record.CreatedOnceEnded:   createdOnceChanged,
-		record.CreatedOnceExpired: createdOnceExpired,
-		record.CreatedOnceKept:    createdOnceKept,
+		record.CreatedOnceCreated:  createdOnceChanged,
+		record.CreatedOnceEnded:    createdOnceChanged,
+		record.CreatedOnceExpired:  createdOnceExpired,
+		record.CreatedOnceKept:     createdOnceKept,
+		record.CreatedOnceMoving:   createdOnceMoved,
+		record.CreatedOnceMoved:    createdOnceMoved,
+		record.CreatedOnceReleased: createdOnceReleased,
 	},
 	record.VariablesValue - 1000 + own: {
 		record.VariableCreated: variablesCreated,

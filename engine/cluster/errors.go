@@ -15,7 +15,7 @@ var (
 	ErrUnavailable = errors.New("unavailable")
 	// ErrOutcomeUnknown: the connection or the leadership was lost while the command was under way.
 	ErrOutcomeUnknown = errors.New("outcome unknown")
-	// ErrUnknownPartition: the cluster has no such partition, and trying again will not help.
+	// ErrUnknownPartition: the cluster has no such partition, as far as this node knows.
 	ErrUnknownPartition = errors.New("unknown partition")
 	// ErrNotFound: there is no such instance.
 	ErrNotFound = errors.New("not found")

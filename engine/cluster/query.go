@@ -89,6 +89,10 @@ func askMachine(m partition.Machine, name string, body []byte) ([]byte, error) {
 	if m, ok := m.(interface{ Checkpoint() int64 }); ok && name == QueryCheckpoint {
 		return binary.AppendVarint(nil, m.Checkpoint()), nil
 	}
+	if m, ok := m.(interface{ Routing() (record.Routing, bool) }); ok && name == queryPartitions {
+		routing, _ := m.Routing()
+		return binary.AppendVarint(nil, int64(routing.Partitions)), nil
+	}
 	if m, ok := m.(processCatalog); ok && name == queryLatest {
 		return readLatest(m, body)
 	}

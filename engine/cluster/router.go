@@ -218,10 +218,11 @@ func (v *view) has(id int32) bool {
 	return found
 }
 
-// PartitionForKey is the partition that made a key; ErrUnknownPartition if there is none.
+// PartitionForKey is the partition that made a key; ErrUnknownPartition if there certainly is none. For a partition that this node
+// has not heard of, it waits for a query to partition 1.
 func (r *Router) PartitionForKey(key int64) (int32, error) {
 	id := record.PartitionOf(key)
-	if v := r.view.Load(); !v.has(id) {
+	if v := r.view.Load(); !v.has(id) && !r.mayHaveBeenAdded(id) {
 		return id, unknownPartition(v, id)
 	}
 	return id, nil

@@ -27,7 +27,8 @@ type Lookup struct {
 	BpmnProcessID        string
 	Version              int32
 	// State is ACTIVE, COMPLETED or TERMINATED; the ends only of instances created once. It is BOUND where only the key of
-	// the instance is known, because it was bound to a key here and is at another partition: that one tells the rest.
+	// the instance is known, because it was bound to a key here or has moved: its own partition has the rest. It is MOVING until the
+	// target of a move has reported the instance; the caller must then repeat the lookup.
 	State     string
 	CreatedAt int64 // ms since the epoch; 0 unless it was created once
 	EndedAt   int64 // ms since the epoch, -1 while active
@@ -53,6 +54,9 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 			return c.bound(request)
 		}
 		key = once.ProcessInstanceKey
+		if once.State == record.InstanceMoving || once.State == record.InstanceBound {
+			return Lookup{Found: true, ProcessInstanceKey: key, State: once.State, EndedAt: -1}
+		}
 	} else {
 		once = c.view.CreatedOnceOf(key)
 	}

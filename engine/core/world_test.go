@@ -45,6 +45,8 @@ type member struct {
 	log     [][]byte
 	term    int
 	kept    map[string]string // the state at the checkpoint, nil before
+
+	restoredAt int64
 }
 
 // letter is a parcel on its way, or the answer to one.
@@ -91,7 +93,9 @@ func (w *world) chance(percent int) bool { return percent > 0 && w.random.IntN(1
 
 // decide has a partition decide and commits.
 func (w *world) decide(m *member, commands ...core.Command) (core.Output, error) {
-	out := m.core.Decide(core.Input{Format: max(2, w.format), Now: w.now, Seed: uint64(len(m.log)) + 1, Commands: commands})
+	out := m.core.Decide(core.Input{
+		Format: max(2, w.format), Now: w.now, Seed: uint64(len(m.log)) + 1, Commands: commands, RestoredAt: m.restoredAt,
+	})
 	if out.Batch == nil {
 		return out, nil
 	}

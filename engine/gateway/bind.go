@@ -33,6 +33,9 @@ func (s *Server) Bind(ctx context.Context, request *enginepb.BindRequest) (*engi
 	if err != nil {
 		return nil, technical(err)
 	}
+	if answer.IsRejection() && answer.RejectionType == record.InvalidState { // the key is moving
+		return nil, status.Error(codes.Unavailable, answer.RejectionReason)
+	}
 	if answer.IsRejection() {
 		return nil, s.createOnceRejection(ctx, partition, &enginepb.CreateOnceRequest{
 			TenantId: key.GetTenantId(), Api: key.GetApi(), IdempotencyKey: key.GetKey(),

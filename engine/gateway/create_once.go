@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -45,15 +46,19 @@ func (s *Server) createOnce(
 		version = -1
 	}
 	partition := s.IdempotencyPartition(request.GetTenantId(), request.GetApi(), request.GetIdempotencyKey())
+	var move record.Move
+	if steps.JobTypePrefix != "" {
+		move.Target = s.MoveTarget(request.GetTenantId(), request.GetApi(), request.GetIdempotencyKey())
+	}
 	done, err := s.Admission.Enter(Creation{
-		Tenant: request.GetTenantId(), Partition: partition, Calls: request.GetCalls(),
+		Tenant: request.GetTenantId(), Partition: cmp.Or(move.Target, partition), Calls: request.GetCalls(),
 		MaxJobWait: time.Duration(request.GetMaxJobWait()) * time.Millisecond,
 	})
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	answer, err := s.try(ctx, s.router.Submit, partition, record.NewCommand(-1, record.CreatedOnceCreate, &record.CreatedOnce{
+	answer, err := s.try(ctx, s.submitCreation, partition, record.NewCommand(-1, record.CreatedOnceCreate, &record.CreatedOnce{
 		TenantID:             request.GetTenantId(),
 		API:                  request.GetApi(),
 		IdempotencyKey:       request.GetIdempotencyKey(),
@@ -65,6 +70,7 @@ func (s *Server) createOnce(
 		EndedAt:              -1,
 		Variables:            variables,
 		Extras:               extras,
+		Move:                 move,
 	}), s.config.RequestTimeout)
 	if err != nil {
 		return nil, technical(err)
@@ -104,9 +110,9 @@ func checkIdempotencyKey(key string) error {
 	return nil
 }
 
-// IdempotencyPartition owns an idempotency key for ever. The separator keeps the parts apart.
+// IdempotencyPartition owns an idempotency key for ever.
 func (s *Server) IdempotencyPartition(tenantID, api, key string) int32 {
-	return s.router.PartitionForCorrelationKey(tenantID + "\x00" + api + "\x00" + key)
+	return s.router.PartitionForCorrelationKey(record.OnceName(tenantID, api, key))
 }
 
 // createOnceRejection adds to a conflict which key it is about and, if that can be read, whose it is.
@@ -118,7 +124,7 @@ func (s *Server) createOnceRejection(ctx context.Context, partition int32, reque
 	conflict := &enginepb.IdempotencyConflict{TenantId: request.GetTenantId(), Api: request.GetApi(), IdempotencyKey: request.GetIdempotencyKey()}
 	first, err := s.router.Lookup(ctx, partition, LookupRequest{TenantID: conflict.TenantId, API: conflict.Api, IdempotencyKey: conflict.IdempotencyKey}, 0)
 	if err == nil {
-		conflict.ProcessInstanceKey = first.ProcessInstanceKey
+		conflict.ProcessInstanceKey = max(0, first.ProcessInstanceKey)
 	}
 	detailed, err := status.Convert(refused).WithDetails(conflict)
 	if err != nil {

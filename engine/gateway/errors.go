@@ -52,11 +52,11 @@ func technical(err error) error {
 		return status.Error(codes.Canceled, "the caller cancelled the call; whether the command is carried out is not known")
 	case errors.Is(err, ErrOverloaded):
 		return status.Errorf(codes.ResourceExhausted, "the engine is applying backpressure, try again later: %v", err)
-	case errors.Is(err, ErrUnavailable):
+	case errors.Is(err, ErrUnavailable), errors.Is(err, ErrUnknownPartition): // the key was checked, so this node's view is old
 		return status.Errorf(codes.Unavailable, "the command was not executed, try again: %v", err)
 	case errors.Is(err, ErrOutcomeUnknown):
 		return status.Errorf(codes.Aborted, "whether the command was executed is not known: %v", err)
-	case errors.Is(err, ErrUnknownPartition), errors.Is(err, ErrNotFound):
+	case errors.Is(err, ErrNotFound):
 		return status.Error(codes.NotFound, err.Error())
 	}
 	return status.Errorf(codes.Internal, "the engine could not respond: %v", err)

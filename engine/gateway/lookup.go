@@ -51,10 +51,9 @@ func (s *Server) Lookup(ctx context.Context, request *enginepb.LookupRequest) (*
 	return response, nil
 }
 
-// lookUp asks a partition for an instance and, where that only knows its key because the key asked for was bound to it,
-// the instance's own.
+// lookUp reads an instance at a partition. It follows a bound key, or the pointer of a moved one, to the instance's own partition.
 func (s *Server) lookUp(ctx context.Context, partition int32, what LookupRequest, wait time.Duration) (Instance, error) {
-	instance, err := s.router.Lookup(ctx, partition, what, wait)
+	instance, err := s.lookUpSettled(ctx, partition, what, wait)
 	if err != nil || instance.State != record.InstanceBound {
 		return instance, err
 	}

@@ -112,7 +112,12 @@ func (n *Node) routeTo(ctx context.Context, count int32) error {
 	for {
 		waits := 0
 		err := h.Partition.Query(ctx, func(m partition.Machine) {
-			m.(*core.Core).Outbox(func(int32, *record.Send) bool { waits++; return true })
+			m.(*core.Core).Outbox(func(_ int32, send *record.Send) bool {
+				if send.Record.ValueType == record.DeploymentValue { // under load, the outbox always has payments and messages
+					waits++
+				}
+				return true
+			})
 		})
 		if err != nil || waits == 0 {
 			return err

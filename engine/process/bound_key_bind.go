@@ -14,6 +14,10 @@ func boundKeyBind(s *step.Step, command *record.Record) {
 		before = append(before, s.View.BoundKey(binding).ProcessInstanceKey)
 	}
 	if once := s.View.CreatedOnce(v.TenantID, v.API, v.Key); once != nil {
+		if once.State == record.InstanceMoving {
+			s.Reject(command, record.InvalidState, "Expected to bind key '%s' of API '%s', but its instance is still being created", v.Key, v.API)
+			return
+		}
 		before = append(before, once.ProcessInstanceKey)
 	}
 	answer := *v

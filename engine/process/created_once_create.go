@@ -15,6 +15,10 @@ import (
 func createdOnceCreate(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.CreatedOnce)
 	if known := s.View.CreatedOnce(v.TenantID, v.API, v.IdempotencyKey); known != nil {
+		if known.State == record.InstanceMoving { // the target may still decline, so not even a conflict is certain
+			s.Respond(-1, record.CreatedOnceMoving, known)
+			return
+		}
 		if !bytes.Equal(known.BodyHash, v.BodyHash) {
 			s.Reject(command, record.AlreadyExists, "Expected to create an instance once for idempotency key '%s' of API '%s', "+
 				"but the key was used with another body", v.IdempotencyKey, v.API)
@@ -23,17 +27,12 @@ func createdOnceCreate(s *step.Step, command *record.Record) {
 		s.Respond(known.ProcessInstanceKey, record.CreatedOnceRepeated, known)
 		return
 	}
-	definition := startable(s, command, record.DefaultTenant, v.ProcessDefinitionKey, v.BpmnProcessID, v.Version)
+	definition := startableOnce(s, command, v)
 	if definition == nil {
 		return
 	}
-	for _, c := range v.Extras.Companions {
-		if startable(s, command, record.DefaultTenant, -1, c.BpmnProcessID, -1) == nil {
-			return
-		}
-	}
-	settlement := v.Extras.Rules.Steps.Settlement
-	if settlement != "" && startable(s, command, record.DefaultTenant, -1, settlement, -1) == nil {
+	if mayMove(s, v) {
+		move(s, definition, v)
 		return
 	}
 	created := startOnce(s, definition, v)
@@ -45,6 +44,24 @@ func createdOnceCreate(s *step.Step, command *record.Record) {
 		createCompanion(s, &c)
 	}
 	s.Respond(created.ProcessInstanceKey, record.CreatedOnceExtended, created)
+}
+
+// startableOnce is [startable] for a creation with its companions and its settlement process.
+func startableOnce(s *step.Step, command *record.Record, v *record.CreatedOnce) *state.Definition {
+	definition := startable(s, command, record.DefaultTenant, v.ProcessDefinitionKey, v.BpmnProcessID, v.Version)
+	if definition == nil {
+		return nil
+	}
+	for _, c := range v.Extras.Companions {
+		if startable(s, command, record.DefaultTenant, -1, c.BpmnProcessID, -1) == nil {
+			return nil
+		}
+	}
+	settlement := v.Extras.Rules.Steps.Settlement
+	if settlement != "" && startable(s, command, record.DefaultTenant, -1, settlement, -1) == nil {
+		return nil
+	}
+	return definition
 }
 
 // startOnce starts an instance and records its idempotency key.
@@ -59,7 +76,7 @@ func startOnce(s *step.Step, definition *state.Definition, v *record.CreatedOnce
 	created.ProcessInstanceKey, created.State = started.ProcessInstanceKey, record.InstanceActive
 	created.CreatedAt, created.EndedAt, created.Expiry = s.Now(), -1, 0
 	created.Variables = record.Document{} // they are the instance's now; a callback's are most of what it costs the log
-	created.Extras = record.CreateExtras{}
+	created.Extras, created.Move = record.CreateExtras{}, record.Move{}
 	s.Emit(created.ProcessInstanceKey, record.CreatedOnceCreated, &created)
 	if v.Extras.JournalName != "" {
 		openJournal(s, created.ProcessInstanceKey, &v.Extras)
@@ -73,7 +90,7 @@ func createCompanion(s *step.Step, c *record.Companion) {
 		TenantID: c.TenantID, API: c.API, IdempotencyKey: c.IdempotencyKey, BodyHash: c.BodyHash, BpmnProcessID: c.BpmnProcessID,
 		Version: -1, ProcessDefinitionKey: -1, ProcessInstanceKey: -1, EndedAt: -1, Variables: c.Variables,
 	}
-	if partition := s.PartitionFor(c.TenantID + "\x00" + c.API + "\x00" + c.IdempotencyKey); partition != s.Partition() {
+	if partition := homeOf(s, v); partition != s.Partition() {
 		s.Send(partition, -1, record.CreatedOnceCreate, v)
 	} else if s.View.CreatedOnce(c.TenantID, c.API, c.IdempotencyKey) == nil {
 		startOnce(s, s.View.LatestDefinition(record.DefaultTenant, c.BpmnProcessID), v)

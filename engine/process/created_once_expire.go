@@ -19,6 +19,9 @@ func createdOnceExpire(s *step.Step, command *record.Record) {
 		return
 	}
 	s.Emit(command.Key, record.CreatedOnceExpired, &expired)
+	if isAdded(s, s.Partition()) {
+		s.Send(homeOf(s, once), command.Key, record.CreatedOnceRelease, &expired)
+	}
 }
 
 // keptUntil is the earliest time at which the idempotency key of an ended instance may expire, together with its journal. While the

@@ -1,5 +1,10 @@
 package record
 
+import (
+	"crypto/sha256"
+	"encoding/binary"
+)
+
 // partitionShift is the number of low bits of a key that count; the 13 bits above them are the
 // partition (Zeebe's layout: the first key of partition 1 is 2251799813685249).
 const partitionShift = 51
@@ -31,4 +36,18 @@ func PartitionForCorrelationKey(correlationKey string, count int32) int32 {
 		p = -p
 	}
 	return p + 1
+}
+
+// MoveTarget returns the added partition to which the payment of a new key should move, or 0 if it should stay at its home. The first
+// homes partitions are the homes of keys. Every partition gets an equal share of the payments, and no payment moves between two homes.
+func MoveTarget(onceName string, homes, partitions int32) int32 {
+	if partitions <= homes {
+		return 0
+	}
+	hash := sha256.Sum256([]byte(onceName)) // independent of the hash that chooses the home
+	target := int32(binary.BigEndian.Uint64(hash[:])%uint64(partitions)) + 1
+	if target <= homes {
+		return 0
+	}
+	return target
 }

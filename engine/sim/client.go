@@ -51,20 +51,20 @@ func (c *client) Gateways() int { return c.w.setup.gateways }
 
 // PartitionForCorrelationKey implements workload.World.
 func (c *client) PartitionForCorrelationKey(key string) int32 {
-	return record.PartitionForCorrelationKey(key, c.Partitions())
+	return record.PartitionForCorrelationKey(key, int32(c.w.setup.homes))
 }
 
 // NextCreatePartition implements workload.World.
 func (c *client) NextCreatePartition(gateway int) int32 {
 	g := c.w.gateways[gateway]
-	g.next = (g.next + 1) % c.w.setup.partitions
+	g.next = (g.next + 1) % g.partitions
 	return int32(g.next + 1)
 }
 
 // Submit implements workload.World.
 func (c *client) Submit(gateway int, partition int32, command record.Record) uint64 {
 	q := c.begun(gateway, partition)
-	q.command = command
+	q.command = c.w.gateways[gateway].withTarget(command)
 	c.w.checks.invoked(q.id, gateway, partition, &q.command)
 	return q.id
 }

@@ -12,12 +12,13 @@ import (
 // not accepted, and answers overload at once.
 type gateway struct {
 	process
-	number  int
-	leaders []known
-	links   []link // to the nodes
-	calls   []*request
-	sources []*source
-	next    int // partition whose turn it is
+	number     int
+	leaders    []known
+	links      []link // to the nodes
+	calls      []*request
+	sources    []*source
+	next       int // partition whose turn it is
+	partitions int // that it knows of
 }
 
 // link is a connection to a node.
@@ -37,6 +38,7 @@ type request struct {
 	partition int32
 	command   record.Record
 	lookup    *check.LookupRequest
+	moved     int64 // the instance that the lookup's key points to, once the home has responded
 	started   int64 // true time, ms
 	node      int   // that has it; -1 while it is surely nowhere
 	try       int   // number of the attempt
@@ -51,7 +53,7 @@ const (
 
 func newGateway(w *world, number int) *gateway {
 	return &gateway{
-		process: process{w: w, address: w.setup.nodes + number, clock: clock{w: w}}, number: number,
+		process: process{w: w, address: w.setup.nodes + number, clock: clock{w: w}}, number: number, partitions: w.setup.homes,
 		leaders: nobody(w.setup.partitions), links: make([]link, w.setup.nodes),
 	}
 }
@@ -297,7 +299,7 @@ func (g *gateway) send(to int, q *request) {
 			r.owner.query(func(m *core.Core, err error) {
 				var found check.Found
 				if err == nil {
-					found = lookUp(m, q.lookup)
+					found = lookUp(m, q.reads())
 					r.confirm(func(err error) { back(func() { g.answered(q, try, record.Record{}, found, err) }) })
 					return
 				}
@@ -342,6 +344,7 @@ func (g *gateway) answered(q *request, try int, answer record.Record, found chec
 		return
 	}
 	switch {
+	case err == nil && g.followMove(q, &answer, found):
 	case err == nil:
 		g.finish(q, answer, found, nil)
 	case errors.Is(err, errNotLeader):

@@ -110,7 +110,7 @@ func (t *owner) takeNews() {
 		return
 	}
 	t.term, t.nextID, t.now = l.term, l.term<<termBits, 0
-	t.machine = core.New(t.r.partition, int32(t.w().setup.partitions), t.r.store, t.w().setup.limits)
+	t.machine = core.New(t.r.partition, int32(t.w().setup.homes), t.r.store, t.w().setup.limits)
 	t.w().checks.led(t.r, t.term, true)
 	t.mail.begin()
 	t.exports.begin()

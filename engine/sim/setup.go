@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"math/rand/v2"
 
 	"github.com/payhub/payhub/engine/core"
@@ -14,6 +15,9 @@ type Options struct {
 	Seed uint64
 	// Nodes, Partitions and Factor shape the cluster; Gateways is how many take calls.
 	Nodes, Partitions, Factor, Gateways int
+	// Homes is how many of the partitions the cluster is formed with. The others are added under load. It is only drawn together with
+	// Partitions, and for the usual workload; otherwise 0 is all.
+	Homes int
 	// Duration is how long faults are injected and the workload works, in simulated milliseconds; 20,000.
 	Duration int64
 	// Settle is how long everything may take to end after that, in simulated milliseconds; 180,000.
@@ -49,6 +53,7 @@ type Faults struct {
 // setup is what the seed, and the options, make of a world. Times are in microseconds.
 type setup struct {
 	nodes, partitions, factor, gateways int
+	homes                               int // the partitions that the cluster is formed with
 
 	heartbeat           int64 // how long a follower waits for its leader
 	syncTime            int64 // of a disk
@@ -97,5 +102,10 @@ func draw(o *Options, r *rand.Rand) setup {
 		s.queueSize = 64 // more would wait longer than its callers
 	}
 	s.factor = min(one(o.Factor, 3, 3, 3, 5), s.nodes)
+	s.homes = cmp.Or(o.Homes, s.partitions)
+	usual := o.Homes == 0 && o.Partitions == 0 && o.Client == nil
+	if usual && o.Seed%3 == 0 {
+		s.homes = max(1, s.partitions/2)
+	}
 	return s
 }

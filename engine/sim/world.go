@@ -77,6 +77,7 @@ func (w *world) form() {
 		g.boot()
 	}
 	w.client.begin()
+	w.planEnlargement()
 }
 
 // hosts are the nodes that have a replica of a partition, in the order of Zeebe's round robin.

@@ -46,6 +46,16 @@ func (t *Tables) DeleteCreatedOnce(c *record.CreatedOnce) {
 	t.overlay.remove(t.key(tableCreatedOnceExpiry).num(c.Expiry).num(c.ProcessInstanceKey))
 }
 
+// PutPointer writes the home's row of a key whose instance is at another partition. The row has no expiry: that partition releases it.
+func (t *Tables) PutPointer(c *record.CreatedOnce) {
+	t.overlay.put(t.createdOnce(c.TenantID, c.API, c.IdempotencyKey), t.overlay.encode(c))
+}
+
+// DeletePointer removes the row that PutPointer wrote.
+func (t *Tables) DeletePointer(c *record.CreatedOnce) {
+	t.overlay.remove(t.createdOnce(c.TenantID, c.API, c.IdempotencyKey))
+}
+
 // AwaitResult is a call that waits for an instance to complete.
 type AwaitResult struct {
 	RequestID      uint64

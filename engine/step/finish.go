@@ -47,6 +47,15 @@ func BeginsInstance(s *Step) bool {
 	return ok && intent == record.ActivateElement && v.FlowScopeKey < 0 && v.ParentElementInstanceKey < 0
 }
 
+// TakeLastFollowUp removes the follow-up command that was queued last, for a caller that processes it at once.
+func TakeLastFollowUp(s *Step) record.Record {
+	last := len(s.followUps) - 1
+	command := s.followUps[last]
+	s.followUps[last] = record.Record{}
+	s.followUps = s.followUps[:last]
+	return command
+}
+
 // forgetFollowUps makes room for others.
 func (s *Step) forgetFollowUps() {
 	clear(s.followUps)

@@ -130,7 +130,7 @@ func answering(r *record.Record) bool {
 	case record.ProcessInstanceCreationValue:
 		return r.Intent == record.ProcessInstanceCreationCreated
 	case record.CreatedOnceValue:
-		return r.Intent == record.CreatedOnceCreated
+		return r.Intent == record.CreatedOnceCreated || r.Intent == record.CreatedOnceMoving
 	case record.MessageValue:
 		return r.Intent == record.MessagePublished
 	case record.IncidentValue:

@@ -99,6 +99,13 @@ func (g *ownGateway) admit(o sdk.Once) (func(), error) {
 	c := gateway.Creation{
 		Tenant: o.Tenant, Partition: g.IdempotencyPartition(o.Tenant, o.API, o.Key), MaxJobWait: o.MaxJobWait, Calls: o.Calls,
 	}
+	if target := g.MoveTarget(o.Tenant, o.API, o.Key); target != 0 {
+		// The home counts too: it records the key, and runs the flow if that has no legs.
+		if err := g.Admission.Check(c); err != nil {
+			return nil, err
+		}
+		c.Partition = target
+	}
 	if o.ProcessID == "" { // the early check, before the body is parsed, creates nothing
 		return func() {}, g.Admission.Check(c)
 	}
