@@ -34,6 +34,7 @@ var groups = []group{
 	{"cluster", "three nodes with 3 replicas of 3 partitions: against one node, against the last release, and idle", measureCluster},
 	{"followers", "CPU of followers against their leader, replication factor 3, 1 partition", measureFollowers},
 	{"partitions", "one node with 8 partitions against one with 1, at the same load", measurePartitions},
+	{"scaling", "three nodes grow from 3 partitions to 6 under load, with retries of old keys: each partition's share", measureScaling},
 	{"waiting", "throughput, and the restart, with instances waiting", measureWaiting},
 	{"memory", "memory of payhub dev, idle and with instances waiting", measureMemory},
 	{"operations", "the highest rate the operations store keeps up with", measureOperations},

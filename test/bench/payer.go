@@ -70,9 +70,18 @@ func (c *payer) next(ctx context.Context) func(caller, n int) error {
 
 // one makes a payment of a cent and waits until it is COMMITTED. Each caller keeps to one node.
 func (c *payer) one(ctx context.Context, caller int, id string) error {
-	base := c.bases[caller%len(c.bases)]
+	_, err := c.pay(ctx, caller, id)
+	return err
+}
+
+func (c *payer) body(caller int) string {
 	payer, payee := c.parties(caller)
-	body := `{"from":{"type":"MSISDN","id":"` + payer + `"},"to":{"type":"MSISDN","id":"` + payee + `"},"amount":"0.01","currency":"USD"}`
+	return `{"from":{"type":"MSISDN","id":"` + payer + `"},"to":{"type":"MSISDN","id":"` + payee + `"},"amount":"0.01","currency":"USD"}`
+}
+
+// pay is one, and also returns the payment's id.
+func (c *payer) pay(ctx context.Context, caller int, id string) (string, error) {
+	base, body := c.bases[caller%len(c.bases)], c.body(caller)
 	var payment struct{ ID, State string }
 	err := c.call(ctx, http.MethodPost, base+"/v1/payments", id, body, &payment)
 	for err == nil && (payment.State == "RECEIVED" || payment.State == "RESERVED") {
@@ -81,9 +90,9 @@ func (c *payer) one(ctx context.Context, caller int, id string) error {
 		}
 	}
 	if err == nil && payment.State != "COMMITTED" {
-		return fmt.Errorf("payment %s is %s", payment.ID, payment.State)
+		err = fmt.Errorf("payment %s is %s", payment.ID, payment.State)
 	}
-	return err
+	return payment.ID, err
 }
 
 func (c *payer) call(ctx context.Context, method, url, id, body string, into any) error {
