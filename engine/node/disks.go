@@ -19,12 +19,15 @@ const (
 	diskCall     = 500 * time.Millisecond
 )
 
-// diskReport says how a node's disk is.
+// diskReport says whether a node's disk and clock are fit for a leader.
 type diskReport struct {
 	// Latency is how long a write to the log takes, as Log.SyncLatency says, in nanoseconds.
 	Latency time.Duration `json:"latency"`
 	// Full: less space than the watermark is left, so that a leader there refuses new work.
 	Full bool `json:"full,omitempty"`
+	// Clock is the node's wall clock in ms since the epoch, and Jumped is [Node.ClockJumped].
+	Clock  int64 `json:"clock,omitempty"`
+	Jumped bool  `json:"jumped,omitempty"`
 }
 
 // diskReports are those of nodes by server id, this one's included; nodes that did not answer have none.
@@ -34,7 +37,7 @@ type diskReports map[raft.ServerID]diskReport
 // better.
 func (d diskReports) bad(id raft.ServerID) bool {
 	own, known := d[id]
-	return !known || own.Full || raftlog.SlowDisk(own.Latency, d.others(id))
+	return !known || own.Full || own.Jumped || raftlog.SlowDisk(own.Latency, d.others(id))
 }
 
 // others are the latencies of all disks but one.
@@ -49,7 +52,9 @@ func (d diskReports) others(but raft.ServerID) (latencies []time.Duration) {
 
 // disk is how the disk of this node is.
 func (n *Node) disk() diskReport {
-	return diskReport{Latency: n.log.Log().SyncLatency(), Full: n.log.Full(time.Now()) != nil}
+	return diskReport{
+		Latency: n.log.Log().SyncLatency(), Full: n.log.Full(time.Now()) != nil, Clock: n.config.Now().UnixMilli(), Jumped: n.ClockJumped(),
+	}
 }
 
 func (n *Node) answerDisk(context.Context, string, []byte) ([]byte, error) {
@@ -70,7 +75,7 @@ func (n *Node) watchDisk() {
 		case now := <-tick.C:
 			disks := n.askDisks()
 			slow := watch.Slow(disks[own].Latency, disks.others(own), now)
-			if slow || disks[own].Full {
+			if slow || disks[own].Full || n.ClockJumped() {
 				n.evade(disks)
 			}
 		}
@@ -105,6 +110,7 @@ func (n *Node) askDisks() diskReports {
 		}
 	}
 	all.Wait()
+	n.clock.compare(disks, len(asked))
 	for _, h := range n.Hosted() {
 		h.disks.Store(&disks)
 	}
@@ -127,15 +133,15 @@ func (n *Node) evade(disks diskReports) {
 				heir = s.ID
 			}
 		}
-		log := n.config.Logger.With("partition", h.ID, "latency", disks[own].Latency, "full", disks[own].Full)
+		log := n.config.Logger.With("partition", h.ID, "latency", disks[own].Latency, "full", disks[own].Full, "clockJumped", disks[own].Jumped)
 		if heir == "" {
-			log.Warn("this node's disk is slow or full, and no node with a healthier disk can lead")
+			log.Warn("this node's disk is slow or full, or its clock has jumped, and no healthier node can lead")
 			continue
 		}
 		if err := h.Replica.TransferTo(heir); err != nil {
 			log.Warn("leadership could not be transferred", "to", heir, "error", err)
 			continue
 		}
-		log.Warn("leadership transferred because this node's disk is slow or full", "to", heir)
+		log.Warn("leadership transferred because this node's disk is slow or full, or its clock has jumped", "to", heir)
 	}
 }

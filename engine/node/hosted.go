@@ -75,7 +75,7 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 	h.Partition = partition.Open(partition.Config{
 		ID: id, Log: h.Replica, Reading: h.Replica.Store().RLocker(), Logger: log,
 		NewMachine:    func() partition.Machine { return core.New(id, count, h.Replica.Store(), limits) },
-		Now:           func() int64 { return n.config.Now().UnixMilli() },
+		Now:           n.now,
 		Format:        func() int { return n.configuration().Format },
 		RestoredAt:    n.restoreNote().At,
 		BackupAt:      n.restoreNote().BackupAt,

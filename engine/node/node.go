@@ -94,6 +94,7 @@ type Node struct {
 	company     // this node among the others
 	coordinator *coordinator
 	backups     *Backups
+	clock       *guardedClock
 
 	current      atomic.Pointer[placement.Configuration]
 	adopting     sync.Mutex
@@ -122,6 +123,7 @@ func Open(ctx context.Context, config Config) (*Node, error) {
 	config.Program.setDefaults()
 	config.Fatal = notingDamage(config.Data, config.Fatal)
 	n := &Node{config: config, reconfigured: make(chan struct{}, 1), hosted: map[int32]*Hosted{}, rescue: rescue{held: map[int32]bool{}}}
+	n.clock = newGuardedClock(config.Now)
 	n.ctx, n.end = context.WithCancel(context.Background())
 	n.coordinator, n.backups = newCoordinator(n), newBackups(n)
 	if err := n.start(ctx); err != nil {

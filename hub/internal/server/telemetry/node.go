@@ -47,6 +47,20 @@ func backupMetric(engine *enginenode.Node) prometheus.Collector {
 	})
 }
 
+func clockMetrics(engine *enginenode.Node) prometheus.Collector {
+	return newCollector("", nil, []metric{
+		{"payhub_clock_ahead_seconds", "How far the time of a partition on this node is ahead of the node's clock.", prometheus.GaugeValue},
+		{"payhub_clock_jumped", "1 while this node ignores a forward jump of its clock.", prometheus.GaugeValue},
+	}, func() []sample {
+		_, ahead := engine.TimeAhead()
+		values := []float64{ahead.Seconds(), 0}
+		if engine.ClockJumped() {
+			values[1] = 1
+		}
+		return []sample{{"", values}}
+	})
+}
+
 // ExpiryMetric reports when a certificate expires. It has no sample while notAfter returns zero.
 func ExpiryMetric(use string, notAfter func() time.Time) prometheus.Collector {
 	return newCollector("", prometheus.Labels{"use": use}, []metric{{
@@ -85,5 +99,5 @@ func spaceMetrics(engine *enginenode.Node) prometheus.Collector {
 
 // WatchEngine registers the metrics of a running engine that belong to no partition.
 func (t *Telemetry) WatchEngine(engine *enginenode.Node) {
-	t.Metrics.MustRegister(logMetrics(engine, t.config.Engine.Data), spaceMetrics(engine), backupMetric(engine))
+	t.Metrics.MustRegister(logMetrics(engine, t.config.Engine.Data), spaceMetrics(engine), backupMetric(engine), clockMetrics(engine))
 }
