@@ -58,7 +58,7 @@ func (w *world) finishPayments() {
 			case p.State == inDoubt && strings.Contains(p.Failure.Message, "Decide rejected if it is the same money"):
 				retried[p.ID], isBusy = true, true
 				w.decideHeld(p)
-			case p.State == inDoubt && w.owners[p.ID] != nil && w.owners[p.ID].excuse != "":
+			case p.State == inDoubt && w.isExcused(p) && !strings.Contains(p.Failure.Message, "was rejected and is tried again"):
 				// A retry could be the operator's consent to a loss, so the payment stays in doubt.
 			case p.State == inDoubt:
 				retried[p.ID], isBusy = true, true
@@ -73,6 +73,8 @@ func (w *world) finishPayments() {
 		return !isBusy
 	})
 }
+
+func (w *world) isExcused(p *payment) bool { return w.owners[p.ID] != nil && w.owners[p.ID].excuse != "" }
 
 // workStatements reverses the write-offs, since every row is a customer's money, and books each row that has a break.
 func (w *world) workStatements() {

@@ -38,6 +38,8 @@ type Claimant struct {
 	Instance int64
 	// Issuer names the provider that has assigned the receipt. A rail's id would not do, because an operator may change it.
 	Issuer string
+	// PayeeUnknown is true if the account system lacks the payee, so that the money would go to suspense.
+	PayeeUnknown bool
 }
 
 // Acquire claims the claimant's receipt and the references that it mentions. It may be repeated.

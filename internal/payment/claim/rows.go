@@ -20,8 +20,11 @@ const (
 // rowWindow is how long after the credit of a row its lost report may still arrive.
 const rowWindow = 3 * 24 * time.Hour
 
-func (c Claimant) rowsKey() sdk.OnceKey {
-	return keyOf(apiRows, c.Terms.Owner(), c.Issuer, c.Terms.Payee.ID, amountOf(c.Payment).String())
+// anyAccount stands for all accounts in the key of rows. No party has an empty id.
+const anyAccount = ""
+
+func (c Claimant) rowsKey(account string) sdk.OnceKey {
+	return keyOf(apiRows, c.Terms.Owner(), c.Issuer, account, amountOf(c.Payment).String())
 }
 
 // announceRow lets later reports find a credited row by its account and amount.
@@ -29,16 +32,30 @@ func (c Claimant) announceRow(ctx context.Context, engine Engine) error {
 	if !c.Terms.Evidence.Row {
 		return nil
 	}
-	_, err := engine.BindShared(ctx, c.rowsKey(), c.Instance)
-	return err
+	for _, account := range []string{c.Terms.Payee.ID, anyAccount} {
+		if _, err := engine.BindShared(ctx, c.rowsKey(account), c.Instance); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// compareWithRows holds a report that resembles a recently credited row. Each row holds one report, because it was one movement.
+// compareWithRows holds a report that resembles a recently credited row. If the report names no account that exists, the amount alone
+// counts, because the operator has credited the row to the account that was meant.
 func (c Claimant) compareWithRows(ctx context.Context, engine Engine) (verdict, error) {
 	if c.Terms.Evidence.Row || !c.Terms.Evidence.HoldIfLikeRow {
 		return verdict{}, c.announceRow(ctx, engine)
 	}
-	instances, err := list(ctx, engine, c.rowsKey())
+	found, err := c.takeRow(ctx, engine, c.Terms.Payee.ID, "has credited a statement row with the same amount to the same account")
+	if err != nil || found != (verdict{}) || !c.PayeeUnknown {
+		return found, err
+	}
+	return c.takeRow(ctx, engine, anyAccount, "has credited a statement row with the same amount, and this report names no known account")
+}
+
+// takeRow finds a row that has held no report yet. Each row holds one, because it was one movement.
+func (c Claimant) takeRow(ctx context.Context, engine Engine, account, reason string) (verdict, error) {
+	instances, err := list(ctx, engine, c.rowsKey(account))
 	if err != nil {
 		return verdict{}, err
 	}
@@ -52,7 +69,7 @@ func (c Claimant) compareWithRows(ctx context.Context, engine Engine) (verdict, 
 		}
 		_, err := engine.Claim(ctx, keyOf(apiRowReports, c.Terms.Owner(), row.Terms.TransactionID), c.Instance)
 		if !errors.Is(err, sdk.ErrKeyReused) {
-			return objection(payment.ClaimDoubtful, row, "has credited a statement row with the same amount to the same account"), err
+			return objection(payment.ClaimDoubtful, row, reason), err
 		}
 	}
 	return verdict{}, nil

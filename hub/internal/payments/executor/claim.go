@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
 )
@@ -53,7 +54,17 @@ func (d *delivery) acquire(ctx context.Context) (payment.Claim, error) {
 			return payment.Claim{}, err
 		}
 	}
-	return d.safeguards.Claim(ctx, claim.Claimant{Payment: p, Instance: d.Owner, Issuer: can.Issuer})
+	claimant := claim.Claimant{Payment: p, Instance: d.Owner, Issuer: can.Issuer}
+	if evidence := p.Terms.Evidence; evidence.HoldIfLikeRow && !evidence.Row && can.Issuer != "" {
+		payee := p.Leg(payment.PayeeLeg)
+		at := d.placeAt(payee.Place)
+		found := at.find(ctx, at.read(laneRecheck, lookupTicket(p, payee.ID)), place.recheck, payee)
+		if found.State != rail.Done && found.State != rail.Rejected {
+			return payment.Claim{}, fmt.Errorf("the payee cannot be looked up at %s", payee.Place)
+		}
+		claimant.PayeeUnknown = found.State == rail.Rejected
+	}
+	return d.safeguards.Claim(ctx, claimant)
 }
 
 // withoutIssuer waits for a rail that does not respond. One that is no longer configured never will, so an operator takes its place.
