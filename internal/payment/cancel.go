@@ -6,7 +6,7 @@ import "slices"
 const SignalCancellation = "cancellation"
 
 // MayCancel reports whether nothing was sent that could pay the payee or collect from a rail. A hold does not count, because it can
-// be released.
+// be released. After a restore that is not known, so a cancellation stops what is unsent, and [AwaitsProof] of the rest.
 func MayCancel(p *Payment) bool {
 	switch {
 	case p.Inferred != nil, p.Unreadable != "", !p.Terms.Ruleset().Cancels:
@@ -15,17 +15,38 @@ func MayCancel(p *Payment) bool {
 		return false
 	case p.Terms.Kind == KindIncoming, p.Terms.Kind == KindReturn, p.Terms.Kind == KindAssignment: // no caller has ordered these
 		return false
-	case p.Restore != nil && p.Restore.At >= p.Terms.ExecuteAt: // the journal may lack operations
-		return false
+	case mayLackOperations(p):
+		return p.Terms.Ruleset().StopsAfterRestore && !slices.ContainsFunc(p.Operations, isAccepted)
 	}
-	return !slices.ContainsFunc(p.Operations, func(o *Operation) bool {
-		neverSent := o.State == Unsent && o.Losses == 0
-		rejected := o.failed() && !o.Unverified
-		return o.Kind != Hold && !neverSent && !rejected
-	})
+	return !slices.ContainsFunc(p.Operations, mayPay)
 }
 
-// Cancelled reports whether a caller's cancellation has come in time.
+// mayLackOperations reports whether operations may have run before a restore that the journal does not show yet.
+func mayLackOperations(p *Payment) bool { return p.Restore != nil && p.Restore.At >= p.Terms.ExecuteAt }
+
+// isAccepted reports whether a place is known to have taken an operation other than a hold.
+func isAccepted(o *Operation) bool { return o.Kind != Hold && (o.State == Pending || o.State == Done) }
+
+// mayPay reports whether an operation other than a hold has reached its place, or may have.
+func mayPay(o *Operation) bool {
+	neverSent := o.State == Unsent && o.Losses == 0
+	rejected := o.failed() && !o.Unverified
+	return o.Kind != Hold && !neverSent && !rejected
+}
+
+// AwaitsProof reports whether a cancellation is recorded, and it is not known yet whether the payment ran before a restore.
+func AwaitsProof(p *Payment) bool {
+	isOpen := func(o *Operation) bool { return o.Kind != Hold && o.Target == "" && o.State == Open }
+	return Cancelled(p) && (mayLackOperations(p) || slices.ContainsFunc(p.Operations, isOpen))
+}
+
+// CancelledInTime reports whether a cancellation has kept the payee from being paid.
+func CancelledInTime(p *Payment) bool {
+	begins := func(o *Operation) bool { return o.Target == "" && isAccepted(o) }
+	return Cancelled(p) && !AwaitsProof(p) && !slices.ContainsFunc(p.Operations, begins)
+}
+
+// Cancelled reports whether a caller's cancellation is recorded.
 func Cancelled(p *Payment) bool { return p.Failure != nil && p.Failure.Code == CodeCancelled }
 
 // cancel fails the payment, so that no further operation is admitted and the unsent ones become void.

@@ -46,6 +46,8 @@ type Report struct {
 	Results []Result `json:"results,omitempty"`
 	// Audited is true if Results have every operation that ran before the restore.
 	Audited bool `json:"audited,omitempty"`
+	// Expiry fails a payment that has waited too long for that audit. What the audit then finds is still completed.
+	Expiry Rejection `json:"expiry,omitzero"`
 	// Screening follows [Plan.Screen].
 	Screening Screening `json:"screening,omitzero"`
 	// Suspense sends credit legs to suspense accounts, by the leg's id.

@@ -46,6 +46,9 @@ func (p *Payment) applyReport(r Report, now int64) error {
 			return err
 		}
 	}
+	if r.Expiry.Code != "" && auditing {
+		p.Failure = cmp.Or(p.Failure, new(r.Expiry))
+	}
 	if r.Audited && auditing {
 		p.Restore = nil
 	}

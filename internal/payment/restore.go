@@ -19,6 +19,19 @@ const BlockedByOpenLegs = "the hub was restored from a backup, and money moved b
 // was stopped. Stored journals with the older name fold as they did.
 const SignalRecoveredOutcome = "recovered outcome "
 
+// CodeLostInRestore is the code of a payment whose flow a restore has lost before it paid.
+const CodeLostInRestore contract.Code = "LOST_IN_RESTORE"
+
+// MarkLost gives a recorded payment the restore as its failure, unless it had ended or sent its money. It reports whether it has.
+func MarkLost(recorded *Payment) bool {
+	if WasStopped(recorded) || recorded.MustComplete() || slices.ContainsFunc(recorded.Operations, mayPay) {
+		return false
+	}
+	const reason = "the hub was restored from a backup that lacks this payment, which had not paid yet. Send it again under a new key"
+	recorded.Failure = &Rejection{Code: CodeLostInRestore, Reason: reason, Step: StepFlow}
+	return true
+}
+
 // WasStopped reports whether a payment was cancelled, rejected or released before its payee was paid.
 func WasStopped(p *Payment) bool {
 	stopped := p.Failure != nil || p.Closing || p.Flow.Ended

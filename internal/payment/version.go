@@ -49,6 +49,8 @@ type Ruleset struct {
 	Remainder bool
 	// PinsPayer has a scheduled payment find its payer's account when it is accepted.
 	PinsPayer bool
+	// StopsAfterRestore records a cancellation or an expiry while it is still unknown what ran before a restore.
+	StopsAfterRestore bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -68,7 +70,7 @@ var rulesets = func() map[RulesVersion]Ruleset {
 		StrictEdits:        true,
 	}
 	current := second
-	current.Claims, current.Remainder, current.PinsPayer = true, true, true
+	current.Claims, current.Remainder, current.PinsPayer, current.StopsAfterRestore = true, true, true, true
 	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, CurrentRules: current}
 }()
 

@@ -143,3 +143,35 @@ func TestARecoveryBringsBackTheControlsOfAfterTheBackup(t *testing.T) {
 		h.await(rest, "COMMITTED")
 	})
 }
+
+func TestAfterARestoreACancellationAndAnExpiryStopWhatIsUnsent(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		backups := t.TempDir()
+		h := start(t, setup{args: []string{"--backup.store", backups}})
+		backUp(h)
+		h.adapter.mu.Lock()
+		capabilities := h.adapter.capabilities
+		h.adapter.capabilities = lost
+		h.adapter.mu.Unlock()
+		restore(h, backups, fmt.Sprintf("{id: acme, kind: http, url: %q}", h.adapter.url))
+		recoverAll(h)
+
+		payout, prompt := h.payOut("10"), h.collect("acme", "green-1", "5")
+		time.Sleep(time.Second)
+		cancelled := h.Ask(http.MethodPost, "/v1/payments/"+payout+"/cancel", "{}", asJSON, asGreenbank)
+		if cancelled.Status != http.StatusOK || !strings.Contains(cancelled.Body, `"code":"CANCELLED"`) {
+			t.Errorf("the cancellation gets %+v", cancelled)
+		}
+		time.Sleep(5 * time.Minute)
+		h.adapter.mu.Lock()
+		h.adapter.capabilities = capabilities
+		h.adapter.mu.Unlock()
+		time.Sleep(2 * time.Minute)
+		if code := h.await(prompt, "ABORTED").Code(); code != "TimeOut" {
+			t.Errorf("the prompt has ended with %s", code)
+		}
+		h.await(payout, "ABORTED")
+		h.expectSends(0)
+		h.expectBooks("green-1 1000.00")
+	})
+}

@@ -153,11 +153,19 @@ func (h payments) stop(ctx context.Context, viewer public.Viewer, p found) (_ fo
 			return p, err
 		}
 	}
-	state := p.Status().State
+	if payment.Cancelled(p.Payment) && !p.Flow.Ended { // its flow may wait for a review, with money held
+		if err := cancelInstance(ctx, h.Engine, p.view.Key); err != nil {
+			return p, err
+		}
+	}
+	if payment.AwaitsProof(p.Payment) {
+		p = h.find.until(ctx, p, payerLookupWait, func(p found) bool { return !payment.AwaitsProof(p.Payment) })
+	}
 	switch {
-	case payment.Cancelled(p.Payment) && !p.Flow.Ended: // its flow may wait for a review, with money held
-		return p, cancelInstance(ctx, h.Engine, p.view.Key)
-	case payment.Cancelled(p.Payment) && state != contract.Committed, state == contract.Aborted:
+	case payment.AwaitsProof(p.Payment):
+		return p, rest.Errorf(rest.Unavailable, "the cancellation is recorded, and nothing further is sent. The hub was restored from a "+
+			"backup, and is checking whether the payment ran before that; repeat the request to learn the result")
+	case payment.CancelledInTime(p.Payment), p.Status().State == contract.Aborted:
 		return p, nil
 	case payment.StageOf(p.Payment) != 0 && p.Terms.PayerRail == "" && consentOf(p) == contract.Rejected:
 		return p, nil

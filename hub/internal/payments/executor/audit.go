@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -40,6 +41,26 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		}
 		report.Results = append(report.Results, *found)
 	}
+}
+
+// expiryDuringAudit fails a payment that is newer than a restore once an ordinary one would have expired. Its lookup and its audit go on,
+// because it may repeat a lost payment. The result is the zero value until then.
+func expiryDuringAudit(ctx context.Context, d *delivery, plan payment.Plan) payment.Rejection {
+	p := d.payment
+	since := p.Draft.Since
+	switch {
+	case p.Restore == nil, !p.Terms.Ruleset().StopsAfterRestore, p.History.AcceptedAt <= p.Restore.At:
+		return payment.Rejection{}
+	case !plan.Lookup && !plan.Audit, len(p.Operations) > 0, payment.WasStopped(p):
+		return payment.Rejection{}
+	case plan.Audit:
+		since = d.entry().At
+	}
+	isYoung := p.Terms.ExpiresAt == 0 && payment.Age(since, d.Now) < p.Terms.Timeout()
+	if since == 0 || isYoung || d.Now < expiresAt(ctx, d, since, true) {
+		return payment.Rejection{}
+	}
+	return payment.Rejection{Code: contract.CodeTimeout, Reason: "it has expired before its places responded", Step: payment.StepFlow}
 }
 
 // alreadyKnown reports whether the journal has a finding, so that an audit which is repeated for hours adds no entry.
@@ -89,8 +110,8 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 	case rail.Pending:
 		return result(o, payment.FoundPending, answer), ""
 	case rail.None:
-		// A restore makes an unsent operation open. If the flow has ended, it must become unsent again, or the settlement would send it.
-		unwanted := p.Flow.Ended && o.State == payment.Open && p.MayVoid(o) && denies(answer, o)
+		// A restore makes an unsent operation open. If the payment was stopped, it must become unsent again, or the settlement would send it.
+		unwanted := (p.Flow.Ended || payment.Cancelled(p)) && o.State == payment.Open && p.MayVoid(o) && denies(answer, o)
 		if unwanted && d.expired(p.Restore.At) {
 			return result(o, payment.FoundLost, rail.Result{}), ""
 		}

@@ -34,7 +34,11 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 	silent := -1
 	for i, answer := range answers {
 		if answer.State != rail.Done && answer.State != rail.Rejected {
-			silent = i
+			if !needsOnlyAccounts(p) || !legs[i].OnRail() {
+				silent = i
+			} else {
+				lookup.Rejection = cmp.Or(lookup.Rejection, stoppedLookup(legs[i]))
+			}
 			continue
 		}
 		answer.Rejected = answer.State == rail.Rejected
@@ -69,6 +73,16 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 		return d.end(report, lookup.Rejection), nil
 	}
 	return d.again(report), nil
+}
+
+// needsOnlyAccounts reports whether a lookup serves only the audit of a payment that was stopped. If the payer's account system has no
+// debit of it, no rail can have paid it, so the audit does not wait for a rail that is down.
+func needsOnlyAccounts(p *payment.Payment) bool {
+	return p.Restore != nil && p.Terms.Ruleset().StopsAfterRestore && payment.WasStopped(p) && !p.MustComplete()
+}
+
+func stoppedLookup(l payment.Leg) *payment.Rejection {
+	return &payment.Rejection{Code: payment.CodeCancelled, Reason: "the payment was stopped, and no money moved", Step: lookupStep(l, false)}
 }
 
 // lookUpAll shares the payer's lookup with a rail whose quote names the payer.

@@ -25,7 +25,7 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		}
 	}
 	version := p.Draft.Version
-	if rejection := p.Edit(d.step, d.input()); rejection != nil {
+	if rejection := p.Edit(d.step, d.entry().Variables); rejection != nil {
 		return d.end(payment.Report{}, rejection), nil
 	}
 	if p.Draft.Version != version { // the edit was not possible at this delivery's entry, and is now
@@ -35,6 +35,9 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return d.wait(nil, payment.PollBackoff(p.Collection().Since, d.Now), waitsForClaim+err.Error()), nil
 	}
 	plan := p.Plan(d.step)
+	if expiry := expiryDuringAudit(ctx, d, plan); expiry.Code != "" {
+		return d.again(payment.Report{Expiry: expiry}), nil
+	}
 	switch {
 	case plan.Claim: // The signal of the decision wakes the job.
 		return d.wait(nil, time.Hour, "waiting for an operator's decision: "+p.Collection().Reason), nil
@@ -58,13 +61,13 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	return d.end(payment.Report{}, plan.Rejection), nil
 }
 
-// input returns the variables of the delivery's entry.
-func (d *delivery) input() []byte {
+// entry returns the delivery's entry; the zero value if the journal lacks it.
+func (d *delivery) entry() payment.Entry {
 	i := slices.IndexFunc(d.Entries, func(e payment.Entry) bool { return e.Sequence == d.Step })
 	if i < 0 {
-		return nil
+		return payment.Entry{}
 	}
-	return d.Entries[i].Variables
+	return d.Entries[i]
 }
 
 // assume applies a report to the delivery's own copy of the payment.
