@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/cli/install"
@@ -20,6 +21,7 @@ import (
 
 func initCommand(a *app) *cobra.Command {
 	var o install.Options
+	var addNode bool
 	c := &cobra.Command{
 		Use: "init DIR", Short: "write a production installation: configuration, certificates, keys and start files",
 		Args: arguments(1, 1, "one new folder"),
@@ -28,6 +30,9 @@ func initCommand(a *app) *cobra.Command {
 		Example: "  payhub init hub\n  payhub init hub --tenants greenbank,bluebank --postgres postgres://payhub@127.0.0.1/payhub\n" +
 			"  payhub init hub --target systemd --hosts a.example,b.example,c.example --tenants greenbank --postgres postgres://payhub@db/payhub",
 		RunE: func(c *cobra.Command, args []string) error {
+			if addNode {
+				return writeFurtherNode(a, c, args[0], o.Hosts)
+			}
 			if !c.Flags().Changed("tenants") && a.In != nil {
 				if err := askInitOptions(a, c, &o); err != nil {
 					return err
@@ -54,6 +59,7 @@ func initCommand(a *app) *cobra.Command {
 	f.StringSliceVar(&o.Users.Approvers, "approvers", []string{"approver"}, "users who approve actions")
 	f.StringSliceVar(&o.Users.Administrators, "administrators", []string{"admin"}, "users who manage the cluster and deploy flows")
 	f.IntVar(&o.FirstPort, "first-port", 0, "first of five consecutive ports for each node, for local and compose; default: the usual ports")
+	f.BoolVar(&addNode, "add-node", false, "write the folder of a further node into the installation in DIR; for systemd, with --hosts")
 	f.StringVar(&o.Image, "image", "", "payhub's image with its tag, for compose and helm")
 	f.StringVar(&o.Namespace, "namespace", "payments", "namespace in Kubernetes, for helm")
 	return c
@@ -100,5 +106,28 @@ func writeInstallation(a *app, dir string, o install.Options) (err error) {
 	}
 	return a.print(map[string]any{"dir": o.Dir, "files": slices.Sorted(maps.Keys(made.Files))}, func(w io.Writer) {
 		fmt.Fprint(w, string(made.Files["README.md"]))
+	})
+}
+
+func writeFurtherNode(a *app, c *cobra.Command, dir string, hosts []string) error {
+	otherFlags := 0
+	c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed && f.Name != "add-node" && f.Name != "hosts" {
+			otherFlags++
+		}
+	})
+	if otherFlags > 0 || len(hosts) > 1 {
+		return usage("init", "--add-node takes only --hosts, with one machine", "the node gets the settings of the last one")
+	}
+	folder, files, err := install.FurtherNode(dir, strings.Join(hosts, ""), time.Now())
+	if err == nil {
+		err = install.Write(filepath.Join(dir, folder), files)
+	}
+	if err != nil {
+		return failed("init", err.Error(), "")
+	}
+	return a.print(map[string]any{"dir": filepath.Join(dir, folder), "files": slices.Sorted(maps.Keys(files))}, func(w io.Writer) {
+		id := strings.TrimPrefix(folder, "node-")
+		fmt.Fprintf(w, "%s is written. Start it like the other nodes, and then run: payhub cluster scale --add %s\n", folder, id)
 	})
 }

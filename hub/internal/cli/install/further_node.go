@@ -1,0 +1,152 @@
+package install
+
+import (
+	"cmp"
+	"crypto/ecdsa"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/parser"
+)
+
+// FurtherNode returns the folder and the files of the next node of an installation. It has the settings and keys of the last node, so
+// that it follows an operator's edits. host is its machine, and empty for the target local.
+func FurtherNode(dir, host string, now time.Time) (folder string, files map[string][]byte, err error) {
+	count := 0
+	for exists(dir, fmt.Sprint("node-", count)) {
+		count++
+	}
+	o := Options{Dir: dir, Target: Local, Nodes: count + 1}
+	switch isSystemd := exists(dir, "node-0/install.sh"); {
+	case count < 2 || !isSystemd && !exists(dir, "start.sh"):
+		return "", nil, fmt.Errorf("%s must have an installation of several nodes for the target %s or %s", dir, Local, Systemd)
+	case isSystemd != (host != ""):
+		return "", nil, fmt.Errorf("--hosts must name one machine for the target %s, and none for %s", Systemd, Local)
+	case isSystemd:
+		o.Target, o.Hosts = Systemd, append(make([]string, count), host)
+	}
+	if files, err = readFolder(filepath.Join(dir, fmt.Sprint("node-", count-1))); err != nil {
+		return "", nil, err
+	}
+	if o.FirstPort, err = firstPort(files["payhub.yaml"], count-1); err != nil {
+		return "", nil, err
+	}
+	all := o.nodes()
+	last, next := all[count-1], all[count]
+	renamed := strings.NewReplacer("/"+last.Folder, "/"+next.Folder)
+	for _, name := range []string{"payhub.yaml", "install.sh", "folders.conf"} {
+		if text, found := files[name]; found {
+			files[name] = []byte(renamed.Replace(string(text)))
+		}
+	}
+	if script, found := files["install.sh"]; found {
+		files["install.sh"] = installedOn.ReplaceAllLiteral(script, fmt.Appendf(nil, "# Installs node %d. Run it as root on %s,", next.ID, host))
+	}
+	if files["payhub.yaml"], err = readdress(files["payhub.yaml"], next); err != nil {
+		return "", nil, fmt.Errorf("%s/payhub.yaml: %w", last.Folder, err)
+	}
+	return next.Folder, files, issueFor(next, dir, now, files)
+}
+
+var installedOn = regexp.MustCompile(`# Installs node \d+\. Run it as root on \S+,`)
+
+func exists(dir, name string) bool {
+	_, err := os.Stat(filepath.Join(dir, name))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+func readFolder(dir string) (map[string][]byte, error) {
+	entries, err := os.ReadDir(dir)
+	files := map[string][]byte{}
+	for _, entry := range entries {
+		if err == nil {
+			files[entry.Name()], err = os.ReadFile(filepath.Join(dir, entry.Name()))
+		}
+	}
+	return files, err
+}
+
+// firstPort returns the --first-port that has given a node its ports; 0 if it has the usual ones.
+func firstPort(config []byte, id int) (int, error) {
+	var listeners struct {
+		GRPC struct{ Listen string } `yaml:"grpc"`
+		HTTP struct{ Listen string } `yaml:"http"`
+	}
+	err := yaml.Unmarshal(config, &listeners)
+	port := func(address string) int {
+		_, text, splitErr := net.SplitHostPort(address)
+		number, parseErr := strconv.Atoi(text)
+		err = cmp.Or(err, splitErr, parseErr)
+		return number
+	}
+	if grpc := port(listeners.GRPC.Listen); port(listeners.HTTP.Listen) == grpc+1 {
+		return grpc - portsPerNode*id, err
+	}
+	return 0, err
+}
+
+// readdress gives a configuration the id and the addresses of a node, and keeps its comments.
+func readdress(config []byte, n node) ([]byte, error) {
+	file, err := parser.ParseBytes(config, parser.ParseComments)
+	if err != nil {
+		return nil, err
+	}
+	for key, value := range map[string]any{
+		"engine.nodeId": n.ID, "engine.clusterSize": n.ID + 1,
+		"grpc.listen": n.Address(n.Bind, n.Ports.GRPC), "http.listen": n.Address(n.Bind, n.Ports.HTTP),
+		"management.listen": n.Address(n.Bind, n.Ports.Management),
+		"gossip.listen":     n.Address(n.Bind, n.Ports.Gossip), "gossip.advertise": n.Address(n.Host, n.Ports.Gossip),
+		"node.listen": n.Address(n.Bind, n.Ports.Node), "node.advertise": n.Address(n.Host, n.Ports.Node),
+	} {
+		text, _ := json.Marshal(value) // It is a number or a string.
+		path, err := yaml.PathString("$." + key)
+		if err == nil {
+			_, err = path.FilterFile(file)
+		}
+		if err == nil {
+			err = path.ReplaceWithReader(file, strings.NewReader(string(text)))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", key, err)
+		}
+	}
+	return []byte(file.String()), nil
+}
+
+func issueFor(n node, dir string, now time.Time, files map[string][]byte) error {
+	for _, c := range []struct {
+		authority, file, name string
+		hosts                 []string
+	}{
+		{"nodes-ca", "node", n.Folder + ".payhub", []string{n.Folder + ".payhub"}},
+		{"clients-ca", "gateway", gatewayName, slices.Compact([]string{"localhost", "127.0.0.1", n.Public})},
+	} {
+		path := filepath.Join(dir, "offline", c.authority)
+		loaded, err := tls.LoadX509KeyPair(path+".crt", path+".key")
+		if err != nil {
+			return fmt.Errorf("put the folder offline back, which has the keys of the CAs: %w", err)
+		}
+		key, isOwn := loaded.PrivateKey.(*ecdsa.PrivateKey)
+		if !isOwn {
+			return fmt.Errorf("%s.key was not made by payhub init", path)
+		}
+		issued, err := (&authority{template: loaded.Leaf, private: key}).issue(c.name, now, c.hosts...)
+		if err != nil {
+			return err
+		}
+		files[c.file+".crt"], files[c.file+".key"] = issued.cert, issued.key
+	}
+	return nil
+}
