@@ -234,6 +234,10 @@ backup:
   retention: 0s
   # age public keys (age1…) that backups are encrypted for; empty disables encryption
   recipients: []
+  # log archives the log in backup.store, so that a restore loses at most two seconds; or none
+  archive: none
+  # how long the archive keeps the log from before the newest backup; 0s is forever
+  archiveRetention: 0s
 
 # what this process does: engine, gateway, hub, connectors
 roles: [engine, gateway, hub, connectors]

@@ -271,6 +271,15 @@ groups:
           summary: 'Some settings are not in force on {{ $labels.instance }}'
           description: 'The node needs a restart, has an invalid file, or cannot use the applied settings.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#settingsnotinforce
+      - alert: ClockAhead
+        expr: 'payhub_clock_ahead_seconds > 60 or payhub_clock_jumped > 0'
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The clock of {{ $labels.instance }} has jumped, or a partition is ahead of it'
+          description: 'A partition whose time is ahead makes scheduled payments early, and lets others expire early.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#clockahead
       - alert: BackupOld
         expr: 'time() - max(payhub_backup_newest_timestamp_seconds) > 26 * 3600'
         for: 15m
@@ -280,6 +289,15 @@ groups:
           summary: 'The newest backup is {{ $value | humanizeDuration }} old'
           description: 'With `backup.interval` of a day or less there should be a newer one.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#backupold
+      - alert: ArchiveBehind
+        expr: 'max by (partition) (payhub_exporter_lag_seconds{exporter="log-archive"}) > 30'
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The archive of partition {{ $labels.partition }} is {{ $value | humanizeDuration }} behind'
+          description: 'Payments continue, but a restore would lose that time.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#archivebehind
   - name: payhub-exporters
     rules:
       - alert: ExporterFails

@@ -68,6 +68,22 @@ func WithIdentities(s Store, file io.Reader) (Store, error) {
 	return &k, nil
 }
 
+// EncryptingForIdentities returns a store that encrypts what it writes for the identities that it decrypts with.
+func EncryptingForIdentities(s Store) Store {
+	k := keysOf(s)
+	k.recipients = nil
+	for _, identity := range k.identities {
+		switch key := identity.(type) {
+		case *age.X25519Identity:
+			k.recipients = append(k.recipients, key.Recipient())
+		case *age.HybridIdentity: // age does not mix it with other kinds
+			k.recipients = []age.Recipient{key.Recipient()}
+			return &k
+		}
+	}
+	return &k
+}
+
 func (k keyed) encrypt(plain io.Reader) (*bytes.Reader, error) {
 	var sealed bytes.Buffer
 	w, err := age.Encrypt(&sealed, k.recipients...)
@@ -80,11 +96,15 @@ func (k keyed) encrypt(plain io.Reader) (*bytes.Reader, error) {
 }
 
 // decrypt reads a whole part first, so that an error of the store is not taken for damage.
-func (k keyed) decrypt(name string, in io.Reader) (io.Reader, error) {
+func (k keyed) decrypt(name string, in io.Reader) (*bytes.Buffer, error) {
 	sealed, err := io.ReadAll(io.LimitReader(in, 2*encryptedPartSize))
 	if err != nil {
 		return nil, err
 	}
+	return k.open(name, sealed)
+}
+
+func (k keyed) open(name string, sealed []byte) (*bytes.Buffer, error) {
 	var plain bytes.Buffer
 	r, err := age.Decrypt(bytes.NewReader(sealed), k.identities...)
 	if noMatch := (*age.NoIdentityMatchError)(nil); errors.As(err, &noMatch) {
@@ -97,4 +117,31 @@ func (k keyed) decrypt(name string, in io.Reader) (io.Reader, error) {
 		return nil, &DamagedError{Objects: []string{name}, Reason: "it cannot be decrypted"}
 	}
 	return &plain, nil
+}
+
+// Encrypt encrypts an object for the recipients of a store. If the store has none, encrypted is false and the object stays as it is.
+func Encrypt(s Store, plain []byte) (object []byte, encrypted bool, err error) {
+	k := keysOf(s)
+	if len(k.recipients) == 0 {
+		return plain, false, nil
+	}
+	sealed, err := k.encrypt(bytes.NewReader(plain))
+	if err != nil {
+		return nil, false, err
+	}
+	object, err = io.ReadAll(sealed)
+	return object, true, err
+}
+
+// Decrypt undoes [Encrypt] with the identities of a store. Errors: ErrEncrypted, ErrWrongKey and *DamagedError.
+func Decrypt(s Store, name string, sealed []byte) ([]byte, error) {
+	k := keysOf(s)
+	if len(k.identities) == 0 {
+		return nil, ErrEncrypted
+	}
+	plain, err := k.open(name, sealed)
+	if err != nil {
+		return nil, err
+	}
+	return plain.Bytes(), nil
 }

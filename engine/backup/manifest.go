@@ -25,6 +25,8 @@ type Cluster struct {
 	Created int64 `json:"created"`
 	// Periodic tells that nobody asked for it: it is removed when it is old.
 	Periodic bool `json:"periodic,omitempty"`
+	// ReplayedFrom is the backup to which the log's archive was applied to make this one; 0 if a cluster has taken it.
+	ReplayedFrom int64 `json:"replayedFrom,omitempty"`
 	// ClusterID is the cluster's name, Version the program's, MessagePartitions what correlation keys are
 	// spread over.
 	ClusterID         string `json:"clusterId"`

@@ -29,6 +29,8 @@ type Target struct {
 	Partitions int32
 	// By is who restores, as readers of the audit stream are told.
 	By string
+	// Cleared means that the caller has removed the old node's state from Data, and wants to keep the files that are left.
+	Cleared bool
 }
 
 // Note is what a restored data folder remembers: the file restored.json.
@@ -68,8 +70,10 @@ type Restored struct {
 	Bytes    int64  `json:"bytes"`
 }
 
+// NoteName is the file of the [Note] in a data folder.
+const NoteName = "restored.json"
+
 const (
-	noteName  = "restored.json"
 	arriving  = "arriving" // folder in the data folder for what is on its way
 	retryText = "empty it, or name another one"
 )
@@ -91,7 +95,7 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 	if err == nil && status.State != Completed {
 		err = fmt.Errorf("backup %d in %s is %s and cannot be restored: %s", id, s, status.State, status.FailureReason)
 	}
-	if err == nil {
+	if err == nil && !t.Cleared {
 		err = t.empty()
 	}
 	if err != nil {
@@ -101,6 +105,9 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 		Format: format, ID: id, Attempt: c.Attempt, ClusterID: c.ClusterID, Node: t.Node, Size: t.Size, Factor: t.Factor, Zones: t.Zones,
 		Partitions: c.Partitions, MessagePartitions: c.MessagePartitions, At: now, By: t.By, BackupAt: c.Created,
 		ConfigurationVersion: (c.ConfigurationVersion/placement.Lineage + 1) * placement.Lineage,
+	}
+	if err := os.RemoveAll(filepath.Join(t.Data, arriving)); err != nil { // An interrupted restore leaves it.
+		return note, err
 	}
 	if err = note.fill(ctx, s, &c, t.Data, own); err != nil {
 		err = errors.Join(err, clear(t.Data))
@@ -180,7 +187,7 @@ func (n *Note) fill(ctx context.Context, s Store, c *Cluster, data string, own [
 	if err := os.RemoveAll(filepath.Join(data, arriving)); err != nil {
 		return err
 	}
-	return writeDocument(ctx, Folder(data), noteName, n)
+	return writeDocument(ctx, Folder(data), NoteName, n)
 }
 
 // restorePartition brings a partition into the data folder.
@@ -215,12 +222,12 @@ func restorePartition(ctx context.Context, s Store, c *Cluster, data string, par
 // those of the disk.
 func ReadNote(data string) (*Note, error) {
 	n := &Note{}
-	err := readDocument(context.Background(), Folder(data), noteName, n)
+	err := readDocument(context.Background(), Folder(data), NoteName, n)
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s in %s: %w", noteName, data, err)
+		return nil, fmt.Errorf("%s in %s: %w", NoteName, data, err)
 	}
 	return n, nil
 }

@@ -34,6 +34,7 @@ type line struct {
 	acked mark      // what the log knows
 	ackAt time.Time // when the log was told last
 	worth bool      // whether a record other than an acknowledgement came since acked
+	idle  bool      // whether a LogExporter was told that the log is idle, and no entry came since
 
 	lock   sync.Mutex
 	status Status
@@ -96,6 +97,10 @@ func (l *line) exportEntry(ctx context.Context, index uint64, entry []byte) erro
 	batch, err := l.batches.decode(index, entry)
 	if err != nil {
 		return fmt.Errorf("log entry %d: %w", index, err)
+	}
+	if copier, ok := l.entry.Exporter.(LogExporter); ok {
+		copier.ExportEntry(index, entry, batch)
+		l.idle = false
 	}
 	for i := range batch.Records {
 		r := &batch.Records[i]
@@ -218,7 +223,14 @@ func (l *line) wait(ctx context.Context) bool {
 		var cancel context.CancelFunc
 		waiting, cancel = context.WithTimeout(ctx, l.untilDue())
 		defer cancel()
+	} else if copier, ok := l.entry.Exporter.(LogExporter); ok {
+		return l.waitOrReportIdle(ctx, copier)
 	}
+	return l.waitUntil(ctx, waiting)
+}
+
+// waitUntil waits for the next entry until the context waiting ends; false when ctx has ended.
+func (l *line) waitUntil(ctx, waiting context.Context) bool {
 	return l.retry(ctx, "wait", func() error {
 		err := l.config.Source.Wait(waiting, l.next)
 		if waiting.Err() != nil {

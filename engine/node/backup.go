@@ -28,6 +28,15 @@ type BackupConfig struct {
 	Retention time.Duration
 	// ThinAfter is the age from which only the last complete periodic backup of each day in UTC is kept; 0 keeps all.
 	ThinAfter time.Duration
+	// Archive may be nil.
+	Archive Archive
+}
+
+// Archive is the archive of the log, as the node that takes the periodic backups maintains it.
+type Archive interface {
+	// Maintain is called about once a minute with the time of the newest backup. It reports whether the archive cannot continue that
+	// backup, so that another one is needed at once.
+	Maintain(ctx context.Context, newestBackup time.Time) (needsBackup bool, err error)
 }
 
 // Backups takes backups of the cluster, and knows those in the store. All methods may be called from

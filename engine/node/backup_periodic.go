@@ -49,7 +49,15 @@ func (b *Backups) turn(ctx context.Context, now time.Time) error {
 	if !last.IsZero() {
 		b.newest.Store(last.UnixMilli())
 	}
-	if now.Sub(last) >= b.config.Interval {
+	due := now.Sub(last) >= b.config.Interval
+	if b.config.Archive != nil {
+		needsBackup, err := b.config.Archive.Maintain(ctx, last)
+		if err != nil && ctx.Err() == nil {
+			b.n.config.Logger.Warn("the log's archive cannot be maintained; retrying", "error", err)
+		}
+		due = due || needsBackup
+	}
+	if due {
 		if err := b.create(ctx, requested{ID: now.UnixMilli(), Periodic: true}); err != nil {
 			return err
 		}

@@ -1,7 +1,11 @@
 package node
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/cluster/placement"
@@ -75,4 +79,24 @@ func (n *Node) restoreNote() backup.Note {
 // configuration has, as in a formation.
 func (n *Node) isRestored(partition int32) bool {
 	return n.backups.restored != nil && raftlog.Restored(n.config.Data, uint16(partition))
+}
+
+// SetAside moves the engine's own files in a data folder into a new folder there, so that a backup can be restored in their place. It
+// returns that folder, or "" if there was nothing to move. It fails while a node uses the data.
+func SetAside(data string) (to string, err error) {
+	if err := os.MkdirAll(data, 0o700); err != nil {
+		return "", err
+	}
+	if to, err = raftlog.MoveAside(data); err != nil {
+		return "", err
+	}
+	for _, name := range []string{copyName, peersName, pausesName, damageNote, copiesName, backup.NoteName} {
+		if err := os.Rename(filepath.Join(data, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return "", err
+		}
+	}
+	if os.Remove(to) == nil { // It was empty.
+		return "", nil
+	}
+	return to, nil
 }

@@ -14,6 +14,9 @@ import (
 	"github.com/payhub/payhub/engine/cluster/link"
 )
 
+// peersName is the file with the addresses at which other nodes were last seen.
+const peersName = "peers.json"
+
 // routing are the settings of the router.
 func (n *Node) routing() cluster.Config {
 	host, port := splitAddress(n.config.GRPCAddress)
@@ -42,7 +45,7 @@ func (n *Node) introduce() {
 // connect opens the connections to other nodes and joins gossip.
 func (n *Node) connect(ctx context.Context) error {
 	return n.join(ctx, entry{
-		network: n.config.Network, program: n.config.Program, peersFile: filepath.Join(n.config.Data, "peers.json"),
+		network: n.config.Network, program: n.config.Program, peersFile: filepath.Join(n.config.Data, peersName),
 		accept: n.accept, gone: n.gone, configured: n.heard, calls: n.handlers(), now: n.config.Now, fatal: n.config.Fatal,
 	})
 }

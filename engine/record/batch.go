@@ -137,6 +137,15 @@ func DecodeRows(src []byte) ([]Row, error) {
 	return append(b.Rows, Row{Op: RowPut, Key: []byte(HashRowKey), Value: src[len(src)-HashSize:]}), c.err
 }
 
+// VerifyHash checks a coded batch against its hash. The checksum only detects accidents, and the hash also detects a forgery.
+func VerifyHash(src []byte) error {
+	c, err := open(src)
+	if err == nil && sha256.Sum256(c.buf) != [HashSize]byte(src[len(src)-HashSize:]) {
+		return errors.New("record: the batch does not match its hash")
+	}
+	return err
+}
+
 // open checks version and checksum and gives a decoder of the content.
 func open(src []byte) (Codec, error) {
 	if len(src) < 5+HashSize {

@@ -122,5 +122,14 @@ func (a *recoveryAPI) resultOf(report recovery.Report) contract.ActionItem {
 	if len(missing) > maxListed {
 		lines = append(lines, fmt.Sprintf("the log of the node lists %d more", len(missing)-maxListed))
 	}
+	for i, item := range report.Stopped {
+		a.log.Warn("a payment was lost in the restore before it paid", "id", item.TransactionID)
+		if i < maxListed {
+			lines = append(lines, item.TransactionID+" had not paid yet, and ends with LOST_IN_RESTORE")
+		}
+	}
+	if len(report.Stopped) > maxListed {
+		lines = append(lines, fmt.Sprintf("so do %d more, which the log of the node lists", len(report.Stopped)-maxListed))
+	}
 	return contract.ActionItem{Done: len(missing) == 0, Detail: strings.Join(lines, "; ")}
 }

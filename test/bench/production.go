@@ -6,7 +6,7 @@ import (
 )
 
 // measureProduction compares what `payhub init` sets up in this tree and in the last release: three nodes with TLS, the operations
-// store and two ledgers in PostgreSQL, and two streams in files.
+// store and two ledgers in PostgreSQL, the audit stream in files, and the log's archive.
 func measureProduction(ctx context.Context, b *bench) error {
 	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return payOnInstallation(ctx, b) })
 	if err != nil {
@@ -32,9 +32,9 @@ func measureProduction(ctx context.Context, b *bench) error {
 		sum("PostgreSQL, operations store", "KB", target{}, storeSize),
 		sum("PostgreSQL, both ledgers", "KB", target{}, ledgerSize),
 		sum("PostgreSQL's WAL, written", "KB", target{}, databaseWAL),
-		sum("streams", "KB", ratioAtMost(0.5), auditSize, recoverySize),
+		sum("streams and archive", "KB", ratioAtMost(0.5), auditSize, recoverySize, archiveSize),
 		sum("streams, audit", "KB", target{}, auditSize),
-		sum("streams, recovery", "KB", target{}, recoverySize),
+		sum("archive, or the stream recovery", "KB", target{}, recoverySize, archiveSize),
 		sum("data folder of a node", "KB", target{}, dataSize),
 		compare("log of a node, written", "KB", now.logKB/installedNodes, released.logKB/installedNodes, target{}),
 		sum("one backup", "KB", target{}, backupSize),

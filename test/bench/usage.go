@@ -29,6 +29,7 @@ const (
 	databaseWAL
 	auditSize
 	recoverySize
+	archiveSize
 	dataSize
 	backupSize
 	resources
@@ -63,6 +64,7 @@ func (s *installation) usage(ctx context.Context) (u usage, err error) {
 		}
 	}
 	backups := filepath.Join(s.dir, "backups")
+	u[archiveSize] = folderSize(filepath.Join(backups, "archive")) * 1024
 	earlier := folderSize(backups)
 	_, err = s.shell(ctx, `. users/admin.env; "$HUB" backup create`)
 	u[backupSize] = (folderSize(backups) - earlier) * 1024
@@ -114,7 +116,7 @@ func (s *installation) usageSince(ctx context.Context, before usage) (usage, err
 		if err != nil {
 			return u, err
 		}
-		if share == 0 {
+		if share == 0 && u[r] > 0 { // Only earlier releases have the stream "recovery".
 			return u, errors.New("too few payments were made to rotate the streams: raise -window")
 		}
 		u[r] *= share

@@ -40,7 +40,10 @@ var machineActions = []action{
 	},
 	{verb: "restart", weight: 1, onWorld: func(w *world, _ step) { w.restart(func() {}) }},
 	{verb: "backup", weight: 1, fitsWorld: func(w *world) bool { return !w.canRestore }, onWorld: (*world).backUp},
-	{verb: "restore", weight: 2, fitsWorld: func(w *world) bool { return w.canRestore }, onWorld: (*world).restore},
+	{
+		verb: "restore", weight: 2, options: "lose=||end|store", onWorld: (*world).restore,
+		fitsWorld: func(w *world) bool { return w.canRestore },
+	},
 	{verb: "rename-rail", weight: 1, fitsWorld: func(w *world) bool { return w.rail.id == "acme" && w.isQuiet() }, onWorld: (*world).rename},
 }
 
@@ -105,28 +108,56 @@ func (w *world) backUp(step) {
 	w.canRestore = true
 }
 
-// restore follows the guide: it restores the node, rewinds the store, starts the hub and recovers.
-func (w *world) restore(step) {
-	h := w.hub
-	from := []string{"--from", h.path("backups"), "--backup", strconv.Itoa(w.backups)}
-	w.restart(func() {
-		old := h.data
-		h.data, w.previousStore = h.path(fmt.Sprint("data-", w.backups)), filepath.Join(old, "tail.db")
-		h.run("", append([]string{"backup", "restore", "--data", h.data, "--old-data", old}, from...)...)
-		for _, file := range []string{"operations.db", "operations.db-wal"} {
-			if err := os.Rename(filepath.Join(old, file), filepath.Join(h.data, file)); !errors.Is(err, fs.ErrNotExist) {
-				must(err)
-			}
-		}
-		store := filepath.Join(h.data, "operations.db")
-		h.run("", append([]string{"operations", "rewind", "--without-stream", "--store", store, "--tail", w.previousStore}, from...)...)
-	})
-	if problem := h.act("/recovery", object{}); problem != "" {
+// restore follows the guide. With the archive that init turns on, the option lose names what else is gone:
+// the archive's end, or the operations store.
+func (w *world) restore(s step) {
+	if w.isInit() {
+		w.restart(func() { w.replayArchive(s.options["lose"]) })
+	} else {
+		w.restart(w.restoreBackup)
+	}
+	if problem := w.hub.act("/recovery", object{}); problem != "" {
 		stop("the recovery fails: %s", problem)
 	}
 	w.canRestore = false
 	clear(w.uploaded)
 	time.Sleep(5 * time.Second) // the recreated payments settle
+}
+
+func (w *world) replayArchive(lose string) {
+	h := w.hub
+	if lose == "store" {
+		for _, file := range []string{"operations.db", "operations.db-wal", "operations.db-shm"} {
+			must(os.RemoveAll(filepath.Join(h.data, file)))
+		}
+	}
+	replay := []string{"backup", "replay", "--from", h.path("backups"), "--public-key", h.run("", "audit", "key", "--data", h.data)}
+	if lose == "end" {
+		segments, err := filepath.Glob(h.path("backups/archive/1/*/*/*"))
+		must(err)
+		for _, segment := range segments[max(len(segments)-4, 0):] {
+			must(os.Remove(segment))
+		}
+		replay = append(replay, "--accept-loss")
+	}
+	h.run("", append(replay, "--store", filepath.Join(h.data, "operations.db"), "--tail", h.path("previous.db"))...)
+	h.run("", "backup", "restore", "--from", h.path("backups"), "--data", h.data, "--replace")
+	w.backups++ // The replay has taken a number.
+}
+
+func (w *world) restoreBackup() {
+	h := w.hub
+	from := []string{"--from", h.path("backups"), "--backup", strconv.Itoa(w.backups)}
+	old := h.data
+	h.data, w.previousStore = h.path(fmt.Sprint("data-", w.backups)), filepath.Join(old, "tail.db")
+	h.run("", append([]string{"backup", "restore", "--data", h.data, "--old-data", old}, from...)...)
+	for _, file := range []string{"operations.db", "operations.db-wal"} {
+		if err := os.Rename(filepath.Join(old, file), filepath.Join(h.data, file)); !errors.Is(err, fs.ErrNotExist) {
+			must(err)
+		}
+	}
+	store := filepath.Join(h.data, "operations.db")
+	h.run("", append([]string{"operations", "rewind", "--without-stream", "--store", store, "--tail", w.previousStore}, from...)...)
 }
 
 // rename gives the rail another id. The operator first books its statements, which the new id does not cover.

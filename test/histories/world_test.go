@@ -224,7 +224,8 @@ func (w *world) flags() []string {
 		"--exporters", fmt.Sprintf("[{id: audit, kind: file, dir: %q, payments: true, filter: {records: [none]}}]", w.hub.path("audit")),
 	}
 	if w.isInit() {
-		flags = append(flags, "--operations.fourEyes", "refund,decide,settle,approve-batch,cancel,retry,recover")
+		flags = append(flags, "--operations.fourEyes", "refund,decide,settle,approve-batch,cancel,retry,recover",
+			"--backup.archive", "log", "--operations.previousStore", w.hub.path("previous.db"))
 	}
 	if w.previousStore != "" {
 		flags = append(flags, "--operations.previousStore", w.previousStore)

@@ -1,7 +1,6 @@
 package production
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,7 +15,7 @@ import (
 )
 
 // procedure has the commands of the section Restore in the backup guide, in the order of its steps.
-type procedure struct{ restoreNode, rewindStore, requestRecovery, approveRecovery, check, rebuildStore string }
+type procedure struct{ replay, restoreNode, requestRecovery, approveRecovery, check string }
 
 func readProcedure(t *testing.T) procedure {
 	page, err := os.ReadFile(filepath.Join(dev.Root(), "docs/guides/operate/backup.md"))
@@ -24,32 +23,31 @@ func readProcedure(t *testing.T) procedure {
 	_, section, _ := strings.Cut(string(page), "\n## Restore\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?) *```").FindAllStringSubmatch(section, -1)
-	if len(blocks) != 6 {
-		t.Fatalf("the procedure has %d blocks of commands, and this test follows 6", len(blocks))
+	if len(blocks) != 5 {
+		t.Fatalf("the procedure has %d blocks of commands, and this test follows 5", len(blocks))
 	}
-	return procedure{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[4][1], blocks[5][1]}
+	return procedure{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[4][1]}
 }
 
-// backUp takes a backup, and returns the assignments of the guide's variables that describe it.
-func (s *site) backUp() string {
+func (s *site) backUp() {
 	s.t.Helper()
-	var backup struct{ BackupID int64 }
-	must(s.t, json.Unmarshal([]byte(s.until("users/admin", "payhub backup create -o json", "COMPLETED")), &backup))
-	return fmt.Sprintf("BACKUPS=backups BACKUP=%d STREAMS=streams NODES=%d FACTOR=%[2]d\n", backup.BackupID, len(s.nodes))
+	s.until("users/admin", "payhub backup create -o json", "COMPLETED")
 }
 
-func (s *site) restoreNodes(steps procedure, variables string) {
+// restore follows the guide's steps while the nodes are down. stores assigns its variables STORE and TAIL.
+func (s *site) restore(steps procedure, stores string) {
 	s.t.Helper()
+	variables := fmt.Sprintf("BACKUPS=backups NODES=%d FACTOR=%[1]d %s\n", len(s.nodes), stores)
+	s.sh("", variables+steps.replay)
 	for id := range s.nodes {
-		s.sh("users/admin", variables+fmt.Sprintf("NODE=%d DATA=data/node-%[1]d\n", id)+steps.restoreNode)
-		s.sh("", variables+fmt.Sprintf(`echo "PAYHUB_OPERATIONS_PREVIOUS_STORE='${OLD_STORE//\$/%%24}'" >>node-%d/secrets.env`, id))
+		s.sh("", variables+fmt.Sprintf("NODE=%d DATA=data/node-%[1]d\n", id)+steps.restoreNode)
 	}
 }
 
 // recoverPayments requests and approves the recovery, and checks that the audit stream has both requests.
-func (s *site) recoverPayments(steps procedure, variables string) {
+func (s *site) recoverPayments(steps procedure) {
 	s.t.Helper()
-	requested := strings.Fields(s.until("", variables+steps.requestRecovery, "payhub action approve"))
+	requested := strings.Fields(s.until("", steps.requestRecovery, "payhub action approve"))
 	action := requested[len(requested)-1]
 	s.sh("", "ACTION="+action+"\n"+steps.approveRecovery)
 	s.until("users/operator", "payhub action show "+action, "the restored work continues")
@@ -85,7 +83,7 @@ func (s *site) checkRestored(steps procedure, doctor string, payments map[string
 	}
 }
 
-// The disaster is that of repair-a-partition.md: two disks are lost, and the third lacks a payment.
+// All three data folders are lost.
 func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
 	testkit.Integration(t)
 	db, steps := startPostgres(t), readProcedure(t)
@@ -94,28 +92,27 @@ func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
 	s.start()
 	s.openAccounts()
 	payments := map[string]string{"first": s.pay("first")}
-	must(t, db.exec("CREATE SCHEMA tail"))
-	stores := fmt.Sprintf("STORE='%s&search_path=payhub_operations' OLD_STORE='%[1]s&search_path=tail'\n", db.url())
+	stores := fmt.Sprintf("STORE='%s&search_path=payhub_operations' TAIL='%[1]s&search_path=payhub_previous'", db.url())
 	s.changeSettings()
 
 	s.kill(2)
 	payments["node-down"] = s.pay("node-down")
 	s.until("users/admin", "payhub doctor || true", "1 of 3 nodes are unreachable")
 	s.start()
-	variables := s.backUp() + stores
+	s.backUp()
 	s.until("users/admin", "payhub doctor", "no findings")
 	s.kill(2)
 	payments["after-the-backup"] = s.pay("after-the-backup")
 	s.exported(payments["after-the-backup"])
 	s.killAll()
 
-	s.sh("", "rm -r data/node-0 data/node-1; mkdir data/node-0 data/node-1")
-	s.restoreNodes(steps, variables)
-	s.sh("users/admin", variables+steps.rewindStore)
+	s.sh("", "rm -r data/node-*")
+	s.restore(steps, stores)
 	s.start()
-	s.recoverPayments(steps, variables)
+	s.recoverPayments(steps)
 	s.checkRestored(steps, "payhub doctor", payments) // the doctor requires three replicas
 	s.until("users/admin", "payhub config history", "lower fees")
+	s.addNode()
 	if logs := s.sh("", "cat "+s.bin+"/*.log node-*/payhub.yaml"); strings.Contains(logs, "canary") {
 		t.Error("the database's password is in a log or a configuration file")
 	}
@@ -132,29 +129,21 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 		t.Errorf("a command with the key of the node's listeners: %v", err)
 	}
 	payments := map[string]string{"first": s.pay("first")}
-	variables := s.backUp() + "OLD_STORE=data/node-0.old/operations.db NEW_STORE=data/node-0/operations.db\n"
+	s.backUp()
 	payments["after-the-backup"] = s.pay("after-the-backup")
 	s.exported(payments["after-the-backup"])
 	s.killAll()
 
-	s.restoreNodes(steps, variables)
+	s.restore(steps, "STORE=data/node-0/operations.db TAIL=data/node-0/previous.db")
 	s.sh("", "mv data/node-0/ledger-bluebank.db .")
 	if _, err := s.try("", "timeout 120 ./start.sh 0"); err == nil ||
 		!strings.Contains(err.Error(), "lacks "+s.dir+"/data/node-0/ledger-bluebank.db") {
 		t.Fatalf("a start without a ledger: %v", err)
 	}
 	s.sh("", "mv ledger-bluebank.db data/node-0")
-	s.sh("users/admin", variables+steps.rebuildStore)
-
-	// An operator who keeps the old store is told so.
-	s.sh("", "mkdir rebuilt; mv data/node-0/operations.db* rebuilt; cp data/node-0.old/operations.db* data/node-0")
-	s.start()
-	s.until("users/admin", "payhub doctor || true", "records of another log")
-	s.killAll()
-	s.sh("", "rm data/node-0/operations.db*; mv rebuilt/* data/node-0")
 
 	s.start()
-	s.recoverPayments(steps, variables)
+	s.recoverPayments(steps)
 	s.checkRestored(steps, "payhub doctor --accept replication", payments)
 }
 
@@ -188,4 +177,14 @@ func (s *site) changeSettings() {
 	action := uuid.FindString(s.until("users/admin", "payhub config apply node-1/payhub.yaml --reason 'lower fees' --id fees", "WAITING"))
 	s.until("users/approver", "payhub action approve "+action+" --reason test || true; payhub action show "+action, ": DONE")
 	s.sh("", "mv node-1/payhub.yaml.old node-1/payhub.yaml")
+}
+
+// addNode grows the cluster by a node whose folder payhub init writes.
+func (s *site) addNode() {
+	s.t.Helper()
+	id := len(s.nodes)
+	s.sh("", "payhub init . --add-node")
+	s.nodes, s.flags = append(s.nodes, nil), append(s.flags, nil)
+	s.launch(id)
+	s.until("users/admin", fmt.Sprintf("payhub cluster scale --add %d --dry-run", id), fmt.Sprint("node ", id))
 }

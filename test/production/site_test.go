@@ -61,7 +61,7 @@ func initSite(t *testing.T, nodes int, flags string) *site {
 
 func initTenants(s *site, tenants, flags string) *site {
 	nodes := len(s.nodes)
-	firstPort := consecutivePorts(s.t, portsPerNode*nodes)
+	firstPort := consecutivePorts(s.t, portsPerNode*(nodes+1)) // A test may add a node.
 	for id := range nodes {
 		s.http = append(s.http, fmt.Sprint("127.0.0.1:", firstPort+portsPerNode*id+1))
 		s.management = append(s.management, fmt.Sprint("127.0.0.1:", firstPort+portsPerNode*id+2))
@@ -134,18 +134,22 @@ func (s *site) until(as, script, want string) (out string) {
 func (s *site) start() {
 	s.t.Helper()
 	for id := range s.nodes {
-		if s.nodes[id] != nil {
-			continue
+		if s.nodes[id] == nil {
+			s.launch(id)
 		}
-		log, err := os.OpenFile(s.log(id), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-		must(s.t, err)
-		s.nodes[id] = s.command("./start.sh", append([]string{fmt.Sprint(id)}, s.flags[id]...)...)
-		s.nodes[id].Stderr = log
-		must(s.t, errors.Join(s.nodes[id].Start(), log.Close()))
 	}
 	for id := range s.nodes {
 		s.until("users/admin", "payhub health --management-address "+s.management[id], "UP")
 	}
+}
+
+func (s *site) launch(id int) {
+	s.t.Helper()
+	log, err := os.OpenFile(s.log(id), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	must(s.t, err)
+	s.nodes[id] = s.command("./start.sh", append([]string{fmt.Sprint(id)}, s.flags[id]...)...)
+	s.nodes[id].Stderr = log
+	must(s.t, errors.Join(s.nodes[id].Start(), log.Close()))
 }
 
 func (s *site) kill(id int) {

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/spf13/cobra"
 )
 
@@ -161,7 +162,7 @@ func (v *auditVerify) headsOf(all []actuator.Acknowledged) (map[int32]audit.Head
 	heads := map[int32]audit.Head{}
 	exporter := v.exporter
 	for _, one := range all {
-		if one.ExporterID == opsstore.ID || v.exporter != "" && one.ExporterID != v.exporter {
+		if one.ExporterID == opsstore.ID || one.ExporterID == logarchive.ID || v.exporter != "" && one.ExporterID != v.exporter {
 			continue
 		}
 		if exporter != "" && exporter != one.ExporterID {

@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"net/http"
+	"os"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/spf13/cobra"
@@ -58,4 +61,28 @@ func (b *backupClient) openStore(what, from string) (backup.Store, error) {
 		return nil, usage(what, err.Error(), "")
 	}
 	return store, nil
+}
+
+// openStoreWith opens a store with the private keys in a file, if one is named.
+func (b *backupClient) openStoreWith(what, from, identityFile string) (backup.Store, error) {
+	store, err := b.openStore(what, from)
+	if err != nil || identityFile == "" {
+		return store, err
+	}
+	text, err := os.ReadFile(identityFile)
+	if err == nil {
+		store, err = backup.WithIdentities(store, bytes.NewReader(text))
+	}
+	if err != nil {
+		return nil, usage(what, "--identity: "+err.Error(), "")
+	}
+	return store, nil
+}
+
+// backupFailure adds the cure for a missing or wrong key.
+func backupFailure(what string, err error) error {
+	if errors.Is(err, backup.ErrEncrypted) || errors.Is(err, backup.ErrWrongKey) {
+		return failed(what, err.Error(), "pass --identity with the private key of one of the backup.recipients at the time of the backup")
+	}
+	return failed(what, err.Error(), "")
 }

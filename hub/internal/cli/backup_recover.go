@@ -128,6 +128,9 @@ func printRecovery(w io.Writer, r recovery.Report) {
 	for _, i := range r.NotRecovered() {
 		rows = append(rows, []string{i.TransactionID, i.Tenant, i.CorrelationID, i.Amount + " " + i.Currency, i.State, i.Error})
 	}
+	for _, i := range r.Stopped {
+		fmt.Fprintln(w, i.TransactionID, "had not paid yet, and ends with LOST_IN_RESTORE")
+	}
 	if len(rows) > 0 {
 		table(w, []string{"NOT RECOVERED", "TENANT", "KEY", "AMOUNT", "LAST STATE", "BECAUSE"}, rows)
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
+	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/spf13/cobra"
 )
 
@@ -21,6 +21,7 @@ type restoring struct {
 	from     string
 	identity string
 	oldData  string
+	replaced string
 	id       int64
 	target   backup.Target
 }
@@ -34,8 +35,8 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 		Example: "  payhub backup restore --from /backups --backup 7 --data ./payhub-data\n" +
 			"  payhub backup restore --from 's3://bucket/payhub?region=eu-west-1' --backup 7 --data ./node-2 --node-id 2 --cluster-size 3 --replication-factor 3",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if r.from == "" || r.id < 1 || r.target.Data == "" {
-				return usage("backup restore", "--from, --backup and --data are needed", "payhub backup list --from STORE prints the backups there are")
+			if r.from == "" || r.id < 0 || r.target.Data == "" {
+				return usage("backup restore", "--from and --data are needed", "payhub backup list --from STORE prints the backups there are")
 			}
 			return b.restore(c.Context(), r)
 		},
@@ -43,15 +44,18 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 	flags := c.Flags()
 	flags.StringVar(&r.from, "from", "", "the store: a folder, or s3://bucket/prefix?endpoint=…&region=…")
 	flags.StringVar(&r.identity, "identity", "", "age identity file with the private key, for an encrypted backup")
-	flags.Int64Var(&r.id, "backup", 0, "number of the backup")
-	flags.StringVar(&r.target.Data, "data", "", "data folder of the node; must be empty or absent (engine.data)")
+	flags.Int64Var(&r.id, "backup", 0, "number of the backup; default: the result of payhub backup replay")
+	flags.StringVar(&r.target.Data, "data", "", "data folder of the node; must be empty or absent, unless --replace is given (engine.data)")
 	flags.StringVar(&r.oldData, "old-data", "", "data folder of the stopped old node, to copy its keys and ledger files from")
+	flags.BoolVar(&r.target.Cleared, "replace", false,
+		"set aside the old node's state in --data, and keep its keys, ledgers and operations store there")
 	flags.Int32Var(&r.target.Node, "node-id", 0, "number of the node (engine.nodeId)")
 	flags.IntVar(&r.target.Size, "cluster-size", 1, "number of nodes of the new cluster (engine.clusterSize)")
 	flags.IntVar(&r.target.Factor, "replication-factor", 1, "number of nodes that have each partition (engine.replicationFactor)")
 	flags.Int32Var(&r.target.Partitions, "partitions", 0, "expected number of partitions; 0 accepts the backup's")
 	flags.StringSliceVar(&r.target.Zones, "zones", nil, "zones of all nodes in the order of their numbers (engine.zone), if they have any")
 	flags.StringVar(&r.target.By, "by", "", "operator name for the audit stream (default: user@host)")
+	c.MarkFlagsMutuallyExclusive("replace", "old-data")
 	return c
 }
 
@@ -77,17 +81,13 @@ type restored struct {
 }
 
 func (b *backupClient) restore(ctx context.Context, r restoring) error {
-	store, err := b.openStore("backup restore", r.from)
+	store, err := b.openStoreWith("backup restore", r.from, r.identity)
 	if err != nil {
 		return err
 	}
-	if r.identity != "" {
-		keys, err := os.ReadFile(r.identity)
-		if err == nil {
-			store, err = backup.WithIdentities(store, bytes.NewReader(keys))
-		}
-		if err != nil {
-			return usage("backup restore", "--identity: "+err.Error(), "")
+	if r.id == 0 {
+		if r.id, err = lastReplay(ctx, store); err != nil {
+			return usage("backup restore", err.Error(), "run payhub backup replay first, or name a backup with --backup")
 		}
 	}
 	r.target.Data = filepath.Clean(r.target.Data)
@@ -101,12 +101,14 @@ func (b *backupClient) restore(ctx context.Context, r restoring) error {
 		}
 	}
 	began := time.Now()
-	note, err := backup.Restore(ctx, store, r.id, r.target, began.UnixMilli())
-	if errors.Is(err, backup.ErrEncrypted) || errors.Is(err, backup.ErrWrongKey) {
-		return failed("backup restore", err.Error(), "pass --identity with the private key of one of the backup.recipients at the time of the backup")
+	if r.target.Cleared {
+		if r.replaced, err = enginenode.SetAside(r.target.Data); err != nil {
+			return failed("backup restore", err.Error(), "stop the node, and run this as its user")
+		}
 	}
+	note, err := backup.Restore(ctx, store, r.id, r.target, began.UnixMilli())
 	if err != nil {
-		return failed("backup restore", err.Error(), "")
+		return backupFailure("backup restore", err)
 	}
 	if err := copyFiles(kept, r.oldData, r.target.Data); err != nil {
 		return failed("backup restore", err.Error(), "empty the data folder, and restore again")
@@ -121,7 +123,23 @@ func (b *backupClient) restore(ctx context.Context, r restoring) error {
 		if len(kept) > 0 {
 			fmt.Fprintf(w, "copied from %s: %s\n", r.oldData, strings.Join(kept, ", "))
 		}
+		if r.replaced != "" {
+			fmt.Fprintf(w, "the old state is in %s; delete that folder once the restore is checked\n", r.replaced)
+		}
 		fmt.Fprintf(w, "start it with engine.nodeId %d, engine.clusterSize %d, engine.partitions %d and engine.replicationFactor %d\n",
 			note.Node, note.Size, note.Partitions, note.Factor)
 	})
+}
+
+// lastReplay returns the newest backup if a replay has made it. Any other backup must be named, because it loses what followed it.
+func lastReplay(ctx context.Context, store backup.Store) (int64, error) {
+	ids, err := backup.IDs(ctx, store)
+	if err != nil || len(ids) == 0 {
+		return 0, errors.Join(err, fmt.Errorf("%s has no backup", store))
+	}
+	newest, err := backup.ReadCluster(ctx, store, ids[len(ids)-1])
+	if err == nil && newest.ReplayedFrom == 0 {
+		err = fmt.Errorf("--backup is missing, and the newest backup %d is not the result of a replay", newest.ID)
+	}
+	return newest.ID, err
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/export"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/opsstore"
@@ -30,12 +31,14 @@ type operationsRebuild struct {
 	// backups and backup name the backup that the store is to match.
 	backups string
 	backup  int64
+	// archive is the backup store whose archive is read in place of a stream.
+	archive, identity string
 }
 
 func operationsRebuildCommand(a *app) *cobra.Command {
 	r := operationsRebuild{auditSource: auditSource{a: a, what: "operations rebuild"}}
 	c := &cobra.Command{
-		Use: "rebuild [PLACE…] --store ADDRESS", Short: "rebuild the operations store from the audit stream",
+		Use: "rebuild [PLACE…] --store ADDRESS", Short: "rebuild the operations store from the log's archive or an audit stream",
 		Example: "  payhub operations rebuild /var/lib/payhub/audit --store operations.db\n" +
 			"  payhub operations rebuild --config payhub.yaml --exporter kafka --store 'postgres://payhub@db/payhub?search_path=lists'",
 		RunE: r.run,
@@ -46,6 +49,8 @@ func operationsRebuildCommand(a *app) *cobra.Command {
 	c.Flags().Int64Var(&r.backup, "backup", 0, "leave out the records after this backup, for a cluster that is restored from it")
 	c.Flags().StringVar(&r.backups, "from", "", "the backup store that has --backup")
 	c.Flags().BoolVar(&r.resume, "resume", false, "continue an earlier copy of the store, and replay only the records that it lacks")
+	c.Flags().StringVar(&r.archive, "archive", "", "read the log's archive in this backup store, and no stream")
+	c.Flags().StringVar(&r.identity, "identity", "", "age identity file with the private key, for an encrypted archive")
 	c.MarkFlagsRequiredTogether("backup", "from")
 	return c
 }
@@ -53,6 +58,9 @@ func operationsRebuildCommand(a *app) *cobra.Command {
 func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	if r.store == "" {
 		return usage(r.what, "--store is missing", "name a new file or database; docs/guides/operate/backup.md explains how to switch to it")
+	}
+	if r.archive != "" {
+		return r.fromArchive(c, places)
 	}
 	reader, keys, err := r.open(c, places)
 	if err != nil {
@@ -85,16 +93,9 @@ func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, option
 	if err != nil {
 		return nil, err
 	}
-	now, err := store.Overview(ctx)
-	switch {
-	case err != nil:
-		return nil, failed(r.what, err.Error(), "")
-	case len(now.Partitions) > 0 && !r.resume:
-		return nil, failed(r.what, "there are records in this store already", "name a new file or an empty schema, or add --resume")
-	}
-	seams, err := seamsOf(now.Partitions, ends)
+	seams, err := r.checkStore(ctx, store, ends)
 	if err != nil {
-		return nil, failed(r.what, err.Error(), "use a copy of the store from before the backup, or a later backup")
+		return nil, err
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -128,6 +129,22 @@ func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, option
 		r.a.warn("the stream's beginning was deleted, so the store lacks earlier payments and flows; use --resume with a copy of the store")
 	}
 	return &report, nil
+}
+
+// checkStore fails unless a store is empty or may be continued, and returns where it ends.
+func (r *operationsRebuild) checkStore(ctx context.Context, store *ops.Store, ends map[int32]int64) (seams, error) {
+	now, err := store.Overview(ctx)
+	switch {
+	case err != nil:
+		return nil, failed(r.what, err.Error(), "")
+	case len(now.Partitions) > 0 && !r.resume:
+		return nil, failed(r.what, "there are records in this store already", "name a new file or an empty schema, or add --resume")
+	}
+	seams, err := seamsOf(now.Partitions, ends)
+	if err != nil {
+		return nil, failed(r.what, err.Error(), "use a copy of the store from before the backup, or a later backup")
+	}
+	return seams, nil
 }
 
 // backupEnds returns the last position of each partition in --backup, or nil without that flag.
@@ -193,22 +210,30 @@ func (f *refill) write(at place) error {
 	if err := f.seams.check(at, &r); err != nil {
 		return err
 	}
-	if !opsstore.Uses(&r) || f.ends != nil && r.Position > f.ends[at.partition] {
+	if !opsstore.Uses(&r) {
 		return nil
 	}
-	e := f.exporters[at.partition]
+	return f.export(at.partition, &r, len(text))
+}
+
+// export writes a record of some size, unless it is past the end.
+func (f *refill) export(partition int32, r *record.Record, size int) error {
+	if f.ends != nil && r.Position > f.ends[partition] {
+		return nil
+	}
+	e := f.exporters[partition]
 	if e == nil {
 		e = opsstore.New(f.store)
-		if err := errors.Join(e.Configure(export.Context{ID: opsstore.ID, Partition: at.partition}), e.Open(f.ctx)); err != nil {
+		if err := errors.Join(e.Configure(export.Context{ID: opsstore.ID, Partition: partition}), e.Open(f.ctx)); err != nil {
 			return err
 		}
-		f.exporters[at.partition] = e
+		f.exporters[partition] = e
 	}
-	if err := e.Export(f.ctx, &r); err != nil {
+	if err := e.Export(f.ctx, r); err != nil {
 		return err
 	}
 	f.unsaved++
-	f.bytes += len(text)
+	f.bytes += size
 	if f.unsaved < refillRecords && f.bytes < refillBytes {
 		return nil
 	}

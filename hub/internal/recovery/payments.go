@@ -64,6 +64,8 @@ const (
 	unchanged outcome = iota
 	updated
 	recreated
+	// stopped is recreated, for a payment that will not be paid.
+	stopped
 )
 
 func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
@@ -77,6 +79,9 @@ func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
 		switch {
 		case errs[i] != nil:
 			r.Failed = append(r.Failed, itemOf(t, errs[i]))
+		case outcomes[i] == stopped:
+			r.Recreated++
+			r.Stopped = append(r.Stopped, itemOf(t, nil))
 		case outcomes[i] == recreated:
 			r.Recreated++
 		case outcomes[i] == updated:
@@ -116,14 +121,16 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 	result := updated
 	view, err := r.engine.Lookup(ctx, journal.KeyOf(recorded.Terms))
 	if errors.Is(err, sdk.ErrNotFound) {
-		result = recreated
+		if result = recreated; payment.MarkLost(recorded) {
+			result = stopped
+		}
 		view.Instance, _, err = r.engine.CreateOnce(ctx, recreation(t))
 	} else if err == nil {
 		current := journal.WithLegs(view)
 		if current == nil {
 			return unchanged, errors.New("its key was used again for a payment of a released flow")
 		}
-		if isUpToDate(current, recorded) {
+		if isUpToDate(current, recorded) || hasRecordedEntries(view, t) {
 			return unchanged, r.bindKeys(ctx, t, view.Key)
 		}
 		if current.History.Final == contract.Committed && payment.IsVoid(recorded) {
@@ -158,6 +165,15 @@ func isUpToDate(current, recorded *payment.Payment) bool {
 	}
 	sameEnd := current.History.Final != "" && current.History.Final == recorded.History.Final
 	return sameEnd && !slices.ContainsFunc(recorded.Returns, lacks)
+}
+
+// hasRecordedEntries reports whether the restored journal is the recorded one, or longer. The store may have been behind the archive.
+func hasRecordedEntries(view sdk.InstanceView, t ops.Transfer) bool {
+	length := int(t.Payment.History.Length)
+	if view.Key != t.InstanceKey || view.CreatedAt.UnixMilli() != t.StartedAt || len(view.Journal) < length {
+		return false
+	}
+	return view.Journal[length-1].At.UnixMilli() <= t.ChangedAt
 }
 
 // bindKeys brings back a payment's claims. It also lets a collection that has a new instance find its receipt, which a provider

@@ -42,6 +42,8 @@ type Report struct {
 	Released []Item `json:"released"`
 	// Failed are the payments with legs that could not be recovered.
 	Failed []Item `json:"failed"`
+	// Stopped are the recreated payments that had not paid yet. Unless a place shows that they have, they end with LOST_IN_RESTORE.
+	Stopped []Item `json:"stopped,omitempty"`
 	// Batches were recreated, and LostBatches could not be.
 	Batches     int    `json:"batches"`
 	LostBatches []Item `json:"lostBatches,omitempty"`
@@ -122,6 +124,20 @@ func Since(restore restored.Restore, given time.Time) time.Time {
 	return given
 }
 
+// sinceOf moves the start of a recovery back to the end of the old store. That is earlier if a second restore has come before the
+// recovery of the first.
+func sinceOf(ctx context.Context, old *ops.Store, since time.Time) (time.Time, error) {
+	overview, err := old.Overview(ctx)
+	var end int64
+	for _, p := range overview.Partitions {
+		end = max(end, p.Timestamp)
+	}
+	if end > 0 && end < since.UnixMilli() {
+		since = time.UnixMilli(end)
+	}
+	return since, err
+}
+
 // run is one recovery.
 type run struct {
 	Report
@@ -139,7 +155,9 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	if r.restore, err = restored.Last(ctx, engine); err != nil {
 		return r.Report, err
 	}
-	r.since = Since(r.restore, backupTime)
+	if r.since, err = sinceOf(ctx, old, Since(r.restore, backupTime)); err != nil {
+		return r.Report, err
+	}
 	// A payment gets its recorded operations before it is cancelled, and a batch starts after its payments are back.
 	steps := []func(context.Context) error{
 		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverWebhooks,

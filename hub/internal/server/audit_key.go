@@ -73,10 +73,22 @@ func auditMasker(c config.Mask, seed []byte) (*mask.Masker, error) {
 // auditKeyTimeout is how long an exporter waits for the audit key before it reports a failure.
 const auditKeyTimeout = 15 * time.Second
 
+// await returns the audit key once the node has it.
+func (k *auditKeys) await(ctx context.Context) (ed25519.PrivateKey, error) {
+	select {
+	case <-k.ring.Ready():
+		return k.ring.Key(), nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-time.After(auditKeyTimeout):
+		return nil, errors.New("this node has no audit key yet: it needs a node that has the key, or a quorum of nodes to create one")
+	}
+}
+
 // keyedExporter is an audit exporter that is made in Open, once the node has the audit key.
 type keyedExporter struct {
 	export.Exporter // nil before Open
-	ring            *auditkey.Ring
+	keys            *auditKeys
 	build           func(ed25519.PrivateKey) (*audit.Exporter, error)
 	settings        export.Context
 }
@@ -91,14 +103,11 @@ func (e *keyedExporter) Configure(c export.Context) error {
 // Open waits for the key and connects the sink.
 func (e *keyedExporter) Open(ctx context.Context) error {
 	if e.Exporter == nil {
-		select {
-		case <-e.ring.Ready():
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(auditKeyTimeout):
-			return errors.New("this node has no audit key yet: it needs a node that has the key, or a quorum of nodes to create one")
+		key, err := e.keys.await(ctx)
+		if err != nil {
+			return err
 		}
-		built, err := e.build(e.ring.Key())
+		built, err := e.build(key)
 		if err == nil {
 			err = built.Configure(e.settings)
 		}

@@ -13,11 +13,13 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/dataformat"
+	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
@@ -128,6 +130,14 @@ func (x examiner) readNode(f *doctor.Facts, cluster *operations.Cluster) {
 		if text := engine.Space().Warning(); text != "" {
 			report("disk", doctor.Warning, text, "Free disk space, or enlarge the volume of engine.data.")
 		}
+		const clockFix = "Correct the clocks with NTP, and see ClockAhead in docs/guides/operate/alerts.md."
+		if engine.ClockJumped() {
+			report("clock", doctor.Error, "This node's clock has jumped forward. The node ignores the jump, because other nodes disagree.", clockFix)
+		}
+		if partition, by := engine.TimeAhead(); by > enginenode.MaxClockJump && !x.dev {
+			const text = "The time of partition %d is %s ahead of this node's clock, so its payments are made and expire early."
+			report("clock", doctor.Error, fmt.Sprintf(text, partition, by.Round(time.Second)), clockFix)
+		}
 	}
 	if x.bindings != nil {
 		for _, text := range x.bindings.warnings() {
@@ -225,6 +235,12 @@ func (x examiner) readBackups(ctx context.Context, f *doctor.Facts) error {
 	if err != nil {
 		return err
 	}
+	found := &doctor.Backup{}
+	heads, err := logarchive.ReadHeads(ctx, store, nil)
+	if err != nil {
+		return err
+	}
+	found.ArchivedSince, found.ArchivedUntil = heads.Span()
 	ids, err := backup.IDs(ctx, store)
 	if err != nil {
 		return err
@@ -240,11 +256,11 @@ func (x examiner) readBackups(ctx context.Context, f *doctor.Facts) error {
 		}
 		cluster, err := backup.ReadCluster(ctx, store, id)
 		if err == nil {
-			f.Backup = &doctor.Backup{Newest: time.UnixMilli(cluster.Created)}
+			found.Newest, f.Backup = time.UnixMilli(cluster.Created), found
 		}
 		return err
 	}
-	f.Backup = &doctor.Backup{}
+	f.Backup = found
 	return nil
 }
 

@@ -6,12 +6,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/internal/server/auditkey"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -49,7 +53,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 			return nil, err
 		}
 		audit, err := auditExporters(n, keys, sinks)
-		return append(exporters, audit...), err
+		return slices.Concat(exporters, audit, archiveExporters(n, keys, c.Backups.Store)), err
 	}
 	partitions, err := n.telemetry.WatchPartitions()
 	if err != nil {
@@ -140,7 +144,21 @@ func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {
 	if c.Store, err = backup.WithRecipients(c.Store, b.Recipients); err != nil {
 		return c, failed("start", "backup.recipients: "+err.Error(), "")
 	}
+	if b.ArchivesLog() {
+		c.Archive = &logarchive.Maintainer{Store: c.Store, Retention: b.ArchiveRetention, Now: time.Now}
+	}
 	return c, nil
+}
+
+// archiveExporters returns the exporter that archives the log, or none if that is off.
+func archiveExporters(n *node, keys *auditKeys, store backup.Store) []enginenode.Exporter {
+	if !n.Backup.ArchivesLog() {
+		return nil
+	}
+	writer := func() export.Exporter {
+		return logarchive.NewWriter(store, int32(n.Engine.NodeID), keys.await, time.Now)
+	}
+	return []enginenode.Exporter{{ID: logarchive.ID, New: writer, BusyFlushInterval: logarchive.FlushInterval, BusyRecords: 1}}
 }
 
 // engineWarnings lists problems of the disk and of the exporters.

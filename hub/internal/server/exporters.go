@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/payment/entry"
 )
 
@@ -59,7 +60,7 @@ type configuredExporter struct {
 
 // readExporters validates the entries of exporters. It starts nothing.
 func readExporters(ctx context.Context, c *config.Loaded) (list []configuredExporter, err error) {
-	seen := map[string]bool{opsstore.ID: true}
+	seen := map[string]bool{opsstore.ID: true, logarchive.ID: c.Backup.ArchivesLog()}
 	for i, settings := range c.Exporters {
 		one, err := readExporter(ctx, c, settings)
 		if err == nil && seen[one.id] {
@@ -114,7 +115,7 @@ func readExporter(ctx context.Context, c *config.Loaded, settings map[string]any
 
 // auditExporters returns the engine's exporters for the entries. It opens the audit key, so the data folder must be locked.
 func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]enginenode.Exporter, error) {
-	if err := keys.open(n, len(list) > 0); err != nil {
+	if err := keys.open(n, len(list) > 0 || n.Backup.ArchivesLog()); err != nil {
 		return nil, failed("start", "audit.key: "+err.Error(), "")
 	}
 	if _, err := auditMasker(n.Mask, nil); err != nil {
@@ -135,7 +136,7 @@ func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]engi
 		}
 		exporters = append(exporters, enginenode.Exporter{
 			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && entry.IsRecord(r) }, Required: one.required,
-			New: func() export.Exporter { return &keyedExporter{ring: keys.ring, build: build} },
+			New: func() export.Exporter { return &keyedExporter{keys: keys, build: build} },
 		})
 	}
 	return exporters, nil

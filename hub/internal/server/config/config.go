@@ -141,7 +141,13 @@ type Backup struct {
 	ThinAfter time.Duration `koanf:"thinAfter"`
 	// Recipients are age public keys.
 	Recipients []string `koanf:"recipients"`
+	// Archive is "log" or "none".
+	Archive          string        `koanf:"archive"`
+	ArchiveRetention time.Duration `koanf:"archiveRetention"`
 }
+
+// ArchivesLog reports whether the log is copied into the store.
+func (b Backup) ArchivesLog() bool { return b.Archive == "log" }
 
 // Gateway is the part of the configuration about the gRPC gateway.
 type Gateway struct {

@@ -109,6 +109,15 @@ func (l *Loaded) validateBackup(refuse func(key, format string, args ...any)) {
 	case b.Interval > 0 && b.Store == "":
 		refuse("backup.interval", "is %s, but backup.store is empty: set the destination of backups", b.Interval)
 	}
+	if !b.ArchivesLog() && b.Archive != "none" {
+		refuse("backup.archive", "is %q: must be log or none", b.Archive)
+	}
+	if b.ArchivesLog() && b.Store == "" {
+		refuse("backup.archive", "is log, but backup.store is empty: set the destination of backups")
+	}
+	if b.ArchiveRetention < 0 {
+		refuse("backup.archiveRetention", "is %s: must not be negative", b.ArchiveRetention)
+	}
 	if b.ThinAfter < 0 {
 		refuse("backup.thinAfter", "is %s: must not be negative", b.ThinAfter)
 	}

@@ -92,8 +92,13 @@ type Database struct {
 	PerNode, Available int
 }
 
-// Backup has the time of the newest complete backup, which is zero if there is none.
-type Backup struct{ Newest time.Time }
+// Backup describes the backup store. A time is zero if there is no such thing.
+type Backup struct {
+	// Newest is the time of the newest complete backup.
+	Newest time.Time
+	// The archive has the whole log of all partitions between these times.
+	ArchivedSince, ArchivedUntil time.Time
+}
 
 // Reconciliation is the state of a tenant's reconciliation.
 type Reconciliation struct {

@@ -46,9 +46,9 @@ func (e *examination) exporters() {
 		e.find("audit", Error, "Add an exporter with the default filter, such as {kind: file, dir: /var/lib/payhub/audit}.",
 			"No exporter writes the audit stream, so there is no lasting record of who did what.")
 	}
-	if !slices.ContainsFunc(e.Exporters, func(x Exporter) bool { return x.Rebuilds }) {
-		e.find("recovery", Warning, "Add an exporter with mask: false and filter: {include: [usual, job_batch, journal, message_memory]}.",
-			"No exporter writes a stream from which the operations store can be rebuilt, as a restore requires.")
+	if !e.Config.Backup.ArchivesLog() && !slices.ContainsFunc(e.Exporters, func(x Exporter) bool { return x.Rebuilds }) {
+		e.find("recovery", Warning, "Set backup.archive to log.",
+			"The log is not archived, and no exporter writes a stream from which the operations store can be rebuilt after a restore.")
 	}
 }
 
@@ -74,6 +74,26 @@ func (e *examination) backups() {
 	case b.Interval > 0 && e.Now.Sub(e.Backup.Newest) > 2*b.Interval+time.Minute:
 		e.find("backup", Error, fix, "The newest complete backup is from %s, although backup.interval is %s.",
 			e.Backup.Newest.UTC().Format(time.RFC3339), b.Interval)
+	}
+	if e.Backup != nil && b.ArchivesLog() {
+		e.archive()
+	}
+}
+
+// maxArchiveLag is well above the interval at which an idle archive is renewed.
+const maxArchiveLag = time.Minute
+
+func (e *examination) archive() {
+	const fix = "Repair backup.store; payhub exporter list shows why the exporter log-archive fails."
+	switch until := e.Backup.ArchivedUntil; {
+	case until.IsZero():
+		e.find("archive", Error, fix, "The log's archive is empty, so a restore would lose all that follows its backup.")
+	case e.Now.Sub(until) > maxArchiveLag:
+		e.find("archive", Error, fix, "The log's archive is %s behind, and a restore would lose that time.", e.Now.Sub(until).Round(time.Second))
+	}
+	if !e.Backup.Newest.IsZero() && e.Backup.ArchivedSince.After(e.Backup.Newest) {
+		e.find("archive", Error, "Run payhub backup create.",
+			"The log's archive has a gap after the newest backup, and no restore crosses a gap.")
 	}
 }
 

@@ -136,6 +136,10 @@ func (e *examination) retention() {
 	if b := e.Config.Backup; e.Config.HasRole("engine") && b.Store != "" && b.Retention == 0 {
 		e.find("retention", Warning, "Set backup.retention, for example to 168h.", "Backups hold personal data and are kept for ever.")
 	}
+	if b := e.Config.Backup; e.Config.HasRole("engine") && b.ArchivesLog() && b.ArchiveRetention == 0 {
+		e.find("retention", Warning, "Set backup.archiveRetention, for example to that of the operations store.",
+			"The log's archive holds personal data and is kept for ever.")
+	}
 }
 
 func (e *examination) outbound() {

@@ -1,0 +1,121 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// moveStore takes the operations store to the end of a replay. The store cannot go back to any point, so it is rewound to the base and
+// then follows the archive. What it has had beyond that end stays in the tail, for the recovery.
+func (r *backupReplay) moveStore(ctx context.Context, result backup.Cluster, ends map[int32]int64) error {
+	base, err := backupEnds(ctx, r.a, replayName, r.from, result.ReplayedFrom)
+	if err != nil {
+		return err
+	}
+	store, err := ops.Open(ctx, r.store)
+	if err != nil {
+		return failed(replayName, "--store: "+err.Error(), "")
+	}
+	defer store.Close()
+	tail, err := ops.Open(ctx, r.tail)
+	if err != nil {
+		return failed(replayName, "--tail: "+err.Error(), "")
+	}
+	defer tail.Close()
+	m := storeMove{backupReplay: r, lists: store, previous: tail, result: result, base: base, ends: ends}
+	switch err := m.run(ctx); {
+	case isBreak(err), errors.Is(err, ops.ErrNoSavepoint):
+		return failed(replayName, "--store: "+err.Error(), "see \"If the store cannot be rewound\" in docs/guides/operate/backup.md")
+	case err != nil:
+		return failed(replayName, err.Error(), "")
+	}
+	return nil
+}
+
+type storeMove struct {
+	*backupReplay
+	lists, previous *ops.Store
+	result          backup.Cluster
+	// Both have the last position of each partition.
+	base, ends map[int32]int64
+}
+
+func (m storeMove) run(ctx context.Context) error {
+	needed, err := m.prepareTail(ctx)
+	if err == nil && needed {
+		err = m.rewind(ctx)
+	}
+	if err == nil {
+		err = ops.MarkTail(ctx, m.previous, m.result.ID)
+	}
+	if err != nil {
+		return err
+	}
+	m.progress("applying the archive to the operations store")
+	return m.fillStore(ctx, m.lists, m.base, m.ends)
+}
+
+// prepareTail reports whether the store must be rewound. It empties a tail that an earlier restore no longer needs.
+func (m storeMove) prepareTail(ctx context.Context) (needsRewind bool, err error) {
+	mark, err := ops.TailMark(ctx, m.previous)
+	if err != nil {
+		return false, err
+	}
+	state, err := ops.ReadRewindState(ctx, m.lists)
+	if err != nil {
+		return false, err
+	}
+	overview, err := m.lists.Overview(ctx)
+	if err != nil {
+		return false, err
+	}
+	isAhead := slices.ContainsFunc(overview.Partitions, func(p ops.PartitionProgress) bool { return p.Position > m.ends[p.Partition] })
+	switch {
+	case state.Begun, mark == 0:
+		return true, nil
+	case mark != m.result.ID && !state.Unrecovered:
+		return true, ops.ClearTail(ctx, m.previous)
+	case isAhead:
+		return false, errors.New("the recovery of the last restore has not finished, and only --tail has what it needs. " +
+			"Name another, empty --tail, and recover from the earlier tail before the new one")
+	}
+	return len(overview.Partitions) == 0, nil
+}
+
+func (m storeMove) rewind(ctx context.Context) error {
+	state, err := ops.ReadRewindState(ctx, m.lists)
+	if err == nil && !state.Begun {
+		err = m.catchUp(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	m.progress("rewinding the operations store to backup %d", m.result.ReplayedFrom)
+	return ops.Rewind(ctx, m.lists, m.previous, m.result.ReplayedFrom, m.base)
+}
+
+// catchUp gives the store all that the archive has. That rebuilds a lost store, and brings what follows the cut into the tail.
+func (m storeMove) catchUp(ctx context.Context) error {
+	passed, err := ops.SavepointPartitions(ctx, m.lists, m.result.ReplayedFrom)
+	if err != nil {
+		return err
+	}
+	known := maps.Clone(m.base)
+	maps.DeleteFunc(known, func(partition int32, _ int64) bool { return !slices.Contains(passed, partition) })
+	m.progress("adding the archive's records that the operations store lacks")
+	err = m.fillStore(ctx, m.lists, known, nil)
+	if !isBreak(err) || !m.acceptLoss {
+		return err
+	}
+	// A break after the base is the loss that was accepted. After an earlier one, the store would lack payments that the engine has.
+	passed, readErr := ops.SavepointPartitions(ctx, m.lists, m.result.ReplayedFrom)
+	if readErr == nil && len(passed) == len(m.base) {
+		return nil
+	}
+	return errors.Join(err, readErr)
+}

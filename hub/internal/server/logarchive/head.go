@@ -1,0 +1,169 @@
+package logarchive
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/engine/backup"
+)
+
+const (
+	headsFolder = "archive/heads/"
+	headFormat  = 1
+)
+
+// Mark is an entry of a partition's log.
+type Mark struct {
+	Index    uint64 `json:"index"`
+	Position int64  `json:"position"`
+	// Time is when the entry was decided. All times are ms since the epoch.
+	Time int64  `json:"time"`
+	Hash string `json:"hash,omitempty"`
+}
+
+// Timeline is the part of a partition's history between two restores.
+type Timeline struct {
+	// RestoredAt names it, and Backup is what was restored. Both are 0 for a cluster that was never restored.
+	RestoredAt int64 `json:"restoredAt"`
+	Backup     int64 `json:"backupId,omitempty"`
+	// End is its last entry. The next timeline continues there.
+	End Mark `json:"end"`
+}
+
+// Progress is how far a partition is archived. The writer keeps it in the log.
+type Progress struct {
+	Timeline
+	// Ancestors are the earlier timelines, oldest first.
+	Ancestors []Timeline `json:"ancestors,omitempty"`
+	// Since is the time of the first entry after the last gap.
+	Since int64 `json:"since"`
+}
+
+// Head is what a node has last said about a partition's archive.
+type Head struct {
+	Format    int   `json:"format"`
+	Partition int32 `json:"partitionId"`
+	Progress
+	WrittenAt int64 `json:"writtenAt"`
+	// Idle is true if the log had no further entry then.
+	Idle      bool   `json:"idle,omitempty"`
+	Signature []byte `json:"signature,omitempty"`
+}
+
+// CompleteUntil returns the time up to which the archive has every entry.
+func (h Head) CompleteUntil() int64 {
+	if h.Idle {
+		return h.WrittenAt
+	}
+	return min(h.End.Time, h.WrittenAt) // A partition's time may be ahead of the clock.
+}
+
+// signed returns what the signature is of. The prefix keeps it apart from all else that the audit key signs.
+func (h Head) signed() []byte {
+	h.Signature = nil
+	text, _ := json.Marshal(h) // A head has only numbers and strings.
+	return append([]byte("payhub log archive head "), text...)
+}
+
+func (h Head) signedBy(keys []ed25519.PublicKey) bool {
+	return slices.ContainsFunc(keys, func(key ed25519.PublicKey) bool { return ed25519.Verify(key, h.signed(), h.Signature) })
+}
+
+func writeHead(ctx context.Context, store backup.Store, node int32, h Head) error {
+	text, err := json.Marshal(h)
+	if err != nil {
+		return err
+	}
+	return put(ctx, store, fmt.Sprintf("%s%d-%d-%d.json", headsFolder, h.Partition, h.RestoredAt, node), text)
+}
+
+// Heads has the newest head of each partition.
+type Heads map[int32]Head
+
+// ReadHeads returns no heads if the store has no archive. If there are keys, one of them must have signed each head that is returned.
+func ReadHeads(ctx context.Context, store backup.Store, keys []ed25519.PublicKey) (Heads, error) {
+	names, err := store.List(ctx, headsFolder)
+	if err != nil {
+		return nil, err
+	}
+	heads := Heads{}
+	for _, name := range names {
+		h, err := readHead(ctx, store, name)
+		if err != nil {
+			return nil, err
+		}
+		// Each node has its own heads, because a deposed leader may still write for a moment.
+		known, isKnown := heads[h.Partition]
+		order := cmp.Or(
+			cmp.Compare(h.RestoredAt, known.RestoredAt), cmp.Compare(h.End.Index, known.End.Index), cmp.Compare(h.WrittenAt, known.WrittenAt),
+		)
+		if !isKnown || order > 0 {
+			heads[h.Partition] = h
+		}
+	}
+	for _, partition := range heads.Partitions() {
+		if len(keys) > 0 && !heads[partition].signedBy(keys) {
+			return nil, fmt.Errorf("the archive of partition %d is not signed by the audit key: it was changed, or is another cluster's", partition)
+		}
+	}
+	return heads, nil
+}
+
+func readHead(ctx context.Context, store backup.Store, name string) (h Head, err error) {
+	text, err := get(ctx, store, name)
+	if err != nil {
+		return h, err
+	}
+	if err := json.Unmarshal(text, &h); err != nil {
+		return h, fmt.Errorf("%s is damaged: %w", name, err)
+	}
+	if h.Format > headFormat {
+		return h, &backup.NewerFormatError{What: name, Found: h.Format, Known: headFormat}
+	}
+	return h, nil
+}
+
+// Partitions lists the partitions in ascending order.
+func (h Heads) Partitions() []int32 { return slices.Sorted(maps.Keys(h)) }
+
+// LastWritten returns the time of the newest head.
+func (h Heads) LastWritten() (newest int64) {
+	for _, head := range h {
+		newest = max(newest, head.WrittenAt)
+	}
+	return newest
+}
+
+// Span returns the times between which the archive has the whole log of all partitions. They are zero if there is no head.
+func (h Heads) Span() (since, until time.Time) {
+	for _, head := range h {
+		if begins := time.UnixMilli(head.Since); begins.After(since) {
+			since = begins
+		}
+		if ends := time.UnixMilli(head.CompleteUntil()); until.IsZero() || ends.Before(until) {
+			until = ends
+		}
+	}
+	return since, until
+}
+
+func put(ctx context.Context, store backup.Store, name string, content []byte) error {
+	return store.Put(ctx, name, bytes.NewReader(content), int64(len(content)))
+}
+
+func get(ctx context.Context, store backup.Store, name string) ([]byte, error) {
+	in, err := store.Get(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	return io.ReadAll(in)
+}

@@ -1,0 +1,114 @@
+package logarchive
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/payhub/payhub/engine/backup"
+)
+
+// An object is a sequence of frames, so a node can join objects that it cannot decrypt. A frame's tag says whether it is encrypted.
+// Its content is a compressed sequence of inner frames, each of which has a log entry and is tagged with its index.
+const (
+	tagPlain     = 1
+	tagEncrypted = 2
+)
+
+// rangeBits makes a range of about 650 payments.
+const rangeBits = 16
+
+// packSuffix marks the object that has all segments of a range up to its own name.
+const packSuffix = ".pack"
+
+func newEncoder() (*zstd.Encoder, error) {
+	return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))
+}
+
+var errDamaged = errors.New("it is damaged")
+
+func appendFrame(dst []byte, tag uint64, content []byte) []byte {
+	return append(binary.AppendUvarint(binary.AppendUvarint(dst, tag), uint64(len(content))), content...)
+}
+
+func eachFrame(frames []byte, visit func(tag uint64, content []byte) error) error {
+	for len(frames) > 0 {
+		tag, tagSize := binary.Uvarint(frames)
+		if tagSize <= 0 {
+			return errDamaged
+		}
+		length, lengthSize := binary.Uvarint(frames[tagSize:])
+		if lengthSize <= 0 || length > uint64(len(frames)-tagSize-lengthSize) {
+			return errDamaged
+		}
+		frames = frames[tagSize+lengthSize:]
+		if err := visit(tag, frames[:length:length]); err != nil {
+			return err
+		}
+		frames = frames[length:]
+	}
+	return nil
+}
+
+// seal turns the frames of some entries into an object.
+func seal(store backup.Store, encoder *zstd.Encoder, entries []byte) ([]byte, error) {
+	content, encrypted, err := backup.Encrypt(store, encoder.EncodeAll(entries, nil))
+	if encrypted {
+		return appendFrame(nil, tagEncrypted, content), err
+	}
+	return appendFrame(nil, tagPlain, content), err
+}
+
+// eachEntry visits the entries of an object. Errors: errDamaged, and those of the keys and of visit.
+func eachEntry(store backup.Store, name string, object []byte, visit func(index uint64, entry []byte) error) error {
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
+	if err != nil {
+		return err
+	}
+	defer decoder.Close()
+	return eachFrame(object, func(tag uint64, content []byte) (err error) {
+		if tag == tagEncrypted {
+			content, err = backup.Decrypt(store, name, content)
+		}
+		if errors.Is(err, backup.ErrEncrypted) || errors.Is(err, backup.ErrWrongKey) {
+			return err
+		}
+		if err == nil {
+			content, err = decoder.DecodeAll(content, nil)
+		}
+		if err != nil {
+			return errDamaged
+		}
+		return eachFrame(content, visit)
+	})
+}
+
+func rangeFolder(partition int32, timeline, number int64) string {
+	return fmt.Sprintf("archive/%d/%d/%012d/", partition, timeline, number)
+}
+
+const segmentPattern = "%020d-%020d-%013d"
+
+func segmentName(partition int32, timeline int64, last Mark) string {
+	return rangeFolder(partition, timeline, last.Position>>rangeBits) + fmt.Sprintf(segmentPattern, last.Position, last.Index, last.Time)
+}
+
+// lastOf reads the last entry of an object from its name. ok is false for any other object.
+func lastOf(name string) (last Mark, ok bool) {
+	_, err := fmt.Sscanf(path.Base(name), segmentPattern, &last.Position, &last.Index, &last.Time)
+	return last, err == nil
+}
+
+func isPack(name string) bool { return strings.HasSuffix(name, packSuffix) }
+
+// listRange returns the objects of a range in the order of their entries, without those that a pack has replaced.
+func listRange(ctx context.Context, store backup.Store, folder string) ([]string, error) {
+	names, err := store.List(ctx, folder)
+	return names[max(0, slices.IndexFunc(names, isPack)):], err
+}

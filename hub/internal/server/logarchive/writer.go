@@ -1,0 +1,121 @@
+package logarchive
+
+import (
+	"context"
+	"crypto/ed25519"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/export"
+	"github.com/payhub/payhub/engine/record"
+)
+
+// ID is the writer's name among the exporters.
+const ID = "log-archive"
+
+// FlushInterval is how long an entry waits for its segment. A restore loses at most two of them and the wait for an idle log.
+const FlushInterval = 800 * time.Millisecond
+
+// Writer archives one partition while its node leads it.
+type Writer struct {
+	store backup.Store
+	node  int32
+	key   func(context.Context) (ed25519.PrivateKey, error)
+	now   func() time.Time
+
+	partition int32
+	encoder   *zstd.Encoder
+	// progress includes the entries that wait.
+	progress Progress
+	waiting  []byte
+}
+
+var _ export.LogExporter = (*Writer)(nil)
+
+// NewWriter returns a writer that signs its heads with what key returns.
+func NewWriter(store backup.Store, node int32, key func(context.Context) (ed25519.PrivateKey, error), now func() time.Time) *Writer {
+	return &Writer{store: store, node: node, key: key, now: now}
+}
+
+// Configure continues where the last leader has acknowledged, or starts the timeline of a restore there.
+func (w *Writer) Configure(c export.Context) (err error) {
+	w.partition = c.Partition
+	if w.encoder, err = newEncoder(); err != nil {
+		return err
+	}
+	if len(c.Acknowledged.Metadata) > 0 {
+		if err := json.Unmarshal(c.Acknowledged.Metadata, &w.progress); err != nil {
+			return fmt.Errorf("the progress of the archive cannot be read: %w", err)
+		}
+	}
+	p, restored := &w.progress, c.Restored
+	if restored == nil || p.End.Position > restored.Position || p.RestoredAt == restored.Time {
+		return nil
+	}
+	if p.End.Index > 0 {
+		p.Ancestors = append(p.Ancestors, p.Timeline)
+	}
+	p.RestoredAt, p.Backup = restored.Time, restored.Backup
+	return nil
+}
+
+// Open has nothing to connect.
+func (w *Writer) Open(context.Context) error { return nil }
+
+// Close drops the entries that wait, which the next leader gets again.
+func (w *Writer) Close() error { return nil }
+
+// Export ignores the record, which is part of an entry.
+func (w *Writer) Export(context.Context, *record.Record) error { return nil }
+
+// ExportEntry keeps an entry for the next segment.
+func (w *Writer) ExportEntry(index uint64, entry []byte, batch *record.Batch) {
+	if index <= w.progress.End.Index {
+		return
+	}
+	if hex.EncodeToString(batch.Previous[:]) != w.progress.End.Hash {
+		w.progress.Since = batch.Now
+	}
+	w.progress.End = markOf(index, batch)
+	w.waiting = appendFrame(w.waiting, index, entry)
+}
+
+func markOf(index uint64, batch *record.Batch) Mark {
+	return Mark{Index: index, Position: batch.LastPosition(), Time: batch.Now, Hash: hex.EncodeToString(batch.Hash[:])}
+}
+
+// Flush writes a segment, and then the head.
+func (w *Writer) Flush(ctx context.Context) ([]byte, error) {
+	if err := w.write(ctx, false); err != nil {
+		return nil, err
+	}
+	return json.Marshal(w.progress)
+}
+
+// Idle renews the head, so that a reader can tell an idle partition from one whose archive has stopped.
+func (w *Writer) Idle(ctx context.Context) error { return w.write(ctx, true) }
+
+func (w *Writer) write(ctx context.Context, idle bool) error {
+	head := Head{Format: headFormat, Partition: w.partition, Progress: w.progress, WrittenAt: w.now().UnixMilli(), Idle: idle}
+	if len(w.waiting) > 0 {
+		segment, err := seal(w.store, w.encoder, w.waiting)
+		if err == nil {
+			err = put(ctx, w.store, segmentName(w.partition, head.RestoredAt, head.End), segment)
+		}
+		if err != nil {
+			return err
+		}
+		w.waiting = nil
+	}
+	key, err := w.key(ctx)
+	if err != nil {
+		return err
+	}
+	head.Signature = ed25519.Sign(key, head.signed())
+	return writeHead(ctx, w.store, w.node, head)
+}
