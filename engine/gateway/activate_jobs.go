@@ -9,6 +9,8 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -24,6 +26,9 @@ func (s *Server) ActivateJobs(request *gatewaypb.ActivateJobsRequest, stream grp
 		return nil // as on Zeebe, where the sweep asks only while something is wanted
 	}
 	if err := checkActivation(request); err != nil {
+		return err
+	}
+	if err := s.checkWorker(stream.Context(), request.GetType()); err != nil {
 		return err
 	}
 	call := &activation{server: s, request: request, tenants: tenants, stream: stream}
@@ -47,6 +52,16 @@ func checkActivation(request *gatewaypb.ActivateJobsRequest) error {
 		return nil
 	}
 	return rejected(record.JobBatchValue.IntentName(record.JobBatchActivate), record.InvalidArgument, reason)
+}
+
+func (s *Server) checkWorker(ctx context.Context, jobType string) error {
+	if s.config.CheckWorker == nil {
+		return nil
+	}
+	if err := s.config.CheckWorker(ctx, jobType); err != nil {
+		return status.Error(codes.Unavailable, err.Error())
+	}
+	return nil
 }
 
 // activation is one ActivateJobs call.

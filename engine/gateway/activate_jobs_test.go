@@ -309,3 +309,19 @@ func TestStopEndsPolls(t *testing.T) {
 		t.Errorf("got %v, expected OK", err)
 	}
 }
+
+func TestWithheldJobsAreNeitherPolledNorStreamed(t *testing.T) {
+	router := &gatewaytest.Router{}
+	g := serve(t, Config{Router: router, CheckWorker: func(context.Context, string) error { return errors.New("not yet") }})
+	router.AddJob(key2)
+	keys, pollErr := g.activate(t.Context(), activation32(0))
+	_, streamErr := g.stream(t, t.Context(), streamRequest).Recv()
+	for _, err := range []error{pollErr, streamErr} {
+		if status.Code(err) != codes.Unavailable || !strings.Contains(err.Error(), "not yet") {
+			t.Errorf("the worker got %v", err)
+		}
+	}
+	if len(keys)+len(router.Sent()) > 0 {
+		t.Errorf("the jobs %v were activated", keys)
+	}
+}

@@ -48,6 +48,8 @@ type Config struct {
 	Options []grpc.ServerOption
 	// CheckResource may reject a resource, and with it the deployment. It may be nil.
 	CheckResource func(name string, content []byte) error
+	// CheckWorker may withhold the jobs of a type for now. The worker gets its error as UNAVAILABLE, and tries again. It may be nil.
+	CheckWorker func(ctx context.Context, jobType string) error
 }
 
 // Server is a gateway. Make it with New.

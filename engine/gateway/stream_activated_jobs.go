@@ -21,6 +21,9 @@ func (s *Server) StreamActivatedJobs(request *gatewaypb.StreamActivatedJobsReque
 	if err := checkStream(request); err != nil {
 		return err
 	}
+	if err := s.checkWorker(stream.Context(), request.GetType()); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithCancel(stream.Context())
 	defer cancel()
 	jobs, err := s.router.OpenJobStream(ctx, StreamRequest{

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -31,7 +32,8 @@ type payments struct {
 // paymentEvent is an event before its encoding.
 type paymentEvent struct {
 	payment.Event
-	updated bool // the state is that of the event before
+	updated   bool   // the state is that of the event before
+	outcomeID string // replaces the id that the entry gives
 }
 
 func (e paymentEvent) eventType() string {
@@ -86,14 +88,17 @@ func (p *payments) events(ctx context.Context, r *record.Record) ([]paymentEvent
 		return nil, nil
 	}
 	skipsReserved := f.state == contract.Received && state == contract.Committed
-	f.state = state
 	now := f.Payment()
-	event := now.Event(r.Key)
+	event := paymentEvent{Event: now.Event(r.Key)}
+	if state != f.state {
+		event.outcomeID = public.OutcomeID(now)
+	}
+	f.state = state
 	// The rules version keeps the chain of an older payment as it was first exported.
 	if skipsReserved && now.Terms.Rules != payment.FirstRules {
-		return []paymentEvent{{Event: reservedBefore(event)}, {Event: event}}, nil
+		return []paymentEvent{{Event: reservedBefore(event.Event)}, event}, nil
 	}
-	return []paymentEvent{{Event: event}}, nil
+	return []paymentEvent{event}, nil
 }
 
 // observe compares a payment with what it was before, if the stream has updates.
@@ -164,7 +169,7 @@ func (e *Exporter) encodePayment(r *record.Record, event paymentEvent) []byte {
 		data = e.options.Mask(data)
 	}
 	text, _ := json.Marshal(cloudEvent{
-		SpecVersion: "1.0", ID: public.EventID(event.TransactionID, r.Key, event.Sequence, r.Timestamp),
+		SpecVersion: "1.0", ID: cmp.Or(event.outcomeID, public.EventID(event.TransactionID, r.Key, event.Sequence, r.Timestamp)),
 		Source: "/payhub/partitions/" + strconv.Itoa(int(e.stream.Partition)), Type: event.eventType(),
 		Subject: event.TransactionID, Time: time.UnixMilli(r.Timestamp).UTC(), DataContentType: "application/json", Data: data,
 		PartitionID: e.stream.Partition, LogPosition: r.Position,

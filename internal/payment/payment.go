@@ -88,6 +88,9 @@ type History struct {
 	Reopened  int   `json:"reopened,omitempty"`
 	// AuditedUntil is the last entry that was appended while the audit of a restore was open.
 	AuditedUntil int32 `json:"auditedUntil,omitempty"`
+	// SkippedVersions and SkippedOutcomes are what a restore may have lost of Length and of Reopened. Only events count them.
+	SkippedVersions int32 `json:"skippedVersions,omitempty"`
+	SkippedOutcomes int   `json:"skippedOutcomes,omitempty"`
 }
 
 // Restore is a restore from a backup: its journal entry, and its time in ms since the epoch.

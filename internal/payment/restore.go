@@ -22,6 +22,9 @@ const SignalRecoveredOutcome = "recovered outcome "
 // CodeLostInRestore is the code of a payment whose flow a restore has lost before it paid.
 const CodeLostInRestore contract.Code = "LOST_IN_RESTORE"
 
+// versionsPerRestore is more than a restore can lose of a journal. It serves a payment that ends before the recovery has its record.
+const versionsPerRestore = 1000
+
 // MarkLost gives a recorded payment the restore as its failure, unless it had ended or sent its money. It reports whether it has.
 func MarkLost(recorded *Payment) bool {
 	if WasStopped(recorded) || recorded.MustComplete() || slices.ContainsFunc(recorded.Operations, mayPay) {
@@ -67,6 +70,9 @@ func (p *Payment) applyRestore(e Entry) error {
 	}
 	if err := json.Unmarshal(e.Variables, &model); err != nil {
 		return err
+	}
+	if p.Terms.Ruleset().StableEvents {
+		p.History.SkippedVersions += versionsPerRestore
 	}
 	before := cmp.Or(p.Restore, &Restore{})
 	p.requireAudit(e, at)
@@ -130,6 +136,11 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 		if o == nil || o.Kind != Transfer && recorded.Leg(o.Leg) == nil {
 			return errors.New("a recovered operation has no leg")
 		}
+	}
+	if p.Terms.Ruleset().StableEvents {
+		h, lost := &p.History, recorded.History
+		h.SkippedVersions = max(h.SkippedVersions, lost.SkippedVersions+lost.Length)
+		h.SkippedOutcomes = max(h.SkippedOutcomes, lost.SkippedOutcomes+lost.Reopened-h.Reopened)
 	}
 	if strings.HasPrefix(e.Name, SignalRecoveredOutcome) {
 		recorded.Failure = recordedFailure(recorded)

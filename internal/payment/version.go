@@ -51,6 +51,8 @@ type Ruleset struct {
 	PinsPayer bool
 	// StopsAfterRestore records a cancellation or an expiry while it is still unknown what ran before a restore.
 	StopsAfterRestore bool
+	// StableEvents keeps the id of an outcome's event across a restore, and lets the versions after it exceed the lost ones.
+	StableEvents bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -71,6 +73,7 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	}
 	current := second
 	current.Claims, current.Remainder, current.PinsPayer, current.StopsAfterRestore = true, true, true, true
+	current.StableEvents = true
 	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, CurrentRules: current}
 }()
 

@@ -1,7 +1,9 @@
 package payments_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,6 +15,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -82,8 +85,45 @@ func (a *archived) restoreAndRecover(wantResult string) {
 	a.t.Helper()
 	a.run("backup", "restore", "--from", a.backups, "--identity", a.identity, "--data", a.Data, "--replace")
 	a.Process = dev.Start(a.t, a.Data, a.flags...)
+	a.awaitWorker("waits for payhub backup recover")
+	defer a.awaitWorker(io.EOF.Error())
 	action := act(a.t, a.Process, "recovery", `{"reason":"restored"}`, "ada")
 	testkit.Contains(a.t, wantResult, func() string { return a.Ask(http.MethodGet, "/api/v1/actions/"+action.Action.ID, "").Body })
+}
+
+// awaitWorker waits until a poll of a user's worker ends with the given error.
+func (a *archived) awaitWorker(want string) {
+	client := gatewaypb.NewGatewayClient(a.Dial())
+	request := &gatewaypb.ActivateJobsRequest{Type: "send-goods", Timeout: 1000, MaxJobsToActivate: 1, RequestTimeout: -1}
+	testkit.Contains(a.t, want, func() string {
+		jobs, err := client.ActivateJobs(a.t.Context(), request)
+		if err == nil {
+			_, err = jobs.Recv()
+		}
+		return fmt.Sprint(err)
+	})
+}
+
+// lastEvent waits until the feed's last event of a payment has a state.
+func (a *archived) lastEvent(id, state string) (eventID string, version int32) {
+	testkit.Contains(a.t, state, func() (last string) {
+		var feed struct {
+			Items []struct {
+				ID   string
+				Data public.Payment
+			}
+		}
+		if err := json.Unmarshal([]byte(a.v1("/events")), &feed); err != nil {
+			return err.Error()
+		}
+		for _, event := range feed.Items {
+			if event.Data.ID == id {
+				last, eventID, version = string(event.Data.State), event.ID, event.Data.Version
+			}
+		}
+		return last
+	})
+	return eventID, version
 }
 
 func (a *archived) v1(path string) string {
@@ -154,6 +194,8 @@ func TestADamagedArchiveIsReportedAndNeverHalfApplied(t *testing.T) {
 		early, _ := filepath.Glob(filepath.Join(a.backups, "archive/[1-3]/*/*/*"))
 		paid := payWithLegs(t, a.Process, "in the damaged part", "10.00")
 		scheduled := a.schedule("scheduled", time.Hour)
+		committedID, _ := a.lastEvent(paid, "COMMITTED")
+		_, lostVersion := a.lastEvent(scheduled.ID, "RECEIVED")
 		a.stop()
 
 		a.expectFailure("is encrypted", "backup", "replay", "--from", a.backups, "--public-key", a.publicKey, "--dry-run")
@@ -188,6 +230,12 @@ func TestADamagedArchiveIsReportedAndNeverHalfApplied(t *testing.T) {
 			t.Errorf("a retry gives the payment %s, and not %s", again, paid)
 		}
 		testkit.Contains(t, `"code":"LOST_IN_RESTORE"`, func() string { return a.v1("/payments/" + scheduled.ID) })
+		if again, _ := a.lastEvent(paid, "COMMITTED"); again != committedID {
+			t.Errorf("the payment was committed by the event %s, and again by %s", committedID, again)
+		}
+		if _, version := a.lastEvent(scheduled.ID, "ABORTED"); version <= lostVersion {
+			t.Errorf("the version was %d, and is %d after the restore", lostVersion, version)
+		}
 		testkit.Contains(t, "green 989.00 (held 0.00), blue 11.00", a.Money)
 	})
 }

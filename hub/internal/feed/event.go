@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -38,6 +39,7 @@ func (f Feed) show(ctx context.Context, stored *ops.PaymentEvent, viewer public.
 		Type: "payment.updated", Timestamp: time.UnixMilli(stored.Timestamp).UTC(), Data: public.Of(p, viewer),
 	}
 	if !stored.Updated {
+		e.ID = cmp.Or(public.OutcomeID(p), e.ID)
 		e.Type = "payment." + strings.ToLower(string(e.Data.State))
 	} else if f.Payments != nil { // a late change must not put money back into suspense
 		e.Data, err = f.Payments.Show(ctx, p, viewer)

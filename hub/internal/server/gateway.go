@@ -55,7 +55,10 @@ type ownGateway struct {
 func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store, clock *devClock) (*ownGateway, error) {
 	// Metrics come before access control, so that rejected calls are counted.
 	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
-	server, err := gateway.New(gateway.Config{Router: router, Version: gatewayVersion, Options: options, CheckResource: checkDecisions(n)})
+	workers := &workerBarrier{}
+	server, err := gateway.New(gateway.Config{
+		Router: router, Version: gatewayVersion, Options: options, CheckResource: checkDecisions(n), CheckWorker: workers.check,
+	})
 	if err != nil {
 		return nil, startFailure(err)
 	}
@@ -68,6 +71,9 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 		gateway.InProcessJobs(server, n.telemetry.CountStream, l.access.GuardOwnStream),
 	}
 	l.unmetered = gateway.InProcess(server)
+	if err := workers.connect(n, l); err != nil {
+		return nil, err
+	}
 	listener := l.bound[listenGRPC]
 	go func() {
 		if err := server.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {

@@ -33,7 +33,7 @@ func sweepLegacyPayments(h *Host, store *ops.Store) {
 
 // awaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.
 func awaitRecovery(h *Host, handlers []sdk.Handler) []sdk.Handler {
-	barrier, expectsRecovery := restored.NewBarrier(h.Client), recoveryBarrier(h) != nil
+	barrier, expectsRecovery := restored.NewBarrier(h.Client), expectsRecovery(h.Operations)
 	check := func(ctx context.Context, instance int64) error {
 		if barrier.Check(ctx, time.Time{}) == nil {
 			return nil

@@ -2,18 +2,23 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // KeptFiles are the patterns of the files in engine.data that a backup lacks and a restored node needs: keys, secrets and ledgers.
@@ -57,11 +62,42 @@ func checkRestoredLedgers(c *config.Loaded, dev bool) error {
 		"copy each file with its -wal file from the old data folder; an empty file starts a tenant with empty books")
 }
 
-// recoveryBarrier returns nil unless the settings say that a recovery follows a restore. An installation whose procedure has none
-// would never accept a payment again.
+// expectsRecovery reports whether the settings say that a recovery follows a restore. An installation whose procedure has none must
+// not wait for one.
+func expectsRecovery(c config.Operations) bool {
+	return c.PreviousStore != "" || slices.Contains(c.FourEyes, string(contract.ActionRecover))
+}
+
+// recoveryBarrier returns nil unless a recovery is expected.
 func recoveryBarrier(h *Host) *restored.Barrier {
-	if h.Operations.PreviousStore == "" && !slices.Contains(h.Operations.FourEyes, string(contract.ActionRecover)) {
+	if !expectsRecovery(h.Operations) {
 		return nil
 	}
 	return restored.NewBarrier(h.Client)
+}
+
+// workerBarrier withholds the jobs of users' workers until the recovery, because their payment may have been cancelled. Money jobs go
+// on: their workers wait by themselves, and the recovery is one of them.
+type workerBarrier struct {
+	barrier *restored.Barrier // nil unless a recovery is expected
+}
+
+func (w *workerBarrier) connect(n *node, l *listeners) error {
+	if !expectsRecovery(n.Operations) {
+		return nil
+	}
+	client, err := sdk.Dial(l.address(listenGRPC), sdk.WithGRPC(l.unmetered, network.GRPC()))
+	if err != nil {
+		return startFailure(err)
+	}
+	n.onStop("client for the workers' barrier", func(context.Context) error { return client.Close() })
+	w.barrier = restored.NewBarrier(client)
+	return nil
+}
+
+func (w *workerBarrier) check(ctx context.Context, jobType string) error {
+	if w.barrier == nil || auth.IsMoneyJob(jobType) {
+		return nil
+	}
+	return w.barrier.Check(ctx, time.Time{})
 }

@@ -53,3 +53,14 @@ func (t *Tracker) Observe(p *payment.Payment) Change {
 func EventID(transactionID string, instance int64, sequence int32, at int64) string {
 	return uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %d %d %d", transactionID, instance, sequence, at)).String()
 }
+
+// OutcomeID identifies the event by which a payment has reached its final state. It names no entry, so a payment that a restore makes
+// end again repeats it. It is empty if the payment is not final, or if its rules give that event an [EventID].
+func OutcomeID(p *payment.Payment) string {
+	t, h := p.Terms, p.History
+	if h.Final == "" || !t.Ruleset().StableEvents {
+		return ""
+	}
+	occurrence := h.SkippedOutcomes + h.Reopened
+	return uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %q %q %s %d", t.TransactionID, t.Tenant, t.PayeeTenant, h.Final, occurrence)).String()
+}

@@ -89,10 +89,11 @@ func versionOf(p *payment.Payment) int32 {
 	if stage := payment.StageOf(p); stage != 0 {
 		return int32(stage)
 	}
+	version := p.History.SkippedVersions + p.History.Length
 	if ID(p.Terms) != p.Terms.TransactionID {
-		return int32(payment.RequestFinal) + p.History.Length
+		return int32(payment.RequestFinal) + version
 	}
-	return p.History.Length
+	return version
 }
 
 func kindOf(p *payment.Payment) payment.InstructionKind {
