@@ -3,6 +3,7 @@ package production
 import (
 	"database/sql"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"testing"
 	"time"
@@ -50,6 +51,60 @@ func BenchmarkRestore(b *testing.B) {
 			}
 		})
 	}
+}
+
+// BenchmarkReplay times both commands of an exact restore, at ten times the history and at ten times the payments after the backup.
+func BenchmarkReplay(b *testing.B) {
+	run := func(b *testing.B, args ...string) string {
+		got := dev.Run(b, nil, args...)
+		if got.Code != 0 {
+			b.Fatalf("%v: %+v", args, got)
+		}
+		return got.Out
+	}
+	backups := b.TempDir()
+	hub := dev.Start(b, "", "--backup.store", backups, "--backup.archive", "log")
+	publicKey := run(b, "audit", "key", "--data", hub.Data)
+	paid := 0
+	for _, c := range []struct{ history, tail int }{{500, 100}, {500, 1000}, {5000, 100}} {
+		payUpTo := func(count int) {
+			for ; paid < count; paid++ {
+				hub.Insist(fmt.Sprint("payment-", paid), dev.TransferBody("0.01", "USD"), "Prefer: wait=10")
+			}
+			time.Sleep(2 * time.Second) // the archive catches up
+		}
+		if paid < c.history {
+			payUpTo(c.history)
+			run(b, "backup", "create", "--management-address", hub.Addresses.Management)
+		}
+		payUpTo(c.history + c.tail)
+		b.Run(fmt.Sprintf("before=%d/after=%d", c.history, c.tail), func(b *testing.B) {
+			for b.Loop() {
+				b.StopTimer()
+				dir, drill := b.TempDir(), b.TempDir()
+				store := filepath.Join(dir, "operations.db")
+				copyStore(b, filepath.Join(hub.Data, "operations.db"), store)
+				b.StartTimer()
+				run(b, "backup", "replay", "--from", backups, "--to", drill, "--public-key", publicKey,
+					"--store", store, "--tail", filepath.Join(dir, "tail.db"))
+				run(b, "backup", "restore", "--from", drill, "--data", filepath.Join(dir, "data"))
+			}
+			b.ReportMetric(float64(sizeOf(b, filepath.Join(backups, "archive")))/float64(paid), "archived-B/payment")
+		})
+	}
+}
+
+func sizeOf(b *testing.B, folder string) (bytes int64) {
+	err := filepath.Walk(folder, func(_ string, file fs.FileInfo, err error) error {
+		if err == nil && !file.IsDir() {
+			bytes += file.Size()
+		}
+		return err
+	})
+	if err != nil {
+		b.Fatal(err)
+	}
+	return bytes
 }
 
 func copyStore(b *testing.B, from, to string) {

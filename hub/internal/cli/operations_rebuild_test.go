@@ -39,6 +39,21 @@ func (r *recording) Open(_ context.Context, _ audit.Stream, h audit.Head) (audit
 	return h, nil
 }
 
+// upTo returns the records of a store that has reached a position. The node goes on writing, for example when a timer fires.
+func (r *recording) upTo(t *testing.T, reached string) (records []record.Record) {
+	var position int64
+	if _, err := fmt.Sscanf(reached, "positions: partition=1 position=%d", &position); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "the recording has caught up", func() bool {
+		r.lock.Lock()
+		defer r.lock.Unlock()
+		records = slices.Clone(r.records)
+		return records[len(records)-1].Position >= position
+	})
+	return slices.DeleteFunc(records, func(later record.Record) bool { return later.Position > position })
+}
+
 func (r *recording) Close() error { return nil }
 
 func (r *recording) Deliver(_ context.Context, items []audit.Item) error {
@@ -104,13 +119,12 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	if diff := cmp.Diff(live, fromKafka); diff != "" {
 		t.Errorf("through Kafka:\n%s", diff)
 	}
-	recorded.lock.Lock()
-	defer recorded.lock.Unlock()
-	t.Logf("%d records, %d rows", len(recorded.records), len(live))
-	t.Run("by the command", func(t *testing.T) { n.rebuiltByCommand(t, dir, live) })
+	records := recorded.upTo(t, reached(live))
+	t.Logf("%d records, %d rows", len(records), len(live))
+	t.Run("by the command", func(t *testing.T) { n.rebuiltByCommand(t, dir, livePath) })
 	for _, every := range []int{1, 7, 100_000} {
 		file := filepath.Join(dir, fmt.Sprint(every, ".db"))
-		rebuild(t, file, recorded.records, every)
+		rebuild(t, file, records, every)
 		if diff := cmp.Diff(live, rows(t, "sqlite", file)); diff != "" {
 			t.Errorf("filled anew, %d records at once:\n%s", every, diff)
 		}
@@ -120,7 +134,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		rebuild(t, address, recorded.records, 50)
+		rebuild(t, address, records, 50)
 		frozen := filepath.Join(dir, "100000.db") // It equals the node's own store, which may have moved on since.
 		if diff := cmp.Diff(unpacked(t, frozen, live), unpacked(t, address, rows(t, "pgx", address))); diff != "" {
 			t.Error(diff)
@@ -154,7 +168,7 @@ func unpacked(t *testing.T, address string, rows []string) (all []string) {
 }
 
 // rebuiltByCommand fills a store from the files in a folder, and compares it with the rows of the node's own.
-func (n *liveNode) rebuiltByCommand(t *testing.T, dir string, live []string) {
+func (n *liveNode) rebuiltByCommand(t *testing.T, dir, livePath string) {
 	t.Helper()
 	file := filepath.Join(dir, "command.db")
 	args := []string{"operations", "rebuild", filepath.Join(dir, "audit"), "--store", file, "--public-key", payhub(nil, "audit", "key", "--data", n.Engine.Data).out}
@@ -165,7 +179,7 @@ func (n *liveNode) rebuiltByCommand(t *testing.T, dir string, live []string) {
 		if r := payhub(nil, args...); r.code != 0 || !strings.Contains(r.out, "partition 1 of exporter file: complete from 1 to ") {
 			return fmt.Errorf("exit code %d: %s%s", r.code, r.out, r.err)
 		}
-		if diff := cmp.Diff(live, rows(t, "sqlite", file)); diff != "" {
+		if diff := cmp.Diff(rows(t, "sqlite", livePath), rows(t, "sqlite", file)); diff != "" {
 			return errors.New(diff)
 		}
 		return nil
@@ -246,7 +260,11 @@ func rows(t *testing.T, driver, address string) (all []string) {
 			all = append(all, storedEvents(t, tx)...)
 			continue
 		}
-		found, err := tx.QueryContext(t.Context(), "SELECT * FROM "+table)
+		query := "SELECT * FROM " + table
+		if table == "event_topics" { // its positions are those of blocks, whose size depends on how the records came
+			query = "SELECT DISTINCT partition, topic FROM event_topics"
+		}
+		found, err := tx.QueryContext(t.Context(), query)
 		if err != nil {
 			t.Fatal(err)
 		}

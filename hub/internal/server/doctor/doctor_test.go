@@ -75,7 +75,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"warning exporters":                                          func(f *Facts) { f.Exporters[0].Status = "PAUSED" },
 		"error exporters":                                            func(f *Facts) { f.Exporters[0].Status = "DISABLED" },
 		"error audit":                                                func(f *Facts) { f.Exporters[0].Audits = false },
-		"error archive":                                              func(f *Facts) { f.Config.Backup.Archive, f.Config.Backup.ArchiveRetention = "log", time.Hour },
 		"warning recovery":                                           func(f *Facts) { f.Exporters[0].Rebuilds = false },
 		"error backup: No backups":                                   func(f *Facts) { f.Config.Backup = config.Backup{} },
 		"warning backup: Backups are not":                            func(f *Facts) { f.Config.Backup.Interval = 0 },
@@ -106,6 +105,8 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 			f.Config.Hub.Tenants[0].Scheme, f.Config.Hub.Tenants[0].DefaultPayee = "mojaloop", "a"
 			f.Config.Hub.Tenants[0].Mojaloop.OwnCustomersFirst = true
 		},
+
+		"error archive": func(f *Facts) { f.Config.Backup.Archive, f.Config.Backup.ArchiveRetention = "log", time.Hour },
 	} {
 		f := healthy()
 		harm(&f)
