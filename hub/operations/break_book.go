@@ -108,6 +108,13 @@ func (a *bookingAPI) bookBreaks(r *request) (any, error) {
 		}
 	}
 	p.details.Amount, p.effect = new(payment.Wire(sum)), fmt.Sprintf(bookingEffects[body.As], sum)
+	if body.As == contract.BookCredit {
+		warning, err := a.warnOfReturn(r.Context(), p.targets[0], sum)
+		if err != nil {
+			return nil, err
+		}
+		p.effect += warning
+	}
 	if body.RuleLimit != "" {
 		p.effect += fmt.Sprintf(", and a rule books later rows with that text, up to %s %s each", body.RuleLimit, sum.Currency)
 	}

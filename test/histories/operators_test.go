@@ -211,9 +211,11 @@ func bookRow(as string) func(*world, *item, step) {
 		case as == "credit":
 			body["account"] = it.money.payee
 		}
+		warned := as == "credit" && m.undoes != nil && strings.Contains(w.hub.preview("/breaks/book", body), "may be the return of")
 		if w.hub.act("/breaks/book", body) != "" {
 			return
 		}
+		it.money.creditedAsNew = it.money.creditedAsNew || warned
 		it.booked = d.ID
 		if as == "write-off" {
 			w.writeOffs = append(w.writeOffs, d.ID)

@@ -219,6 +219,9 @@ func (w *world) payWages() {
 	for i, m := range slices.Clone(w.monies) {
 		isUnpaid := func() bool { return w.balances(m)[m.payee] == 0 }
 		rows := filter(w.items, func(it *item) bool { return it.batch != nil && it.money == m })
+		if m.creditedAsNew { // the hub was told that the wage has not come back
+			continue
+		}
 		if len(rows) == 0 || !isUnpaid() || slices.ContainsFunc(w.paymentsOf(m), func(p *payment) bool { return !p.final() }) {
 			continue
 		}

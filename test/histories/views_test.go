@@ -128,7 +128,7 @@ func (w *world) judgeCounts(b *batch) {
 	states, returned := map[string]int{}, 0
 	for _, row := range b.rows {
 		states[w.paymentOf(row).State]++
-		if m := w.movementOf(row); m != nil && w.rail.left(m) == 0 {
+		if m := w.movementOf(row); m != nil && w.rail.left(m) == 0 && !row.money.creditedAsNew {
 			returned++
 		}
 	}

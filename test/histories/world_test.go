@@ -57,6 +57,8 @@ type money struct {
 	excuse string
 	// doubleExcuse is the same for paying the debt twice.
 	doubleExcuse string
+	// creditedAsNew reports that an approver was warned of a return, and has credited its row as new money.
+	creditedAsNew bool
 	// sentOn and sentFrom are the day and the payer's number of the last file that had this wage.
 	sentOn, sentFrom string
 	// refusals has what the hub responded when the careful operator tried to put it right.

@@ -1,0 +1,47 @@
+package operations
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// A credit is compared with the newest payouts of its amount.
+const (
+	returnWindow   = 30 * 24 * time.Hour
+	maxLikePayouts = 500
+)
+
+// warnOfReturn returns a warning if a row that is credited may be the return of the account's own payout. It is no refusal, because a
+// customer may deposit just what it has withdrawn.
+func (a *bookingAPI) warnOfReturn(ctx context.Context, credit contract.ActionTarget, amount money.Amount) (string, error) {
+	filter := ops.TransferFilter{
+		Tenant: credit.Tenant, States: []string{string(contract.Committed)}, Amount: amount.Decimal(), Currency: string(amount.Currency),
+		Started: ops.Period{From: a.now().Add(-returnWindow).UnixMilli()},
+	}
+	found, err := a.store.Transfers(ctx, filter, ops.Page{Limit: maxLikePayouts})
+	if err != nil {
+		return "", err
+	}
+	for _, t := range found.Items {
+		if t.Payment != nil && mayReturn(credit, t.Payment) {
+			const warning = "; the row may be the return of this account's payout %s, which a credit leaves as paid"
+			return fmt.Sprintf(warning, t.TransactionID), nil
+		}
+	}
+	return "", nil
+}
+
+func mayReturn(credit contract.ActionTarget, p *payment.Payment) bool {
+	o := payment.Returnable(p)
+	if o == nil || o.Kind != payment.Payout || len(p.Returns) > 0 {
+		return false
+	}
+	payer := p.Leg(payment.PayerLeg)
+	return credit.Account == payer.Account || credit.Account == payer.Party.ID
+}
