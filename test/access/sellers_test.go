@@ -1,6 +1,7 @@
 package access
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -93,5 +94,22 @@ func TestAResponseHasTheIDOfItsRecords(t *testing.T) {
 			records = append(records, `"requestId":"`+id+`"`)
 		}
 		h.wantExported(dir, records...)
+	})
+}
+
+func TestTheWebhooksOfManySellersOutliveACompaction(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t))
+		const sellers, each = 13, 16
+		body := `{"url":"` + hubtest.NewServer(t, http.NotFoundHandler()).URL + "/" + strings.Repeat("p", 400) + `"}`
+		for n := range sellers {
+			seller := h.client(fmt.Sprint("seller-", n), "--tenant", "greenbank", "--account", fmt.Sprint("ACCOUNT_ID/", n))
+			for range each {
+				h.want(http.StatusCreated, seller("POST /v1/webhooks", body))
+			}
+		}
+		if listed := h.as("operator", "GET /api/v1/webhooks", "").values("createdBy"); len(listed) != sellers*each {
+			t.Errorf("%d webhooks are listed", len(listed))
+		}
 	})
 }

@@ -19,7 +19,7 @@ import (
 // BenchmarkIdleWebhooks reports the CPU time of a payment without webhooks, and with those of 2,000 sellers that the payments do not
 // concern. The payments come at a fixed rate, so the webhooks' periodic work counts too. Run it with -benchtime 1x.
 func BenchmarkIdleWebhooks(b *testing.B) {
-	const sellers, payments, interval = 2000, 1500, 10 * time.Millisecond
+	const sellers, payments, interval = 2000, 1000, 10 * time.Millisecond
 	h := start(b, newProvider(b), "--log.level", "warn")
 	var keys []guard.Key
 	newKey := func(name string, accounts ...string) string {
