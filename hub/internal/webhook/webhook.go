@@ -4,7 +4,7 @@
 // feed, with a cursor and a queue in the operations store. Every hub node runs one sender for each webhook, and leases keep them
 // from sending the same delivery. A delivery costs the engine nothing, and a dead receiver holds back only its own cursor.
 //
-// A sender sleeps until the node's dispatcher sees a new event with one of its topics, so an idle webhook adds no work to a payment.
+// A sender sleeps until the node's dispatcher sees a new event with one of its topics.
 package webhook
 
 import (
