@@ -66,7 +66,7 @@ export function statements() {
     const approve = async reason => {
       await visit(grace, '/actions?state=WAITING');
       await grace.getByRole('row', { name: reason }).getByRole('link').click();
-      await grace.getByText('900.00 USD').waitFor();
+      await grace.getByText('900.00 USD', { exact: true }).waitFor();
       assert.deepEqual(await openBreaks(date), ['900.00']);
       await fits(grace, 'approve-statement');
       await act(grace, 'Approve', { Reason: 'checked with the bank' });
