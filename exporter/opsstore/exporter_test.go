@@ -137,6 +137,7 @@ func TestATransferThatASchemeBringsIsAPayment(t *testing.T) {
 		Payee:     ops.TransferParty{Type: "MSISDN", ID: "27713803912", FSP: "bluebank", Account: "blue-1"},
 		Movements: []ops.Movement{{Operation: "credit", Tenant: "bluebank", Key: "t-1:credit", Result: contract.Result{Outcome: "done", Reference: "c-1"}}},
 		QuoteID:   "q-1",
+		Summary:   &ops.TransferSummary{Kind: "incoming"},
 	}
 	if diff := cmp.Diff(want, got.Details); diff != "" {
 		t.Error(diff)

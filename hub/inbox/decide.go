@@ -25,7 +25,7 @@ func (b *Inbox) decide(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[
 		case onItsWay:
 			return again(errors.New("the message is on its way to an instance"))
 		case settled:
-			w.decided(d, "nothing was done: an instance had already received it")
+			w.decided(d, "nothing was done: a flow had already received it")
 			return w.settle(w.s.Outcome, "")
 		}
 		w.s.Desk = w.now().UTC()
@@ -93,7 +93,7 @@ func (w *work) attach(ctx context.Context, d contract.InboxDecision) (string, er
 	}
 	w.s.Outcome, w.s.Instance = contract.InboxCorrelated, o.Instances[0]
 	w.metrics.settled(w.s.Outcome, w.m.Channel)
-	return fmt.Sprintf("instance %d got it", o.Instances[0]), w.remember(ctx)
+	return fmt.Sprintf("flow %d got it", o.Instances[0]), w.remember(ctx)
 }
 
 // paymentOf names an instance's payment; without a transaction id it has none, or there is no such instance.

@@ -170,22 +170,27 @@ func (a *payrollAPI) listHeld(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	return a.held(r.Context(), q.Get("tenant"), q.page)
+}
+
+// held returns a page of the batches that wait for a decision.
+func (a *payrollAPI) held(ctx context.Context, tenant string, page ops.Page) (ops.List[batch.Summary], error) {
 	held := ops.List[batch.Summary]{Items: []batch.Summary{}}
 	for {
-		found, err := ops.NewBatches(a.store).Unstarted(r.Context(), q.Get("tenant"), q.page)
+		found, err := ops.NewBatches(a.store).Unstarted(ctx, tenant, page)
 		if err != nil {
-			return nil, err
+			return held, err
 		}
 		for _, b := range found.Items {
-			s, err := batch.Find(r.Context(), a.engine, nil, b.Tenant, b.Order.ID)
+			s, err := batch.Find(ctx, a.engine, nil, b.Tenant, b.Order.ID)
 			if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-				return nil, err
+				return held, err
 			}
 			if s.Status == batch.Held {
 				held.Items = append(held.Items, s)
 			}
 		}
-		held.Next, q.page.After = found.Next, found.Next
+		held.Next, page.After = found.Next, found.Next
 		if len(held.Items) > 0 || found.Next == "" { // a page of rejected batches must not look like the end
 			return held, nil
 		}

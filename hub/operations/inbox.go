@@ -33,5 +33,13 @@ func (a *inboxAPI) showInbox(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.store.InboundMessage(r.Context(), key)
+	message, err := a.store.InboundMessage(r.Context(), key)
+	if err != nil {
+		return nil, err
+	}
+	var matches []*ops.Transfer
+	for i := range message.Matches {
+		matches = append(matches, &message.Matches[i].Transfer)
+	}
+	return message, addSequels(r.Context(), a.store, matches...)
 }

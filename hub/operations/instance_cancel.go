@@ -84,7 +84,7 @@ func (a *instanceActions) cancelInstances(r *request) (any, error) {
 
 // What cancelling does to a payment.
 const (
-	cancelledWithLegs = "the settlement finishes a payment with legs: it completes the payment if the payee was paid or money has arrived " +
+	cancelledWithLegs = "the settlement completes the payment if the payee was paid or money has arrived " +
 		"from a rail, and returns the payer's money otherwise"
 	cancelledReleased = "in a released flow, a payment without a hold is aborted, and any other is in doubt until the hold check books or " +
 		"releases its hold"
@@ -97,14 +97,14 @@ func (a *instanceActions) cancelEffect(ctx context.Context, key int64, otherwise
 	case err != nil:
 		return otherwise
 	case t.Payment != nil:
-		return "the instance is terminated, and no money is lost; " + cancelledWithLegs
+		return "the flow is stopped, and no money is lost; " + cancelledWithLegs
 	}
-	return "the instance is terminated; " + cancelledReleased
+	return "the flow is stopped; " + cancelledReleased
 }
 
 // cancelAll cancels instances that run, as the engine says. What is started by another instance ends with it alone.
 func (a *instanceActions) cancelAll(r *request, reason string, keys []int64) (any, error) {
-	effect := "the instances are terminated; " + cancelledWithLegs + "; " + cancelledReleased
+	effect := "the flows are stopped; " + cancelledWithLegs + "; " + cancelledReleased
 	p := plan{kind: contract.ActionCancel, reason: reason, effect: effect}
 	for _, key := range keys {
 		instance, err := a.store.Instance(r.Context(), key)
@@ -132,9 +132,9 @@ func (a *instanceActions) cancelAll(r *request, reason string, keys []int64) (an
 
 // cancel ends an instance, and the waiting rows of a batch with it.
 func (a *instanceActions) cancel(ctx context.Context, t contract.ActionTarget) (contract.ActionItem, error) {
-	item := succeeded("the instance is cancelled")
+	item := succeeded("the flow is cancelled")
 	if err := a.engine.Cancel(ctx, t.Instance); gone(err) {
-		item = absent(succeeded("the instance has ended"))
+		item = absent(succeeded("the flow has ended"))
 	} else if err != nil {
 		return contract.ActionItem{}, err
 	}
@@ -145,7 +145,7 @@ func (a *instanceActions) cancel(ctx context.Context, t contract.ActionTarget) (
 	case err != nil:
 		return contract.ActionItem{}, err
 	case item.Gone && view.Completed:
-		return absent(failed("the instance had already completed")), nil
+		return absent(failed("the flow had already completed")), nil
 	}
 	rows, err := batch.WaitingRows(ctx, a.engine, view)
 	if err != nil {

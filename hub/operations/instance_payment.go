@@ -22,6 +22,9 @@ func (a *instanceAPI) paymentOfInstance(r *request) (any, error) {
 	if errors.Is(err, ops.ErrNotFound) {
 		return body, nil
 	}
+	if err != nil {
+		return nil, err
+	}
 	body.Payment = &t
-	return body, err
+	return body, addSequels(r.Context(), a.store, &t)
 }

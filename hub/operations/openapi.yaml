@@ -36,13 +36,42 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Overview"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/work:
+    get:
+      operationId: listWork
+      tags: [lists]
+      summary: "Count the open work"
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}, description: "count only what belongs to this tenant"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Work"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/money:
+    get:
+      operationId: showMoney
+      tags: [lists]
+      summary: "Get money in and money out, for each currency"
+      parameters:
+        - {name: period, in: query, schema: {type: string, enum: [1h, 24h, 7d, 30d], default: 24h}, description: "in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC)"}
+        - {name: tenant, in: query, schema: {type: string}, description: "count only this tenant's accounts"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MoneyFlow"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/search:
     get:
       operationId: search
       tags: [lists]
       summary: "Search by id, reference, party, amount or error"
       parameters:
-        - {name: q, in: query, schema: {type: string}, description: "a transaction id, reference, party, phone number, name, amount, key, or a part of an error or its code"}
+        - {name: q, in: query, schema: {type: string}, description: "an id, reference or receipt in any case, a text that quotes a receipt, a party, phone number, name, amount, key, or a part of an error or its code; at most 1,000 bytes"}
       responses:
         "200":
           description: OK
@@ -2779,7 +2808,7 @@ components:
         refunds:
           type: array
           description: "oldest first, in the payment's currency"
-          items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}, reason: {type: string}, startedAt: {type: integer}}}
+          items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}, reason: {type: string}, startedAt: {type: integer}, summary: {$ref: "#/components/schemas/TransferSummary"}}}
         refunded: {type: string, description: "sum of the COMMITTED refunds; absent if zero"}
         refundable: {type: string, description: "the most that a new refund may return; absent if no refund is possible"}
         partialRefunds: {type: boolean, description: "the payee's tenant allows several refunds"}
@@ -3030,6 +3059,7 @@ components:
               remaining: {type: object, description: "the amount that is still there"}
               assignable: {type: boolean}
               exits: {type: array, items: {type: object}, description: "the assignments, refunds and reversals that are not ABORTED"}
+        summary: {$ref: "#/components/schemas/TransferSummary"}
         returnOf: {type: string, description: "the payment that a return undoes"}
         returns:
           type: array
@@ -3265,6 +3295,50 @@ components:
         elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated]}}
     Inbound: {type: object, required: [processInstanceKey, key, outcome, open, since, status], description: "See docs/concepts/inbound-messages.md"}
     Overview: {type: object, required: [payments, minutes, latency, openIncidents, openOrphans, partitions, volumes], properties: {volumes: {$ref: "#/components/schemas/Volumes"}}, description: "Payment counts by state (final states over 24 hours), rates for the last 60 minutes, and the store's lag"}
+    Work:
+      type: object
+      required: [kind, count]
+      additionalProperties: false
+      properties:
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused or floatsLow"}
+        count: {type: integer}
+        oldestAt: {$ref: "#/components/schemas/Time"}
+        unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}
+    MoneyFlow:
+      type: object
+      description: "Each COMMITTED payment counts, for each tenant and currency, with the net of its postings in the tenant's account system."
+      required: [from, step, unknownSteps, currencies]
+      additionalProperties: false
+      properties:
+        from: {$ref: "#/components/schemas/Time"}
+        step: {type: integer, description: "the length of a step in milliseconds"}
+        unknownSteps: {type: array, items: {type: integer}, description: "the steps, from 0, whose figures the store cannot establish"}
+        currencies:
+          type: array
+          items:
+            type: object
+            required: [currency, in, out]
+            additionalProperties: false
+            properties: {currency: {type: string}, in: {$ref: "#/components/schemas/MoneySeries"}, out: {$ref: "#/components/schemas/MoneySeries"}}
+    MoneySeries:
+      type: object
+      required: [steps]
+      additionalProperties: false
+      properties:
+        total: {type: string, description: "absent if a step is unknown"}
+        steps: {type: array, items: {type: string}, description: "decimal amounts, oldest first; empty for an unknown step"}
+    TransferSummary:
+      type: object
+      required: [kind]
+      additionalProperties: false
+      properties:
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        payerName: {type: string}
+        payeeName: {type: string}
+        receipt: {type: string, description: "the rail's reference"}
+        reasonCode: {type: string, description: "the code of a rejection; or, in doubt, OUTCOME_UNKNOWN, POSSIBLE_DUPLICATE, DECISION_CONTRADICTED, POSTING_REJECTED, BLOCKED, FLOW_STOPPED or JOURNAL_UNREADABLE"}
+        duplicateOf: {type: string, description: "the payment that has the same receipt, or may have the same money"}
+        undone: {type: string, enum: [RETURNED, PARTLY_RETURNED, REFUNDED, PARTLY_REFUNDED]}
     Volumes:
       type: object
       description: "The payments of all tenants that ended in a period. A scheme transfer between two tenants of this hub counts on each side."

@@ -117,6 +117,8 @@ func (a *API) routes() []route {
 func (a *API) lists(s subjects) []route {
 	return []route{
 		{"GET", "/api/v1/overview", Read, a.overview},
+		{"GET", "/api/v1/work", Read, s.work.listWork},
+		{"GET", "/api/v1/money", Read, a.showMoney},
 		{"GET", "/api/v1/search", Read, a.search},
 		{"GET", "/api/v1/transfers", Read, s.transfers.listTransfers},
 		{"GET", "/api/v1/transfers.csv", Read, s.transfers.exportTransfers},

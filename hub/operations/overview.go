@@ -26,3 +26,16 @@ func (a *API) overview(r *request) (any, error) {
 	body.Overview, err = a.store.Overview(ctx)
 	return body, err
 }
+
+// showMoney serves GET /api/v1/money: what has entered and left the tenants' account systems in a period.
+func (a *API) showMoney(r *request) (any, error) {
+	q, err := r.query("period", "tenant")
+	if err != nil {
+		return nil, err
+	}
+	ctx, err := forTenant(r.Context(), q.Get("tenant"))
+	if err != nil {
+		return nil, err
+	}
+	return ops.ReadMoney(ctx, a.store, cmp.Or(q.Get("period"), "24h"), a.now())
+}

@@ -43,6 +43,11 @@ func (r *request) query(known ...string) (q parameters, err error) {
 	if q.Values, err = url.ParseQuery(r.URL.RawQuery); err != nil {
 		return q, wrong("invalid query string: %v", err)
 	}
+	return checkQuery(r, q.Values, known...)
+}
+
+func checkQuery(r *request, values url.Values, known ...string) (q parameters, err error) {
+	q.Values = values
 	if isCSVExport(r.Request) {
 		if _, err := q.flag(bomParameter); err != nil {
 			return q, err

@@ -1,7 +1,9 @@
 package operations
 
 import (
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
@@ -9,11 +11,11 @@ import (
 
 // search serves GET /api/v1/search?q=…: anything that an operator has in hand.
 func (a *API) search(r *request) (any, error) {
-	q, err := r.query("q")
+	text, err := searchText(r)
 	if err != nil {
 		return nil, err
 	}
-	ctx, text := r.Context(), q.Get("q")
+	ctx := r.Context()
 	found, err := a.store.Search(ctx, text)
 	if err != nil {
 		return nil, err
@@ -29,5 +31,27 @@ func (a *API) search(r *request) (any, error) {
 			}
 		}
 	}
-	return found, addSuspense(ctx, a.store, found.Transfers)
+	return found, addSequels(ctx, a.store, pointersTo(found.Transfers)...)
+}
+
+// maxSearch has room for an SMS of several parts.
+const maxSearch = 1000
+
+var lineBreaks = strings.NewReplacer("\r", " ", "\n", " ", "\t", " ")
+
+// searchText reads the parameter q, which may be longer than others and have several lines.
+func searchText(r *request) (string, error) {
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return "", wrong("invalid query string: %v", err)
+	}
+	text := lineBreaks.Replace(values.Get("q"))
+	if !printable(text, maxSearch) {
+		return "", wrong("q must be printable text of at most %d bytes", maxSearch)
+	}
+	if len(values["q"]) > 0 {
+		values["q"][0] = ""
+	}
+	_, err = checkQuery(r, values, "q")
+	return text, err
 }

@@ -5,6 +5,7 @@ type performFunc func(*request, plan) (any, error)
 
 // subjects are the parts of the API. Each has only the dependencies that it needs, and no state of its own.
 type subjects struct {
+	work            *workAPI
 	phee            *pheeAPI
 	inbox           *inboxAPI
 	transfers       *transferAPI
@@ -49,5 +50,6 @@ func (a *API) subjects() (s subjects) {
 	s.payroll = &payrollAPI{
 		draftSetup: a.drafts, placeSetup: &a.placeSetup, store: a.store, engine: a.engine, tenants: a.tenants, now: a.now, perform: a.perform,
 	}
+	s.work = &workAPI{store: a.store, payroll: s.payroll, places: &a.placeSetup, log: a.log}
 	return s
 }

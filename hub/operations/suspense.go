@@ -1,8 +1,6 @@
 package operations
 
 import (
-	"context"
-
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -17,14 +15,4 @@ func (a *transferAPI) listSuspense(r *request) (any, error) {
 		return nil, err
 	}
 	return ops.OpenSuspense(ctx, a.store, ops.Period{}, q.page)
-}
-
-// addSuspense keeps a list from saying that money is in suspense after it has left.
-func addSuspense(ctx context.Context, store *ops.Store, transfers []ops.Transfer) error {
-	for i := range transfers {
-		if err := ops.AddSuspense(ctx, store, &transfers[i]); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -40,6 +40,8 @@ type recordedRefund struct {
 	State         contract.State `json:"state"`
 	Reason        string         `json:"reason,omitempty"`
 	StartedAt     int64          `json:"startedAt"`
+
+	Summary *ops.TransferSummary `json:"summary"`
 }
 
 // recordedCallback is one instance of callback-delivery. A status change after the payment's end starts another one.
@@ -77,7 +79,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 	t := detail.Transfer
 	record := paymentRecord{Refunds: []recordedRefund{}, Callbacks: []recordedCallback{}, Journal: []sdk.JournalEntry{}}
 	if !t.Request {
-		if record.Refunds, err = a.refundsOf(r.Context(), t); err != nil {
+		if record.Refunds, err = refundsOf(r.Context(), a.store, t); err != nil {
 			return nil, err
 		}
 		tenants, ok := a.refunds.(interface{ AllowsPartialRefunds(tenant string) bool })
@@ -117,8 +119,9 @@ func hideHookResults(entries []sdk.JournalEntry) {
 }
 
 // refundsOf lists the refunds of a payment, oldest first. It reads the store, which has them after the engine's retention too.
-func (a *transferAPI) refundsOf(ctx context.Context, t ops.Transfer) ([]recordedRefund, error) {
-	requests, err := a.store.Transfers(ctx, ops.TransferFilter{Requests: true, Reference: t.TransactionID}, ops.Page{Limit: maxRefunds, Ascending: true})
+func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recordedRefund, error) {
+	filter := ops.TransferFilter{Requests: true, Reference: t.TransactionID}
+	requests, err := store.Transfers(ctx, filter, ops.Page{Limit: maxRefunds, Ascending: true})
 	if err != nil {
 		return nil, err
 	}
@@ -127,13 +130,16 @@ func (a *transferAPI) refundsOf(ctx context.Context, t ops.Transfer) ([]recorded
 		if request.Details.Original != t.TransactionID || request.Tenant != t.PayeeTenant { // only the payee's tenant can refund
 			continue
 		}
-		refund := recordedRefund{request.TransactionID, cmp.Or(request.Amount, t.Amount), contract.Received, request.Reason, request.StartedAt}
+		refund := recordedRefund{
+			TransactionID: request.TransactionID, Amount: cmp.Or(request.Amount, t.Amount), State: contract.Received,
+			Reason: request.Reason, StartedAt: request.StartedAt, Summary: request.Details.Summary,
+		}
 		if request.State == string(contract.RequestRejected) {
 			refund.State = contract.Aborted
 		} else if request.Details.TransferID != "" {
-			transfer, err := a.store.Transfer(ctx, request.Details.TransferID)
+			transfer, err := store.Transfer(ctx, request.Details.TransferID)
 			if err == nil {
-				refund.State, refund.Reason = contract.State(transfer.State), transfer.Reason
+				refund.State, refund.Reason, refund.Summary = contract.State(transfer.State), transfer.Reason, transfer.Details.Summary
 			} else if !errors.Is(err, ops.ErrNotFound) {
 				return nil, err
 			}

@@ -36,7 +36,7 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {
 		return nil, err
 	}
-	if err := ops.AddSuspense(r.Context(), a.store, &d.Transfer); err != nil {
+	if err := addSequels(r.Context(), a.store, &d.Transfer); err != nil {
 		return nil, err
 	}
 	if d.Instances, d.Incidents, err = familyOf(r.Context(), a.store, d.InstanceKey); err != nil {

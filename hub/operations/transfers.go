@@ -43,7 +43,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return found, addSuspense(r.Context(), a.store, found.Items)
+	return found, addSequels(r.Context(), a.store, pointersTo(found.Items)...)
 }
 
 // transfers reads the filter of payments. Several states are separated by commas.

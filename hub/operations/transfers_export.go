@@ -82,7 +82,7 @@ func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.Tra
 		return err
 	}
 	for n := len(page.Items); ; n += len(page.Items) {
-		if err := addSuspense(ctx, a.store, page.Items); err != nil {
+		if err := addSequels(ctx, a.store, pointersTo(page.Items)...); err != nil {
 			return err
 		}
 		for i := range page.Items {

@@ -28,6 +28,7 @@ SELECT i, 'TRANSFER', 't-' || i, '', '', CASE i % 1000 WHEN 2 THEN 'rare' ELSE '
 		WHEN 11 THEN '{"refundOf":"t-' || i - 1 || '"}' ELSE '{}' END
 	FROM generate_series(1000001::bigint, 2000000) AS i, LATERAL (SELECT today - (2000001 - i) * 2500 AS at) AS started;
 INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments
+	UNION ALL SELECT 'QK' || instance_key, instance_key FROM payments UNION ALL SELECT '1', instance_key FROM payments
 	UNION ALL SELECT 't-' || instance_key - 1, instance_key FROM payments WHERE instance_key % 500 = 11;
 INSERT INTO instances (key, process_id, version, definition_key, parent_key, state, started_at, ended_at, parent_element_key,
 	business_id, tags) SELECT instance_key, 'pay', 1, 7, 0, 1, started_at, ended_at, 0, '', '' FROM payments;
@@ -39,6 +40,8 @@ INSERT INTO tenant_volumes SELECT minute, 1, tenant, 'blue', 'USD', state, part,
 	FROM (SELECT ended_at / 300000 * 5 AS minute, tenant, state, count(*) AS n FROM payments GROUP BY 1, 2, 3) AS sums,
 	generate_series(1, 2) AS part;
 INSERT INTO volumes SELECT minute, 1, 'USD', state, part, sum(value) FROM tenant_volumes GROUP BY 1, 4, 5;
+INSERT INTO tenant_volumes SELECT minute, 1, chr(31), '', '', 'COUNTED', 1, value FROM volumes WHERE state = 'COMMITTED' AND part = 1
+	UNION ALL SELECT minute, 1, tenant, '', 'USD', 'OUT', 2, value FROM tenant_volumes WHERE state = 'COMMITTED' AND part = 2;
 EXECUTE later;
 ANALYZE;
 PERFORM pg_stat_force_next_flush();
@@ -109,19 +112,23 @@ func consolePages(ctx context.Context, s *Store) map[string]func() error {
 		"unused decision": func() error {
 			return errorOf(find.DecisionInstances(ctx, where("decisionDefinitionKey", Equal, int64(9)), latest))
 		},
-		"open tasks":  tasks(NotIn, Page{Sort: "creationDate", Ascending: true, Total: true}),
-		"ended tasks": tasks(In, Page{Sort: "completionDate", Total: true}),
-		"by state":    payments(TransferFilter{States: []string{"IN_DOUBT", "RESERVED"}}),
-		"by party":    payments(TransferFilter{PartyID: "3"}),
-		"by currency": payments(TransferFilter{Currency: "KES"}),
-		"by error":    payments(TransferFilter{Error: "closed"}),
-		"requests":    payments(TransferFilter{Requests: true}),
-		"processes":   func() error { return errorOf(s.Definitions(ctx, DefinitionFilter{Latest: true}, Page{})) },
-		"overview":    func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
-		"30 days":     func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
-		"payments":    payments(TransferFilter{}),
-		"search":      func() error { return errorOf(s.Search(ctx, "t-1500002")) },
-		"suspense":    func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
+		"open tasks":     tasks(NotIn, Page{Sort: "creationDate", Ascending: true, Total: true}),
+		"ended tasks":    tasks(In, Page{Sort: "completionDate", Total: true}),
+		"by state":       payments(TransferFilter{States: []string{"IN_DOUBT", "RESERVED"}}),
+		"by party":       payments(TransferFilter{PartyID: "3"}),
+		"by currency":    payments(TransferFilter{Currency: "KES"}),
+		"by error":       payments(TransferFilter{Error: "closed"}),
+		"requests":       payments(TransferFilter{Requests: true}),
+		"processes":      func() error { return errorOf(s.Definitions(ctx, DefinitionFilter{Latest: true}, Page{})) },
+		"overview":       func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
+		"30 days":        func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
+		"payments":       payments(TransferFilter{}),
+		"search":         func() error { return errorOf(s.Search(ctx, "t-1500002")) },
+		"search receipt": func() error { return errorOf(s.Search(ctx, "qk1500002")) },
+		"search amount":  func() error { return errorOf(s.Search(ctx, "USD 1.00")) },
+		"search SMS":     func() error { return errorOf(s.Search(ctx, "QK1500002 Confirmed. USD1.00 received from 254708374149")) },
+		"money":          func() error { return errorOf(ReadMoney(ctx, s, "30d", time.Now())) },
+		"suspense":       func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
 		"instances": func() error {
 			return errorOf(s.Instances(ctx, InstanceFilter{State: "ACTIVE", ProcessID: "pay"}, Page{}))
 		},

@@ -169,6 +169,9 @@ func (p PaymentRecords) OfInstance(ctx context.Context, instance int64) (t Trans
 		err = p.store.one(ctx, "SELECT "+transferList.columns+" FROM payments WHERE instance_key = ?", []any{instance}, func(r row) error {
 			return transferList.scan(r, &t)
 		})
+		if err == nil {
+			t.narrow(ctx)
+		}
 		if !errors.Is(err, ErrNotFound) {
 			return t, err
 		}

@@ -29,9 +29,9 @@ const (
 	shortest  = 4
 )
 
-// Search looks for what an operator has in hand: a transaction id or its beginning, the caller's own reference, a party, a phone
-// number in any spelling, an amount (10.50, or 10.50 USD), any key of the engine, a reference of a scheme or ledger, or a part
-// of an error's text: that of an incident, or why a payment was aborted.
+// Search looks for what an operator has in hand: an id, a reference or a receipt in any case or by its beginning, a text that quotes a
+// receipt, a party, a phone number in any spelling, an amount (10.50, or KES 1,500), any key of the engine, or a part of an error's
+// text: that of an incident, or why a payment was aborted.
 func (s *Store) Search(ctx context.Context, text string) (found Found, err error) {
 	text = strings.TrimSpace(text)
 	if text == "" {
@@ -42,55 +42,6 @@ func (s *Store) Search(ctx context.Context, text string) (found Found, err error
 		return found, err
 	}
 	return found, errors.Join(s.searchPayments(ctx, text, &found), s.searchKey(ctx, text, &found), s.searchErrors(ctx, text, &found), s.searchMessages(ctx, text, &found))
-}
-
-// searchPayments looks for payments by what they can be found by.
-func (s *Store) searchPayments(ctx context.Context, text string, found *Found) error {
-	if _, id, typed := strings.Cut(text, ":"); typed && partyLike(text) {
-		text = id
-	}
-	text = asIndexed(text)
-	amount, currency, _ := strings.Cut(text, " ")
-	from, to := text, text
-	if len(text) >= shortest {
-		to = text + "\U0010FFFF" // whatever begins with it
-	}
-	keys := `SELECT instance_key FROM (SELECT instance_key FROM payment_names WHERE name = ? ORDER BY instance_key DESC LIMIT 100) AS exact
-		UNION SELECT instance_key FROM (SELECT instance_key FROM payment_names WHERE name > ? AND name < ? LIMIT 100) AS longer`
-	args := []any{text, from, to}
-	if sortedAmount(amount) != "" {
-		args[0] = plainAmount(amount)
-	}
-	if spellings := phoneSpellings(text); spellings != nil {
-		var phone condition
-		phone.among("name", spellings)
-		keys += " UNION SELECT instance_key FROM (SELECT instance_key FROM payment_names" + phone.sql() +
-			" ORDER BY instance_key DESC LIMIT 100) AS phone"
-		args, currency = append(args, phone.args...), ""
-	}
-	for _, kind := range []struct {
-		name string
-		into *[]Transfer
-	}{{kindTransfer, &found.Transfers}, {kindRequest, &found.Requests}} {
-		var c condition
-		c.where("instance_key IN ("+keys+")", args...)
-		c.where("kind = ?", kind.name)
-		if sortedAmount(amount) != "" {
-			c.equal("currency", strings.ToUpper(currency))
-		}
-		list, err := list(ctx, s, transferList, c, Page{Limit: mostFound})
-		if err != nil {
-			return err
-		}
-		*kind.into = list.Items
-	}
-	return nil
-}
-
-// partyLike tells whether a text is a party as lists write it: type:id.
-func partyLike(text string) bool {
-	kind, _, _ := strings.Cut(text, ":")
-	return kind != "" && strings.Trim(kind, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_") == ""
 }
 
 // searchKey looks for the instance that a key of the engine belongs to.

@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -80,8 +81,9 @@ func (p PaymentRecords) OfHolder(ctx context.Context, text string) ([]Transfer, 
 	}
 	var c condition
 	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name >= ? AND name < ? ORDER BY instance_key DESC LIMIT 1000)",
-		holderName+name, holderName+name+"\U0010FFFF")
+		holderName+name, holderName+name+lastRune)
 	c.where("kind = ?", kindTransfer)
-	found, err := list(ctx, p.store, transferList, c, Page{Limit: mostFound})
-	return found.Items, err
+	found, err := list(ctx, p.store, transferList, c, Page{Limit: mostNamed})
+	visible := slices.DeleteFunc(found.Items, func(t Transfer) bool { return !t.isVisible(ctx) })
+	return visible[:min(len(visible), mostFound)], err
 }

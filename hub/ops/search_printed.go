@@ -2,30 +2,11 @@ package ops
 
 import (
 	"context"
-	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/internal/payment"
 )
-
-var (
-	englishAmount = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?( [A-Za-z]{3})?$`)
-	frenchAmount  = regexp.MustCompile(`^\d{1,3}([\x{202f}\x{a0}]\d{3})*(,\d+)?( [A-Za-z]{3})?$`)
-	operationKey  = regexp.MustCompile(`^([0-9a-f-]{36}):`)
-)
-
-// asIndexed turns an amount or an operation's key, as the console prints it, into what its payment is found by.
-func asIndexed(text string) string {
-	switch key := operationKey.FindStringSubmatch(text); {
-	case key != nil:
-		return key[1]
-	case englishAmount.MatchString(text):
-		return strings.ReplaceAll(text, ",", "")
-	case frenchAmount.MatchString(text):
-		return strings.NewReplacer("\u202f", "", "\u00a0", "", ",", ".").Replace(text)
-	}
-	return text
-}
 
 // printedNames are the further texts on the page of a payment, which may be nil. A description is personal data, as a name is.
 func printedNames(p *payment.Payment) (names []string) {
@@ -51,18 +32,22 @@ type Hit struct {
 	ID   string `json:"id"`
 }
 
-// searchOthers looks for ids, and among the latest batches for the caller's key and the beginning of the file's name.
+// searchOthers looks for ids, among the latest batches for the caller's key and the beginning of the file's name, and among the open
+// breaks for the receipt of money that has not reached the hub.
 func searchOthers(ctx context.Context, s *Store, text string) (hits []Hit, err error) {
-	const query = `SELECT 'batches', id FROM batches WHERE id = ?
+	var receipts condition
+	receipts.among("lower(transaction_id)", append(receiptsIn(text), lowerASCII(text)))
+	query := `SELECT 'batches', id FROM batches WHERE id = ?
 		UNION SELECT 'batches', CASE id WHEN '' THEN correlation_id ELSE id END
 			FROM (SELECT id, correlation_id, record FROM batches ORDER BY started_at DESC LIMIT 1000) AS latest
 			WHERE correlation_id = ? OR lower(record) LIKE lower(?) ESCAPE '!'
 		UNION SELECT 'actions', id FROM actions WHERE substr(id, 1, 64) = ?
 		UNION SELECT 'breaks', id FROM break_cases WHERE id = ?
-		UNION SELECT 'breaks', id FROM break_cases WHERE state = 'OPEN' AND kind = 'missing-in-hub' AND transaction_id = ?
+		UNION SELECT 'breaks', id FROM break_cases WHERE state = 'OPEN' AND kind = 'missing-in-hub' AND ` + receipts.text[0] + `
 		UNION SELECT 'reconciliations', id FROM reconciliations WHERE id = ? LIMIT ?`
 	file := `%"fileName":"` + likeText(text) + "%"
-	err = s.each(ctx, query, []any{text, text, file, text, text, text, text, mostFound}, func(r row) error {
+	args := slices.Concat([]any{text, text, file, text, text}, receipts.args, []any{text, mostFound})
+	err = s.each(ctx, query, args, func(r row) error {
 		var hit Hit
 		err := r.Scan(&hit.Kind, &hit.ID)
 		hits = append(hits, hit)

@@ -26,6 +26,7 @@ func (c counts) tenantVolume(f *facts, p *storedPayment, sign int64) {
 	if p.kind != kindTransfer || p.endedAt == 0 {
 		return
 	}
+	c.money(f, p, sign)
 	own, seenBy := counts{}, viewersOf(f, p)
 	if seenBy == (viewers{}) {
 		return

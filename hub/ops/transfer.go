@@ -65,6 +65,8 @@ type TransferDetails struct {
 	// TransferID is the payment that a request led to.
 	TransferID string `json:"transferId,omitempty"`
 	Lineage
+	// Summary is nil in a [PaymentRecord].
+	Summary *TransferSummary `json:"summary,omitempty"`
 }
 
 // Lineage says where a payment with legs comes from, and what its rail has undone since.

@@ -11,15 +11,15 @@ import (
 
 // narrow removes from a row what the context's tenants may not know of it. Payment stays whole, and is never sent.
 func (t *Transfer) narrow(ctx context.Context) {
-	if inScope(ctx, t.Tenant) && inScope(ctx, t.PayeeTenant) {
+	if t.isWhole(ctx) {
 		return
 	}
-	viewer := public.Viewer{Tenant: t.Tenant}
-	if t.Tenant == "" || !inScope(ctx, t.Tenant) {
-		viewer.Tenant = t.PayeeTenant
-	}
 	p, status := t.forSight()
-	sight, d := viewer.SightOf(p), &t.Details
+	sight, d := t.viewer(ctx).SightOf(p), &t.Details
+	if !sight.Visible {
+		d.Payer.Name, d.Payee.Name = "", ""
+	}
+	defer narrowSummary(d, sight, status)
 	if !sight.Order {
 		t.CorrelationID = public.SharedKey(p.Terms, t.CorrelationID)
 		t.ClientRef, d.BatchID, d.BatchRow, d.Institution, d.CreatedBy = "", "", 0, "", ""
@@ -36,6 +36,73 @@ func (t *Transfer) narrow(ctx context.Context) {
 	d.Payer.Account = ""
 	d.Movements = slices.DeleteFunc(d.Movements, func(m Movement) bool { return !inScope(ctx, m.Tenant) })
 	narrowLegs(ctx, d.Legs)
+}
+
+// narrowSummary follows the narrowed details, so that a summary never shows more than they do.
+func narrowSummary(d *TransferDetails, sight public.Sight, status contract.Status) {
+	s := d.Summary
+	if s == nil {
+		return
+	}
+	if !sight.Visible {
+		s.PayerName, s.PayeeName, s.Receipt = "", "", ""
+	}
+	if sight.Payer {
+		return
+	}
+	s.Receipt, s.DuplicateOf, s.ReasonCode = receiptOf(d.Legs), "", d.Code
+	if status.State == contract.InDoubt {
+		s.ReasonCode = doubtUnknown
+	}
+}
+
+// isWhole reports whether the context's tenants are on both sides of a payment.
+func (t *Transfer) isWhole(ctx context.Context) bool {
+	return inScope(ctx, t.Tenant) && inScope(ctx, t.PayeeTenant)
+}
+
+// viewer is the side of a payment that a context is on, unless it is on both.
+func (t *Transfer) viewer(ctx context.Context) public.Viewer {
+	if t.Tenant == "" || !inScope(ctx, t.Tenant) {
+		return public.Viewer{Tenant: t.PayeeTenant}
+	}
+	return public.Viewer{Tenant: t.Tenant}
+}
+
+// isVisible reports whether the context's tenants may know the names in a payment.
+func (t *Transfer) isVisible(ctx context.Context) bool {
+	if t.isWhole(ctx) {
+		return true
+	}
+	p, _ := t.forSight()
+	return t.viewer(ctx).Sees(p)
+}
+
+// mayBeFoundBy reports whether a narrowed row shows a text that matches. Otherwise a hit would confirm a guess at what is hidden.
+func (t *Transfer) mayBeFoundBy(ctx context.Context, matches func(string) bool) bool {
+	if t.isWhole(ctx) {
+		return true
+	}
+	d := &t.Details
+	shown := append(t.receipts(), t.TransactionID, t.ClientRef, t.CorrelationID, plainAmount(t.Amount),
+		d.Payer.ID, d.Payee.ID, d.Payer.Account, d.Payee.Account, d.QuoteID, d.Original, d.BatchID)
+	for _, l := range d.Legs {
+		shown = append(shown, l.Account)
+	}
+	return slices.ContainsFunc(shown, matches)
+}
+
+// receipts returns the references that a row shows of its rail and its account systems.
+func (t *Transfer) receipts() []string {
+	d := &t.Details
+	all := []string{d.Summary.Receipt}
+	for _, m := range d.Movements {
+		all = append(all, m.Reference)
+	}
+	for _, r := range d.Returns {
+		all = append(all, r.ID)
+	}
+	return all
 }
 
 // LegsOf returns the legs of a payment that is paid from a tenant, as the context's tenants may see them.

@@ -54,7 +54,8 @@ var transferList = listing[Transfer]{
 	},
 	first: "startedAt",
 	scan: func(r row, t *Transfer) error {
-		_, err := scanTransfer(r, t)
+		f, err := scanTransfer(r, t)
+		t.Details.Summary = summaryOf(t, &f)
 		return err
 	},
 }
@@ -98,7 +99,14 @@ func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[T
 	if err != nil {
 		return List[Transfer]{}, err
 	}
-	return list(ctx, s, transferList, c, p)
+	found, err := list(ctx, s, transferList, c, p)
+	listed := len(found.Items)
+	for _, reference := range []string{f.Reference, f.ClientRef, f.CorrelationID, f.BatchID} {
+		matches := func(name string) bool { return name == reference }
+		found.Items = slices.DeleteFunc(found.Items, func(t Transfer) bool { return reference != "" && !t.mayBeFoundBy(ctx, matches) })
+	}
+	found.Total = max(0, found.Total-int64(listed-len(found.Items)))
+	return found, err
 }
 
 func (f *TransferFilter) condition() (c paymentCondition, err error) {

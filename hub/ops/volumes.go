@@ -84,24 +84,32 @@ const longestVolumePeriod = 30 * 24 * time.Hour
 
 // Volumes returns the volumes of the period 1h, 24h, 7d or 30d up to now. Steps begin at multiples of their length in UTC.
 func (s *Store) Volumes(ctx context.Context, period string, now time.Time) (Volumes, error) {
-	p, ok := volumePeriods[period]
-	if !ok {
-		return Volumes{}, fmt.Errorf("%w: the period is 1h, 24h, 7d or 30d, not %q", ErrFilter, period)
+	first, step, n, err := stepsOfPeriod(period, now)
+	if err != nil {
+		return Volumes{}, err
 	}
-	first := (minuteOf(now.UnixMilli())/p.step - p.points + 1) * p.step
-	total, points := volumeSums{}, make([]volumeSums, p.points)
+	total, points := volumeSums{}, make([]volumeSums, n)
 	for i := range points {
 		points[i] = volumeSums{}
 	}
-	err := s.eachVolume(ctx, first, p.step, first+p.step*p.points, func(point int64, currency string, k volumePart, value int64) {
+	err = s.eachVolume(ctx, first, step, first+step*n, func(point int64, currency string, k volumePart, value int64) {
 		total.add(currency, k, value)
 		points[point].add(currency, k, value)
 	})
-	v := Volumes{Period: period, Step: p.step * 60_000, Total: total.volume(first * 60_000)}
+	v := Volumes{Period: period, Step: step * 60_000, Total: total.volume(first * 60_000)}
 	for i, sums := range points {
 		v.Points = append(v.Points, sums.volume(v.Total.At+int64(i)*v.Step))
 	}
 	return v, err
+}
+
+// stepsOfPeriod returns the first minute of a period, the minutes of each of its steps, and their number.
+func stepsOfPeriod(period string, now time.Time) (first, step, n int64, err error) {
+	p, ok := volumePeriods[period]
+	if !ok {
+		return 0, 0, 0, fmt.Errorf("%w: the period is 1h, 24h, 7d or 30d, not %q", ErrFilter, period)
+	}
+	return (minuteOf(now.UnixMilli())/p.step - p.points + 1) * p.step, p.step, p.points, nil
 }
 
 // eachVolume visits the parts of the volumes from one minute to before another, with the number of their step.
@@ -118,7 +126,7 @@ func (s *Store) eachVolume(ctx context.Context, from, step, to int64, visit func
 		table, start = "tenant_volumes", counted
 	}
 	return s.each(ctx, "SELECT (minute - ?) / ?, currency, state, part, CAST(sum(value) AS BIGINT) FROM "+table+
-		" WHERE minute >= ? AND minute < ? GROUP BY 1, 2, 3, 4",
+		" WHERE minute >= ? AND minute < ? AND state IN ('COMMITTED', 'ABORTED') GROUP BY 1, 2, 3, 4",
 		[]any{from, step, start, to}, func(r row) error {
 			var point, value int64
 			var currency string

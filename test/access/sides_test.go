@@ -57,7 +57,7 @@ func TestThePayeesTenantLearnsNothingOfThePayersSide(t *testing.T) {
 				t.Errorf("%s: %s", request, leak)
 			}
 		}
-		if list := seen["GET /api/v1/transfers"]; strings.Count(list, "PAYER_REJECTED") != 2 || !strings.Contains(list, "blue-1") {
+		if list := seen["GET /api/v1/transfers"]; strings.Count(list, `"code":"PAYER_REJECTED"`) != 2 || !strings.Contains(list, "blue-1") {
 			t.Errorf("the payee's tenant lists %s", list)
 		}
 		for _, request := range []string{"GET /api/v1/transfers?error=INSUFFICIENT_FUNDS", "GET /api/v1/search?q=INSUFFICIENT_FUNDS"} {

@@ -169,7 +169,7 @@ func mendAndCancel(t *testing.T, p *dev.Process) {
 		}
 	}
 	r = dev.Run(t, nil, "instance", "cancel", fmt.Sprint(created.ProcessInstanceKey), "--reason", "a test", "--http-address", p.Addresses.HTTP)
-	if r.Code != 0 || !strings.Contains(r.Out, "the instance is cancelled") {
+	if r.Code != 0 || !strings.Contains(r.Out, "the flow is cancelled") {
 		t.Errorf("instance cancel: %+v", r)
 	}
 }

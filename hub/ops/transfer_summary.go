@@ -1,0 +1,150 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// TransferSummary is what a list leads with. It has the same form for every flow.
+type TransferSummary struct {
+	Kind      string `json:"kind"`
+	PayerName string `json:"payerName,omitempty"`
+	PayeeName string `json:"payeeName,omitempty"`
+	// Receipt is the rail's reference for the payment.
+	Receipt string `json:"receipt,omitempty"`
+	// ReasonCode is the code of a rejection, or the cause of a doubt.
+	ReasonCode string `json:"reasonCode,omitempty"`
+	// DuplicateOf is the payment that has the same receipt, or may have the same money.
+	DuplicateOf string `json:"duplicateOf,omitempty"`
+	// Undone is set if money has gone back. The store's queries know only the returns; the operations API adds the refunds.
+	Undone Undone `json:"undone,omitempty"`
+}
+
+// Undone describes how the money of a COMMITTED payment has gone back.
+type Undone string
+
+// The values of Undone. A payment with both a return and a refund counts as returned.
+const (
+	Returned       Undone = "RETURNED"
+	PartlyReturned Undone = "PARTLY_RETURNED"
+	Refunded       Undone = "REFUNDED"
+	PartlyRefunded Undone = "PARTLY_REFUNDED"
+)
+
+// The causes of a doubt. The console has a text for each.
+const (
+	doubtUnknown      = "OUTCOME_UNKNOWN"
+	doubtUnreadable   = "JOURNAL_UNREADABLE"
+	doubtDuplicate    = "POSSIBLE_DUPLICATE"
+	doubtContradicted = "DECISION_CONTRADICTED"
+	doubtRetrying     = "POSTING_REJECTED"
+	doubtBlocked      = "BLOCKED"
+	doubtFlowStopped  = "FLOW_STOPPED"
+)
+
+// releasedReceipt is the reference under which a released M-PESA flow stores its receipt.
+const releasedReceipt = "mpesaReceiptNumber"
+
+// summaryOf returns the whole summary of a row. [Transfer.narrow] removes what a viewer may not know.
+func summaryOf(t *Transfer, f *facts) *TransferSummary {
+	s := &TransferSummary{ReasonCode: t.Details.Code}
+	if t.State == string(contract.InDoubt) {
+		s.ReasonCode = doubtOf(f.Payment)
+	}
+	p := f.Payment
+	if p == nil {
+		s.Kind, s.PayerName, s.PayeeName = string(releasedKind(t, f)), f.PayerLookup.Name, f.PayeeLookup.Name
+		s.Receipt = f.References[releasedReceipt]
+		for _, m := range t.Details.Movements {
+			if m.Source == contract.SourceScheme {
+				s.Receipt = cmp.Or(s.Receipt, m.Reference)
+			}
+		}
+		return s
+	}
+	stated := payment.Describe(p)
+	s.Kind, s.PayerName, s.PayeeName = string(p.Terms.KindOrDefault()), stated.Payer.Name, stated.Payee.Name
+	s.Receipt = cmp.Or(receiptOf(t.Details.Legs), p.Terms.Received)
+	for _, c := range p.Claims {
+		if c.State != payment.ClaimWon {
+			s.DuplicateOf = c.Holder
+		}
+	}
+	if returned := payment.Returned(p); returned.IsPositive() {
+		s.Undone = PartlyReturned
+		if o := payment.Returnable(p); o != nil && returned == p.Leg(o.Leg).Amount {
+			s.Undone = Returned
+		}
+	}
+	return s
+}
+
+func receiptOf(legs []payment.Line) string {
+	for _, l := range legs {
+		if l.OnRail() && l.ProviderReference != "" {
+			return l.ProviderReference
+		}
+	}
+	return ""
+}
+
+// releasedKind is the kind of a request, or of a payment without legs.
+func releasedKind(t *Transfer, f *facts) payment.InstructionKind {
+	switch {
+	case f.Original != "":
+		return payment.KindRefund
+	case t.Request:
+		return payment.KindRequest
+	case f.Tenant == "":
+		return payment.KindIncoming
+	case f.Movements.Hold.Source == contract.SourceScheme:
+		return payment.KindCollection
+	case f.PayeeTenant == "", f.OwnPayout, f.Movements.Credit.Source == contract.SourceScheme:
+		return payment.KindPayout
+	}
+	return payment.KindTransfer
+}
+
+// doubtOf returns the cause for which a payment is IN_DOUBT. It is nil for a released flow, which records no cause.
+func doubtOf(p *payment.Payment) string {
+	switch {
+	case p == nil:
+		return doubtUnknown
+	case p.Unreadable != "" || len(p.Legs) == 0:
+		return doubtUnreadable
+	case p.DoubtfulClaim() != nil:
+		return doubtDuplicate
+	case p.Contradiction() != nil:
+		return doubtContradicted
+	case p.Undecided() != nil:
+		return doubtUnknown
+	case p.Status().Step != "": // Only an operation gives a doubt its step.
+		return doubtRetrying
+	case p.Blocked != "":
+		return doubtBlocked
+	}
+	return doubtFlowStopped
+}
+
+// WithRefunds returns those of some payments for which a refund was requested.
+func WithRefunds(ctx context.Context, s *Store, ids []string) (map[string]bool, error) {
+	found := map[string]bool{}
+	if len(ids) == 0 {
+		return found, nil
+	}
+	var names condition
+	names.among("name", ids)
+	// The concatenation keeps the planner from reading all requests by their kind.
+	query := "SELECT facts FROM payments WHERE kind || '' = '" + kindRequest + "' AND instance_key IN " +
+		"(SELECT instance_key FROM payment_names" + names.sql() + ")"
+	err := s.each(ctx, query, names.args, func(r row) error {
+		var known string
+		err := r.Scan(&known)
+		found[readFacts([]byte(known)).Original] = true
+		return err
+	})
+	return found, err
+}
