@@ -1,8 +1,9 @@
 // Everything that an operator can do, done in the browser, with what comes of it at the hub.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { open } from './browser.mjs';
+import { fits, open } from './browser.mjs';
 import { approve, call, eventually, late, orphan, pay, post, request, stuck } from './hub.mjs';
+import { jargon } from './words.mjs';
 
 const state = id => call('GET', `/api/v1/transfers/${id}`);
 
@@ -66,10 +67,12 @@ export function acts() {
   test('a process is cancelled, and the record says who and why', async () => {
     const { id } = await stuck('for ever');
     const s = await open(`/payments/${id}`, { name: 'ada' });
-    await s.page.getByRole('button', { name: 'Cancel instance' }).click();
+    await s.page.getByRole('button', { name: 'Stop the flow' }).click();
     await s.page.getByRole('dialog').getByRole('button', { name: 'Keep running' }).click();
-    await s.page.getByRole('button', { name: 'Cancel instance' }).click();
-    await s.page.getByRole('dialog').getByRole('button', { name: 'Cancel instance' }).waitFor();
+    await s.page.getByRole('button', { name: 'Stop the flow' }).click();
+    await s.page.getByRole('dialog').getByRole('button', { name: 'Stop the flow' }).waitFor();
+    await s.page.getByText('the flow is stopped').waitFor();
+    assert.deepEqual(await jargon(s.page), []);
     await confirm(s.page, 'the customer paid in cash');
     await s.page.getByRole('link', { name: 'View action' }).click();
     await s.page.getByText('the customer paid in cash').waitFor();
@@ -79,7 +82,7 @@ export function acts() {
 
   test('a token is moved on the diagram, to a step that need not be done any more', async () => {
     const { id, instance } = await stuck('the ledger was replaced');
-    const s = await open(`/payments/${id}`, { name: 'ada' });
+    const s = await open(`/instances/${instance}`, { name: 'ada' });
     await s.page.getByRole('button', { name: 'Move token' }).click();
     await s.page.getByText('Select the target for the token at “Post to the ledger”').waitFor();
     await s.page.locator('[data-element-id="posted"]').first().click();
@@ -131,6 +134,10 @@ export function acts() {
     await eventually('it is in doubt', async () => (await state(id)).state === 'IN_DOUBT');
     const s = await open(`/payments/${id}`);
     await s.page.getByText('Credit not confirmed').waitFor();
+    await s.page.getByText('has not confirmed the outcome').waitFor();
+    await s.page.locator('.djs-shape').first().waitFor();
+    assert.deepEqual(await jargon(s.page), []);
+    await fits(s.page, 'doubt');
     await s.page.keyboard.press('d');
     await s.page.getByLabel('Failed: it was not posted').check();
     await confirm(s.page, 'not in the ledger');
@@ -158,7 +165,7 @@ export function acts() {
     const key = await orphan('ussd-answer', 'ussd', { variables: { consent: { accept: true } } });
     const s = await open(`/inbox/${key}`, { name: 'ada' });
     await s.page.getByRole('button', { name: 'Attach' }).first().click();
-    await s.page.getByLabel('Correlation key or process instance key').fill(asked);
+    await s.page.getByLabel('Correlation key or flow number').fill(asked);
     await s.page.getByLabel('Expected message name').fill('payer-consent');
     await confirm(s.page, 'the payer says so', 'Pending approval');
     await approve('the payer says so');

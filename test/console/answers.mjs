@@ -14,6 +14,10 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
       payer: { partyIdType: 'MSISDN', partyId: text('partyId', '27710101999'), dfspId: text('dfspId', 'greenbank'), account: text('account', 'A-1001'), fee: '0.10', feeCurrency: 'USD' },
       payee: { partyIdType: 'MSISDN', partyId: text('partyId', '27713803912'), dfspId: text('dfspId', 'bluebank'), account: text('account', 'B-2002') },
       failedAttempts: 3, note: text('note', 'School fees'), quoteId: text('quoteId', 'q-77120'), code: text('code', ''),
+      summary: {
+        kind: text('kind', 'payout'), payerName: text('payerName', 'Grace Green'), payeeName: text('payeeName', 'Ben Blue'), receipt: text('receipt', 'R-77'),
+        reasonCode: text('reasonCode', state === 'ABORTED' ? 'OWN_CODE' : ''),
+      },
       debit: { amount: '10.60', currency: 'USD' },
       legs: [
         { id: text('id', 'payer'), side: 'debit', role: text('role', 'payer'), amount: { amount: '10.60', currency: 'USD' }, tenant: text('tenant', 'greenbank'), account: text('account', 'A-1001'), state: 'held', reference: text('reference', 'payment:hold') },
@@ -78,6 +82,9 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
       payments: { RECEIVED: 2, RESERVED: 5, COMMITTED: 18240, ABORTED: 312, IN_DOUBT: 1 }, openIncidents: 1, openMessages: 1, openBreaks: 1, latency: { count: 900, p50: 74, p90: 160, p99: 430 }, oldestWaiting: stuck,
       minutes: Array.from({ length: 60 }, (_, i) => ({ at: now - (59 - i) * minute, started: Math.round(12 + 9 * Math.sin(i / 7) + (i % 5)), ended: 12 })), partitions: [{ partition: 1, position: 918223, timestamp: now, writtenAt: now, lag: 140 }],
     },
+    work: list([{ kind: text('kind', 'doubts'), count: 1, oldestAt: now - minute }]),
+    money: { from: now, step: 300_000, unknownSteps: [], currencies: [{ currency: text('currency', 'USD'), in: { total: '1.00', steps: ['1.00'] }, out: { total: '0.00', steps: ['0.00'] } }] },
+    rails: list([{ tenantId: text('tenantId', 'greenbank'), id: text('rail', 'acme') }]),
     cluster: {
       clusterSize: 3, partitionsCount: 2, replicationFactor: 3, version: '1.0', findings: [{ level: 'good', what: text('what', 'Both partitions have a leader and three healthy copies.') }],
       nodes: [0, 1, 2].map(nodeId => ({ nodeId, address: text('address', `10.0.0.${nodeId + 1}:26501`), version: '1.0', partitions: [1, 2].map(partitionId => ({ partitionId, role: nodeId === partitionId - 1 ? 'leader' : 'follower', healthy: true })) })),

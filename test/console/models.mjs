@@ -40,7 +40,7 @@ export function models() {
   test('the live diagram shows a join, a multi-instance task and a collapsed sub-process', async () => {
     const { processInstanceKey } = await payout();
     const s = await open(`/instances/${processInstanceKey}`);
-    await s.page.getByTitle('3 active instances').waitFor();
+    await s.page.getByTitle('3 active').waitFor();
     for (const id of ['total_join', 'screen_join']) await s.page.locator(`.went[data-element-id="${id}"]`).waitFor({ state: 'attached' });
     assert.deepEqual((await s.page.evaluate(measure)).covered, []);
     await s.page.locator('.bjs-drilldown').click();

@@ -30,7 +30,7 @@ export function payroll() {
     await ada.getByRole('alert').getByText('line 3, amount').waitFor();
     await fits(ada, 'upload');
     await upload(ada, template + wages());
-    await ada.getByRole('row', { name: 'Sipho' }).getByText('Party not found').waitFor();
+    await ada.getByRole('row', { name: 'Sipho' }).getByText('No account has this number').waitFor();
     const first = ada.url();
     await act(ada, 'Pay', 'wages for July', 'Pending approval');
     await ada.getByRole('button', { name: 'Approve' }).click();

@@ -1,15 +1,16 @@
 // Takes the screenshots of docs/guides/operate/console.md from a payhub dev with real payments: node pictures.mjs [FOLDER [REGEXP]], see run.
-// With a folder, it takes one of every screen, or of those whose name matches, at 1440x900.
+// With a folder, it takes one of every screen, or of those whose name matches, at the widths of a desktop and a phone.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { batch } from './batches.mjs';
 import { close, open } from './browser.mjs';
 import { payOut, reconcile } from './finance.mjs';
-import { call, eventually, orphan, pay, payhub, stop, stuck } from './hub.mjs';
+import { approve, call, eventually, orphan, pay, payhub, stop, stuck } from './hub.mjs';
 import { user } from './login.mjs';
 import { payout } from './models.mjs';
 import { approveRefund, receiver } from './record.mjs';
+import { arrive } from './suspense.mjs';
 import { reviewed } from './tasks.mjs';
 
 const docs = new URL('../../docs/images/', import.meta.url).pathname;
@@ -35,6 +36,13 @@ const { items: [process_] } = await call('GET', '/api/v1/definitions?processDefi
 const [{ date, receipt: right }, { receipt: wrong }] = [await payOut('120.00'), await payOut('35.50'), await payOut('9.00')];
 const run = await reconcile('greenbank', date, `Reference,Description,Debit,Credit,Balance,Currency
 ${right},Payout,120.00,,4880.00,USD\n${wrong},Payout,53.50,,4826.50,USD\nFT2615,Transfer,,75.00,4901.50,USD\n,Bank charges,2.50,,4899.00,USD\n`);
+
+await arrive('Achieng Otieno', 'green-1', '150.00');
+await arrive('Baraka Mwangi', 'school fees', '75.25');
+const bounced = await pay({ amount: '60.00', reference: 'wages-0412', payee: '254700000111', headers: { 'X-PayeeDFSP-ID': 'simrail' } });
+await state(bounced, 'COMMITTED');
+await call('POST', `/api/v1/transfers/${bounced}/return`, { returnId: 'RT26001', reason: 'the account is closed' }, { 'X-Operator': 'ada' });
+await approve('the account is closed');
 
 /** Opens a page and waits for a text and its diagram. click names a button or summary to press then. */
 async function shown(path, text, { click, ...how }) {
@@ -73,7 +81,7 @@ if (all) {
   const pages = {
     overview: ['/', 'Needs attention', { route: c => c.route('**/v2/authentication/me', r => r.fulfill({ json: user })) }],
     payments: ['/payments', '42.00'], doubt: [`/payments/${doubt}`, '42.00'], stuck: [`/payments/${halted.id}`, 'account 7 is locked'],
-    cancel: [`/payments/${halted.id}`, 'account 7 is locked', { click: 'Cancel instance' }], refunded: [`/payments/${paid[0]}`, 'Partially refunded', { click: 'Journal' }],
+    cancel: [`/payments/${halted.id}`, 'account 7 is locked', { click: 'Stop the flow' }], refunded: [`/payments/${paid[0]}`, 'Partially refunded', { click: 'Journal' }],
     failed: [`/payments/${notified}`, 'Delivered'], incidents: ['/incidents', 'account 7 is locked'], instance: [instance, 'Notify each recipient'],
     migrate: [instance, 'Notify each recipient', { click: 'Migrate' }], messages: ['/inbox', 'transfer-fulfilled'], message: [`/inbox/${lost}`, 'Possible matches'],
     processes: ['/processes', 'local-transfer'], deploy: ['/processes', 'local-transfer', { click: 'Deploy' }], process: [`/processes/${process_.processDefinitionKey}`, 'Active instances'],
@@ -83,9 +91,14 @@ if (all) {
     breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'],
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],
     workers: ['/workers', 'payhub.payment.deliver'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
+    returned: [`/payments/${bounced}`, 'RT26001'], suspense: ['/suspense', 'Baraka'],
     places: ['/places', 'greenbank/simrail'], docs: ['/../docs', '/channel/transfer', { height: 900 }],
   };
-  for (const [name, [path, text, how]] of Object.entries(pages)) if (name.match(only)) await picture(join(all, `${name}.png`), path, text, how);
+  for (const [name, [path, text, how]] of Object.entries(pages)) {
+    if (!name.match(only)) continue;
+    await picture(join(all, `${name}.png`), path, text, how);
+    await picture(join(all, `${name}-phone.png`), path, text, { ...how, width: 390 });
+  }
 } else {
   await picture(docs + 'console-overview.png', '/', 'Needs attention');
   await picture(docs + 'console-payment.png', `/payments/${paid[0]}`, 'Partially refunded', { height: 1130 });
@@ -96,7 +109,7 @@ if (all) {
 2,msisdn,27710101999,msisdn,27719999999,Sipho Dlamini,bluebank,95.50,USD
 3,msisdn,27710101999,msisdn,254700000111,Sam Simulated,simrail,80.00,USD`;
   const draft = await call('POST', '/api/v1/batches', { tenantId: 'greenbank', fileName: 'wages-may.csv', content: btoa(file) }, { 'X-Operator': 'ada' });
-  await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'Party not found', { height: 720 });
+  await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'No account has this number', { height: 720 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
 }
 await close();

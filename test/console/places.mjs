@@ -1,7 +1,7 @@
 // The page of the places, and what an operator does about a payout on a rail.
 import { test } from 'node:test';
 import { confirm } from './acts.mjs';
-import { open, visit } from './browser.mjs';
+import { fits, open, visit } from './browser.mjs';
 import { approve, call, eventually, paid, pay } from './hub.mjs';
 
 const payment = id => call('GET', `/api/v1/transfers/${id}`);
@@ -44,8 +44,11 @@ export function places() {
     await approve('the account is closed');
     const s = await open(`/payments/${id}`);
     await s.page.getByRole('definition').getByText('May rent', { exact: true }).waitFor();
+    await s.page.getByText('Returned', { exact: true }).waitFor();
+    await fits(s.page, 'returned');
     const booking = await eventually('it is booked', async () => payment((await payment(id)).details.returns[0].transactionId));
-    await s.page.getByRole('table', { name: 'Returns' }).getByRole('link', { name: booking.transactionId }).click();
+    await s.page.getByRole('table', { name: 'Returns' }).getByRole('link', { name: 'View payment' }).click();
+    await s.page.waitForURL(`**/payments/${booking.transactionId}`);
     await s.page.locator('dt:text-is("Return of") + dd').getByRole('link', { name: id }).waitFor();
     await s.page.locator('dt:text-is("Created by") + dd').getByText('ada').waitFor();
     await s.done();

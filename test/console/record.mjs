@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { confirm } from './acts.mjs';
-import { open } from './browser.mjs';
+import { open, visit } from './browser.mjs';
 import { call, eventually, paid } from './hub.mjs';
 
 /** Approves the pending refund of a payment as a second operator. */
@@ -42,6 +42,8 @@ export function record() {
     assert.match(await refunds.innerText(), /Paid\s+2\.50 USD[^]*Paid\s+6\.50 USD/);
     await refunds.getByRole('link').first().click();
     await s.page.getByRole('link', { name: id }).waitFor();
+    await visit(s.page, '/payments?amount=9.00');
+    await s.page.getByRole('row').getByText('Refunded', { exact: true }).waitFor();
     await s.done();
   });
 
@@ -56,15 +58,15 @@ export function record() {
     assert.match(await callbacks.getByRole('listitem').first().innerText(), /503/);
     await s.page.locator('summary', { hasText: 'Journal' }).click();
     assert.match(await s.page.getByRole('table', { name: 'Journal' }).innerText(), /Hub entry terms[^]*Money task reserve[^]*Result of entry[^]*Money task book[^]*Flow ended/);
-    assert.match(await s.page.getByRole('table', { name: 'Legs' }).innerText(),
+    assert.match(await s.page.getByRole('table', { name: 'Debits and credits' }).innerText(),
       /Payer\s+Debit 1\.11 USD\s+greenbank\s+green-1\s+Posted[^]*:book[^]*Payee\s+Credit 1\.11 USD\s+bluebank\s+blue-1\s+Posted[^]*:credit/);
     await s.done();
   });
 
-  test('the payments list shows transaction ids and local times, and its filters start empty', async () => {
+  test('the payments list shows local times, and its filters start empty', async () => {
     const { transactionId, startedAt } = await paid({ amount: '1.12' });
     const s = await open('/payments', { timezoneId: 'Africa/Nairobi' });
-    const row = s.page.getByRole('row').filter({ hasText: transactionId });
+    const row = s.page.getByRole('row').filter({ has: s.page.locator(`a[href$="${transactionId}"]`) });
     assert.equal(await row.locator('time').innerText(), new Date(startedAt + 3 * 3600_000).toISOString().slice(0, 19).replace('T', ' '));
     await s.page.getByRole('columnheader', { name: 'Started (UTC+3)' }).waitFor();
     assert.equal(await s.page.locator('main input[placeholder]').count(), 0);

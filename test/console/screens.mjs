@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { batch } from './batches.mjs';
 import { open, visit } from './browser.mjs';
 import { call, eventually, orphan, origin, pay, payhub, request, stuck } from './hub.mjs';
+import { jargon } from './words.mjs';
 
 await call('POST', '/sim/faults', { kind: 'error-5xx', target: 'bluebank/credit', count: 200 });
 const doubt = await pay({ amount: '42.00' });
@@ -18,11 +19,13 @@ const { items: processes } = await call('GET', '/api/v1/definitions?processDefin
 
 const pages = {
   '/': 'Needs attention', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Retry selected rows', '/incidents': 'account 7 is locked',
-  [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer whose worker is the test',
+  [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer that the test posts',
   [`/processes/${processes[0].processDefinitionKey}`]: 'Active instances', '/workers': 'payhub.payment.deliver', '/actions': 'Audit trail', '/cluster': 'Healthy',
   '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/breaks': 'No breaks match.', '/days': 'No reconciled days.', '/accounts': 'green-1',
   '/suspense': 'No money is in suspense.', '/places': 'greenbank/simrail', '/search?q=27710101999': '42.00', '/nowhere': 'This page does not exist',
 };
+
+const engineers = /^\/(incidents|instances|processes|workers|cluster|decisions)/;
 
 /** What axe finds that is serious, in words. */
 async function offences(page) {
@@ -42,10 +45,17 @@ export function screens() {
         await s.page.locator('main').getByText(text).first().waitFor();
         if (path.startsWith('/payments/') || path.startsWith('/processes/')) await s.page.locator('.djs-shape').first().waitFor();
         assert.deepEqual(await offences(s.page), [], path);
+        if (!engineers.test(path)) assert.deepEqual(await jargon(s.page), [], path);
       }
       await s.done();
     });
   }
+
+  test('the overview shows each kind of open work with its age', async () => {
+    const s = await open('/');
+    for (const kind of ['Exceptions', 'Open incidents']) await s.page.getByRole('link', { name: new RegExp(`^\\d+ ${kind} oldest: \\d`) }).waitFor();
+    await s.done();
+  });
 
   test('a payment that is stuck looks so in the list', async () => {
     const s = await open('/payments');
@@ -119,6 +129,13 @@ export function screens() {
     await s.page.waitForURL('**error=insufficient_funds');
     await s.page.getByRole('link', { name: '5,000.00' }).waitFor();
     await eventually('the list is filtered', async () => await s.page.getByRole('row').count() === 2); // its head, and the payment
+    await s.page.getByRole('row').getByText('The balance is too low.').waitFor();
+    await s.page.evaluate(() => localStorage.setItem('payhub.language', 'fr'));
+    await s.page.reload();
+    await s.page.getByRole('row').getByText('Le solde est insuffisant.').click();
+    await s.page.getByRole('region', { name: 'Motif' }).getByText('Le solde est insuffisant.').waitFor();
+    await s.page.locator('.djs-shape').first().waitFor();
+    assert.deepEqual(await jargon(s.page), []);
     await s.done();
   });
 

@@ -5,7 +5,7 @@ import { act, confirm } from './acts.mjs';
 import { fits, open, visit } from './browser.mjs';
 import { call, paid } from './hub.mjs';
 
-const arrive = (payerName, account, amount) => call('POST', '/rails/incoming/greenbank/simrail', {
+export const arrive = (payerName, account, amount) => call('POST', '/rails/incoming/greenbank/simrail', {
   providerReference: 'QK' + amount.replace('.', ''), payerName, account, amount: { amount, currency: 'USD' },
   payer: { partyIdType: 'MSISDN', partyIdentifier: '254708374149' },
 }, { Authorization: 'Bearer dev' });
@@ -60,7 +60,7 @@ export function suspense() {
     const east = new Date(startedAt).getUTCHours() >= 12; // so that the local date is not that of UTC
     const day = n => new Date(startedAt + (24 * n + (east ? 12 : -12)) * 3_600_000).toISOString().slice(0, 10);
     const s = await open(`/payments?from=${day(0)}&to=${day(1)}`, { timezoneId: east ? 'Etc/GMT-12' : 'Etc/GMT+12' });
-    await s.page.getByRole('row', { name: transactionId }).getByText(day(0)).waitFor();
+    await s.page.getByRole('row').filter({ has: s.page.locator(`a[href$="${transactionId}"]`) }).getByText(day(0)).waitFor();
     await s.done();
   });
 }

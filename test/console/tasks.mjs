@@ -20,7 +20,7 @@ export function tasks() {
       variables: { ...reviewed, payment: { transactionId: '<img src=x onerror=alert(1)>', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } } },
     });
     const s = await open('/tasks');
-    await s.page.getByRole('row', { name: /250\.00 USD 27710000001 → 27710000002 order-7/ }).waitFor();
+    await s.page.getByRole('row', { name: /250\.00 USD 27710000001 → 27710000002 Transfer/ }).waitFor();
     await s.page.getByRole('link', { name: /^Tasks ?1$/ }).waitFor();
     await s.page.getByRole('link', { name: 'Review large payment' }).click();
     await s.page.getByText('Payment <img src=x onerror=alert(1)>: 250.00 USD').waitFor();

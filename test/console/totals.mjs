@@ -31,7 +31,7 @@ export function totals() {
       const text = (await s.page.getByRole('table', { name: 'Volume' }).innerText()).replaceAll(',', '');
       return text.includes(`${committed.amount} (${committed.count})`) && await s.page.getByRole('img', { name: /failed$/ }).locator('g').count() === points.length;
     });
-    assert.equal(await s.page.locator('figure:has(> .y):has(> .x)').count(), 2); // both charts have axes
+    await eventually('all charts have axes', async () => await s.page.locator('figure:has(> .y):has(> .x)').count() === 4);
     await s.done();
   });
 }

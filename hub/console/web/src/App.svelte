@@ -6,7 +6,6 @@
   import * as payhub from './api/payhub';
   import { problemOf } from './api/problem';
   import { session } from './api/session.svelte';
-  import * as tasks from './api/tasks';
   import Keys from './shell/Keys.svelte';
   import Link from './shell/Link.svelte';
   import Search from './shell/Search.svelte';
@@ -23,18 +22,14 @@
 
   let menu = $state(false);
   let open = $state<'keys' | 'settings'>();
-  const overview = load(payhub.overview, () => true, 10_000);
-  const waiting = load(s => payhub.actions({ state: 'WAITING', limit: 100 }, s), c => !!c.actions);
-  const openTasks = load(tasks.countOpen, () => false, 10_000);
+  const work = load(s => payhub.work('', s), c => !!(c.actions || c.incidents), 5000);
 
-  const counts = $derived<Record<string, { n: number; tone: string }>>({
-    '/payments': { n: overview.data?.payments.IN_DOUBT ?? 0, tone: 'wait' },
-    '/incidents': { n: overview.data?.openIncidents ?? 0, tone: 'bad' },
-    '/tasks': { n: openTasks.data ?? 0, tone: 'wait' },
-    '/inbox': { n: overview.data?.openMessages ?? 0, tone: 'wait' },
-    '/breaks': { n: overview.data?.openBreaks ?? 0, tone: 'wait' },
-    '/actions': { n: waiting.data?.items.length ?? 0, tone: 'wait' },
-  });
+  /** The kind of open work that each entry of the menu counts. */
+  const counted: Record<string, string> = {
+    '/payments': 'doubts', '/batches': 'batches', '/suspense': 'suspense', '/tasks': 'tasks', '/inbox': 'exceptions', '/places': 'placesDown',
+    '/actions': 'approvals', '/breaks': 'breaks', '/incidents': 'incidents',
+  };
+  const countOf = (path: string) => work.data?.find(w => w.kind === counted[path])?.count;
   const found = $derived.by(() => {
     for (const page of pages) {
       const parts = match(page.path);
@@ -82,7 +77,7 @@
       <p class="group" id="menu-{group}">{t(`menu.${group}`)}</p>
       <ul aria-labelledby="menu-{group}">
         {#each pages.filter(p => p.menu === group) as p (p.path)}
-          <li><a href={to(p.path)} aria-current={current(p.path) ? 'page' : undefined}>{t(p.title)}{#if counts[p.path]?.n}<span class="count {counts[p.path].tone}">{counts[p.path].n}</span>{/if}</a></li>
+          <li><a href={to(p.path)} aria-current={current(p.path) ? 'page' : undefined}>{t(p.title)}{#if countOf(p.path)}<span class="count {['/incidents', '/places'].includes(p.path) ? 'bad' : 'wait'}">{countOf(p.path)}</span>{/if}</a></li>
         {/each}
       </ul>
     {/each}
@@ -93,7 +88,7 @@
         {@const Page = found.page.shows}
         {@const code = found.page.loads}
         <svelte:boundary>
-          {#if code}<Lazy {code} given={{ ...found.parts, overview }} />{:else}<Page {...found.parts} {overview} />{/if}
+          {#if code}<Lazy {code} given={{ ...found.parts, work }} />{:else}<Page {...found.parts} {work} />{/if}
           {#snippet failed(thrown, reset)}<h1 tabindex="-1">{t('broken')}</h1><Trouble problem={problemOf(thrown)} again={reset} />{/snippet}
         </svelte:boundary>
       {:else}

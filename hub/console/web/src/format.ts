@@ -29,11 +29,24 @@ export function place(id: string): string {
   return kind ? t(kind === 'rail' ? 'place.rail' : 'place.tenant', { name }) : named('place', id);
 }
 
-/** Whether two decimal texts have the same value, such as 10.5 and 10.50. */
-export function sameAmount(a: string, b: string): boolean {
-  const plain = (text: string) => (text.includes('.') ? text.replace(/\.?0*$/, '') : text);
-  return plain(a) === plain(b);
+/** A decimal text in millionths, which no currency goes below. Any other text is 0. */
+function millionths(text: string): bigint {
+  const [, whole = '0', fraction = ''] = /^(\d+)(?:\.(\d*))?$/.exec(text) ?? [];
+  return BigInt(whole + fraction.padEnd(6, '0').slice(0, 6));
 }
+
+/** The largest of some decimal texts, and at least 0. */
+export const largest = (texts: string[]): string => texts.reduce((a, b) => (millionths(b) > millionths(a) ? b : a), '0');
+
+/** The size of a bar for an amount, where top has the size full. Only nothing has the size 0. */
+export function share(text: string, top: string, full: number): number {
+  const value = millionths(text);
+  return value ? Math.max(full / 100, Number(value * BigInt(full) / millionths(top))) : 0;
+}
+
+/** The start of a chart's step. */
+export const stepTime = (at: number | string, step: number): string =>
+  new Date(at).toLocaleString(language(), step > 3_600_000 ? { month: 'short', day: 'numeric' } : { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
 
 /** A whole number with groups of digits. */
 export function count(n: number): string {
@@ -99,10 +112,17 @@ export function party(text: string): string {
 /** Whether a decimal text is more than nothing. */
 export const some = (text?: string) => /[1-9]/.test(text ?? '');
 
-/** The state that a payment is shown in. Money that went to suspense is COMMITTED, but has not reached its payee. */
+/** The name of a payment's payer or payee, or else the party's number. */
+export const nameOf = (x: Transfer, side: 'payer' | 'payee'): string => x.details?.summary?.[`${side}Name`] || party(x[side]);
+
+/** The state that a payment is shown in. It stays COMMITTED when its money is in suspense or has gone back. */
 export function shownState(x: Transfer): string {
-  if (!x.details?.suspense) return x.state;
-  return x.details.suspense.some(s => some(s.remaining.amount)) ? 'IN_SUSPENSE' : 'LEFT_SUSPENSE';
+  if (x.state !== 'COMMITTED') return x.state;
+  const undone = x.details?.summary?.undone, suspense = x.details?.suspense;
+  if (!suspense) return undone ?? x.state;
+  if (suspense.some(s => some(s.remaining.amount))) return 'IN_SUSPENSE';
+  // A clerk returns money from suspense, although the hub books that as a refund.
+  return undone?.replace('REFUNDED', 'RETURNED') ?? 'LEFT_SUSPENSE';
 }
 
 /** Whether a side of a payment has a fee. That of a failed payment was planned, and never charged. */

@@ -1,6 +1,6 @@
 // The pages of the console: where each is, its title, and what shows it.
 import type { Component } from 'svelte';
-import type { Overview as Numbers } from './api/types';
+import type { Work } from './api/types';
 import type { Loaded } from './load.svelte';
 import type { Key } from './texts/index.svelte';
 import Accounts from './screens/Accounts.svelte';
@@ -25,7 +25,7 @@ import Tasks from './screens/Tasks.svelte';
 import Workers from './screens/Workers.svelte';
 
 /** What every page is given, beside the parts of its path. */
-export interface Given { overview: Loaded<Numbers> }
+export interface Given { work: Loaded<Work[]> }
 
 /** The groups of the menu, by who uses their pages. */
 export const menus = ['operations', 'finance', 'development', 'platform'] as const;

@@ -16,7 +16,7 @@ const tones: Record<string, Record<string, Tone>> = {
   outcome: { done: 'good', rejected: 'calm', unknown: 'wait', none: 'calm', open: 'busy' },
   leg: { done: 'good', held: 'busy', open: 'wait', idle: 'calm' },
   progress: { done: 'good', pending: 'busy', unsent: 'busy', open: 'wait' },
-  refund: { FULL: 'calm', PARTIAL: 'calm', PENDING: 'busy', IN_DOUBT: 'wait' },
+  refund: { PENDING: 'busy', IN_DOUBT: 'wait' },
   return: { reported: 'busy', booked: 'calm', matched: 'calm', open: 'wait' },
   callback: { PENDING: 'busy', RETRYING: 'wait', DELIVERED: 'good', FAILED: 'bad' },
   evaluation: { EVALUATED: 'good', FAILED: 'bad' },

@@ -3,7 +3,7 @@ import { exactly } from '../api/json';
 import type { Action, Inbound, Incident, PaymentRecord, Suspense, Transfer, Variable } from '../api/types';
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
-import { amount, idOf } from '../format';
+import { amount, idOf, nameOf } from '../format';
 import { type Key, t } from '../texts/index.svelte';
 import { titleOf } from './effect';
 
@@ -46,7 +46,7 @@ export interface Act {
 const enc = encodeURIComponent;
 const given = (o: Record<string, string | undefined>) => Object.fromEntries(Object.entries(o).filter(([, v]) => v));
 const options = (o: Record<string, string | undefined>) => Object.entries(given(o)).flatMap(([k, v]) => ['--' + k, v!]);
-const money = (x: Transfer) => `${amount(x.amount, x.currency)} ${x.currency}, ${x.transactionId}`;
+const money = (x: Transfer) => `${amount(x.amount, x.currency)} ${x.currency}, ${nameOf(x, 'payer')} → ${nameOf(x, 'payee')}`;
 
 export const retry = (x: Transfer): Act => ({
   title: 'act.retry.title', subject: money(x), button: 'act.retry', path: `/api/v1/transfers/${enc(idOf(x))}/retry`, fields: [],

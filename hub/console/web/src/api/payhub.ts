@@ -6,8 +6,9 @@ import type * as T from './types';
 const v1 = '/api/v1/';
 const id = encodeURIComponent;
 
-export const overview = (s: AbortSignal, tenant = '') => get<T.Overview>(v1 + 'overview', { tenant }, s);
-export const volumes = async (period: string, tenant: string, s: AbortSignal) => (await get<{ volumes: T.Volumes }>(v1 + 'overview', { period, tenant }, s)).volumes;
+export const overview = (period: string, tenant: string, s: AbortSignal) => get<T.Overview>(v1 + 'overview', { period, tenant }, s);
+export const money = (period: string, tenant: string, s: AbortSignal) => get<T.MoneyFlow>(v1 + 'money', { period, tenant }, s);
+export const work = async (tenant: string, s: AbortSignal) => (await get<T.List<T.Work>>(v1 + 'work', { tenant }, s)).items;
 export const search = (q: string, s?: AbortSignal) => get<T.Found>(v1 + 'search', { q }, s);
 
 export const transfers = (q: Query, s: AbortSignal) => get<T.List<T.Transfer>>(v1 + 'transfers', q, s);

@@ -35,9 +35,6 @@ export function list(view: string, me: string, after: string, s: AbortSignal) {
   }, s);
 }
 
-export const countOpen = async (s: AbortSignal) =>
-  (await engine<TaskPage>('POST', '/user-tasks/search', { filter: { state: 'CREATED' }, page: { limit: 1 } }, s)).page.totalItems;
-
 /** The open tasks of a process instance. */
 export const ofInstance = (processInstanceKey: string, s: AbortSignal) =>
   engine<TaskPage>('POST', '/user-tasks/search', { filter: { processInstanceKey, state: 'CREATED' }, page: { limit: pageSize } }, s);

@@ -62,6 +62,17 @@ export interface Suspense {
   exits: { transactionId: string; state: State; amount: Amount; account?: string }[];
 }
 
+/** What a list leads with. */
+export interface Summary {
+  kind: string;
+  payerName?: string;
+  payeeName?: string;
+  receipt?: string;
+  reasonCode?: string;
+  duplicateOf?: string;
+  undone?: 'RETURNED' | 'PARTLY_RETURNED' | 'REFUNDED' | 'PARTLY_REFUNDED';
+}
+
 export interface Transfer {
   transactionId: string;
   processInstanceKey: string;
@@ -86,6 +97,7 @@ export interface Transfer {
   details?: {
     payer: Party;
     payee: Party;
+    summary?: Summary;
     code?: string;
     /** What the payment costs its payer, fees included. */
     debit?: Amount;
@@ -133,7 +145,7 @@ export interface TransferDetail extends Transfer { instances: Instance[]; incide
 
 /** A payment's refunds, callbacks and journal. Amounts are in the payment's currency, and absent if zero. */
 export interface PaymentRecord {
-  refunds: { transactionId: string; amount: string; state: State; reason?: string; startedAt: number }[];
+  refunds: { transactionId: string; amount: string; state: State; reason?: string; startedAt: number; summary?: Summary }[];
   refunded?: string;
   refundable?: string;
   partialRefunds: boolean;
@@ -225,6 +237,7 @@ export interface DefinitionDetail extends Definition { elements: ElementCount[] 
 export interface JobType { type: string; open: number; leased: number; failed: number; oldestAt?: number; workers: { name: string; lastSeen: number }[] }
 
 export interface Overview {
+  volumes: Volumes;
   payments: Record<State, number>;
   minutes: { at: number; started: number; ended: number }[];
   latency: { count: number; p50: number; p90: number; p99: number };
@@ -234,6 +247,13 @@ export interface Overview {
   openBreaks: number;
   partitions: { partition: number; position: number; timestamp: number; writtenAt: number; lag: number }[];
 }
+
+/** One kind of open work. If it is unknown, count is a lower bound. */
+export interface Work { kind: string; count: number; oldestAt?: number; unknown?: boolean }
+
+/** The amount of an unknown step is empty, and there is no total then. */
+export interface MoneySeries { total?: string; steps: string[] }
+export interface MoneyFlow { from: number; step: number; unknownSteps: number[]; currencies: { currency: string; in: MoneySeries; out: MoneySeries }[] }
 
 export interface Found { transfers: Transfer[]; transactionRequests: Transfer[]; instances: Instance[]; incidents: Incident[]; inbound: Inbound[]; messages: unknown[]; others?: Hit[] }
 export interface Hit { kind: 'batches' | 'actions' | 'breaks' | 'reconciliations'; id: string }

@@ -6,6 +6,7 @@
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import { reasonOf } from '../reasons';
   import { go, part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import Pages from './Pages.svelte';
@@ -49,7 +50,7 @@
             {/if}
             <p class="wrap">
               <a href={to('/payments/' + part(r.transactionId))}>{t('batch.row')} {r.row}: {money(r.amount.amount, r.amount.currency)}</a><br />
-              <span class="soft small">{r.reason ?? r.code}</span>
+              <span class="soft small">{reasonOf(r.code) || r.reason}</span>
               {#if r.outcome !== 'void'}<br /><span class="wait small">{t(`batch.outcome.${r.outcome}`)}</span>{/if}
               {#if r.skippedBy}<br /><a class="wait small" href={to('/batches/' + part(r.skippedBy))}>{t('batch.retry.skipped')}</a>{/if}
             </p>

@@ -2,7 +2,7 @@
   // The rows of a held batch, with the names that their payees' places have.
   import { type BatchPreview } from '../api/batches';
   import { money, words } from '../format';
-  import { t } from '../texts/index.svelte';
+  import { named, t } from '../texts/index.svelte';
   import Pages from './Pages.svelte';
 
   let { batch, page = $bindable() }: { batch: BatchPreview; page: number } = $props();
@@ -31,7 +31,7 @@
             {r.payeeName ?? ''} {r.payee.partyIdentifier} <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
           </td>
           <td class="wide wrap" class:bad={r.code} class:soft={!r.holder} data-label={t('batch.holder')}>
-            {r.code ? words(r.code.toLowerCase()) : r.holder || t('batch.unchecked')}
+            {r.code ? named('reason', r.code, words(r.code.toLowerCase())) : r.holder || t('batch.unchecked')}
           </td>
         </tr>
       {/each}

@@ -17,7 +17,7 @@
   import Variables from './Variables.svelte';
   import type { Model, Sign } from './viewer';
 
-  let { instance, change, resolve, move, known = false }: { instance: string; /** The page says already what is stuck. */ known?: boolean; change?: (v: Variable) => void; resolve?: (i: Incident) => void; move?: (token: Token, to: string, title: string) => void } = $props();
+  let { instance, change, resolve, move, known = false }: { instance: string; /** It is on a payment's page, which shows the incidents itself and has no engineer's terms. */ known?: boolean; change?: (v: Variable) => void; resolve?: (i: Incident) => void; move?: (token: Token, to: string, title: string) => void } = $props();
 
   const about = load(
     async s => { const [detail, history] = await Promise.all([payhub.instance(instance, s), payhub.history(instance, s)]); return { detail, events: history.items }; },
@@ -95,7 +95,7 @@
           <li class="bad"><span class="wrap"><strong>{t('flow.incident', { name: name(i.elementId) })}</strong> {i.errorMessage}</span>{#if resolve}<button type="button" onclick={() => resolve(i)}>{t('act.incident')}</button>{/if}</li>
         {/each}
         {#each detail.jobs.filter(j => j.retries > 0) as j (j.jobKey)}
-          <li><span class="wrap"><strong>{name(j.elementId)}</strong> {j.worker && (j.deadline ?? 0) > clockNow() ? t('flow.job.leased', { worker: j.worker }) : t('flow.job.open', { type: j.type })}{j.errorMessage ? ' ' + t('flow.job.last', { error: j.errorMessage }) : ''}</span></li>
+          <li><span class="wrap"><strong>{name(j.elementId)}</strong> {#if known}{t('flow.job.running')}{:else}{j.worker && (j.deadline ?? 0) > clockNow() ? t('flow.job.leased', { worker: j.worker }) : t('flow.job.open', { type: j.type })}{j.errorMessage ? ' ' + t('flow.job.last', { error: j.errorMessage }) : ''}{/if}</span></li>
         {/each}
         {#each tasks.data ?? [] as task (task.userTaskKey)}
           <li><span class="wrap"><strong>{name(task.elementId)}</strong> {t('flow.task')}</span><a class="button" href={to('/tasks/' + task.userTaskKey)}>{t('flow.task.open')}</a></li>
@@ -123,7 +123,7 @@
           {#snippet tool()}{#if move && detail.state === 'ACTIVE' && chosen === undefined && there.length}<button type="button" aria-pressed={moving} onclick={() => (moving ? stopMoving() : (moving = true))}>{t('flow.move')}</button>{/if}{/snippet}
         </Diagram>
       </div>
-      <Timeline {events} names={model.names} {at} choose={n => { chosen = n >= events.length ? undefined : n; }} />
+      <Timeline {events} names={model.names} {at} errors={!known} choose={n => { chosen = n >= events.length ? undefined : n; }} />
     </div>
     <div class="slider">
       <label for="step">{t('flow.step')}</label>
@@ -132,7 +132,7 @@
       <button type="button" disabled={chosen === undefined} onclick={() => { chosen = undefined; }}>{t('flow.now')}</button>
     </div>
     {#if decided.data?.length}<details open><summary>{t('decisions')} <span class="count">{decided.data.length}</span></summary><Evaluations evaluations={decided.data} /></details>{/if}
-    <details>
+    <details class="technical">
       <summary>{chosen === undefined ? t('variables') : t('variables.then')} <span class="count">{standing.variables.length}</span></summary>
       <Variables variables={standing.variables} names={model.names} change={detail.state === 'ACTIVE' && chosen === undefined ? change : undefined} />
     </details>

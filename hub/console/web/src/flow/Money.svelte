@@ -1,7 +1,8 @@
 <script lang="ts">
   // Where the money is: at the payer's ledger, on its way, or at the payee's, in the words of what the ledgers answered.
   import type { Leg, Movement, Transfer } from '../api/types';
-  import { money, party, shownState } from '../format';
+  import { money, nameOf, shownState } from '../format';
+  import { reasonOf } from '../reasons';
   import { t, type Key } from '../texts/index.svelte';
 
   let { transfer: x }: { transfer: Transfer } = $props();
@@ -26,7 +27,7 @@
     return { text: 'money.untouched', tone: 'calm' };
   }
   function creditSide(l: Leg | undefined, m?: Movement): Side {
-    if (l?.role === 'suspense' && shownState(x) === 'LEFT_SUSPENSE') return { text: 'money.suspense.left', tone: 'calm' };
+    if (l?.role === 'suspense' && x.details?.suspense && shownState(x) !== 'IN_SUSPENSE') return { text: 'money.suspense.left', tone: 'calm' };
     if (l?.state === 'done') return l.role === 'suspense' ? { text: 'money.suspense', tone: 'wait' } : { text: 'money.credited', tone: 'good' };
     if (l?.state === 'open') return { text: 'money.credit.unknown', tone: 'wait' };
     if (m?.state === 'rejected' && m.leg) return { text: 'money.credit.refused', tone: 'calm' };
@@ -57,10 +58,10 @@
     if (outcome('credit') === 'rejected') return { text: 'money.credit.refused', tone: 'calm' };
     return { text: x.endedAt ? 'money.none' : 'money.nothing', tone: 'calm' };
   });
-  const why = (o: string[]) => o.map(k => moves.get(k)).find(m => m?.reason && m.outcome !== 'done')?.reason;
+  const why = (o: string[]) => o.map(k => moves.get(k)).find(m => m?.code && m.outcome !== 'done')?.code;
   const sides = $derived([
-    { role: 'payment.payer' as Key, who: x.payer, tenant: x.tenantId || x.details?.payer.dfspId, account: x.details?.payer.account, sum: x.details?.debit, side: payer, reason: byLegs ? last('payer')?.reason : why(['release', 'book', 'hold']) },
-    { role: 'payment.payee' as Key, who: x.payee, tenant: x.payeeTenantId || x.details?.payee.dfspId, account: x.details?.payee.account, sum: leg('payee')?.amount, side: payee, reason: byLegs ? last('payee')?.reason : why(['credit']) },
+    { role: 'payment.payer' as Key, who: nameOf(x, 'payer'), tenant: x.tenantId || x.details?.payer.dfspId, account: x.details?.payer.account, sum: x.details?.debit, side: payer, reason: byLegs ? last('payer')?.code : why(['release', 'book', 'hold']) },
+    { role: 'payment.payee' as Key, who: nameOf(x, 'payee'), tenant: x.payeeTenantId || x.details?.payee.dfspId, account: x.details?.payee.account, sum: leg('payee')?.amount, side: payee, reason: byLegs ? last('payee')?.code : why(['credit']) },
   ]);
 </script>
 
@@ -69,9 +70,9 @@
     {#if i}<svg viewBox="0 0 48 16" class={payee.tone} aria-hidden="true"><path d="M1 8h44" stroke-dasharray={payee.tone === 'good' ? undefined : '4 4'} /><path d="m39 2 6 6-6 6" /></svg>{/if}
     <div class="side" data-tone={s.side.tone}>
       <p class="soft small">{t(s.role)} · {s.tenant}</p>
-      <p class="who wrap">{party(s.who)}{#if s.account}{' '}<span class="soft small">{t('money.account', { account: s.account })}</span>{/if}</p>
+      <p class="who wrap">{s.who}{#if s.account}{' '}<span class="soft small">{t('money.account', { account: s.account })}</span>{/if}</p>
       <p class="state">{t(s.side.text, { amount: money((s.sum ?? x).amount, (s.sum ?? x).currency) })}</p>
-      {#if s.reason && s.side.tone !== 'good'}<p class="soft small wrap">{s.reason}</p>{/if}
+      {#if s.reason && s.side.tone !== 'good'}<p class="soft small wrap">{reasonOf(s.reason)}</p>{/if}
     </div>
   {/each}
 </div>

@@ -5,10 +5,10 @@
   import { t } from '../texts/index.svelte';
   import { multiInstance, tells } from './path';
 
-  let { events, names, at, choose }: { events: Event[]; names: Map<string, string>; at: number; choose: (n: number) => void } = $props();
+  let { events, names, at, errors, choose }: { events: Event[]; names: Map<string, string>; at: number; errors: boolean; choose: (n: number) => void } = $props();
 
   const name = (e: Event) => names.get(e.elementId ?? '') ?? words(e.elementId ?? '');
-  const text = (e: Event) => (typeof e.value === 'string' ? e.value : '');
+  const text = (e: Event) => (errors && typeof e.value === 'string' ? e.value : '');
 
   interface Line { n: number; e: Event; tone: string; title: string; note: string; took: string }
 

@@ -5,8 +5,9 @@
   import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import Badge from './Badge.svelte';
+  import PaymentLine from './PaymentLine.svelte';
   import Time from './Time.svelte';
-  let { actions }: { actions: Action[] } = $props();
+  let { actions, payments = false }: { actions: Action[]; /** Each row names its payment. */ payments?: boolean } = $props();
 </script>
 
 <table class="folds" {@attach rows} aria-label={t('actions')}>
@@ -15,7 +16,7 @@
     {#each actions as a (a.processInstanceKey)}
       <tr class="leads">
         <td><Badge kind="action" value={a.state} /></td>
-        <td><a data-lead href={to('/actions/' + part(a.action.id))}>{titleOf(a)}{a.action.targets.length > 1 ? ` (${a.action.targets.length})` : ''}</a>{#if a.action.targets[0]?.transactionId}<div class="soft small mono wrap">{a.action.targets[0].transactionId}</div>{/if}</td>
+        <td><a data-lead href={to('/actions/' + part(a.action.id))}>{titleOf(a)}{a.action.targets.length > 1 ? ` (${a.action.targets.length})` : ''}</a>{#if payments && a.action.targets[0]?.transactionId}<div class="soft small wrap"><PaymentLine id={a.action.targets[0].transactionId} /></div>{/if}</td>
         <td>{a.action.by}{#if a.approval}<div class="soft small">{t(a.approval.approve ? 'action.approved' : 'action.refused')} {a.approval.by}</div>{/if}</td>
         <td class="wide wrap">{a.action.reason}</td>
         <td class="end soft push"><Time at={a.action.at} absolute /></td>

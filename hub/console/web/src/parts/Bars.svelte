@@ -3,18 +3,20 @@
   import { count } from '../format';
   import { t } from '../texts/index.svelte';
 
-  let { bars, series, label }: {
+  let { bars, series, label, scale }: {
     bars: { time: string; values: number[]; title: string }[];
     series: { name: string; colour: string }[];
     label: string;
+    /** The value and the label of the top of the axis, for values that are no counts. */
+    scale?: { top: number; text: string };
   } = $props();
   const sum = (values: number[]) => values.reduce((a, b) => a + b, 0);
-  const top = $derived(2 * Math.ceil(Math.max(1, ...bars.map(b => sum(b.values))) / 2));
+  const top = $derived(scale?.top ?? 2 * Math.ceil(Math.max(1, ...bars.map(b => sum(b.values))) / 2));
   const width = $derived(bars.length * 10);
 </script>
 
 <figure>
-  <div class="y soft small" aria-hidden="true"><span>{count(top)}</span><span>{count(top / 2)}</span><span>0</span></div>
+  <div class="y soft small" aria-hidden="true"><span>{scale?.text ?? count(top)}</span>{#if !scale}<span>{count(top / 2)}</span>{/if}<span>0</span></div>
   <svg viewBox="0 0 {width} {top}" preserveAspectRatio="none" role="img" aria-label={label}>
     <path d="M0 0h{width}M0 {top / 2}h{width}" />
     {#each bars as bar, i (i)}
@@ -25,7 +27,7 @@
     {/each}
   </svg>
   <div class="x soft small" aria-hidden="true"><span>{bars[0]?.time}</span><span>{bars[bars.length >> 1]?.time}</span><span>{t('time.now')}</span></div>
-  {#if series.length > 1}<figcaption class="row soft small">{#each series as s (s.name)}<span><i style:background={s.colour}></i>{s.name}</span>{/each}</figcaption>{/if}
+  {#if series.length > 1 && !scale}<figcaption class="row soft small">{#each series as s (s.name)}<span><i style:background={s.colour}></i>{s.name}</span>{/each}</figcaption>{/if}
 </figure>
 
 <style>

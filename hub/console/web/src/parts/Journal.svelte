@@ -13,7 +13,7 @@
 </script>
 
 <section class="card">
-  <details>
+  <details class="technical">
     <summary>{t('journal')} <span class="count">{record.journal.length}</span></summary>
     {#if record.journal.length}
       <table class="folds" aria-label={t('journal')}>

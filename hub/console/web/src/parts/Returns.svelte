@@ -5,6 +5,7 @@
   import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import Badge from './Badge.svelte';
+  import Technical from './Technical.svelte';
 
   let { returns }: { returns: Return[] } = $props();
 </script>
@@ -14,8 +15,8 @@
   <table class="folds" aria-label={t('returns')}>
     <thead>
       <tr>
-        <th>{t('payment.state')}</th><th class="end">{t('payment.amount')}</th><th>{t('money.reference')}</th>
-        <th>{t('payment.id')}</th><th>{t('payment.reason')}</th>
+        <th>{t('payment.state')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment.receipt')}</th>
+        <th>{t('payment')}</th><th>{t('payment.reason')}</th>
       </tr>
     </thead>
     <tbody>
@@ -24,8 +25,8 @@
           <td><Badge kind="return" value={r.state} /></td>
           <td class="end">{r.amount ? money(r.amount.amount, r.amount.currency) : '–'}</td>
           <td class="mono wrap">{r.returnId ?? ''}</td>
-          <td class="wide">{#if r.transactionId}<a class="mono wrap" href={to('/payments/' + part(r.transactionId))}>{r.transactionId}</a>{/if}</td>
-          <td class="soft small wide wrap">{r.reason ?? ''}{#if r.problem}<div class="bad">{r.problem}</div>{/if}</td>
+          <td class="wide">{#if r.transactionId}<a href={to('/payments/' + part(r.transactionId))}>{t('payment.show')}</a>{/if}</td>
+          <td class="soft small wide wrap">{r.reason ?? ''}{#if r.problem}<div class="bad">{t('exception.rail.return')}</div><Technical texts={[r.problem]} />{/if}</td>
         </tr>
       {/each}
     </tbody>

@@ -4,7 +4,7 @@
   import { money, some } from '../format';
   import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
-  import Badge from './Badge.svelte';
+  import StateOf from './StateOf.svelte';
 
   let { held }: { held: Suspense } = $props();
   const sum = (a: Amount) => money(a.amount, a.currency);
@@ -17,7 +17,7 @@
   {/if}
   {#each held.exits as exit (exit.transactionId)}
     <p class="row">
-      <Badge kind="payment" value={exit.state} />
+      <StateOf id={exit.transactionId} state={exit.state} />
       <a href={to('/payments/' + part(exit.transactionId))}>
         {t(exit.account ? 'suspense.to' : 'suspense.back', { amount: sum(exit.amount), account: exit.account ?? '' })}
       </a>

@@ -1,50 +1,82 @@
 <script lang="ts">
   // Payments as rows, the same wherever they are listed.
   import type { Transfer } from '../api/types';
-  import { amount, hasFee, idOf, party, shownState, zone } from '../format';
+  import { amount, hasFee, idOf, nameOf, party, shownState, zone } from '../format';
+  import { reasonOf } from '../reasons';
   import { rows } from '../rows';
   import { part, to } from '../route.svelte';
-  import { t } from '../texts/index.svelte';
+  import { named, t } from '../texts/index.svelte';
   import Badge from './Badge.svelte';
   import Time from './Time.svelte';
 
   let { transfers, label }: { transfers: Transfer[]; label: string } = $props();
+
+  /** A clerk knows money that comes in by its payer, and any other by its payee. */
+  const ledByPayer = (x: Transfer) =>
+    ['incoming', 'collection', 'request'].includes(x.details?.summary?.kind ?? '') || !!x.details?.legs?.find(l => l.id === 'payer')?.rail;
+  const institutions = (x: Transfer) =>
+    [...new Set([x.tenantId || x.details?.payer.dfspId, x.payeeTenantId || x.details?.payee.dfspId].filter(Boolean))].join(' → ');
 </script>
 
 <table class="folds" {@attach rows} aria-label={label}>
-  <thead><tr><th>{t('payment.state')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment.payer')}</th><th>{t('payment.payee')}</th><th>{t('payment.id')}</th><th class="end">{t('payment.started')} ({zone(new Date())})</th></tr></thead>
+  <thead>
+    <tr>
+      <th>{t('payment.name')}</th><th>{t('payment.receipt')}</th><th>{t('payment.kind')}</th><th class="end money">{t('payment.amount')}</th>
+      <th>{t('payment.state')}</th><th class="end">{t('payment.started')} ({zone(new Date())})</th>
+    </tr>
+  </thead>
   <tbody>
     {#each transfers as x (x.processInstanceKey)}
+      {@const summary = x.details?.summary}
+      {@const [payer, payee] = [nameOf(x, 'payer'), nameOf(x, 'payee')]}
+      {@const [name, number] = ledByPayer(x) ? [payer, party(x.payer)] : [payee, party(x.payee)]}
+      {@const sum = amount(x.amount, x.currency)}
       <tr class="leads">
-        <td><Badge kind={x.request ? 'request' : 'payment'} value={shownState(x)} />{#if x.hasIncident}{' '}<Badge kind="instance" value="INCIDENT" />{/if}</td>
-        <td class="end money"><a data-lead href={to('/payments/' + part(idOf(x)))} aria-label={t('payment.open', { amount: amount(x.amount, x.currency), currency: x.currency, payer: party(x.payer), payee: party(x.payee) })}>{amount(x.amount, x.currency)} <span class="soft">{x.currency}</span></a>{#if hasFee(x, 'payer')}<span class="soft small fee">{t('payment.fee.plus', { fee: amount(x.details!.payer.fee!, x.details!.payer.feeCurrency) })}</span>{/if}</td>
-        <td class="who"><span class="cut">{party(x.payer)}</span><span class="soft small cut">{x.tenantId || x.details?.payer.dfspId}</span></td>
-        <td class="who"><span class="cut">{party(x.payee)}</span><span class="soft small cut">{x.payeeTenantId || x.details?.payee.dfspId}</span></td>
-        <td class="soft why wide"><div class="mono wrap">{x.transactionId}</div><span title={x.late?.reason ?? x.reason}>{x.late?.reason ?? x.reason ?? ''}</span></td>
-        <td class="end soft push"><Time at={x.startedAt} absolute /></td>
+        <td class="who">
+          <span class="cut">
+            <a data-lead href={to('/payments/' + part(idOf(x)))} aria-label={t('payment.open', { amount: sum, currency: x.currency, payer, payee })}>{name || '–'}</a>
+            {#if name !== number}<span class="soft small">{number}</span>{/if}
+          </span>
+          <span class="soft small cut">{ledByPayer(x) ? t('payment.to', { name: payee }) : t('payment.from', { name: payer })}</span>
+        </td>
+        <td class="receipt">
+          {#if summary?.receipt}<span class="mono cut" title={summary.receipt}>{summary.receipt}</span>{/if}
+          {#if x.clientRefId}<span class="soft small cut" title={t('payment.reference')}>{x.clientRefId}</span>{/if}
+        </td>
+        <td class="kind"><span>{named('kind', summary?.kind ?? '')}</span><span class="soft small cut">{institutions(x)}</span></td>
+        <td class="end money">
+          <strong>{sum}</strong> <span class="soft">{x.currency}</span>
+          {#if hasFee(x, 'payer')}<div class="soft small">{t('payment.fee.plus', { fee: amount(x.details!.payer.fee!, x.details!.payer.feeCurrency) })}</div>{/if}
+        </td>
+        <td class="state">
+          <Badge kind={x.request ? 'request' : 'payment'} value={shownState(x)} />
+          {#if x.hasIncident}<Badge kind="instance" value="INCIDENT" />{/if}
+          {#if summary?.reasonCode}<div class="soft small wrap">{reasonOf(summary.reasonCode)}</div>{/if}
+        </td>
+        <td class="end soft when"><Time at={x.startedAt} absolute /></td>
       </tr>
     {/each}
   </tbody>
 </table>
 
 <style>
-  .money { font-weight: 600; white-space: nowrap; }
-  .money a { color: var(--text); }
-  .money span { font-weight: 400; }
-  .fee { display: block; }
-  .who { max-width: 13rem; }
-  .money, th:nth-child(2) { padding-right: 2rem; }
-  .who span { display: block; }
-  .why { width: 36%; font-size: var(--s); }
-  .why div { color: var(--text); font-size: var(--s); }
-  .why span { display: -webkit-box; -webkit-line-clamp: 2; line-clamp: 2; -webkit-box-orient: vertical; overflow: hidden; overflow-wrap: anywhere; }
+  .who, .receipt, .kind { max-width: 0; }
+  .who { width: 24%; }
+  .receipt { width: 15%; }
+  .kind { width: 16%; }
+  .who > span, .receipt > span, .kind > span { display: block; }
+  .who a, strong { color: var(--text); font-weight: 600; }
+  .money { white-space: nowrap; padding-right: 1.5rem; }
   @media (max-width: 44rem) {
-    .money { padding-right: 0; }
-    .who { max-width: 100%; overflow: hidden; }
-    .who span { display: inline; }
-    .who .small::before { content: ' '; }
-    .who + .who::before { content: '→ ' / ''; color: var(--soft); }
-    .why { width: auto; }
-    .why span:empty { display: none; }
+    table.folds tr { display: grid; grid-template: 'who money' 'receipt kind' 'state when' / minmax(0, 1fr) auto; }
+    table.folds tr::after { content: none; }
+    table.folds td { width: auto; max-width: none; }
+    .who { grid-area: who; }
+    .receipt { grid-area: receipt; }
+    .state { grid-area: state; }
+    table.folds td.money { grid-area: money; text-align: right; }
+    table.folds td.kind { grid-area: kind; text-align: right; }
+    table.folds td.when { grid-area: when; text-align: right; font-size: var(--s); }
+    .kind .small { display: none; }
   }
 </style>

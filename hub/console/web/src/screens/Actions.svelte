@@ -19,7 +19,7 @@
   </header>
   <Answer of={list}>
     {#snippet children(page)}
-      {#if page.items.length}<ActionRows actions={page.items} />{:else}<Empty title={state ? t('actions.none.waiting') : t('actions.none')}>{t('actions.none.more')}</Empty>{/if}
+      {#if page.items.length}<ActionRows payments actions={page.items} />{:else}<Empty title={state ? t('actions.none.waiting') : t('actions.none')}>{t('actions.none.more')}</Empty>{/if}
       <More next={page.next} />
     {/snippet}
   </Answer>

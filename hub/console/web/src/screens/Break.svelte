@@ -7,6 +7,7 @@
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import BreakActions from '../parts/BreakActions.svelte';
+  import StateOf from '../parts/StateOf.svelte';
   import Time from '../parts/Time.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
@@ -35,7 +36,7 @@
           {#if b.processInstanceKey}
             <p class="sum">{money(b.amount, b.currency)}</p>
             <dl class="facts">
-              <dt>{t('payment.state')}</dt><dd><Badge kind="payment" value={b.state ?? ''} /></dd>
+              <dt>{t('payment.state')}</dt><dd><StateOf id={b.processInstanceKey} state={b.state ?? ''} /></dd>
               <dt>{t('payment')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(b.processInstanceKey))}>{b.transactionId}</a></dd>
             </dl>
           {:else if b.kind === 'suspense-difference'}

@@ -5,10 +5,9 @@
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
   import { to } from '../route.svelte';
-  import type { Given } from '../screens';
   import { t } from '../texts/index.svelte';
 
-  let { overview }: Given = $props();
+  const overview = load(s => payhub.overview('1h', '', s), () => false, 10_000);
   const cluster = load(payhub.cluster, () => false, 5000);
 </script>
 

@@ -7,6 +7,7 @@
   import Empty from '../parts/Empty.svelte';
   import More from '../parts/More.svelte';
   import Time from '../parts/Time.svelte';
+  import { exceptionOf } from '../reasons';
   import { rows } from '../rows';
   import { filter, part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
@@ -31,7 +32,7 @@
               <td><a data-lead href={to('/inbox/' + part(m.key))}>{m.name}</a></td>
               <td class="wrap">{m.source}{' '}<span class="soft small">{m.channel}</span></td>
               <td class="end">{#if m.facts.amount?.amount}{amount(m.facts.amount.amount, m.facts.amount.currency)} <span class="soft">{m.facts.amount.currency}</span>{/if}</td>
-              <td class="soft small wide wrap">{m.status.reason ?? ''}</td>
+              <td class="soft small wide wrap">{exceptionOf(m)}</td>
               <td class="end soft push"><Time at={m.since} /></td>
             </tr>
           {/each}</tbody>

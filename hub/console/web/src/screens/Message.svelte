@@ -3,14 +3,16 @@
   import { ask } from '../act/ask.svelte';
   import { written } from '../api/json';
   import * as payhub from '../api/payhub';
-  import { amount, idOf, party } from '../format';
+  import { amount, idOf, nameOf, shownState } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Id from '../parts/Id.svelte';
+  import Technical from '../parts/Technical.svelte';
   import Time from '../parts/Time.svelte';
+  import { exceptionOf } from '../reasons';
   import { go, part, to } from '../route.svelte';
-  import { t } from '../texts/index.svelte';
+  import { named, t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
   const message = load(s => payhub.inbound(id, s), () => true, 5000);
@@ -25,14 +27,14 @@
   {#snippet children(m)}
     <div class="stack">
       <header class="head">
-        <div><p class="small"><a href={to('/inbox')}>{t('inbox')}</a></p><h1 tabindex="-1">{m.name}</h1><p class="row"><Badge kind="inbox" value={m.outcome} /><span class="soft wrap">{m.status.reason ?? ''}</span></p></div>
+        <div><p class="small"><a href={to('/inbox')}>{t('inbox')}</a></p><h1 tabindex="-1">{m.name}</h1><p class="row"><Badge kind="inbox" value={m.outcome} /><span class="soft wrap">{exceptionOf(m)}</span></p><Technical texts={[m.status.reason]} /></div>
         {#if m.open}<div class="row">{#each queueActs as what (what)}<button type="button" onclick={() => ask(resolveMessage(m, what), message.again)}>{t(`queue.${what}`)}</button>{/each}</div>{/if}
       </header>
       {#if m.matches?.length}
         <section class="card"><header><h2>{t('message.matches')}</h2></header>
           <ul>{#each m.matches as x (x.transfer.processInstanceKey)}
-            <li><Badge kind="payment" value={x.transfer.state} /><a href={to('/payments/' + part(idOf(x.transfer)))}>{amount(x.transfer.amount, x.transfer.currency)} {x.transfer.currency}, {party(x.transfer.payer)} → {party(x.transfer.payee)}</a>
-              <span class="soft small">{t('message.because', { what: x.because.join(', ') })}</span>
+            <li><Badge kind="payment" value={shownState(x.transfer)} /><a href={to('/payments/' + part(idOf(x.transfer)))}>{amount(x.transfer.amount, x.transfer.currency)} {x.transfer.currency}, {nameOf(x.transfer, 'payer')} → {nameOf(x.transfer, 'payee')}</a>
+              <span class="soft small">{t('message.because', { what: x.because.map(fact => named('because', fact)).join(', ') })}</span>
               {#if m.open}<button type="button" onclick={() => ask(resolveMessage(m, 'attach', x.transfer.processInstanceKey), message.again)}>{t('queue.attach')}</button>{/if}</li>
           {/each}</ul>
         </section>
@@ -51,12 +53,12 @@
             <dt>{t('message.key')}</dt><dd><Id value={m.key} what={t('message.key')} /></dd>
           </dl>
         </section>
-        <section class="card"><header><h2>{t('message.steps')}</h2></header>
+        <section class="card"><details class="technical"><summary>{t('message.steps')}</summary>
           <ol>{#each m.status.steps ?? [] as s, i (i)}<li><span class="soft small"><Time at={s.at} /></span><span class="wrap">{s.what}: {s.got}{#if s.by}{' '}({s.by}{s.note ? ': ' + s.note : ''}){/if}</span></li>{/each}</ol>
-        </section>
+        </details></section>
       </div>
       {#if m.message?.raw}
-        <section class="card"><details><summary>{t('message.raw')}</summary><pre class="wrap">{m.message.raw.method} {m.message.raw.path}
+        <section class="card"><details class="technical"><summary>{t('message.raw')}</summary><pre class="wrap">{m.message.raw.method} {m.message.raw.path}
 {#each Object.entries(m.message.raw.headers ?? {}) as [k, v] (k)}{k}: {v}
 {/each}
 {m.message.raw.body}</pre></details></section>

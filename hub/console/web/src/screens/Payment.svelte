@@ -1,12 +1,12 @@
 <script lang="ts">
-  import { cancel, change, decide, move, pendingOperation, refund, resolve, retry } from '../act/acts';
+  import { cancel, change, decide, pendingOperation, refund, resolve, retry } from '../act/acts';
   import { ask } from '../act/ask.svelte';
   import * as payhub from '../api/payhub';
   import type { TransferDetail } from '../api/types';
   import Flow from '../flow/Flow.svelte';
   import Legs from '../flow/Legs.svelte';
   import Money from '../flow/Money.svelte';
-  import { amount, duration, hasFee, idOf, party, sameAmount, shownState, words } from '../format';
+  import { amount, duration, hasFee, idOf, nameOf, party, shownState, words } from '../format';
   import { load } from '../load.svelte';
   import ActionRows from '../parts/ActionRows.svelte';
   import Answer from '../parts/Answer.svelte';
@@ -18,21 +18,20 @@
   import Returns from '../parts/Returns.svelte';
   import SuspenseActions from '../parts/SuspenseActions.svelte';
   import SuspenseExits from '../parts/SuspenseExits.svelte';
+  import Technical from '../parts/Technical.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import { reasonOf } from '../reasons';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
   const payment = load(s => payhub.transfer(id, s), c => !!(c.transfers?.some(x => x.transactionId === id || x.processInstanceKey === id) || c.incidents || c.actions), 5000);
   const record = load(s => payhub.record(id, s), c => !!(c.transfers || c.actions), 5000);
-  /** What the refunds add to the payment's status. */
-  const refundStates = $derived.by(() => {
-    const states = record.data?.refunds.map(r => r.state) ?? [], refunded = record.data?.refunded;
-    return [
-      ...(refunded ? [sameAmount(refunded, payment.data?.amount ?? '') ? 'FULL' : 'PARTIAL'] : []),
-      ...(states.includes('IN_DOUBT') ? ['IN_DOUBT'] : states.includes('RECEIVED') || states.includes('RESERVED') ? ['PENDING'] : []),
-    ];
+  /** The state of the refunds that have not ended. */
+  const refunding = $derived.by(() => {
+    const states = record.data?.refunds.map(r => r.state) ?? [];
+    return states.includes('IN_DOUBT') ? 'IN_DOUBT' : states.includes('RECEIVED') || states.includes('RESERVED') ? 'PENDING' : '';
   });
   let picked = $state('');
 
@@ -41,18 +40,19 @@
   const shown = (x: TransferDetail) => picked || open(x)[0]?.processInstanceKey || x.instances.findLast(i => i.state === 'ACTIVE')?.processInstanceKey || x.processInstanceKey;
   const runs = (x: TransferDetail) => !x.endedAt && x.instances.some(i => i.processInstanceKey === x.processInstanceKey && i.state === 'ACTIVE');
   const kind = (x: TransferDetail) => (x.request ? 'request' : 'payment');
-  const subject = (x: TransferDetail) => `${amount(x.amount, x.currency)} ${x.currency}, ${x.transactionId}`;
+  const subject = (x: TransferDetail) => `${amount(x.amount, x.currency)} ${x.currency}, ${nameOf(x, 'payer')} → ${nameOf(x, 'payee')}`;
 </script>
 
 <Answer of={payment} lines={14}>
   {#snippet children(x)}
+    {@const summary = x.details?.summary}
     <div class="stack">
       <header class="head">
         <div>
           <p class="small"><a href={to('/payments')}>{t('payments')}</a></p>
-          <h1 tabindex="-1">{amount(x.amount, x.currency)} {x.currency} <span class="soft">{t('payment.from.to', { payer: party(x.payer), payee: party(x.payee) })}</span></h1>
-          <p class="row"><Badge kind={kind(x)} value={shownState(x)} />{#each refundStates as s (s)}<Badge kind="refund" value={s} />{/each}
-            <span class="soft">{record.data?.refunded ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${shownState(x)}.means`)}</span></p>
+          <h1 tabindex="-1">{amount(x.amount, x.currency)} {x.currency} <span class="soft">{t('payment.from.to', { payer: nameOf(x, 'payer'), payee: nameOf(x, 'payee') })}</span></h1>
+          <p class="row"><Badge kind={kind(x)} value={shownState(x)} />{#if refunding}<Badge kind="refund" value={refunding} />{/if}
+            <span class="soft">{record.data?.refunded && !x.details?.returns ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${shownState(x)}.means`)}</span></p>
         </div>
         <div class="row acts">
           {#if open(x).length}<button type="button" class="main" data-key="r" aria-keyshortcuts="r" onclick={() => ask(retry(x), payment.again)}>{t('act.retry')}</button>{/if}
@@ -63,25 +63,60 @@
         </div>
       </header>
 
-      {#if open(x).length || (x.reason && x.state !== 'COMMITTED')}
+      {#if open(x).length || summary?.reasonCode || (x.reason && ['ABORTED', 'REJECTED', 'IN_DOUBT'].includes(x.state))}
         <section class="why" class:stuck={open(x).length} aria-label={t('payment.why')}>
           <h2>{open(x).length ? t('payment.why.stuck') : t('payment.why')}</h2>
           {#each open(x) as i (i.incidentKey)}
             <p class="stop"><span class="wrap"><strong>{words(i.elementId)}</strong>: {i.errorMessage} <span class="soft">(<Time at={i.createdAt} />)</span></span><button type="button" onclick={() => ask(resolve(i), payment.again)}>{t('act.incident')}</button></p>
-          {:else}<p class="wrap">{x.reason}</p>{/each}
-          {#if open(x).length}<p class="soft">{t('payment.why.retry')}</p>{:else if x.state === 'IN_DOUBT' && !x.late}<p class="soft">{t('payment.why.decide')}</p>{/if}
+          {:else}<p class="wrap">{reasonOf(summary?.reasonCode || 'OTHER')}</p>{/each}
+          {#if open(x).length}<p class="soft">{t('payment.why.retry')}</p>{:else if !x.late}<p class="soft">{named('advice', summary?.reasonCode ?? '', '')}</p>{/if}
+          {#if summary?.duplicateOf}<p><a href={to('/payments/' + part(summary.duplicateOf))}>{t('payment.duplicateOf')}</a></p>{/if}
+          <Technical texts={[x.reason]} />
         </section>
       {/if}
       {#if x.late}
         <section class="why" aria-label={t('payment.late')}>
           <h2>{t('payment.late')}</h2>
           <p class="row"><Badge kind="payment" value={x.late.endedAs} /> → <Badge kind="payment" value={x.state} /> <span class="soft"><Time at={x.late.changedAt} /></span></p>
-          <p class="wrap">{x.late.reason}</p>
+          <Technical texts={[x.late.reason]} />
           <p class="row">{#if x.late.inboundKey}<a href={to('/inbox/' + part(x.late.inboundKey))}>{t('payment.late.message')}</a>{/if}{#if x.late.processInstanceKey}<a href={to('/instances/' + x.late.processInstanceKey)}>{t('payment.late.flow')}</a>{/if}</p>
         </section>
       {/if}
 
       {#if record.problem && record.problem.kind !== 'lost'}<Trouble problem={record.problem} again={record.again} />{/if}
+      <section class="card" aria-label={t('payment.facts')}><header><h2>{t('payment.facts')}</h2></header>
+        <div class="two pad">
+          <dl class="facts">
+            {#if summary}<dt>{t('payment.kind')}</dt><dd>{named('kind', summary.kind)}</dd>{/if}
+            {#if summary?.receipt}<dt>{t('payment.receipt')}</dt><dd><Id value={summary.receipt} what={t('payment.receipt')} /></dd>{/if}
+            {#each ['payer', 'payee'] as const as side (side)}
+              <dt>{t(`payment.${side}`)}</dt>
+              <dd class="wrap">
+                {summary?.[`${side}Name`] ?? ''} <span class="soft">{party(x[side])}</span>
+                {#if x.details?.[side].name && x.details[side].name !== nameOf(x, side)}<div class="soft">{t('suspense.typed')} “{x.details[side].name}”</div>{/if}
+              </dd>
+            {/each}
+            {#if x.details?.note}<dt>{t('payment.note')}</dt><dd class="wrap">{x.details.note}</dd>{/if}
+            <dt>{t('payment.started')}</dt><dd><Time at={x.startedAt} absolute />{#if x.endedAt}<span class="soft">, {t('payment.took', { time: duration(x.endedAt - x.startedAt) })}</span>{/if}</dd>
+            {#if hasFee(x, 'payer')}<dt>{t('payment.fee.payer')}</dt><dd>{amount(x.details!.payer.fee!, x.details!.payer.feeCurrency)} {x.details!.payer.feeCurrency}</dd>{/if}
+            {#if x.details?.debit && hasFee(x, 'payer')}<dt>{t('payment.debit')}</dt><dd>{amount(x.details.debit.amount, x.details.debit.currency)} {x.details.debit.currency}</dd>{/if}
+            {#if hasFee(x, 'payee')}<dt>{t('payment.fee.payee')}</dt><dd>{amount(x.details!.payee.fee!, x.details!.payee.feeCurrency)} {x.details!.payee.feeCurrency}</dd>{/if}
+            {#if x.details?.batchId}<dt>{t('payment.batch')}</dt><dd>{#if x.details.batchRow}<a href={to('/batches/' + part(x.details.batchId))}>{t('payment.row', { row: x.details.batchRow })}</a>{:else}<Id value={x.details.batchId} what={t('payment.batch')} />{/if}</dd>{/if}
+          </dl>
+          <dl class="facts">
+            {#if x.details?.createdBy}<dt>{t('payment.createdBy')}</dt><dd class="wrap">{x.details.createdBy}</dd>{/if}
+            {#if x.clientRefId}<dt>{t('payment.reference')}</dt><dd><Id value={x.clientRefId} what={t('payment.reference')} /></dd>{/if}
+            {#if x.clientCorrelationId}<dt>{t('payment.correlation')}</dt><dd><Id value={x.clientCorrelationId} what={t('payment.correlation')} /></dd>{/if}
+            <dt>{t('payment.id')}</dt><dd><Id value={x.transactionId} what={t('payment.id')} /></dd>
+            {#if x.details?.transferId}<dt>{t('request.transfer')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.transferId))}>{x.details.transferId}</a></dd>{/if}
+            {#if x.details?.originalTransactionId && !x.details.returnOf}<dt>{t('payment.original')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
+            {#if x.details?.returnOf}<dt>{t('payment.returnOf')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.returnOf))}>{x.details.returnOf}</a></dd>{/if}
+            {#if x.details?.quoteId}<dt>{t('payment.quote')}</dt><dd><Id value={x.details.quoteId} what={t('payment.quote')} /></dd>{/if}
+            <dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>
+            {#if x.details?.failedAttempts}<dt>{t('payment.attempts')}</dt><dd>{x.details.failedAttempts}</dd>{/if}
+          </dl>
+        </div>
+      </section>
       {#each x.details?.suspense ?? [] as held, i (i)}<SuspenseExits {held} />{/each}
       {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}
       {#if record.data?.refunds.length}<Refunds record={record.data} currency={x.currency} />{/if}
@@ -95,7 +130,7 @@
             <div class="scroll"><table class="folds">
               <thead><tr><th>{t('money.operation')}</th><th>{t('money.ledger')}</th><th>{t('money.outcome')}</th><th>{t('money.reference')}</th><th>{t('money.key')}</th></tr></thead>
               <tbody>{#each x.details.movements as m, i (i)}
-                <tr><td><strong>{named('operation', m.operation)}</strong>{#if m.leg}{' '}<span class="soft">{m.leg}</span>{/if}</td><td>{m.tenantId}{m.rail ? ` / ${m.rail}` : ''}</td><td class="wide">{#if m.state}<Badge kind="progress" value={m.state} />{:else}<Badge kind="outcome" value={m.outcome || 'open'} />{/if} <span class="soft small wrap">{m.reason ?? m.code ?? ''}</span></td>
+                <tr><td><strong>{named('operation', m.operation)}</strong>{#if m.leg}{' '}<span class="soft">{named('legs.role', m.leg)}</span>{/if}</td><td>{m.tenantId}{m.rail ? ` / ${m.rail}` : ''}</td><td class="wide">{#if m.state}<Badge kind="progress" value={m.state} />{:else}<Badge kind="outcome" value={m.outcome || 'open'} />{/if} <span class="soft small wrap">{reasonOf(m.code)}</span><Technical texts={[m.reason]} /></td>
                   <td>{#if m.reference && m.reference !== m.key}<Id value={m.reference} what={t('money.reference')} />{/if}</td><td class="wide key">{#if m.key}<Id value={m.key} what={t('money.key')} />{/if}</td></tr>
               {/each}</tbody>
             </table></div>
@@ -104,43 +139,19 @@
       </section>
       {/if}
 
+      <section class="card"><header><h2>{t('payment.actions')}</h2></header>
+        {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}
+      </section>
+      {#if record.data}<Callbacks record={record.data} />{/if}
+
       <section class="card"><header><h2>{t('flow')}</h2>
         {#if x.instances.length > 1}
           <div class="row" role="group" aria-label={t('flow.instances')}>{#each x.instances as i (i.processInstanceKey)}<button type="button" class="plain small" aria-pressed={shown(x) === i.processInstanceKey} onclick={() => { picked = i.processInstanceKey; }}>{words(i.processDefinitionId)}{#if i.hasIncident}<span class="bad"> !</span>{/if}</button>{/each}</div>
         {/if}
       </header>
-        {#key shown(x)}<Flow instance={shown(x)} change={v => ask(change(shown(x), v), payment.again)} move={(token, to, title) => ask(move(shown(x), token, to, title), payment.again)} known />{/key}
+        {#key shown(x)}<Flow instance={shown(x)} change={v => ask(change(shown(x), v), payment.again)} known />{/key}
       </section>
 
-      <div class="two">
-        <section class="card"><header><h2>{t('payment.facts')}</h2></header>
-          <dl class="facts pad">
-            <dt>{t('payment.id')}</dt><dd><Id value={x.transactionId} what={t('payment.id')} /></dd>
-            {#if x.clientCorrelationId}<dt>{t('payment.correlation')}</dt><dd><Id value={x.clientCorrelationId} what={t('payment.correlation')} /></dd>{/if}
-            {#if x.clientRefId}<dt>{t('payment.reference')}</dt><dd><Id value={x.clientRefId} what={t('payment.reference')} /></dd>{/if}
-            {#if x.details?.quoteId}<dt>{t('payment.quote')}</dt><dd><Id value={x.details.quoteId} what={t('payment.quote')} /></dd>{/if}
-            <dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>
-            <dt>{t('payment.started')}</dt><dd><Time at={x.startedAt} absolute />{#if x.endedAt}<span class="soft">, {t('payment.took', { time: duration(x.endedAt - x.startedAt) })}</span>{/if}</dd>
-            {#if x.details?.failedAttempts}<dt>{t('payment.attempts')}</dt><dd>{x.details.failedAttempts}</dd>{/if}
-            {#if hasFee(x, 'payer')}<dt>{t('payment.fee.payer')}</dt><dd>{amount(x.details!.payer.fee!, x.details!.payer.feeCurrency)} {x.details!.payer.feeCurrency}</dd>{/if}
-            {#if x.details?.debit && hasFee(x, 'payer')}<dt>{t('payment.debit')}</dt><dd>{amount(x.details.debit.amount, x.details.debit.currency)} {x.details.debit.currency}</dd>{/if}
-            {#if hasFee(x, 'payee')}<dt>{t('payment.fee.payee')}</dt><dd>{amount(x.details!.payee.fee!, x.details!.payee.feeCurrency)} {x.details!.payee.feeCurrency}</dd>{/if}
-            {#each ['payer', 'payee'] as const as side (side)}
-              {#if x.details?.[side].name}<dt>{t(`payment.${side}`)}</dt><dd class="wrap">{x.details[side].name}</dd>{/if}
-            {/each}
-            {#if x.details?.createdBy}<dt>{t('payment.createdBy')}</dt><dd class="wrap">{x.details.createdBy}</dd>{/if}
-            {#if x.details?.note}<dt>{t('payment.note')}</dt><dd class="wrap">{x.details.note}</dd>{/if}
-            {#if x.details?.batchId}<dt>{t('payment.batch')}</dt><dd>{#if x.details.batchRow}<a href={to('/batches/' + part(x.details.batchId))}>{t('payment.row', { row: x.details.batchRow })}</a>{:else}<Id value={x.details.batchId} what={t('payment.batch')} />{/if}</dd>{/if}
-            {#if x.details?.transferId}<dt>{t('request.transfer')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.transferId))}>{x.details.transferId}</a></dd>{/if}
-            {#if x.details?.originalTransactionId && !x.details.returnOf}<dt>{t('payment.original')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
-            {#if x.details?.returnOf}<dt>{t('payment.returnOf')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.returnOf))}>{x.details.returnOf}</a></dd>{/if}
-          </dl>
-        </section>
-        {#if record.data}<Callbacks record={record.data} />{/if}
-      </div>
-      <section class="card"><header><h2>{t('payment.actions')}</h2></header>
-        {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}
-      </section>
       {#if record.data && !x.request}<Journal record={record.data} />{/if}
       <p class="soft small">{t('payment.command')} <code class="wrap">payhub transfer show {idOf(x)}</code></p>
     </div>
@@ -153,6 +164,8 @@
   .head .row { margin-top: .4rem; }
   .acts { padding-top: .9rem; }
   .why { padding: .8rem 1rem; border-radius: var(--round); background: var(--sunk); display: grid; gap: .25rem; }
+  .why p:empty { display: none; }
+  dl { grid-template-columns: 9.5rem minmax(0, 1fr); }
   .stop { display: flex; justify-content: space-between; align-items: center; gap: 1rem; }
   .stop strong { display: inline-block; }
   .stop strong::first-letter { text-transform: uppercase; }
@@ -160,8 +173,9 @@
   summary { padding: .6rem 1rem; cursor: pointer; border-top: 1px solid var(--line); }
   .key { max-width: 18rem; }
   .pad { padding: .9rem 1rem; }
-  .two { display: grid; grid-template-columns: 1fr 1fr; gap: 1rem; align-items: start; }
+  .two { display: grid; grid-template-columns: 1fr 1fr; gap: .35rem 2rem; align-items: start; }
   .two > * { min-width: 0; }
   button[aria-pressed="true"] { background: var(--info-back); color: var(--link); font-weight: 600; }
   @media (max-width: 60rem) { .two { grid-template-columns: minmax(0, 1fr); } .acts { padding-top: 0; } }
+  @media (max-width: 44rem) { dl { grid-template-columns: 6.5rem minmax(0, 1fr); } }
 </style>

@@ -29,7 +29,7 @@
   });
 </script>
 
-<h1 tabindex="-1">{t('search.results', { text })}</h1>
+<h1 tabindex="-1">{t('search.results', { text: text.length > 60 ? text.slice(0, 60) + '…' : text })}</h1>
 <Answer of={found}>
   {#snippet children(f)}
     <div class="stack">

@@ -29,8 +29,8 @@
         <table class="folds" aria-label={t('suspense')}>
           <thead>
             <tr>
-              <th class="end">{t('payment.amount')}</th><th>{t('suspense.age')}</th><th>{t('payment.payer')}</th>
-              <th>{t('suspense.typed')}</th><th>{t('money.reference')}</th><th class="end">{t('action.what')}</th>
+              <th>{t('payment.payer')}</th><th>{t('payment.receipt')}</th><th>{t('suspense.typed')}</th>
+              <th class="end">{t('payment.amount')}</th><th>{t('suspense.age')}</th><th class="end">{t('action.what')}</th>
             </tr>
           </thead>
           <tbody>
@@ -38,13 +38,16 @@
               {@const request = requestFor(x.transactionId)}
               {@const arrival = x.details?.legs?.find(l => l.id === 'payer')}
               <tr>
+                <td class="wide wrap"><strong>{x.details?.summary?.payerName ?? ''}</strong> <span class="soft">{party(x.payer)}</span></td>
+                <td class="wide wrap">
+                  <span class="mono">{x.details?.summary?.receipt ?? ''}</span>
+                  <span class="soft small">{x.payeeTenantId}{arrival?.rail ? `/${arrival.rail}` : ''}</span>
+                </td>
+                <td class="wide wrap">“{party(x.payee)}” <span class="soft">{x.details?.note ?? ''}</span></td>
                 <td class="end sum">
                   <a href={to('/payments/' + part(idOf(x)))}>{x.details?.suspense?.map(s => money(s.remaining.amount, s.remaining.currency)).join(', ')}</a>
                 </td>
                 <td class="soft"><Time at={x.startedAt} /></td>
-                <td class="wide wrap">{x.details?.payer.name ?? ''} <span class="soft">{party(x.payer)}</span></td>
-                <td class="wide wrap">“{party(x.payee)}” <span class="soft">{x.details?.note ?? ''}</span></td>
-                <td class="wide wrap soft small">{arrival?.providerReference ?? ''} ({x.payeeTenantId}{arrival?.rail ? `/${arrival.rail}` : ''})</td>
                 <td class="end wide">
                   {#if request}<a href={to('/actions/' + part(request.action.id))}>{t('action.WAITING')}</a>
                   {:else}<SuspenseActions transfer={x} done={list.again} />{/if}
@@ -61,5 +64,6 @@
 
 <style>
   .about { margin-right: auto; }
-  .sum { font-weight: 600; white-space: nowrap; }
+  strong, .sum { font-weight: 600; }
+  .sum { white-space: nowrap; }
 </style>

@@ -80,7 +80,7 @@
           <dt>{t('task.priority')}</dt><dd>{x.priority}</dd>
           {#if x.dueDate}<dt>{t('task.due')}</dt><dd><Time at={x.dueDate} /></dd>{/if}
           {#if x.externalFormReference}<dt>{t('task.external')}</dt><dd class="wrap">{x.externalFormReference}</dd>{/if}
-          <dt>{t('instance')}</dt><dd><a href={to('/instances/' + part(x.processInstanceKey))}>{x.processName || x.processDefinitionId}</a></dd>
+          <dt>{t('flow')}</dt><dd><a href={to('/instances/' + part(x.processInstanceKey))}>{x.processName || x.processDefinitionId}</a></dd>
         </dl>
       </section>
       <Answer of={content}>

@@ -12,7 +12,7 @@
 
 <form role="search" onsubmit={submit}>
   <svg viewBox="0 0 16 16" aria-hidden="true"><circle cx="7" cy="7" r="4.5" /><path d="m10.5 10.5 3.5 3.5" /></svg>
-  <input id="search" type="search" autocomplete="off" spellcheck="false" maxlength="256" enterkeyhint="search" bind:value={text} placeholder={t('search.hint')} aria-label={t('search.label')} aria-keyshortcuts="/" />
+  <input id="search" type="search" autocomplete="off" spellcheck="false" maxlength="640" enterkeyhint="search" bind:value={text} placeholder={t('search.hint')} aria-label={t('search.label')} aria-keyshortcuts="/" />
   <kbd aria-hidden="true">/</kbd>
 </form>
 

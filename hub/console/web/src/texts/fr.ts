@@ -1,10 +1,14 @@
 // French texts. The type makes the build fail if a key of the English catalogue is missing.
 import type { Texts } from './index.svelte';
+import { clerkFr } from './clerk';
 import { payrollFr } from './payroll';
 import { railsFr } from './rails';
+import { reasonsFr } from './reasons';
 import { statementsFr } from './statements';
 
 export const fr: Texts = {
+  ...clerkFr,
+  ...reasonsFr,
   ...payrollFr,
   ...railsFr,
   ...statementsFr,
@@ -50,12 +54,12 @@ export const fr: Texts = {
   'session.ended': 'Vous êtes déconnecté',
 
   'search.label': 'Rechercher des paiements, des messages et des erreurs',
-  'search.hint': 'Rechercher par ID, téléphone, nom, montant ou erreur',
+  'search.hint': 'Nom, téléphone, reçu, montant, ou collez un SMS',
   'search.results': 'Résultats pour « {text} »',
   'search.none': 'Aucun résultat.',
-  'search.none.more': 'Essayez l’identifiant complet, un numéro de téléphone ou un montant tel que 10.50 USD. Les nouvelles données peuvent mettre une seconde à apparaître.',
+  'search.none.more': 'Essayez un reçu, un nom, un numéro de téléphone ou un montant tel que 10,50 USD. Les nouvelles données peuvent mettre une seconde à apparaître.',
   'search.cut': 'Chaque liste affiche au plus {n} résultats. Pour voir tous les paiements, utilisez les filtres de la page Paiements.',
-  'search.instances': 'Instances de processus',
+  'search.instances': 'Flux',
 
   'settings.theme': 'Thème',
   'settings.theme.system': 'Système',
@@ -73,7 +77,6 @@ export const fr: Texts = {
   'keys.escape': 'Fermer la fenêtre ou la recherche',
 
   'overview': 'Vue d’ensemble',
-  'overview.doubt': 'Paiements en suspens',
   'overview.rate': 'Paiements initiés par minute',
   'overview.hour': 'dernière heure',
   'overview.rate.label': '{n} paiements initiés au cours de la dernière heure, avec un pic de {high} par minute',
@@ -87,15 +90,6 @@ export const fr: Texts = {
 
   'needs': 'À traiter',
   'needs.none': 'Rien à traiter.',
-  'needs.none.more': 'Aucun paiement en suspens, incident ouvert ni message non rapproché.',
-  'needs.doubt': 'paiements en suspens',
-  'needs.doubt.one': 'paiement en suspens',
-  'needs.incidents': 'incidents ouverts',
-  'needs.incidents.one': 'incident ouvert',
-  'needs.orphans': 'éléments dans la file des exceptions',
-  'needs.orphans.one': 'élément dans la file des exceptions',
-  'needs.approvals': 'actions en attente d’approbation',
-  'needs.approvals.one': 'action en attente d’approbation',
 
   'payments': 'Paiements',
   'payments.csv': 'Exporter en CSV',
@@ -161,7 +155,7 @@ export const fr: Texts = {
   'payment.correlation': 'ID de corrélation de l’appelant',
   'payment.reference': 'Référence de l’appelant',
   'payment.quote': 'ID de cotation',
-  'payment.instance': 'Instance de processus',
+  'payment.instance': 'Numéro du flux',
   'payment.took': 'durée {time}',
   'payment.attempts': 'Tentatives en échec',
   'payment.fee.payer': 'Frais du payeur',
@@ -182,7 +176,6 @@ export const fr: Texts = {
   'payment.why': 'Motif',
   'payment.why.stuck': 'Bloqué par un incident',
   'payment.why.retry': 'Corrigez la cause, puis relancez. Une relance ne peut pas entraîner de double paiement.',
-  'payment.why.decide': 'payhub continue d’interroger le système de comptes. Pour statuer vous-même, recherchez-y d’abord l’opération par sa clé d’idempotence.',
   'payment.RECEIVED': 'Reçu',
   'payment.RESERVED': 'Fonds réservés',
   'payment.COMMITTED': 'Payé',
@@ -197,8 +190,6 @@ export const fr: Texts = {
   'refunds': 'Remboursements',
   'refunds.total': 'Montant restitué au payeur : {amount}.',
   'refunds.left': 'Remboursable : {amount}',
-  'refund.FULL': 'Remboursé',
-  'refund.PARTIAL': 'Partiellement remboursé',
   'refund.PENDING': 'Remboursement en cours',
   'refund.IN_DOUBT': 'Remboursement en suspens',
   'callbacks': 'Notifications (callbacks)',
@@ -255,8 +246,8 @@ export const fr: Texts = {
   'money.nothing': 'Pas encore crédité',
   'money.debit.unknown': 'Débit non confirmé',
   'money.suspense': '{amount} sur le compte d’attente',
-  'legs': 'Écritures',
-  'legs.leg': 'Écriture',
+  'legs': 'Débits et crédits',
+  'legs.leg': 'Objet',
   'legs.place': 'Lieu',
   'legs.account': 'Compte',
   'legs.debit': 'Débit',
@@ -293,7 +284,7 @@ export const fr: Texts = {
   'outcome.open': 'En attente de réponse',
 
   'flow': 'Flux',
-  'flow.instances': 'Instances de processus de ce paiement',
+  'flow.instances': 'Flux de ce paiement',
   'flow.label': 'Diagramme de {process}. Éléments actifs : {places}',
   'flow.over': 'aucun',
   'flow.waits': 'En attente de',
@@ -307,7 +298,7 @@ export const fr: Texts = {
   'flow.task': 'attend un utilisateur.',
   'flow.task.open': 'Ouvrir la tâche',
   'flow.times': 'Activé {n} fois',
-  'flow.active': '{n} instances actives',
+  'flow.active': '{n} en cours',
   'flow.step': 'Étape',
   'flow.step.of': '{n} sur {all}',
   'flow.now': 'Afficher l’état actuel',
@@ -327,7 +318,7 @@ export const fr: Texts = {
   'timeline': 'Historique',
   'timeline.now': 'en cours',
   'timeline.ended': 'interrompu',
-  'timeline.multi': 'multi-instance',
+  'timeline.multi': 'pour chaque élément',
   'timeline.failed': '{name} : non terminé',
   'timeline.incident': '{name} : incident',
   'timeline.resolved': '{name} : incident résolu',
@@ -389,7 +380,7 @@ export const fr: Texts = {
   'message.raw': 'Requête brute',
   'queue.attach': 'Rattacher',
   'queue.attach.title': 'Rattacher le message à un paiement',
-  'queue.target': 'Clé de corrélation ou clé d’instance de processus',
+  'queue.target': 'Clé de corrélation ou numéro du flux',
   'queue.target.hint': 'Les deux figurent sur la page du paiement.',
   'queue.name': 'Nom du message attendu, s’il est différent',
   'queue.compensate': 'Régulariser',
@@ -544,8 +535,8 @@ export const fr: Texts = {
   'act.refund.hint': 'Cet établissement autorise un seul remboursement par paiement, total ou partiel.',
   'act.refund.hint.partial': 'Cet établissement autorise plusieurs remboursements partiels, dans la limite du montant payé.',
   'act.refund.show': 'Voir le remboursement',
-  'act.cancel': 'Annuler l’instance',
-  'act.cancel.title': 'Annuler l’instance de processus ?',
+  'act.cancel': 'Arrêter le flux',
+  'act.cancel.title': 'Arrêter le flux ?',
   'act.cancel.batch': 'Annuler le lot',
   'act.cancel.batch.title': 'Annuler le lot ?',
   'act.cancel.keep': 'Laisser en cours',
@@ -687,8 +678,6 @@ export const fr: Texts = {
   'action.kind.assign-break': 'Attribution d’écart',
   'action.kind.note-break': 'Note sur un écart',
   'action.kind.sign-day': 'Clôture de journée',
-  'needs.breaks': 'écarts ouverts',
-  'needs.breaks.one': 'écart ouvert',
   'tenants.all': 'Tous les établissements',
   'break.different-direction': 'Sens opposé',
   'break.wrong-total': 'Total ou solde erroné',

@@ -34,8 +34,8 @@ export function t(key: Key, values: Record<string, string | number> = {}): strin
   return text.replace(/\{(\w+)\}/g, (_, name) => String(values[name] ?? ''));
 }
 
-/** A text whose key is made of a value of the API; the value itself where the catalogue has none. */
-export function named(prefix: string, value: string): string {
+/** A text whose key is made of a value of the API; the value itself, or another text, where the catalogue has none. */
+export function named(prefix: string, value: string, otherwise = value): string {
   const key = `${prefix}.${value}`;
-  return key in catalogues[current] ? t(key as Key) : value;
+  return key in catalogues[current] ? t(key as Key) : otherwise;
 }
