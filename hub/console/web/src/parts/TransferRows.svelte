@@ -74,7 +74,7 @@
     .who { grid-area: who; }
     .receipt { grid-area: receipt; }
     .state { grid-area: state; }
-    table.folds td.money { grid-area: money; text-align: right; }
+    table.folds td.money { grid-area: money; padding: 0; text-align: right; }
     table.folds td.kind { grid-area: kind; text-align: right; }
     table.folds td.when { grid-area: when; text-align: right; font-size: var(--s); }
     .kind .small { display: none; }

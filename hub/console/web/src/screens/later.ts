@@ -1,0 +1,21 @@
+// The pages that are loaded on demand. They share one file, which compresses better than a file for each.
+export { default as Accounts } from './Accounts.svelte';
+export { default as Action } from './Action.svelte';
+export { default as Batch } from './Batch.svelte';
+export { default as Batches } from './Batches.svelte';
+export { default as Break } from './Break.svelte';
+export { default as Breaks } from './Breaks.svelte';
+export { default as Cluster } from './Cluster.svelte';
+export { default as Day } from './Day.svelte';
+export { default as Days } from './Days.svelte';
+export { default as Decision } from './Decision.svelte';
+export { default as Decisions } from './Decisions.svelte';
+export { default as Doctor } from './Doctor.svelte';
+export { default as Incidents } from './Incidents.svelte';
+export { default as Instance } from './Instance.svelte';
+export { default as Process } from './Process.svelte';
+export { default as Processes } from './Processes.svelte';
+export { default as Reconciliation } from './Reconciliation.svelte';
+export { default as Reconciliations } from './Reconciliations.svelte';
+export { default as Suspense } from './Suspense.svelte';
+export { default as Workers } from './Workers.svelte';
