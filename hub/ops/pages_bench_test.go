@@ -22,7 +22,7 @@ END LOOP;
 INSERT INTO payments (instance_key, kind, transaction_id, client_ref, correlation_id, tenant, payee_tenant, payer, payee, payer_fsp,
 	payee_fsp, amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts)
 SELECT i, 'TRANSFER', 't-' || i, '', '', CASE i % 1000 WHEN 2 THEN 'rare' ELSE 'green' END, 'blue', 'MSISDN:1', 'MSISDN:2', '', '',
-	'1.00', '1', 'USD', '', CASE i % 50 WHEN 3 THEN 'ABORTED' ELSE 'COMMITTED' END,
+	'1.00', lpad('1', 20, '0'), 'USD', '', CASE i % 50 WHEN 3 THEN 'ABORTED' ELSE 'COMMITTED' END,
 	CASE i % 500 WHEN 10 THEN 'leg payee is in the suspense account' ELSE '' END, '', 0, at, at + 20, at + 20,
 	CASE i % 500 WHEN 10 THEN '{"role":"suspense","amount":{"amount":"1.00","currency":"USD"}}'
 		WHEN 11 THEN '{"refundOf":"t-' || i - 1 || '"}' ELSE '{}' END

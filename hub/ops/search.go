@@ -90,7 +90,10 @@ func (s *Store) searchErrors(ctx context.Context, text string, found *Found) err
 		return nil
 	}
 	var aborted condition
-	aborted.where("instance_key IN (SELECT instance_key FROM payments WHERE kind = ? AND state = ? ORDER BY started_at DESC LIMIT ?)", kindTransfer, string(contract.Aborted), recentErrors)
+	// A bound on the time makes this a range of the index payments_state. With a list of keys, PostgreSQL reads the whole table.
+	const isAborted = "kind = '" + kindTransfer + "' AND state = '" + string(contract.Aborted) + "'"
+	const oldest = "SELECT started_at FROM payments WHERE " + isAborted + " ORDER BY started_at DESC LIMIT 1 OFFSET ?"
+	aborted.where(isAborted+" AND started_at >= coalesce(("+oldest+"), 0)", recentErrors-1)
 	aborted.failed(text)
 	aborted.sharesFailure(ctx)
 	transfers, err := list(ctx, s, transferList, aborted, Page{Limit: mostFound})

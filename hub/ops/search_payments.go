@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 const (
@@ -34,14 +36,11 @@ func (s *Store) searchPayments(ctx context.Context, text string, found *Found) e
 	}
 	all = append(all, quoted...)
 	for _, amount := range amountsOf(text) {
-		for _, requests := range []bool{false, true} {
-			filter := TransferFilter{Requests: requests, Amount: amount.Value, Currency: amount.Currency}
-			page, err := s.Transfers(ctx, filter, Page{Limit: mostFound})
-			if err != nil {
-				return err
-			}
-			all = append(all, page.Items...)
+		equal, err := searchAmount(ctx, s, amount)
+		if err != nil {
+			return err
 		}
+		all = append(all, equal...)
 	}
 	slices.SortFunc(all, func(a, b Transfer) int {
 		return cmp.Or(cmp.Compare(b.StartedAt, a.StartedAt), cmp.Compare(b.InstanceKey, a.InstanceKey))
@@ -66,18 +65,47 @@ func partyLike(text string) bool {
 	return kind != "" && strings.Trim(kind, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_") == ""
 }
 
+// searchAmount reads the index payments_amount, unless the currency or the viewer's tenants have few payments.
+func searchAmount(ctx context.Context, s *Store, amount contract.Amount) (all []Transfer, err error) {
+	for _, kind := range []string{kindTransfer, kindRequest} {
+		var filter paymentCondition
+		filter.where("kind = ? AND amount_sorted = ?", kind, sortedAmount(amount.Value))
+		filter.indexed(amount.Currency, "currency")
+		filter.ofFewPayments(ctx)
+		c, err := filter.plan(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		found, err := list(ctx, s, transferList, c, Page{Limit: mostNamed, Sort: "amount"})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found.Items...)
+	}
+	return all, nil
+}
+
 // searchNames finds the payments with a name that is a text, begins with it, or is the same phone number.
 func searchNames(ctx context.Context, s *Store, text string) ([]Transfer, error) {
 	lower, spellings := lowerASCII(text), phoneSpellings(text)
-	var keys nameLookups
-	keys.anyCase("% = ? ORDER BY instance_key DESC", mostNamed, lower)
+	var cased, keys nameLookups
+	cased.add(equalInAnyCase, mostNamed, lower)
 	if len(text) >= shortest {
-		keys.anyCase("% > ? AND % < ? ORDER BY %", mostNamed, lower, lower+lastRune)
+		cased.add(beginsInAnyCase, mostNamed, lower, lower+lastRune)
+		// The names of other tenants may fill that lookup, so the usual cases are also looked up among the viewer's own.
+		for _, prefix := range slices.Compact([]string{lower, text, strings.ToUpper(text)}) {
+			keys.add("name > ? AND name < ? ORDER BY name", mostNamed, prefix, prefix+lastRune)
+		}
 	}
-	if spellings != nil {
-		var phone condition
-		phone.among("name", spellings)
-		keys.add(phone.text[0]+" ORDER BY instance_key DESC", mostNamed, phone.args...)
+	names, err := cased.names(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	keys.add(equalName, mostNamed, lower)
+	if names = append(names, spellings...); len(names) > 0 {
+		var c condition
+		c.among("name", names)
+		keys.add(c.text[0]+" ORDER BY instance_key DESC", mostNamed, c.args...)
 	}
 	matches := func(name string) bool {
 		begins := len(text) >= shortest && strings.HasPrefix(lowerASCII(name), lower)
@@ -93,9 +121,16 @@ func searchReceipts(ctx context.Context, s *Store, receipts []string) ([]Transfe
 	if len(receipts) == 0 {
 		return nil, nil
 	}
-	var keys nameLookups
+	var cased, keys nameLookups
 	for _, receipt := range receipts {
-		keys.anyCase("% = ? ORDER BY instance_key DESC", mostFound, receipt)
+		cased.add(equalInAnyCase, mostFound, receipt)
+	}
+	names, err := cased.names(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range append(names, receipts...) {
+		keys.add(equalName, mostFound, name)
 	}
 	matches := func(name string) bool { return slices.Contains(receipts, lowerASCII(name)) }
 	found, err := keys.payments(ctx, s)
@@ -105,30 +140,53 @@ func searchReceipts(ctx context.Context, s *Store, receipts []string) ([]Transfe
 	}), err
 }
 
-// nameLookups are bounded index lookups in payment_names.
+// The conditions of lookups. The last two read the index payment_names_lower, which has only the names with a capital.
+const (
+	equalName       = "name = ? ORDER BY instance_key DESC"
+	equalInAnyCase  = "name <> lower(name) AND lower(name) = ? ORDER BY instance_key DESC"
+	beginsInAnyCase = "name <> lower(name) AND lower(name) > ? AND lower(name) < ? ORDER BY lower(name)"
+)
+
+// nameLookups are bounded index lookups in payment_names. Their results are read before they are used. PostgreSQL overestimates them,
+// and would read all payments for a join.
 type nameLookups struct {
 	queries []string
 	args    []any
 }
 
 func (l *nameLookups) add(where string, limit int, args ...any) {
-	l.queries = append(l.queries, "SELECT instance_key FROM (SELECT instance_key FROM payment_names WHERE "+where+" LIMIT ?) AS named")
+	l.queries = append(l.queries, "SELECT * FROM (SELECT name, instance_key FROM payment_names WHERE "+where+" LIMIT ?) AS named")
 	l.args = append(append(l.args, args...), limit)
 }
 
-// anyCase adds a lookup in which % stands for the name in lower case. It reads the primary key and the index payment_names_lower.
-func (l *nameLookups) anyCase(where string, limit int, args ...any) {
-	l.add(strings.ReplaceAll(where, "%", "name"), limit, args...)
-	l.add("name <> lower(name) AND "+strings.ReplaceAll(where, "%", "lower(name)"), limit, args...)
-}
+func (l *nameLookups) sql() string { return strings.Join(l.queries, " UNION ALL ") }
 
-func (l *nameLookups) condition() (c condition) {
-	c.where("instance_key IN ("+strings.Join(l.queries, " UNION ")+")", l.args...)
-	return c
+// names returns the names as they are stored, of any tenant. They serve only for a further lookup, which is limited to the viewer's.
+func (l *nameLookups) names(ctx context.Context, s *Store) (names []string, err error) {
+	err = s.each(context.WithValue(ctx, tenantsKey{}, nil), l.sql(), l.args, func(r row) error {
+		var name string
+		err := r.Scan(&name, new(int64))
+		names = append(names, name)
+		return err
+	})
+	slices.Sort(names)
+	return slices.Compact(names), err
 }
 
 func (l *nameLookups) payments(ctx context.Context, s *Store) ([]Transfer, error) {
-	found, err := list(ctx, s, transferList, l.condition(), Page{Limit: mostNamed})
+	var keys []any
+	err := s.each(ctx, l.sql(), l.args, func(r row) error {
+		var key int64
+		err := r.Scan(new(string), &key)
+		keys = append(keys, key)
+		return err
+	})
+	if err != nil || len(keys) == 0 {
+		return nil, err
+	}
+	var c condition
+	c.where("instance_key IN (?"+strings.Repeat(", ?", len(keys)-1)+")", keys...)
+	found, err := list(ctx, s, transferList, c, Page{Limit: mostNamed})
 	return found.Items, err
 }
 

@@ -105,9 +105,9 @@ func checkReceiptSearch(t *testing.T, s *Store) {
 // planOfSearch returns the plan of the lookups that ignore case.
 func planOfSearch(t *testing.T, s *Store, explain string, scan func(row, *string) error) (plan string) {
 	var keys nameLookups
-	keys.anyCase("% = ? ORDER BY instance_key DESC", mostNamed, "qkt4")
-	keys.anyCase("% > ? AND % < ? ORDER BY %", mostNamed, "qkt4", "qkt4"+lastRune)
-	err := s.each(t.Context(), explain+strings.Join(keys.queries, " UNION "), keys.args, func(r row) error {
+	keys.add(equalInAnyCase, mostNamed, "qkt4")
+	keys.add(beginsInAnyCase, mostNamed, "qkt4", "qkt4"+lastRune)
+	err := s.each(t.Context(), explain+keys.sql(), keys.args, func(r row) error {
 		var line string
 		err := scan(r, &line)
 		plan += line + "\n"
