@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -122,6 +123,20 @@ func TestAWorkerCannotRunAnActionWithoutAnApproval(t *testing.T) {
 			{"PUT /v2/element-instances/" + instance + "/variables", `{"variables":{"action":{"approval":false}}}`},
 		} {
 			h.held(h.want(http.StatusConflict, h.as("worker", c.request, c.body)).body)
+		}
+	})
+}
+
+func TestOnlyTheHubStartsAProcessThatCanPay(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t), "--gateway.security.paymentStarts", "hub")
+		mailOnly := strings.NewReplacer("one-job", "mail", "=kind", "mail.send").Replace(oneJob)
+		_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(),
+			sdk.Resource{Name: "one-job.bpmn", Content: []byte(oneJob)}, sdk.Resource{Name: "mail.bpmn", Content: []byte(mailOnly)})
+		h.must(err)
+		time.Sleep(time.Second) // the operations store gets the models
+		for process, want := range map[string]int{"local-transfer": 403, "one-job": 403, "mail": 200} {
+			h.want(want, h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"`+process+`"}`))
 		}
 	})
 }

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -40,19 +41,28 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 	return access.Open(&n.Config, o)
 }
 
-// checkDirectStarts keeps the engine's clients from starting a payment past its tenants' hooks.
-func checkDirectStarts(a *access.Control, tenants *tenant.Directory, models *deployed.Models) {
+// checkDirectStarts keeps the engine's clients from starting a payment past its tenants' hooks, or at all.
+func checkDirectStarts(a *access.Control, security config.Security, tenants *tenant.Directory, models *deployed.Models) {
 	if a.Guard == nil {
 		return
 	}
 	a.Guard.SetStartCheck(func(ctx context.Context, s guard.Start) (isPayment bool, err error) {
+		started := deployed.Start{ProcessID: s.ProcessID, DefinitionKey: s.DefinitionKey, Event: s.Event, Conditional: s.Conditional}
 		if isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables); err != nil {
 			return isPayment, err
 		}
-		started := deployed.Start{ProcessID: s.ProcessID, DefinitionKey: s.DefinitionKey, Event: s.Event, Conditional: s.Conditional}
-		return isPayment, hooks.CheckWrapper(ctx, tenants, models, started)
+		if security.PaymentStarts == "" {
+			return isPayment, hooks.CheckWrapper(ctx, tenants, models, started)
+		}
+		if isPayment {
+			return true, errOnlyHubStarts
+		}
+		return false, hooks.DenyWrapper(ctx, tenants, models, started)
 	})
 }
+
+var errOnlyHubStarts = errors.New("gateway.security.paymentStarts lets only the hub start a payment at the engine: " +
+	"use the payment API, or name a process that is no payment flow by its id")
 
 // approvals holds users' engine commands for an approval, and shows the approver what a deployment changes.
 func approvals(a *operations.API, models *deployed.Models) guard.Approvals {

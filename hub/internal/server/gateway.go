@@ -64,7 +64,7 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 	}
 	// A hub reports invalid tenants, and each generation replaces these.
 	if tenants, invalid := tenantsOf(n, n.Hub.Tenants); invalid == nil && len(n.Hub.Tenants) > 0 {
-		checkDirectStarts(l.access, tenants, deployed.New(store))
+		checkDirectStarts(l.access, n.Gateway.Security, tenants, deployed.New(store))
 	}
 	l.inProcess = []grpc.DialOption{
 		gateway.InProcess(server, n.telemetry.CountCall, l.access.GuardOwnCall),

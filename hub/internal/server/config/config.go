@@ -175,6 +175,8 @@ type Security struct {
 
 	// MoneyJobs is "named" if only a hub, or a worker whose jobTypes name them, may work on money jobs.
 	MoneyJobs string `koanf:"moneyJobs"`
+	// PaymentStarts is "hub" if no other caller may start a process that can pay.
+	PaymentStarts string `koanf:"paymentStarts"`
 
 	OIDC  OIDC          `koanf:"oidc"`
 	Roles []RoleBinding `koanf:"roles"`

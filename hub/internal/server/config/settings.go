@@ -98,6 +98,7 @@ var settings = []Setting{
 	{"gateway.security.rateLimit", "requests a second for each caller of http.listen, above which it gets 429; 0 is no limit", number, 0},
 	{"gateway.security.grpcRateLimit", "gRPC calls a second for each authenticated caller except a hub, above which it gets RESOURCE_EXHAUSTED; 0 is no limit", number, 0},
 	{"gateway.security.moneyJobs", "named: money jobs and journals need a grant in jobTypes; empty: any worker has them", text, ""},
+	{"gateway.security.paymentStarts", "hub: only the hub may start a process that can pay; empty: any worker may", text, ""},
 	{"gateway.security.maxConnections", "open connections of each HTTP listener, above which new ones wait; 0 is no limit", number, 0},
 	{"hub.tenants", "the tenants: their names, or objects with id, scheme, flows, accountSystem …", named, []any{}},
 	{"hub.gateway", "address of the gateway the hub uses; empty is the one in this process", text, ""},

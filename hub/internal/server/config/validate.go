@@ -148,6 +148,9 @@ func (l *Loaded) validateChoices(refuse func(key, format string, args ...any)) {
 	if jobs := l.Gateway.Security.MoneyJobs; jobs != "" && jobs != "named" {
 		refuse("gateway.security.moneyJobs", "is %q: must be named or empty", jobs)
 	}
+	if starts := l.Gateway.Security.PaymentStarts; starts != "" && starts != "hub" {
+		refuse("gateway.security.paymentStarts", "is %q: must be hub or empty", starts)
+	}
 	store := l.Operations.Store
 	if store != "sqlite" && store != "none" && !strings.HasPrefix(store, "postgres://") {
 		refuse("operations.store", "is %q: must be sqlite, none or begin with postgres://", maskURL(store))
