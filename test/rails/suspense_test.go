@@ -2,6 +2,7 @@ package rails
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -81,4 +82,20 @@ func TestMoneyLeavesSuspenseOnceAndWithoutAFee(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{tenant: ", suspenseAccounts: {USD: waiting}, reconciliation: {compareSuspense: true}"})
+		openCustomer(h, "greenbank", "waiting", partner)
+		arrived := h.accepted(h.report("IN-1", `"account":"typo"`, "20"))
+		h.await(arrived, "COMMITTED")
+		const order = `{"from":{"type":"MSISDN","id":"` + partner + `"},"to":{"type":"MSISDN","id":"27713803912"},"amount":"5","currency":"USD"}`
+		got := h.Ask(http.MethodPost, "/v1/payments", order, asJSON, asGreenbank, "Idempotency-Key: k", "Prefer: wait=10")
+		if !strings.Contains(got.Body, "the payer is a suspense account") {
+			t.Errorf("the order gets %s", got.Body)
+		}
+		h.Ask(http.MethodPost, "/api/v1/transfers/"+arrived+"/assign", `{"reason":"r","account":"green-shop"}`, asJSON)
+		h.expectBooks("green-1 1000.00, green-shop 20.00")
+	})
 }

@@ -2,6 +2,8 @@ package server
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
@@ -17,15 +19,17 @@ import (
 
 // newExecutor returns the executor of the money tasks of all tenants.
 func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
-	suspense := map[string]map[string]string{}
+	suspense, reserved := map[string]map[string]string{}, map[string][]string{}
 	for _, t := range h.Hub.Tenants {
 		suspense[t.ID] = t.SuspenseAccounts
+		reserved[t.ID] = slices.Collect(maps.Values(comparedSuspense(t)))
 	}
 	refunds := refund.New(h.Client, nil, nil, time.Now)
 	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewBarrier(h.Client), refunds: refunds})
 	e.Retention, e.Log = h.Engine.Idempotency.Retention, h.log
 	e.Screen = newScreener(h).Screen
 	e.Suspense = func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] }
+	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
 	e.BookReturn = newReturns(h, refunds, inbox.New(h.Client)).Book
 	return e
 }

@@ -35,6 +35,8 @@ type Executor struct {
 	Journals Journals
 	// Suspense returns a tenant's suspense account for a currency; empty if it has none.
 	Suspense func(tenant string, currency money.Currency) string
+	// Reserved reports whether an account has only money in suspense, so that no other payment may debit it. It may be nil.
+	Reserved func(tenant, account string) bool
 	// CallbackURL returns the address at which a rail reports news about an operation. owner is the key of the journal.
 	CallbackURL func(owner int64, p *payment.Payment, o *payment.Operation) string
 	// Screen is required for payments with screening hooks, or with a split at a further tenant.

@@ -75,6 +75,11 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 			return found
 		}
 	}
+	if s.spendsSuspense(l, found.Account) {
+		const reason = "the payer is a suspense account, whose money leaves only by an assignment or a refund"
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: reason}
+		return found
+	}
 	found.State = rail.Done
 	if payment.Unpriced(s.payment) { // there is no amount to quote yet
 		return found
@@ -105,6 +110,18 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidLeg, Reason: reason}
 	}
 	return found
+}
+
+// spendsSuspense reports whether a payment of its own would debit the money that other payments have in suspense.
+func (s systemPlace) spendsSuspense(l *payment.Leg, account string) bool {
+	t := s.payment.Terms
+	if s.Reserved == nil || l.ID != payment.PayerLeg {
+		return false
+	}
+	if payment.LeavesSuspense(t) || t.Refund != nil || t.ReturnOf != "" {
+		return false
+	}
+	return s.Reserved(s.tenant, account)
 }
 
 // recheck rejects only an account that can take no part. Funds and limits are for the operation itself, which may hold them already.
