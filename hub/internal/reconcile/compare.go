@@ -88,6 +88,8 @@ type rules struct {
 	suspense map[string]string
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
+
+	dismissalsNeedApproval bool
 }
 
 func (r *rules) judge(g *group) (v verdict) {

@@ -137,3 +137,15 @@ func TestEqualRowsOnTwoPagesAreTwoRows(t *testing.T) {
 		}
 	})
 }
+
+func TestAFurtherFileDoesNotDismissAnUnknownRow(t *testing.T) {
+	for guarded, want := range map[bool]int{false: 0, true: 2} {
+		withBank(t, fmt.Sprint("guarded ", guarded), false, func(t *testing.T, m *month) {
+			const columns = "Date,Reference,Type,Debit,Credit\n"
+			m.service.DismissalsNeedApproval = guarded
+			m.send("real", 1, ofBank, columns+"2000-01-01,X900,,900,\n")
+			m.send("invented", 1, ofBank, columns+"2000-01-01,X900,Reversal,,900\n")
+			expect(t, fmt.Sprint(len(m.openBreaks())), fmt.Sprint(want))
+		})
+	}
+}
