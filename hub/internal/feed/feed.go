@@ -70,7 +70,8 @@ type Page struct {
 	Next   Cursor
 	// More is true if the feed continues behind Next. Events may be empty even then.
 	More bool
-	// Topics are those of the viewer, with its aliases resolved. They are nil if the feed has no event behind the cursor.
+	// Topics are those of the viewer, with its aliases resolved. They are nil if it has aliases, and the feed has no event behind
+	// the cursor.
 	Topics []int64
 	// Unresolved is true if an alias of the viewer has no account yet, so that its topics may grow.
 	Unresolved bool
@@ -118,7 +119,8 @@ func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
 	}
 	page := Page{Events: []Event{}, Next: Cursor{}}
 	hasNews := func(r ops.EventRange) bool { return r.Last > after[r.Partition].Position }
-	if slices.ContainsFunc(ranges, hasNews) { // an idle feed causes no lookups
+	isAlias := func(account string) bool { return public.ParseAccount(account).Type != public.AccountID }
+	if slices.ContainsFunc(ranges, hasNews) || !slices.ContainsFunc(q.Viewer.Accounts, isAlias) { // an idle feed causes no lookups
 		if q.Viewer, err = f.resolve(ctx, q.Viewer); err != nil {
 			return Page{}, err
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -154,6 +155,9 @@ func (s *Service) list(r *rest.Request) (rest.Response, error) {
 	}
 	items := []shown{}
 	for _, w := range all.webhooks {
+		if caller, known := auth.FromContext(r.Context()); known && caller.ReadOnly {
+			w.URL, _, _ = strings.Cut(w.URL, "?") // the query may have the receiver's secret
+		}
 		if isVisible(r, w) {
 			items = append(items, s.show(w))
 		}
