@@ -143,6 +143,8 @@ gateway:
     grpcRateLimit: 0
     # named: money jobs and journals need a grant in jobTypes; empty: any worker has them
     moneyJobs: ""
+    # hub: only the hub may start a process that can pay; empty: any worker may
+    paymentStarts: ""
     # open connections of each HTTP listener, above which new ones wait; 0 is no limit
     maxConnections: 0
 
