@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -80,8 +81,8 @@ func (r Rule) checkParty(party contract.Party) ([]Breach, error) {
 		if form.Type != party.Type {
 			continue
 		}
-		matches, err := regexp.MatchString("^(?:"+cmp.Or(form.Pattern, ".*")+")$", party.ID)
-		if matches || err != nil {
+		pattern, err := compile(cmp.Or(form.Pattern, ".*"))
+		if err != nil || pattern.MatchString(party.ID) {
 			return nil, err
 		}
 		hints = append(hints, cmp.Or(form.Hint, "of the form "+form.Pattern))
@@ -93,6 +94,20 @@ func (r Rule) checkParty(party contract.Party) ([]Breach, error) {
 		return []Breach{{PartType, mustBe(types)}}, nil
 	}
 	return nil, nil
+}
+
+// compiled has the patterns that rails have declared, because a batch applies the same one to each of its rows.
+var compiled sync.Map
+
+func compile(pattern string) (*regexp.Regexp, error) {
+	if known, found := compiled.Load(pattern); found {
+		return known.(*regexp.Regexp), nil
+	}
+	whole, err := regexp.Compile("^(?:" + pattern + ")$")
+	if err == nil {
+		compiled.Store(pattern, whole)
+	}
+	return whole, err
 }
 
 func (r Rule) checkAmount(amount money.Amount) ([]Breach, error) {

@@ -106,6 +106,11 @@ type ActionTarget struct {
 	Day           string `json:"day,omitempty"`                       // sign-day: the date, of Tenant
 	Webhook       string `json:"webhookId,omitempty"`                 // of Tenant
 
+	// Holder is that of Account when an assignment was requested, and AccountCode says why the account could not take the money then.
+	// Both are empty if the account system did not respond.
+	Holder      string `json:"holder,omitempty"`
+	AccountCode Code   `json:"accountCode,omitempty"`
+
 	Booking *Booking `json:"booking,omitempty"` // book: what becomes of Break
 
 	Statement *StatementTarget `json:"statement,omitempty"` // withdraw-statement: of Tenant and Day

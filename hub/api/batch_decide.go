@@ -1,6 +1,7 @@
 package api
 
 import (
+	"encoding/json"
 	"errors"
 	"net/http"
 
@@ -14,6 +15,20 @@ import (
 // approvals is an Operator that can require a second operator.
 type approvals interface {
 	NeedsApproval(contract.ActionKind) bool
+}
+
+// decisionReason returns the reason in the body of a decision. Any other body is ignored, as it always was.
+func decisionReason(r *http.Request) (string, *Problem) {
+	var body struct {
+		Reason string `json:"reason"`
+	}
+	if text, p := readBody(r); p != nil || json.Unmarshal(text, &body) != nil {
+		return "", nil
+	}
+	reason := oneLine(body.Reason)
+	var v violations
+	text(&v, "reason", reason, 512)
+	return reason, v.problem()
 }
 
 // decideBatch serves POST /batchtransactions/{batchId}/approve, /approve-new-rows and /reject, for a held batch.
@@ -39,6 +54,10 @@ func (a *API) decideBatch(verb string) func(*http.Request) reply {
 		if len(id) != 36 || !printable(id, 36) {
 			return refuse(noBatch())
 		}
+		reason, p := decisionReason(r)
+		if p != nil {
+			return refuse(p)
+		}
 		if checker, ok := a.operator.(approvals); ok && approve {
 			// Only the first decision needs an approval. Any other request is a repeat or an error, and changes nothing below.
 			switch found, err := batch.Find(r.Context(), a.engine, nil, owner.ID, id); {
@@ -48,10 +67,11 @@ func (a *API) decideBatch(verb string) func(*http.Request) reply {
 				return refuse(engineProblem(r.Context(), err, flows.Batch))
 			case found.Status == batch.Held && (found.Draft || checker.NeedsApproval(kind)):
 				action := contract.OperatorAction{Kind: kind, Approval: true, Targets: []contract.ActionTarget{{Tenant: owner.ID, Batch: id}}}
+				action.Reason = reason
 				return a.order(r, action, "approved", "batchId")
 			}
 		}
-		decision := batch.Decision{Approved: approve, By: a.decides(r, ""), NewRowsOnly: kind == contract.ActionApproveNewRows}
+		decision := batch.Decision{Approved: approve, By: a.decides(r, ""), NewRowsOnly: kind == contract.ActionApproveNewRows, Reason: reason}
 		switch err := batch.Decide(r.Context(), a.engine, owner.ID, id, decision); {
 		case errors.Is(err, sdk.ErrNotFound):
 			return refuse(problem(http.StatusNotFound, codeIDNotFound, "this tenant has no such batch that was held"))

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -14,6 +15,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/payroll"
 )
 
 // Batches prepares held batches with the validation and the routes of an API.
@@ -24,8 +27,17 @@ type Batches struct{ API *API }
 func (b Batches) Draft(
 	ctx context.Context, tenantID string, order contract.BatchOrder, content []byte,
 ) (id string, warnings []string, err error) {
-	a := b.API
-	owner, known := a.tenants.Get(tenantID)
+	id, warnings, err = b.DraftUpload(ctx, payroll.Upload{Tenant: tenantID, Order: order, Content: content})
+	if columns, ok := errors.AsType[*payroll.ColumnsError](err); ok {
+		err = columns.InvalidError
+	}
+	return id, warnings, err
+}
+
+// DraftUpload is [Batches.Draft] for the operations API, which also reads sheets with other columns.
+func (b Batches) DraftUpload(ctx context.Context, upload payroll.Upload) (id string, warnings []string, err error) {
+	a, order := b.API, upload.Order
+	owner, known := a.tenants.Get(upload.Tenant)
 	if !known {
 		return "", nil, batch.InvalidError{"tenantId names no tenant of this hub"}
 	}
@@ -36,22 +48,80 @@ func (b Batches) Draft(
 		return "", nil, ctx.Err()
 	}
 	// A client's key has no control character, so it never names a draft.
-	order.ID, order.Draft, order.TakenAt = batch.ID(tenantID, "draft\x1f"+order.CorrelationID), true, a.now().UnixMilli()
-	order.Checksum = hex.EncodeToString(intake.Hash(content))
-	file := batchFile{kind: "csv", content: content}
+	order.ID, order.Draft, order.TakenAt = batch.ID(owner.ID, "draft\x1f"+order.CorrelationID), true, a.now().UnixMilli()
+	order.Checksum = hex.EncodeToString(intake.Hash(upload.Content))
+	file := batchFile{kind: "csv", content: upload.Content}
 	if strings.EqualFold(path.Ext(order.FileName), ".json") {
 		file.kind = "raw"
 	}
+	if upload.Layout != nil {
+		if file.own, err = b.ownSheet(ctx, owner.ID, file, *upload.Layout); err != nil {
+			return "", nil, err
+		}
+	}
 	rows := newBatchRows(a.tenants, owner, "")
-	rows.required = rowRequirements(ctx, a.intake(), owner, order)
+	rows.required, rows.skipZero = rowRequirements(ctx, a.intake(), owner, order), upload.SkipZeroRows
 	if p := validateBatch(a, order, file, rows); p != nil {
+		if file.kind == "csv" && rows.count > 0 && !rows.columnsKnown {
+			return "", nil, b.describeSheet(ctx, owner.ID, file, invalidBatch(p))
+		}
 		return "", nil, invalidBatch(p)
 	}
 	order.File, order.Amounts = rows.rows.Hash(), rows.amounts()
 	_, err = batch.Submit(ctx, a.engine, batch.Submission{
-		Tenant: tenantID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), Unclaimed: b.unclaimed(ctx, tenantID, order.TakenAt),
+		Tenant: owner.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), Unclaimed: b.unclaimed(ctx, owner.ID, order.TakenAt),
+		Notes: rows.notes(),
 	})
+	if err == nil && file.own != nil {
+		if err := b.layouts(owner.ID).Remember(ctx, file.own.headings, file.own.layout); err != nil {
+			a.log.Warn("the layout of a sheet could not be stored", "batchId", order.ID, "error", err)
+		}
+	}
 	return order.ID, rows.warnings, err
+}
+
+func (b Batches) layouts(tenantID string) payroll.Layouts {
+	journals, _ := b.API.engine.(register.Engine)
+	return payroll.Layouts{Engine: journals, Tenant: tenantID}
+}
+
+// ownSheet finds the headings of a file, and gives a layout without columns those of the last upload. A payer, a currency and a rail are
+// never taken from that, because two employers may have the same headings.
+func (b Batches) ownSheet(ctx context.Context, tenantID string, file batchFile, layout payroll.Layout) (*ownSheet, error) {
+	if file.kind != "csv" {
+		return nil, batch.InvalidError{"a layout is for a CSV file or a workbook, and not for JSON"}
+	}
+	headings, problem := payroll.Headings(file.content)
+	if problem != nil {
+		return nil, batch.InvalidError{problem.Error()}
+	}
+	if len(layout.Columns) > 0 {
+		return &ownSheet{headings, layout}, nil
+	}
+	last, err := b.layouts(tenantID).Find(ctx, headings)
+	layout.Columns, layout.PayeeType = last.Columns, cmp.Or(layout.PayeeType, last.PayeeType)
+	return &ownSheet{headings, layout}, err
+}
+
+// describeSheet adds the columns of a file to its errors, so that an operator can give their layout.
+func (b Batches) describeSheet(ctx context.Context, tenantID string, file batchFile, invalid batch.InvalidError) error {
+	headings, problem := payroll.Headings(file.content)
+	if problem != nil {
+		return invalid
+	}
+	last, err := b.layouts(tenantID).Find(ctx, headings)
+	if err != nil {
+		return err
+	}
+	described := payroll.Sheet{Layout: last, Remembered: len(last.Columns) > 0, Examples: payroll.Examples(file.content, headings)}
+	described.Layout.Columns = nil
+	for _, heading := range headings {
+		if heading != "" {
+			column := payroll.Column{Heading: heading, Field: cmp.Or(last.FieldOf(heading), standardField(heading))}
+			described.Layout.Columns = append(described.Layout.Columns, column)
+		}
+	}
+	return &payroll.ColumnsError{InvalidError: invalid, Sheet: described}
 }
 
 // unclaimed lists the batches that an earlier release has stored since the UTC day before a time. An outage of the operations store

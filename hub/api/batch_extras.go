@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
@@ -38,7 +39,8 @@ func (t *batchTable) signature(where string, row sheet.Row) bool {
 	if first < 0 || !signatureLabel.MatchString(row.Cells[first]) || hasPartyType(row) {
 		return false
 	}
-	if _, isCurrency := money.Currency(strings.ToUpper(t.text(row, csvNames.Currency))).Scale(); isCurrency {
+	_, isCurrency := money.Currency(strings.ToUpper(t.text(row, csvNames.Currency))).Scale()
+	if isCurrency && t.shared[csvNames.Currency] == "" {
 		return false
 	}
 	t.signatures++
@@ -54,7 +56,7 @@ const maxSignatureWarnings = 5
 
 // Elsewhere rejects payments on another visible worksheet, and notes a warning for each worksheet that is not read.
 func (t *batchTable) Elsewhere(worksheet string, visible bool, row sheet.Row) bool {
-	if visible && looksLikePayment(row) {
+	if visible && (looksLikePayment(row) || t.hasPayment(row) && payroll.IsNumber(t.text(row, csvNames.Payee))) {
 		t.rows.add(codeFormat, fmt.Sprintf("worksheet %.40q, line %d", worksheet, row.Line),
 			"looks like a payment, but only the worksheet with the names of the columns is read: move the rows there, or delete them")
 		return false

@@ -24,6 +24,7 @@ type batchFile struct {
 	body    []byte // of the request, which is what a signature covers
 	content []byte
 	orders  []public.Order // of a batch of /v1, which has no content
+	own     *ownSheet      // nil for the standard columns
 }
 
 // readFile reads the body of a batch: a multipart form with one file, or a JSON array.
@@ -97,7 +98,7 @@ func (f *batchFile) read(rows *batchRows) {
 		return
 	}
 	if f.kind == "csv" {
-		readTable(f.content, rows)
+		readTable(f.content, f.own, rows)
 		return
 	}
 	readRaw(f.content, rows)

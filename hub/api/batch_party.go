@@ -6,6 +6,7 @@ import (
 	"unicode"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payroll"
 )
 
 var (
@@ -20,16 +21,7 @@ func batchParty(v *violations, typeField, kind, idField, id string) contract.Par
 	party := contract.Party{Type: partyType(strings.TrimSpace(kind)), ID: id}
 	switch {
 	case party.Type == "MSISDN" && writtenPhone.MatchString(id):
-		// In +27 (0)71 the zero is dialled only within the country.
-		if strings.Contains(id, "+") {
-			id = strings.Replace(id, "(0)", "", 1)
-		}
-		party.ID = strings.Map(func(r rune) rune {
-			if r == '+' || unicode.IsDigit(r) {
-				return r
-			}
-			return -1
-		}, id)
+		party.ID = phoneDigits(id)
 	case party.Type == "IBAN" && id != "":
 		if party.ID = strings.ToUpper(strings.Join(strings.Fields(id), "")); !validIBAN(party.ID) {
 			v.add(codeFormat, idField, "is not an IBAN, or its check digits do not match: look for a typing error")
@@ -38,6 +30,32 @@ func batchParty(v *violations, typeField, kind, idField, id string) contract.Par
 	}
 	validateIdentifier(v, typeField, party.Type, idField, party.ID)
 	return party
+}
+
+// phoneDigits returns a phone number without its formatting.
+func phoneDigits(written string) string {
+	// In +27 (0)71 the zero is dialled only within the country.
+	if strings.Contains(written, "+") {
+		written = strings.Replace(written, "(0)", "", 1)
+	}
+	return strings.Map(func(r rune) rune {
+		if r == '+' || unicode.IsDigit(r) {
+			return r
+		}
+		return -1
+	}, written)
+}
+
+// nationalPhone gives a phone number that a person has written the calling code of the tenant's country, if it lacks one.
+func (b *batchRows) nationalPhone(v *violations, field, kind, id string) string {
+	if b.caller.Country == "" || b.stored != nil || partyType(kind) != "MSISDN" || !writtenPhone.MatchString(id) {
+		return id
+	}
+	number, err := payroll.InternationalPhone(b.caller.Country, phoneDigits(id))
+	if err != nil {
+		v.add(codeFormat, field, "%s", err)
+	}
+	return number
 }
 
 // validIBAN applies the check of ISO 13616: with the first four characters moved to the end and letters as 10 to 35, the

@@ -125,7 +125,13 @@ func (b *batchRows) corrected(row contract.BatchRow, c batch.Correction) contrac
 	}
 	names := rawNames
 	names.PayeeType, names.Payee = "payeeType", "payeeId"
-	valid := b.row(fmt.Sprintf("row %d", row.Row), &names, f)
+	where := fmt.Sprintf("row %d", row.Row)
+	if f.Payee != row.Payee.ID {
+		var v violations
+		f.Payee = b.nationalPhone(&v, names.Payee, f.PayeeType, f.Payee)
+		b.addAll(where, v)
+	}
+	valid := b.row(where, &names, f)
 	valid.Row = row.Row
 	return valid
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,7 @@ const (
 	maxRows     = 200_000
 	maxMistakes = 100
 	maxCounted  = 10_000
+	maxLeftOut  = 500 // rows of zero that are listed
 )
 
 // batchFields are the fields of a row, as text; in csvNames and rawNames they hold what the fields are called.
@@ -54,6 +56,8 @@ type batchRows struct {
 	// required may be nil. stored is set to read a file as data format 3 did: without names, and with the routes of that time.
 	required rowCheck
 	stored   storedRows
+	// skipZero leaves out the rows whose amount is zero.
+	skipZero bool
 
 	rows     batch.Rows
 	sums     map[string]money.Amount
@@ -62,6 +66,10 @@ type batchRows struct {
 	mistakes violations
 	count    int // of mistakes, the listed ones included
 	warnings []string
+	zeroRows int
+	leftOut  []batch.LeftOutRow
+	// columnsKnown is true once the header of a sheet is accepted.
+	columnsKnown bool
 }
 
 func newBatchRows(tenants *tenant.Directory, caller tenant.Tenant, payee string) *batchRows {
@@ -99,6 +107,12 @@ func (b *batchRows) addAll(where string, all violations) {
 
 // row checks a row, and keeps it when it is good. where says where it stands, names what its fields are called there.
 func (b *batchRows) row(where string, names *batchFields, f batchFields) contract.BatchRow {
+	if b.leavesOut(f) {
+		if b.zeroRows++; b.zeroRows <= maxLeftOut {
+			b.leftOut = append(b.leftOut, batch.LeftOutRow{Where: where, PayeeID: clip(f.Payee), PayeeName: clip(f.PayeeName)})
+		}
+		return contract.BatchRow{}
+	}
 	var v violations
 	if f.RequestID == "" {
 		f.RequestID = f.ID
@@ -137,6 +151,23 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) contrac
 		b.rows.Add(row)
 	}
 	return row
+}
+
+var zeroAmount = regexp.MustCompile(`^0+(\.0+)?$`)
+
+func (b *batchRows) leavesOut(f batchFields) bool {
+	return b.skipZero && zeroAmount.MatchString(f.Amount)
+}
+
+// clip shortens a value that was not validated.
+func clip(value string) string { return fmt.Sprintf("%.64s", oneLine(value)) }
+
+// notes returns what an approver should know about the reading of the file, or nil.
+func (b *batchRows) notes() *batch.Notes {
+	if len(b.warnings) == 0 && b.zeroRows == 0 {
+		return nil
+	}
+	return &batch.Notes{Warnings: b.warnings, ZeroRows: b.zeroRows, LeftOut: b.leftOut}
 }
 
 // route returns the institution or rail that pays a row, and the rail again if the row names it. Only such a row has the payee's fspId,

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
@@ -61,19 +62,28 @@ type batchTable struct {
 	format  sheet.Format
 	header  sheet.Row
 	columns []string // the name of each column; "" if it has none
-	names   batchFields
-	// nameColumns are the indexes of the columns of names. Only payerName and payeeName are read, and each is -1 if it is absent.
-	nameColumns          []int
+	// names has the standard name of each field, and shown what errors call it.
+	names, shown batchFields
+	// unread are the indexes of the columns that have a heading and no entry in columns. Of them, payerName and payeeName are
+	// read apart, and each is -1 if it is absent.
+	unread               []int
 	payerName, payeeName int
 	// signatures counts the lines such as "Prepared by".
 	signatures int
 	// subtotalled are the sums at the last total row.
 	subtotalled map[string]money.Amount
+
+	// own is nil for the standard columns. Otherwise labels has the heading of each column, and shared the values that all rows have.
+	own            *ownSheet
+	labels, shared map[string]string
+	sharesPayer    bool
+	// payments counts the rows so far, to number those without an id.
+	payments int
 }
 
 // readTable reads a CSV file or a workbook.
-func readTable(content []byte, rows *batchRows) {
-	switch err := sheet.Read(content, &batchTable{rows: rows, names: csvNames}); {
+func readTable(content []byte, own *ownSheet, rows *batchRows) {
+	switch err := sheet.Read(content, &batchTable{rows: rows, names: csvNames, own: own}); {
 	case err == sheet.ErrNoHeader:
 		rows.add(codeMissing, err.Where, "%s: it needs %s, in a workbook or separated by commas, semicolons or tabs", err.What, strings.Join(csvNeeded, ", "))
 	case err != nil:
@@ -83,6 +93,9 @@ func readTable(content []byte, rows *batchRows) {
 
 // IsHeader reports whether most cells name columns. A title such as "Currency,USD" does not count.
 func (t *batchTable) IsHeader(cells []string) bool {
+	if t.own != nil {
+		return slices.Equal(cells, t.own.headings)
+	}
 	known := 0
 	for _, cell := range cells {
 		if columnName(cell) != "" {
@@ -104,21 +117,19 @@ func filled(cells []string) (n int) {
 // Header checks the names of the columns.
 func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
 	t.format, t.header = format, header
-	t.payerName, t.payeeName = nameColumn(header, csvNames.PayerName), nameColumn(header, csvNames.PayeeName)
-	for _, row := range above {
-		if looksLikePayment(row) {
-			t.rows.add(codeFormat, fmt.Sprintf("line %d", row.Line), "looks like a payment, but is above the names of the columns in line %d", header.Line)
-		}
+	if t.own != nil {
+		header = t.applyLayout(header)
 	}
+	t.payerName, t.payeeName = nameColumn(header, csvNames.PayerName), nameColumn(header, csvNames.PayeeName)
 	for i, cell := range header.Cells {
 		name, where := columnName(cell), fmt.Sprintf("line %d, column %d", header.Line, i+1)
 		switch {
 		case name != "" && slices.Contains(t.columns, name):
 			t.rows.add(codeFormat, where, "has the name of a column before it")
 		case t.readsNames(i):
-			t.nameColumns = append(t.nameColumns, i)
+			t.unread = append(t.unread, i)
 		case name == "" && namesHeading.MatchString(foldName(cell)):
-			t.nameColumns = append(t.nameColumns, i)
+			t.unread = append(t.unread, i)
 			t.rows.warn(fmt.Sprintf("column %d has names, which are not read or compared with those of the accounts", i+1))
 		case name == "" && cell != "":
 			t.rows.add(codeFormat, where, "has a name that is not a column of a batch: there are %s, and names such as payee_name",
@@ -129,18 +140,38 @@ func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet
 	if slices.Contains(t.columns, csvNames.ID) && !slices.Contains(t.columns, csvNames.RequestID) {
 		t.names.RequestID = csvNames.ID
 	}
-	for _, name := range csvNeeded {
-		if !slices.Contains(t.columns, name) && (name != csvNames.RequestID || t.names.RequestID == name) {
-			t.rows.add(codeMissing, fmt.Sprintf("line %d, %s", header.Line, name), "is missing: this line names the columns")
+	t.checkNeeded()
+	t.rows.columnsKnown = t.rows.count == 0
+	for _, row := range above {
+		if looksLikePayment(row) || t.hasPayment(row) && filled(row.Cells) > 2 { // a title may be a label and a number
+			t.rows.add(codeFormat, fmt.Sprintf("line %d", row.Line), "looks like a payment, but is above the names of the columns in line %d", header.Line)
 		}
 	}
+	t.shown = t.names
+	for _, field := range batchFieldList {
+		*field(&t.shown) = t.label(*field(&t.names))
+	}
 	return t.rows.count == 0
+}
+
+// checkNeeded notes an error for each value of a payment that the file lacks.
+func (t *batchTable) checkNeeded() {
+	for _, name := range csvNeeded {
+		switch {
+		case slices.Contains(t.columns, name), t.shared[name] != "":
+		case name == csvNames.RequestID && (t.own != nil || t.names.RequestID != name):
+		case t.own != nil:
+			t.rows.add(codeMissing, name, "is missing: the layout has neither a column nor a shared value for it")
+		default:
+			t.rows.add(codeMissing, fmt.Sprintf("line %d, %s", t.header.Line, name), "is missing: this line names the columns")
+		}
+	}
 }
 
 // Row checks one row: a payment, a total, a signature, or the header again.
 func (t *batchTable) Row(row sheet.Row) bool {
 	where := fmt.Sprintf("line %d", row.Line)
-	if slices.Equal(row.Cells, t.header.Cells) || t.total(where, row) || t.signature(where, row) {
+	if t.isExtra(where, row) {
 		return !t.rows.full()
 	}
 	if !t.certain(where, row) || filled(row.Cells) == 0 || !t.fitsHeader(where, row) {
@@ -152,11 +183,12 @@ func (t *batchTable) Row(row sheet.Row) bool {
 		name := *field(&csvNames)
 		i := slices.Index(t.columns, name)
 		if i < 0 || i >= len(row.Cells) {
+			*field(&f) = t.shared[name]
 			continue
 		}
 		value, err := t.cell(row, i)
 		if err != nil {
-			v.add(codeFormat, name, "%s", err)
+			v.add(codeFormat, t.label(name), "%s", err)
 		}
 		*field(&f) = strings.Clone(value) // the cells of a row share one string, which would be kept whole
 	}
@@ -165,12 +197,26 @@ func (t *batchTable) Row(row sheet.Row) bool {
 			t.rows.warn("the column " + name + " has no effect")
 		}
 	}
+	if !t.rows.leavesOut(f) {
+		t.complete(&v, &f)
+	}
 	if len(v) > 0 {
 		t.rows.addAll(where, v)
 	} else {
-		t.rows.row(where, &t.names, f)
+		t.rows.row(where, &t.shown, f)
 	}
 	return !t.rows.full()
+}
+
+// complete adds what people leave out: the calling codes of phone numbers, and the id of a row in a sheet without ids.
+func (t *batchTable) complete(v *violations, f *batchFields) {
+	f.Payee = t.rows.nationalPhone(v, t.shown.Payee, f.PayeeType, f.Payee)
+	if !t.sharesPayer {
+		f.Payer = t.rows.nationalPhone(v, t.shown.Payer, f.PayerType, f.Payer)
+	}
+	if t.payments++; !slices.Contains(t.columns, t.names.RequestID) {
+		f.RequestID = batch.DefaultRequestID(t.payments)
+	}
 }
 
 // certain reports whether each cell that is read has a certain value, and notes an error for each that has none.
@@ -181,7 +227,7 @@ func (t *batchTable) certain(where string, row sheet.Row) bool {
 			continue
 		}
 		if err := row.Check(i, name == csvNames.Amount); err != nil {
-			v.add(codeFormat, name, "%s", err)
+			v.add(codeFormat, t.label(name), "%s", err)
 		}
 	}
 	t.rows.addAll(where, v)
@@ -227,12 +273,12 @@ func (t *batchTable) amount(row sheet.Row, currency string) (string, error) {
 	return decimal, err
 }
 
-// text returns the cell of a column; "" if the table or the row has none.
+// text returns the cell of a column, or else the value that all rows share; "" if there is neither.
 func (t *batchTable) text(row sheet.Row, column string) string {
 	if i := slices.Index(t.columns, column); i >= 0 && i < len(row.Cells) {
 		return row.Cells[i]
 	}
-	return ""
+	return t.shared[column]
 }
 
 // fitsHeader reports whether every value of a row is in a named column, and notes a mistake if not.
@@ -242,7 +288,7 @@ func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
 		return false
 	}
 	named := len(t.columns)
-	for t.columns[named-1] == "" && !slices.Contains(t.nameColumns, named-1) {
+	for t.columns[named-1] == "" && !slices.Contains(t.unread, named-1) {
 		named--
 	}
 	if t.format.Separator != 0 && len(row.Cells) != len(t.columns) {
@@ -263,7 +309,7 @@ func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
 		return false
 	}
 	for i, cell := range row.Cells {
-		if cell != "" && (i >= named || t.columns[i] == "" && !slices.Contains(t.nameColumns, i)) {
+		if cell != "" && (i >= named || t.columns[i] == "" && !slices.Contains(t.unread, i)) {
 			t.rows.add(codeFormat, fmt.Sprintf("%s, column %d", where, i+1), "has a value, but its column has no name")
 			return false
 		}

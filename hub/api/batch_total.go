@@ -33,6 +33,10 @@ func (t *batchTable) total(where string, row sheet.Row) bool {
 	if t.text(row, csvNames.Amount) == "" {
 		return labelled
 	}
+	if !labelled && !strings.ContainsAny(t.text(row, csvNames.Amount), "0123456789") { // such as a row of units below the header
+		t.rows.add(codeFormat, where, "has no payee and no number as its amount, so it is neither a payment nor a total: delete it")
+		return true
+	}
 	if t.rows.count > 0 { // the sums lack the rows with mistakes
 		return true
 	}

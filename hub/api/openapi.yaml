@@ -571,7 +571,7 @@ paths:
       operationId: approveBatch
       tags: [operators]
       summary: Pay every row of a held batch, also the duplicates
-      description: The first decision on a held batch is final, and may be repeated.
+      description: The first decision on a held batch is final, and may be repeated. A JSON body may give a `reason`, which is recorded.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - {name: batchId, in: path, required: true, schema: {type: string}}
@@ -597,7 +597,7 @@ paths:
       operationId: approveNewRows
       tags: [operators]
       summary: Pay a held batch without its duplicate rows
-      description: The first decision on a held batch is final, and may be repeated.
+      description: The first decision on a held batch is final, and may be repeated. A JSON body may give a `reason`, which is recorded.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - {name: batchId, in: path, required: true, schema: {type: string}}
@@ -657,7 +657,7 @@ paths:
       operationId: rejectBatch
       tags: [operators]
       summary: Cancel a batch that is held as a possible duplicate
-      description: The first decision on a held batch is final, and may be repeated.
+      description: The first decision on a held batch is final, and may be repeated. A JSON body may give a `reason`, which is recorded.
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - {name: batchId, in: path, required: true, schema: {type: string}}
@@ -1305,6 +1305,7 @@ components:
         cancelled: {type: integer, description: "Never to be started, because the batch was cancelled."}
         skipped: {type: integer, description: Duplicates that the approver has left out. The percentages are of the other rows.}
         returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
+        refunded: {type: integer, description: "the successful payments that were refunded, in whole or part"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "This and the other amounts are present if the file has one currency."}
@@ -1313,6 +1314,7 @@ components:
         failedAmount: {type: string}
         skippedAmount: {type: string}
         returnedAmount: {type: string}
+        refundedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
     BatchSums:
@@ -1325,6 +1327,7 @@ components:
         failedAmount: {type: string}
         skippedAmount: {type: string}
         returnedAmount: {type: string}
+        refundedAmount: {type: string}
         pendingAmount: {type: string, description: All the rest.}
     TransferRequest:
       type: object

@@ -148,6 +148,8 @@ type Submission struct {
 	HoldDuplicate bool
 	// Unclaimed are the ids of recent batches that an earlier release has stored. The engine has no list of those.
 	Unclaimed []string
+	// Notes are stored if the batch is held. They may be nil.
+	Notes *Notes
 }
 
 // Receipt says what became of a submission. Apart from Created, a repeat gets the same one.
@@ -210,7 +212,7 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 	first := newStart(s.Tenant, s.Order)
 	first.DuplicateOf, first.DuplicateRows = r.DuplicateOf, r.DuplicateRows
 	if r.Held {
-		held := heldBatch{Start: first, Hash: s.Hash, Unclaimed: s.Unclaimed}
+		held := heldBatch{Start: first, Hash: s.Hash, Unclaimed: s.Unclaimed, Notes: s.Notes}
 		r.Created, err = store(ctx, engine, heldKey(s.Tenant, s.Order.ID), s.Hash, held)
 	} else {
 		r.Created, err = begin(ctx, engine, first, s.Hash)
@@ -316,7 +318,8 @@ func selectRows(
 	return slices.Concat(parts...), err
 }
 
-func allRows(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) ([]contract.BatchRow, error) {
+// ReadRows returns all rows of a batch, in order.
+func ReadRows(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) ([]contract.BatchRow, error) {
 	return selectRows(ctx, engine, tenant, order, func(contract.BatchRow) bool { return true })
 }
 

@@ -6,10 +6,8 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -24,15 +22,13 @@ type identity [sha256.Size]byte
 var globalIdentifiers = []string{"MSISDN", "EMAIL", "IBAN", "PERSONAL_ID"}
 
 func identify(row contract.BatchRow) identity {
-	amount, _ := money.Parse(row.Amount.Value, row.Amount.Currency) // rows are validated before they are stored
-	fields := []string{amount.String()}
-	for _, party := range []contract.Party{row.Payer, row.Payee} {
-		fields = append(fields, party.Type, strings.TrimPrefix(party.ID, "+"), party.SubID)
+	text := append(make([]byte, 0, 256), amountOf(row).String()...)
+	for _, key := range []PartyKey{PayerKey(row), PayeeKey(row)} {
+		for _, field := range []string{key.kind, key.id, key.subID, key.institution, key.bankCode} {
+			text = append(append(text, 0), field...) // no field can hold a zero byte
+		}
 	}
-	if !slices.Contains(globalIdentifiers, row.Payee.Type) {
-		fields = append(fields, row.PayeeTenant, row.BankCode)
-	}
-	return sha256.Sum256(fmt.Appendf(nil, "%q", fields))
+	return sha256.Sum256(text)
 }
 
 // tally counts the occurrences of rows.
@@ -67,6 +63,7 @@ func DefaultRequestID(row int) string { return "#" + strconv.Itoa(row) }
 type sharedRow struct {
 	number  int
 	matches identity
+	amount  money.Amount
 }
 
 // duplicates are the rows of a file that other batches have paid or may still pay.
@@ -85,14 +82,21 @@ type duplicateSearch struct {
 	retry *contract.BatchRetry
 	// approving is true if duplicates are about to be skipped. A batch that is only held then does not count, because it may be rejected.
 	approving bool
+	// anyAmount is true if rows match by their parties alone.
+	anyAmount bool
 }
 
-func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplicates, error) {
+// compareAll returns the result of compare for each batch.
+func (s duplicateSearch) compareAll(ctx context.Context, others recentBatches) ([][]sharedRow, error) {
 	shared := make([][]sharedRow, len(others))
-	err := each(ctx, batchesAtOnce, len(others), func(ctx context.Context, i int) (err error) {
+	return shared, each(ctx, batchesAtOnce, len(others), func(ctx context.Context, i int) (err error) {
 		shared[i], err = s.compare(ctx, others[i])
 		return err
 	})
+}
+
+func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplicates, error) {
+	shared, err := s.compareAll(ctx, others)
 	found := duplicates{rows: tally{}}
 	for i, rows := range shared {
 		for _, row := range rows {
@@ -224,6 +228,9 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	}
 	corrected := s.retry != nil || order.Retry != nil
 	match := func(row contract.BatchRow) identity {
+		if s.anyAmount {
+			return identifyParties(row)
+		}
 		if id := identify(row); s.rows.count[id] > 0 || !corrected || row.RequestID == DefaultRequestID(row.Row) {
 			return id
 		}
@@ -235,7 +242,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	}
 	shared := make([]sharedRow, len(rows))
 	for i, row := range rows {
-		shared[i] = sharedRow{row.Row, match(row)}
+		shared[i] = sharedRow{row.Row, match(row), amountOf(row)}
 	}
 	return shared, err
 }

@@ -128,7 +128,7 @@ func readRetries(ctx context.Context, engine Engine, tenant, of string) (retries
 }
 
 func (r retries) addRows(ctx context.Context, engine Engine, tenant string, requested contract.BatchOrder) error {
-	rows, err := allRows(ctx, engine, tenant, requested)
+	rows, err := ReadRows(ctx, engine, tenant, requested)
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (r retries) addRows(ctx context.Context, engine Engine, tenant string, requ
 		for _, row := range rows {
 			r.skipped[row.Row] = requested.ID
 		}
-		rows, err = allRows(ctx, engine, tenant, b.Batch)
+		rows, err = ReadRows(ctx, engine, tenant, b.Batch)
 	}
 	for _, row := range rows {
 		r.owners[row.Row] = requested.ID

@@ -16,8 +16,9 @@ import (
 type heldBatch struct {
 	Start start  `json:"heldBatch"`
 	Hash  []byte `json:"hash"`
-	// Unclaimed is that of its [Submission].
+	// Unclaimed and Notes are those of its [Submission].
 	Unclaimed []string `json:"unclaimed,omitempty"`
+	Notes     *Notes   `json:"fileNotes,omitempty"`
 }
 
 // Decision is an operator's decision on a held batch.
@@ -28,6 +29,8 @@ type Decision struct {
 	NewRowsOnly bool `json:"newRowsOnly,omitempty"`
 	// Checked is true if a second user has approved the decision.
 	Checked bool `json:"checked,omitempty"`
+	// Reason is empty if the operator gave none, or if an action has it.
+	Reason string `json:"reason,omitempty"`
 }
 
 // ErrDraft means that a draft was approved without a second user.

@@ -11,8 +11,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -28,6 +26,10 @@ type rowName struct {
 // RecordChange marks a payment in the journal of its batch, so that [Find] reads its status again. It does nothing for a payment that
 // is in no batch, or if the engine keeps no journals. It is idempotent.
 func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPayment) error {
+	return markRow(ctx, engine, p, entryChanged)
+}
+
+func markRow(ctx context.Context, engine rowFinder, p contract.EndedPayment, mark string) error {
 	if p.Tenant == "" {
 		return nil // an incoming transfer
 	}
@@ -36,7 +38,7 @@ func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPa
 	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
 		view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiBatch, Key: row.Batch})
 		if journals, ok := engine.(journalAppender); ok && err == nil && len(view.Journal) > 0 {
-			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: entryChanged + strconv.Itoa(row.Number), Unique: true})
+			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: mark + strconv.Itoa(row.Number), Unique: true})
 		}
 	}
 	if errors.Is(err, sdk.ErrNotFound) {
@@ -48,12 +50,16 @@ func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPa
 // changedRows returns the rows that a batch's journal marks.
 func changedRows(batch sdk.InstanceView) []int { return rowsChangedSince(batch, time.Time{}) }
 
-func rowsChangedSince(batch sdk.InstanceView, since time.Time) (rows []int) {
+func rowsChangedSince(batch sdk.InstanceView, since time.Time) []int {
+	return markedRows(batch, entryChanged, since)
+}
+
+func markedRows(batch sdk.InstanceView, mark string, since time.Time) (rows []int) {
 	for _, e := range batch.Journal {
 		if e.At.Before(since) {
 			continue
 		}
-		number, marked := strings.CutPrefix(e.Name, entryChanged)
+		number, marked := strings.CutPrefix(e.Name, mark)
 		if row, err := strconv.Atoi(number); marked && err == nil {
 			rows = append(rows, row)
 		}
@@ -104,36 +110,10 @@ func (f *findings) move(p rowPayment, state contract.State) (err error) {
 	return err
 }
 
-type journalAppender interface {
-	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
+type rowFinder interface {
+	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 }
 
-// withReturns adds what rails have given back of the payments that a batch's journal marks.
-func withReturns(ctx context.Context, engine Engine, s Summary, batch sdk.InstanceView) (Summary, error) {
-	rows := changedRows(batch)
-	returned := make([]money.Amount, len(rows))
-	err := each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
-		p, err := load(ctx, engine, PaymentKey(s.PayerFSP, s.BatchID, rows[i]))
-		if p != nil {
-			returned[i] = payment.Returned(p)
-		}
-		return err
-	})
-	totals := map[string]money.Amount{} // They are within the batch's totals, which did not overflow.
-	for _, amount := range returned {
-		if amount.IsPositive() {
-			s.Returned++
-			amount.Minor += totals[string(amount.Currency)].Minor
-			totals[string(amount.Currency)] = amount
-		}
-	}
-	for i := range s.Amounts {
-		if total, found := totals[s.Amounts[i].Currency]; found {
-			s.Amounts[i].ReturnedAmount = total.Decimal()
-		}
-	}
-	if len(s.Amounts) == 1 {
-		s.Sums = s.Amounts[0]
-	}
-	return s, err
+type journalAppender interface {
+	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }

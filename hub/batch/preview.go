@@ -50,7 +50,7 @@ func readRecent(ctx context.Context, engine Engine, tenant string, order contrac
 
 func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others recentBatches) ([]HeldRow, error) {
 	s := held.Start
-	all, err := allRows(ctx, engine, s.Tenant, s.Batch)
+	all, err := ReadRows(ctx, engine, s.Tenant, s.Batch)
 	if err != nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ func Recover(ctx context.Context, engine Engine, tenant string, order contract.B
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return view, false, err
 	}
-	if _, err := allRows(ctx, engine, tenant, order); err != nil {
+	if _, err := ReadRows(ctx, engine, tenant, order); err != nil {
 		return view, false, fmt.Errorf("read its rows: %w", err)
 	}
 	own := claim{Batch: order.ID, File: order.File, Payments: order.Payments, Approved: true}

@@ -87,6 +87,8 @@ type Counts struct {
 	Skipped    int `json:"skipped,omitempty"` // duplicates that the approver has left out
 	// Returned counts those of the successful payments that their rail has given back, in whole or part.
 	Returned int `json:"returned,omitempty"`
+	// Refunded counts those that their payee has refunded, in whole or part.
+	Refunded int `json:"refunded,omitempty"`
 
 	SuccessPercentage int `json:"successPercentage"` // whole ones, rounded down
 	FailPercentage    int `json:"failPercentage"`
@@ -102,6 +104,8 @@ type Sums struct {
 	PendingAmount    string `json:"pendingAmount,omitempty"` // all the rest
 	// ReturnedAmount is the part of SuccessfulAmount that has come back.
 	ReturnedAmount string `json:"returnedAmount,omitempty"`
+	// RefundedAmount is the part of SuccessfulAmount that was refunded.
+	RefundedAmount string `json:"refundedAmount,omitempty"`
 }
 
 // Summarize says how far a batch is. The sums are of payments that were started, in whatever state; those that are missing from a
@@ -236,7 +240,7 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 	if err != nil {
 		return Summary{}, err
 	}
-	return withReturns(ctx, engine, summary, view)
+	return withMoneyBack(ctx, engine, summary, view)
 }
 
 func (s start) summarize(sums []contract.BatchSum, status string) (Summary, error) {

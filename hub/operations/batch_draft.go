@@ -11,6 +11,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/platform/jsonlimit"
@@ -20,6 +22,11 @@ import (
 type Drafter interface {
 	Draft(ctx context.Context, tenant string, order contract.BatchOrder, file []byte) (id string, warnings []string, err error)
 	HoldRetry(ctx context.Context, retry batch.Retry) (id string, created bool, err error)
+}
+
+// uploadDrafter is a [Drafter] that reads layouts, and can leave out rows of zero.
+type uploadDrafter interface {
+	DraftUpload(ctx context.Context, upload payroll.Upload) (id string, warnings []string, err error)
 }
 
 // Drafts lets operators prepare batches. systems finds a tenant's account system, which has the names of payees.
@@ -38,6 +45,7 @@ type payrollAPI struct {
 	*placeSetup
 	store   *ops.Store
 	engine  Engine
+	intake  *intake.Service // nil in a program that does its own wiring
 	tenants []string
 	now     func() time.Time
 	perform performFunc
@@ -107,6 +115,9 @@ func (a *payrollAPI) upload(r *request) (any, error) {
 		FileName  string    `json:"fileName"`
 		Content   []byte    `json:"content"`
 		ExecuteAt time.Time `json:"executeAt"`
+
+		Layout       *payroll.Layout `json:"layout"`
+		SkipZeroRows bool            `json:"skipZeroRows"`
 	}
 	order, err := a.newDraft(r, bodyLimits, &body)
 	if err != nil {
@@ -119,6 +130,14 @@ func (a *payrollAPI) upload(r *request) (any, error) {
 		return nil, wrong("fileName must be printable text of at most 128 bytes")
 	}
 	order.FileName, order.ExecuteAt = body.FileName, max(0, body.ExecuteAt.UnixMilli())
+	if drafter, ok := a.drafter.(uploadDrafter); ok {
+		return drafted(drafter.DraftUpload(r.Context(), payroll.Upload{
+			Tenant: body.Tenant, Order: order, Content: body.Content, Layout: body.Layout, SkipZeroRows: body.SkipZeroRows,
+		}))
+	}
+	if body.Layout != nil {
+		return nil, refuse(http.StatusNotImplemented, "use the columns of the template", "this hub reads no layouts")
+	}
 	return drafted(a.drafter.Draft(r.Context(), body.Tenant, order, body.Content))
 }
 
@@ -143,14 +162,20 @@ func (a *payrollAPI) retry(r *request) (any, error) {
 type invalidFile struct {
 	*Problem
 	Violations []string `json:"violations"`
+	// Sheet is there if a layout may correct the errors.
+	Sheet *payroll.Sheet `json:"sheet,omitempty"`
 }
 
 // drafted is the response to an upload or a retry.
 func drafted(id string, warnings []string, err error) (any, error) {
 	var invalid batch.InvalidError
+	var columns *payroll.ColumnsError
 	switch {
+	case errors.As(err, &columns):
+		const cure = "use the template's columns, or give a layout, as payhub batch upload --column does; nothing was stored"
+		return invalidFile{refuse(http.StatusBadRequest, cure, "%v", err), columns.InvalidError, &columns.Sheet}, nil
 	case errors.As(err, &invalid):
-		return invalidFile{refuse(http.StatusBadRequest, "correct the rows; nothing was stored", "%v", invalid), invalid}, nil
+		return invalidFile{refuse(http.StatusBadRequest, "correct the rows; nothing was stored", "%v", invalid), invalid, nil}, nil
 	case errors.Is(err, sdk.ErrKeyReused):
 		return nil, refuse(http.StatusConflict, "use a new one", "%s was already used for other rows", headerCorrelation)
 	case errors.Is(err, batch.ErrNotRetryable):

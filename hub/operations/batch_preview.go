@@ -3,6 +3,7 @@ package operations
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -11,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -23,6 +25,9 @@ type BatchPreview struct {
 	// Rows are one page of the rows.
 	Rows  []PreviewRow `json:"rows"`
 	Pages int          `json:"pages"`
+	// Review counts the marks of all rows, and has the payers. Notes say what was not read of the file. Each may be nil.
+	Review *payroll.Review `json:"review,omitempty"`
+	Notes  *batch.Notes    `json:"notes,omitempty"`
 }
 
 // PreviewTotal adds up the rows for one institution or rail, in one currency.
@@ -34,14 +39,18 @@ type PreviewTotal struct {
 	// Float is absent unless a rail reports it. Short is true if it does not cover the new rows.
 	Float contract.Amount `json:"float,omitzero"`
 	Short bool            `json:"short,omitempty"`
+	// FloatUnchecked is true if the rail was queried for its float, and has not given it.
+	FloatUnchecked bool `json:"floatUnchecked,omitempty"`
 }
 
-// PreviewRow is a row with what its payee's place says. Both fields are empty if the place has no lookup or did not respond.
+// PreviewRow is a row with what its payee's place says. Holder and Code are empty if the place has no lookup or did not respond.
 type PreviewRow struct {
 	batch.HeldRow
 	Holder string `json:"holder,omitempty"`
 	// Code says why the place does not accept the payee.
 	Code string `json:"code,omitempty"`
+
+	Marks payroll.Marks `json:"marks,omitzero"`
 }
 
 // A preview reads from the places that payments use, so it makes few calls and does not wait long.
@@ -52,11 +61,7 @@ const (
 )
 
 // rowPage returns the page that a request asks for, and the number of pages.
-func rowPage[T any](r *request, rows []T) ([]T, int, error) {
-	q, err := r.query("page")
-	if err != nil {
-		return nil, 0, err
-	}
+func rowPage[T any](q parameters, rows []T) ([]T, int, error) {
 	page, err := q.number("page", 1, 10_000)
 	if err != nil {
 		return nil, 0, err
@@ -68,21 +73,30 @@ func rowPage[T any](r *request, rows []T) ([]T, int, error) {
 func (a *payrollAPI) preview(r *request) (any, error) {
 	s, err := a.find(r)
 	p := BatchPreview{Summary: s, Totals: []PreviewTotal{}, Rows: []PreviewRow{}}
+	if err == nil && s.Draft {
+		p.Notes, err = batch.NotesOf(r.Context(), a.engine, s.PayerFSP, s.BatchID)
+	}
 	if err != nil || s.Status != batch.Held {
 		return p, err
 	}
-	rows, err := batch.Preview(r.Context(), a.engine, s.PayerFSP, s.BatchID, a.now())
+	q, err := r.query("page", "mark")
 	if err != nil {
 		return nil, err
 	}
-	if err := p.addUp(rows); err != nil {
+	wanted, err := markFilter(q.Get("mark"))
+	if err != nil {
 		return nil, err
 	}
-	if rows, p.Pages, err = rowPage(r, rows); err != nil {
+	rows, err := a.review(r.Context(), &p)
+	if err != nil {
+		return nil, err
+	}
+	rows = slices.DeleteFunc(rows, func(row payroll.Row) bool { return !wanted(&row) })
+	if rows, p.Pages, err = rowPage(q, rows); err != nil {
 		return nil, err
 	}
 	for _, row := range rows {
-		p.Rows = append(p.Rows, PreviewRow{HeldRow: row})
+		p.Rows = append(p.Rows, PreviewRow{HeldRow: row.HeldRow, Marks: row.Marks})
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), previewTimeout)
 	defer cancel()
@@ -95,6 +109,44 @@ func (a *payrollAPI) preview(r *request) (any, error) {
 		calls.Go(func() error { a.findHolder(ctx, s.PayerFSP, &p.Rows[i]); return nil })
 	}
 	return p, calls.Wait()
+}
+
+// markFilter returns the condition of the rows with a kind of mark, with any warning, or of all rows.
+func markFilter(name string) (func(*payroll.Row) bool, error) {
+	const anyWarning = "warning"
+	switch name {
+	case "":
+		return func(*payroll.Row) bool { return true }, nil
+	case anyWarning:
+		return payroll.HasWarning, nil
+	}
+	names := []string{anyWarning}
+	for _, kind := range payroll.Kinds {
+		if kind.Name == name {
+			return kind.Has, nil
+		}
+		names = append(names, kind.Name)
+	}
+	return nil, wrong("mark must be one of %s", strings.Join(names, ", "))
+}
+
+// review gives a preview its totals and its review, and returns all rows.
+func (a *payrollAPI) review(ctx context.Context, p *BatchPreview) (rows []payroll.Row, err error) {
+	held, err := batch.Preview(ctx, a.engine, p.PayerFSP, p.BatchID, a.now())
+	if err != nil {
+		return nil, err
+	}
+	if err := p.addUp(held); err != nil {
+		return nil, err
+	}
+	reviewer := payroll.Reviewer{Tenant: p.PayerFSP, Engine: a.engine, Now: a.now, Store: a.store, Orders: a.intake}
+	if a.systems != nil && !auth.Masked(ctx) { // a viewer sees no balances
+		if system, known := a.systems(p.PayerFSP); known {
+			reviewer.System = system
+		}
+	}
+	p.Review, rows, err = reviewer.Review(ctx, p.BatchID, held)
+	return rows, err
 }
 
 func (p *BatchPreview) addUp(rows []batch.HeldRow) error {
@@ -126,7 +178,10 @@ func (a *payrollAPI) readFloat(ctx context.Context, tenant string, total *Previe
 	if on == nil {
 		return
 	}
-	if float := on.Float(ctx); float.Currency == total.New.Currency {
+	float := on.Float(ctx)
+	_, reports := on.Rail.(rail.BalanceReader)
+	total.FloatUnchecked = reports && float.Currency == ""
+	if float.Currency == total.New.Currency {
 		total.Float, total.Short = payment.Wire(float), float.Minor < total.New.Minor
 	}
 }
@@ -161,6 +216,10 @@ func (a *payrollAPI) failedRows(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	q, err := r.query("page")
+	if err != nil {
+		return nil, err
+	}
 	rows, err := batch.FailedRows(r.Context(), a.engine, s.PayerFSP, s.BatchID)
 	if err != nil {
 		return nil, err
@@ -169,6 +228,6 @@ func (a *payrollAPI) failedRows(r *request) (any, error) {
 		Rows  []batch.FailedRow `json:"rows"`
 		Pages int               `json:"pages"`
 	}
-	page.Rows, page.Pages, err = rowPage(r, rows)
+	page.Rows, page.Pages, err = rowPage(q, rows)
 	return page, err
 }

@@ -2113,7 +2113,7 @@ paths:
       operationId: uploadBatch
       tags: [actions]
       summary: "Validate a file and hold it as a draft"
-      description: "An invalid file gets 400, with each error in violations."
+      description: "An invalid file gets 400, with each error in violations. If its columns are the cause, sheet has a layout to complete, whether that is remembered, and examples of each column."
       parameters:
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
@@ -2220,8 +2220,9 @@ paths:
     get:
       operationId: previewBatch
       tags: [actions]
-      summary: "The totals, floats, duplicates and names of a held batch"
+      summary: "The warnings, totals and rows of a held batch"
       parameters:
+        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, paidBefore, payeeTwice, changed, corrected, rejected, rulesUnchecked, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: "of 100 rows; default 1"}
       responses:
@@ -2619,6 +2620,8 @@ components:
       additionalProperties: false
       properties:
         account: {type: string}
+        holder: {type: string, description: "assign: the account's holder at the time of the request"}
+        accountCode: {type: string, description: "assign: why the account could not take the money then"}
         transactionId: {type: string}
         tenantId: {type: string}
         processInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -2724,6 +2727,8 @@ components:
       additionalProperties: false
       properties:
         account: {type: string}
+        holder: {type: string, description: "assign: the account's holder at the time of the request"}
+        accountCode: {type: string, description: "assign: why the account could not take the money then"}
         transactionId: {type: string}
         tenantId: {type: string}
         processInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -2917,6 +2922,19 @@ components:
         fileName: {type: string, description: "one that ends in .json is read as JSON, any other as CSV or xlsx"}
         content: {type: string, format: byte}
         executeAt: {type: string, format: date-time}
+        skipZeroRows: {type: boolean, description: "leave out and list the rows whose amount is zero, instead of rejecting the file"}
+        layout:
+          type: object
+          description: "for a sheet with other columns; each value but columns is that of all rows"
+          properties:
+            columns:
+              type: array
+              description: "default: those of the tenant's last upload with the same headings"
+              items: {type: object, properties: {heading: {type: string}, field: {type: string, description: "a standard column, or ignore"}}}
+            payer: {type: object, properties: {partyIdType: {type: string}, partyIdentifier: {type: string}}}
+            payeeType: {type: string}
+            currency: {type: string}
+            payeeDfspId: {type: string}
     BatchDraft: {type: object, required: [batchId], properties: {batchId: {type: string}, warnings: {type: array, items: {type: string}}}}
     BatchRow:
       type: object
@@ -2933,6 +2951,18 @@ components:
         code: {type: string, description: "why the payee's place or the payment has rejected it"}
         reason: {type: string}
         transactionId: {type: string}
+        marks:
+          type: object
+          description: "preview: what an approver should know of the row"
+          properties:
+            samePayeeAs: {type: integer, description: "another row with the same payee"}
+            paidBefore: {type: object, description: "the batchId and the other amount of a recent payment between the same parties"}
+            changedFrom: {type: object, description: "the payee that a retried row had in its file"}
+            correctedTo: {type: object, description: "the payee that a retry of the last payroll has put in the place of this one"}
+            rejection: {type: string, description: "the rule of its first rail that the row breaks"}
+            rulesUnchecked: {type: boolean}
+            newPayee: {type: boolean, description: "the payer's last payroll lacks the payee"}
+            lastAmount: {type: object, description: "what the payee had in the last payroll, if that differs"}
         succeededLate: {type: boolean, description: "preview: an earlier attempt is no longer ABORTED, so no decision pays it"}
         risk: {type: string, description: "preview: how the payee of a retried row could get more than is owed"}
         outcome: {type: string, enum: [void, returned, unconfirmed, returnedInPart], description: "of a failed row; unless it is void, a retry must name the row"}
@@ -2954,6 +2984,35 @@ components:
               new: {type: object, description: "the amount without duplicates"}
               float: {type: object}
               short: {type: boolean, description: "the float does not cover the new rows"}
+              floatUnchecked: {type: boolean}
+        review:
+          type: object
+          properties:
+            rows: {type: object, additionalProperties: {type: integer}, description: "the number of rows with each mark"}
+            rowsWithWarnings: {type: integer}
+            changesUnchecked: {type: boolean, description: "the file of a retry has expired"}
+            payersUnchecked: {type: integer, description: "the payers after the first 50"}
+            payers:
+              type: array
+              items:
+                type: object
+                properties:
+                  payer: {type: object}
+                  holder: {type: string}
+                  all: {type: object}
+                  new: {type: object}
+                  available: {type: object}
+                  cover: {type: string, enum: [covered, short, shortWithDuplicates, unusable, unchecked]}
+                  code: {type: string, description: "why the payer is unusable"}
+                  last: {type: object, description: "the payer's last payroll, with the counts newPayees, otherAmounts and missingPayees"}
+                  lastUnchecked: {type: boolean}
+        notes:
+          type: object
+          description: "what was not read of a draft's file"
+          properties:
+            warnings: {type: array, items: {type: string}}
+            zeroRows: {type: integer}
+            leftOut: {type: array, items: {type: object}, description: "the first 500 rows of zero"}
         rows: {type: array, items: {$ref: "#/components/schemas/BatchRow"}}
         pages: {type: integer}
     BatchShown:
@@ -2987,6 +3046,7 @@ components:
         cancelled: {type: integer, description: "cancelled before they started"}
         skipped: {type: integer}
         returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
+        refunded: {type: integer, description: "the successful payments that were refunded, in whole or part"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
@@ -2995,6 +3055,7 @@ components:
         failedAmount: {type: string}
         skippedAmount: {type: string}
         returnedAmount: {type: string}
+        refundedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
     SubBatch:
@@ -3013,6 +3074,7 @@ components:
         cancelled: {type: integer, description: "cancelled before they started"}
         skipped: {type: integer}
         returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
+        refunded: {type: integer, description: "the successful payments that were refunded, in whole or part"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
@@ -3021,9 +3083,10 @@ components:
         failedAmount: {type: string}
         skippedAmount: {type: string}
         returnedAmount: {type: string}
+        refundedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
-    BatchSums: {type: object, required: [currency, totalAmount, successfulAmount, failedAmount, pendingAmount], additionalProperties: false, properties: {currency: {type: string}, totalAmount: {type: string}, successfulAmount: {type: string}, failedAmount: {type: string}, skippedAmount: {type: string}, returnedAmount: {type: string}, pendingAmount: {type: string}}}
+    BatchSums: {type: object, required: [currency, totalAmount, successfulAmount, failedAmount, pendingAmount], additionalProperties: false, properties: {currency: {type: string}, totalAmount: {type: string}, successfulAmount: {type: string}, failedAmount: {type: string}, skippedAmount: {type: string}, returnedAmount: {type: string}, refundedAmount: {type: string}, pendingAmount: {type: string}}}
     Details:
       type: object
       required: [payer, payee]

@@ -32,7 +32,7 @@ func (a *API) subjects() (s subjects) {
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, refunds: a.refunds, log: a.log, maskers: a.maskers, phee: s.phee}
 	s.transferActions = &transferActions{
 		store: a.store, engine: a.engine, refunds: a.refunds, assigner: a.assigner, perform: a.perform, bookExpired: a.bookExpired,
-		intake: a.intake,
+		intake: a.intake, systems: a.drafts.systems,
 	}
 	s.instances = &instanceAPI{store: a.store}
 	s.instanceActions = &instanceActions{store: a.store, engine: a.engine, gate: a.gate, fourEyes: a.fourEyes, perform: a.perform}
@@ -49,6 +49,7 @@ func (a *API) subjects() (s subjects) {
 	s.places = &placeAPI{store: a.store, directory: &a.directory, log: a.log, perform: a.perform, now: a.now}
 	s.payroll = &payrollAPI{
 		draftSetup: a.drafts, placeSetup: &a.placeSetup, store: a.store, engine: a.engine, tenants: a.tenants, now: a.now, perform: a.perform,
+		intake: a.intake,
 	}
 	s.work = &workAPI{store: a.store, payroll: s.payroll, places: &a.placeSetup, log: a.log}
 	return s

@@ -9,12 +9,14 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // assigner moves money out of a suspense account. Package api has one too, for programs that do their own wiring.
@@ -54,15 +56,42 @@ func (a *transferActions) assignTransfer(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	target := contract.ActionTarget{TransactionID: t.TransactionID, Tenant: held.Tenant, Instance: t.InstanceKey, Account: body.Account}
+	holder := a.findHolder(r.Context(), &target, amount)
 	planned := plan{
 		kind: contract.ActionAssign, reason: body.Reason, check: a.checkDraw(t, payment.Wire(amount)),
-		effect:  fmt.Sprintf("%s goes from the suspense account to the account %s, as a separate payment", amount, body.Account),
-		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: held.Tenant, Instance: t.InstanceKey, Account: body.Account}},
+		effect:  fmt.Sprintf("%s goes from the suspense account to the account %s, as a separate payment; %s", amount, body.Account, holder),
+		targets: []contract.ActionTarget{target},
 	}
 	if a.assignsParts(r.Context()) { // More may be left by the time of the approval, and the approver has seen this amount.
 		planned.details.Amount = new(payment.Wire(amount))
 	}
 	return a.perform(r, planned)
+}
+
+// findHolder adds what the account system knows of a target's account, and returns that as a sentence. The action records it, so that
+// its approver sees what its maker saw.
+func (a *transferActions) findHolder(ctx context.Context, target *contract.ActionTarget, amount money.Amount) string {
+	const unchecked = "its holder was not checked"
+	if a.systems == nil {
+		return unchecked
+	}
+	system, known := a.systems(target.Tenant)
+	if !known {
+		return unchecked
+	}
+	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
+	defer cancel()
+	found := system.Validate(ctx, ams.ValidateRequest{Account: ams.Account(target.Account), Direction: ams.DirectionCredit, Amount: amount})
+	if rejection, rejected := found.Rejection(); rejected {
+		target.AccountCode = contract.Code(rejection.Code)
+		return "that will fail: " + amscall.Reason(rejection)
+	}
+	party, _ := found.Value()
+	if target.Holder = party.Name; party.Name == "" {
+		return unchecked
+	}
+	return "its holder is " + party.Name
 }
 
 // amountToAssign returns the amount that a request names, or else what is left in suspense. The assignment checks it again.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
@@ -36,6 +37,8 @@ type transferActions struct {
 	engine   Engine
 	refunds  Refunds
 	assigner assigner
+	// systems finds a tenant's account system, which has the holders of accounts. It may be nil.
+	systems func(tenant string) (ams.System, bool)
 	// intake assigns parts. It is nil in a program that does its own wiring.
 	intake  *intake.Service
 	perform performFunc

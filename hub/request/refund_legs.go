@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -87,6 +88,12 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 		return rejection, err
 	}
 	original := book.Original.Terms
+	if original.BatchID != "" {
+		row := contract.EndedPayment{Tenant: original.Tenant, TransactionID: original.TransactionID}
+		if err := batch.RecordRefund(ctx, s.engine, row); err != nil {
+			return nil, err
+		}
+	}
 	terms.Instruction = payment.Instruction{
 		Kind: payment.KindRefund, From: original.To, To: original.From,
 		Description: cmp.Or(in.Ordered.Description, strings.TrimSpace("Refund "+original.Description)),

@@ -98,6 +98,9 @@ type Tenant struct {
 	// HoldDuplicateBatches holds a batch with the same payments as a recent one until an operator approves it.
 	HoldDuplicateBatches bool
 
+	// Country is the code of ISO 3166-1 by which national phone numbers in its payrolls are read. It may be empty.
+	Country string
+
 	// PartialRefunds lets it give a payment back in several refunds, up to the amount.
 	PartialRefunds bool
 

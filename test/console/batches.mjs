@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { confirm } from './acts.mjs';
-import { open, visit } from './browser.mjs';
-import { eventually, origin } from './hub.mjs';
+import { fits, open, visit } from './browser.mjs';
+import { approve, call, eventually, origin } from './hub.mjs';
 
 /** Has a file paid whose rows go to these phone numbers, and gives the batch's id. */
 export async function batch(name, payees, tenant = 'greenbank') {
@@ -29,6 +29,11 @@ export function batches() {
     await eventually('every row is listed', async () => await s.page.getByRole('table', { name: 'Payments' }).getByRole('link').count() === 3);
     const [download] = await Promise.all([s.page.waitForEvent('download'), s.page.getByRole('link', { name: 'Download results' }).click()]);
     assert.match(await readFile(await download.path(), 'utf8'), /\n2,row-2,.*,ABORTED,/);
+    const [{ transactionId }] = (await call('GET', `/api/v1/transfers?batchId=${id}&state=COMMITTED`)).items;
+    await call('POST', `/api/v1/transfers/${transactionId}/refund`, { reason: 'paid twice in June' });
+    await approve('paid twice in June');
+    await s.page.getByText('1 (1.05 USD)').waitFor();
+    await fits(s.page, 'refunded-row');
     await s.page.getByRole('form', { name: 'Failed rows' }).getByRole('link').click();
     await s.page.getByRole('link', { name: 'row 2', exact: true }).click();
     await s.page.waitForURL(`**/batches/${id}`);

@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text as bodyOf } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 
 const { PAYHUB_BIN: bin, ...env } = process.env; // payhub refuses variables that it does not know
@@ -27,11 +28,20 @@ export async function eventually(what, f, seconds = 120) {
 // bluebank's rail accepts every payout, and never finishes one.
 const slowRail = createServer((r, w) => w.end(r.url === '/capabilities' ? '{"operations":["payout"],"idempotent":true}' : '{"state":"pending"}'));
 await new Promise(listening => slowRail.listen(0, '127.0.0.1', listening).unref());
+// kenbank's rail pays at once. It takes whole shillings to Kenyan numbers, and does not know the wallet that ends in 999.
+const rules = { payout: { parties: [{ partyIdType: 'MSISDN', pattern: '[+]?254[0-9]{9}', hint: 'a Kenyan number' }], amounts: [{ currency: 'KES', unit: '1' }] } };
+const wallets = createServer(async (r, w) => {
+  if (r.url === '/capabilities') return w.end(JSON.stringify({ operations: ['payout'], idempotent: true, rules }));
+  const unknown = /"254[0-9]{6}999"/.test(await bodyOf(r));
+  w.end(JSON.stringify(unknown ? { state: 'rejected', code: 'PARTY_NOT_FOUND' } : { state: 'done', providerReference: randomUUID() }));
+});
+await new Promise(listening => wallets.listen(0, '127.0.0.1', listening).unref());
 const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address().port}"}]`;
 
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a released flow; a refund needs a second person.
 const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}}, {id: bluebank, partialRefunds: true, rails: ${rails}}, `
   + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank}, '
+  + `{id: kenbank, country: KE, rails: [{id: wallets, kind: http, url: "http://127.0.0.1:${wallets.address().port}"}]}, `
   + '{id: goldbank, flows: {payment-transfer: local-transfer}}]';
 // Importing this module as hub.mjs?fourEyes=… starts a further hub.
 const fourEyes = new URL(import.meta.url).searchParams.get('fourEyes') ?? '[refund]';

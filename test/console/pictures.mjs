@@ -109,7 +109,7 @@ if (all) {
 2,msisdn,27710101999,msisdn,27719999999,Sipho Dlamini,bluebank,95.50,USD
 3,msisdn,27710101999,msisdn,254700000111,Sam Simulated,simrail,80.00,USD`;
   const draft = await call('POST', '/api/v1/batches', { tenantId: 'greenbank', fileName: 'wages-may.csv', content: btoa(file) }, { 'X-Operator': 'ada' });
-  await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'No account has this number', { height: 720 });
+  await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'No account has this number', { height: 900 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
 }
 await close();

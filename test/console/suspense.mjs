@@ -24,11 +24,16 @@ export function suspense() {
     await ada.getByText('In suspense', { exact: true }).waitFor();
     await fits(ada, 'in-suspense');
     await ada.getByRole('button', { name: 'Assign' }).click();
+    await ada.getByRole('dialog').getByRole('textbox', { name: 'Account' }).fill('gren-1');
+    await ada.getByRole('dialog').getByText('The account does not exist').waitFor();
+    assert.ok(await ada.getByRole('dialog').getByRole('button', { name: 'Assign' }).isDisabled());
     await ada.getByRole('dialog').getByRole('textbox', { name: 'Account' }).fill('green-1');
+    const holder = (await ada.getByRole('dialog').getByText('Its holder is').textContent()).match(/Its holder is .+/)[0];
+    await fits(ada, 'assign');
     await confirm(ada, 'a typing error', 'Pending approval');
     await ada.keyboard.press('Escape');
 
-    const effects = { Baraka: '22.00 USD goes back to 254708374149', Achieng: '21.00 USD goes from suspense to the account green-1' };
+    const effects = { Baraka: '22.00 USD goes back to 254708374149', Achieng: `21.00 USD goes from suspense to the account green-1. ${holder}` };
     for (const [name, effect] of Object.entries(effects)) {
       await grace.getByRole('row', { name }).getByRole('link', { name: 'Pending approval' }).click();
       await grace.getByText(effect).waitFor();

@@ -108,7 +108,8 @@ func TestADraftNeedsASecondUserAndWaitsForItsTime(t *testing.T) {
 			act(t, p, "actions/"+acted.ActionID+"/approve", `{"reason":"checked"}`, "checker")
 		}
 		draft, preview := batchCommand(t, p, "upload", "testdata/wages.csv", "--at", time.Now().Add(15*time.Second).Format(time.RFC3339))
-		if strings.Count(preview, `"holder"`) != 9 || !strings.Contains(preview, "PARTY_NOT_FOUND") {
+		const holders = 9 + 1 // of the payees that exist, and of the payer
+		if strings.Count(preview, `"holder"`) != holders || !strings.Contains(preview, "PARTY_NOT_FOUND") {
 			t.Errorf("the preview is %s", preview)
 		}
 		testkit.Eventually(t, "the draft is listed", func() bool {

@@ -102,11 +102,15 @@ func batchShowCommand(a *app) *cobra.Command {
 func batchDecideCommand(a *app, verb, short string) *cobra.Command {
 	c := &cobra.Command{
 		Use: verb + " BATCH-ID", Short: short, Args: arguments(1, 1, "one batch id"),
-		Example: "  payhub batch " + verb + " 5b1e7c0a-… --tenant greenbank",
+		Example: "  payhub batch " + verb + " 5b1e7c0a-… --tenant greenbank --reason 'wages for March'",
 		RunE: func(c *cobra.Command, args []string) error {
 			call := httpCall{
 				method: http.MethodPost, path: "/batchtransactions/" + url.PathEscape(args[0]) + "/" + verb,
-				header: map[string]string{"Platform-TenantId": flagText(c, "tenant")}, timeout: 70 * time.Second,
+				header: map[string]string{"Platform-TenantId": flagText(c, "tenant")}, timeout: batchTimeout,
+				body: map[string]string{"reason": flagText(c, "reason")},
+			}
+			if by := flagText(c, "by"); by != "" {
+				call.header["X-Operator"] = by
 			}
 			var acted api.Acted
 			if err := a.callHTTP(c.Context(), "batch "+verb, call, &acted); err != nil {
@@ -120,6 +124,8 @@ func batchDecideCommand(a *app, verb, short string) *cobra.Command {
 			})
 		},
 	}
+	c.Flags().String("reason", "", "reason, recorded with the decision")
+	c.Flags().String("by", "", "operator name, in payhub dev")
 	return required(c, "tenant", "the paying tenant")
 }
 
@@ -149,6 +155,9 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 			fmt.Fprintf(w, "  %s: %s of %s paid, %s failed, %s pending\n", sum.Currency, sum.SuccessfulAmount, sum.TotalAmount, sum.FailedAmount, sum.PendingAmount)
 			if sum.ReturnedAmount != "" {
 				fmt.Fprintf(w, "  %s: %s of what was paid has been returned\n", sum.Currency, sum.ReturnedAmount)
+			}
+			if sum.RefundedAmount != "" {
+				fmt.Fprintf(w, "  %s: %s of what was paid has been refunded\n", sum.Currency, sum.RefundedAmount)
 			}
 		}
 		if s.ExecuteAt != 0 {

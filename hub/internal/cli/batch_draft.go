@@ -1,20 +1,20 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
-	"text/tabwriter"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -37,15 +37,22 @@ func batchTemplateCommand(a *app) *cobra.Command {
 }
 
 func batchUploadCommand(a *app) *cobra.Command {
+	var columns []string
 	c := &cobra.Command{
 		Use: "upload FILE", Short: "hold a file as a draft for approval, and print its preview", Args: arguments(1, 1, "one file"),
-		Example: "  payhub batch upload wages.csv --tenant greenbank",
+		Example: "  payhub batch upload wages.csv --tenant greenbank\n" +
+			"  payhub batch upload staff.xlsx --tenant greenbank --payer ACCOUNT_ID:payroll --currency KES --rail mpesa --payee-type MSISDN " +
+			"--column Phone=payee_identifier --column 'Net Pay=amount' --column Name=payee_name",
 		RunE: func(c *cobra.Command, args []string) error {
 			content, err := os.ReadFile(args[0])
 			if err != nil {
 				return usage("batch upload", err.Error(), "")
 			}
 			body := map[string]any{"tenantId": flagText(c, "tenant"), "fileName": filepath.Base(args[0]), "content": content}
+			body["skipZeroRows"] = true
+			if body["layout"], err = layoutOf(c, columns); err != nil {
+				return err
+			}
 			if at := flagText(c, "at"); at != "" {
 				body["executeAt"] = at
 			}
@@ -54,78 +61,64 @@ func batchUploadCommand(a *app) *cobra.Command {
 	}
 	c.Flags().String("at", "", batchAtUsage)
 	c.Flags().String("id", "", "idempotency key of the draft; generated if empty")
+	c.Flags().StringArrayVar(&columns, "column", nil,
+		"HEADING=FIELD for a sheet's own column, where FIELD is a standard column or ignore (default: as for the last sheet with these headings)")
+	c.Flags().String("payer", "", "TYPE:ID of the payer of all rows")
+	c.Flags().String("payee-type", "", "the type of all payees, such as MSISDN")
+	c.Flags().String("currency", "", "the currency of all rows")
+	c.Flags().String("rail", "", "the rail or institution of all payees (default: by the tenant's routes)")
 	return required(c, "tenant", "the paying tenant")
+}
+
+// layoutOf returns the layout that the flags of an upload give, or nil.
+func layoutOf(c *cobra.Command, columns []string) (*payroll.Layout, error) {
+	if !slices.ContainsFunc([]string{"column", "payer", "payee-type", "currency", "rail"}, c.Flags().Changed) {
+		return nil, nil
+	}
+	layout := payroll.Layout{PayeeType: flagText(c, "payee-type"), Currency: flagText(c, "currency"), Institution: flagText(c, "rail")}
+	if payer := flagText(c, "payer"); payer != "" {
+		var typed bool
+		if layout.Payer.Type, layout.Payer.ID, typed = strings.Cut(payer, ":"); !typed {
+			return nil, usage("batch upload", "--payer has no type", "write TYPE:ID, such as ACCOUNT_ID:payroll")
+		}
+	}
+	for _, column := range columns {
+		at := strings.LastIndex(column, "=")
+		if at < 0 {
+			return nil, usage("batch upload", fmt.Sprintf("--column %q has no field", column), "write HEADING=FIELD, such as 'Net Pay=amount'")
+		}
+		layout.Columns = append(layout.Columns, payroll.Column{Heading: column[:at], Field: column[at+1:]})
+	}
+	return &layout, nil
 }
 
 // draftBatch stores a draft and prints its preview.
 func draftBatch(c *cobra.Command, a *app, path string, body any) error {
-	var draft struct {
-		BatchID  string
-		Warnings []string
-	}
+	var draft struct{ BatchID string }
 	header := map[string]string{"X-CorrelationID": flagText(c, "id")}
 	call := httpCall{method: http.MethodPost, path: path, body: body, header: header, timeout: batchTimeout}
 	if err := a.callHTTP(c.Context(), "batch "+c.Name(), call, &draft); err != nil {
 		return err
 	}
-	for _, warning := range draft.Warnings {
-		a.warn(warning)
-	}
-	return previewBatch(c, a, draft.BatchID, 1)
+	return previewBatch(c, a, draft.BatchID, 1, "")
 }
 
-func batchPreviewCommand(a *app) *cobra.Command {
-	var page int
-	c := &cobra.Command{
-		Use: "preview BATCH-ID", Short: "print the totals, duplicates and names of a held batch", Args: arguments(1, 1, "one batch id"),
-		Example: "  payhub batch preview 5b1e7c0a-…",
-		RunE:    func(c *cobra.Command, args []string) error { return previewBatch(c, a, args[0], page) },
-	}
-	c.Flags().IntVar(&page, "page", 1, "the page of 100 rows")
+// optionalTenant adds --tenant to a command that can do without it, so that all commands about a batch accept it.
+func optionalTenant(c *cobra.Command) *cobra.Command {
+	c.Flags().String("tenant", "", "the paying tenant (default: any)")
 	return c
 }
 
-func previewBatch(c *cobra.Command, a *app, id string, page int) error {
-	var p operations.BatchPreview
-	call := httpCall{method: http.MethodGet, path: batchPath(id, fmt.Sprint("/preview?page=", page)), timeout: batchTimeout}
-	if err := a.callHTTP(c.Context(), "batch "+c.Name(), call, &p); err != nil {
-		return err
-	}
-	return a.print(p, func(w io.Writer) {
-		printBatchTotals(w, p)
-		if p.Status != batch.Held {
-			return
-		}
-		rows := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(rows, "ROW\tPAYER\tPAYEE\tNAME IN THE FILE\tACCOUNT HOLDER\tAMOUNT\tDUPLICATE")
-		for _, r := range p.Rows {
-			fmt.Fprintf(rows, "%d\t%s\t%s\t%s\t%s\t%s %s\t%t\n",
-				r.Row, r.Payer.ID, r.Payee.ID, r.PayeeName, cmp.Or(r.Code, r.Holder, "not checked"), r.Amount.Value, r.Amount.Currency, r.Duplicate)
-		}
-		_ = rows.Flush() // as for the other writes
-		fmt.Fprintf(w, "page %d of %d; pay the new rows with: payhub batch approve-new-rows %s --tenant %s\n", page, p.Pages, id, p.PayerFSP)
-	})
-}
-
-func printBatchTotals(w io.Writer, p operations.BatchPreview) {
-	fmt.Fprintf(w, "batch %s: %s, %d rows, %d duplicates\n", p.BatchID, p.Status, p.Total, p.DuplicateRows)
-	for _, t := range p.Totals {
-		fmt.Fprintf(w, "  %s: %s, of which %s is new\n", t.PayeeFSP, t.All, t.New)
-		if t.Float.Value != "" {
-			fmt.Fprintf(w, "    its float is %s %s\n", t.Float.Value, t.Float.Currency)
-		}
-	}
-}
-
 func batchHeldCommand(a *app) *cobra.Command {
-	return &cobra.Command{
+	return optionalTenant(&cobra.Command{
 		Use: "held", Short: "list the batches that wait for a decision", Args: arguments(0, 0, "no arguments"),
 		Example: "  payhub batch held",
 		RunE: func(c *cobra.Command, _ []string) error {
 			held := []batch.Summary{}
 			for after, more := "", true; more; more = after != "" {
 				var page ops.List[batch.Summary]
-				call := httpCall{method: http.MethodGet, path: "/api/v1/batches/held?after=" + url.QueryEscape(after)}
+				query := url.Values{"after": {after}, "tenant": {flagText(c, "tenant")}}
+				call := httpCall{method: http.MethodGet, path: "/api/v1/batches/held?" + query.Encode()}
 				if err := a.callHTTP(c.Context(), "batch held", call, &page); err != nil {
 					return err
 				}
@@ -137,5 +130,5 @@ func batchHeldCommand(a *app) *cobra.Command {
 				}
 			})
 		},
-	}
+	})
 }

@@ -56,12 +56,13 @@ func batchRetryCommand(a *app) *cobra.Command {
 }
 
 func batchResultCommand(a *app) *cobra.Command {
-	return &cobra.Command{
+	return optionalTenant(&cobra.Command{
 		Use: "result BATCH-ID", Short: "print the result of each row as CSV", Args: arguments(1, 1, "one batch id"),
 		Example: "  payhub batch result 5b1e7c0a-…",
 		RunE: func(c *cobra.Command, args []string) error {
 			var result []byte
 			call := httpCall{method: http.MethodGet, path: batchPath(args[0], "/result.csv"), timeout: batchTimeout}
+			call.header = map[string]string{"Platform-TenantId": flagText(c, "tenant")}
 			if err := a.callHTTP(c.Context(), "batch result", call, &result); err != nil {
 				return err
 			}
@@ -71,5 +72,5 @@ func batchResultCommand(a *app) *cobra.Command {
 			_, err := a.Out.Write(result)
 			return err
 		},
-	}
+	})
 }

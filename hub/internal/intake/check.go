@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/internal/payment"
@@ -31,6 +32,25 @@ func (s *Service) Check(ctx context.Context, o Order) (Plan, error) {
 	if !r.isPayment() {
 		return Plan{Kind: o.Kind, Institution: r.Counterparty}, nil
 	}
+	return s.checkRouted(ctx, o.Tenant.ID, r)
+}
+
+// CheckRow is [Service.Check] for a row of a batch. The row was validated with its batch, so only one on a rail can fail.
+func (s *Service) CheckRow(ctx context.Context, tenantID string, order contract.BatchOrder, row contract.BatchRow) error {
+	if s.Rails.Find(tenantID, row.PayeeTenant) == nil {
+		return nil
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	r, err := s.routeRow(tenantID, order, row)
+	if err == nil {
+		_, err = s.checkRouted(ctx, tenantID, r)
+	}
+	return err
+}
+
+func (s *Service) checkRouted(ctx context.Context, tenantID string, r Request) (_ Plan, err error) {
 	if starter, ok := s.Engine.(*Starter); ok {
 		if err := starter.finishRoute(ctx, &r); err != nil {
 			return Plan{}, err
@@ -40,7 +60,7 @@ func (s *Service) Check(ctx context.Context, o Order) (Plan, error) {
 	if plan.Rail == "" {
 		plan.Institution = r.Terms.PayeeTenant
 	}
-	if on := s.Rails.Find(o.Tenant.ID, plan.Rail); on != nil {
+	if on := s.Rails.Find(tenantID, plan.Rail); on != nil {
 		err = checkOnRail(ctx, on, r.Terms)
 	}
 	return plan, err

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -49,7 +50,10 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
-			Fees: feesOf(t.Fees), Checks: checksOf(t.Checks),
+			Fees: feesOf(t.Fees), Checks: checksOf(t.Checks), Country: t.Country,
+		}
+		if t.Country != "" && !payroll.IsCountry(t.Country) {
+			return nil, fmt.Errorf("tenant %q: country is %q: must be two capital letters of ISO 3166-1, such as KE", t.ID, t.Country)
 		}
 		for currency := range t.SuspenseAccounts {
 			if _, err := money.ParseCurrency(currency); err != nil {

@@ -38,6 +38,7 @@ type batchCounts struct {
 	Cancelled int `json:"cancelled"`
 	Skipped   int `json:"skipped"`
 	Returned  int `json:"returned,omitempty"`
+	Refunded  int `json:"refunded,omitempty"`
 }
 
 type batchTotal struct {
@@ -46,6 +47,7 @@ type batchTotal struct {
 	Committed string `json:"committed"`
 	Aborted   string `json:"aborted"`
 	Returned  string `json:"returned,omitempty"`
+	Refunded  string `json:"refunded,omitempty"`
 }
 
 func (h batches) create(r *rest.Request) (rest.Response, error) {
@@ -124,11 +126,13 @@ func (h batches) read(r *rest.Request, id string) (batchObject, error) {
 		ID: id, State: s.Status, Purpose: s.Purpose, DuplicateOf: s.PossibleDuplicateOf, CreatedAt: time.UnixMilli(s.CreatedAt).UTC(),
 		Counts: batchCounts{
 			Total: s.Total, Committed: s.Successful, Aborted: s.Failed, InDoubt: s.InDoubt,
-			Pending: s.Ongoing, Cancelled: s.Cancelled, Skipped: s.Skipped, Returned: s.Returned,
+			Pending: s.Ongoing, Cancelled: s.Cancelled, Skipped: s.Skipped, Returned: s.Returned, Refunded: s.Refunded,
 		},
 	}
 	for _, sum := range s.Amounts {
-		b.Totals = append(b.Totals, batchTotal{sum.Currency, sum.TotalAmount, sum.SuccessfulAmount, sum.FailedAmount, sum.ReturnedAmount})
+		b.Totals = append(b.Totals, batchTotal{
+			sum.Currency, sum.TotalAmount, sum.SuccessfulAmount, sum.FailedAmount, sum.ReturnedAmount, sum.RefundedAmount,
+		})
 	}
 	if order.ExecuteAt != 0 {
 		b.ExecuteAt = time.UnixMilli(order.ExecuteAt).UTC()

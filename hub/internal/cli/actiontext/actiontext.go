@@ -24,6 +24,11 @@ func Request(a contract.OperatorAction) []string {
 	}
 	for _, t := range a.Targets {
 		add("target", Target(t))
+		add("holder", t.Holder)
+		add("the account cannot take the money", string(t.AccountCode))
+		if a.Kind == contract.ActionAssign && t.Holder == "" && t.AccountCode == "" {
+			add("holder", "not checked")
+		}
 		add("job", key(t.Job))
 		add("token", key(t.Token))
 		add("at element", t.Element)

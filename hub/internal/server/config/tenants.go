@@ -38,6 +38,8 @@ type Tenant struct {
 	// DuplicateBatches handles a batch that repeats a row of one of the same or the previous day: report (the default: it is
 	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
 	DuplicateBatches string `koanf:"duplicateBatches" setting:"public"`
+	// Country, such as KE, gives national phone numbers in CSV and xlsx batches their calling code: 0712000112 is read as 254712000112.
+	Country string `koanf:"country" setting:"public"`
 	// PartialRefunds allows several refunds of a payment, up to its amount. By default a payment has one refund.
 	PartialRefunds bool `koanf:"partialRefunds"`
 	// Times overrides the flows' timeouts for all payments of the tenant.

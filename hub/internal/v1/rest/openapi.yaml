@@ -702,6 +702,7 @@ components:
         cancelled: {type: integer}
         skipped: {type: integer, description: Duplicates that an approver has left out.}
         returned: {type: integer, description: 'Those of the committed rows that have come back, in whole or part.'}
+        refunded: {type: integer, description: 'Those of the committed rows that were refunded, in whole or part.'}
     BatchTotal:
       type: object
       required: [currency, total, committed, aborted]
@@ -711,6 +712,7 @@ components:
         committed: {type: string}
         aborted: {type: string}
         returned: {type: string, description: The part of committed that has come back.}
+        refunded: {type: string, description: The part of committed that was refunded.}
     EventType:
       type: string
       enum: [payment.received, payment.reserved, payment.committed, payment.aborted, payment.in_doubt, payment.updated]

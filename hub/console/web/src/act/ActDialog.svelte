@@ -22,6 +22,7 @@
   let values = $state(untrack(() => Object.fromEntries(act.fields.map(f => [f.name, f.initial ?? '']))));
   let reason = $state('');
   let preview = $state.raw<Preview>();
+  let previewed = $state.raw<object>(); // the body that preview is for
   let problem = $state.raw<Problem>();
   let result = $state.raw<Action>();
   let busy = $state(false);
@@ -32,8 +33,10 @@
     try { return act.body(values); } catch { return undefined; }
   });
   const complete = $derived(body !== undefined && act.fields.every(f => !f.needed || values[f.name].trim()));
+  const checked = $derived(preview && previewed === body ? act.check?.(preview, values) : undefined);
+  const ready = $derived(complete && (!act.check || checked?.blocks === false));
   const why = $derived(['--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]);
-  const command = $derived(['payhub', ...act.command(values), ...(act.plainCommand ? [] : why)]
+  const command = $derived(['payhub', ...act.command(values), ...why]
     .map((w, i) => (i === 0 ? w : quoted(w))).join(' '));
 
   let soon: ReturnType<typeof setTimeout> | undefined;
@@ -43,7 +46,7 @@
     soon = setTimeout(async () => {
       try {
         const found = await post<Preview>(act.path, { ...asked, reason: 'preview' }, { dryRun: true });
-        if (asked === body) { preview = found; problem = undefined; }
+        if (asked === body) { preview = found; previewed = asked; problem = undefined; }
       } catch (e) {
         if (asked === body) { preview = undefined; problem = problemOf(e); }
       }
@@ -53,7 +56,7 @@
 
   async function submit(e: SubmitEvent) {
     e.preventDefault();
-    if (busy || !complete || !reason.trim()) return;
+    if (busy || !ready || !reason.trim()) return;
     clearTimeout(soon); // what would happen is asked no more: it happens
     busy = true;
     problem = undefined;
@@ -99,12 +102,12 @@
       <!-- svelte-ignore a11y_autofocus -->
       <label><span>{t(act.reason ?? 'act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} /></label>
       <div class="effect" aria-live="polite">
-        {#if act.effect}<p>{t(act.effect)}</p>{:else if preview}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !problem}<p class="soft pulse">{t('act.preview')}</p>{/if}
+        {#if act.effect}<p>{t(act.effect)}</p>{:else if checked}<p class="wrap" class:bad={checked.blocks}><strong>{checked.text}</strong></p>{#if preview?.approval && ready}<p class="wait">{t('act.approval')}</p>{/if}{:else if act.check && !complete}<p class="soft">{t('act.check')}</p>{:else if preview && !act.check}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !problem}<p class="soft pulse">{t('act.preview')}</p>{/if}
       </div>
       {#if problem}<Trouble {problem} />{/if}
       <div class="row buttons">
         <button type="button" onclick={close}>{t(act.dismiss ?? 'cancel')}</button>
-        <button type="submit" class={act.danger ? 'danger' : 'main'} disabled={busy || !complete}>{busy ? t('act.busy') : t(act.button)}</button>
+        <button type="submit" class={act.danger ? 'danger' : 'main'} disabled={busy || !ready}>{busy ? t('act.busy') : t(act.button)}</button>
       </div>
       <div class="command">
         <span class="label">{t('act.command')}</span>

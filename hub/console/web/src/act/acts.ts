@@ -1,11 +1,11 @@
 // What an operator can do, as calls and as commands. Each is a request that any program may send.
 import { exactly } from '../api/json';
-import type { Action, Inbound, Incident, PaymentRecord, Suspense, Transfer, Variable } from '../api/types';
+import type { Action, Inbound, Incident, PaymentRecord, Preview, Suspense, Transfer, Variable } from '../api/types';
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
 import { amount, idOf, nameOf } from '../format';
 import { type Key, t } from '../texts/index.svelte';
-import { titleOf } from './effect';
+import { holderOf, titleOf } from './effect';
 
 /** A question that an act asks beside the reason. */
 export interface Field {
@@ -37,8 +37,8 @@ export interface Act {
   body(v: Values): object;
   /** The words of the same command, without the reason. */
   command(v: Values): string[];
-  /** The command takes neither a reason nor an operator's name. */
-  plainCommand?: boolean;
+  /** Words the preview. The act cannot be confirmed before that is shown for the values as they are. */
+  check?(p: Preview, v: Values): { text: string; blocks: boolean };
   /** What happens, where payhub gives no preview of it. */
   effect?: Key;
 }
@@ -86,6 +86,10 @@ export function assign(x: Transfer, held: Suspense): Act {
       { name: 'amount', label: 'payment.amount', kind: 'text', initial: held.remaining.amount, needed: true },
     ],
     body: v => ({ account: v.account.trim(), amount: part(v.amount) }),
+    check: ({ targets: [target] }, v) => ({
+      text: `${t('effect.assign', { amount: `${v.amount.trim()} ${held.remaining.currency}`, account: target.account ?? '' })} ${holderOf(target)}`,
+      blocks: !!target.accountCode,
+    }),
     command: v => ['transfer', 'assign', idOf(x), '--account', v.account.trim(), ...options({ amount: part(v.amount) })],
   };
 }

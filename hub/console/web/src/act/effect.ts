@@ -1,6 +1,7 @@
 // What an approval does to money, in a sentence.
 import type { BatchPreview } from '../api/batches';
-import type { Action, Transfer } from '../api/types';
+import type { Action, Target, Transfer } from '../api/types';
+import { hasWarnings } from '../batch/warnings';
 import { money, party } from '../format';
 import { named, t } from '../texts/index.svelte';
 
@@ -34,17 +35,25 @@ export function otherDetails({ action }: Action): [string, string][] {
   return [...others(action, presented, ''), ...ofTargets];
 }
 
+/** What the account system has said of the account of an assignment. */
+export function holderOf({ holder, accountCode }: Target): string {
+  if (accountCode) return t('suspense.holder.rejected', { why: named('reason', accountCode) });
+  return holder ? t('suspense.holder', { holder }) : t('suspense.holder.unchecked');
+}
+
 /** It is empty for an action whose own fields say it all, and while its payment or batch is not known. */
 export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPreview): string {
   if (batch?.status === 'HELD') {
     const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
     const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');
-    return t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount });
+    const effect = t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount });
+    return hasWarnings(batch) ? `${effect} ${t('effect.warnings')}` : effect;
   }
   const suspended = payment?.details?.legs?.find(l => l.id === 'payee' && l.role === 'suspense')?.amount;
   const moved = action.amount ?? suspended ?? payment;
   const kind = (['assign', 'refund', 'return', 'fund'] as const).find(k => k === action.kind);
   if (!moved || !kind) return '';
   const payer = payment ? party(payment.payer) : t('payment.payer').toLowerCase();
-  return t(`effect.${kind}`, { amount: money(moved.amount, moved.currency), account: action.targets[0]?.account ?? '', payer });
+  const effect = t(`effect.${kind}`, { amount: money(moved.amount, moved.currency), account: action.targets[0]?.account ?? '', payer });
+  return kind === 'assign' ? `${effect} ${holderOf(action.targets[0])}` : effect;
 }

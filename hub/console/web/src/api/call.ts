@@ -50,7 +50,7 @@ async function refusal(response: Response): Promise<Problem> {
   if (kind === 'session') return new Problem(kind, t('problem.session'), t('problem.session.cure'), 401);
   const body = await response.json().catch(() => ({}));
   const what = body.error ?? body.detail ?? body.errorDescription ?? t('problem.status', { status: response.status });
-  return new Problem(kind, String(what), String(body.cure ?? ''), response.status, body.violations);
+  return Object.assign(new Problem(kind, String(what), String(body.cure ?? ''), response.status, body.violations), { sheet: body.sheet });
 }
 
 /** Asks a question. */

@@ -1,8 +1,13 @@
+import type { Sheet } from './batches';
+
 /** What kind of answer, or silence, it was. */
 export type ProblemKind = 'lost' | 'session' | 'denied' | 'missing' | 'refused' | 'failed';
 
 /** Why a request was not answered with what was asked for: what is wrong, and what to do about it. */
 export class Problem extends Error {
+  /** The columns of a batch's file, if a layout may correct the violations. */
+  sheet?: Sheet;
+
   constructor(readonly kind: ProblemKind, what: string, readonly cure = '', readonly status = 0, readonly violations: string[] = []) {
     super(what);
   }

@@ -134,10 +134,11 @@ export interface Batch {
   cancelled: number;
   skipped?: number;
   returned?: number;
+  refunded?: number;
   executeAt?: number;
   createdBy?: string;
   retryOf?: string;
-  amounts: { currency: string; totalAmount: string; successfulAmount: string }[];
+  amounts: { currency: string; totalAmount: string; successfulAmount: string; returnedAmount?: string; refundedAmount?: string }[];
 }
 export interface BatchPage { data: Batch[]; next?: string }
 
@@ -285,7 +286,7 @@ export interface StatementTarget {
   breaks?: { breakId: string; kind: string; amount: { amount: string; currency: string } }[];
 }
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; booking?: Booking; statement?: StatementTarget; day?: string; rail?: string; webhookId?: string }
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; holder?: string; accountCode?: string; batchId?: string; breakId?: string; booking?: Booking; statement?: StatementTarget; day?: string; rail?: string; webhookId?: string }
 
 export interface Action {
   processInstanceKey: string;

@@ -20,7 +20,7 @@
   function pay(verb: string, label: 'batch.pay' | 'batch.pay.new' | 'batch.pay.all') {
     ask({
       title: label, subject: b.file || b.correlationId, button: label, danger: verb === 'approve', path: `${batches.at(id)}/${verb}`, fields: [],
-      body: () => ({}), command: () => ['batch', verb, id, '--tenant', b.payerFsp], plainCommand: true,
+      body: () => ({}), command: () => ['batch', verb, id, '--tenant', b.payerFsp],
     }, done);
   }
   const usual = $derived(b.duplicateRows ? 'batch.pay.new' : 'batch.pay');

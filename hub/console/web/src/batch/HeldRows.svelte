@@ -1,20 +1,29 @@
 <script lang="ts">
   // The rows of a held batch, with the names that their payees' places have.
-  import { type BatchPreview } from '../api/batches';
+  import type { BatchPreview, View } from '../api/batches';
   import { money, words } from '../format';
   import { named, t } from '../texts/index.svelte';
+  import Marks from './Marks.svelte';
   import Pages from './Pages.svelte';
 
-  let { batch, page = $bindable() }: { batch: BatchPreview; page: number } = $props();
+  let { batch, view = $bindable() }: { batch: BatchPreview; view: View } = $props();
+  let card: HTMLElement;
+  const mark = $derived(view.mark);
+  $effect(() => { if (mark) card.scrollIntoView({ block: 'nearest' }); });
+  const marked = $derived(batch.rows.some(r => r.marks));
 </script>
 
 <section class="card">
-  <header><h2>{t('batch.rows')}</h2><Pages bind:page pages={batch.pages} /></header>
+  <header bind:this={card}>
+    <h2>{t(view.mark ? 'review.selected' : 'batch.rows')}</h2>
+    {#if view.mark}<button type="button" onclick={() => { view = { page: 1, mark: '' }; }}>{t('review.all')}</button>{/if}
+    <Pages bind:page={view.page} pages={batch.pages} />
+  </header>
   <table class="folds" aria-label={t('batch.rows')}>
     <thead>
       <tr>
         <th>{t('batch.row')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment.payer')}</th><th>{t('payment.payee')}</th>
-        <th>{t('batch.holder')}</th>
+        <th>{t('batch.holder')}</th>{#if marked}<th>{t('review.marks')}</th>{/if}
       </tr>
     </thead>
     <tbody>
@@ -33,8 +42,13 @@
           <td class="wide wrap" class:bad={r.code} class:soft={!r.holder} data-label={t('batch.holder')}>
             {r.code ? named('reason', r.code, words(r.code.toLowerCase())) : r.holder || t('batch.unchecked')}
           </td>
+          {#if marked}<td class="wide wrap marks"><Marks row={r} /></td>{/if}
         </tr>
       {/each}
     </tbody>
   </table>
 </section>
+
+<style>
+  @media (min-width: 44.01rem) { .marks { width: 34%; } }
+</style>

@@ -5,7 +5,7 @@
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import type { Batch } from '../api/types';
-  import { amount, count } from '../format';
+  import { amount, count, money } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import BatchBar from '../parts/BatchBar.svelte';
@@ -17,8 +17,10 @@
   import { t } from '../texts/index.svelte';
   import Facts from './Facts.svelte';
   import FailedRows from './FailedRows.svelte';
+  import Notes from './Notes.svelte';
 
-  let { batch: b, preview, done }: { batch: Batch; preview: batches.BatchPreview; done: () => void } = $props();
+  // back has the sums that only the engine knows: what was returned and refunded.
+  let { batch: b, back, done }: { batch: Batch & batches.BatchPreview; back: Batch['amounts']; done: () => void } = $props();
   const batchId = $derived(b.batchId);
   const after = $derived(route.query.get('after') ?? '');
   const doubts = load(s => payhub.transfers({ batchId, state: 'IN_DOUBT', limit: 100 }, s), c => !!c.transfers);
@@ -35,16 +37,23 @@
 <section class="card facts">
   <BatchBar batch={b} />
   <dl class="facts">
-    {#each ['successful', 'returned', 'failed', 'inDoubt', 'ongoing', 'cancelled', 'skipped'] as const as n (n)}
+    {#each ['successful', 'failed', 'inDoubt', 'ongoing', 'cancelled', 'skipped'] as const as n (n)}
       {#if b[n]}<dt>{t(`batch.${n}`)}</dt><dd>{count(b[n])}</dd>{/if}
     {/each}
     {#each b.amounts as { currency, successfulAmount, totalAmount } (currency)}
       <dt>{t('batch.paid')}</dt>
       <dd>{t('batch.money', { paid: amount(successfulAmount, currency), total: amount(totalAmount, currency), currency })}</dd>
     {/each}
-    <Facts batch={preview} />
+    {#each ['returned', 'refunded'] as const as n (n)}
+      {#if b[n]}
+        <dt>{t(`batch.${n}`)}</dt>
+        <dd>{count(b[n])} ({back.filter(a => a[`${n}Amount`]).map(a => money(a[`${n}Amount`]!, a.currency)).join(' + ')})</dd>
+      {/if}
+    {/each}
+    <Facts batch={b} />
     <dt>{t('batch.correlation')}</dt><dd><Id value={b.correlationId} what={t('batch.correlation')} /></dd>
   </dl>
+  {#if b.notes}<Notes notes={b.notes} />{/if}
 </section>
 {#if doubts.data?.items.length}
   <section class="card"><header><h2>{t('batch.inDoubt')}</h2></header><TransferRows transfers={doubts.data.items} label={t('batch.inDoubt')} /></section>

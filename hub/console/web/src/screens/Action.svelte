@@ -8,6 +8,7 @@
   import type { Target } from '../api/types';
   import Facts from '../batch/Facts.svelte';
   import HeldRows from '../batch/HeldRows.svelte';
+  import Review from '../batch/Review.svelte';
   import { money } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
@@ -31,8 +32,8 @@
     if (transaction) return (await payhub.transfers({ reference: transaction }, s)).items.find(x => x.transactionId === transaction);
     return instance ? (await payhub.paymentOf(instance, s)).payment : undefined;
   }, c => !!c.actions);
-  let page = $state(1);
-  const batch = load(async s => (batchId ? batches.preview(batchId, page, s) : undefined));
+  let view = $state({ page: 1, mark: '' });
+  const batch = load(async s => (batchId ? batches.preview(batchId, view, s) : undefined));
   const outcome = $derived(record.data?.state === 'WAITING' ? effectOf(record.data, payment.data, batch.data) : '');
   const address = (x: Target) => (x.breakId ? to('/breaks/' + part(x.breakId)) : x.day ? to(`/days/${part(x.tenantId ?? '')}/${part(x.day)}`)
     : x.batchId ? to('/batches/' + part(x.batchId)) : x.inboxKey ? to('/inbox/' + part(x.inboxKey)) : x.transactionId ? to('/payments/' + part(x.transactionId)) : to('/instances/' + part(x.processInstanceKey ?? '')));
@@ -45,6 +46,7 @@
         <div><p class="small"><a href={to('/actions')}>{t('actions')}</a></p><h1 tabindex="-1">{titleOf(a)}</h1><p class="row"><Badge kind="action" value={a.state} /></p></div>
         {#if a.state === 'WAITING'}<div class="row"><button type="button" class="main" onclick={() => ask(answer(a, true, outcome), record.again)}>{t('act.approve')}</button><button type="button" onclick={() => ask(answer(a, false), record.again)}>{t('act.refuse')}</button></div>{/if}
       </header>
+      {#if batch.data?.review}<Review batch={batch.data} select={mark => { view = { page: 1, mark }; }} />{/if}
       <section class="card">
         <dl class="facts pad">
           {#if outcome}<dt>{t('action.effect')}</dt><dd class="wrap"><strong>{outcome}</strong></dd>{/if}
@@ -71,7 +73,7 @@
           <header><h2 class="wrap">{batch.data.file || batch.data.correlationId}</h2></header>
           <dl class="facts pad"><Facts batch={batch.data} /></dl>
         </section>
-        {#if batch.data.rows.length}<HeldRows batch={batch.data} bind:page />{/if}
+        {#if batch.data.review}<HeldRows batch={batch.data} bind:view />{/if}
       {/if}
       <section class="card"><header><h2>{t('action.targets')}</h2></header>
         <ul>{#each a.actionResult?.items ?? a.action.targets as x, i (i)}

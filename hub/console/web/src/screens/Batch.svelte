@@ -6,6 +6,7 @@
   import Facts from '../batch/Facts.svelte';
   import HeldRows from '../batch/HeldRows.svelte';
   import Progress from '../batch/Progress.svelte';
+  import Review from '../batch/Review.svelte';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
@@ -14,12 +15,13 @@
   import { t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
-  let page = $state(1);
+  let view = $state({ page: 1, mark: '' });
   const stored = load(async s => (await payhub.batches({ batchId: id }, s)).data.at(0), c => !!(c.transfers || c.actions), 3000);
   const started = $derived(stored.data);
-  // A preview calls the payees' places, so it is not polled.
-  const preview = load(s => batches.preview(id, page, s));
-  const b = $derived(started ? { ...preview.data, ...started, totals: [], rows: [], pages: 0 } : preview.data);
+  // The preview of a held batch calls the payees' places, so it is not read again until the batch has started.
+  const preview = load(s => batches.preview(id, view, s), c => !!started && !!c.transfers);
+  const running = $derived(started && { ...preview.data, ...started, totals: [], rows: [], pages: 0 });
+  const b = $derived(running ?? preview.data);
 </script>
 
 {#if b}
@@ -29,16 +31,16 @@
     <p class="row soft"><Badge kind="batch" value={b.status} /><span>{b.payerFsp}</span><Time at={b.createdAt} /></p>
   </header>
 {/if}
-{#if started && b}
-  <Answer of={stored}><div class="stack"><Progress batch={started} preview={b} done={stored.again} /></div></Answer>
+{#if running}
+  <Answer of={stored}><div class="stack"><Progress batch={running} back={preview.data?.amounts ?? []} done={stored.again} /></div></Answer>
 {:else}
   <Answer of={preview}>
     {#snippet children(batch)}
       <div class="stack">
-        {#each batches.warnings.get(id) ?? [] as warning (warning)}<p class="wait wrap">{warning}</p>{/each}
+        {#if batch.review}<Review {batch} select={mark => { view = { page: 1, mark }; }} />{/if}
         {#if batch.status === 'HELD'}<Decide {batch} done={preview.again} />{/if}
         <dl class="card facts"><Facts {batch} /></dl>
-        {#if batch.rows.length}<HeldRows {batch} bind:page />{/if}
+        {#if batch.review}<HeldRows {batch} bind:view />{/if}
       </div>
     {/snippet}
   </Answer>

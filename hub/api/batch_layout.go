@@ -1,0 +1,132 @@
+package api
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/sheet"
+)
+
+// ownSheet is a sheet with an operator's own headings.
+type ownSheet struct {
+	headings []string
+	layout   payroll.Layout
+}
+
+// layoutFields are the standard columns that a heading can stand for.
+var layoutFields = append(csvAll(), csvNames.PayerName, csvNames.PayeeName)
+
+// standardField returns the standard column that a heading names, or "".
+func standardField(heading string) string {
+	if slices.Contains(csvIgnored, columnName(heading)) {
+		return payroll.Ignore
+	}
+	for _, field := range layoutFields {
+		if foldName(field) == foldName(heading) {
+			return field
+		}
+	}
+	return ""
+}
+
+// applyLayout returns a header with the standard names. A column that is not read has no name there.
+func (t *batchTable) applyLayout(header sheet.Row) sheet.Row {
+	layout := t.own.layout
+	t.labels, t.shared = map[string]string{}, map[string]string{
+		csvNames.PayerType: layout.Payer.Type, csvNames.Payer: layout.Payer.ID, csvNames.PayeeType: layout.PayeeType,
+		csvNames.Currency: layout.Currency, csvNames.PayeeFSP: layout.Institution,
+	}
+	for _, column := range layout.Columns {
+		if !slices.ContainsFunc(header.Cells, func(cell string) bool { return payroll.SameHeading(cell, column.Heading) }) {
+			t.rows.add(codeMissing, fmt.Sprintf("line %d", header.Line), "has no column %.40q, which the layout names", column.Heading)
+		}
+	}
+	fields := make([]string, len(header.Cells))
+	var ignored []string
+	for i, heading := range header.Cells {
+		field, where := layout.FieldOf(heading), fmt.Sprintf("the column %.40q", heading)
+		if field == "" {
+			field = standardField(heading)
+		}
+		switch {
+		case heading == "":
+		case field == payroll.Ignore:
+			t.unread, ignored = append(t.unread, i), append(ignored, heading)
+		case !slices.Contains(layoutFields, field):
+			t.rows.add(codeFormat, where, "needs a field: %s, or one of %s", payroll.Ignore, strings.Join(layoutFields, ", "))
+		case t.labels[field] != "":
+			t.rows.add(codeFormat, where, "cannot be %s, because the column %.40q is that", field, t.labels[field])
+		case t.shared[field] != "":
+			t.rows.add(codeFormat, where, "cannot be %s, because all rows share one value of that", field)
+		default:
+			fields[i], t.labels[field] = field, heading
+		}
+	}
+	if amount := t.labels[csvNames.Amount]; len(ignored) > 0 {
+		const note = "the amounts are those of the column %q, and these columns were not read: %s"
+		t.rows.warn(fmt.Sprintf(note, amount, strings.Join(ignored, ", ")))
+	}
+	t.checkShared()
+	return sheet.Row{Line: header.Line, Cells: fields}
+}
+
+// checkShared validates the values that all rows share, so that an error in one of them is not reported for each row.
+func (t *batchTable) checkShared() {
+	var v violations
+	layout := t.own.layout
+	if layout.Payer.SubID != "" || layout.Payer.FSP != "" {
+		v.add(codeFormat, "payer", "must have only a type and an identifier")
+	}
+	if layout.Payer.ID != "" && layout.Payer.Type != "" {
+		t.shared[csvNames.Payer] = t.rows.nationalPhone(&v, "payer", layout.Payer.Type, layout.Payer.ID)
+		batchParty(&v, "payer's type", layout.Payer.Type, "payer", t.shared[csvNames.Payer])
+		t.sharesPayer = true
+	}
+	if layout.PayeeType != "" && !slices.Contains(partyTypes, partyType(layout.PayeeType)) {
+		v.add(codeFormat, "payeeType", "must be one of %s", strings.Join(partyTypes, ", "))
+	}
+	if layout.Currency != "" {
+		validateMoney(&v, "amount", "currency", contract.Amount{Value: "1", Currency: strings.ToUpper(layout.Currency)})
+	}
+	if layout.Institution != "" {
+		t.rows.route(&v, &batchFields{PayeeFSP: "rail"}, batchFields{PayeeFSP: layout.Institution}, contract.Party{})
+	}
+	t.rows.addAll("the layout", v)
+}
+
+// label returns what the file calls a column.
+func (t *batchTable) label(column string) string {
+	if heading := t.labels[column]; heading != "" {
+		return heading
+	}
+	return column
+}
+
+// hasPayment reports whether a row of an own sheet has a payee and an amount. Such a sheet may lack the types of parties, by which
+// a payment is otherwise told from a title, a total or a signature.
+func (t *batchTable) hasPayment(row sheet.Row) bool {
+	payee := t.text(row, csvNames.Payee)
+	isLabel := totalLabel.MatchString(payee) && !strings.ContainsAny(payee, "@0123456789")
+	return t.own != nil && payee != "" && !isLabel && payroll.IsNumber(t.text(row, csvNames.Amount))
+}
+
+// onlyTotal matches a cell that cannot be a name.
+var onlyTotal = regexp.MustCompile(`(?i)^(grand |sub[- ]?|sous-)?totals?:?$`)
+
+// isExtra reports whether a row is no payment, and notes an error if that is not certain.
+func (t *batchTable) isExtra(where string, row sheet.Row) bool {
+	switch {
+	case slices.Equal(row.Cells, t.header.Cells):
+		return true
+	case !t.hasPayment(row):
+		return t.total(where, row) || t.signature(where, row)
+	case slices.ContainsFunc(row.Cells, onlyTotal.MatchString): // A spreadsheet adds up phone numbers too.
+		t.rows.add(codeFormat, where, "looks like a total, but has a payee: delete one or the other")
+		return true
+	}
+	return false
+}

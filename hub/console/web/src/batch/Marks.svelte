@@ -1,0 +1,28 @@
+<script lang="ts">
+  // What the review has found in one row.
+  import type { Destination, HeldRow } from '../api/batches';
+  import { money } from '../format';
+  import { part, to } from '../route.svelte';
+  import { t } from '../texts/index.svelte';
+
+  let { row }: { row: HeldRow } = $props();
+  const m = $derived(row.marks ?? {});
+  const numberOf = (d: Destination) =>
+    [d.payee.partyIdentifier, d.payeeTenant !== row.payeeTenant && d.payeeTenant, d.bankCode].filter(Boolean).join(' ');
+</script>
+
+{#if m.rejection}<p class="bad">{t('mark.rejected', { why: m.rejection })}</p>{/if}
+{#if m.paidBefore}
+  <p class="wait">
+    {t('mark.paidBefore', { amount: money(m.paidBefore.amount.amount, m.paidBefore.amount.currency) })}
+    (<a href={to('/batches/' + part(m.paidBefore.batchId))}>{t('batch.duplicates.of')}</a>)
+  </p>
+{/if}
+{#if m.samePayeeAs}<p class="wait">{t('mark.payeeTwice', { row: m.samePayeeAs })}</p>{/if}
+{#if m.changedFrom}<p class="wait">{t('mark.changed', { number: numberOf(m.changedFrom) })}</p>{/if}
+{#if m.correctedTo}<p class="wait">{t('mark.corrected', { number: numberOf(m.correctedTo) })}</p>{/if}
+{#if m.rulesUnchecked}<p class="wait">{t('mark.rulesUnchecked')}</p>{/if}
+{#if m.newPayee}<p class="soft">{t('mark.newPayee')}</p>{/if}
+{#if m.lastAmount && m.lastAmount.amount !== m.paidBefore?.amount.amount}
+  <p class="soft">{t('mark.otherAmount', { amount: money(m.lastAmount.amount, m.lastAmount.currency) })}</p>
+{/if}

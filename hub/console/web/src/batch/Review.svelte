@@ -1,0 +1,86 @@
+<script lang="ts">
+  // What an operator should know before a held batch is paid. The approver's page shows the same.
+  import { type BatchPreview, type Payer, warningKinds } from '../api/batches';
+  import type { Amount } from '../api/types';
+  import { count, money } from '../format';
+  import Time from '../parts/Time.svelte';
+  import { part, to } from '../route.svelte';
+  import { named, t } from '../texts/index.svelte';
+  import Notes from './Notes.svelte';
+  import { hasWarnings } from './warnings';
+
+  let { batch: b, select }: { batch: BatchPreview; select: (mark: string) => void } = $props();
+  const review = $derived(b.review!);
+  const sum = (a?: Amount) => (a ? money(a.amount, a.currency) : '');
+  const nameOf = (p: Payer) => (p.holder ? `${p.holder} (${p.payer.partyIdentifier})` : p.payer.partyIdentifier);
+  const tones = { covered: 'soft', short: 'bad', unusable: 'bad', shortWithDuplicates: 'wait', unchecked: 'wait' };
+  const unknownPayees = $derived(b.rows.filter(r => r.code).length);
+</script>
+
+{#snippet rows(mark: string, text: string, tone = '')}
+  <li class={tone}>{text} <button type="button" class="link" aria-label={`${t('review.show')}: ${text}`} onclick={() => select(mark)}>{t('review.show')}</button></li>
+{/snippet}
+
+<section class="card" aria-label={t('review')}>
+  <header>
+    <h2>{t('review')}</h2>
+    {#if review.rowsWithWarnings}
+      <button type="button" onclick={() => select('warning')}>{t('review.warnings', { n: review.rowsWithWarnings, rows: count(review.rowsWithWarnings) })}</button>
+    {:else if !hasWarnings(b)}<span class="good">{t('review.clean')}</span>{/if}
+  </header>
+  <ul class="wrap">
+    {#each warningKinds as kind (kind)}
+      {@const n = review.rows[kind]}
+      {#if n}{@render rows(kind, t(`review.${kind}`, { rows: count(n) }), kind === 'rejected' ? 'bad' : 'wait')}{/if}
+    {/each}
+    {#if unknownPayees}<li class="bad">{t('review.unknownPayees', { rows: count(unknownPayees) })}</li>{/if}
+    {#if review.changesUnchecked}<li class="wait">{t('review.changesUnchecked')}</li>{/if}
+    {#each review.payers as p, i (i)}
+      <li class={tones[p.cover]}>
+        {t(`review.cover.${p.cover}`, { payer: nameOf(p), needed: sum(p.new), all: sum(p.all), available: sum(p.available), why: named('reason', p.code ?? '') })}
+      </li>
+    {/each}
+    {#if review.payersUnchecked}<li class="wait">{t('review.payersUnchecked', { n: count(review.payersUnchecked) })}</li>{/if}
+    {#each b.totals as x, i (i)}
+      {#if x.short}<li class="bad">{t('review.float', { rail: x.payeeFsp, needed: sum(x.new), float: sum(x.float) })}</li>{/if}
+      {#if x.floatUnchecked}<li class="soft">{t('review.floatUnchecked', { rail: x.payeeFsp })}</li>{/if}
+    {/each}
+  </ul>
+  {#if !b.retryOf}
+    <ul class="wrap">
+      {#each review.payers as p, i (i)}
+        {@const last = p.last}
+        {#if last}
+          <li>
+            {t('review.last', { payer: nameOf(p) })}
+            <a href={to('/batches/' + part(last.batchId))}>{last.file || t('payment.batch')}</a>, <Time at={last.createdAt} />:
+            {t('review.last.totals', { before: sum(last.total), now: sum(p.all) })}
+            {#if !last.newPayees && !last.otherAmounts && !last.missingPayees}<strong>{t('review.last.same')}</strong>{/if}
+          </li>
+          {#if last.newPayees}{@render rows('newPayee', t('review.newPayee', { n: count(last.newPayees) }))}{/if}
+          {#if last.otherAmounts}{@render rows('otherAmount', t('review.otherAmount', { n: count(last.otherAmounts) }))}{/if}
+          {#if last.missingPayees}
+            <li>
+              <details open={last.missingPayees <= 5}>
+                <summary>{t('review.missing', { n: count(last.missingPayees) })}</summary>
+                {#each last.missing ?? [] as m, j (j)}<p class="soft">{m.payeeName ?? ''} {m.payee.partyIdentifier}, {sum(m.amount)}</p>{/each}
+                {#if last.missingPayees > (last.missing?.length ?? 0)}<p class="soft">…</p>{/if}
+              </details>
+            </li>
+          {/if}
+        {:else}
+          <li class={p.lastUnchecked ? 'wait' : 'soft'}>{t(p.lastUnchecked ? 'review.last.unchecked' : 'review.last.none', { payer: nameOf(p) })}</li>
+        {/if}
+      {/each}
+    </ul>
+  {/if}
+  {#if b.notes}<div class="notes"><Notes notes={b.notes} /></div>{/if}
+</section>
+
+<style>
+  ul, .notes { display: grid; gap: .35rem; padding: .7rem 1rem; }
+  ul + ul, .notes { border-top: 1px solid var(--line); }
+  summary { cursor: pointer; }
+  details p { padding-left: 1rem; }
+  .link { min-height: 1.5rem; padding: 0 .25rem; border: 0; background: none; color: var(--link); text-decoration: underline; }
+</style>

@@ -1,0 +1,159 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/operations"
+)
+
+func batchPreviewCommand(a *app) *cobra.Command {
+	var page int
+	c := &cobra.Command{
+		Use: "preview BATCH-ID", Short: "print the warnings, totals and rows of a held batch", Args: arguments(1, 1, "one batch id"),
+		Example: "  payhub batch preview 5b1e7c0a-… --mark warning",
+		RunE: func(c *cobra.Command, args []string) error {
+			return previewBatch(c, a, args[0], page, flagText(c, "mark"))
+		},
+	}
+	c.Flags().IntVar(&page, "page", 1, "the page of 100 rows")
+	c.Flags().String("mark", "", "list only the rows with a mark that the summary names, or with any warning")
+	return optionalTenant(c)
+}
+
+func previewBatch(c *cobra.Command, a *app, id string, page int, mark string) error {
+	var p operations.BatchPreview
+	query := url.Values{"page": {strconv.Itoa(page)}, "mark": {mark}}
+	call := httpCall{method: http.MethodGet, path: batchPath(id, "/preview?"+query.Encode()), timeout: batchTimeout}
+	if err := a.callHTTP(c.Context(), "batch "+c.Name(), call, &p); err != nil {
+		return err
+	}
+	if tenant := flagText(c, "tenant"); tenant != "" && tenant != p.PayerFSP {
+		return failed("batch "+c.Name(), "the batch "+id+" is one of "+p.PayerFSP+", and not of "+tenant, "")
+	}
+	return a.print(p, func(w io.Writer) {
+		printBatchTotals(w, p)
+		if p.Status != batch.Held {
+			return
+		}
+		rows := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+		fmt.Fprintln(rows, "ROW\tPAYER\tPAYEE\tNAME IN THE FILE\tACCOUNT HOLDER\tAMOUNT\tDUPLICATE\tMARKS")
+		for _, r := range p.Rows {
+			fmt.Fprintf(rows, "%d\t%s\t%s\t%s\t%s\t%s %s\t%t\t%s\n", r.Row, r.Payer.ID, r.Payee.ID, r.PayeeName,
+				cmp.Or(r.Code, r.Holder, "not checked"), r.Amount.Value, r.Amount.Currency, r.Duplicate, describeMarks(r))
+		}
+		_ = rows.Flush() // as for the other writes
+		fmt.Fprintf(w, "page %d of %d; pay the new rows with: payhub batch approve-new-rows %s --tenant %s\n", page, p.Pages, id, p.PayerFSP)
+	})
+}
+
+func describeMarks(r operations.PreviewRow) string {
+	var texts []string
+	add := func(applies bool, format string, args ...any) {
+		if applies {
+			texts = append(texts, fmt.Sprintf(format, args...))
+		}
+	}
+	payee := func(p payroll.Payee) string {
+		return strings.TrimSpace(p.Party.ID + " at " + p.Institution + " " + p.BankCode)
+	}
+	m := r.Marks
+	add(r.Risk != "", "%s", r.Risk)
+	add(m.PaidBefore.Batch != "", "was paid %s in batch %s", m.PaidBefore.Amount, m.PaidBefore.Batch)
+	add(m.SamePayeeAs != 0, "same payee as row %d", m.SamePayeeAs)
+	add(m.ChangedFrom != payroll.Payee{}, "the file had %s", payee(m.ChangedFrom))
+	add(m.CorrectedTo != payroll.Payee{}, "a retry changed this number to %s", payee(m.CorrectedTo))
+	add(m.Rejection != "", "%s", m.Rejection)
+	add(m.RulesUnchecked, "the rail's rules were not checked")
+	add(m.NewPayee, "new payee")
+	add(m.LastAmount.IsPositive(), "last payroll: %s", m.LastAmount)
+	return strings.Join(texts, "; ")
+}
+
+// printBatchTotals prints the summary of a preview.
+func printBatchTotals(w io.Writer, p operations.BatchPreview) {
+	fmt.Fprintf(w, "batch %s: %s, %d rows, %d duplicates\n", p.BatchID, p.Status, p.Total, p.DuplicateRows)
+	for _, t := range p.Totals {
+		fmt.Fprintf(w, "  %s: %s, of which %s is new\n", t.PayeeFSP, t.All, t.New)
+		switch {
+		case t.Short:
+			fmt.Fprintf(w, "    warning: its float is %s %s, which is not enough\n", t.Float.Value, t.Float.Currency)
+		case t.Float.Value != "":
+			fmt.Fprintf(w, "    its float is %s %s\n", t.Float.Value, t.Float.Currency)
+		case t.FloatUnchecked:
+			fmt.Fprintln(w, "    its float was not checked")
+		}
+	}
+	if p.Review != nil {
+		printReview(w, p.Review)
+	}
+	if p.Notes == nil {
+		return
+	}
+	for _, warning := range p.Notes.Warnings {
+		fmt.Fprintf(w, "  note: %s\n", warning)
+	}
+	if p.Notes.ZeroRows > 0 {
+		fmt.Fprintf(w, "  rows of zero that were left out: %d\n", p.Notes.ZeroRows)
+	}
+	for _, row := range p.Notes.LeftOut {
+		fmt.Fprintf(w, "    %s: %s\n", row.Where, strings.TrimSpace(row.PayeeName+" "+row.PayeeID))
+	}
+}
+
+func printReview(w io.Writer, review *payroll.Review) {
+	for _, kind := range payroll.Kinds {
+		if n := review.Rows[kind.Name]; n > 0 && kind.Warning {
+			fmt.Fprintf(w, "  warning: rows %s: %d (--mark %s)\n", kind.Text, n, kind.Name)
+		} else if n > 0 {
+			fmt.Fprintf(w, "  rows %s: %d (--mark %s)\n", kind.Text, n, kind.Name)
+		}
+	}
+	if review.ChangesUnchecked {
+		fmt.Fprintln(w, "  warning: the payees were not compared with those of the file, which has expired")
+	}
+	for _, p := range review.Payers {
+		fmt.Fprintf(w, "  payer %s: %s\n    %s\n", strings.TrimSpace(p.Party.ID+" "+p.Holder), p.New, describeCover(p))
+		if p.LastUnchecked {
+			fmt.Fprintln(w, "    its last payroll was not checked")
+		}
+		last := p.Last
+		if last == nil {
+			continue
+		}
+		fmt.Fprintf(w, "    its last payroll was %s on %s: %d rows, %s; new payees: %d, other amounts: %d, missing payees: %d\n",
+			cmp.Or(last.File, last.Batch), time.UnixMilli(last.CreatedAt).UTC().Format(time.DateOnly), last.Rows, last.Total,
+			last.NewPayees, last.OtherAmounts, last.MissingPayees)
+		for _, missing := range last.Missing {
+			fmt.Fprintf(w, "      missing: %s, %s\n", strings.TrimSpace(missing.Name+" "+missing.Party.ID), missing.Amount)
+		}
+	}
+	if review.PayersUnchecked > 0 {
+		fmt.Fprintf(w, "  further payers that were not checked: %d\n", review.PayersUnchecked)
+	}
+}
+
+func describeCover(p *payroll.Payer) string {
+	switch p.Cover {
+	case payroll.Covered:
+		return fmt.Sprintf("%s is available", p.Available)
+	case payroll.Short:
+		return fmt.Sprintf("warning: only %s is available", p.Available)
+	case payroll.ShortWithDuplicates:
+		return fmt.Sprintf("%s is available, which does not cover the duplicates too", p.Available)
+	case payroll.Unusable:
+		return "warning: it cannot pay: " + p.Code
+	}
+	return "its balance was not checked"
+}
