@@ -17,6 +17,7 @@ const presented = new Set([
 // The same for the fields of a target.
 const presentedOfTarget = new Set([
   'tenantId', 'transactionId', 'processInstanceKey', 'inboxKey', 'account', 'batchId', 'rail', 'breakId', 'day', 'webhookId', 'booking',
+  'statement',
 ]);
 
 const textOf = (value: unknown): string =>
