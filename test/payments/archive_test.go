@@ -150,6 +150,9 @@ func TestARestoreFromTheArchiveContinuesWhatFollowedTheBackup(t *testing.T) {
 		before := a.v1("/payments/" + paid)
 		a.stop()
 
+		a.expectFailure("swapped", a.replay("--dry-run", "--store", a.tail, "--tail", filepath.Join(a.Data, "operations.db"))...)
+		a.expectFailure("--tail", a.replay("--tail", filepath.Join(t.TempDir(), "no", "folder"))...)
+		a.expectFailure("not the result of a replay", "backup", "restore", "--from", a.backups, "--data", t.TempDir())
 		a.run(a.replay()...)
 		if again := a.run(a.replay()...); !strings.Contains(again, "backup 8 is backup 7 with its archive") {
 			t.Errorf("a repeated replay prints %s", again)

@@ -67,6 +67,9 @@ func (r *backupReplay) run(c *cobra.Command) error {
 	if !r.dryRun && r.store != "none" && (r.store == "" || r.tail == "" || r.store == r.tail) {
 		return usage(replayName, "--store and another store as --tail are needed", "see docs/guides/operate/backup.md")
 	}
+	if err := r.checkStores(ctx); err != nil {
+		return err
+	}
 	if err := r.openArchive(c); err != nil {
 		return err
 	}
@@ -142,19 +145,23 @@ func (r *backupReplay) carryOut(ctx context.Context, replay *logarchive.Replay, 
 	if err != nil {
 		return 0, err
 	}
-	r.progress("applying the archive, and writing the result to %s", to)
-	result, err := replay.Write(ctx, backup.EncryptingForIdentities(to), func() int64 { return time.Now().UnixMilli() })
-	if err != nil {
-		return 0, backupFailure(replayName, err)
-	}
-	if r.store == "none" {
-		return result.ID, nil
-	}
 	ends := map[int32]int64{}
 	for _, cut := range cuts {
 		ends[cut.Partition] = cut.Position
 	}
-	return result.ID, r.moveStore(ctx, result, ends)
+	var storeFailure error
+	if r.store != "none" {
+		replay.Prepare = func(result backup.Cluster) error {
+			storeFailure = r.moveStore(ctx, result, ends)
+			return storeFailure
+		}
+	}
+	r.progress("applying the archive, and writing the result to %s", to)
+	result, err := replay.Write(ctx, backup.EncryptingForIdentities(to), func() int64 { return time.Now().UnixMilli() })
+	if err != nil {
+		return 0, cmp.Or(storeFailure, backupFailure(replayName, err))
+	}
+	return result.ID, nil
 }
 
 func (r replayOutput) print(w io.Writer) {

@@ -3,12 +3,55 @@ package cli
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"maps"
+	"os"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/hub/ops"
 )
+
+// checkStores finds a store that cannot be reached, and two that were swapped, before the long work begins.
+func (r *backupReplay) checkStores(ctx context.Context) error {
+	if r.store == "" || r.store == "none" || r.tail == "" {
+		return nil
+	}
+	store, err := inspectStore(ctx, r.store)
+	if err != nil {
+		return failed(replayName, "--store: "+err.Error(), "")
+	}
+	tail, err := inspectStore(ctx, r.tail)
+	if err != nil {
+		return failed(replayName, "--tail: "+err.Error(), "")
+	}
+	onlyTailHasRecords := !store.hasRecords && tail.hasRecords && !tail.isTail
+	if store.isTail || onlyTailHasRecords {
+		return usage(replayName, "--store and --tail seem to be swapped", "--store is operations.store, and --tail is operations.previousStore")
+	}
+	return nil
+}
+
+type storeContents struct{ hasRecords, isTail bool }
+
+// inspectStore creates no file, because a dry run calls it too.
+func inspectStore(ctx context.Context, address string) (storeContents, error) {
+	if _, err := os.Stat(address); !strings.Contains(address, "://") && errors.Is(err, fs.ErrNotExist) {
+		return storeContents{}, nil
+	}
+	store, err := ops.Open(ctx, address)
+	if err != nil {
+		return storeContents{}, err
+	}
+	defer store.Close()
+	overview, err := store.Overview(ctx)
+	if err != nil {
+		return storeContents{}, err
+	}
+	mark, err := ops.TailMark(ctx, store)
+	return storeContents{hasRecords: len(overview.Partitions) > 0, isTail: mark != 0}, err
+}
 
 // moveStore takes the operations store to the end of a replay. The store cannot go back to any point, so it is rewound to the base and
 // then follows the archive. What it has had beyond that end stays in the tail, for the recovery.

@@ -157,14 +157,27 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 	return result, err
 }
 
-// isUpToDate reports whether a payment has ended as it was recorded, and has all its returns.
+// isUpToDate reports whether a payment has ended as it was recorded or has overtaken its record, and has all its returns.
 func isUpToDate(current, recorded *payment.Payment) bool {
 	lacks := func(r payment.Return) bool {
 		known := payment.FindReturn(current, r)
 		return known == nil || r.State == payment.ReturnBooked && known.State != r.State
 	}
 	sameEnd := current.History.Final != "" && current.History.Final == recorded.History.Final
-	return sameEnd && !slices.ContainsFunc(recorded.Returns, lacks)
+	return (sameEnd || hasOvertaken(current, recorded)) && !slices.ContainsFunc(recorded.Returns, lacks)
+}
+
+// hasOvertaken reports whether a payment has committed since the restore, by the operations that its record shows under way. Their older
+// states would open it again.
+func hasOvertaken(current, recorded *payment.Payment) bool {
+	if current.History.Final != contract.Committed || recorded.History.First != "" {
+		return false
+	}
+	isNotDone := func(o *payment.Operation) bool {
+		own := current.Operation(o.Reference)
+		return own == nil || own.State != payment.Done
+	}
+	return len(recorded.Operations) > 0 && !slices.ContainsFunc(recorded.Operations, isNotDone)
 }
 
 // hasRecordedEntries reports whether the restored journal is the recorded one, or longer. The store may have been behind the archive.

@@ -33,6 +33,8 @@ type Replay struct {
 	Base  backup.Cluster
 	// Work is an empty folder with room for the backup and the log that follows it.
 	Work string
+	// Prepare takes what else a restore needs to the result. It may be nil.
+	Prepare func(result backup.Cluster) error
 
 	parts         []*part
 	configuration int64
@@ -176,7 +178,7 @@ func (r *Replay) align() {
 }
 
 // Write applies the archive up to the cut, and stores the result as a new backup. If the newest backup in that store already is that
-// result, it returns that one.
+// result, it returns that one. The backup is stored only after Prepare has succeeded, so that no node restores half a replay.
 func (r *Replay) Write(ctx context.Context, to backup.Store, now func() int64) (backup.Cluster, error) {
 	result := r.Base
 	result.ReplayedFrom, result.Attempt, result.Periodic = r.Base.ID, rand.Text(), true
@@ -192,8 +194,15 @@ func (r *Replay) Write(ctx context.Context, to backup.Store, now func() int64) (
 		return result, err
 	}
 	result.ID = slices.Max(append(ids, r.Base.ID)) + 1
-	if earlier, same, err := r.findResult(ctx, to, result.ID-1); same || err != nil {
-		return earlier, err
+	earlier, same, err := r.findResult(ctx, to, result.ID-1)
+	if same {
+		result = earlier
+	}
+	if err == nil && r.Prepare != nil {
+		err = r.Prepare(result)
+	}
+	if same || err != nil {
+		return result, err
 	}
 	if err := backup.Begin(ctx, to, result); err != nil {
 		return result, err
