@@ -74,7 +74,9 @@ func (w *world) finishPayments() {
 	})
 }
 
-func (w *world) isExcused(p *payment) bool { return w.owners[p.ID] != nil && w.owners[p.ID].excuse != "" }
+func (w *world) isExcused(p *payment) bool {
+	return w.owners[p.ID] != nil && w.owners[p.ID].excuse != ""
+}
 
 // workStatements reverses the write-offs, since every row is a customer's money, and books each row that has a break.
 func (w *world) workStatements() {
