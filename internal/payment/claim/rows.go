@@ -69,7 +69,7 @@ func (c Claimant) takeRow(ctx context.Context, engine Engine, account, reason st
 		}
 		_, err := engine.Claim(ctx, keyOf(apiRowReports, c.Terms.Owner(), row.Terms.TransactionID), c.Instance)
 		if !errors.Is(err, sdk.ErrKeyReused) {
-			return objection(payment.ClaimDoubtful, row, reason), err
+			return objection(payment.ClaimDoubtful, row, "%s", reason), err
 		}
 	}
 	return verdict{}, nil
