@@ -94,7 +94,7 @@ func (a *reconciliationAPI) withdraw(ctx context.Context, action contract.Operat
 		return failed("nothing is withdrawn: %s", run.Error), nil
 	case run.Statement != nil:
 		return succeeded("the statement is replaced, and the day's reconciliation is %s", run.State), nil
-	case len(run.Withdraws) == 0:
+	case run.Withdraws == nil:
 		return failed("nothing is withdrawn, because a node of an earlier release has reconciled the day: finish the upgrade"), nil
 	}
 	return succeeded("the statement is withdrawn, and the day's reconciliation is %s", run.State), nil

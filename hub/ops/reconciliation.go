@@ -27,11 +27,19 @@ type Reconciliation struct {
 	// Held is set if the run has failed only because its statement needs an operator's decision.
 	Held *StatementHold `json:"held,omitempty"`
 	// Withdraws are the runs whose statements an operator action withdraws, or replaces with this run's. Approved reports that a second
-	// operator has agreed.
-	Withdraws []string `json:"withdraws,omitempty"`
-	Approved  bool     `json:"approved,omitempty"`
+	// operator has agreed. The pointer keeps the struct comparable.
+	Withdraws *[]string `json:"withdraws,omitempty"`
+	Approved  bool      `json:"approved,omitempty"`
 	// Withdrawn reports that its own statement has been withdrawn or replaced since.
 	Withdrawn bool `json:"withdrawn,omitempty"`
+}
+
+// WithdrawnRuns returns the runs of Withdraws, if there are any.
+func (r Reconciliation) WithdrawnRuns() []string {
+	if r.Withdraws == nil {
+		return nil
+	}
+	return *r.Withdraws
 }
 
 // StatementHold is why a statement was not stored.

@@ -196,7 +196,7 @@ func (p ArchivePart) restore(t *transaction) error {
 		t.exec("UPDATE reconciliations SET archived = 2 WHERE id = ?", p.Run)
 		var run Reconciliation
 		if err = json.Unmarshal(fmt.Append(nil, rows[0][len(rows[0])-1]), &run); run.Result != nil && run.Statement == nil {
-			deleteStatements(t, run.Withdraws)
+			deleteStatements(t, run.WithdrawnRuns())
 		}
 	case a.name == sectionStatement:
 		var s StoredStatement

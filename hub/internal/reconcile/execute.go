@@ -139,7 +139,9 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		system: tenant.System, catchUp: e.CatchUp,
 	}
 	r.limits, r.suspense, r.dismissalsNeedApproval = tenant.MaxExplained, tenant.SuspenseAccounts, e.DismissalsNeedApproval
-	r.removal = removal{withdraws: request.Withdraws, approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun}
+	r.removal = removal{
+		withdraws: request.WithdrawnRuns(), approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun,
+	}
 	if request.Statement != nil && len(statement) == 0 {
 		r.rail = tenant.Statements[request.Statement.Rail]
 	}

@@ -218,7 +218,7 @@ func Withdraw(ctx context.Context, s *Service, action contract.OperatorAction) (
 	if errors.Is(err, ops.ErrNotFound) {
 		run = ops.Reconciliation{ID: "withdrawal-" + action.ID, Tenant: first.Tenant, Date: first.Day, By: action.By, Approved: action.Approval}
 		for _, t := range action.Targets {
-			run.Withdraws = append(run.Withdraws, t.Statement.Run)
+			run.Withdraws = new(append(run.WithdrawnRuns(), t.Statement.Run))
 		}
 		run, err = s.startWithHeldFile(ctx, run, first.Statement.ReplacedBy)
 	}
