@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -17,7 +18,12 @@ const MessagesPath = "/inbox/v1/messages"
 // those who are not trusted: whoever may call it can say what a scheme said.
 //
 //	202 {"key", "instance", "duplicate", "status"?}   400 not complete   404 unknown tenant   503 send it again
-func (b *Inbox) Messages() http.Handler { return http.HandlerFunc(b.serveMessage) }
+func (b *Inbox) Messages() http.Handler { return b.MessagesExcept() }
+
+// MessagesExcept is [Inbox.Messages], but responds with 403 to the messages with some names.
+func (b *Inbox) MessagesExcept(names ...string) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { b.serveMessage(w, r, names) })
+}
 
 // longestWait bounds ?wait.
 const longestWait = 30 * time.Second
@@ -29,7 +35,7 @@ type messageAnswer struct {
 	Status    *contract.InboundStatus `json:"status,omitempty"` // with ?wait
 }
 
-func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request) {
+func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request, denied []string) {
 	if r.Method != http.MethodPost {
 		w.Header().Set("Allow", http.MethodPost)
 		problem(w, http.StatusMethodNotAllowed, "only POST", "")
@@ -38,6 +44,10 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request) {
 	var m contract.Inbound
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&m); err != nil {
 		problem(w, http.StatusBadRequest, "the body is not an inbound message: "+err.Error(), "see docs/concepts/inbound-messages.md")
+		return
+	}
+	if slices.Contains(denied, m.Name) {
+		problem(w, http.StatusForbidden, "a connector may not send the message "+m.Name, "use the payment API or the operations API")
 		return
 	}
 	var wait time.Duration

@@ -130,13 +130,22 @@ func TestAWorkerCannotRunAnActionWithoutAnApproval(t *testing.T) {
 func TestOnlyTheHubStartsAProcessThatCanPay(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, newProvider(t), "--gateway.security.paymentStarts", "hub")
-		mailOnly := strings.NewReplacer("one-job", "mail", "=kind", "mail.send").Replace(oneJob)
-		_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(),
-			sdk.Resource{Name: "one-job.bpmn", Content: []byte(oneJob)}, sdk.Resource{Name: "mail.bpmn", Content: []byte(mailOnly)})
-		h.must(err)
+		for process, jobType := range map[string]string{"one-job": "=kind", "mail": "mail.send", "own-refund": "hub.own"} {
+			model := strings.NewReplacer("one-job", process, "=kind", jobType).Replace(oneJob)
+			_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(), sdk.Resource{Name: process + ".bpmn", Content: []byte(model)})
+			h.must(err)
+		}
 		time.Sleep(time.Second) // the operations store gets the models
-		for process, want := range map[string]int{"local-transfer": 403, "one-job": 403, "mail": 200} {
-			h.want(want, h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"`+process+`"}`))
+		start := func(process string) response {
+			return h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"`+process+`"}`)
+		}
+		for _, process := range []string{"local-transfer", "request-to-pay", "refund", "batch", "one-job", "own-refund"} {
+			h.want(http.StatusForbidden, start(process))
+		}
+		h.want(http.StatusOK, start("mail"))
+		for name, want := range map[string]int{"payer-consent": http.StatusForbidden, "parcel-sent": http.StatusAccepted} {
+			message := `{"tenant":"greenbank","name":"` + name + `","key":"k","id":"` + name + `","source":"x","channel":"x"}`
+			h.want(want, h.as("connector", "POST /inbox/v1/messages", message))
 		}
 	})
 }

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -11,12 +10,14 @@ import (
 
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/network"
@@ -54,15 +55,26 @@ func checkDirectStarts(a *access.Control, security config.Security, tenants *ten
 		if security.PaymentStarts == "" {
 			return isPayment, hooks.CheckWrapper(ctx, tenants, models, started)
 		}
-		if isPayment {
-			return true, errOnlyHubStarts
-		}
-		return false, hooks.DenyWrapper(ctx, tenants, models, started)
+		return isPayment, denyMoneyStart(ctx, models, started)
 	})
 }
 
-var errOnlyHubStarts = errors.New("gateway.security.paymentStarts lets only the hub start a payment at the engine: " +
-	"use the payment API, or name a process that is no payment flow by its id")
+// denyMoneyStart denies the start of any process that has a money job. The hub's own flows, such as that of a refund or a batch, trust
+// their variables.
+func denyMoneyStart(ctx context.Context, models *deployed.Models, start deployed.Start) (err error) {
+	process := start.ProcessID
+	if _, builtIn := flows.Find(process); !builtIn {
+		process, err = models.WithMoneyJob(ctx, start, auth.IsMoneyJob)
+	}
+	if err != nil {
+		return fmt.Errorf("it is unknown whether this start can move money: %w", err)
+	}
+	if process != "" {
+		return fmt.Errorf("the process %q can move money, so under gateway.security.paymentStarts only the hub starts it: "+
+			"use the payment API", process)
+	}
+	return nil
+}
 
 // approvals holds users' engine commands for an approval, and shows the approver what a deployment changes.
 func approvals(a *operations.API, models *deployed.Models) guard.Approvals {

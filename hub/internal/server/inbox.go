@@ -61,7 +61,11 @@ func startInbox(h *Host, payments *api.API, store *ops.Store) (*inbox.Inbox, err
 	callbacks.Receive, callbacks.Archive, callbacks.BookExpired = box.Receive, archiveOf(h, store), expiredReturns(h, store, box)
 	callbacks.Register(h.listeners.routes)
 	box.Register(h.listeners.routes)
-	h.listeners.routes.Handle(inbox.MessagesPath, box.Messages())
+	var denied []string
+	if h.Gateway.Security.PaymentStarts != "" { // a consent or a decision starts a payment too
+		denied = append(contract.OperatorMessages(), contract.MessagePayerConsent)
+	}
+	h.listeners.routes.Handle(inbox.MessagesPath, box.MessagesExcept(denied...))
 	h.workers.serve("inbox", box.Handlers())
 	return box, nil
 }

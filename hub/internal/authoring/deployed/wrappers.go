@@ -32,6 +32,7 @@ type outline struct {
 	id     string
 	events []string
 	calls  []string
+	jobs   []string // the static job types
 	// mayPay is true if it has a job that begins to move money, or if a variable chooses a job type or a called process.
 	mayPay bool
 	// addsLegs is true if it has a fee, split or exchange task.
@@ -67,6 +68,26 @@ func (m *Models) Wrapper(ctx context.Context, s Start, isPaymentFlow func(id str
 	for _, o := range started {
 		direct := !s.byEvent() && isPaymentFlow(o.id)
 		if !direct && g.pays(o.id, isPaymentFlow, map[string]bool{}) {
+			return o.id, nil
+		}
+	}
+	return "", nil
+}
+
+// WithMoneyJob is [Models.Wrapper] for every process that can pay or has a money job, itself or in a process that it calls.
+func (m *Models) WithMoneyJob(ctx context.Context, s Start, isMoneyJob func(jobType string) bool) (string, error) {
+	if m.store == nil {
+		return "", nil
+	}
+	g, started, err := m.started(ctx, s)
+	if err != nil {
+		return "", err
+	}
+	hasMoneyJob := func(id string) bool {
+		return slices.ContainsFunc(g.byID[id], func(o *outline) bool { return slices.ContainsFunc(o.jobs, isMoneyJob) })
+	}
+	for _, o := range started {
+		if g.pays(o.id, hasMoneyJob, map[string]bool{}) {
 			return o.id, nil
 		}
 	}
@@ -182,6 +203,7 @@ func outlineOf(id, name string, text []byte) *outline {
 func (o *outline) add(e *bpmn.Element, starts bool) {
 	if e.Task != nil && e.Task.Type != nil {
 		jobType := constant(e.Task.Type)
+		o.jobs = append(o.jobs, jobType)
 		movesMoney := jobType == contract.JobHold || jobType == contract.JobCredit || strings.HasPrefix(jobType, contract.StepPrefix)
 		o.addsLegs = o.addsLegs || slices.Contains(legSteps, contract.Step(jobType))
 		o.mayPay = o.mayPay || movesMoney || !e.Task.Type.IsStatic()

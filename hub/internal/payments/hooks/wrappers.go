@@ -16,11 +16,6 @@ func CheckWrapper(ctx context.Context, tenants *tenant.Directory, models *deploy
 	if !slices.ContainsFunc(tenants.All(), hasRequiredHook) {
 		return nil
 	}
-	return DenyWrapper(ctx, tenants, models, start)
-}
-
-// DenyWrapper is [CheckWrapper] whether or not a tenant has a hook.
-func DenyWrapper(ctx context.Context, tenants *tenant.Directory, models *deployed.Models, start deployed.Start) error {
 	wrapper, err := models.Wrapper(ctx, start, func(id string) bool { return isPaymentFlow(tenants, id) })
 	if err != nil {
 		return fmt.Errorf("it is unknown whether this start would skip a tenant's hooks: %w", err)
