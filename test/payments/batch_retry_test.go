@@ -123,7 +123,10 @@ func TestADraftNeedsASecondUserAndWaitsForItsTime(t *testing.T) {
 
 		rejected, _ := batchCommand(t, p, "retry", path.Base(draft), "--draft")
 		decideBatch(t, p, "reject", rejected)
-		retry, _ := batchCommand(t, p, "retry", path.Base(draft), "--draft", "--row", "10="+dev.Payee)
+		retry, preview := batchCommand(t, p, "retry", path.Base(draft), "--draft", "--row", "10="+dev.Payee)
+		if !strings.Contains(preview, "samePayeeAs") {
+			t.Errorf("a correction to the payee of another row is not marked: %s", preview)
+		}
 		approve(retry)
 		testkit.Eventually(t, "the result has the row under its number", func() bool {
 			_, out, _ := p.Command("batch", "result", path.Base(retry))

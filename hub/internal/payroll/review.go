@@ -1,6 +1,7 @@
 package payroll
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -186,11 +187,16 @@ func (r Reviewer) markChangedPayees(ctx context.Context, retry contract.BatchOrd
 	if err != nil {
 		return false, err
 	}
+	inFile := make(map[batch.PartyKey]int, len(original))
+	for _, row := range original {
+		inFile[batch.PayeeKey(row)] = row.Row
+	}
 	for i := range rows {
 		row := &rows[i]
 		was := original[row.Row-1] // A file's rows are numbered without gaps.
 		if batch.PayeeKey(was) != batch.PayeeKey(row.BatchRow) {
 			row.Marks.ChangedFrom = payeeOf(was)
+			row.Marks.SamePayeeAs = cmp.Or(row.Marks.SamePayeeAs, inFile[batch.PayeeKey(row.BatchRow)])
 		}
 	}
 	return true, nil

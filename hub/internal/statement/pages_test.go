@@ -81,6 +81,9 @@ func TestALayoutSaysWhatDirectionMarksMean(t *testing.T) {
 			t.Errorf("%q is read as %q, want %q", content, got, want)
 		}
 	}
+	if got := read("id,amount,S/H\na,1,S\n", Options{Layout: marks}); !strings.Contains(got, "name their column") {
+		t.Errorf("marks in an unknown column give %q", got)
+	}
 	marks.Columns = map[string]string{"direction": "S/H"}
 	if got := read("id,amount,S/H\na,1,S\n", Options{Saved: []Layout{marks}}); got != "a -1.00 EUR" {
 		t.Errorf("a saved layout gives %q", got)
@@ -97,7 +100,7 @@ func TestAFileHasOneOrderOfDayAndMonth(t *testing.T) {
 		{"05/04/2026 04/05/2026 20/04/2026", "", "2026-04-05 2026-05-04 2026-04-20 []"},
 		{"05/04/2026 04/05/2026 04/20/2026", "", "2026-05-04 2026-04-05 2026-04-20 []"},
 		{"05/04/2026 05/03/2026", "", "2026-05-04 2026-05-03 []"},
-		{"05/04/2026", DayFirst, "2026-04-05 []"},
+		{"05/04/2026", DayFirst, "2026-04-05 [no row is dated within 7 days"},
 		{"01/02/2026", "", "2026-02-01 [the dates do not show"},
 		{"20/04/2026 04/21/2026", "", `"20/04/2026" in line 2 begins with the day, and "04/21/2026" in line 3 with the month`},
 		{"20/04/2026", MonthFirst, "does not have the order mdy"},

@@ -158,7 +158,9 @@ type Options struct {
 // Read visits the rows of a statement. It returns the first error of visit unchanged.
 func Read(content []byte, options Options, visit func(Row) error) (Summary, error) {
 	var visitErr error
+	plausible := plausibility{options: options}
 	forward := func(r Row) error {
+		plausible.add(&r)
 		visitErr = visit(r)
 		return visitErr
 	}
@@ -173,6 +175,9 @@ func Read(content []byte, options Options, visit func(Row) error) (Summary, erro
 		summary, err = readMT940(content, forward)
 	default:
 		summary, err = readTable(content, options, forward)
+	}
+	if err == nil {
+		err = plausible.check(&summary)
 	}
 	if err != nil && visitErr == nil {
 		return summary, fmt.Errorf("statement: %w", err)
