@@ -128,7 +128,7 @@ func TestCommandLinesThatAreWrongOrReachNobody(t *testing.T) {
 		{nil, "dmn x.dmn --decision d", 1, "payhub: dmn: open x.dmn: no such file"},
 		{nil, "backup take", 2, "there is no command \"take\""},
 		{nil, "backup list --management-address 127.0.0.1:9", 3, "the management listener at 127.0.0.1:9 is not reachable"},
-		{nil, "backup restore --from x", 2, "--from, --backup and --data are needed"},
+		{nil, "backup restore --from x", 2, "--from and --data are needed"},
 		{nil, "transfer create --payer 1 --payee 2 --currency USD", 2, "--amount is missing"},
 		{nil, "dev --temporary --data x", 2, "exclude each other"},
 		{nil, "server --http-listen 0.0.0.0:1", 2, "gateway.security.mode"},
