@@ -52,7 +52,7 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 			SecretReferences: "anywhere",
 		},
 		Operations: Operations{Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour}, Log: Log{"info", "text"},
-		Backup: Backup{Recipients: []string{}},
+		Backup: Backup{Recipients: []string{}, Archive: "none"},
 		Roles:  []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},
 		Tracing: Tracing{Percent: 10},
 		Mask:    Mask{"on", mask.Fields, mask.Patterns},
