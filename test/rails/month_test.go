@@ -149,6 +149,9 @@ func (o *backOffice) openBreaks() []ops.BreakCase {
 func (o *backOffice) bookAndSign() {
 	for _, c := range o.openBreaks() {
 		if item := c.Break.Item; item != nil && item.Row != "" {
+			if o.bookings[item.Text] == "" {
+				o.t.Fatalf("on %s there is an unexpected break: %+v, with the row %+v", currentDay(), c.Break, *item)
+			}
 			book := append([]string{"break", "book", c.ID, "--as"}, strings.Fields(o.bookings[item.Text])...)
 			delete(o.bookings, item.Text)
 			if item.Text == "Account closed" {

@@ -108,7 +108,11 @@ func (s *sourced) repeats(o *sourced) bool {
 }
 
 // adjoins reports whether two rows are on consecutive pages: one statement opens at the balance that the other closes at.
+// Those of two days do not count, because they also adjoin if they overlap by rows that add up to nothing.
 func (s *sourced) adjoins(o *sourced) bool {
+	if s.from.Date != o.from.Date {
+		return false
+	}
 	a, b := s.balance(), o.balance()
 	if a == nil || b == nil || a.Opening == b.Opening || a.Closing == b.Closing {
 		return false
