@@ -89,13 +89,16 @@ func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
 		h := start(t, setup{tenant: ", suspenseAccounts: {USD: waiting}, reconciliation: {compareSuspense: true}"})
 		openCustomer(h, "greenbank", "waiting", partner)
 		arrived := h.accepted(h.report("IN-1", `"account":"typo"`, "20"))
-		h.await(arrived, "COMMITTED")
+		h.expectAt("/api/v1/suspense", arrived)
 		const order = `{"from":{"type":"MSISDN","id":"` + partner + `"},"to":{"type":"MSISDN","id":"27713803912"},"amount":"5","currency":"USD"}`
 		got := h.Ask(http.MethodPost, "/v1/payments", order, asJSON, asGreenbank, "Idempotency-Key: k", "Prefer: wait=10")
 		if !strings.Contains(got.Body, "the payer is a suspense account") {
 			t.Errorf("the order gets %s", got.Body)
 		}
-		h.Ask(http.MethodPost, "/api/v1/transfers/"+arrived+"/assign", `{"reason":"r","account":"green-shop"}`, asJSON)
+		got = h.Ask(http.MethodPost, "/api/v1/transfers/"+arrived+"/assign", `{"reason":"r","account":"green-shop"}`, asJSON)
+		if got.Status >= http.StatusBadRequest {
+			t.Fatalf("the assignment gets %s", got.Body)
+		}
 		h.expectBooks("green-1 1000.00, green-shop 20.00")
 	})
 }
