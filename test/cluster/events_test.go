@@ -44,6 +44,9 @@ func TestAConsumerThatWasDownForAnHourRebuildsAllBalances(t *testing.T) {
 	for _, n := range g.members {
 		green.call(n.Management, "POST /actuator/clock/add", fmt.Sprintf(`{"offsetMilli":%d}`, time.Hour.Milliseconds()), "", &struct{}{})
 	}
+	for _, n := range g.members {
+		testkit.Contains(t, "\npayhub_clock_jumped 0", func() string { return metricsOf(n) }) // once most nodes agree
+	}
 	pay(doomed, 15, "")
 	g.must(doomed.Kill())
 	pay(survivors[0], 15, "")
@@ -59,6 +62,20 @@ func TestAConsumerThatWasDownForAnHourRebuildsAllBalances(t *testing.T) {
 			t.Errorf("the consumer was away for only %s", away)
 		}
 	}
+}
+
+// metricsOf returns a node's metrics, or why they cannot be read.
+func metricsOf(n *fleet.Node) string {
+	response, err := http.Get("http://" + n.Management + "/metrics")
+	if err != nil {
+		return err.Error()
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		return err.Error()
+	}
+	return string(text)
 }
 
 // formWithLedgers starts three nodes of payhub dev, because that has funded accounts and a clock that a test can move.
