@@ -40,7 +40,7 @@ const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address
 
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a released flow; a refund needs a second person.
 const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}}, {id: bluebank, partialRefunds: true, rails: ${rails}}, `
-  + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank}, '
+  + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank, reconciliation: {maxExplained: {charge: {USD: "50.00"}}}}, '
   + `{id: kenbank, country: KE, rails: [{id: wallets, kind: http, url: "http://127.0.0.1:${wallets.address().port}"}]}, `
   + '{id: goldbank, flows: {payment-transfer: local-transfer}}]';
 // Importing this module as hub.mjs?fourEyes=… starts a further hub.

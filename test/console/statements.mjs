@@ -94,6 +94,24 @@ export function statements() {
     await checker.done();
   });
 
+  test('a shared reference, a huge commission, two orders of dates and a wrapped line hide nothing', async () => {
+    const { page, done } = await enter('amina');
+    const date = daysAgo(5), heading = 'Date,Reference,Type,Debit,Credit,Currency\n';
+    const dryRun = (name, content) => send(page, date, name, content, () => page.getByLabel('Dry run').check());
+    const row = name => page.getByRole('row', { name }).first().waitFor();
+    await dryRun('wrong.csv', `${heading}${date},R7,,70.00,,USD\n${date},R7,,,70.00,USD\n${date},C1,Commission,90000.00,,USD\n`);
+    await row(/Missing in the hub.*70\.00/);
+    await row(/Missing in the hub.*90,000\.00/);
+
+    const day = date.replaceAll('-', '').slice(2);
+    await dryRun('wrapped.sta', `:20:S\n:25:1\n:60F:C${day}USD100,\n:61:${day}D1,NTRFA1\n:86:at 14\n:20:07 by card\n:61:${day}D33,NTRFB2\n:62F:C${day}USD66,\n`);
+    await row(/Missing in the hub.*33\.00/);
+
+    await dryRun('dates.csv', `${heading}20/04/2026,D1,,1.00,,USD\n04/21/2026,D2,,1.00,,USD\n`);
+    await page.getByText('begins with the day').first().waitFor();
+    await done();
+  });
+
   test('the direction marks of a statement are asked for', async () => {
     const { page, done } = await enter('amina');
     await send(page, daysAgo(4), 'auszug.csv', 'Date;Reference;Amount;Direction;Currency\n01.02.2026;B-18;10,50;S;EUR\n', async () => {
