@@ -24,11 +24,11 @@ const idleAfter = 200 * time.Millisecond
 
 // waitOrReportIdle waits for the next entry, and tells the exporter if none comes. It returns false when the context has ended.
 func (l *line) waitOrReportIdle(ctx context.Context, exporter LogExporter) bool {
-	patience := idleAfter
+	timeout := idleAfter
 	if l.idle {
-		patience = IdleInterval
+		timeout = IdleInterval
 	}
-	waiting, cancel := context.WithTimeout(ctx, patience)
+	waiting, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if !l.waitUntil(ctx, waiting) {
 		return false

@@ -19,7 +19,7 @@ const (
 	diskCall     = 500 * time.Millisecond
 )
 
-// diskReport says whether a node's disk and clock are fit for a leader.
+// diskReport tells other nodes whether a node's disk and clock are fit for a leader.
 type diskReport struct {
 	// Latency is how long a write to the log takes, as Log.SyncLatency says, in nanoseconds.
 	Latency time.Duration `json:"latency"`

@@ -144,7 +144,8 @@ func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet
 	t.rows.columnsKnown = t.rows.count == 0
 	for _, row := range above {
 		if looksLikePayment(row) || t.hasPayment(row) && filled(row.Cells) > 2 { // a title may be a label and a number
-			t.rows.add(codeFormat, fmt.Sprintf("line %d", row.Line), "looks like a payment, but is above the names of the columns in line %d", header.Line)
+			const problem = "looks like a payment, but is above the names of the columns in line %d"
+			t.rows.add(codeFormat, fmt.Sprintf("line %d", row.Line), problem, header.Line)
 		}
 	}
 	t.shown = t.names

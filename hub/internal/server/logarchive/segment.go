@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 )
 
-// An object is a sequence of frames, so a node can join objects that it cannot decrypt. A frame's tag says whether it is encrypted.
+// An object is a sequence of frames, so a node can join objects that it cannot decrypt. A frame's tag shows whether it is encrypted.
 // Its content is a compressed sequence of inner frames, each of which has a log entry and is tagged with its index.
 const (
 	tagPlain     = 1
