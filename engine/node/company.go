@@ -151,7 +151,11 @@ func (c *company) nodes() []gossip.Member {
 
 // seen tells whether gossip sees a node with a generation now.
 func (c *company) seen(id int32, generation string) bool {
-	return slices.ContainsFunc(c.nodes(), func(m gossip.Member) bool { return m.Node == id && m.Generation == generation })
+	return includes(c.nodes(), id, generation)
+}
+
+func includes(nodes []gossip.Member, id int32, generation string) bool {
+	return slices.ContainsFunc(nodes, func(m gossip.Member) bool { return m.Node == id && m.Generation == generation })
 }
 
 // resolve finds the address of a node by its name in Raft: where it was last seen. Gossip may take a

@@ -157,10 +157,12 @@ func (n *Node) tellAll(ctx context.Context, call string, on bool) error {
 	if err != nil {
 		return err
 	}
-	errs := []error{n.askAll(ctx, call, body)}
+	// One view serves both steps: a node that appears between them would be neither told nor missed.
+	seen := n.nodes()
+	errs := []error{n.askAll(ctx, seen, call, body)}
 	if c := n.configuration(); c != nil {
 		for _, m := range c.Members {
-			if !n.config.single() && !n.seen(m.Node, m.Generation) {
+			if !n.config.single() && !includes(seen, m.Node, m.Generation) {
 				errs = append(errs, fmt.Errorf("node %d is not seen", m.Node))
 			}
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"github.com/payhub/payhub/engine/cluster/gossip"
 )
 
 const manageRebalance = "node.rebalance"
@@ -12,7 +14,7 @@ const manageRebalance = "node.rebalance"
 // should. As Zeebe's it does what can be done now, and partitions have no leader for a moment. Errors:
 // those of nodes that were not reached, joined.
 func (n *Node) RebalanceAll(ctx context.Context) error {
-	return n.askAll(ctx, manageRebalance, nil)
+	return n.askAll(ctx, n.nodes(), manageRebalance, nil)
 }
 
 func (n *Node) rebalanceHere(context.Context, string, []byte) ([]byte, error) {
@@ -20,12 +22,12 @@ func (n *Node) rebalanceHere(context.Context, string, []byte) ([]byte, error) {
 	return nil, nil
 }
 
-// askAll makes a call at every node that is seen, this one first.
-func (n *Node) askAll(ctx context.Context, name string, body []byte) error {
+// askAll makes a call at this node, and then at each of the others.
+func (n *Node) askAll(ctx context.Context, nodes []gossip.Member, name string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, manageCall)
 	defer cancel()
 	errs := []error{n.askOne(ctx, string(n.log.ServerID()), name, body)}
-	for _, m := range n.nodes() {
+	for _, m := range nodes {
 		if m.Node != n.config.ID {
 			errs = append(errs, n.askOne(ctx, m.ServerID(), name, body))
 		}

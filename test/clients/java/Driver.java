@@ -34,7 +34,9 @@ public class Driver {
   private JobWorker worker;
 
   private Driver(String address) {
-    client = ZeebeClient.newClientBuilder().grpcAddress(URI.create("http://" + address)).usePlaintext().preferRestOverGrpc(false).build();
+    // The first call loads the client's classes within its deadline, which takes longer than the default on a busy machine.
+    client = ZeebeClient.newClientBuilder().grpcAddress(URI.create("http://" + address)).usePlaintext().preferRestOverGrpc(false)
+        .defaultRequestTimeout(Duration.ofMinutes(1)).build();
   }
 
   public static void main(String[] args) throws Exception {
