@@ -36,9 +36,10 @@ func (s *survey) checkRail(declared string) error {
 }
 
 // checkDay rejects a statement whose payments all started after the day. Earlier payments prove nothing, because a rail may settle late.
+// Nor do later ones if the rows' own dates fit, because a rail may also report late.
 func (s *survey) checkDay(day period) error {
 	first := time.UnixMilli(s.first).In(day.from.Location())
-	if s.first == 0 || !first.After(day.to.Add(cutoffMargin)) {
+	if s.first == 0 || s.hasRowOfDay || !first.After(day.to.Add(cutoffMargin)) {
 		return nil
 	}
 	return fmt.Errorf("the statement is not that of %s: the first of its payments started on %s",

@@ -50,6 +50,8 @@ func checkStatementOptions(o *ops.StatementOptions) error {
 type survey struct {
 	rows, directed int64
 	dated          bool
+	// hasRowOfDay reports that the statement itself dates a row on its day.
+	hasRowOfDay bool
 	// places counts the rows by the place of their payment.
 	places map[string]int64
 	// settled counts only the settled ones: a failed attempt may be on the statement of a rail that the payment then left.
@@ -224,6 +226,7 @@ func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 		}
 		r.survey.add(row, matches[i])
 		l := line{Row: row, Number: r.survey.rows, Day: row.Day(r.day.from)}
+		r.survey.hasRowOfDay = r.survey.hasRowOfDay || l.Day == r.date
 		l.Key = cmp.Or(matches[i].Key, r.keyOf(l))
 		l.Text = strings.ToValidUTF8(l.Text[:min(len(l.Text), maxText)], "")
 		lines[i] = l
