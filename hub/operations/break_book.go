@@ -223,7 +223,9 @@ func (a *bookingAPI) paymentOf(ctx context.Context, body *bookingRequest, c ops.
 		return t, wrong("the row names the payment %s: if it returns another one, match it to that first", c.Break.TransactionID)
 	}
 	id, onRail := strings.CutPrefix(c.Break.Item.Place, ops.PlaceRailPrefix)
-	if onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, func(l payment.Leg) bool { return l.Rail == id }) {
+	// A rail that is no longer configured has no statements of its own, and may be this one under its former id.
+	mayBeHere := func(l payment.Leg) bool { return l.Rail == id || l.Rail != "" && a.rails.Find(c.Tenant, l.Rail) == nil }
+	if onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere) {
 		return t, wrong("the payment was not made on the rail %s", id)
 	}
 	return t, nil
