@@ -236,7 +236,7 @@ func (e *engines) move(stop chan struct{}) {
 func TestJobsWhileTheClusterMoves(t *testing.T) {
 	e := newPatientEngines(t, 3, 3, testkit.Timeout)
 	e.deploy()
-	const instances = 2000
+	instances := testkit.Scale[int64](500, 2000)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	all := &workers{e: e, holders: map[int64]string{}, done: map[int64]bool{}}
@@ -248,7 +248,7 @@ func TestJobsWhileTheClusterMoves(t *testing.T) {
 	}
 	stop := make(chan struct{})
 	moving.Go(func() { e.move(stop) })
-	created := 0
+	var created int64
 	for i := 0; created < instances; i++ {
 		if _, err := e.create(i%3, int32(i%3)+1, "work", ""); err == nil {
 			created++

@@ -42,7 +42,7 @@ func BenchmarkLoopScaling(b *testing.B) {
 }
 
 func TestLargeLoopsComplete(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	t.Run("100,000 jobs that collect 90 bytes", func(t *testing.T) { runLoop(t, payLoop, 100_000).wantItems(100_000, receipt) })
 	t.Run("100,000 scripts that collect", func(t *testing.T) {
 		runLoop(t, itemLoop{kind: "scriptTask", extension: doubleTask, output: collects}, 100_000).wantItems(100_000, doubled)

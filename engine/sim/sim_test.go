@@ -72,7 +72,7 @@ func TestVolume(t *testing.T) {
 	testkit.Integration(t)
 	seeds := *seedsFlag
 	if seeds == 0 {
-		seeds = 20 // test/sim/torture has thousands
+		seeds = 8 // test/sim/torture has thousands
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	v := RunMany(*fromFlag, seeds, func(seed uint64) Options { return Options{Seed: seed, Hasty: *hastyFlag} }, func(r *Report) {

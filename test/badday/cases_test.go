@@ -32,6 +32,8 @@ type dayCase struct {
 	play func(*Day, *devHub)
 	// leastCommitted is a percentage, for a case whose payments may expire.
 	leastCommitted int64
+	// long marks a case with hundreds of payments, which only make torture plays.
+	long bool
 }
 
 var cases = []dayCase{
@@ -138,8 +140,8 @@ var cases = []dayCase{
 	{name: "unmatched-callback", play: unmatchedCallback},
 	{name: "small-top-ups", play: smallTopUps, leastCommitted: 100},
 	{name: "declined-for-long", play: declinedForLong, leastCommitted: 100},
-	{name: "busy-account", play: busyAccount, leastCommitted: 100},
-	{name: "two-busy-accounts", play: twoBusyAccounts, leastCommitted: 100},
+	{name: "busy-account", long: true, play: busyAccount, leastCommitted: 100},
+	{name: "two-busy-accounts", long: true, play: twoBusyAccounts, leastCommitted: 100},
 	{name: "hanging-batches", play: func(d *Day, _ *devHub) {
 		d.latency(Cobalt, "200ms", "400ms")
 		d.inject(sim.Fault{Kind: sim.Hang, Target: "cobalt/*"}, 0, 2*minute)
@@ -148,7 +150,7 @@ var cases = []dayCase{
 		}
 		d.payroll(insideAmber, 5, 10*second)
 	}},
-	{name: "noisy-caller", play: func(d *Day, _ *devHub) {
+	{name: "noisy-caller", long: true, play: func(d *Day, _ *devHub) {
 		d.declare(trouble{place: Cobalt, what: "burst"}, 0, 3*minute)
 		d.stream(toBank, 320, 0, 0)
 		d.stream(insideAmber, 20, second, minute)
@@ -163,6 +165,9 @@ func TestCase(t *testing.T) {
 func playCases(t *testing.T, cases []dayCase) {
 	for _, c := range cases {
 		hubtest.Run(t, c.name, func(t *testing.T) {
+			if c.long {
+				testkit.Torture(t)
+			}
 			d, h := begin(t, 1)
 			c.play(d, h)
 			score := d.End()

@@ -17,7 +17,7 @@ var (
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
 	// ownPart matches packages whose long forms run in a part of their own.
-	ownPart = anyPackage(`hub/internal/payments/executor`, `test/(crash|kafka|production)`)
+	ownPart = anyPackage(`hub/internal/payments/executor`, `test/(badday|crash|kafka|production|rails)`)
 )
 
 // binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
@@ -97,6 +97,9 @@ func (s tortureSteps) addSuites() {
 	s.add("badday-large", "100,000 payments", "BADDAY_PAYMENTS=73000 "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
+	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
+	s.add("long", "a month's closes", verboseTest+"-run='^TestAMonthEndsWithEachFloatAtItsProvidersBalance$' ./test/rails")
+	s.add("long", "loops of 100,000", verboseTest+"-run='^TestLargeLoopsComplete$' ./engine/core")
 	s.add("histories", "25 histories", verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25}")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 }
@@ -122,6 +125,7 @@ func tortureParts(seed int64) ([]part, error) {
 		{name: "planted-legs", weight: 3},
 		{name: "kafka", weight: 3, least: 150 * time.Second},
 		{name: "oracle", weight: 2, least: time.Minute},
+		{name: "long", weight: 6},
 		{name: "planted", weight: 10},
 		{name: "marks", weight: 8},
 		{name: "properties", weight: 4},

@@ -217,7 +217,7 @@ func (o *backOffice) ledger(from string) map[string]int64 {
 
 func TestAMonthEndsWithEachFloatAtItsProvidersBalance(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		const days = 30
+		days := testkit.Scale(9, 30) // the events repeat each week, and the store is rebuilt on the ninth day
 		o, first := startBackOffice(t), currentDay()
 		for day := range days {
 			if day > 0 {
@@ -234,7 +234,7 @@ func TestAMonthEndsWithEachFloatAtItsProvidersBalance(t *testing.T) {
 		}
 		o.expectBooks("green-1 " + dollars(o.wallet) + ", green-shop " + dollars(o.shop))
 		got := o.ledger(first)
-		want := map[string]int64{"1310": o.acme.moved, "1320": o.till.moved, "6110": days * 25, "customers": 1000_00 - o.wallet - o.shop}
+		want := map[string]int64{"1310": o.acme.moved, "1320": o.till.moved, "6110": int64(days) * 25, "customers": 1000_00 - o.wallet - o.shop}
 		for account, cents := range want {
 			if got[account] != cents {
 				t.Errorf("the journals add %d to the account %s, want %d", got[account], account, cents)

@@ -49,6 +49,7 @@ func Test(t *testing.T, f func(t *testing.T)) {
 		f(t)
 		return
 	}
+	saveCPU(t)
 	synctest.Test(t, func(t *testing.T) {
 		current = &memnet.Network{}
 		restore, transport := network.Replace(current), http.DefaultTransport
