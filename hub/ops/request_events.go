@@ -10,6 +10,9 @@ import (
 // factOpenRequest is the folded journal of a request to pay or a refund, until its flow ends.
 const factOpenRequest = "$openRequest"
 
+// factRequestedBy outlasts the folded journal, because a request that is rejected has no transfer to name its creator.
+const factRequestedBy = "$requestedBy"
+
 // noteRequestEvents records the changes of a request that has no transfer yet, and keeps its journal among its facts.
 func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessage, change *PaymentChange) {
 	if len(change.Journal) == 0 {
@@ -32,6 +35,7 @@ func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessa
 		}
 		if request.Ended {
 			delete(known, factOpenRequest)
+			known[factRequestedBy], _ = json.Marshal(request.Terms.CreatedBy) // a string always has a JSON form
 			return
 		}
 	}

@@ -197,7 +197,7 @@ func rejectedRequest(row ops.Transfer) *payment.Payment {
 			TransactionID: row.TransactionID, Tenant: row.Tenant, PayeeTenant: row.PayeeTenant, RefundOf: d.Original,
 			Payer: contract.Party{Type: d.Payer.Type, ID: d.Payer.ID}, Payee: contract.Party{Type: d.Payee.Type, ID: d.Payee.ID},
 			Amount:      contract.Amount{Value: row.Amount, Currency: row.Currency},
-			Instruction: payment.Instruction{Description: d.Note, Labels: payment.Labels{Reference: row.ClientRef}},
+			Instruction: payment.Instruction{CreatedBy: d.CreatedBy, Description: d.Note, Labels: payment.Labels{Reference: row.ClientRef}},
 		},
 		History: payment.History{AcceptedAt: row.StartedAt, ChangedAt: row.EndedAt},
 	}
