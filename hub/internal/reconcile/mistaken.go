@@ -21,13 +21,15 @@ func checkRail(rail string, configured []string) error {
 }
 
 // checkRail rejects a statement that has payments of another rail than the declared one, whose position would get its balances.
-func (s *survey) checkRail(declared string) error {
+// A rail that has been removed has no statements of its own, and may be the declared one under its former id.
+func (s *survey) checkRail(declared string, configured []string) error {
 	if declared == "" {
 		return nil
 	}
 	for _, place := range slices.Sorted(maps.Keys(s.settled)) {
 		rail, isRail := strings.CutPrefix(place, ops.PlaceRailPrefix)
-		if isRail && rail != declared {
+		isRemoved := checkRail(rail, configured) != nil
+		if isRail && rail != declared && !isRemoved {
 			return fmt.Errorf("the statement is declared for the rail %s, but has payments of the rail %s (%d of %d rows): "+
 				"check the file, and the rail of the request or of its saved layout", declared, rail, s.settled[place], s.rows)
 		}

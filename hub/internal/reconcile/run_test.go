@@ -182,8 +182,8 @@ func (w *world) try(t *testing.T, statement string) (*run, error) {
 	day, _ := dayOf("2026-05-31", nairobi)
 	w.found = nil
 	r := &run{
-		rules: rules{tenant: "green", date: "2026-05-31", day: day, began: at("720h"), limits: w.limits}, id: "run", recorder: w,
-		payments: w, history: noHistory{},
+		rules: rules{tenant: "green", rails: []string{"acme", "mtn"}, date: "2026-05-31", day: day, began: at("720h"), limits: w.limits},
+		id:    "run", recorder: w, payments: w, history: noHistory{},
 		system: w, catchUp: func(context.Context) error { return nil },
 	}
 	if statement != "" {

@@ -139,7 +139,7 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 			declared.Covers = saved[i].Covers
 		}
 	}
-	if err := cmp.Or(s.checkRail(declared.Rail), s.checkDay(r.day)); err != nil {
+	if err := cmp.Or(s.checkRail(declared.Rail, r.rails), s.checkDay(r.day)); err != nil {
 		return err
 	}
 	if err := r.describe(summary, declared); err != nil {
