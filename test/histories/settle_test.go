@@ -23,19 +23,23 @@ func (w *world) settle() {
 	}
 	w.finishPayments()
 	w.workStatements()
-	w.notifyLate()
+	if w.notifyLate() {
+		w.workStatements() // the reversal of a deposit can be booked only after the deposit
+	}
 	w.emptySuspense()
 	w.payWages()
 }
 
 // notifyLate delivers the notifications that are still missing, after their rows have been credited by the receipts that they show.
-func (w *world) notifyLate() {
+func (w *world) notifyLate() (delivered bool) {
 	for _, it := range w.items {
 		if d := it.deposit; d != nil && !d.notified && strings.Contains(d.reference+d.text, d.receipt) {
 			w.notify(it, step{})
 			w.finishPayments()
+			delivered = true
 		}
 	}
+	return delivered
 }
 
 // finishPayments waits for the payments and batches that are under way. It cancels what was never confirmed, and retries what is stuck.
@@ -131,7 +135,17 @@ func (w *world) decideHeld(p *payment) {
 func (w *world) takeBack(original *payment) {
 	for _, p := range w.payments {
 		if p.Kind == "assignment" && p.State == committed && p.Links.Original == original.ID && w.left(p) > 0 {
+			w.authoriseRefund(p)
 			w.hub.act("/transfers/"+p.ID+"/refund", object{"amount": usd(w.left(p))})
+		}
+	}
+}
+
+// authoriseRefund notes that the operator takes a payment back from the accounts that it has credited.
+func (w *world) authoriseRefund(p *payment) {
+	for _, l := range p.Legs {
+		if m := w.owners[p.ID]; m != nil && l.Side == "credit" && l.Account != feeAccount {
+			m.mayDebit[l.Account] = true
 		}
 	}
 }
