@@ -147,7 +147,7 @@ func (a *clientAPI) stop(ctx context.Context, action contract.OperatorAction, t 
 	case t.Batch != "":
 		return a.cancelBatch(ctx, action, t)
 	}
-	err := a.orders.Cancel(ctx, t.Tenant, t.TransactionID)
+	err := a.orders.Cancel(ctx, t.Tenant, t.TransactionID, action.By)
 	if problem, ok := errors.AsType[*rest.Problem](err); ok {
 		return failed("%s", problem.Detail), nil
 	}

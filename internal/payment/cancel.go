@@ -50,9 +50,18 @@ func CancelledInTime(p *Payment) bool {
 func Cancelled(p *Payment) bool { return p.Failure != nil && p.Failure.Code == CodeCancelled }
 
 // cancel fails the payment, so that no further operation is admitted and the unsent ones become void.
-func cancel(p *Payment) {
+func cancel(p *Payment, operator string) {
 	if MayCancel(p) {
-		p.Failure = &Rejection{Code: CodeCancelled, Reason: "the caller has cancelled the payment", Step: StepFlow}
+		reason := "the caller has cancelled the payment"
+		if operator != "" {
+			reason = CancelledBy(operator)
+		}
+		p.Failure = &Rejection{Code: CodeCancelled, Reason: reason, Step: StepFlow}
 		p.Closing = true
 	}
+}
+
+// CancelledBy returns the reason of a payment that an operator has cancelled.
+func CancelledBy(operator string) string {
+	return "the operator " + operator + " has cancelled the payment"
 }

@@ -152,6 +152,8 @@ type Signal struct {
 	// Notice is what a callback has proved to its rail. The executor uses it in place of a query.
 	Notice       *Result       `json:"notice,omitempty"`
 	Confirmation *Confirmation `json:"confirmation,omitempty"`
+	// By is the operator who cancels the payment in its caller's place.
+	By string `json:"by,omitempty"`
 	// Action replaces that of a pending collection, after its payer has entered a one-time password.
 	Action *Action `json:"action,omitempty"`
 	// Returns are reports of what a rail has undone. Requery has the settlement query a done operation, which may have been returned.

@@ -235,7 +235,7 @@ func (p *Payment) applySignal(e Entry) error {
 		return nil
 	}
 	if e.Name == SignalCancellation {
-		cancel(p)
+		cancel(p, s.By)
 	}
 	if s.Confirmation != nil {
 		p.confirm(*s.Confirmation, e.At)

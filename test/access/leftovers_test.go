@@ -109,6 +109,16 @@ func TestRevokingAKeyShowsAndStopsWhatItLeavesBehind(t *testing.T) {
 		for path, want := range states {
 			testkit.Contains(t, want, func() string { return other("GET /v1/"+path, "").field("state") })
 		}
+		payee := h.client("blue", "--tenant", "bluebank")
+		for _, id := range payments {
+			if got := other("GET /v1/payments/"+id, "").body; !strings.Contains(got, "the operator green-operator has cancelled") {
+				t.Errorf("the reason does not name the operator: %s", got)
+			}
+			seen := payee("GET /v1/payments/"+id, "").body + h.as("blue-operator", "GET /api/v1/transfers/"+id, "").body
+			if strings.Contains(seen, "the operator green-operator") {
+				t.Errorf("the other tenant learns the operator's name: %s", seen)
+			}
+		}
 	})
 }
 

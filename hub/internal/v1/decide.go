@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -48,6 +49,7 @@ func (h payments) confirm(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	auth.NoteEffect(r.Context(), "payment %s is confirmed", public.ID(p.Terms))
 	return h.show(r, p)
 }
 
@@ -78,7 +80,7 @@ func (h payments) confirmQuote(ctx context.Context, p found, seen *float64) (_ f
 }
 
 func (h payments) accept(r *rest.Request, p found) (found, error) {
-	p, err := h.consent(r.Context(), r.Viewer, p, true)
+	p, err := h.consent(r.Context(), r.Viewer, p, true, "")
 	if err != nil {
 		return p, err
 	}
@@ -94,7 +96,7 @@ func consentOf(request found) contract.Outcome {
 }
 
 // consent responds to a request to pay if that still waits, and reads it again. The first response counts.
-func (h payments) consent(ctx context.Context, viewer public.Viewer, p found, accept bool) (found, error) {
+func (h payments) consent(ctx context.Context, viewer public.Viewer, p found, accept bool, operator string) (found, error) {
 	if p.Terms.Kind != payment.KindRequest || p.Terms.PayerRail != "" {
 		return p, nil
 	}
@@ -105,8 +107,9 @@ func (h payments) consent(ctx context.Context, viewer public.Viewer, p found, ac
 	if payment.StageOf(p.Payment) != payment.RequestAwaitsPayer {
 		return p, nil
 	}
-	if !viewer.Pays(p.Payment) {
-		if _, _, err := h.Engine.AppendJournal(ctx, sdk.Append{Instance: p.view.Key, Name: journal.EntryWithdrawn, Unique: true}); err != nil {
+	if operator != "" || !viewer.Pays(p.Payment) {
+		withdrawal := sdk.Append{Instance: p.view.Key, Name: journal.EntryWithdrawn, Variables: payment.Signal{By: operator}, Unique: true}
+		if _, _, err := h.Engine.AppendJournal(ctx, withdrawal); err != nil {
 			return p, err
 		}
 	}
@@ -137,19 +140,21 @@ func (h payments) cancel(r *rest.Request) (rest.Response, error) {
 	if !declines && !r.Viewer.Ordered(p.Payment) {
 		return rest.Response{}, rest.Errorf(rest.Forbidden, "only the side that has ordered a payment can cancel it")
 	}
-	if p, err = h.stop(r.Context(), r.Viewer, p); err != nil {
+	if p, err = h.stop(r.Context(), r.Viewer, p, ""); err != nil {
 		return rest.Response{}, err
 	}
+	auth.NoteEffect(r.Context(), "payment %s is cancelled", public.ID(p.Terms))
 	return h.show(r, p)
 }
 
 // stop cancels a payment. The journal decides a race with the executor, so a success means that the payee is not paid.
-func (h payments) stop(ctx context.Context, viewer public.Viewer, p found) (_ found, err error) {
-	if p, err = h.consent(ctx, viewer, p, false); err != nil {
+// operator is empty if the viewer itself cancels.
+func (h payments) stop(ctx context.Context, viewer public.Viewer, p found, operator string) (_ found, err error) {
+	if p, err = h.consent(ctx, viewer, p, false, operator); err != nil {
 		return p, err
 	}
 	if payment.MayCancel(p.Payment) {
-		if p, err = h.signal(ctx, p, payment.SignalCancellation, payment.Signal{}); err != nil {
+		if p, err = h.signal(ctx, p, payment.SignalCancellation, payment.Signal{By: operator}); err != nil {
 			return p, err
 		}
 	}

@@ -40,12 +40,12 @@ func isWaiting(p *payment.Payment) bool {
 	return p.Terms.BatchID == "" && (payment.MayCancel(p) || awaitsPayer)
 }
 
-// Cancel cancels a tenant's payment as its own request would. If it is too late for that, the error is a *rest.Problem.
-func (a *API) Cancel(ctx context.Context, tenant, id string) error {
+// Cancel cancels a tenant's payment for an operator. If it is too late for that, the error is a *rest.Problem.
+func (a *API) Cancel(ctx context.Context, tenant, id, operator string) error {
 	h, viewer := payments{a, finder{a}}, public.Viewer{Tenant: tenant}
 	p, err := h.find.byID(ctx, viewer, id)
 	if err == nil {
-		_, err = h.stop(ctx, viewer, p)
+		_, err = h.stop(ctx, viewer, p, operator)
 	}
 	return err
 }

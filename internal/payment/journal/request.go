@@ -47,6 +47,8 @@ type Request struct {
 	History   payment.History `json:"history"`
 	Withdrawn bool            `json:"withdrawn,omitempty"`
 	Ended     bool            `json:"ended,omitempty"`
+	// WithdrawnBy is the operator who has withdrawn it in the payee's place.
+	WithdrawnBy string `json:"withdrawnBy,omitempty"`
 }
 
 // ReadRequest reads the instance of a request. That of an earlier release is read from its variables.
@@ -87,6 +89,9 @@ func (r *Request) Apply(e sdk.JournalEntry) {
 		r.Ended, r.History.ChangedAt = true, e.At.UnixMilli()
 	case e.Name == EntryWithdrawn:
 		r.Withdrawn = r.Results[contract.VarConsent].Outcome == ""
+		var s payment.Signal
+		_ = json.Unmarshal(e.Variables, &s) // a payee's own entry may have no variables
+		r.WithdrawnBy = s.By
 	}
 }
 
@@ -125,6 +130,9 @@ func (r *Request) Payment() *payment.Payment {
 func (r *Request) WithStatus(status contract.Status) *payment.Payment {
 	if r.Withdrawn && status.Code == contract.CodePayerRejected {
 		status.Code, status.Reason = payment.CodeCancelled, "the payee has cancelled the request"
+		if r.WithdrawnBy != "" {
+			status.Reason = payment.CancelledBy(r.WithdrawnBy)
+		}
 	}
 	stage := payment.RequestReceived
 	switch {
