@@ -100,6 +100,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		record.Journal = append(record.Journal, view.Journal...)
 		if checkTenant(ctx, "") != nil {
 			hideHookResults(record.Journal)
+			record.hidePayeeAccount(ctx, t)
 		}
 		record.Callbacks, err = a.callbacksOf(ctx, t)
 	}
@@ -114,6 +115,19 @@ func hideHookResults(entries []sdk.JournalEntry) {
 	for i := range entries {
 		if entries[i].Name == string(contract.StepHooks) {
 			entries[i].Variables = nil
+		}
+	}
+}
+
+func (r *paymentRecord) hidePayeeAccount(ctx context.Context, t ops.Transfer) {
+	for i, entry := range r.Journal {
+		if len(entry.Variables) > 0 {
+			r.Journal[i].Variables = []byte(ops.HidePayeeAccount(ctx, t.PayeeTenant, string(entry.Variables)))
+		}
+	}
+	for _, o := range r.Operations {
+		if l := t.Payment.Leg(o.Leg); l != nil && checkTenant(ctx, l.Tenant) != nil {
+			o.Account = ""
 		}
 	}
 }
