@@ -79,9 +79,12 @@ func (a *API) decideBatch(verb string) func(*http.Request) reply {
 			return refuse(problem(http.StatusConflict, codeExists, "another decision was already made for this batch"))
 		case err != nil:
 			return refuse(batchProblem(r.Context(), err))
-		case approve:
-			return ok(Acted{Outcome: "approved"})
 		}
-		return ok(Acted{Outcome: "rejected"})
+		outcome := "rejected"
+		if approve {
+			outcome = "approved"
+		}
+		auth.NoteEffect(r.Context(), "batch %s is %s", id, outcome)
+		return ok(Acted{Outcome: outcome})
 	}
 }

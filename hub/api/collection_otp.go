@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -37,6 +38,7 @@ func collectionOTP(a *API) func(*http.Request) reply {
 		if p := submitOTP(r.Context(), a, caller.ID, r.PathValue("transactionId"), request.OTP); p != nil {
 			return refuse(p)
 		}
+		auth.NoteEffect(r.Context(), "payment %s gets a one-time password", r.PathValue("transactionId"))
 		return a.showTransfer(r)
 	}
 }

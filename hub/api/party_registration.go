@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // RegistrationRequest is the body of POST /channel/partyRegistration: by which identifier an account can be found.
@@ -56,7 +57,11 @@ func (a *API) beginRegistration(r *http.Request, api, purpose string, body about
 	s := registration{Variables: in.envelope().Variables(transactionID(in.caller.ID, api, in.callerID), a.now())}
 	s.PayeeTenant = in.caller.ID
 	body.begin(&s)
-	return a.startFlow(r, in, api, purpose, s)
+	response := a.startFlow(r, in, api, purpose, s)
+	if response.problem == nil { // the instance's variables have the parties, masked
+		auth.NoteEffect(r.Context(), "%s %s is started", purpose, s.TransactionID)
+	}
+	return response
 }
 
 func (r *RegistrationRequest) begin(s *registration) {

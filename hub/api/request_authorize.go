@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // AuthorizationRequest is the body of POST /channel/transactionRequest/{transactionId}/authorization: what the payer did at the payee's
@@ -78,6 +79,7 @@ func (a *API) authorizeRequest(r *http.Request) reply {
 		return refuse(problem(http.StatusConflict, codeNoTransfer,
 			"the payer's institution is not requesting a one-time password now: the state of the request shows when it is").at("transactionId"))
 	}
+	auth.NoteEffect(r.Context(), "payment %s gets the authorization %s", id, request.Response)
 	return ok(Acted{Outcome: outcome.Outcome.String()})
 }
 

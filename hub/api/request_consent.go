@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // ConsentRequest is the body of POST …/{transactionId}/consent, of requests to pay and of transfers.
@@ -23,7 +24,14 @@ func (a *API) consent(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	return a.passConsent(r, caller, accept, a.asked)
+	return noteConsent(r, accept, a.passConsent(r, caller, accept, a.asked))
+}
+
+func noteConsent(r *http.Request, accept bool, response reply) reply {
+	if response.problem == nil {
+		auth.NoteEffect(r.Context(), "payment %s gets accept=%t", r.PathValue("transactionId"), accept)
+	}
+	return response
 }
 
 func (a *API) readConsent(r *http.Request) (caller tenant.Tenant, accept bool, p *Problem) {

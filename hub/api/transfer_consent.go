@@ -41,9 +41,9 @@ func (a *API) consentTransfer(r *http.Request) reply {
 		return refuse(p)
 	}
 	if answer, hasLegs := a.confirmTransfer(r.Context(), caller, r.PathValue("transactionId"), accept); hasLegs {
-		return answer
+		return noteConsent(r, accept, answer)
 	}
-	return a.passConsent(r, caller, accept, a.transferAsked)
+	return noteConsent(r, accept, a.passConsent(r, caller, accept, a.transferAsked))
 }
 
 // transferAsked finds a payment of a tenant and says what was answered: empty when nothing yet.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // MessagesPath is where connectors in other languages hand in messages from outside.
@@ -71,6 +72,7 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request, denied []st
 		problem(w, http.StatusServiceUnavailable, "not in the log", "send it again")
 		return
 	}
+	auth.NoteEffect(r.Context(), "message for %s is stored as the instance %d", m.Tenant, receipt.InstanceKey)
 	answer := messageAnswer{Instance: receipt.InstanceKey, Duplicate: receipt.Duplicate}
 	if status, err := b.Await(r.Context(), receipt.InstanceKey, wait); err == nil {
 		answer.Key, answer.Status = status.Key, &status

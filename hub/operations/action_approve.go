@@ -64,6 +64,7 @@ func (a *API) answerAction(r *request, approve bool) (any, error) {
 	if err := a.tell(r.Context(), id, answer); err != nil {
 		return nil, err
 	}
+	auth.NoteEffect(r.Context(), "action %s (%s by %s) gets approve=%t", id, found.Action.Kind, found.Action.By, approve)
 	a.log.Info("an action was approved or rejected", "id", id, "by", r.actor, "approve", approve)
 	now, err := a.follow(r.Context(), id, func(s contract.ActionState) bool {
 		return s != contract.ActionStateRunning && s != contract.ActionStateWaiting

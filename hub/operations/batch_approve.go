@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // approveBatch starts a batch that is held.
@@ -74,5 +75,6 @@ func (a *payrollAPI) reject(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	auth.NoteEffect(r.Context(), "batch %s is rejected", s.BatchID)
 	return a.find(r)
 }

@@ -131,14 +131,14 @@ func (a *payrollAPI) upload(r *request) (any, error) {
 	}
 	order.FileName, order.ExecuteAt = body.FileName, max(0, body.ExecuteAt.UnixMilli())
 	if drafter, ok := a.drafter.(uploadDrafter); ok {
-		return drafted(drafter.DraftUpload(r.Context(), payroll.Upload{
+		return r.drafted(drafter.DraftUpload(r.Context(), payroll.Upload{
 			Tenant: body.Tenant, Order: order, Content: body.Content, Layout: body.Layout, SkipZeroRows: body.SkipZeroRows,
 		}))
 	}
 	if body.Layout != nil {
 		return nil, refuse(http.StatusNotImplemented, "use the columns of the template", "this hub reads no layouts")
 	}
-	return drafted(a.drafter.Draft(r.Context(), body.Tenant, order, body.Content))
+	return r.drafted(a.drafter.Draft(r.Context(), body.Tenant, order, body.Content))
 }
 
 // retry serves POST /api/v1/batches/{batchId}/retry.
@@ -155,7 +155,7 @@ func (a *payrollAPI) retry(r *request) (any, error) {
 		return nil, err
 	}
 	id, _, err := a.drafter.HoldRetry(r.Context(), batch.Retry{Tenant: s.PayerFSP, Of: s.BatchID, Order: order, Rows: body.Rows})
-	return drafted(id, nil, err)
+	return r.drafted(id, nil, err)
 }
 
 // invalidFile is a problem with each validation error on its own.
@@ -167,7 +167,7 @@ type invalidFile struct {
 }
 
 // drafted is the response to an upload or a retry.
-func drafted(id string, warnings []string, err error) (any, error) {
+func (r *request) drafted(id string, warnings []string, err error) (any, error) {
 	var invalid batch.InvalidError
 	var columns *payroll.ColumnsError
 	switch {
@@ -182,6 +182,8 @@ func drafted(id string, warnings []string, err error) (any, error) {
 		return nil, refuse(http.StatusConflict, "read the failed rows again", "%v", err)
 	case errors.Is(err, batch.ErrNeedsFormat), mustWait(err):
 		return nil, refuse(http.StatusConflict, "repeat the request afterwards", "%v", err)
+	case err == nil:
+		auth.NoteEffect(r.Context(), "batch %s is held for an approval", id)
 	}
 	return struct {
 		BatchID  string   `json:"batchId"`

@@ -90,6 +90,7 @@ func (a *API) perform(r *request, p plan) (any, error) {
 		}
 	}
 	if dry {
+		auth.NoteEffect(r.Context(), "nothing is changed: a dry run of %s", p.kind)
 		return Preview{p.kind, len(p.targets), p.targets, p.approval || a.needsApproval(p.kind, p.details), p.effect}, nil
 	}
 	id, err := r.actionID()
@@ -184,6 +185,7 @@ func (a *API) submit(ctx context.Context, action contract.OperatorAction, reques
 	if err != nil {
 		return err
 	}
+	auth.NoteEffect(ctx, "action %s is requested: %s", action.ID, action.Kind) // its own records have the targets and the result
 	a.log.Info("operator action", "action", action.Kind, "id", action.ID, "by", action.By, "targets", len(action.Targets), "approval", action.Approval)
 	return nil
 }

@@ -2,6 +2,7 @@ package operations
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/csv"
 	"errors"
 	"io"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // Reconciler compares a tenant's payments of a day with its books. Its Serve method executes the runs.
@@ -99,7 +101,21 @@ func (a *reconciliationAPI) startReconciliation(r *request) (any, error) {
 	case started.Tenant != run.Tenant || started.Date != run.Date || started.DryRun != run.DryRun || (started.Statement == nil) != (run.Statement == nil):
 		return nil, refuse(http.StatusConflict, "use a new one", "%s was already used for a different reconciliation", headerCorrelation)
 	}
+	noteRun(r.Context(), started, content)
 	return accepted{started}, nil
+}
+
+// noteRun identifies an uploaded file by its checksum, so that an auditor can compare it with the provider's own.
+func noteRun(ctx context.Context, run ops.Reconciliation, content []byte) {
+	auth.NoteEffect(ctx, "reconciliation %s of %s for %s is started with dryRun=%t", run.ID, run.Tenant, run.Date, run.DryRun)
+	switch s := run.Statement; {
+	case s == nil:
+	case len(content) > 0:
+		auth.NoteEffect(ctx, "statement of %d bytes with sha256:%x is uploaded with rail=%q replace=%t",
+			len(content), sha256.Sum256(content), s.Rail, s.Replace)
+	default:
+		auth.NoteEffect(ctx, "statement is read from the rail %q", s.Rail)
+	}
 }
 
 func cannotReconcile() error {
@@ -128,6 +144,7 @@ func (a *reconciliationAPI) previewStatement(r *request) (any, error) {
 	if errors.As(err, new(reconcile.InvalidError)) {
 		return nil, wrong("%v", err)
 	}
+	auth.NoteEffect(r.Context(), "nothing is changed: a preview of a statement")
 	return preview, err
 }
 

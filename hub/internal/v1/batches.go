@@ -100,6 +100,7 @@ func (h batches) cancel(r *rest.Request) (rest.Response, error) {
 	if b.State == batch.Completed {
 		return rest.Response{}, rest.Errorf(rest.InvalidState, "the batch is COMPLETED, and cannot be cancelled")
 	}
+	auth.NoteEffect(r.Context(), "batch %s is cancelled", r.PathValue("id"))
 	return rest.OK(b), err
 }
 

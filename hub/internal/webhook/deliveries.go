@@ -95,5 +95,8 @@ func (s *Service) resend(r *rest.Request) (rest.Response, error) {
 	if errors.Is(err, ops.ErrNotFound) || err == nil && !visible {
 		err = rest.Errorf(rest.NotFound, "the webhook's log has no such event")
 	}
+	if err == nil {
+		noteEffect(r, w, "gets the event "+r.PathValue("event")+" again")
+	}
 	return rest.Response{Status: http.StatusAccepted, Body: showDelivery(d)}, err
 }

@@ -1,10 +1,12 @@
 package webhook
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -144,7 +146,8 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	header := http.Header{"Location": {"/v1/webhooks/" + w.ID}} // the access record names it too
+	noteEffect(r, w, fmt.Sprintf("is created for the events %s", cmp.Or(strings.Join(w.Types, " "), "of every type")))
+	header := http.Header{"Location": {"/v1/webhooks/" + w.ID}}
 	return rest.Response{Status: http.StatusCreated, Header: header, Body: s.showWithSecret(w)}, s.queueOf(w).Open(ctx)
 }
 
@@ -170,7 +173,11 @@ func (s *Service) remove(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.Response{Status: http.StatusNoContent}, all.append(r.Context(), w.tombstone(auth.Origin(r.Context())))
+	if err := all.append(r.Context(), w.tombstone(auth.Origin(r.Context()))); err != nil {
+		return rest.Response{}, err
+	}
+	noteEffect(r, w, "is deleted")
+	return rest.Response{Status: http.StatusNoContent}, nil
 }
 
 func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
@@ -195,7 +202,19 @@ func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
 		w.PreviousSalt, w.PreviousUntil = w.Salt, s.Now().Add(time.Duration(body.OverlapSeconds)*time.Second)
 		w.Salt, w.Rotation, w.By = rand.Text(), rotation, auth.Origin(r.Context())
 		w.Seal = s.Key.seal(w)
-		err = all.put(r.Context(), w, s.Now())
+		if err := all.put(r.Context(), w, s.Now()); err != nil {
+			return rest.Response{}, err
+		}
 	}
-	return rest.OK(s.showWithSecret(w)), err
+	noteEffect(r, w, "has a new secret, and the old one is valid until "+w.PreviousUntil.UTC().Format(time.RFC3339))
+	return rest.OK(s.showWithSecret(w)), nil
+}
+
+// noteEffect names only the receiver's host, because the rest of its address may have a secret.
+func noteEffect(r *rest.Request, w webhook, change string) {
+	host := "an invalid address"
+	if address, err := url.Parse(w.URL); err == nil {
+		host = address.Host
+	}
+	auth.NoteEffect(r.Context(), "webhook %s of %s to %s %s", w.ID, w.Tenant, host, change)
 }

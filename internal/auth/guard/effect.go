@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// Effect is what a change of keys, roles or settings has done. It is never truncated.
+// Effect is what a request, or a change of keys, roles or settings, has done. It is never truncated.
 type Effect struct {
-	// Changes has a line with - for each value that was removed, and one with + for each that was added. Exporters do not mask them.
+	// Changes has the lines of [auth.NoteEffect], or else one with - for each value that was removed and one with + for each that was
+	// added. Exporters do not mask them.
 	Changes []string `json:"changes,omitempty"`
 	// A key's accounts name customers. They have the fields of a party, so that they get the same pseudonyms as in payments.
 	AccountsRemoved []Account `json:"accountsRemoved,omitempty"`

@@ -116,9 +116,13 @@ func (g *gate) serve(w http.ResponseWriter, r *http.Request, subject *auth.Subje
 		entry.What = r.Method + " " + r.URL.RequestURI()
 	}
 	entry.routine = action == auth.Pay || action == auth.Deliver
+	var effects *auth.Effects
 	if recorded { // before it runs: the process may not live to record the result
 		entry.Outcome = accepted
 		g.Trail.record(entry)
+		var ctx context.Context
+		ctx, effects = auth.CollectEffects(r.Context())
+		r = r.WithContext(ctx)
 	}
 	response := &httpguard.StatusWriter{ResponseWriter: w, Status: http.StatusOK}
 	g.next.ServeHTTP(response, r)
@@ -128,9 +132,7 @@ func (g *gate) serve(w http.ResponseWriter, r *http.Request, subject *auth.Subje
 		entry.Outcome = denied
 		g.Trail.record(entry)
 	case recorded:
-		if created := response.Header().Get("Location"); created != "" {
-			entry.Reason = "created " + created
-		}
+		entry.Changes = effects.Lines()
 		g.Trail.record(entry)
 	case action == auth.Administer:
 		LogEntry(g.Trail.log, entry)
