@@ -190,6 +190,15 @@ groups:
           summary: '{{ $labels.instance }} is unreachable'
           description: 'The node or its management listener is down. Payments continue while each partition has a quorum.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#nodedown
+      - alert: NodePaused
+        expr: 'payhub_node_paused{activity!="compaction"} > 0'
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'An administrator has paused {{ $labels.activity }} on {{ $labels.instance }}'
+          description: 'A pause lasts until it is resumed, even across restarts.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#nodepaused
       - alert: PartitionWithoutLeader
         expr: 'max by (partition) (payhub_partition_leads) == 0'
         for: 1m

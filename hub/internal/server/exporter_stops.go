@@ -17,8 +17,8 @@ const (
 	exporterPoll = 250 * time.Millisecond
 )
 
-// protectRecords puts the requests that stop an exporter or delete a backup under maker-checker. It also lets an exporter deliver
-// the access record of the request that stops it.
+// protectRecords puts the requests that stop an exporter or delete a backup under maker-checker. It also lets the exporters deliver
+// the access record of a request that stops them, or that stops the engine from accepting the record.
 func protectRecords(p process, mux *http.ServeMux, next http.Handler) {
 	guard := p.listeners.access.Guard
 	if guard == nil {
@@ -46,8 +46,8 @@ func protectRecords(p process, mux *http.ServeMux, next http.Handler) {
 	}
 	pauses, deletions := slices.Contains(p.Operations.FourEyes, auth.PauseExporter), slices.Contains(p.Operations.FourEyes, auth.DeleteBackup)
 	handle(pauses || guard.Policy().EngineFourEyes, stop, "POST /actuator/exporters/{id}/disable", "POST /actuator/exporters/{id}/delete")
-	handle(pauses, stop, "POST /actuator/exporters/{id}/pause")
-	handle(pauses, next, "POST /actuator/exporting/pause", "POST /actuator/partitions/pauseExporting")
+	handle(pauses, stop, "POST /actuator/exporters/{id}/pause", "POST /actuator/exporting/pause", "POST /actuator/partitions/pauseExporting")
+	handle(false, stop, "POST /actuator/partitions/pauseProcessing") // an emergency stop cannot wait for an approver
 	handle(deletions, next, "DELETE /actuator/backupRuntime/{id}", "DELETE /actuator/backups/{id}")
 }
 
@@ -61,11 +61,11 @@ func exporterStates(ctx context.Context, p process) enginenode.ExporterStates {
 	return enginenode.ExporterStates{}
 }
 
-// hasDelivered reports whether an exporter has no undelivered record from before a time.
+// hasDelivered reports whether an exporter has no undelivered record from before a time. An empty id stands for all exporters.
 func hasDelivered(states enginenode.ExporterStates, id string, before time.Time) bool {
 	for _, e := range states.Exporters {
 		for _, lag := range e.Lags {
-			if e.ID == id && lag.Waiting != 0 && lag.Waiting <= before.UnixMilli() {
+			if (id == "" || e.ID == id) && lag.Waiting != 0 && lag.Waiting <= before.UnixMilli() {
 				return false
 			}
 		}

@@ -50,6 +50,7 @@ func (m *membership) nodes() actuator.Nodes {
 type member interface {
 	Router() *cluster.Router
 	ExporterStates(ctx context.Context) enginenode.ExporterStates
+	PausedByNode(ctx context.Context) map[int32][]string
 }
 
 func (m *membership) member() member {
@@ -70,6 +71,7 @@ func clusterFacts(ctx context.Context, p process) operations.Cluster {
 	if m == nil {
 		return facts
 	}
+	facts.Findings = append(facts.Findings, pauseFindings(m.PausedByNode(ctx))...)
 	topology := m.Router().Topology()
 	facts.ClusterSize, facts.PartitionsCount, facts.ReplicationFactor = topology.ClusterSize, topology.PartitionsCount, topology.ReplicationFactor
 	for _, b := range topology.Brokers {
@@ -95,4 +97,30 @@ func clusterFacts(ctx context.Context, p process) operations.Cluster {
 		facts.Exporters = append(facts.Exporters, one)
 	}
 	return facts
+}
+
+// pauseFindings reports each pause, because it lasts until an administrator ends it, even across restarts.
+func pauseFindings(byNode map[int32][]string) (all []operations.Finding) {
+	kinds := map[string]operations.Finding{
+		enginenode.PausedProcessing: {
+			Level: operations.Bad, What: "Processing is paused on node %d: the partitions that it leads accept no payments.",
+			Cure: "Send POST /actuator/partitions/resumeProcessing to that node's management port.",
+		},
+		enginenode.PausedExporting: {
+			Level: operations.Bad, What: "Exporting is paused on node %d: the audit stream and the lists lack its partitions' new records.",
+			Cure: "Send POST /actuator/exporting/resume to a management port.",
+		},
+		enginenode.PausedCompaction: {
+			Level: operations.Wait, What: "Log compaction is paused on node %d, so its disk fills up.",
+			Cure: "Send POST /actuator/exporting/resume to a management port.",
+		},
+	}
+	for _, id := range slices.Sorted(maps.Keys(byNode)) {
+		for _, activity := range byNode[id] {
+			finding := kinds[activity]
+			finding.What = fmt.Sprintf(finding.What, id)
+			all = append(all, finding)
+		}
+	}
+	return all
 }

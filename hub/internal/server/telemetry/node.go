@@ -2,6 +2,7 @@ package telemetry
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/export"
@@ -61,6 +62,21 @@ func clockMetrics(engine *enginenode.Node) prometheus.Collector {
 	})
 }
 
+func pauseMetric(engine *enginenode.Node) prometheus.Collector {
+	return newCollector("activity", nil, []metric{{
+		"payhub_node_paused", "1 while an administrator has paused processing, exporting or log compaction on this node.", prometheus.GaugeValue,
+	}}, func() (samples []sample) {
+		for _, activity := range []string{enginenode.PausedProcessing, enginenode.PausedExporting, enginenode.PausedCompaction} {
+			values := []float64{0}
+			if slices.Contains(engine.Paused(), activity) {
+				values[0] = 1
+			}
+			samples = append(samples, sample{activity, values})
+		}
+		return samples
+	})
+}
+
 // ExpiryMetric reports when a certificate expires. It has no sample while notAfter returns zero.
 func ExpiryMetric(use string, notAfter func() time.Time) prometheus.Collector {
 	return newCollector("", prometheus.Labels{"use": use}, []metric{{
@@ -100,4 +116,5 @@ func spaceMetrics(engine *enginenode.Node) prometheus.Collector {
 // WatchEngine registers the metrics of a running engine that belong to no partition.
 func (t *Telemetry) WatchEngine(engine *enginenode.Node) {
 	t.Metrics.MustRegister(logMetrics(engine, t.config.Engine.Data), spaceMetrics(engine), backupMetric(engine), clockMetrics(engine))
+	t.Metrics.MustRegister(pauseMetric(engine))
 }
