@@ -44,6 +44,8 @@ type API struct {
 	archive  *archive.Archive
 	rails    places.Set
 
+	guardsPayrolls bool
+
 	verifiers map[string]*signature.Verifier
 	files     chan struct{}            // as many as there are batches' files being taken
 	uploads   map[string]chan struct{} // the same for each tenant, from the first byte on

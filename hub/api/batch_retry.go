@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // retry serves POST /batchtransactions/{batchId}/retry.
@@ -36,6 +37,7 @@ func (b Batches) retry(r *http.Request) reply {
 	case err != nil:
 		return refuse(batchProblem(r.Context(), err))
 	}
+	auth.NoteEffect(r.Context(), "batch %s retries rows of the batch %s", id, request.Of)
 	answer := reply{status: http.StatusAccepted, body: batchAccepted{BatchCreated: BatchCreated{"/batch/Summary/" + id, "120"}}}
 	if !created {
 		answer.header = http.Header{headerReplayed: {"true"}}
@@ -97,6 +99,9 @@ func (b Batches) HoldRetry(ctx context.Context, r batch.Retry) (id string, creat
 	r.Order.TakenAt, r.Order.Checksum = a.now().UnixMilli(), hex.EncodeToString(intake.Hash(corrections, r.Order.CallbackURL))
 	r.Unclaimed = b.unclaimed(ctx, r.Tenant, original.TakenAt)
 	correct := func(failed []contract.BatchRow, corrections map[int]batch.Correction) ([]contract.BatchRow, []money.Amount, error) {
+		if err := b.checkCorrections(ctx, r, original); err != nil {
+			return nil, nil, err
+		}
 		rows := newBatchRows(a.tenants, owner, "")
 		rows.required = rowRequirements(ctx, a.intake(), owner, original)
 		for i, row := range failed {

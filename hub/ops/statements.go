@@ -71,6 +71,8 @@ type StoredStatement struct {
 	FeesIncluded bool `json:"feesIncluded,omitempty"`
 	// Replaces are the runs whose statements it has replaced.
 	Replaces []string `json:"replaces,omitempty"`
+	// UncheckedAt is when one operator uploaded it. It is 0 if it was read from its rail, or approved.
+	UncheckedAt int64 `json:"uncheckedAt,omitempty"`
 	// Repeats are the runs that have stored some of its rows before.
 	Repeats []string `json:"repeats,omitempty"`
 }

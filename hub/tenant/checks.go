@@ -12,6 +12,8 @@ type Checks struct {
 	Strict bool
 	// ExchangeRates bound the rates of the exchanges that flows add.
 	ExchangeRates []money.RateBand
+	// ReservedSuspense lets only an operator refund money that is in suspense.
+	ReservedSuspense bool
 }
 
 // BandsFrom returns the bands of the exchanges out of a currency.

@@ -20,14 +20,21 @@ type Lists struct {
 	Clients map[string][]string
 }
 
-// The entries of operations.fourEyes that stand for requests to the management port. They are approved like engine commands.
+// The entries of operations.fourEyes that name no kind of operator action.
 const (
+	// DeleteBackup and PauseExporter are requests to the management port. They are approved like engine commands.
 	DeleteBackup  = "delete-backup"
 	PauseExporter = "pause-exporter"
+	// CorrectPayroll keeps a payment client from changing a payee in a batch that two users have approved.
+	CorrectPayroll = "correct-payroll"
+	// ClearBreak keeps one operator's uploaded statement from clearing an earlier break.
+	ClearBreak = "clear-break"
 )
 
-// ManagementApprovals lists those entries.
-func ManagementApprovals() []string { return []string{DeleteBackup, PauseExporter} }
+// FurtherApprovals lists those entries.
+func FurtherApprovals() []string {
+	return []string{DeleteBackup, PauseExporter, CorrectPayroll, ClearBreak}
+}
 
 // Policy turns identities into subjects.
 type Policy struct {

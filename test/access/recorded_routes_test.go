@@ -82,7 +82,7 @@ func TestEveryChangeAndDownloadIsRecordedWithItsActor(t *testing.T) {
 		h.as("worker", "POST /v2/process-instances/2251799813685249/cancellation", "{}")
 		h.wantExported(dir, append(records,
 			`"createdBy":"token:root"`, `"createdBy":"token:green-client"`, `"createdBy":"key:payroll"`,
-			"created /v1/webhooks/"+webhook.field("id"), `"who":"worker","via":"token","what":"[^"]*CancelProcessInstance"`)...)
+			"webhook "+webhook.field("id"), `"who":"worker","via":"token","what":"[^"]*CancelProcessInstance"`)...)
 	})
 }
 

@@ -102,3 +102,23 @@ func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
 		h.expectBooks("green-1 1000.00, green-shop 20.00")
 	})
 }
+
+func TestOnlyAnOperatorRefundsMoneyInSuspense(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{tenant: ", suspenseAccounts: {USD: waiting}, reconciliation: {compareSuspense: true}"})
+		openCustomer(h, "greenbank", "waiting", partner)
+		arrived := h.accepted(h.report("IN-1", `"account":"typo"`, "20"))
+		h.expectAt("/api/v1/suspense", arrived)
+		for _, route := range []string{"/v1/payments/" + arrived + "/refunds", "/channel/transfer/" + arrived + "/refund"} {
+			got := h.Ask(http.MethodPost, route, "{}", asJSON, asGreenbank, "Idempotency-Key: k", "X-CorrelationID: c")
+			if got.Status < http.StatusBadRequest || !strings.Contains(got.Body, "only an operator can refund it") {
+				t.Errorf("%s gets %d %s", route, got.Status, got.Body)
+			}
+		}
+		got := h.Ask(http.MethodPost, "/api/v1/transfers/"+arrived+"/refund", `{"reason":"r"}`, asJSON)
+		if got.Status >= http.StatusBadRequest {
+			t.Fatalf("the operator's refund gets %s", got.Body)
+		}
+		h.expectAt("/api/v1/transfers/"+arrived+"/record", `"refunded":"20.00"`)
+	})
+}

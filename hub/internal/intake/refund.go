@@ -37,6 +37,8 @@ type RefundOrder struct {
 	Original *payment.Payment
 	// SharedKey is that of an [Order].
 	SharedKey bool
+
+	byOperator bool
 }
 
 // refundVariables are what a refund's flow starts with.
@@ -168,6 +170,9 @@ func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string
 	if err != nil || owner != "" { // the hash tells a repeated request from a reused key
 		return refundSlot{id: owner}, err
 	}
+	if err := o.checkSuspense(book.Original); err != nil {
+		return refundSlot{}, err
+	}
 	slot := refundSlot{original: book.Original}
 	slot.id, err = s.idFor(ctx, o.Tenant.ID, RefundKeys, o.Key)
 	if err == nil && o.Original != nil {
@@ -181,6 +186,21 @@ func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string
 		err = refundedOnce(other.TransactionID, other.Status.State)
 	}
 	return slot, err
+}
+
+// checkSuspense keeps a payment client from refunding money that is in suspense, or that may go there before the refund's flow reads
+// the payment.
+func (o RefundOrder) checkSuspense(original *payment.Payment) error {
+	if o.byOperator || !o.Tenant.Checks.ReservedSuspense {
+		return nil
+	}
+	if state := original.Status().State; !state.Final() {
+		return &ConflictError{Field: "transactionId", Reason: fmt.Sprintf("the payment is %s, and only a COMMITTED one can be refunded", state)}
+	}
+	if payee := original.Leg(payment.PayeeLeg); payee != nil && payee.Role == payment.RoleSuspense {
+		return &ConflictError{Field: "transactionId", Reason: "the payment's money went to suspense, so only an operator can refund it"}
+	}
+	return nil
 }
 
 // check rejects a refund that its flow's check would reject now.
@@ -231,7 +251,7 @@ func (s *Service) Refund(ctx context.Context, tenantID, original, key string, am
 		return "", err
 	}
 	envelope := Envelope{Tenant: caller, Key: key, Content: content, CreatedBy: auth.Origin(ctx)}
-	accepted, err := s.SubmitRefund(ctx, RefundOrder{Envelope: envelope, Of: original, Amount: amount, Reason: reason})
+	accepted, err := s.SubmitRefund(ctx, RefundOrder{Envelope: envelope, Of: original, Amount: amount, Reason: reason, byOperator: true})
 	if err != nil {
 		return "", err
 	}

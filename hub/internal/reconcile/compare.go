@@ -89,7 +89,9 @@ type rules struct {
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
 
-	dismissalsNeedApproval bool
+	dismissalsNeedApproval, clearingNeedsApproval bool
+	// uncheckedAt is that of the run's own statement.
+	uncheckedAt int64
 }
 
 func (r *rules) judge(g *group) (v verdict) {

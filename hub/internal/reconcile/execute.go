@@ -139,11 +139,15 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		system: tenant.System, catchUp: e.CatchUp,
 	}
 	r.limits, r.suspense, r.dismissalsNeedApproval = tenant.MaxExplained, tenant.SuspenseAccounts, e.DismissalsNeedApproval
+	r.clearingNeedsApproval = e.ClearingNeedsApproval
 	r.removal = removal{
 		withdraws: request.WithdrawnRuns(), approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun,
 	}
 	if request.Statement != nil && len(statement) == 0 {
 		r.rail = tenant.Statements[request.Statement.Rail]
+	}
+	if len(statement) > 0 && !request.Approved {
+		r.uncheckedAt = request.CreatedAt
 	}
 	if e.Retention > 0 {
 		r.expired = r.began.Add(-e.Retention)
@@ -154,6 +158,9 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 	r.outcome.Figures.AccountCodes = tenant.AccountCodes
 	if r.result.Raised = e.raised; e.heldBack > 0 {
 		r.warn(fmt.Sprintf("%d breaks are listed only as breaks, because a run adds at most %d to the exception queue", e.heldBack, mostRaised))
+	}
+	if kept := r.outcome.keptOpen; kept > 0 {
+		r.warn(fmt.Sprintf("%d breaks stay open, because only an uploaded file explains them: check that file, and dismiss them", kept))
 	}
 	if request.DryRun {
 		r.result.Cleared = 0

@@ -14,6 +14,7 @@ type openBreak struct {
 	ID, Source, InboxKey string
 	Kind                 ops.BreakKind
 	HasPayment           bool
+	OpenedAt             int64
 }
 
 // loadOpenBreaks makes the payments and references of the tenant's open breaks part of the comparison.
@@ -67,7 +68,7 @@ func (r *run) addOpenBreaks(ctx context.Context, cases []ops.BreakCase) error {
 		if b.InstanceKey != 0 || b.Source == sourceStatement { // the payment of a row may have become known since
 			key = cmp.Or(r.scratch.resolve(key).Key, key)
 		}
-		r.scratch.add(key, breakItem, c.ID, true, openBreak{c.ID, b.Source, b.InboxKey, b.Kind, b.InstanceKey != 0})
+		r.scratch.add(key, breakItem, c.ID, true, openBreak{c.ID, b.Source, b.InboxKey, b.Kind, b.InstanceKey != 0, c.OpenedAt})
 	}
 	return r.scratch.err
 }
@@ -80,10 +81,27 @@ func (r *run) clear(g *group, v *verdict) {
 		if remains || unread || v.inFlight {
 			continue
 		}
+		if r.clearingNeedsApproval && r.restsOnUncheckedFile(g, b) {
+			r.outcome.keptOpen++
+			continue
+		}
 		r.result.Cleared++
 		r.outcome.Cleared = append(r.outcome.Cleared, b.ID)
 		if b.InboxKey != "" {
 			r.outcome.dismissed = append(r.outcome.dismissed, b.InboxKey)
 		}
 	}
+}
+
+// restsOnUncheckedFile reports whether a file that one operator has uploaded since a break opened may be what explains it. The hub cannot
+// tell an invented row from the provider's.
+func (r *run) restsOnUncheckedFile(g *group, b openBreak) bool {
+	if b.Source != sourceStatement {
+		return false
+	}
+	isSuspect := func(s ops.StoredStatement) bool { return s.UncheckedAt > b.OpenedAt }
+	if b.Kind == ops.BreakBalanceGap { // it has no rows, and any file up to its day can fill it
+		return slices.ContainsFunc(r.statements, func(s ops.StoredStatement) bool { return isSuspect(s) && s.Date <= r.date })
+	}
+	return slices.ContainsFunc(g.lines, func(l line) bool { return isSuspect(*r.statementOf(l)) })
 }

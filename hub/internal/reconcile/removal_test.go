@@ -149,3 +149,37 @@ func TestAFurtherFileDoesNotDismissAnUnknownRow(t *testing.T) {
 		})
 	}
 }
+
+func TestOneOperatorsFileClearsNoEarlierBreak(t *testing.T) {
+	const columns = "Date,Reference,Type,Debit,Credit\n"
+	const two, third = columns + "2000-01-01,FT26AAA001,,10.50,\n2000-01-01,FT26AAA002,,234,\n", "2000-01-01,4417002931,,40,\n"
+	for name, files := range map[string][]string{
+		"a missing row": {two, columns + third},
+		"a duplicate":   {two + third + third, columns + "2000-01-01,4417002931,Reversal,,40\n"},
+	} {
+		for guarded, want := range map[bool]string{false: "1 0", true: "1 1"} {
+			withBank(t, fmt.Sprint(name, guarded), true, func(t *testing.T, m *month) {
+				m.service.ClearingNeedsApproval = guarded
+				m.send("real", 1, ofBank, files[0])
+				before := len(m.openBreaks())
+				warnings := m.send("invented", 2, ofBank, files[1]).Result.Warnings
+				m.send("repeated", 2, ofBank, files[1])
+				expect(t, fmt.Sprint(before, len(m.openBreaks())), want)
+				expect(t, fmt.Sprint(strings.Contains(fmt.Sprint(warnings), "1 breaks stay open")), fmt.Sprint(guarded))
+			})
+		}
+	}
+	withBank(t, "a balance gap", false, func(t *testing.T, m *month) {
+		m.service.ClearingNeedsApproval = true
+		m.send("1", 1, ofBank, heading+sweep1)
+		m.send("3", 3, ofBank, heading+sweep3)
+		m.send("2", 2, ofBank, heading+sweep2)
+		expect(t, fmt.Sprint(len(m.openBreaks())), "1")
+	})
+	withBank(t, "an approved replacement", true, func(t *testing.T, m *month) {
+		m.service.DismissalsNeedApproval, m.service.ClearingNeedsApproval = true, true
+		m.send("wrong", 1, ofBank, two)
+		m.send("right", 1, ops.StatementOptions{Rail: "bank", Replace: true}, two+third)
+		expect(t, fmt.Sprint(m.withdraw("wrong", "right", true), len(m.openBreaks())), "CLEAN0")
+	})
+}

@@ -95,6 +95,8 @@ type outcome struct {
 	ops.RunOutcome
 	// dismissed are the entries of the cleared breaks in the exception queue.
 	dismissed []string
+	// keptOpen counts the breaks that only an unchecked statement would clear.
+	keptOpen int
 	// changedDays has, for other days, when a payment, row or balance of theirs last changed.
 	changedDays map[string]int64
 }

@@ -42,7 +42,7 @@ type Engine interface {
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 }
 
-// Options configure a Service. All but Rails, Retention, Decide, Upgrading and DismissalsNeedApproval are required.
+// Options configure a Service. All but Rails, Retention, Decide, Upgrading and the two about approvals are required.
 type Options struct {
 	Tenants map[string]Tenant
 	// Rails has the ids of each tenant's rails.
@@ -59,6 +59,8 @@ type Options struct {
 	Upgrading func(context.Context) (bool, error)
 	// DismissalsNeedApproval keeps one operator from removing a statement that has open breaks.
 	DismissalsNeedApproval bool
+	// ClearingNeedsApproval keeps a break open if only a file that one operator has uploaded since then would clear it.
+	ClearingNeedsApproval bool
 	// PaymentAPIs are the namespaces of idempotency keys under which payments are found.
 	PaymentAPIs []string
 	// Folder holds the scratch files. The service empties it.

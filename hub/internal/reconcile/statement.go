@@ -278,7 +278,7 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 	s := &r.survey
 	c := &ops.StoredStatement{
 		Run: r.id, Date: r.date, Name: declared.Name, Covers: declared.Covers, StoredAt: r.began.UnixMilli(),
-		Accounts: r.accounts, FeesIncluded: summary.FeesIncluded,
+		Accounts: r.accounts, FeesIncluded: summary.FeesIncluded, UncheckedAt: r.uncheckedAt,
 		Summary: ops.StatementSummary{
 			Format: string(summary.Format), Layout: summary.Layout, Window: summary.Window, Rows: s.rows, OtherLines: summary.Skipped + r.otherRows,
 			Directed: s.signed() || s.directed > 0, Places: []string{}, Balances: []ops.StatementBalance{},

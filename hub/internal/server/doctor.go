@@ -46,7 +46,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	for _, kind := range operations.OptionalApproval() {
 		f.OptionalActions = append(f.OptionalActions, string(kind))
 	}
-	f.OptionalActions = append(f.OptionalActions, auth.ManagementApprovals()...)
+	f.OptionalActions = append(f.OptionalActions, auth.FurtherApprovals()...)
 	x.readNode(&f, cluster)
 	f.Reported = append(f.Reported, blindPulls(x)...)
 	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)

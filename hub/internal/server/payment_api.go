@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/url"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -25,6 +26,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // startPaymentAPI serves the payment API, and the jobs of batches and client callbacks. gateway and store may be nil.
@@ -53,6 +55,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
 		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)), api.KeyRetention(h.Engine.Idempotency.Retention),
+		api.GuardPayrolls(slices.Contains(h.Operations.FourEyes, auth.CorrectPayroll)),
 	}
 	var totals batch.Now
 	if store != nil {

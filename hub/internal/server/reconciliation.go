@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -59,6 +60,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		PaymentAPIs: append(api.TransferAPIs(), contract.APISchemeTransfers),
 		Folder:      filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
 		DismissalsNeedApproval: slices.Contains(n.Operations.FourEyes, string(contract.ActionSettle)),
+		ClearingNeedsApproval:  slices.Contains(n.Operations.FourEyes, auth.ClearBreak),
 		Upgrading: func(ctx context.Context) (bool, error) {
 			rules, err := intake.Rules(ctx, client)
 			return rules == payment.FirstRules, err

@@ -50,7 +50,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
-			Fees: feesOf(t.Fees), Checks: checksOf(t.Checks), Country: t.Country,
+			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country,
 		}
 		if t.Country != "" && !payroll.IsCountry(t.Country) {
 			return nil, fmt.Errorf("tenant %q: country is %q: must be two capital letters of ISO 3166-1, such as KE", t.ID, t.Country)
@@ -177,9 +177,9 @@ func feesOf(f config.Fees) tenant.Fees {
 	}
 }
 
-func checksOf(c config.Checks) tenant.Checks {
-	checks := tenant.Checks{Strict: c.Strict}
-	for _, band := range c.ExchangeRates {
+func checksOf(t config.Tenant) tenant.Checks {
+	checks := tenant.Checks{Strict: t.Checks.Strict, ReservedSuspense: t.Reconciliation.CompareSuspense}
+	for _, band := range t.Checks.ExchangeRates {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}
 	return checks

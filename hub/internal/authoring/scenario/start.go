@@ -45,9 +45,10 @@ func (r *run) directory() (*tenant.Directory, error) {
 	var list []tenant.Tenant
 	for _, id := range sortedKeys(r.Setup.Tenants) {
 		t := r.Setup.Tenants[id]
+		checks := cmp.Or(t.Checks, &checksSpec{})
 		list = append(list, tenant.Tenant{
 			ID: id, Flow: flows.LocalTransfer, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal), AccountSystem: "ledger",
-			Hooks: *cmp.Or(t.Hooks, &contract.Hooks{}), Checks: tenant.Checks(*cmp.Or(t.Checks, &checksSpec{})),
+			Hooks: *cmp.Or(t.Hooks, &contract.Hooks{}), Checks: tenant.Checks{Strict: checks.Strict, ExchangeRates: checks.ExchangeRates},
 			Fees: tenant.Fees{
 				Accounts: t.Fees.Accounts, Rounding: money.Rounding(t.Fees.Rounding), MaxPercent: t.Fees.MaxPercent, MaxFlat: t.Fees.MaxFlat,
 			},

@@ -73,5 +73,5 @@ func Approvable() (names []string) {
 	for _, kind := range contract.ActionKinds() {
 		names = append(names, string(kind))
 	}
-	return append(names, auth.ManagementApprovals()...)
+	return append(names, auth.FurtherApprovals()...)
 }
