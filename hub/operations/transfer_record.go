@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -120,9 +121,16 @@ func hideHookResults(entries []sdk.JournalEntry) {
 }
 
 func (r *paymentRecord) hidePayeeAccount(ctx context.Context, t ops.Transfer) {
-	for i, entry := range r.Journal {
-		if len(entry.Variables) > 0 {
-			r.Journal[i].Variables = []byte(ops.HidePayeeAccount(ctx, t.PayeeTenant, string(entry.Variables)))
+	const separator = "\x00" // no JSON has it
+	var all []string
+	for _, entry := range r.Journal {
+		all = append(all, string(entry.Variables))
+	}
+	// Later entries repeat the account that the lookup has found.
+	hidden := ops.HidePayeeAccount(ctx, t.PayeeTenant, strings.Join(all, separator))
+	for i, variables := range strings.Split(hidden, separator) {
+		if variables != "" {
+			r.Journal[i].Variables = []byte(variables)
 		}
 	}
 	for _, o := range r.Operations {
