@@ -66,6 +66,8 @@ type Restored struct {
 	// Time is when it was restored, ms since the epoch, and By who did it.
 	Time int64
 	By   string
+	// Partitions is how many the backup has.
+	Partitions int32
 }
 
 // Gap is a range of records that an exporter never gets, because it was disabled or the log no longer had them.

@@ -19,7 +19,10 @@ func (n *Node) readRestored() (err error) {
 	if n.backups.restored, err = backup.ReadNote(n.config.Data); err != nil || n.backups.restored == nil || n.configuration() != nil {
 		return err
 	}
-	note, c := n.backups.restored, n.config.Cluster
+	note, c := n.backups.restored, &n.config.Cluster
+	if c.Partitions == int(note.MessagePartitions) { // The setting stays as it is when partitions are added.
+		c.Partitions = int(note.Partitions)
+	}
 	switch {
 	case note.Node != n.config.ID:
 		return fmt.Errorf("the data folder %s was restored for node %d, but this is node %d (correct engine.nodeId or engine.data)", n.config.Data, note.Node, n.config.ID)
@@ -61,7 +64,7 @@ func (n *Node) restoredAs(partition int32) *export.Restored {
 	}
 	for _, r := range note.Own {
 		if r.Partition == partition {
-			return &export.Restored{Backup: note.ID, Position: r.Position, Time: note.At, By: note.By}
+			return &export.Restored{Backup: note.ID, Position: r.Position, Time: note.At, By: note.By, Partitions: note.Partitions}
 		}
 	}
 	return nil

@@ -69,14 +69,18 @@ func (r *Replica) checkpoint(dir string) (index uint64, err error) {
 	if hash, ok := r.HashAt(index); ok {
 		info.Hash = fmt.Sprintf("%x", hash)
 	}
-	text, err := json.Marshal(info)
-	if err != nil {
-		return 0, err
-	}
-	if err := atomicfile.Write(filepath.Join(dir, checkpointFile), text); err != nil {
+	if err := writeCheckpointInfo(dir, info); err != nil {
 		return 0, err
 	}
 	return index, Disk{}.SyncDir(dir)
+}
+
+func writeCheckpointInfo(dir string, info CheckpointInfo) error {
+	text, err := json.Marshal(info)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(filepath.Join(dir, checkpointFile), text)
 }
 
 func writeEntriesFile(name string, v *PartitionLog, s span) error {

@@ -3,7 +3,6 @@ package raftlog
 import (
 	"bufio"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -13,10 +12,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
-	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // Extension turns the folder of a checkpoint into that of a later one, by applying the entries that followed it. It keeps them all for
@@ -29,6 +28,18 @@ type Extension struct {
 	file    *os.File
 	entries *bufio.Writer
 	span    span
+}
+
+// CreateCheckpoint makes dir the checkpoint of a partition that has no entry yet.
+func CreateCheckpoint(dir string, partition uint16) (CheckpointInfo, error) {
+	info := CheckpointInfo{Format: dataformat.Known().Oldest, Partition: partition, Hash: fmt.Sprintf("%x", [record.HashSize]byte{})}
+	if err := os.Mkdir(dir, 0o755); err != nil {
+		return info, err
+	}
+	if err := os.WriteFile(filepath.Join(dir, entriesName), span{first: 1}.header(), 0o644); err != nil {
+		return info, err
+	}
+	return info, writeCheckpointInfo(dir, info)
 }
 
 // Extend opens a checkpoint. The caller must close the result.
@@ -51,6 +62,10 @@ func (e *Extension) openEntries() error {
 	note, err := parseNote(e.store.Note())
 	if err != nil {
 		return err
+	}
+	if note.term == 0 { // The checkpoint is empty, and Raft's terms begin at 1.
+		note.term = 1
+		e.store.Renote(note.append(nil))
 	}
 	if e.file, err = os.OpenFile(filepath.Join(e.dir, entriesName), os.O_RDWR, 0); err != nil {
 		return err
@@ -129,11 +144,7 @@ func (e *Extension) Finish() (CheckpointInfo, error) {
 	if err := errors.Join(flushed, err, e.Close()); err != nil {
 		return e.info, err
 	}
-	text, err := json.Marshal(e.info)
-	if err != nil {
-		return e.info, err
-	}
-	return e.info, atomicfile.Write(filepath.Join(e.dir, checkpointFile), text)
+	return e.info, writeCheckpointInfo(e.dir, e.info)
 }
 
 // Close may be called more than once.

@@ -88,8 +88,7 @@ func (e *Exporter) Configure(c export.Context) (err error) {
 	e.head, err = ReadHead(c.Acknowledged.Metadata)
 	e.delivered = e.head
 	if r := c.Restored; r != nil && c.Acknowledged.Record <= r.Position {
-		mark := Restored(*r)
-		e.restored = &mark
+		e.restored = &Restored{Backup: r.Backup, Position: r.Position, Time: r.Time, By: r.By}
 	}
 	if g := c.Gap; g != nil {
 		// The mark is due until an item behind the gap is acknowledged. Positions cannot tell: filtered records advance them too.

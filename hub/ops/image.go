@@ -114,6 +114,9 @@ func (rows image) insert(t *transaction) {
 }
 
 func deleteKeyed(t *transaction, tables []keyedTable, keys []int64) {
+	if len(keys) == 0 { // A nil slice is encoded as null, which PostgreSQL does not accept as an array.
+		return
+	}
 	for _, table := range tables {
 		t.exec("DELETE FROM "+table.name+" WHERE "+table.key+t.store.amongKeys(), t.encode(keys))
 	}

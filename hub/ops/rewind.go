@@ -40,6 +40,8 @@ type rewind struct {
 	// partitions and fingerprint are those of the store when the rewind began.
 	partitions  []int64
 	fingerprint string
+	// added has the store's partitions that the backup lacks.
+	added []int64
 }
 
 // fingerprint identifies the records that a store has. It is empty if there are none.
@@ -73,6 +75,13 @@ func (r *rewind) plan(ctx context.Context, backup int64, ends map[int32]int64) e
 	var problem error
 	err := r.store.update(ctx, func(t *transaction) {
 		r.fingerprint, r.partitions = fingerprint(t), readKeys(t, "SELECT partition FROM positions")
+		r.added = nil
+		for _, partition := range r.partitions {
+			if _, inBackup := ends[int32(partition)]; !inBackup {
+				r.added = append(r.added, partition)
+				setEmptySavepoint(t, int32(partition), backup)
+			}
+		}
 		r.points = readSavepoints(t, "backup = ? ORDER BY partition", backup)
 		const query = `SELECT p.partition, p.position, coalesce(e.through, 0), coalesce(e.gap, 0)
 			FROM positions p LEFT JOIN event_partitions e ON e.partition = p.partition`
@@ -147,6 +156,9 @@ func (r *rewind) undo(ctx context.Context, point savepoint, keys []int64) error 
 	})
 }
 
+// addedPartitionTables have what is left of a partition that was rewound to its beginning. The restored cluster may lack it.
+var addedPartitionTables = slices.Concat(progressTables, []keyedTable{{"event_partitions", "partition"}, {"savepoints", "partition"}})
+
 // finish moves the positions back. Until then, a restored cluster rejects the store as that of another log.
 func (r *rewind) finish(t *transaction) {
 	backup := r.points[0].backup
@@ -167,6 +179,7 @@ func (r *rewind) finish(t *transaction) {
 		t.exec("DELETE FROM event_blocks WHERE partition = ? AND position > ?", p.partition, p.Position)
 		t.exec("DELETE FROM event_topics WHERE partition = ? AND position > ?", p.partition, p.Position)
 	}
+	deleteKeyed(t, addedPartitionTables, r.added)
 	const takenAt = "(SELECT min(taken_at) FROM savepoints WHERE backup = ?)"
 	// Webhooks read the feed again, and skip the events that are still in their delivery log.
 	t.exec("DELETE FROM webhook_deliveries WHERE webhook IN (SELECT webhook FROM webhook_cursors) AND event_at >= "+takenAt, backup)

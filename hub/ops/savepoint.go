@@ -43,6 +43,15 @@ func SetSavepoint(ctx context.Context, s *Store, partition int32, backup int64, 
 	})
 }
 
+// setEmptySavepoint gives a partition that was added after a backup a savepoint before its first record. It does nothing unless another
+// partition has one for that backup.
+func setEmptySavepoint(t *transaction, partition int32, backup int64) {
+	beforeFirstKey, _ := keyRange(partition)
+	t.exec(`INSERT INTO savepoints (partition, backup, position, timestamp, taken_at, highest_key, image, tail)
+		SELECT CAST(? AS INTEGER), backup, 0, 0, taken_at, CAST(? AS BIGINT), '{}', tail FROM savepoints WHERE backup = ?
+		ORDER BY savepoints.partition LIMIT 1 ON CONFLICT DO NOTHING`, partition, beforeFirstKey, backup)
+}
+
 // forgetSavepoints deletes the savepoints of the backups before a time.
 func forgetSavepoints(t *transaction, before int64) {
 	t.exec("DELETE FROM lost_actions WHERE changed_at < ?", before)

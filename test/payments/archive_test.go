@@ -31,7 +31,7 @@ type archived struct {
 	flags                   []string
 }
 
-func startArchived(t *testing.T) *archived {
+func startArchived(t *testing.T, flags ...string) *archived {
 	key, err := age.GenerateX25519Identity()
 	dir := t.TempDir()
 	a := &archived{t: t, backups: t.TempDir(), identity: filepath.Join(dir, "key.txt"), tail: filepath.Join(dir, "previous.db")}
@@ -45,6 +45,7 @@ func startArchived(t *testing.T) *archived {
 		"--engine.partitions", "3", "--backup.store", a.backups, "--backup.archive", "log", "--backup.recipients", key.Recipient().String(),
 		"--operations.previousStore", a.tail, "--hub.tenants", partialRefundTenants,
 	}
+	a.flags = append(a.flags, flags...)
 	a.Process = dev.Start(t, "", a.flags...)
 	a.publicKey = a.run("audit", "key", "--data", a.Data)
 	payWithLegs(t, a.Process, "before the backup", "1.00")

@@ -118,8 +118,9 @@ func (m storeMove) prepareTail(ctx context.Context) (needsRewind bool, err error
 		return false, err
 	}
 	isAhead := slices.ContainsFunc(overview.Partitions, func(p ops.PartitionProgress) bool { return p.Position > m.ends[p.Partition] })
+	isRewound := mark == m.result.ID && !isAhead // An earlier attempt has got as far as applying the archive.
 	switch {
-	case state.Begun, mark == 0:
+	case state.Begun && !isRewound, mark == 0:
 		return true, nil
 	case mark != m.result.ID && !state.Unrecovered:
 		return true, ops.ClearTail(ctx, m.previous)
@@ -144,21 +145,27 @@ func (m storeMove) rewind(ctx context.Context) error {
 
 // catchUp gives the store all that the archive has. That rebuilds a lost store, and brings what follows the cut into the tail.
 func (m storeMove) catchUp(ctx context.Context) error {
-	passed, err := ops.SavepointPartitions(ctx, m.lists, m.result.ReplayedFrom)
+	known, err := m.savepoints(ctx)
 	if err != nil {
 		return err
 	}
-	known := maps.Clone(m.base)
-	maps.DeleteFunc(known, func(partition int32, _ int64) bool { return !slices.Contains(passed, partition) })
 	m.progress("adding the archive's records that the operations store lacks")
 	err = m.fillStore(ctx, m.lists, known, nil)
 	if !isBreak(err) || !m.acceptLoss {
 		return err
 	}
 	// A break after the base is the loss that was accepted. After an earlier one, the store would lack payments that the engine has.
-	passed, readErr := ops.SavepointPartitions(ctx, m.lists, m.result.ReplayedFrom)
-	if readErr == nil && len(passed) == len(m.base) {
+	known, readErr := m.savepoints(ctx)
+	if readErr == nil && len(known) == len(m.base) {
 		return nil
 	}
 	return errors.Join(err, readErr)
+}
+
+// savepoints returns the base's last position in each partition where the store has reached it.
+func (m storeMove) savepoints(ctx context.Context) (map[int32]int64, error) {
+	passed, err := ops.SavepointPartitions(ctx, m.lists, m.result.ReplayedFrom)
+	reached := maps.Clone(m.base)
+	maps.DeleteFunc(reached, func(partition int32, _ int64) bool { return !slices.Contains(passed, partition) })
+	return reached, err
 }

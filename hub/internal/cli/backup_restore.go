@@ -127,7 +127,7 @@ func (b *backupClient) restore(ctx context.Context, r restoring) error {
 			fmt.Fprintf(w, "the old state is in %s; delete that folder once the restore is checked\n", r.replaced)
 		}
 		fmt.Fprintf(w, "start it with engine.nodeId %d, engine.clusterSize %d, engine.partitions %d and engine.replicationFactor %d\n",
-			note.Node, note.Size, note.Partitions, note.Factor)
+			note.Node, note.Size, note.MessagePartitions, note.Factor)
 	})
 }
 

@@ -6,10 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/johannesboyne/gofakes3"
+	"github.com/johannesboyne/gofakes3/backend/s3mem"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/export"
@@ -71,8 +75,25 @@ func (l *fakeLog) expectWhole(after int) {
 	}
 }
 
+// newBucket returns a store on an S3 server in this process.
+func newBucket(t *testing.T) backup.Store {
+	server := httptest.NewServer(gofakes3.New(s3mem.New(), gofakes3.WithAutoBucket(true)).Server())
+	t.Cleanup(server.Close)
+	env := map[string]string{"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret"}
+	store, err := backup.Open("s3://backups/payhub?region=eu-west-1&endpoint="+server.URL, func(name string) string { return env[name] })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return store
+}
+
 func TestTheArchiveSurvivesLeadersRestoresAndPacking(t *testing.T) {
-	l := &fakeLog{t: t, store: backup.Folder(t.TempDir())}
+	t.Run("folder", func(t *testing.T) { testLeadersRestoresAndPacking(t, backup.Folder(t.TempDir())) })
+	t.Run("bucket", func(t *testing.T) { testLeadersRestoresAndPacking(t, newBucket(t)) })
+}
+
+func testLeadersRestoresAndPacking(t *testing.T, store backup.Store) {
+	l := &fakeLog{t: t, store: store}
 	l.grow(30, "first")
 	acknowledged := l.lead(0, export.Context{}, 1, 10)
 	l.lead(0, acknowledged, 11, 14)
@@ -82,7 +103,7 @@ func TestTheArchiveSurvivesLeadersRestoresAndPacking(t *testing.T) {
 
 	l.batches = l.batches[:25]
 	l.grow(20, "restored")
-	acknowledged.Restored = &export.Restored{Backup: 8, Position: l.batches[24].LastPosition(), Time: 99_000}
+	acknowledged.Restored = &export.Restored{Backup: 8, Position: l.batches[24].LastPosition(), Time: 99_000, Partitions: 1}
 	l.lead(2, acknowledged, 21, 45)
 	l.expectWhole(3)
 
@@ -183,7 +204,7 @@ func deliversOnce(logs [3][]mail, lengths [3]int) bool {
 
 func historiesOf(logs [3][]mail) (all []*history) {
 	for i, log := range logs {
-		h := &history{partition: int32(i + 1), sent: make([]int64, 4), acknowledged: make([]int64, 4), received: make([]int64, 4)}
+		h := newHistory(int32(i+1), 3)
 		for _, m := range log {
 			b := &record.Batch{Sends: []record.Send{{Partition: m.to, Sequence: m.number}}}
 			if m.stage > 0 {

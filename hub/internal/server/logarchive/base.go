@@ -56,7 +56,7 @@ func readBackup(ctx context.Context, store backup.Store, id int64) (c backup.Clu
 func (h Heads) abandon(c backup.Cluster) bool {
 	for _, head := range h {
 		for _, timeline := range append(slices.Clone(head.Ancestors), head.Timeline) {
-			if timeline.Backup < c.ID && c.Created < timeline.RestoredAt {
+			if timeline.isRestore() && timeline.Backup < c.ID && c.Created < timeline.StartedAt {
 				return true
 			}
 		}

@@ -2,6 +2,7 @@ package logarchive
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
@@ -12,7 +13,9 @@ type history struct {
 	partition int32
 	entries   []step
 	// Each has the number of the last command, by the other partition.
-	sent, acknowledged, received []int64
+	sent, acknowledged, received map[int32]int64
+	// partitions is how many the cluster must have for these entries. In partition 1, which adds the others, it is how many there are.
+	partitions int32
 	// firstDropped is the time of the entry after the last one; 0 if none was dropped.
 	firstDropped int64
 }
@@ -21,32 +24,37 @@ type history struct {
 type step struct {
 	index          uint64
 	position, time int64
+	partitions     int32
 	undo           []change
 }
 
 type change struct {
-	counter *int64
-	before  int64
+	counters map[int32]int64
+	other    int32
+	before   int64
 }
 
-func newHistory(partition, partitions int32, backup *state.View) *history {
-	h := &history{partition: partition}
-	for other := range partitions + 1 {
-		posted := backup.Posted(other)
-		h.sent, h.acknowledged = append(h.sent, posted.Last), append(h.acknowledged, posted.Acknowledged)
-		h.received = append(h.received, backup.Received(other))
+// newHistory begins a history after a backup of some partitions.
+func newHistory(partition, partitions int32) *history {
+	return &history{
+		partition: partition, partitions: partitions, sent: map[int32]int64{}, acknowledged: map[int32]int64{}, received: map[int32]int64{},
 	}
-	return h
 }
 
-// add appends an entry. It returns false, and changes nothing, if the entry involves a partition that the backup lacks.
-func (h *history) add(e Entry) bool {
-	next, known := step{index: e.Index, position: e.Position, time: e.Time}, true
-	raise := func(counters []int64, other int32, to int64) {
-		if int(other) >= len(counters) {
-			known = false
-		} else if to > counters[other] {
-			next.undo = append(next.undo, change{&counters[other], counters[other]})
+func (h *history) readCounters(backup *state.View) {
+	for other := range h.partitions + 1 {
+		posted := backup.Posted(other)
+		h.sent[other], h.acknowledged[other], h.received[other] = posted.Last, posted.Acknowledged, backup.Received(other)
+	}
+}
+
+func (h *history) add(e Entry) {
+	next := step{index: e.Index, position: e.Position, time: e.Time, partitions: h.partitions}
+	h.partitions = max(h.partitions, h.partition)
+	raise := func(counters map[int32]int64, other int32, to int64) {
+		h.partitions = max(h.partitions, other)
+		if to > counters[other] {
+			next.undo = append(next.undo, change{counters, other, counters[other]})
 			counters[other] = to
 		}
 	}
@@ -59,7 +67,7 @@ func (h *history) add(e Entry) bool {
 		switch {
 		case r.Type != record.Event:
 		case r.ValueType == record.RoutingValue:
-			known = known && int(r.Value.(*record.Routing).Partitions) < len(h.sent)
+			h.partitions = max(h.partitions, r.Value.(*record.Routing).Partitions)
 		case isDelivery && r.Intent == record.DeliveryReceived:
 			raise(h.received, delivery.From, delivery.Through)
 		case isDelivery && r.Intent == record.DeliveryAcknowledged:
@@ -67,18 +75,14 @@ func (h *history) add(e Entry) bool {
 		}
 	}
 	h.entries = append(h.entries, next)
-	if !known {
-		h.dropLast()
-	}
-	return known
 }
 
 func (h *history) dropLast() {
 	last := h.entries[len(h.entries)-1]
-	for i := len(last.undo) - 1; i >= 0; i-- {
-		*last.undo[i].counter = last.undo[i].before
+	for _, c := range slices.Backward(last.undo) {
+		c.counters[c.other] = c.before
 	}
-	h.entries, h.firstDropped = h.entries[:len(h.entries)-1], last.time
+	h.entries, h.partitions, h.firstDropped = h.entries[:len(h.entries)-1], last.partitions, last.time
 }
 
 func (h *history) dropAfter(time int64) {
@@ -88,7 +92,11 @@ func (h *history) dropAfter(time int64) {
 }
 
 // aheadOf reports whether the partition has received a command that the other has not sent, or forgotten one that it has not received.
+// It is also ahead of partition 1 if it depends on a partition that was not added there.
 func (h *history) aheadOf(other *history) bool {
+	if other.partition == 1 && h.partitions > other.partitions {
+		return true
+	}
 	return h.received[other.partition] > other.sent[h.partition] || h.acknowledged[other.partition] > other.received[h.partition]
 }
 

@@ -8,4 +8,5 @@
 //
 // A range has the segments whose last position is in it, so a reader lists only what it needs. Each entry has the hash of the one before
 // it, so the signature of a head covers all entries. A restored cluster reuses positions and indexes, and therefore starts a timeline.
+// So does each new partition, because an earlier one may have had its number.
 package logarchive

@@ -29,14 +29,18 @@ type Mark struct {
 	Hash string `json:"hash,omitempty"`
 }
 
-// Timeline is the part of a partition's history between two restores.
+// Timeline is the part of a partition's history from its first entry or a restore up to the next restore.
 type Timeline struct {
-	// RestoredAt names it, and Backup is what was restored. Both are 0 for a cluster that was never restored.
-	RestoredAt int64 `json:"restoredAt"`
+	// StartedAt names it. It is the time of the restore, or of the first entry.
+	StartedAt int64 `json:"startedAt"`
+	// Backup is what was restored, and Partitions is how many that has. Both are 0 in a partition's first timeline.
 	Backup     int64 `json:"backupId,omitempty"`
+	Partitions int32 `json:"partitions,omitempty"`
 	// End is its last entry. The next timeline continues there.
 	End Mark `json:"end"`
 }
+
+func (t Timeline) isRestore() bool { return t.Backup != 0 }
 
 // Progress is how far a partition is archived. The writer keeps it in the log.
 type Progress struct {
@@ -82,7 +86,7 @@ func writeHead(ctx context.Context, store backup.Store, node int32, h Head) erro
 	if err != nil {
 		return err
 	}
-	return put(ctx, store, fmt.Sprintf("%s%d-%d-%d.json", headsFolder, h.Partition, h.RestoredAt, node), text)
+	return put(ctx, store, fmt.Sprintf("%s%d-%d-%d.json", headsFolder, h.Partition, h.StartedAt, node), text)
 }
 
 // Heads has the newest head of each partition.
@@ -103,7 +107,7 @@ func ReadHeads(ctx context.Context, store backup.Store, keys []ed25519.PublicKey
 		// Each node has its own heads, because a deposed leader may still write for a moment.
 		known, isKnown := heads[h.Partition]
 		order := cmp.Or(
-			cmp.Compare(h.RestoredAt, known.RestoredAt), cmp.Compare(h.End.Index, known.End.Index), cmp.Compare(h.WrittenAt, known.WrittenAt),
+			cmp.Compare(h.StartedAt, known.StartedAt), cmp.Compare(h.End.Index, known.End.Index), cmp.Compare(h.WrittenAt, known.WrittenAt),
 		)
 		if !isKnown || order > 0 {
 			heads[h.Partition] = h
@@ -114,7 +118,24 @@ func ReadHeads(ctx context.Context, store backup.Store, keys []ed25519.PublicKey
 			return nil, fmt.Errorf("the archive of partition %d is not signed by the audit key: it was changed, or is another cluster's", partition)
 		}
 	}
+	maps.DeleteFunc(heads, func(_ int32, h Head) bool { return heads.wasRemoved(h) })
 	return heads, nil
+}
+
+// missedRestore returns a later restore that a head has not followed.
+func (h Heads) missedRestore(head Head) (latest Timeline, missed bool) {
+	for _, other := range h {
+		if other.isRestore() && other.Backup != head.Backup && other.StartedAt > max(head.StartedAt, latest.StartedAt) {
+			latest, missed = other.Timeline, true
+		}
+	}
+	return latest, missed
+}
+
+// wasRemoved reports whether a restore has gone back to before a head's partition was added.
+func (h Heads) wasRemoved(head Head) bool {
+	restore, missed := h.missedRestore(head)
+	return missed && head.Partition > restore.Partitions
 }
 
 func readHead(ctx context.Context, store backup.Store, name string) (h Head, err error) {

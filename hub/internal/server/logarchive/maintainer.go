@@ -49,7 +49,7 @@ func (m *Maintainer) packRanges(ctx context.Context, head Head) error {
 	var unpacked [][]string
 	empty := 0
 	for number := head.End.Position>>rangeBits - 1; number >= 0 && empty < maxEmptyRanges; number-- {
-		names, err := m.Store.List(ctx, rangeFolder(head.Partition, head.RestoredAt, number))
+		names, err := m.Store.List(ctx, rangeFolder(head.Partition, head.StartedAt, number))
 		if err != nil {
 			return err
 		}

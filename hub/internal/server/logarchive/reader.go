@@ -55,7 +55,8 @@ func Read(ctx context.Context, store backup.Store, head Head, after Mark, visit 
 			return err
 		}
 	}
-	if head.End.Position >= r.from && head.End.Index >= after.Index && r.last.Hash != head.End.Hash {
+	reachesHead := head.End.Index > 0 && head.End.Position >= r.from && head.End.Index >= after.Index
+	if reachesHead && r.last.Hash != head.End.Hash {
 		return r.broken("it does not lead to its head, so its end is missing or it is another cluster's")
 	}
 	return nil
@@ -75,7 +76,7 @@ func (r *reader) broken(reason string) error {
 
 func (r *reader) readTimeline(ctx context.Context, timeline Timeline) error {
 	for number := r.last.Position >> rangeBits; number <= timeline.End.Position>>rangeBits; number++ {
-		names, err := listRange(ctx, r.store, rangeFolder(r.partition, timeline.RestoredAt, number))
+		names, err := listRange(ctx, r.store, rangeFolder(r.partition, timeline.StartedAt, number))
 		if err != nil {
 			return err
 		}

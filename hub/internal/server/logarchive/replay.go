@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/state"
 )
 
 const (
@@ -36,7 +36,8 @@ type Replay struct {
 	// Prepare takes what else a restore needs to the result. It may be nil.
 	Prepare func(result backup.Cluster) error
 
-	parts         []*part
+	// unused has the partitions that were added after the cut.
+	parts, unused []*part
 	configuration int64
 }
 
@@ -64,11 +65,13 @@ type Cut struct {
 // Plan verifies the backup and the archive, and finds the latest cut. It changes nothing outside the work folder.
 func (r *Replay) Plan(ctx context.Context) ([]Cut, error) {
 	r.configuration = r.Base.ConfigurationVersion
+	for range r.Base.Partitions {
+		r.addPart(r.Base.Created)
+	}
 	var histories []*history
-	for partition := int32(1); partition <= r.Base.Partitions; partition++ {
-		p := &part{Cut: Cut{Partition: partition}, head: r.Heads[partition], dir: filepath.Join(r.Work, fmt.Sprint(partition))}
-		r.parts = append(r.parts, p)
-		if err := r.download(ctx, p); err != nil {
+	for i := 0; i < len(r.parts); i++ { // The scan of partition 1 appends the partitions that were added.
+		p := r.parts[i]
+		if err := r.open(ctx, p); err != nil {
 			return nil, err
 		}
 		if err := r.scan(ctx, p); err != nil {
@@ -80,6 +83,7 @@ func (r *Replay) Plan(ctx context.Context) ([]Cut, error) {
 	if err := cut(histories); err != nil {
 		return nil, err
 	}
+	r.parts, r.unused = r.parts[:histories[0].partitions], r.parts[histories[0].partitions:]
 	var cuts []Cut
 	for _, p := range r.parts {
 		p.Entries, p.Position = len(p.history.entries), p.manifest.Position
@@ -94,6 +98,35 @@ func (r *Replay) Plan(ctx context.Context) ([]Cut, error) {
 	return cuts, nil
 }
 
+// addPart appends the next partition, which exists since a time.
+func (r *Replay) addPart(since int64) {
+	partition := int32(len(r.parts)) + 1
+	r.parts = append(r.parts, &part{
+		Cut: Cut{Partition: partition}, head: r.Heads[partition], dir: filepath.Join(r.Work, fmt.Sprint(partition)),
+		manifest: backup.Manifest{Partition: partition, Version: r.Base.Version, Created: since},
+		history:  newHistory(partition, r.Base.Partitions),
+	})
+}
+
+// open gives a partition its state at the time of the backup, which is empty if it was added later.
+func (r *Replay) open(ctx context.Context, p *part) (err error) {
+	if p.Partition > r.Base.Partitions {
+		var empty raftlog.CheckpointInfo
+		empty, err = raftlog.CreateCheckpoint(p.dir, uint16(p.Partition))
+		p.manifest.Hash = empty.Hash
+	} else {
+		err = r.download(ctx, p)
+	}
+	if err != nil {
+		return err
+	}
+	if p.state, err = raftlog.Extend(p.dir); err != nil {
+		return err
+	}
+	p.state.Read(p.history.readCounters)
+	return nil
+}
+
 func (r *Replay) download(ctx context.Context, p *part) (err error) {
 	if p.manifest, err = backup.ReadManifest(ctx, r.Store, &r.Base, p.Partition); err != nil {
 		return err
@@ -101,14 +134,7 @@ func (r *Replay) download(ctx context.Context, p *part) (err error) {
 	if err := dataformat.Known().Check(fmt.Sprint("backup ", r.Base.ID), p.manifest.DataFormat, ""); err != nil {
 		return err
 	}
-	if err := backup.Download(ctx, r.Store, &p.manifest, p.dir); err != nil {
-		return err
-	}
-	if p.state, err = raftlog.Extend(p.dir); err != nil {
-		return err
-	}
-	p.state.Read(func(view *state.View) { p.history = newHistory(p.Partition, r.Base.Partitions, view) })
-	return nil
+	return backup.Download(ctx, r.Store, &p.manifest, p.dir)
 }
 
 // checkpoint is the backup's last entry.
@@ -123,15 +149,11 @@ func (r *Replay) scan(ctx context.Context, p *part) error {
 		return nil
 	}
 	err := Read(ctx, r.Store, p.head, p.checkpoint(), func(e Entry) error {
-		if !p.history.add(e) {
-			return &BreakError{Partition: p.Partition, LastGood: e.Time, Reason: "partitions were added then, and no backup has them yet"}
+		p.history.add(e)
+		for p.Partition == 1 && len(r.parts) < int(p.history.partitions) {
+			r.addPart(e.Time)
 		}
-		for i := range e.Batch.Records {
-			if configuration, ok := e.Batch.Records[i].Value.(*record.ClusterConfiguration); ok {
-				r.configuration = max(r.configuration, configuration.Version)
-			}
-		}
-		return nil
+		return r.noteConfiguration(e.Batch)
 	})
 	if broken := (*BreakError)(nil); errors.As(err, &broken) {
 		p.Until, p.Problem = broken.LastGood, broken.Error()
@@ -141,6 +163,23 @@ func (r *Replay) scan(ctx context.Context, p *part) error {
 		p.Problem = (&BreakError{Partition: p.Partition, LastGood: p.Until, Reason: "it had stopped or was behind"}).Error()
 	}
 	return err
+}
+
+// noteConfiguration keeps the highest version of the cluster's configuration. The restored cluster must begin above it, or it would
+// adopt the old members from its log.
+func (r *Replay) noteConfiguration(batch *record.Batch) error {
+	for i := range batch.Records {
+		update, ok := batch.Records[i].Value.(*record.ClusterConfiguration)
+		if !ok || batch.Records[i].Type != record.Event {
+			continue
+		}
+		configuration, err := placement.Decode(update.Document, dataformat.Known())
+		if err != nil {
+			return err
+		}
+		r.configuration = max(r.configuration, configuration.Version)
+	}
+	return nil
 }
 
 // checkHead returns why a partition's archive cannot be used at all, or "".
@@ -153,11 +192,9 @@ func (r *Replay) checkHead(p *part) string {
 		unusable.Reason = "it is newer than the backup and has fewer records, so it is another cluster's"
 		return unusable.Error()
 	}
-	for _, other := range r.Heads {
-		if other.Backup != p.head.Backup && other.RestoredAt > p.head.RestoredAt {
-			unusable.Reason = fmt.Sprintf("it has not followed the restore of backup %d", other.Backup)
-			return unusable.Error()
-		}
+	if restore, missed := r.Heads.missedRestore(p.head); missed {
+		unusable.Reason = fmt.Sprintf("it has not followed the restore of backup %d", restore.Backup)
+		return unusable.Error()
 	}
 	return ""
 }
@@ -182,7 +219,7 @@ func (r *Replay) align() {
 func (r *Replay) Write(ctx context.Context, to backup.Store, now func() int64) (backup.Cluster, error) {
 	result := r.Base
 	result.ReplayedFrom, result.Attempt, result.Periodic = r.Base.ID, rand.Text(), true
-	result.ConfigurationVersion, result.Created = r.configuration, r.parts[0].Until
+	result.Partitions, result.ConfigurationVersion, result.Created = int32(len(r.parts)), r.configuration, r.parts[0].Until
 	for _, p := range r.parts {
 		result.Created = min(result.Created, p.Until)
 		if err := r.apply(ctx, p); err != nil {
@@ -254,7 +291,7 @@ func (r *Replay) findResult(ctx context.Context, store backup.Store, id int64) (
 
 // Close removes the work folder.
 func (r *Replay) Close() (err error) {
-	for _, p := range r.parts {
+	for _, p := range slices.Concat(r.parts, r.unused) {
 		if p.state != nil {
 			err = errors.Join(err, p.state.Close())
 		}

@@ -54,13 +54,13 @@ func (w *Writer) Configure(c export.Context) (err error) {
 		}
 	}
 	p, restored := &w.progress, c.Restored
-	if restored == nil || p.End.Position > restored.Position || p.RestoredAt == restored.Time {
+	if restored == nil || p.End.Position > restored.Position || p.StartedAt == restored.Time {
 		return nil
 	}
 	if p.End.Index > 0 {
 		p.Ancestors = append(p.Ancestors, p.Timeline)
 	}
-	p.RestoredAt, p.Backup = restored.Time, restored.Backup
+	p.StartedAt, p.Backup, p.Partitions = restored.Time, restored.Backup, restored.Partitions
 	return nil
 }
 
@@ -77,6 +77,9 @@ func (w *Writer) Export(context.Context, *record.Record) error { return nil }
 func (w *Writer) ExportEntry(index uint64, entry []byte, batch *record.Batch) {
 	if index <= w.progress.End.Index {
 		return
+	}
+	if w.progress.StartedAt == 0 && batch.FirstPosition == 1 {
+		w.progress.StartedAt = batch.Now
 	}
 	if hex.EncodeToString(batch.Previous[:]) != w.progress.End.Hash {
 		w.progress.Since = batch.Now
@@ -105,7 +108,7 @@ func (w *Writer) write(ctx context.Context, idle bool) error {
 	if len(w.waiting) > 0 {
 		segment, err := seal(w.store, w.encoder, w.waiting)
 		if err == nil {
-			err = put(ctx, w.store, segmentName(w.partition, head.RestoredAt, head.End), segment)
+			err = put(ctx, w.store, segmentName(w.partition, head.StartedAt, head.End), segment)
 		}
 		if err != nil {
 			return err
