@@ -169,7 +169,8 @@ func TestARestoreFromTheArchiveContinuesWhatFollowedTheBackup(t *testing.T) {
 			t.Errorf("the scheduled payment is %+v", end)
 		}
 
-		// The second restore has no newer backup and no store, so it follows both timelines from the start.
+		// The second restore has no newer backup and no store, so it follows both timelines from the start. An empty node has been started
+		// by mistake.
 		later := payWithLegs(t, a.Process, "after the restore", "2.00")
 		a.stop()
 		for _, file := range []string{"operations.db", "operations.db-wal", "operations.db-shm"} {
@@ -177,6 +178,9 @@ func TestARestoreFromTheArchiveContinuesWhatFollowedTheBackup(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		empty := dev.Start(t, "", "--backup.store", a.backups, "--backup.archive", "log")
+		testkit.Contains(t, "the archive of an earlier cluster", empty.Log)
+		empty.End(syscall.SIGTERM)
 		a.run(a.replay()...)
 		a.restoreAndRecover("payments: 0 recreated, 0 updated")
 		list := a.Ask(http.MethodGet, "/api/v1/transfers?state=COMMITTED", "").Body

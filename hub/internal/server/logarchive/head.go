@@ -47,7 +47,7 @@ type Progress struct {
 	Timeline
 	// Ancestors are the earlier timelines, oldest first.
 	Ancestors []Timeline `json:"ancestors,omitempty"`
-	// Since is the time of the first entry after the last gap.
+	// Since is the time of the first entry after the last gap; 0 if the archive begins with the first entry.
 	Since int64 `json:"since"`
 }
 

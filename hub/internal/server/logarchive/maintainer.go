@@ -29,7 +29,7 @@ type Maintainer struct {
 	expiredAt time.Time
 }
 
-// Maintain also reports whether a partition's archive begins after the newest backup, as after a gap or when the partition was added.
+// Maintain also reports whether a partition's archive begins after the newest backup, as it does after a gap.
 func (m *Maintainer) Maintain(ctx context.Context, newestBackup time.Time) (needsBackup bool, err error) {
 	heads, err := ReadHeads(ctx, m.Store, nil)
 	for _, head := range heads {

@@ -33,6 +33,8 @@ type Writer struct {
 	// progress includes the entries that wait.
 	progress Progress
 	waiting  []byte
+	// isNew is true from the partition's first entry until the store is known to have no other history of it.
+	isNew bool
 }
 
 var _ export.LogExporter = (*Writer)(nil)
@@ -78,10 +80,11 @@ func (w *Writer) ExportEntry(index uint64, entry []byte, batch *record.Batch) {
 	if index <= w.progress.End.Index {
 		return
 	}
-	if w.progress.StartedAt == 0 && batch.FirstPosition == 1 {
-		w.progress.StartedAt = batch.Now
+	isFirst := batch.FirstPosition == 1
+	if isFirst && w.progress.StartedAt == 0 {
+		w.progress.StartedAt, w.isNew = batch.Now, true
 	}
-	if hex.EncodeToString(batch.Previous[:]) != w.progress.End.Hash {
+	if !isFirst && hex.EncodeToString(batch.Previous[:]) != w.progress.End.Hash {
 		w.progress.Since = batch.Now
 	}
 	w.progress.End = markOf(index, batch)
@@ -103,7 +106,27 @@ func (w *Writer) Flush(ctx context.Context) ([]byte, error) {
 // Idle renews the head, so that a reader can tell an idle partition from one whose archive has stopped.
 func (w *Writer) Idle(ctx context.Context) error { return w.write(ctx, true) }
 
+// checkNew keeps nodes that were started with empty data folders from hiding the archive that they should be restored from.
+func (w *Writer) checkNew(ctx context.Context) error {
+	if !w.isNew {
+		return nil
+	}
+	heads, err := ReadHeads(ctx, w.store, nil)
+	if err != nil {
+		return err
+	}
+	if other := heads[w.partition]; other.End.Index > 0 && other.StartedAt != w.progress.StartedAt {
+		return fmt.Errorf("%s has the archive of an earlier cluster, and this one began empty: shut it down and restore that one "+
+			"(docs/guides/operate/backup.md), or give it another backup.store", w.store)
+	}
+	w.isNew = false
+	return nil
+}
+
 func (w *Writer) write(ctx context.Context, idle bool) error {
+	if err := w.checkNew(ctx); err != nil {
+		return err
+	}
 	head := Head{Format: headFormat, Partition: w.partition, Progress: w.progress, WrittenAt: w.now().UnixMilli(), Idle: idle}
 	if len(w.waiting) > 0 {
 		segment, err := seal(w.store, w.encoder, w.waiting)
