@@ -185,3 +185,25 @@ tests:
               summary: 100% of the calls of POST /v1/payments fail
               description: 'Clients get 5xx. Retrying with the same idempotency key is safe. Places that are down: greenbank/mpesa.'
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentapifails
+
+  - name: an archive that stays behind fires, and another exporter with that lag does not
+    interval: 1m
+    input_series:
+      - {series: 'payhub_exporter_lag_seconds{exporter="log-archive", partition="1", instance="a"}', values: '0+60x10'}
+      - {series: 'payhub_exporter_lag_seconds{exporter="log-archive", partition="2", instance="a"}', values: '1x10'}
+      - {series: 'payhub_exporter_lag_seconds{exporter="kafka", partition="2", instance="a"}', values: '0+60x10'}
+    promql_expr_test:
+      - expr: 'count by (partition) (ALERTS{alertname="ArchiveBehind", alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: [{labels: '{partition="1"}', value: 1}]
+
+  - name: a partition that is ahead fires, and so does a clock that has jumped
+    interval: 1m
+    input_series:
+      - {series: 'payhub_clock_ahead_seconds{instance="a"}', values: '300x10'}
+      - {series: 'payhub_clock_ahead_seconds{instance="b"}', values: '2x10'}
+      - {series: 'payhub_clock_jumped{instance="c"}', values: '1x10'}
+    promql_expr_test:
+      - expr: 'count by (instance) (ALERTS{alertname="ClockAhead", alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="c"}', value: 1}]

@@ -42,6 +42,13 @@ func healthy() Facts {
 	}
 }
 
+func archived(since, until time.Time) func(*Facts) {
+	return func(f *Facts) {
+		f.Config.Backup.Archive, f.Config.Backup.ArchiveRetention = "log", time.Hour
+		f.Backup.ArchivedSince, f.Backup.ArchivedUntil = since, until
+	}
+}
+
 func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 	if found := Examine(healthy()); len(found) > 0 {
 		t.Fatalf("a healthy installation: %v", found)
@@ -106,7 +113,9 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 			f.Config.Hub.Tenants[0].Mojaloop.OwnCustomersFirst = true
 		},
 
-		"error archive": func(f *Facts) { f.Config.Backup.Archive, f.Config.Backup.ArchiveRetention = "log", time.Hour },
+		"error archive: The log's archive is empty":       archived(time.Time{}, time.Time{}),
+		"error archive: The log's archive is 2m0s behind": archived(time.Time{}, now.Add(-2*time.Minute)),
+		"error archive: The log's archive has a gap":      archived(now.Add(-time.Minute), now),
 	} {
 		f := healthy()
 		harm(&f)
