@@ -86,12 +86,16 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 }
 
 // oldRequest reads a refund or a request to pay by the transfer that it led to. Without a record of the request, which a restore may
-// have lost, the id of a refund's transfer still derives from the refund's.
+// have lost, the id of the transfer still derives from the request's.
 func (a *API) oldRequest(ctx context.Context, tenantID, id string) (Transfer, error) {
 	payer, transferID := tenantID, refund.TransferID(tenantID, id)
 	request, err := a.archive.Request(ctx, tenantID, id)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
+		if payer, err = a.payerOfLostRequest(ctx, tenantID, id); err != nil {
+			return Transfer{}, err
+		}
+		transferID = refund.TransferID(payer, id)
 	case err != nil:
 		return Transfer{}, err
 	case request.State == string(contract.RequestRejected):
@@ -117,4 +121,24 @@ func (a *API) oldRequest(ctx context.Context, tenantID, id string) (Transfer, er
 func timestamp(millis int64) *string {
 	text := time.UnixMilli(millis).UTC().Format(time.RFC3339Nano)
 	return &text
+}
+
+// payerOfLostRequest returns the other tenant that has paid a tenant's request, or else that tenant itself.
+func (a *API) payerOfLostRequest(ctx context.Context, tenantID, id string) (string, error) {
+	for _, other := range a.tenants.All() {
+		if other.ID == tenantID {
+			continue
+		}
+		paid, err := a.intake().Look(ctx, sdk.OnceKey{Tenant: other.ID, API: apiTransfer, Key: refund.TransferID(other.ID, id)})
+		if errors.Is(err, sdk.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return "", err
+		}
+		if p := paid.WithLegs; p != nil && p.Terms.PayeeTenant == tenantID && p.Terms.RefundOf == "" {
+			return other.ID, nil
+		}
+	}
+	return tenantID, nil
 }

@@ -85,7 +85,11 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		}
 		tenants, ok := a.refunds.(interface{ AllowsPartialRefunds(tenant string) bool })
 		record.PartialRefunds = ok && tenants.AllowsPartialRefunds(t.PayeeTenant)
-		record.sumRefunds(t)
+		returned, err := returnedOf(r.Context(), a.store, t)
+		if err != nil {
+			return nil, err
+		}
+		record.sumRefunds(t, returned)
 	}
 	// The engine applies no tenant scope, so it is read only if the store shows the payment's instance to this caller.
 	if record.Incomplete = a.engine == nil || len(detail.Instances) == 0; record.Incomplete {
@@ -171,8 +175,23 @@ func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recorde
 	return refunds, nil
 }
 
+// returnedOf sums what a rail has taken back of a payment. A journal lacks the returns that came after it had left the engine.
+func returnedOf(ctx context.Context, store *ops.Store, t ops.Transfer) (minor int64, err error) {
+	if t.Payment == nil {
+		return 0, nil
+	}
+	related, err := ops.RefundsOf(ctx, store, t.TransactionID)
+	for _, r := range related {
+		if r.Payment.Terms.ReturnOf == t.TransactionID && !payment.IsVoid(r.Payment) {
+			amount, _ := money.Parse(r.Amount, r.Currency) // the hub has written it
+			minor += amount.Minor
+		}
+	}
+	return max(minor, payment.Returned(t.Payment).Minor), err
+}
+
 // sumRefunds sets Refunded and Refundable. A refund that is not ABORTED reserves its amount, as it does in the journal.
-func (r *paymentRecord) sumRefunds(t ops.Transfer) {
+func (r *paymentRecord) sumRefunds(t ops.Transfer, returned int64) {
 	if t.Payment != nil && t.Payment.Inferred == nil {
 		t.Amount = payment.RefundableAmount(t.Payment, false).Value
 	}
@@ -201,9 +220,7 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 		r.Refunded = refunded.Decimal()
 	}
 	// Assignments and reversals draw on the same money, and what is in suspense may leave in parts.
-	if t.Payment != nil {
-		left.Minor -= payment.Returned(t.Payment).Minor
-	}
+	left.Minor -= returned
 	for _, held := range t.Details.Suspense {
 		if held.Account == t.Payment.Leg(payment.PayeeLeg).Account {
 			left, allowed = held.Remaining, held.Assignable

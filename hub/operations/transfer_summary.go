@@ -33,7 +33,7 @@ func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfe
 		if record.Refunds, err = refundsOf(ctx, store, *t); err != nil {
 			return err
 		}
-		record.sumRefunds(*t)
+		record.sumRefunds(*t, 0) // only Refunded is used
 		noteRefunded(t, record.Refunded)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/late" //lint:ignore SA1019 This code reads flows without legs.
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
@@ -121,6 +123,16 @@ func (s *Service) requestState(
 		if !errors.Is(err, sdk.ErrNotFound) {
 			return paid, err
 		}
+	} else {
+		// The transfer may have started without the request's knowing, for example if a restore has lost the payer's consent.
+		id := cmp.Or(request.TransactionID, refund.TransferID(v.Tenant, v.TransactionID))
+		transfer, err := s.Look(ctx, sdk.OnceKey{Tenant: v.Tenant, API: journal.APITransfer, Key: id})
+		if err == nil {
+			*since = transfer.Since
+		}
+		if !errors.Is(err, sdk.ErrNotFound) {
+			return transfer.Status, err
+		}
 	}
 	switch {
 	case request.State == contract.RequestRejected:
@@ -128,14 +140,7 @@ func (s *Service) requestState(
 	case request.State != contract.RequestAccepted:
 		return status, nil
 	case !overScheme:
-		transfer, err := s.Look(ctx, sdk.OnceKey{Tenant: v.Tenant, API: journal.APITransfer, Key: request.TransactionID})
-		if errors.Is(err, sdk.ErrNotFound) {
-			return inDoubt("the transfer that the request started is not known here"), nil
-		}
-		if err == nil {
-			*since = transfer.Since
-		}
-		return transfer.Status, err
+		return inDoubt("the transfer that the request started is not known here"), nil
 	case view.Ended && s.Now().Sub(view.EndedAt) > schemePatience:
 		return inDoubt("the payer agreed, and no payment has arrived"), nil
 	}
