@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -105,7 +104,6 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		record.Journal = append(record.Journal, view.Journal...)
 		if checkTenant(ctx, "") != nil {
 			hideHookResults(record.Journal)
-			record.hidePayeeAccount(ctx, t)
 		}
 		record.Callbacks, err = a.callbacksOf(ctx, t)
 	}
@@ -120,26 +118,6 @@ func hideHookResults(entries []sdk.JournalEntry) {
 	for i := range entries {
 		if entries[i].Name == string(contract.StepHooks) {
 			entries[i].Variables = nil
-		}
-	}
-}
-
-func (r *paymentRecord) hidePayeeAccount(ctx context.Context, t ops.Transfer) {
-	const separator = "\x00" // no JSON has it
-	var all []string
-	for _, entry := range r.Journal {
-		all = append(all, string(entry.Variables))
-	}
-	// Later entries repeat the account that the lookup has found.
-	hidden := ops.HidePayeeAccount(ctx, t.PayeeTenant, strings.Join(all, separator))
-	for i, variables := range strings.Split(hidden, separator) {
-		if variables != "" {
-			r.Journal[i].Variables = []byte(variables)
-		}
-	}
-	for _, o := range r.Operations {
-		if l := t.Payment.Leg(o.Leg); l != nil && checkTenant(ctx, l.Tenant) != nil {
-			o.Account = ""
 		}
 	}
 }

@@ -19,16 +19,15 @@ type historyOwner struct {
 // eachHistory visits the histories of the instances in a scope, in the order of their keys. It skips those that fail a sieve.
 func (s *Store) eachHistory(ctx context.Context, scope condition, wanted sieve, visit func(historyOwner, []Event) error) error {
 	c := scope.and(wanted.condition())
-	text := "SELECT key, definition_key, process_id, " + payeeOfHistory(ctx) + ", " + wholeHistory +
+	text := "SELECT key, definition_key, process_id, " + wholeHistory +
 		" FROM instances JOIN histories ON instance_key = key" + c.sql() + " ORDER BY key"
 	return s.each(ctx, text, c.args, func(r row) error {
 		var owner historyOwner
-		var payee, history string
-		err := r.Scan(&owner.key, &owner.definitionKey, &owner.processID, &payee, (*historyText)(&history))
-		if err != nil || !wanted.passes(history) {
+		var history string
+		if err := r.Scan(&owner.key, &owner.definitionKey, &owner.processID, (*historyText)(&history)); err != nil || !wanted.passes(history) {
 			return err
 		}
-		return visit(owner, readHistory(HidePayeeAccount(ctx, payee, history), owner.key))
+		return visit(owner, readHistory(history, owner.key))
 	})
 }
 

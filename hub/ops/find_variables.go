@@ -192,7 +192,7 @@ func (q *query) keysWithVariable(ctx context.Context, within condition, columns 
 	wanted := mayHaveVariable(t)
 	needles := wanted.condition()
 	items := "SELECT " + q.key + " AS item, " + columns + " FROM " + q.table + within.sql()
-	text := "SELECT item, item_instance, item_scope, " + payeeOfHistory(ctx) + ", " + wholeHistory + " FROM (" + items + ") AS items " +
+	text := "SELECT item, item_instance, item_scope, " + wholeHistory + " FROM (" + items + ") AS items " +
 		"JOIN histories ON instance_key = item_instance" + needles.sql() + " ORDER BY item_instance"
 	var held budget
 	var last int64
@@ -200,13 +200,13 @@ func (q *query) keysWithVariable(ctx context.Context, within condition, columns 
 	of := variableField(q.mask)
 	err = q.store.each(ctx, text, slices.Concat(within.args, needles.args), func(r row) error {
 		var key, instance, scope int64
-		var payee, history string
-		if err := r.Scan(&key, &instance, &scope, &payee, (*historyText)(&history)); err != nil || !wanted.passes(history) {
+		var history string
+		if err := r.Scan(&key, &instance, &scope, (*historyText)(&history)); err != nil || !wanted.passes(history) {
 			return err
 		}
 		if instance != last {
 			last, scopes = instance, map[int64]bool{}
-			for _, v := range variablesOf(readHistory(HidePayeeAccount(ctx, payee, history), instance), instance) {
+			for _, v := range variablesOf(readHistory(history, instance), instance) {
 				if t.hold(func(field string) any { return of(&v, field) }) {
 					scopes[0], scopes[v.ScopeKey] = true, true
 				}

@@ -91,11 +91,11 @@ func (s *Store) Instance(ctx context.Context, key int64) (i Instance, err error)
 // History gives all that happened in an instance, oldest first: what a timeline and a step slider show. It is empty for an
 // instance that is not known.
 func (s *Store) History(ctx context.Context, instance int64) ([]Event, error) {
-	query := "SELECT " + payeeOfHistory(ctx) + ", " + wholeHistory + " FROM histories WHERE instance_key = ?"
-	var payee, text string
-	err := s.one(ctx, query, []any{instance}, func(r row) error { return r.Scan(&payee, (*historyText)(&text)) })
+	const query = "SELECT " + wholeHistory + " FROM histories WHERE instance_key = ?"
+	var text string
+	err := s.one(ctx, query, []any{instance}, func(r row) error { return r.Scan((*historyText)(&text)) })
 	if errors.Is(err, ErrNotFound) {
 		err = nil
 	}
-	return readHistory(HidePayeeAccount(ctx, payee, text), instance), err
+	return readHistory(text, instance), err
 }

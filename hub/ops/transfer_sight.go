@@ -12,7 +12,6 @@ import (
 // narrow removes from a row what the context's tenants may not know of it. Payment stays whole, and is never sent.
 func (t *Transfer) narrow(ctx context.Context) {
 	if t.isWhole(ctx) {
-		narrowLegs(ctx, public.Sight{Payer: true}, t.Details.Legs) // a split may be at a third tenant
 		return
 	}
 	p, status := t.forSight()
@@ -25,10 +24,6 @@ func (t *Transfer) narrow(ctx context.Context) {
 		t.CorrelationID = public.SharedKey(p.Terms, t.CorrelationID)
 		t.ClientRef, d.BatchID, d.BatchRow, d.Institution, d.CreatedBy = "", "", 0, "", ""
 	}
-	narrowLegs(ctx, sight, d.Legs)
-	if !inScope(ctx, t.PayeeTenant) {
-		d.Payee.Account = ""
-	}
 	if sight.Payer {
 		return
 	}
@@ -40,6 +35,7 @@ func (t *Transfer) narrow(ctx context.Context) {
 	}
 	d.Payer.Account = ""
 	d.Movements = slices.DeleteFunc(d.Movements, func(m Movement) bool { return !inScope(ctx, m.Tenant) })
+	narrowLegs(ctx, d.Legs)
 }
 
 // narrowSummary follows the narrowed details, so that a summary never shows more than they do.
@@ -112,7 +108,9 @@ func (t *Transfer) receipts() []string {
 // LegsOf returns the legs of a payment that is paid from a tenant, as the context's tenants may see them.
 func LegsOf(ctx context.Context, payer string, p *payment.Payment) []payment.Line {
 	legs := p.Statement()
-	narrowLegs(ctx, public.Sight{Payer: inScope(ctx, payer)}, legs)
+	if !inScope(ctx, payer) {
+		narrowLegs(ctx, legs)
+	}
 	return legs
 }
 
@@ -122,8 +120,8 @@ func inScope(ctx context.Context, tenant string) bool {
 	return !limited || tenant == "" || slices.Contains(tenants, tenant)
 }
 
-func narrowLegs(ctx context.Context, sight public.Sight, legs []payment.Line) {
-	sight.HideOtherLegs(legs, func(tenant string) bool { return inScope(ctx, tenant) })
+func narrowLegs(ctx context.Context, legs []payment.Line) {
+	public.HideOtherLegs(legs, func(tenant string) bool { return inScope(ctx, tenant) })
 }
 
 // forSight returns the payment of a row. That of a request, or of a flow without legs, has only what [public.Viewer.SightOf] reads.

@@ -135,25 +135,3 @@ func TestAKeyGetsTheEventsOfAnAccountThatWasJustOpened(t *testing.T) {
 		}
 	})
 }
-
-func TestThePayersTenantDoesNotSeeThePayeesAccount(t *testing.T) {
-	for _, flows := range []string{"legs", "released"} {
-		hubtest.Test(t, func(t *testing.T) {
-			h := start(t, newProvider(t), "--hub.defaultFlows", flows)
-			id, _ := h.pay("paid")
-			whole := h.as("operator", "GET /api/v1/transfers/"+id, "")
-			if !strings.Contains(whole.body, "blue-1") {
-				t.Fatalf("the hub's operator sees %s", whole.body)
-			}
-			account := regexp.MustCompile(`.{0,120}blue-1`)
-			for _, request := range append(reads(id, whole.field("processInstanceKey")), "GET /api/v1/transfers?page=0&size=8") {
-				if leak := account.FindString(h.read("green-operator", request).body); leak != "" {
-					t.Errorf("%s: %s", request, leak)
-				}
-			}
-			if found := h.read("green-operator", "GET /api/v1/search?q=blue-1").body; strings.Contains(found, id) {
-				t.Errorf("a search confirms the account: %s", found)
-			}
-		})
-	}
-}

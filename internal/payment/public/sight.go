@@ -79,8 +79,6 @@ func (sight Sight) Failure(s contract.Status) *Failure {
 	whole := &Failure{Code: cmp.Or(s.Code, contract.CodeOther), Message: s.Reason, Party: party}
 	byPayer := &Failure{Code: contract.CodePayerRejected, Message: "the payer's institution rejected the payment", Party: "from"}
 	switch {
-	case s.Code == payment.CodeCancelled && !sight.Order: // the reason may name an operator of the other side
-		return &Failure{Code: s.Code, Message: "the side that ordered the payment has cancelled it", Party: party}
 	case sight.Payer:
 		return whole
 	case sight.screened, s.Code == contract.CodeInsufficientFunds, s.Code == contract.CodeLimitExceeded:
@@ -99,7 +97,6 @@ func EventFor(p *payment.Payment, tenant string, e payment.Event) payment.Event 
 	if !sight.Order {
 		e.CorrelationID, e.CreatedBy, e.Reference, e.BatchID = SharedKey(p.Terms, e.CorrelationID), "", "", ""
 	}
-	sight.HideOtherLegs(e.Legs, func(owner string) bool { return owner == tenant })
 	if sight.Payer {
 		return e
 	}
@@ -109,6 +106,7 @@ func EventFor(p *payment.Payment, tenant string, e payment.Event) payment.Event 
 			e.Code = f.Code
 		}
 	}
+	HideOtherLegs(e.Legs, func(owner string) bool { return owner == tenant })
 	return e
 }
 
@@ -120,16 +118,11 @@ func SharedKey(t payment.Terms, key string) string {
 	return key
 }
 
-// HideOtherLegs removes the accounts from the legs of other tenants. Only the payer's side keeps their references, as its proof of payment.
-func (sight Sight) HideOtherLegs(legs []payment.Line, isOwn func(tenant string) bool) {
+// HideOtherLegs removes the accounts and references from the legs of other tenants.
+func HideOtherLegs(legs []payment.Line, isOwn func(tenant string) bool) {
 	for i := range legs {
-		l := &legs[i]
-		if isOwn(l.Tenant) {
-			continue
-		}
-		l.Account = ""
-		if !sight.Payer {
-			l.Reference, l.ProviderReference = "", ""
+		if l := &legs[i]; !isOwn(l.Tenant) {
+			l.Account, l.Reference, l.ProviderReference = "", "", ""
 		}
 	}
 }
