@@ -278,6 +278,14 @@ func (p *Payment) applySignal(e Entry) error {
 func (p *Payment) noteOutcome(now int64) {
 	final := p.finalState()
 	h := &p.History
+	switch {
+	case !h.Repeating:
+	case final != "":
+		h.Repeating = false
+	case p.Status().State == contract.InDoubt: // Receivers learn of the doubt, so the outcome is news again.
+		h.Repeating = false
+		h.SkippedOutcomes++
+	}
 	if final == h.Final {
 		return
 	}

@@ -91,6 +91,8 @@ type History struct {
 	// SkippedVersions and SkippedOutcomes are what a restore may have lost of Length and of Reopened. Only events count them.
 	SkippedVersions int32 `json:"skippedVersions,omitempty"`
 	SkippedOutcomes int   `json:"skippedOutcomes,omitempty"`
+	// Repeating is true while a recovered payment is on its way back to an outcome that it had before the restore.
+	Repeating bool `json:"repeating,omitempty"`
 }
 
 // Restore is a restore from a backup: its journal entry, and its time in ms since the epoch.

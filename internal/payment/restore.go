@@ -141,6 +141,7 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 		h, lost := &p.History, recorded.History
 		h.SkippedVersions = max(h.SkippedVersions, lost.SkippedVersions+lost.Length)
 		h.SkippedOutcomes = max(h.SkippedOutcomes, lost.SkippedOutcomes+lost.Reopened-h.Reopened)
+		h.Repeating = lost.Final != ""
 	}
 	if strings.HasPrefix(e.Name, SignalRecoveredOutcome) {
 		recorded.Failure = recordedFailure(recorded)

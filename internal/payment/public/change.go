@@ -40,6 +40,8 @@ func (t *Tracker) Observe(p *payment.Payment) Change {
 		t.final.Version = 0
 	}
 	switch {
+	case p.History.Repeating: // A receiver would keep this state, because it drops the repeated outcome as a duplicate.
+		return Unchanged
 	case t.state != before.state:
 		return NewState
 	case !reflect.DeepEqual(*t, before):
