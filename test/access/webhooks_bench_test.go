@@ -67,6 +67,9 @@ func BenchmarkIdleWebhooks(b *testing.B) {
 	if calls.Load() > 0 {
 		b.Errorf("idle webhooks got %d events", calls.Load())
 	}
+	if with > 1.1*without {
+		b.Errorf("idle webhooks raise a payment's CPU time from %.1f ms to %.1f ms, which is over 10 %%", without, with)
+	}
 	b.ReportMetric(without, "cpu-ms/payment-without")
 	b.ReportMetric(with, "cpu-ms/payment-with")
 	b.ReportMetric(with/without, "ratio")

@@ -11,8 +11,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -22,6 +24,8 @@ const (
 	fixedAllocation   = 96 << 20
 	allocationPerByte = 24
 	maxErrorResponse  = 64 << 10
+	// maxCPUTime is a latency mark for one request.
+	maxCPUTime = 2 * time.Second
 )
 
 // filling builds a part of a body that has about the given size.
@@ -159,7 +163,11 @@ func TestNoBodyCostsFarMoreMemoryThanItsSize(t *testing.T) {
 				body := fill(size)
 				var before, after runtime.MemStats
 				runtime.ReadMemStats(&before)
+				began := cpuTime(h)
 				got := send(body)
+				if took := cpuTime(h) - began; testkit.TooSlow(took, maxCPUTime) {
+					t.Errorf("%s, %s: %d KiB take %v of CPU time", request, name, len(body)>>10, took)
+				}
 				runtime.ReadMemStats(&after)
 				allocated := int(after.TotalAlloc - before.TotalAlloc)
 				if allocated > fixedAllocation+allocationPerByte*len(body) || len(got.body) > maxErrorResponse {
