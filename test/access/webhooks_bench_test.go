@@ -44,11 +44,16 @@ func BenchmarkIdleWebhooks(b *testing.B) {
 	testkit.Eventually(b, "the keys are loaded", func() bool { return post(platform, "/v1/payments", "{}").status == http.StatusBadRequest })
 	cpuPerPayment := func(count int) float64 {
 		before, pace := cpuTime(h), time.Tick(interval)
+		var last response
 		for range count {
 			<-pace
-			h.want(http.StatusCreated, post(platform, "/v1/payments", orderToBlue("0.01")))
+			last = h.want(http.StatusCreated, post(platform, "/v1/payments", orderToBlue("0.01")))
 		}
-		time.Sleep(2 * time.Second) // the store and the webhooks follow
+		var payment struct{ ID string }
+		h.must(json.Unmarshal([]byte(last.body), &payment))
+		testkit.Contains(b, payment.ID, func() string { // the list comes from the store, which the webhooks read
+			return h.send(http.DefaultClient, h.HTTP, "GET /v1/payments?state=COMMITTED&limit=20", "", "Authorization", platform).body
+		})
 		return (cpuTime(h) - before).Seconds() * 1000 / float64(count)
 	}
 	cpuPerPayment(payments / 5)

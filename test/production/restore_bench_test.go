@@ -2,12 +2,14 @@ package production
 
 import (
 	"database/sql"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"regexp"
 	"testing"
-	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -23,7 +25,7 @@ func BenchmarkRestore(b *testing.B) {
 		for ; paid < count; paid++ {
 			hub.Insist(fmt.Sprint("payment-", paid), dev.TransferBody("0.01", "USD"), "Prefer: wait=10")
 		}
-		time.Sleep(2 * time.Second) // the exporter catches up
+		awaitExporters(b, hub)
 	}
 	run := func(b *testing.B, args ...string) {
 		if code, out, errs := hub.Command(args...); code != 0 {
@@ -71,7 +73,7 @@ func BenchmarkReplay(b *testing.B) {
 			for ; paid < count; paid++ {
 				hub.Insist(fmt.Sprint("payment-", paid), dev.TransferBody("0.01", "USD"), "Prefer: wait=10")
 			}
-			time.Sleep(2 * time.Second) // the archive catches up
+			awaitExporters(b, hub)
 		}
 		if paid < c.history {
 			payUpTo(c.history)
@@ -92,6 +94,24 @@ func BenchmarkReplay(b *testing.B) {
 			b.ReportMetric(float64(sizeOf(b, filepath.Join(backups, "archive")))/float64(paid), "archived-B/payment")
 		})
 	}
+}
+
+var exporterLag = regexp.MustCompile(`(?m)^payhub_exporter_lag_seconds\{.*\} (.*)$`)
+
+// awaitExporters waits until the operations store, the streams and the archive have every record.
+func awaitExporters(b *testing.B, hub *dev.Process) {
+	testkit.Succeeds(b, "the exporters catch up", func() error {
+		lags := exporterLag.FindAllStringSubmatch(hub.Manage("/metrics").Body, -1)
+		if len(lags) == 0 {
+			return errors.New("no exporter reports its lag")
+		}
+		for _, lag := range lags {
+			if lag[1] != "0" {
+				return errors.New(lag[0])
+			}
+		}
+		return nil
+	})
 }
 
 func sizeOf(b *testing.B, folder string) (bytes int64) {
