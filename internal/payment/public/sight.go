@@ -79,6 +79,8 @@ func (sight Sight) Failure(s contract.Status) *Failure {
 	whole := &Failure{Code: cmp.Or(s.Code, contract.CodeOther), Message: s.Reason, Party: party}
 	byPayer := &Failure{Code: contract.CodePayerRejected, Message: "the payer's institution rejected the payment", Party: "from"}
 	switch {
+	case s.Code == payment.CodeCancelled && !sight.Order: // the reason may name an operator of the other side
+		return &Failure{Code: s.Code, Message: "the side that ordered the payment has cancelled it", Party: party}
 	case sight.Payer:
 		return whole
 	case sight.screened, s.Code == contract.CodeInsufficientFunds, s.Code == contract.CodeLimitExceeded:
