@@ -9,11 +9,11 @@ import (
 )
 
 // page says what holds of each sink that comes with payhub; each of their tests keeps its own line.
-const page = "../../docs/reference/conformance/exporters.md"
+const page = "../../exporter/exportertest/CONFORMANCE.md"
 
-var update = flag.Bool("update", false, "write the sink's line of docs/reference/conformance/exporters.md")
+var update = flag.Bool("update", false, "write the sink's line of exporter/exportertest/CONFORMANCE.md")
 
-// RunListed is Run for a sink that comes with payhub: its line of docs/reference/conformance/exporters.md has to say what came out.
+// RunListed is Run for a sink that comes with payhub: its line of exporter/exportertest/CONFORMANCE.md has to say what came out.
 func RunListed(t *testing.T, name string, factory Factory) {
 	var seen Subject
 	outcomes := run(t, func() (Subject, error) {
@@ -52,12 +52,12 @@ func hold(t *testing.T, cells []string) {
 			continue
 		}
 		if found = true; line != want && !*update {
-			t.Errorf("docs/reference/conformance/exporters.md has\n%s\nbut the kit finds\n%s\n(fix: run this test with -update)", line, want)
+			t.Errorf("exporter/exportertest/CONFORMANCE.md has\n%s\nbut the kit finds\n%s\n(fix: run this test with -update)", line, want)
 		}
 		lines[i] = want
 	}
 	if !found {
-		t.Errorf("docs/reference/conformance/exporters.md has no line that begins with | %s |: write one, and run this test with -update", cells[0])
+		t.Errorf("%s has no line that begins with | %s |: write one, and run this test with -update", page, cells[0])
 	}
 	if *update {
 		if err := os.WriteFile(page, []byte(strings.Join(lines, "\n")), 0o644); err != nil {

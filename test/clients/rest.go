@@ -30,7 +30,7 @@ var walkers = []walker{
 	{
 		&client{name: "rest-surface-8.8.4", tools: []string{"node", "npm"}, install: installNode}, "surface",
 		func(home, cache, address, _ string) *exec.Cmd {
-			page := filepath.Join(home, "..", "..", "docs", "reference", "conformance", "rest-v2.md")
+			page := filepath.Join(home, "CONFORMANCE.md")
 			c := exec.Command("node", filepath.Join(home, "node", "surface.js"), address, page)
 			c.Env = append(os.Environ(), "NODE_PATH="+filepath.Join(cache, "node", "node_modules"))
 			return c

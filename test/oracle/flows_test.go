@@ -33,7 +33,7 @@ const root = "../.."
 var (
 	corpus    = filepath.Join(root, "..", "shared", "corpora", "payment-hub-ee-flows")
 	flowData  = filepath.Join(root, "engine", "testdata", "flows")
-	tablePage = filepath.Join(root, "docs", "reference", "conformance", "phee-flows.md")
+	tablePage = filepath.Join(root, "test", "oracle", "CONFORMANCE.md")
 )
 
 // pool hands out engines.

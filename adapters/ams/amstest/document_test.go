@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-var update = flag.Bool("update", false, "write docs/reference/conformance/account-systems.md")
+var update = flag.Bool("update", false, "write CONFORMANCE.md")
 
 // subjects are the adapters of the page, in its columns.
 var subjects = []struct {
@@ -28,7 +28,7 @@ var subjects = []struct {
 	{"blnk", blnktest.New},
 }
 
-const page = "../../../docs/reference/conformance/account-systems.md"
+const page = "CONFORMANCE.md"
 
 // measured begins the part of the page that is not generated: it needs real servers.
 const measured = "\n## Real systems\n"
@@ -48,7 +48,7 @@ func TestThePageOfTheMatrixIsTrue(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(got) != want {
-		t.Errorf("docs/reference/conformance/account-systems.md is not what the kit finds: go test ./adapters/ams/amstest -run Matrix -update\n%s", want)
+		t.Errorf("CONFORMANCE.md is not what the kit finds: go test ./adapters/ams/amstest -run Matrix -update\n%s", want)
 	}
 }
 

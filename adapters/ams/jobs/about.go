@@ -44,3 +44,6 @@ var about = map[string]sdk.Description{
 			"or unknown (query again later).",
 	},
 }
+
+// deprecation begins each description, so that the job's page and its element template do not present it as current.
+const deprecation = "Deprecated: use the money tasks (payhub.payment.*) in a new flow. "

@@ -38,7 +38,9 @@ func Handlers(systems Systems) []sdk.Handler {
 		Lookup(systems), Quote(systems), Hold(systems), Credit(systems), Book(systems), Release(systems), Reverse(systems), Status(systems),
 	}
 	for i, h := range handlers {
-		handlers[i] = h.With(sdk.Describe(about[h.Type()]))
+		description := about[h.Type()]
+		description.Text = deprecation + description.Text
+		handlers[i] = h.With(sdk.Describe(description))
 	}
 	return handlers
 }
