@@ -142,7 +142,7 @@ func TestAPaymentMovesAndItsKeyStaysAtHome(t *testing.T) {
 	}
 }
 
-// docs/concepts/scaling.md states this cost.
+// docs/benchmarks.md states this cost.
 func TestTheCostOfAMove(t *testing.T) {
 	cost := func(target int32) (records, entries int) {
 		c := newEnlarged(t, 5)
