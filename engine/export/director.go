@@ -136,6 +136,10 @@ type Status struct {
 	Failure string
 	// Failures counts failed calls since the start.
 	Failures int64
+	// WasIdle is true once a [LogExporter] has noted that it has the whole log, which may have no record yet.
+	WasIdle bool
+	// IdleFailure is why its last attempt at that failed.
+	IdleFailure string
 }
 
 func (c *Config) applyDefaults() {

@@ -38,7 +38,14 @@ func (l *line) waitOrReportIdle(ctx context.Context, exporter LogExporter) bool 
 	}
 	l.idle = true
 	// A failure is not retried, because the log may no longer be idle by then.
-	if err := exporter.Idle(ctx); err != nil && !stopped(ctx, err) {
+	err := exporter.Idle(ctx)
+	l.lock.Lock()
+	defer l.lock.Unlock()
+	switch {
+	case err == nil:
+		l.status.WasIdle, l.status.IdleFailure = true, ""
+	case !stopped(ctx, err):
+		l.status.IdleFailure = err.Error()
 		l.log.Warn("exporter failed to note that the log is idle", "error", err)
 	}
 	return true

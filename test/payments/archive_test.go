@@ -47,6 +47,9 @@ func startArchived(t *testing.T, flags ...string) *archived {
 	}
 	a.flags = append(a.flags, flags...)
 	a.Process = dev.Start(t, "", a.flags...)
+	if strings.Contains(a.Log(), "flows are not deployed") {
+		t.Error("a new cluster has started without its flows")
+	}
 	a.publicKey = a.run("audit", "key", "--data", a.Data)
 	payWithLegs(t, a.Process, "before the backup", "1.00")
 	a.run("backup", "create", "--backup", "7", "--management-address", a.Addresses.Management)
@@ -178,9 +181,8 @@ func TestARestoreFromTheArchiveContinuesWhatFollowedTheBackup(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		empty := dev.Start(t, "", "--backup.store", a.backups, "--backup.archive", "log")
-		testkit.Contains(t, "the archive of an earlier cluster", empty.Log)
-		empty.End(syscall.SIGTERM)
+		a.expectFailure("the archive of an earlier cluster", "dev", "--data", t.TempDir(), "--backup.store", a.backups, "--backup.archive", "log",
+			"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0")
 		a.run(a.replay()...)
 		a.restoreAndRecover("payments: 0 recreated, 0 updated")
 		list := a.Ask(http.MethodGet, "/api/v1/transfers?state=COMMITTED", "").Body

@@ -108,7 +108,7 @@ func ProcessIDs(files ...sdk.Resource) (ids []string) {
 
 // flowDeployer deploys the flows of a hub node.
 type flowDeployer struct {
-	node   *node
+	process
 	client *sdk.Client
 	store  *ops.Store // may be nil
 }
@@ -149,6 +149,9 @@ func (d flowDeployer) start(ctx context.Context) error {
 // deploy deploys models together. An engine on data format 1 and an old Zeebe reject the built-in flows with legs, which they could not
 // run anyway, so those are left out of a second attempt.
 func (d flowDeployer) deploy(ctx context.Context, models []sdk.Resource) error {
+	if err := awaitOwnArchive(ctx, d.process); err != nil {
+		return err
+	}
 	models, err := d.keepUsersVersions(ctx, models)
 	if err != nil || len(models) == 0 {
 		return err

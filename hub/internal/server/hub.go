@@ -76,7 +76,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 		return nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
 	models := deployed.New(store)
-	h.starter = intake.NewStarter(h.Client, tenants, models, flowDeployer{h.node, h.Client, store}.deployAll)
+	h.starter = intake.NewStarter(h.Client, tenants, models, flowDeployer{h.process, h.Client, store}.deployAll)
 	if err := connectStarter(h); err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ func startRoles(ctx context.Context, p process) error {
 	}
 	client, err := dialGateway(p)
 	if err == nil && p.HasRole("hub") {
-		err = flowDeployer{p.node, client, store}.start(ctx)
+		err = flowDeployer{p, client, store}.start(ctx)
 	}
 	if err != nil {
 		return err

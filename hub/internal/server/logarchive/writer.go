@@ -106,9 +106,13 @@ func (w *Writer) Flush(ctx context.Context) ([]byte, error) {
 // Idle renews the head, so that a reader can tell an idle partition from one whose archive has stopped.
 func (w *Writer) Idle(ctx context.Context) error { return w.write(ctx, true) }
 
+// EarlierCluster is in the failure of a writer whose store belongs to another history. Failures reach other nodes as text.
+const EarlierCluster = "has the archive of an earlier cluster, and this one began empty: shut it down and restore that one " +
+	"(docs/guides/operate/backup.md), or give it another backup.store"
+
 // checkNew keeps nodes that were started with empty data folders from hiding the archive that they should be restored from.
 func (w *Writer) checkNew(ctx context.Context) error {
-	if !w.isNew {
+	if !w.isNew && w.progress.End.Index > 0 {
 		return nil
 	}
 	heads, err := ReadHeads(ctx, w.store, nil)
@@ -116,8 +120,7 @@ func (w *Writer) checkNew(ctx context.Context) error {
 		return err
 	}
 	if other := heads[w.partition]; other.End.Index > 0 && other.StartedAt != w.progress.StartedAt {
-		return fmt.Errorf("%s has the archive of an earlier cluster, and this one began empty: shut it down and restore that one "+
-			"(docs/guides/operate/backup.md), or give it another backup.store", w.store)
+		return fmt.Errorf("%s %s", w.store, EarlierCluster)
 	}
 	w.isNew = false
 	return nil
