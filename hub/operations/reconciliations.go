@@ -113,6 +113,9 @@ func noteRun(ctx context.Context, run ops.Reconciliation, content []byte) {
 	case len(content) > 0:
 		auth.NoteEffect(ctx, "statement of %d bytes with sha256:%x is uploaded with rail=%q replace=%t",
 			len(content), sha256.Sum256(content), s.Rail, s.Replace)
+		if len(s.Columns) > 0 {
+			auth.NoteEffect(ctx, "statement is read with the columns %q, which are saved as the layout %q", s.Columns, s.SaveAs)
+		}
 	default:
 		auth.NoteEffect(ctx, "statement is read from the rail %q", s.Rail)
 	}

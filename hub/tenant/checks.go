@@ -12,8 +12,8 @@ type Checks struct {
 	Strict bool
 	// ExchangeRates bound the rates of the exchanges that flows add.
 	ExchangeRates []money.RateBand
-	// ReservedSuspense lets only an operator refund money that is in suspense.
-	ReservedSuspense bool
+	// ReservedSuspense has the suspense accounts, by currency, whose money only an operator may refund.
+	ReservedSuspense map[string]string
 }
 
 // BandsFrom returns the bands of the exchanges out of a currency.

@@ -39,6 +39,9 @@ func TestAClientCannotRedirectARowOfAnApprovedPayroll(t *testing.T) {
 			}
 			const redirect = `{"rows":[{"row":1,"payeeId":"` + bluePhone + `"}]}`
 			first := h.want(http.StatusOK, h.as("operator", "POST /api/v1/batches", payroll(unknownPhone, "5"))).field("batchId")
+			if want == http.StatusConflict {
+				h.want(http.StatusForbidden, h.as("green-client", "POST /v1/batches/"+first+"/cancel", "", "Platform-TenantId", "greenbank"))
+			}
 			approve(first)
 			h.awaitBatch(first, `"failed":1`)
 			if h.want(want, retry(first, "redirect", redirect)); want != http.StatusConflict {

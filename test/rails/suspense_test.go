@@ -109,7 +109,11 @@ func TestOnlyAnOperatorRefundsMoneyInSuspense(t *testing.T) {
 		openCustomer(h, "greenbank", "waiting", partner)
 		arrived := h.accepted(h.report("IN-1", `"account":"typo"`, "20"))
 		h.expectAt("/api/v1/suspense", arrived)
-		for _, route := range []string{"/v1/payments/" + arrived + "/refunds", "/channel/transfer/" + arrived + "/refund"} {
+		named := h.accepted(h.report("IN-2", `"account":"waiting"`, "5"))
+		h.await(named, "COMMITTED")
+		for _, route := range []string{
+			"/v1/payments/" + arrived + "/refunds", "/channel/transfer/" + arrived + "/refund", "/v1/payments/" + named + "/refunds",
+		} {
 			got := h.Ask(http.MethodPost, route, "{}", asJSON, asGreenbank, "Idempotency-Key: k", "X-CorrelationID: c")
 			if got.Status < http.StatusBadRequest || !strings.Contains(got.Body, "only an operator can refund it") {
 				t.Errorf("%s gets %d %s", route, got.Status, got.Body)

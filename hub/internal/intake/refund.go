@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -191,13 +193,18 @@ func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string
 // checkSuspense keeps a payment client from refunding money that is in suspense, or that may go there before the refund's flow reads
 // the payment.
 func (o RefundOrder) checkSuspense(original *payment.Payment) error {
-	if o.byOperator || !o.Tenant.Checks.ReservedSuspense {
+	reserved := slices.Collect(maps.Values(o.Tenant.Checks.ReservedSuspense))
+	if o.byOperator || len(reserved) == 0 {
 		return nil
 	}
 	if state := original.Status().State; !state.Final() {
 		return &ConflictError{Field: "transactionId", Reason: fmt.Sprintf("the payment is %s, and only a COMMITTED one can be refunded", state)}
 	}
-	if payee := original.Leg(payment.PayeeLeg); payee != nil && payee.Role == payment.RoleSuspense {
+	// A payer may also have named the suspense account itself.
+	isReserved := func(l payment.Leg) bool {
+		return l.Side == payment.Credit && (l.Role == payment.RoleSuspense || l.Tenant == o.Tenant.ID && slices.Contains(reserved, l.Account))
+	}
+	if slices.ContainsFunc(original.Legs, isReserved) {
 		return &ConflictError{Field: "transactionId", Reason: "the payment's money went to suspense, so only an operator can refund it"}
 	}
 	return nil

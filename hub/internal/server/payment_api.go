@@ -67,6 +67,8 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
 	routes.Start()
 	orders := &v1.API{
+		GuardsPayrolls: slices.Contains(h.Operations.FourEyes, auth.CorrectPayroll),
+
 		Orders: h.intake, Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, archiveOf(h, store), time.Now), Now: time.Now, Draining: l.draining,
 		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },

@@ -93,6 +93,13 @@ func (h batches) cancel(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	order, _, err := batch.Submitted(r.Context(), h.Engine, r.Tenant.ID, b.ID)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if h.GuardsPayrolls && order.Draft && order.CreatedBy != auth.Origin(r.Context()) {
+		return rest.Response{}, rest.Errorf(rest.Forbidden, "another user has prepared this batch, so only an operator can cancel it")
+	}
 	if err := batch.Withdraw(r.Context(), h.Engine, r.Tenant.ID, b.ID, auth.Origin(r.Context())); err != nil {
 		return rest.Response{}, err
 	}

@@ -48,6 +48,8 @@ type API struct {
 	Store         *ops.Store
 	BatchTotals   batch.Now
 	Now           func() time.Time
+	// GuardsPayrolls keeps a caller from cancelling a batch that another user has prepared as a draft.
+	GuardsPayrolls bool
 	// Draining ends every wait when the node stops.
 	Draining context.Context
 
