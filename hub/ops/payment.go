@@ -70,7 +70,6 @@ type facts struct {
 	Labels        labels                     `json:"-"`
 	HookFee       contract.HookFee           `json:"hookFee"`
 	OwnPayout     bool                       `json:"$ownPayout"`
-	RequestedBy   string                     `json:"$requestedBy"`
 	// Payment is set for a payment with legs. The other fields are then derived from it.
 	Payment *payment.Payment `json:"$payment"`
 }
@@ -102,6 +101,7 @@ type labels struct {
 	BatchID       string `json:"batchId,omitempty"`
 	BatchRow      int    `json:"batchRow,omitempty"`
 	Institution   string `json:"X-Registering-Institution-ID,omitempty"`
+	RequestedBy   string `json:"$requestedBy,omitempty"`
 }
 
 // readFacts reads the facts of a payment, a JSON object.
@@ -249,7 +249,7 @@ func (f *facts) details(known []byte) TransferDetails {
 		d.Payee.Name, d.Payee.BankCode = t.To.Name, t.To.BankCode
 		return d
 	}
-	d.TransferID, d.CreatedBy = contract.RequestStateOf(known).TransactionID, f.RequestedBy
+	d.TransferID, d.CreatedBy = contract.RequestStateOf(known).TransactionID, f.Labels.RequestedBy
 	d.Payer.setFee(payment.Total(f.Movements.Book.Charge, f.HookFee.Fee))
 	// A scheme's flow may debit another amount or currency, which its variables do not record.
 	if atTenants := f.Tenant != "" && f.PayeeTenant != ""; atTenants {
