@@ -117,14 +117,15 @@ func (c *callers) submit(p *payment, path, body string) (s submission) {
 		at, got := time.Now(), c.do(p.tenant(), http.MethodPost, path, body, header)
 		var created struct{ ID, TransactionID, PollingPath string }
 		if got.decode(&created) == nil {
-			s.accepted, s.node = at, got.node
+			s.accepted, s.responded, s.node = at, time.Now(), got.node
+			s.repeat = func() error { return c.do(p.tenant(), http.MethodPost, path, body, header).decode(&struct{}{}) }
 			if p.inBatch {
 				s.batchID = cmp.Or(created.ID, strings.TrimPrefix(created.PollingPath, "/batch/Summary/"))
 			} else {
 				s.id = cmp.Or(created.TransactionID, created.ID)
 			}
 			if p.shillings%7 == 0 { // this caller missed the response; a second payment would show in the list and the books
-				c.do(p.tenant(), http.MethodPost, path, body, header)
+				_ = s.repeat()
 			}
 			return s
 		}

@@ -72,6 +72,7 @@ func balancesOf(tenant string, entries []entry) map[string]int64 {
 type Consumer struct {
 	day            *Day
 	tenant, cursor string
+	readAt         time.Time
 	pushed, pulled replica
 }
 
@@ -117,11 +118,17 @@ func (c *Consumer) Read() {
 			Next    string
 			HasMore bool
 		}
-		c.day.get(c.tenant, "/v1/events?limit=20&after="+c.cursor, &page)
+		testkit.Succeeds(c.day.t, "a page of the feed", func() error {
+			got := c.day.do(c.tenant, http.MethodGet, "/v1/events?limit=20&after="+c.cursor, "", nil)
+			if got.status == http.StatusGone && c.readAt.Before(c.day.lost.to) { // a restore has lost an event that was read
+				c.cursor = ""
+			}
+			return got.decode(&page)
+		})
 		for _, e := range page.Items {
 			c.pulled.add(e)
 		}
-		c.cursor, more = page.Next, page.HasMore
+		c.cursor, c.readAt, more = page.Next, time.Now(), page.HasMore
 	}
 }
 

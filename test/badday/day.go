@@ -19,6 +19,8 @@ type Day struct {
 	dice     *rand.Rand
 	payments []*payment
 	troubles []trouble
+	// lost is the moment that a restore has lost; zero if there was none.
+	lost period
 	// timeout is how long after the last event the payments have to end.
 	timeout time.Duration
 }
@@ -75,6 +77,7 @@ func (d *Day) drainTime() (total time.Duration) {
 func (d *Day) End() *Score {
 	d.running.Wait()
 	d.payments = slices.DeleteFunc(d.payments, func(p *payment) bool { return p.sent.IsZero() }) // refunds of failed payments
+	d.repeatLost()
 	d.await(d.timeout+d.drainTime(), func(p *payment) bool {
 		return p.listed.final() || p.listed.State == inDoubt && p.unknowable()
 	})
@@ -122,6 +125,7 @@ func (d *Day) observe() (surplus []listing) {
 	for _, c := range d.world.log.sorted() {
 		for _, p := range slices.Backward(groups[c.shillings]) {
 			if !c.from.Before(p.sent) {
+				c.forgotten = c.overlaps(d.lost)
 				p.calls = append(p.calls, c)
 				break
 			}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -161,6 +162,7 @@ func (j judge) needlessFailure(p *payment) string {
 	_, down := j.troubled(p, p.life())
 	switch {
 	case p.unattended.State != aborted, p.rejection != "":
+	case p.inLostMoment && strings.Contains(p.listed.Reason, "restore"):
 	case !down:
 		return "nothing rejected it, and its places were up"
 	case p.to.place == mojaloop: // the scheme sets the expiry
@@ -179,7 +181,7 @@ func (j judge) needlessFailure(p *payment) string {
 func (p *payment) unknowable() bool {
 	return slices.ContainsFunc(p.calls, func(c call) bool {
 		keyless := c.place == mpesa && (c.operation == "collect" || c.operation == "refund")
-		return keyless && (c.status == 0 || c.status >= http.StatusInternalServerError)
+		return keyless && (c.forgotten || c.status == 0 || c.status >= http.StatusInternalServerError)
 	})
 }
 

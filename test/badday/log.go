@@ -26,6 +26,8 @@ type call struct {
 	place, operation string
 	shillings        int64 // 0 if the body has no amount
 	status           int   // 0 if the caller got no response
+	// forgotten is set if a restore may have lost the response.
+	forgotten bool
 }
 
 // requestLog records the calls of all places.

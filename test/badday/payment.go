@@ -60,6 +60,8 @@ type circumstances struct {
 	forbidden bool
 	// forgotten is set if the hub was reset to a time before the payment.
 	forgotten bool
+	// inLostMoment is set if a restore may have lost the payment's acceptance.
+	inLostMoment bool
 	// within is the time after which the payment counts as delayed by others, even if its places were busy. Zero is no limit.
 	within time.Duration
 	// isTheEvent marks a part of the load under test, which is no bystander when it waits behind the rest.
@@ -80,6 +82,9 @@ type submission struct {
 	// node has accepted it.
 	node      string
 	throughV1 bool
+	// responded is when the caller got the acceptance, and repeat sends its request again.
+	responded time.Time
+	repeat    func() error
 }
 
 type refusal struct {

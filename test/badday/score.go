@@ -35,6 +35,8 @@ type Score struct {
 	began    time.Time
 	troubles []trouble
 	findings map[count][]string
+	// last is the payment that has kept the day going longest.
+	last *payment
 
 	payments, committed, unattended, repeated int64
 	requests, refused                         int64
@@ -47,6 +49,9 @@ func (s *Score) add(c count, finding string) { s.findings[c] = append(s.findings
 
 func (s *Score) addPayment(p *payment, reasons map[count]string) {
 	s.payments++
+	if s.last == nil || p.listed.EndedAt > s.last.listed.EndedAt {
+		s.last = p
+	}
 	if p.listed.State == committed {
 		s.committed++
 	}
@@ -110,6 +115,9 @@ func (s *Score) Expect(t *testing.T) {
 	t.Logf("score of %s: %v", t.Name(), s)
 	for _, e := range s.troubles {
 		t.Logf("event from %v to %v: %s %s", s.clock(e.from), s.clock(e.to), e.place, e.what)
+	}
+	if s.last != nil {
+		t.Log("the last to end was a", s.story(s.last))
 	}
 	for _, c := range counts {
 		for _, finding := range s.findings[c] {

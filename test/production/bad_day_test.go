@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +14,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/johannesboyne/gofakes3"
+	"github.com/johannesboyne/gofakes3/backend/s3mem"
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -72,11 +76,11 @@ func (b *balancer) logIn(s *site) {
 	}
 }
 
-func startInWorld(t *testing.T, world *badday.World, binary string) (*site, *balancer) {
+func startInWorld(t *testing.T, world *badday.World, binary, initFlags string) (*site, *balancer) {
 	b := &balancer{db: startPostgres(t), clients: map[string]*http.Client{}, tokens: map[string]string{}}
 	s := newSite(t, len(b.nodes))
 	s.install(binary)
-	initTenants(s, strings.Join(badDayTenants, ","), "--postgres '"+b.db.url()+"'")
+	initTenants(s, strings.Join(badDayTenants, ","), "--postgres '"+b.db.url()+"' "+initFlags)
 	must(t, b.db.exec(s.sh("", "cat schemas.sql")))
 	for id := range b.nodes {
 		node := badday.Node{API: "https://" + s.http[id], Callbacks: hubtest.FreeAddress(t), Scheme: hubtest.FreeAddress(t)}
@@ -93,16 +97,39 @@ func startInWorld(t *testing.T, world *badday.World, binary string) (*site, *bal
 	return s, b
 }
 
-// A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides. Places have faults meanwhile.
+// startBucket returns the address of a bucket on an S3 server in this process.
+func startBucket(t *testing.T) string {
+	server := httptest.NewServer(gofakes3.New(s3mem.New(), gofakes3.WithAutoBucket(true)).Server())
+	t.Cleanup(server.Close)
+	return "s3://backups/payhub?region=eu-west-1&endpoint=" + server.URL
+}
+
+// loseDataAndRestore deletes all data folders during a payroll, and follows the backup guide.
+func (s *site) loseDataAndRestore(day *badday.Day, steps procedure, bucket string, db *postgres) {
+	const stores = "BACKUPS='%s' STORE='%s&search_path=payhub_operations' TAIL='%[2]s&search_path=payhub_previous'"
+	day.Disaster(s.killAll, func() time.Time {
+		s.sh("", "rm -r data/node-*")
+		completeUntil := s.restore(steps, fmt.Sprintf(stores, bucket, db.url()))
+		s.start()
+		s.recoverPayments(steps)
+		return completeUntil
+	})
+}
+
+// A node is killed, a node is frozen, PostgreSQL is stopped and all data folders are lost, in an order that the seed decides. Places have
+// faults meanwhile. The backup is from before the first payment, and lies in S3 with the archive.
 func TestABadDayOnThreeNodes(t *testing.T) {
 	testkit.Integration(t)
+	t.Parallel()
 	world, seed := badday.NewWorld(t), testkit.Seed(t)
 	world.KeepOneToken()
-	s, b := startInWorld(t, world, dev.Binary(t))
+	bucket, steps := startBucket(t), readProcedure(t)
+	s, b := startInWorld(t, world, dev.Binary(t), "--backups '"+bucket+"'")
+	s.backUp()
 	dice, outage := rand.New(rand.NewPCG(seed, 0)), testkit.Scale(8*time.Second, 40*time.Second)
 	day := world.Begin(b, seed)
 	consumer := day.Consume(badday.Amber)
-	day.Traffic(testkit.Scale(65, 400), 5*outage)
+	day.Traffic(testkit.Scale(65, 400), 8*outage)
 	badday.BriefEvents(day, outage)
 	day.Events(testkit.Scale(0, 4), 2*outage)
 
@@ -121,7 +148,8 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 		return func(id int) { must(t, s.nodes[id].Process.Signal(signal)) }
 	}
 	events := []func(){
-		func() { withoutNode("killed", s.kill, func(int) { s.start() }) },
+		func() { s.loseDataAndRestore(day, steps, bucket, b.db) },
+		func() { withoutNode("killed", s.kill, s.restartAfterDoctor) },
 		func() { withoutNode("frozen", signal(syscall.SIGSTOP), signal(syscall.SIGCONT)) },
 		func() {
 			day.Outage("PostgreSQL is down", []string{badday.Amber, badday.Jade}, func() {
@@ -136,6 +164,20 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 		consumer.Read()
 		events[i]()
 	}
-	day.End().Expect(t)
-	consumer.Expect()
+	timed(t, "the payments end", func() { day.End().Expect(t) })
+	timed(t, "the consumer catches up", consumer.Expect)
+	// The world's tenants keep the defaults that the doctor warns of. Cobalt's slow Fineract would take a minute to reconcile.
+	const accepted = "unbounded-fees,strict-checks,duplicate-batches,own-customers,outbound,default-payee,reconciliation"
+	s.check(steps, accepted, badday.Amber, badday.Jade)
+	s.addNode()
+	if logs := s.sh("", "cat "+s.bin+"/*.log node-*/payhub.yaml"); strings.Contains(logs, "canary") {
+		t.Error("the database's password is in a log or a configuration file")
+	}
+}
+
+// restartAfterDoctor starts a node that is down, once the doctor has reported it.
+func (s *site) restartAfterDoctor(id int) {
+	other := s.http[(id+1)%len(s.nodes)]
+	s.until("users/admin", "payhub doctor --http-address "+other+" || true", "1 of 3 nodes are unreachable")
+	s.start()
 }

@@ -143,14 +143,6 @@ func (s *hostedSite) awaitCommitted(node int) {
 	})
 }
 
-// timed logs how long a phase took, for the reader of a verbose run.
-func timed(t *testing.T, phase string, f func()) {
-	t.Helper()
-	start := time.Now()
-	f()
-	t.Logf("%s: %v", phase, time.Since(start).Round(100*time.Millisecond))
-}
-
 // partition cuts a leader off from the other nodes while payments are in flight. The client still reaches all three.
 func (s *hostedSite) partition() {
 	leader, others := s.leader()
@@ -185,6 +177,7 @@ func (s *hostedSite) failover() {
 
 func TestThreeMachinesThroughAPartitionAndAFailover(t *testing.T) {
 	testkit.Integration(t)
+	besideTheBadDay(t)
 	var tap wiretap
 	s := initHostedSite(t, &tap)
 	timed(t, "start", s.start)
@@ -205,6 +198,7 @@ func TestThreeMachinesThroughAPartitionAndAFailover(t *testing.T) {
 	s.until("users/admin", verify+strings.Join(s.management, ","), "")
 	s.backUp()
 	s.until("users/admin", "payhub doctor", "no findings")
+	s.expectDrift()
 	if n := tap.cleartext.Load(); n > 0 {
 		t.Errorf("%d packets were not encrypted", n)
 	}

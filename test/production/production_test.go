@@ -34,14 +34,21 @@ func (s *site) backUp() {
 	s.until("users/admin", "payhub backup create -o json", "COMPLETED")
 }
 
-// restore follows the guide's steps while the nodes are down. stores assigns its variables STORE and TAIL.
-func (s *site) restore(steps procedure, stores string) {
+var timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)
+
+// restore follows the guide's steps while the nodes are down, and returns the time up to which nothing is lost. stores assigns the
+// guide's variables BACKUPS, STORE and TAIL.
+func (s *site) restore(steps procedure, stores string) (completeUntil time.Time) {
 	s.t.Helper()
-	variables := fmt.Sprintf("BACKUPS=backups NODES=%d FACTOR=%[1]d %s\n", len(s.nodes), stores)
-	s.sh("", variables+steps.replay)
+	variables := fmt.Sprintf("NODES=%d FACTOR=%[1]d %s\n", len(s.nodes), stores)
+	plan := s.sh("", variables+steps.replay)
+	s.t.Log("\n" + plan)
 	for id := range s.nodes {
 		s.sh("", variables+fmt.Sprintf("NODE=%d DATA=data/node-%[1]d\n", id)+steps.restoreNode)
 	}
+	completeUntil, err := time.Parse(time.RFC3339, slices.Min(timestamp.FindAllString(plan, -1)))
+	must(s.t, err)
+	return completeUntil
 }
 
 // recoverPayments requests and approves the recovery, and checks that the audit stream has both requests.
@@ -56,8 +63,19 @@ func (s *site) recoverPayments(steps procedure) {
 	}
 }
 
-// checkRestored follows the guide's last step, and then checks that the payments exist once, in the lists and in the books.
-func (s *site) checkRestored(steps procedure, doctor string, payments map[string]string) {
+// check follows the guide's last step. The doctor accepts the findings of the given checks.
+func (s *site) check(steps procedure, accepted string, tenants ...string) {
+	s.t.Helper()
+	check := strings.Replace(steps.check, "payhub doctor", "payhub doctor --accept "+accepted, 1)
+	for _, tenant := range tenants {
+		variables := fmt.Sprintf("TENANT=%s DAY=%s STREAMS=streams MANAGEMENT=%s\n",
+			tenant, time.Now().UTC().Format(time.DateOnly), strings.Join(s.management, ","))
+		s.until("", variables+check, "CLEAN")
+	}
+}
+
+// expectPaidOnce checks that the payments exist once, in the lists and in the books.
+func (s *site) expectPaidOnce(payments map[string]string) {
 	s.t.Helper()
 	var want []string
 	for key, id := range payments {
@@ -72,55 +90,15 @@ func (s *site) checkRestored(steps procedure, doctor string, payments map[string
 	if got := s.committed(); !slices.Equal(got, want) {
 		s.t.Errorf("the store lists %q, want %q", got, want)
 	}
-	check := strings.Replace(steps.check, "payhub doctor", doctor, 1)
-	for _, tenant := range []string{"greenbank", "bluebank"} {
-		variables := fmt.Sprintf("TENANT=%s DAY=%s STREAMS=streams MANAGEMENT=%s\n",
-			tenant, time.Now().UTC().Format(time.DateOnly), strings.Join(s.management, ","))
-		s.until("", variables+check, "CLEAN")
-	}
 	for tenant, balance := range map[string]int{"greenbank": 100 - 10*len(want), "bluebank": 10 * len(want)} {
 		s.until("users/operator", "payhub account list --tenant "+tenant, fmt.Sprintf(" %d.00 USD", balance))
-	}
-}
-
-// All three data folders are lost.
-func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
-	testkit.Integration(t)
-	db, steps := startPostgres(t), readProcedure(t)
-	s := initSite(t, 3, "--postgres '"+db.url()+"'")
-	must(t, db.exec(s.sh("", "cat schemas.sql")))
-	s.start()
-	s.openAccounts()
-	payments := map[string]string{"first": s.pay("first")}
-	stores := fmt.Sprintf("STORE='%s&search_path=payhub_operations' TAIL='%[1]s&search_path=payhub_previous'", db.url())
-	s.changeSettings()
-
-	s.kill(2)
-	payments["node-down"] = s.pay("node-down")
-	s.until("users/admin", "payhub doctor || true", "1 of 3 nodes are unreachable")
-	s.start()
-	s.backUp()
-	s.until("users/admin", "payhub doctor", "no findings")
-	s.kill(2)
-	payments["after-the-backup"] = s.pay("after-the-backup")
-	s.exported(payments["after-the-backup"])
-	s.killAll()
-
-	s.sh("", "rm -r data/node-*")
-	s.restore(steps, stores)
-	s.start()
-	s.recoverPayments(steps)
-	s.checkRestored(steps, "payhub doctor", payments) // the doctor requires three replicas
-	s.until("users/admin", "payhub config history", "lower fees")
-	s.addNode()
-	if logs := s.sh("", "cat "+s.bin+"/*.log node-*/payhub.yaml"); strings.Contains(logs, "canary") {
-		t.Error("the database's password is in a log or a configuration file")
 	}
 }
 
 // One node keeps its store and ledgers in files, which a backup lacks.
 func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	testkit.Integration(t)
+	besideTheBadDay(t)
 	s, steps := initSite(t, 1, ""), readProcedure(t)
 	s.start()
 	s.openAccounts()
@@ -130,11 +108,12 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	}
 	payments := map[string]string{"first": s.pay("first")}
 	s.backUp()
+	s.changeSettings()
 	payments["after-the-backup"] = s.pay("after-the-backup")
 	s.exported(payments["after-the-backup"])
 	s.killAll()
 
-	s.restore(steps, "STORE=data/node-0/operations.db TAIL=data/node-0/previous.db")
+	s.restore(steps, "BACKUPS=backups STORE=data/node-0/operations.db TAIL=data/node-0/previous.db")
 	s.sh("", "mv data/node-0/ledger-bluebank.db .")
 	if _, err := s.try("", "timeout 120 ./start.sh 0"); err == nil ||
 		!strings.Contains(err.Error(), "lacks "+s.dir+"/data/node-0/ledger-bluebank.db") {
@@ -144,12 +123,15 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 
 	s.start()
 	s.recoverPayments(steps)
-	s.checkRestored(steps, "payhub doctor --accept replication", payments)
+	s.expectPaidOnce(payments)
+	s.check(steps, "replication", "greenbank", "bluebank")
+	s.until("users/admin", "payhub config history", "lower fees")
 }
 
 // The standby is a copy of the primary's files from before the last payment.
 func TestTheStoreIsRefilledAfterAFailover(t *testing.T) {
 	testkit.Integration(t)
+	besideTheBadDay(t)
 	db, s := startPostgres(t), initSite(t, 1, "")
 	s.sh("", "echo \"PAYHUB_OPERATIONS_STORE='"+strings.ReplaceAll(db.url(), "$", "%24")+"'\" >>node-0/secrets.env")
 	s.start()
@@ -167,16 +149,21 @@ func TestTheStoreIsRefilledAfterAFailover(t *testing.T) {
 	s.until("users/admin", "payhub doctor --accept replication", "replication")
 }
 
-// changeSettings edits the file of one node, which the doctor of another reports, and then applies its tenants to all.
+// changeSettings applies other tenants than those of the node's file.
 func (s *site) changeSettings() {
 	s.t.Helper()
-	s.sh("", "sed -i.old -e 's/maxPercent: 25/maxPercent: 20/' -e '/role: deployer/d' node-1/payhub.yaml")
+	s.sh("", "sed 's/maxPercent: 25/maxPercent: 20/' node-0/payhub.yaml >node-0/changed.yaml")
+	action := uuid.FindString(s.until("users/admin", "payhub config apply node-0/changed.yaml --reason 'lower fees' --id fees", "WAITING"))
+	s.until("users/approver", "payhub action approve "+action+" --reason test || true; payhub action show "+action, ": DONE")
+}
+
+// expectDrift edits the file of one node, which the doctor of another must report.
+func (s *site) expectDrift() {
+	s.t.Helper()
+	s.sh("", "sed -i -e 's/maxPercent: 25/maxPercent: 20/' -e '/role: deployer/d' node-1/payhub.yaml")
 	for _, key := range []string{"hub.tenants", "gateway.security.roles"} {
 		s.until("users/admin", "payhub doctor || true", "differ in "+key)
 	}
-	action := uuid.FindString(s.until("users/admin", "payhub config apply node-1/payhub.yaml --reason 'lower fees' --id fees", "WAITING"))
-	s.until("users/approver", "payhub action approve "+action+" --reason test || true; payhub action show "+action, ": DONE")
-	s.sh("", "mv node-1/payhub.yaml.old node-1/payhub.yaml")
 }
 
 // addNode grows the cluster by a node whose folder payhub init writes.

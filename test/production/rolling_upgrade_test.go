@@ -41,7 +41,7 @@ func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 	testkit.Torture(t)
 	const pause = 12 * time.Second
 	world := badday.NewWorld(t)
-	s, b := startInWorld(t, world, releasedBinary(t))
+	s, b := startInWorld(t, world, releasedBinary(t), "")
 	day := world.Begin(b, testkit.Seed(t))
 	day.Traffic(130, 8*pause)
 	s.install(dev.Binary(t))

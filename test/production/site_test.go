@@ -10,8 +10,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
@@ -26,6 +28,23 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+var oneAtATime sync.Mutex
+
+// besideTheBadDay runs a test while the bad day waits for its providers, but not together with a third one.
+func besideTheBadDay(t *testing.T) {
+	t.Parallel()
+	oneAtATime.Lock()
+	t.Cleanup(oneAtATime.Unlock)
+}
+
+// timed logs how long a phase took, for the reader of a verbose run.
+func timed(t *testing.T, phase string, f func()) {
+	t.Helper()
+	start := time.Now()
+	f()
+	t.Logf("%s: %v", phase, time.Since(start).Round(100*time.Millisecond))
 }
 
 // site is an installation that payhub init has written for this machine.
@@ -92,6 +111,7 @@ func (s *site) command(program string, args ...string) *exec.Cmd {
 	c := exec.Command(line[0], line[1:]...)
 	c.Dir, c.SysProcAttr = s.dir, fleet.DieWithParent()
 	c.Env = append(fleet.Environment(), "PATH="+s.bin+":"+os.Getenv("PATH"), "no_proxy=*", "NO_PROXY=*")
+	c.Env = append(c.Env, "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret", "AWS_EC2_METADATA_DISABLED=true")
 	return c
 }
 
