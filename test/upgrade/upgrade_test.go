@@ -52,9 +52,15 @@ func testArchive(t *testing.T, binary string, format int) {
 			h.finishAll(c)
 		},
 		"runs hooks in its own format": (*hub).runHooks,
-		"is restored from its backup": func(h *hub, c contents) {
+		"is restored from its backup and its stream": func(h *hub, c contents) {
 			h.run("backup", "restore", "--from", "backups", "--backup", "1", "--data", "restored", "--old-data", "data")
+			h.run("operations", "rebuild", "audit", "--data", "data", "--from", "backups", "--backup", "1", "--store", "restored/operations.db")
 			h.start("--data", "restored")
+			listed := `"state":"COMMITTED"`
+			if format >= legsFormat { // The recorded stream has the default filter, which leaves the journals out.
+				listed = "lacks this payment's journal"
+			}
+			h.awaitGet("/api/v1/transfers/"+c.Payments["committed"], listed)
 			h.checkEnded(c)
 			h.finishInstances(c)
 			h.awaitGet("/channel/transfer/"+h.pay("after-restore", "0.50"), "COMMITTED")
