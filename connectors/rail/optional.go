@@ -23,6 +23,14 @@ type ChargeQuoter interface {
 	QuoteCharge(ctx context.Context, op Operation) Result
 }
 
+// Canceller is a Rail whose provider can stop a pending payout. It sets [Capabilities.Cancels].
+type Canceller interface {
+	// Cancel requests that the provider not execute the operation. It returns nil once the provider has the request, also if that is
+	// too late. It is called again before each query, so it must be idempotent. It says nothing about the outcome: payhub releases
+	// the money only if a query or a push then returns Rejected.
+	Cancel(ctx context.Context, op Operation) error
+}
+
 // CallbackReader is a Rail whose provider says something in a callback that no query returns. Other rails need no such code.
 type CallbackReader interface {
 	// ReadCallback returns what a request to op.CallbackURL, or one segment below it, proves, and may query the provider to confirm it.

@@ -12,7 +12,7 @@
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
 // [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier], an [Authorizer], a [ChargeQuoter],
-// a [Resumer], a [RuleDeclarer] and a [Quoter].
+// a [Resumer], a [RuleDeclarer], a [Quoter] and a [Canceller].
 package rail
 
 import (
@@ -57,6 +57,8 @@ type Capabilities struct {
 	Statement bool
 	// Quotes is true if the rail is a [Quoter].
 	Quotes bool
+	// Cancels is true if the rail is a [Canceller].
+	Cancels bool
 	// Issuer names the provider that assigns references to incoming payments, such as "mpesa". A rail that reports them needs one.
 	// A tenant is credited once for each issuer and reference, whatever its rails are called, so the name must never change. If the
 	// provider's references are unique only within one account, include that account.
@@ -183,7 +185,14 @@ type Result struct {
 	Return *Return
 	// Action goes with Pending, from Send or Query of a collection.
 	Action Action
+	// ExpectedBy goes with Pending, from Send or Query. It is when the provider will have finished, such as its next banking day.
+	// Until then payhub queries only after a callback or a cancellation, and [Capabilities.MaxPending] begins then. It counts up to
+	// [MaxExpectation] after the sending, and a later result can postpone it by an hour or more.
+	ExpectedBy time.Time
 }
+
+// MaxExpectation bounds [Result.ExpectedBy].
+const MaxExpectation = 14 * 24 * time.Hour
 
 // Return is a provider's undoing of an operation. payhub books it as a payment of its own, and the original stays COMMITTED.
 type Return struct {

@@ -21,6 +21,30 @@ func MayCancel(p *Payment) bool {
 	return !slices.ContainsFunc(p.Operations, mayPay)
 }
 
+// PendingPayout returns the payout that a rail has accepted and not finished; nil if there is none.
+func PendingPayout(p *Payment) *Operation {
+	return p.last(func(o *Operation) bool { return isPayout(o) && o.State == Pending })
+}
+
+// MayCancelAtRail reports whether a cancellation would be passed on to a rail. The payee may be paid all the same.
+func MayCancelAtRail(p *Payment) bool {
+	switch o := PendingPayout(p); {
+	case o == nil, !o.Cancellable:
+		return false
+	case p.Unreadable != "", p.Failure != nil, p.MustComplete():
+		return false
+	case p.Terms.Kind == KindIncoming, p.Terms.Kind == KindReturn, p.Terms.Kind == KindAssignment:
+		return false
+	}
+	return true
+}
+
+// CancelsAtRail reports whether a cancellation is recorded, and the rail has yet to give the outcome of the payout.
+func CancelsAtRail(p *Payment) bool {
+	o := PendingPayout(p)
+	return Cancelled(p) && o != nil && o.Cancellable
+}
+
 // mayLackOperations reports whether operations may have run before a restore that the journal does not show yet.
 func mayLackOperations(p *Payment) bool { return p.Restore != nil && p.Restore.At >= p.Terms.ExecuteAt }
 
@@ -51,7 +75,7 @@ func Cancelled(p *Payment) bool { return p.Failure != nil && p.Failure.Code == C
 
 // cancel fails the payment, so that no further operation is admitted and the unsent ones become void.
 func cancel(p *Payment, operator string) {
-	if MayCancel(p) {
+	if MayCancel(p) || MayCancelAtRail(p) {
 		reason := "the caller has cancelled the payment"
 		if operator != "" {
 			reason = CancelledBy(operator)

@@ -100,6 +100,10 @@ type Outcome struct {
 	RuledOut bool `json:"ruledOut,omitempty"`
 	// Action is set only while a collection is pending.
 	Action Action `json:"action,omitzero"`
+	// ExpectedBy is when a rail will have finished a pending operation, in ms since the epoch; 0 if it has not said.
+	ExpectedBy int64 `json:"expectedBy,omitempty"`
+	// Cancellable is true while a payout is pending at a rail that can cancel it.
+	Cancellable bool `json:"cancellable,omitempty"`
 }
 
 // ScopeOperation is the scope of a cause that concerns no other operation.

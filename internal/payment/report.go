@@ -169,6 +169,7 @@ func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 	case FoundPending:
 		o.State, o.Overdue, o.Decision, o.Disputed = Pending, false, nil, false
 		o.Action = cmp.Or(r.Action, o.Action)
+		o.ExpectedBy, o.Cancellable = r.ExpectedBy, r.Cancellable
 		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference)
 	case FoundOverdue:
 		o.Overdue, o.Reason = true, r.Reason

@@ -53,6 +53,8 @@ type Ruleset struct {
 	StopsAfterRestore bool
 	// StableEvents keeps the id of an outcome's event across a restore, and lets the versions after it exceed the lost ones.
 	StableEvents bool
+	// SlowRails records [Outcome.ExpectedBy] and [Outcome.Cancellable].
+	SlowRails bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -74,6 +76,7 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	current := second
 	current.Claims, current.Remainder, current.PinsPayer, current.StopsAfterRestore = true, true, true, true
 	current.StableEvents = true
+	current.SlowRails = true
 	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, CurrentRules: current}
 }()
 

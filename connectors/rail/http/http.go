@@ -84,7 +84,7 @@ func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.capabilities.Get(ctx, r.readCapabilities)
 	return rail.Capabilities{
 		Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer, Requires: can.Requires,
-		NoQuery: can.NoQuery, NeverNone: can.NoQuery, QuotesCharge: can.ChargeQuote, BankCodes: can.BankCodes,
+		NoQuery: can.NoQuery, NeverNone: can.NoQuery, QuotesCharge: can.ChargeQuote, BankCodes: can.BankCodes, Cancels: can.Cancel,
 	}, err
 }
 
@@ -141,20 +141,35 @@ func (r *Rail) QuoteCharge(ctx context.Context, op rail.Operation) rail.Result {
 	return response.result()
 }
 
-// followUp sends a request about an earlier operation. Its headers let an adapter without a database find that at its provider.
+// Cancel implements rail.Canceller.
+func (r *Rail) Cancel(ctx context.Context, op rail.Operation) error {
+	request := wire.Request{Method: http.MethodPost, URL: pathOf(op) + "/cancel", Header: headerOf(op), Body: struct{}{}}
+	if failed := r.call(ctx, "POST /operations/cancel", request, &struct{}{}); failed != nil {
+		return errors.New(failed.reason)
+	}
+	return nil
+}
+
+// followUp sends a request about an earlier operation.
 func (r *Rail) followUp(ctx context.Context, route string, request wire.Request, op rail.Operation) rail.Result {
-	request.Header = http.Header{"Payhub-Operation-Kind": {string(op.Kind)}, "Payhub-Short-Reference": {rail.ShortReference(op.Reference)}}
-	if op.Refunds != nil {
-		request.Header.Set("Payhub-Refunds", url.PathEscape(cmp.Or(op.Refunds.ProviderReference, op.Refunds.Reference)))
-	}
-	if op.ProviderReference != "" {
-		request.Header.Set("Payhub-Provider-Reference", url.PathEscape(op.ProviderReference))
-	}
+	request.Header = headerOf(op)
 	var response outcome
 	if failed := r.call(ctx, route, request, &response); failed != nil {
 		return rail.Unanswered(failed.result())
 	}
 	return response.resultOf(op)
+}
+
+// headerOf lets an adapter without a database find an earlier operation at its provider.
+func headerOf(op rail.Operation) http.Header {
+	header := http.Header{"Payhub-Operation-Kind": {string(op.Kind)}, "Payhub-Short-Reference": {rail.ShortReference(op.Reference)}}
+	if op.Refunds != nil {
+		header.Set("Payhub-Refunds", url.PathEscape(cmp.Or(op.Refunds.ProviderReference, op.Refunds.Reference)))
+	}
+	if op.ProviderReference != "" {
+		header.Set("Payhub-Provider-Reference", url.PathEscape(op.ProviderReference))
+	}
+	return header
 }
 
 // FindParty implements rail.PartyFinder. An adapter without a lookup accepts every party.

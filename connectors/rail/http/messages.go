@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
@@ -24,6 +25,7 @@ type capabilities struct {
 	NoQuery     bool        `json:"noQuery"`
 	ChargeQuote bool        `json:"chargeQuote"`
 	BankCodes   string      `json:"bankCodes"`
+	Cancel      bool        `json:"cancel"`
 
 	Requires map[rail.Kind][]rail.Field `json:"requires"`
 	Rules    rail.Rules                 `json:"rules"`
@@ -89,6 +91,7 @@ type outcome struct {
 	RedirectURL       string      `json:"redirectUrl"`
 	OTPRequired       bool        `json:"otpRequired"`
 	PayerMessage      string      `json:"payerMessage"`
+	ExpectedBy        scalar.Text `json:"expectedBy"`
 }
 
 // decimal is the contract's Amount in a response, where it may be zero.
@@ -165,6 +168,12 @@ func (o outcome) result() rail.Result {
 	result.Halted, result.Busy = o.Halted, o.Busy
 	if state == rail.Pending {
 		result.Action = o.action()
+	}
+	if state == rail.Pending && o.ExpectedBy != "" {
+		var err error
+		if result.ExpectedBy, err = time.Parse(time.RFC3339, string(o.ExpectedBy)); err != nil {
+			return rail.Result{Reason: "the adapter returned an expectedBy that is not a time such as 2030-01-31T09:00:00+03:00"}
+		}
 	}
 	if slices.Contains(scopes, o.Scope) {
 		result.Scope = o.Scope

@@ -78,6 +78,25 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Result"}
         default: {description: The outcome is unknown.}
+  /operations/{reference}/cancel:
+    post:
+      operationId: cancel
+      summary: Request that the provider not execute a pending payout
+      description: >-
+        payhub calls this only if the capabilities have cancel, and repeats it before each query. The response says nothing about the
+        outcome. payhub releases the money only if a query or a push then says rejected.
+      parameters:
+        - {name: reference, in: path, required: true, schema: {type: string, maxLength: 128}}
+        - {$ref: "#/components/parameters/Kind"}
+        - {$ref: "#/components/parameters/ShortReference"}
+        - {$ref: "#/components/parameters/ProviderReference"}
+      responses:
+        "200":
+          description: The provider has the request, even if it is too late.
+          content:
+            application/json:
+              schema: {type: object}
+        default: {description: payhub repeats the request.}
   /quotes:
     post:
       operationId: quoteCharge
@@ -257,6 +276,7 @@ components:
         balance: {type: boolean, description: The adapter serves GET /balance.}
         statement: {type: boolean, description: The adapter serves GET /statement.}
         chargeQuote: {type: boolean, description: The adapter serves POST /quotes.}
+        cancel: {type: boolean, description: "The adapter serves POST /operations/{reference}/cancel."}
         noQuery: {type: boolean, description: "The provider has no status query, so the adapter pushes each outcome."}
         bankCodes: {type: string, description: "The list that the provider's bank codes come from, such as BIC."}
         requires:
@@ -373,6 +393,10 @@ components:
             notSent: this request provably did not reach the provider; only the response to a PUT can say that. mismatch: the
             provider reports something else, such as another amount, and an operator has to decide. returned: the money had moved,
             and the provider has undone that in whole or in part.
+        expectedBy:
+          type: string
+          format: date-time
+          description: "With pending: when the provider will have finished, at most 14 days after the sending. payhub does not poll before."
         redirectUrl: {type: string, maxLength: 2048, description: "With a pending collection: the page on which the payer pays."}
         otpRequired: {type: boolean, description: "With a pending collection: the provider waits for the payer's one-time password."}
         payerMessage: {type: string, description: "With either of those: a text for the payer."}

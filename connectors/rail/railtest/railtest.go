@@ -98,6 +98,7 @@ func Checks() []Check {
 			checks = append(checks, Check{Name: string(kind) + ": " + r.name, rule: r, kind: kind})
 		}
 	}
+	checks = append(checks, Check{Name: "payout: " + cancelRule.name, rule: cancelRule, kind: rail.Payout})
 	return append(checks, Check{Name: "collect: " + actionRule.name, rule: actionRule, kind: rail.Collect})
 }
 
@@ -169,6 +170,9 @@ func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) 
 		}
 		if last.State == rail.None && accepted {
 			return last, errors.New("the operation was pending, and a later query is none")
+		}
+		if last.ExpectedBy.After(op.SentAt.Add(rail.MaxExpectation)) {
+			return last, fmt.Errorf("the operation is expected by %s, which is more than 14 days ahead", last.ExpectedBy.Format(time.RFC3339))
 		}
 		if last.Action.Type != "" && last.Action.Type != asked {
 			asked = last.Action.Type

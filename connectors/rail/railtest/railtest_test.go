@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -30,7 +31,8 @@ func (f *fake) Capabilities(context.Context) (rail.Capabilities, error) {
 	if f.bug == "lists nothing" {
 		return rail.Capabilities{}, nil
 	}
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout}, Idempotent: f.idempotent, Statement: true}, nil
+	cancels := f.bug == "" || strings.Contains(f.bug, "cancel")
+	return rail.Capabilities{Operations: []rail.Kind{rail.Payout}, Idempotent: f.idempotent, Statement: true, Cancels: cancels}, nil
 }
 
 func (f *fake) Statement(_ context.Context, from, to time.Time) (s rail.Statement, err error) {
@@ -87,6 +89,15 @@ func (f *fake) Send(ctx context.Context, op rail.Operation) rail.Result {
 	return response
 }
 
+// Cancel always comes too late.
+func (f *fake) Cancel(_ context.Context, op rail.Operation) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	result := f.unless("calls a late cancellation rejected", f.results[op.Reference], rail.Rejected)
+	f.results[op.Reference] = f.unless("forgets what it cancels", result, rail.None)
+	return nil
+}
+
 func (f *fake) Query(_ context.Context, op rail.Operation) rail.Result {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -111,6 +122,7 @@ var amount = money.Amount{Minor: 100, Currency: "USD"}
 func TestEachCheckFindsItsBug(t *testing.T) {
 	mismatch := []string{"payout: an operation that the provider has for another amount is a mismatch"}
 	statement := []string{"payout: an operation is on the statement once"}
+	cancellation := []string{"payout: a cancellation leaves the outcome to the provider"}
 	copies := []string{"payout: a repeated operation is executed once", "payout: concurrent copies are executed once"}
 	for _, c := range []struct {
 		bug        string
@@ -130,6 +142,8 @@ func TestEachCheckFindsItsBug(t *testing.T) {
 		{"ignores the deadline", true, []string{"payout: an operation is not sent after its deadline"}},
 		{"reports a failure as done", true, []string{"payout: a rejected operation stays rejected"}},
 		{"forgets a pending operation", true, []string{"payout: a pending operation ends"}},
+		{"calls a late cancellation rejected", true, cancellation},
+		{"forgets what it cancels", true, cancellation},
 		{"rejects on a timeout", true, []string{"payout: a lost response of the provider is not a rejection"}},
 		{"ignores the amount", true, mismatch},
 		{"drops the receipt of a mismatch", true, mismatch},

@@ -89,7 +89,7 @@ func configureRail(n *node, c *places.Configured, r config.Rail, settings map[st
 
 func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, error) {
 	if e.node.dev && kind == simulatedKind { // it reports payouts as done and pays nobody, so only dev has it
-		return devrail.Rail{}, nil
+		return &devrail.Rail{}, nil
 	}
 	open, known := railKinds[kind]
 	if !known {

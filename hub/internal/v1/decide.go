@@ -153,12 +153,14 @@ func (h payments) stop(ctx context.Context, viewer public.Viewer, p found, opera
 	if p, err = h.consent(ctx, viewer, p, false, operator); err != nil {
 		return p, err
 	}
-	if payment.MayCancel(p.Payment) {
+	if payment.MayCancel(p.Payment) || payment.MayCancelAtRail(p.Payment) {
 		if p, err = h.signal(ctx, p, payment.SignalCancellation, payment.Signal{By: operator}); err != nil {
 			return p, err
 		}
 	}
-	if payment.Cancelled(p.Payment) && !p.Flow.Ended { // its flow may wait for a review, with money held
+	if payment.CancelsAtRail(p.Payment) { // its flow goes on, because the rail may still pay
+		p = h.find.until(ctx, p, payerLookupWait, func(p found) bool { return p.Status().State.Final() })
+	} else if payment.Cancelled(p.Payment) && !p.Flow.Ended { // its flow may wait for a review, with money held
 		if err := cancelInstance(ctx, h.Engine, p.view.Key); err != nil {
 			return p, err
 		}
@@ -170,6 +172,8 @@ func (h payments) stop(ctx context.Context, viewer public.Viewer, p found, opera
 	case payment.AwaitsProof(p.Payment):
 		return p, rest.Errorf(rest.Unavailable, "the cancellation is recorded, and nothing further is sent. The hub was restored from a "+
 			"backup, and is checking whether the payment ran before that; repeat the request to learn the result")
+	case payment.CancelsAtRail(p.Payment):
+		return p, invalidState(p, "may still be paid: the cancellation is passed on to its rail, which has not confirmed it")
 	case payment.CancelledInTime(p.Payment), p.Status().State == contract.Aborted:
 		return p, nil
 	case payment.StageOf(p.Payment) != 0 && p.Terms.PayerRail == "" && consentOf(p) == contract.Rejected:

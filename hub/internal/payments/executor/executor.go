@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -106,6 +107,8 @@ type delivery struct {
 	payer func() lookedUp
 	// began is the worker's time at the start of the delivery.
 	began time.Time
+	// queryFailed is true if the query of an unresolved operation got no usable response, so that a callback's news may be unread.
+	queryFailed atomic.Bool
 }
 
 // Execute does what a delivery of a step may do. An error means that no delivery can, and needs an operator.

@@ -87,8 +87,7 @@ func (d *delivery) backoff(ctx context.Context, operations []*payment.Operation)
 	for i, o := range operations {
 		pause := d.payment.Backoff(o, d.Now)
 		if o.State == payment.Pending {
-			// A callback usually comes first, and one that is late has less and less chance to come.
-			pause = min(max(d.placeOf(o).traits(ctx).PollEvery, payment.Age(o.Since, d.Now)/10), time.Hour)
+			pause = pendingPause(ctx, d, o)
 		}
 		reason := "waiting for " + o.Reference + " at " + d.payment.PlaceOf(o).String()
 		if held, isHeld := d.delays.of(o.Reference); isHeld && (held.Queued || o.Waiting()) {
@@ -121,6 +120,10 @@ func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Resu
 
 // pursue queries an operation that may have been sent, and sends it again where that cannot execute it twice.
 func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *payment.Result {
+	cancelling := o.State == payment.Pending && payment.CancelsAtRail(d.payment)
+	if cancelling {
+		cancelAtRail(ctx, at, o)
+	}
 	answer := at.query(ctx, o)
 	decidedDone := o.Decision != nil && o.Decision.Decision == contract.DecideDone
 	if decidedDone && denies(answer, o) {
@@ -128,8 +131,10 @@ func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *
 	}
 	traits := at.traits(ctx)
 	absent := answer.State == rail.None
+	d.queryFailed.Store(answer.State == rail.Unknown && !traits.NoQuery)
 	switch {
 	case o.Decision != nil || o.Disputed:
+	case cancelling: // a provider may delete what it cancels, and a copy would be paid
 	case o.Kind == payment.Collect && d.payment.Terms.Received != "": // it is only verified
 	case absent && traits.Idempotent && isStalePrompt(d, o):
 		if d.expired(d.deadline(o.SentAt).UnixMilli()) { // so has the last copy of the request
@@ -171,7 +176,8 @@ func dropsCopies(d *delivery, o *payment.Operation, answer rail.Result) bool {
 
 // judge turns what a place has said about an unresolved operation into news.
 func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.Capabilities) *payment.Result {
-	age := payment.Age(o.Since, d.Now)
+	expected := expectedBy(d, o, answer)
+	age := payment.Age(max(o.Since, expected), d.Now)
 	decidedWhilePending := o.Decision != nil && !o.Overdue
 	newReceipt := answer.ProviderReference != "" && shorten(answer.ProviderReference) != o.ProviderReference
 	switch {
@@ -180,10 +186,10 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 	case answer.State == rail.Rejected:
 		return result(o, payment.FoundRejected, answer)
 	case answer.State == rail.Pending && age < traits.MaxPending && !decidedWhilePending:
-		if o.State == payment.Pending && !o.Overdue && !isNewAction(o, answer.Action) {
+		if o.State == payment.Pending && !o.Overdue && !isNewAction(o, answer.Action) && expected == o.ExpectedBy {
 			return nil
 		}
-		return result(o, payment.FoundPending, answer)
+		return pendingResult(d, o, answer, traits)
 	case o.Decision != nil:
 		decided := payment.DecisionResult(o)
 		return &decided

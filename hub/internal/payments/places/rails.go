@@ -100,6 +100,15 @@ func (c *Configured) Query(ctx context.Context, op rail.Operation) rail.Result {
 	return c.observe(ctx, op, c.Rail.Query(ctx, op))
 }
 
+// Cancel implements rail.Canceller, for a rail whose capabilities say that it is one.
+func (c *Configured) Cancel(ctx context.Context, op rail.Operation) error {
+	canceller, cancels := c.Rail.(rail.Canceller)
+	if !cancels {
+		return errors.New("the rail declares cancellations and has none")
+	}
+	return canceller.Cancel(ctx, op)
+}
+
 // readCallback returns Unknown, which makes the executor query, unless the rail reads callbacks.
 func readCallback(ctx context.Context, c *Configured, op rail.Operation, r *http.Request, body []byte) rail.Result {
 	reader, reads := c.Rail.(rail.CallbackReader)
