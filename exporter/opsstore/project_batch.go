@@ -18,15 +18,24 @@ func (p projection) batch(r *record.Record, instance int64) *ops.BatchChange {
 	return c
 }
 
-// batchEnded notes the end of an instance that is one.
-func (p projection) batchEnded(r *record.Record, v *record.ProcessInstance) {
+// batchMoment notes that a record gives an event.
+func (p projection) batchMoment(r *record.Record, instance int64, eventType string) *ops.BatchChange {
+	c := p.batch(r, instance)
+	c.Moments = append(c.Moments, ops.BatchMoment{Progress: ops.Progress{Position: r.Position, Timestamp: r.Timestamp}, Type: eventType})
+	return c
+}
+
+// batchInstance notes the start and the end of an instance that is a batch.
+func (p projection) batchInstance(r *record.Record, v *record.ProcessInstance) {
 	if v.BpmnProcessID != ops.BatchProcess || v.BpmnElementType != elementProcess {
 		return
 	}
 	switch r.Intent {
+	case record.ElementActivated:
+		p.batchMoment(r, r.Key, ops.BatchEventAccepted)
 	case record.ElementCompleted:
-		p.batch(r, r.Key).State = ops.BatchDone
+		p.batchMoment(r, r.Key, ops.BatchEventCompleted).State = ops.BatchDone
 	case record.ElementTerminated:
-		p.batch(r, r.Key).State = ops.BatchCancelled
+		p.batchMoment(r, r.Key, ops.BatchEventCancelRequested).State = ops.BatchCancelled
 	}
 }

@@ -34,7 +34,7 @@ func (p projection) add(r *record.Record) {
 	case *record.ProcessInstance:
 		p.instance(r, v)
 		p.actionEnded(r, v)
-		p.batchEnded(r, v)
+		p.batchInstance(r, v)
 		p.settlementEnded(r, v)
 	case *record.Variables:
 		v.Document.Each(func(e record.Entry) bool {
@@ -139,8 +139,8 @@ func (p projection) variable(r *record.Record, instance int64, process string, e
 		if ops.IsBatchVariable(e.Name) {
 			p.batch(r, instance).Variables[e.Name] = e.Value
 		}
-	case ops.IsHeldBatch(process, e.Name):
-		p.batch(r, instance).Variables[e.Name] = e.Value
+	case ops.BatchEventOf(process, e.Name) != "":
+		p.batchMoment(r, instance, ops.BatchEventOf(process, e.Name)).Variables[e.Name] = e.Value
 	case ops.IsAboutPayment(process): // the payment has a row of its own
 	default:
 		if fact, matters := ops.Fact(e.Name, e.Value); matters {

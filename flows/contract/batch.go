@@ -42,9 +42,16 @@ type BatchOrder struct {
 	// Retry is set if the rows have failed in another batch. They keep their numbers.
 	Retry *BatchRetry `json:"retry,omitempty"`
 
+	Labels BatchLabels `json:"callerLabels,omitzero"`
+
 	// Submitted is the whole file if only its new rows were approved. File, Payments and Amounts are then those of the new rows,
 	// which keep their numbers.
 	Submitted *BatchFile `json:"submitted,omitempty"`
+}
+
+// BatchLabels are the caller's own values. Exports mask them as they do those of a payment.
+type BatchLabels struct {
+	Metadata map[string]string `json:"metadata,omitempty"`
 }
 
 // BatchRetry links a retry to the batches in which its rows have failed.
@@ -110,13 +117,19 @@ type BatchPayer struct {
 // BatchProgress is how far a batch has come.
 type BatchProgress struct {
 	Started int        `json:"started"` // rows whose payments are started: the first so many
-	Open    []int      `json:"open"`    // those of them whose payments have not ended
+	Open    []int      `json:"open"`    // those of them whose payments have not ended, and are not in Pending
 	Sums    []BatchSum `json:"sums"`    // of those that have
 	Pause   int        `json:"pause"`   // seconds until the next step; 0 goes on at once
 	Over    bool       `json:"over"`    // every payment has ended
 
 	// Unpaid are the first rows that ended in another state than COMMITTED. They spare a search for duplicates the reading of the others.
 	Unpaid []int `json:"unpaid,omitempty"`
+
+	// Pending are the rows that a rail has accepted, and whose end no step has seen. Each run of consecutive rows is two varints: its
+	// distance from the last run, and its length. It is empty before data format 5.
+	Pending []byte `json:"pending,omitempty"`
+	// Samples counts the steps that have read some of the pending rows, so that each step reads others.
+	Samples int `json:"samples,omitempty"`
 }
 
 // BatchSum is what the payments in one state and currency come to.

@@ -19,6 +19,12 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 )
 
+// retryAccepted names the draft with the rows that equal those of other batches, if there are any.
+type retryAccepted struct {
+	BatchCreated
+	HeldBatchID string `json:"heldBatchId,omitempty"`
+}
+
 // retry serves POST /batchtransactions/{batchId}/retry.
 func (b Batches) retry(r *http.Request) reply {
 	request, p := b.readRetry(r)
@@ -29,6 +35,10 @@ func (b Batches) retry(r *http.Request) reply {
 	if err == nil {
 		err = batch.Decide(r.Context(), b.API.engine, request.Tenant, id, batch.Decision{Approved: true, By: request.Order.CreatedBy})
 	}
+	accepted := retryAccepted{BatchCreated: BatchCreated{"/batch/Summary/" + id, "120"}}
+	if err == nil {
+		accepted.HeldBatchID, err = batch.HoldDuplicates(r.Context(), b.API.engine, request.Tenant, id)
+	}
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
 		return refuse(noBatch())
@@ -38,7 +48,7 @@ func (b Batches) retry(r *http.Request) reply {
 		return refuse(batchProblem(r.Context(), err))
 	}
 	auth.NoteEffect(r.Context(), "batch %s retries rows of the batch %s", id, request.Of)
-	answer := reply{status: http.StatusAccepted, body: batchAccepted{BatchCreated: BatchCreated{"/batch/Summary/" + id, "120"}}}
+	answer := reply{status: http.StatusAccepted, body: accepted}
 	if !created {
 		answer.header = http.Header{headerReplayed: {"true"}}
 	}

@@ -639,7 +639,12 @@ paths:
           description: The new batch is stored.
           content:
             application/json:
-              schema: {type: object, properties: {PollingPath: {type: string}, SuggestedCallbackSeconds: {type: string}}}
+              schema:
+                type: object
+                properties:
+                  PollingPath: {type: string}
+                  SuggestedCallbackSeconds: {type: string}
+                  heldBatchId: {type: string, description: A draft with the rows that equal those of other batches. Operators decide it.}
               example: {PollingPath: /batch/Summary/b0a19ee0-658a-50dc-a248-6862c6c20576, SuggestedCallbackSeconds: "120"}
         "400": {$ref: "#/components/responses/Problem"}
         "403": {$ref: "#/components/responses/Problem"}
@@ -1306,6 +1311,8 @@ components:
         skipped: {type: integer, description: Duplicates that the approver has left out. The percentages are of the other rows.}
         returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
         refunded: {type: integer, description: "the successful payments that were refunded, in whole or part"}
+        blocked: {type: integer, description: "the ongoing payments that cannot start, because 1,000 earlier ones wait for their place or an operator"}
+        notStopped: {type: integer, description: "the payments of a cancelled batch that are paid or may still be; it is IN_PROGRESS until they have ended"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "This and the other amounts are present if the file has one currency."}

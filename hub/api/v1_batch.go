@@ -46,6 +46,7 @@ func (i v1Intake) Batch(r *rest.Request, request v1.BatchRequest) (v1.Started, e
 	order := contract.BatchOrder{
 		ID: batch.ID(in.caller.ID, in.callerID), CorrelationID: in.callerID, Purpose: request.Purpose, CreatedBy: in.createdBy,
 		TakenAt: a.now().UnixMilli(), ExecuteAt: v1.Millis(request.ExecuteAt), Checksum: hex.EncodeToString(intake.Hash(e.Content)),
+		Labels: contract.BatchLabels{Metadata: request.Metadata},
 	}
 	file, rows := batchFile{orders: request.Payments}, newBatchRows(a.tenants, in.caller, "")
 	rows.required = rowRequirements(r.Context(), a.intake(), in.caller, order)

@@ -36,6 +36,7 @@ const (
 	apiClaims      = "batch.claims"
 	apiHeld        = "batch.held"
 	apiDecision    = "batch.decision"
+	apiApprovals   = "batch.approvals"
 )
 
 // Engine is what batches need of the engine; [sdk.Client] is one.
@@ -133,6 +134,9 @@ func RequestHash(order contract.BatchOrder) []byte {
 	fields := []string{order.CallbackURL, order.Institution, order.Program, order.Purpose, order.AsSubmitted().File}
 	if order.ExecuteAt != 0 {
 		fields = append(fields, strconv.FormatInt(order.ExecuteAt, 10))
+	}
+	if len(order.Labels.Metadata) > 0 {
+		fields = append(fields, fmt.Sprintf("%q", order.Labels.Metadata)) // sorted by key
 	}
 	hash := sha256.Sum256([]byte(strings.Join(fields, "\x00")))
 	return hash[:]

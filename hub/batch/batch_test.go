@@ -292,6 +292,24 @@ func TestACancelledBatch(t *testing.T) {
 	}
 }
 
+func TestABatchSaysThatItIsBlocked(t *testing.T) {
+	w := newWorld()
+	b := w.take(t, slices.Repeat([]string{"stuck-COMMITTED"}, 1030))
+	gateway, client := sdktest.NewGateway(t)
+	defer sdktest.Run(t, client, batch.Handler(w, w))()
+	for b.Progress.Pause == 0 {
+		step(t, gateway, &b, false)
+	}
+	w.mutex.Lock()
+	kept := w.started[sdk.OnceKey{Tenant: "greenbank", API: "batch", Key: b.Batch.ID}]
+	kept.Variables = b
+	w.started[kept.OnceKey] = kept
+	w.mutex.Unlock()
+	if s, err := batch.Find(t.Context(), w, nil, "greenbank", b.Batch.ID); err != nil || s.Blocked != 30 {
+		t.Errorf("%+v %v", s, err)
+	}
+}
+
 // A payment whose success came after its end counts as successful as soon as somebody says so who knows of all that the engine has counted.
 func TestALateSuccessCounts(t *testing.T) {
 	w := newWorld()

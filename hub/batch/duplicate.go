@@ -139,13 +139,14 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sha
 		return nil, err
 	}
 	void, changed := make([]bool, len(rows)), changedRows(view)
+	open := unfinished(b.Progress)
 	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		row := rows[i].number
 		if row > reached {
 			void[i] = view.Ended
 			return nil
 		}
-		ended := row <= last && !slices.Contains(b.Progress.Open, row)
+		ended := row <= last && !open.has(row)
 		paid := ended && listsUnpaid(b.Progress) && !slices.Contains(b.Progress.Unpaid, row)
 		if paid && !slices.Contains(changed, row) {
 			return nil
@@ -186,11 +187,11 @@ func listsUnpaid(p contract.BatchProgress) bool {
 // lastReached returns a row number after which a batch has started no payment, so that a long queue costs no lookups.
 func lastReached(ctx context.Context, engine Engine, b contract.BatchStart) (int, error) {
 	const margin = 20 * contract.BatchPart // a recovery may have left gaps among the last payments
-	recent, err := uncounted(ctx, engine, b)
+	recent, err := startedSinceStep(ctx, engine, b)
 	if err != nil {
 		return 0, err
 	}
-	b.Progress.Started = min(b.Progress.Started+len(recent)+margin, b.Batch.Payments)
+	b.Progress.Started = min(b.Progress.Started+len(b.Progress.Open)+len(recent)+margin, b.Batch.Payments)
 	return lastStarted(ctx, engine, b)
 }
 

@@ -83,12 +83,12 @@ func possiblyFailed(ctx context.Context, engine Engine, b contract.BatchStart, c
 	if err != nil {
 		return nil, err
 	}
-	listed := slices.Concat(b.Progress.Unpaid, b.Progress.Open, changed)
+	listed := newRowSet(b.Progress.Unpaid, unfinished(b.Progress), changed)
 	return selectRows(ctx, engine, b.Tenant, b.Batch, func(row contract.BatchRow) bool {
 		if row.Row > last {
 			return row.Row <= reached
 		}
-		return !listsUnpaid(b.Progress) || slices.Contains(listed, row.Row)
+		return !listsUnpaid(b.Progress) || listed.has(row.Row)
 	})
 }
 

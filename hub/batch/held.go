@@ -33,6 +33,14 @@ type Decision struct {
 	Reason string `json:"reason,omitempty"`
 }
 
+// decisionRecord is a decision as it is stored.
+type decisionRecord struct {
+	Batch string `json:"decisionOnBatch"`
+	Decision
+	// Rejected is for the event of a rejection. The held batch may be on another partition.
+	Rejected *start `json:"rejectedBatch,omitempty"`
+}
+
 // ErrDraft means that a draft was approved without a second user.
 var ErrDraft = errors.New("an operator has prepared this batch, so a second user must approve it")
 
@@ -82,10 +90,14 @@ func Decide(ctx context.Context, engine Engine, tenant, id string, decision Deci
 			return err
 		}
 	}
-	_, err = store(ctx, engine, decisionKey(tenant, id), decision.hash(), struct {
-		Batch string `json:"decisionOnBatch"`
-		Decision
-	}{id, decision})
+	record := decisionRecord{Batch: id, Decision: decision}
+	if !decision.Approved {
+		record.Rejected = &held.Start
+	}
+	_, err = store(ctx, engine, decisionKey(tenant, id), decision.hash(), record)
+	if err == nil && !decision.Approved {
+		return endApprovals(ctx, engine, tenant, id)
+	}
 	if err != nil || !starts {
 		return err
 	}

@@ -74,8 +74,9 @@ func withChanges(ctx context.Context, engine Engine, b contract.BatchStart, batc
 		return nil, err
 	}
 	var rows []int
+	open := unfinished(b.Progress)
 	for _, row := range changedRows(batch) {
-		if counted := batch.Ended || row <= last && !slices.Contains(b.Progress.Open, row); counted {
+		if counted := batch.Ended || row <= last && !open.has(row); counted {
 			rows = append(rows, row)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -16,6 +17,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -25,7 +27,7 @@ import (
 const (
 	batchesAtOnce  = 4    // of a tenant; its others take turns with them, a hundred rows each
 	paymentsAtOnce = 16   // of a batch
-	mostOpen       = 1000 // payments of a batch that do not come to an end; no more are started before some do
+	mostOpen       = 1000 // payments of a batch that no rail has accepted and that do not end; no more are started before some do
 )
 
 // stepsAtOnce is a tenant's bulkhead. It is far above batchesAtOnce, so that the tenants whose batches hang do not fill the worker.
@@ -90,11 +92,19 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 		}
 		return next, nil
 	}
-	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid)}
-	err := each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
+	raised, err := listsPending(ctx, p.engine)
+	if err != nil {
+		return next, err
+	}
+	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid), listsPending: raised || len(next.Pending) > 0}
+	err = each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
 		seen, err := look(ctx, p.engine, PaymentKey(s.Tenant, s.Batch.ID, next.Open[i]))
 		return found.add(next.Open[i], seen, err)
 	})
+	if err == nil && len(next.Pending) > 0 {
+		next.Samples++
+		err = p.checkPending(ctx, s, &found)
+	}
 	if err != nil {
 		return next, err
 	}
@@ -105,22 +115,22 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 		}
 		next.Started += started
 	}
-	ended := len(next.Open) + next.Started - s.Progress.Started - len(found.open)
 	next.Open, next.Sums, next.Unpaid = append([]int{}, found.open...), found.sums, found.unpaid
 	slices.Sort(next.Open)
-	next.Over = next.Started == s.Batch.Payments && len(next.Open) == 0
-	next.Pause = pause(next, s.Batch.Payments, ended)
+	next.Pending = packRows(newRowSet(found.pending))
+	next.Over = next.Started == s.Batch.Payments && len(next.Open)+len(next.Pending) == 0
+	next.Pause = pause(next, s.Batch.Payments, &found)
 	return next, nil
 }
 
 // pause is how many seconds to wait before the next step: none while there are rows to pay, else ever longer until something moves.
-func pause(p contract.BatchProgress, payments int, ended int) int {
+func pause(p contract.BatchProgress, payments int, found *findings) int {
 	switch {
 	case p.Over, p.Started < payments && len(p.Open) < mostOpen:
 		return 0
-	case 10*ended >= len(p.Open):
+	case 10*found.ended >= len(p.Open)+sampleSize(len(found.pending)):
 		return 1
-	case ended > 0: // each step reads all open rows, which is wasteful while a slow place pays them one by one
+	case found.ended > 0: // each step reads all open rows, which is wasteful while a slow place pays them one by one
 		return min(max(1, 2*p.Pause), 15)
 	}
 	return min(max(1, 2*p.Pause), 60)
@@ -129,7 +139,7 @@ func pause(p contract.BatchProgress, payments int, ended int) int {
 // errCancelled ends a step whose batch was cancelled meanwhile.
 var errCancelled = errors.New("the batch was cancelled; the rows that were not started are not paid")
 
-// pay starts the payments of the next part, a few at a time, and waits a while for the end of each.
+// pay starts the payments of the next part, a few at a time, and waits a while until each has ended or its rail has accepted it.
 func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, found *findings) (int, error) {
 	if err := restored.Check(ctx, p.engine, time.UnixMilli(s.Batch.TakenAt)); err != nil {
 		return 0, err
@@ -148,6 +158,8 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 		return 0, err
 	}
 	defer slots.batches.Release(1)
+	var expectsPending atomic.Bool
+	expectsPending.Store(len(found.pending) > 0)
 	return len(rows), each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		if err := slots.enter(ctx); err != nil {
 			return err
@@ -162,7 +174,10 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 			return err
 		}
 		key := PaymentKey(s.Tenant, s.Batch.ID, rows[i].Row)
-		seen, err := p.await(ctx, key)
+		seen, err := p.await(ctx, key, expectsPending.Load())
+		if seen.pending {
+			expectsPending.Store(true)
+		}
 		if seen.atScheme {
 			slots.shrink()
 			seen, err = p.awaitScheme(ctx, key)
@@ -210,39 +225,11 @@ func (p payer) awaitScheme(ctx context.Context, key sdk.OnceKey) (seen rowPaymen
 	return seen, err
 }
 
-// awaiter is an engine that responds as soon as an instance ends.
-type awaiter interface {
-	Await(ctx context.Context, key sdk.OnceKey, atMost time.Duration) (sdk.InstanceView, error)
-}
-
-// promptEnd is how long a row waits at the engine before it starts to poll.
-const promptEnd = 500 * time.Millisecond
-
-// await looks at a payment until it has ended, for some five seconds: the next steps look at it then.
-func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err error) {
-	if engine, able := p.engine.(awaiter); able {
-		// Most flows end at once. One that does not is polled, because its payment may be final or stuck before its end.
-		view, err := engine.Await(ctx, key, promptEnd)
-		if err != nil {
-			return seen, err
-		}
-		seen, err = rowOf(key, view)
-		if err != nil || seen.ended || seen.stuck {
-			return seen, err
-		}
-	}
-	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: 3 * time.Second}).Polls(ctx) {
-		if seen, err = look(ctx, p.engine, key); err != nil || seen.ended || seen.stuck {
-			return seen, err
-		}
-	}
-	return seen, ctx.Err()
-}
-
 // payment is the payment of a row as it is now.
 type rowPayment struct {
 	ended, stuck bool
 	atScheme     bool // it waits for a scheme's response
+	pending      bool // its rail has accepted the payout
 	state        contract.State
 	amount       money.Amount
 	view         sdk.InstanceView
@@ -266,10 +253,11 @@ func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 		return rowPayment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
 	}
 	if p := journal.WithLegs(view); p != nil { // a row is counted by its first final state; withChanges adds what came later
-		now := p.Status().State
+		now, overScheme := p.Status().State, p.Terms.PayeeRail == "mojaloop"
 		return rowPayment{
 			ended: p.History.First != "", stuck: now == contract.InDoubt, state: cmp.Or(p.History.First, now), amount: v.Amount, view: view,
-			atScheme: now == contract.Received && p.Terms.PayeeRail == "mojaloop" && !p.Draft.LookedUp,
+			atScheme: now == contract.Received && overScheme && !p.Draft.LookedUp,
+			pending:  !overScheme && payment.PendingPayout(p) != nil, // a scheme's transfers expire within seconds, so it must set the pace
 		}, nil
 	}
 	return rowWithoutLegs(view, v.Amount), nil
@@ -281,6 +269,11 @@ type findings struct {
 	open   []int
 	unpaid []int
 	sums   []contract.BatchSum
+	ended  int
+
+	// pending stays empty unless listsPending is true.
+	pending      []int
+	listsPending bool
 }
 
 func (f *findings) add(row int, seen rowPayment, err error) error {
@@ -289,7 +282,13 @@ func (f *findings) add(row int, seen rowPayment, err error) error {
 	}
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	if !seen.ended {
+	switch {
+	case seen.ended:
+		f.ended++
+	case seen.pending && f.listsPending:
+		f.pending = append(f.pending, row)
+		return nil
+	default:
 		f.open = append(f.open, row)
 		return nil
 	}

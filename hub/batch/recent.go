@@ -102,8 +102,7 @@ func announce(ctx context.Context, engine Engine, tenant string, own claim, days
 		return nil, errNoJournals
 	}
 	err := claimsOf(journals, tenant, days[0]).Append(ctx, sdk.Append{Name: entryClaim, Variables: own})
-	onFormat1 := errors.Is(err, sdk.ErrNotFound) || status.Code(err) == codes.NotFound
-	if onFormat1 || errors.Is(err, sdk.ErrNotSupported) {
+	if keepsNoRegisters(err) {
 		return nil, errNoJournals
 	}
 	if err != nil {
@@ -115,6 +114,12 @@ func announce(ctx context.Context, engine Engine, tenant string, own claim, days
 	}
 	own.day = days[0]
 	return compareClaims(own, claims), nil
+}
+
+// keepsNoRegisters reports whether an append to a register has failed on data format 1, or on Zeebe.
+func keepsNoRegisters(err error) bool {
+	onFormat1 := errors.Is(err, sdk.ErrNotFound) || status.Code(err) == codes.NotFound
+	return onFormat1 || errors.Is(err, sdk.ErrNotSupported)
 }
 
 func readClaims(ctx context.Context, engine register.Engine, tenant string, around []int64) (claims []claim, err error) {

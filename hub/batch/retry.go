@@ -119,7 +119,7 @@ func (r Retry) holdNext(ctx context.Context, engine Engine, earlier retries, cor
 func (r Retry) orderAfter(original contract.BatchOrder, id string) contract.BatchOrder {
 	order := r.Order
 	order.ID, order.FileName, order.Purpose = id, original.FileName, original.Purpose
-	order.Institution, order.Program = original.Institution, original.Program
+	order.Institution, order.Program, order.Labels = original.Institution, original.Program, original.Labels
 	order.Retry = &contract.BatchRetry{Since: original.TakenAt}
 	if original.Retry != nil {
 		*order.Retry = *original.Retry

@@ -43,7 +43,7 @@ func Add[T any](all []T, of func(T) contract.BatchSum) (sums []contract.BatchSum
 const (
 	InProgress = "IN_PROGRESS"
 	Completed  = "COMPLETED" // every payment has ended
-	Cancelled  = "CANCELLED" // what was not started then is not paid
+	Cancelled  = "CANCELLED" // it was cancelled or rejected, and the rows that had started have ended
 	Held       = "HELD"      // a draft or a possible duplicate that waits for an operator's decision
 )
 
@@ -89,6 +89,10 @@ type Counts struct {
 	Returned int `json:"returned,omitempty"`
 	// Refunded counts those that their payee has refunded, in whole or part.
 	Refunded int `json:"refunded,omitempty"`
+	// Blocked counts those of the ongoing payments that cannot start, because 1,000 earlier ones wait for their place or an operator.
+	Blocked int `json:"blocked,omitempty"`
+	// NotStopped counts the payments of a cancelled batch that are paid or may still be: the successful, in doubt and ongoing ones.
+	NotStopped int `json:"notStopped,omitempty"`
 
 	SuccessPercentage int `json:"successPercentage"` // whole ones, rounded down
 	FailPercentage    int `json:"failPercentage"`
@@ -125,6 +129,9 @@ func Summarize(tenant string, order contract.BatchOrder, sums []contract.BatchSu
 		}
 	}
 	s.Counts = count(order.Payments, sums, status)
+	if status == Cancelled {
+		s.Status = statusAfterCancellation(s.Counts)
+	}
 	submitted := order.AsSubmitted()
 	s.Total, s.Skipped = submitted.Payments, submitted.Payments-order.Payments
 	for i, total := range order.Amounts {
@@ -147,6 +154,17 @@ func Summarize(tenant string, order contract.BatchOrder, sums []contract.BatchSu
 	return s, nil
 }
 
+// statusAfterCancellation is CANCELLED only once the counts are final, and only if some row is not paid.
+func statusAfterCancellation(c Counts) string {
+	switch {
+	case c.Ongoing+c.InDoubt > 0:
+		return InProgress
+	case c.Total > 0 && c.Successful == c.Total:
+		return Completed
+	}
+	return Cancelled
+}
+
 func count(total int, sums []contract.BatchSum, status string) Counts {
 	c, started := Counts{Total: total}, 0
 	for _, sum := range sums {
@@ -161,7 +179,7 @@ func count(total int, sums []contract.BatchSum, status string) Counts {
 		}
 	}
 	if status == Cancelled {
-		c.Cancelled = total - started
+		c.Cancelled, c.NotStopped = total-started, started-c.Failed
 	}
 	c.Ongoing = total - c.Successful - c.Failed - c.InDoubt - c.Cancelled
 	if total > 0 {
@@ -217,30 +235,55 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 	if err := json.Unmarshal(view.Variables, &v); err != nil {
 		return Summary{}, err
 	}
-	status, sums := InProgress, v.Progress.Sums
+	status := InProgress
 	switch {
 	case v.Progress.Over:
 		status = Completed
 	case view.Ended:
 		status = Cancelled
-		if sums, err = recount(ctx, engine, v.BatchStart); err != nil {
-			return Summary{}, err
-		}
 	}
-	var current []contract.BatchSum
-	if now != nil {
-		current = now(ctx, id)
-	}
-	if now == nil || ended(current) < ended(sums) || started(current) < started(sums) {
-		if current, err = withChanges(ctx, engine, v.BatchStart, view, sums); err != nil {
-			return Summary{}, err
-		}
+	current, err := currentSums(ctx, engine, now, v.BatchStart, view)
+	if err != nil {
+		return Summary{}, err
 	}
 	summary, err := v.summarize(current, status)
 	if err != nil {
 		return Summary{}, err
 	}
+	if status == InProgress && len(v.Progress.Open) >= mostOpen {
+		summary.Blocked = v.Batch.Payments - v.Progress.Started
+	}
 	return withMoneyBack(ctx, engine, summary, view)
+}
+
+// currentSums returns those of now unless they lag behind the engine's.
+func currentSums(ctx context.Context, engine Engine, now Now, b contract.BatchStart, view sdk.InstanceView) ([]contract.BatchSum, error) {
+	sums := b.Progress.Sums
+	var pending []int // of a cancelled batch; there may be too many to read for each request
+	if view.Ended && !b.Progress.Over {
+		open, err := uncounted(ctx, engine, b)
+		if err != nil {
+			return nil, err
+		}
+		if sums, err = withPayments(sums, open); err != nil {
+			return nil, err
+		}
+		pending = unpackRows(b.Progress.Pending)
+	}
+	if now != nil {
+		current := now(ctx, b.Batch.ID)
+		if ended(current) >= ended(sums) && started(current) >= started(sums)+len(pending) {
+			return current, nil
+		}
+	}
+	payments, err := lookAtAll(ctx, engine, b, pending)
+	if err != nil {
+		return nil, err
+	}
+	if sums, err = withPayments(sums, payments); err != nil {
+		return nil, err
+	}
+	return withChanges(ctx, engine, b, view, sums)
 }
 
 func (s start) summarize(sums []contract.BatchSum, status string) (Summary, error) {
@@ -260,26 +303,29 @@ func ended(sums []contract.BatchSum) int {
 	return started(slices.DeleteFunc(slices.Clone(sums), func(s contract.BatchSum) bool { return !s.State.Final() && s.State != contract.InDoubt }))
 }
 
-// recount adds to the sums of a cancelled batch the payments that no step has counted.
-func recount(ctx context.Context, engine Engine, b contract.BatchStart) ([]contract.BatchSum, error) {
-	payments, err := uncounted(ctx, engine, b)
-	sums := slices.Clone(b.Progress.Sums)
+// withPayments adds payments that no step has counted to a copy of some sums.
+func withPayments(sums []contract.BatchSum, payments []rowPayment) (_ []contract.BatchSum, err error) {
+	sums = slices.Clone(sums)
 	for _, seen := range payments {
-		if err != nil {
-			break
+		if sums, err = plus(sums, contract.BatchSum{State: seen.state, Payments: 1, Amount: seen.amount}); err != nil {
+			return nil, err
 		}
-		sums, err = plus(sums, contract.BatchSum{State: seen.state, Payments: 1, Amount: seen.amount})
 	}
-	return sums, err
+	return sums, nil
 }
 
-// uncounted reads the open payments of a batch, and those that were started after its last complete step. A recovery may have brought
-// back several parts of them.
+// uncounted reads the open payments of a batch, and those that were started after its last complete step. It leaves out the pending ones.
 func uncounted(ctx context.Context, engine Engine, b contract.BatchStart) ([]rowPayment, error) {
-	payments, err := lookAtAll(ctx, engine, b, b.Progress.Open)
+	open, err := lookAtAll(ctx, engine, b, b.Progress.Open)
 	if err != nil {
 		return nil, err
 	}
+	recent, err := startedSinceStep(ctx, engine, b)
+	return append(open, recent...), err
+}
+
+// startedSinceStep reads the payments that were started after the last complete step. A recovery may have brought back several parts.
+func startedSinceStep(ctx context.Context, engine Engine, b contract.BatchStart) (payments []rowPayment, err error) {
 	for part := (b.Progress.Started + contract.BatchPart - 1) / contract.BatchPart; ; part++ {
 		rows, err := RowNumbers(ctx, engine, b.Tenant, b.Batch, part)
 		if err != nil {

@@ -28,6 +28,20 @@ func (a *API) approveBatch(ctx context.Context, action contract.OperatorAction, 
 	return succeeded("the batch is being paid"), nil
 }
 
+// recordBatchApproval lets the rejection of a batch end an action that waits to approve it. It ignores any other action.
+func (a *API) recordBatchApproval(ctx context.Context, action contract.OperatorAction) error {
+	approvesBatch := action.Kind == contract.ActionApproveBatch || action.Kind == contract.ActionApproveNewRows
+	if !approvesBatch || !action.Approval {
+		return nil
+	}
+	for _, t := range action.Targets {
+		if err := batch.RecordApproval(ctx, a.engine, t.Tenant, t.Batch, action.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // approve serves POST /api/v1/batches/{batchId}/approve and /approve-new-rows.
 func (a *payrollAPI) approve(kind contract.ActionKind) func(*request) (any, error) {
 	return func(r *request) (any, error) {

@@ -147,14 +147,11 @@ func (a *instanceActions) cancel(ctx context.Context, t contract.ActionTarget) (
 	case item.Gone && view.Completed:
 		return absent(failed("the flow had already completed")), nil
 	}
-	rows, err := batch.WaitingRows(ctx, a.engine, view)
-	if err != nil {
+	if err := batch.StopRows(ctx, a.engine, view); err != nil {
 		return contract.ActionItem{}, err
 	}
-	for _, key := range rows {
-		if err := a.engine.Cancel(ctx, key); err != nil && !gone(err) {
-			return contract.ActionItem{}, err
-		}
+	if view.ProcessID == ops.BatchProcess && !item.Gone {
+		item.Detail = "no further row is sent; rows that were sent are not stopped unless their rail cancels them"
 	}
 	return item, nil
 }

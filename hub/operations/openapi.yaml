@@ -2141,7 +2141,7 @@ paths:
         - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's X-CorrelationID"}
         - {name: payerFsp, in: query, schema: {type: string}, description: "the payer's tenant"}
         - {name: registeringInstitutionId, in: query, schema: {type: string}, description: "the government entity"}
-        - {name: state, in: query, schema: {type: string}, description: "IN_PROGRESS, COMPLETED or CANCELLED"}
+        - {name: state, in: query, schema: {type: string}, description: "IN_PROGRESS, COMPLETED or CANCELLED, which selects every batch that was cancelled"}
         - {name: dateFrom, in: query, schema: {type: string}, description: "accepted at or after: 2026-01-31T12:00:00Z or a date"}
         - {name: dateTo, in: query, schema: {type: string}, description: "accepted before"}
         - {name: offset, in: query, schema: {type: integer}, description: "batches to skip"}
@@ -3047,6 +3047,8 @@ components:
         skipped: {type: integer}
         returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
         refunded: {type: integer, description: "the successful payments that were refunded, in whole or part"}
+        blocked: {type: integer, description: "the ongoing payments that cannot start, because 1,000 earlier ones wait for their place or an operator"}
+        notStopped: {type: integer, description: "the payments of a cancelled batch that are paid or may still be; it is IN_PROGRESS until they have ended"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
@@ -3075,6 +3077,8 @@ components:
         skipped: {type: integer}
         returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
         refunded: {type: integer, description: "the successful payments that were refunded, in whole or part"}
+        blocked: {type: integer, description: "the ongoing payments that cannot start, because 1,000 earlier ones wait for their place or an operator"}
+        notStopped: {type: integer, description: "the payments of a cancelled batch that are paid or may still be; it is IN_PROGRESS until they have ended"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}

@@ -187,7 +187,7 @@ func (a *API) submit(ctx context.Context, action contract.OperatorAction, reques
 	}
 	auth.NoteEffect(ctx, "action %s is requested: %s", action.ID, action.Kind) // its own records have the targets and the result
 	a.log.Info("operator action", "action", action.Kind, "id", action.ID, "by", action.By, "targets", len(action.Targets), "approval", action.Approval)
-	return nil
+	return a.recordBatchApproval(ctx, action)
 }
 
 // standing is the answer about an action: with status 202 while it is not over.

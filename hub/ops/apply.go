@@ -32,6 +32,7 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 	keepImages(t, c.Partition, c.keys())
 	t.definitions(c)
 	ended := t.payments(c) // it reads histories as they were
+	t.batches(c)
 	writeEvents(t, c)
 	writeWebhookChanges(t, c)
 	t.instances(c)
@@ -49,7 +50,6 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 	}
 	restoreArchive(t, c.Archive)
 	t.actions(c)
-	t.batches(c)
 	t.late(told, ended)
 	err = t.commit()
 	switch {

@@ -53,6 +53,7 @@ type BatchChange struct {
 	// State is how the instance ended; empty when it did not.
 	State     BatchState
 	ChangedAt int64
+	Moments   []BatchMoment
 }
 
 // IsBatchVariable tells whether a root variable of BatchProcess is part of its record.
@@ -71,6 +72,11 @@ func (t *transaction) batches(c *Changes) {
 func (t *transaction) oneBatch(key int64, change *BatchChange) {
 	if held := change.Variables[varHeldBatch]; held != nil {
 		noteHeldBatch(t, key, held)
+		noteBatchEvents(t, key, change, held)
+		return
+	}
+	if rejected := change.Variables[varRejectedBatch]; rejected != nil {
+		noteBatchEvents(t, key, change, rejected)
 		return
 	}
 	known, text, state := map[string]json.RawMessage{}, "", string(BatchRunning)
@@ -91,6 +97,7 @@ func (t *transaction) oneBatch(key int64, change *BatchChange) {
 	if json.Unmarshal(whole, &record) != nil {
 		record = contract.BatchStart{} // another shape than the contract's: not ours
 	}
+	noteBatchEvents(t, key, change, whole)
 	endedAt := int64(0)
 	if change.State != "" {
 		state, endedAt = string(change.State), change.ChangedAt

@@ -7,7 +7,13 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-const varHeldBatch = "heldBatch"
+// The variables of batch-part that describe a batch which has not started.
+const (
+	varHeldBatch     = "heldBatch"
+	varRejectedBatch = "rejectedBatch"
+)
+
+const isUnstarted = "id = '' AND state = 'HELD' AND NOT EXISTS (SELECT 1 FROM batches AS started WHERE started.id = batches.correlation_id)"
 
 // IsHeldBatch reports whether a root variable of a process is the record of a held batch.
 func IsHeldBatch(process, name string) bool { return process == "batch-part" && name == varHeldBatch }
@@ -25,9 +31,26 @@ func noteHeldBatch(t *transaction, key int64, record json.RawMessage) {
 // Unstarted lists the batches that were held and have not started, newest first. Only the engine knows which of them were rejected.
 func (b Batches) Unstarted(ctx context.Context, tenant string, p Page) (List[Batch], error) {
 	var c condition
-	c.where("id = '' AND state = 'HELD'")
-	c.where("NOT EXISTS (SELECT 1 FROM batches AS started WHERE started.id = batches.correlation_id)")
+	c.where(isUnstarted)
 	c.equal("tenant", tenant)
+	return list(ctx, b.store, batchList, c, p)
+}
+
+// SubmittedFilter selects the batches of a tenant. CreatedBy only narrows them, so the caller compares it again.
+type SubmittedFilter struct {
+	Tenant, CreatedBy string
+	Started           Period
+}
+
+// Submitted lists the batches that have started together with the [Batches.Unstarted] ones, newest first and without their sums.
+func (b Batches) Submitted(ctx context.Context, f SubmittedFilter, p Page) (List[Batch], error) {
+	var c condition
+	c.where("(id <> '' OR " + isUnstarted + ")")
+	c.equal("tenant", f.Tenant)
+	c.within("started_at", f.Started)
+	if f.CreatedBy != "" {
+		c.where("record LIKE ?", `%"createdBy":"`+f.CreatedBy+`"%`)
+	}
 	return list(ctx, b.store, batchList, c, p)
 }
 

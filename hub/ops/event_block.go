@@ -16,6 +16,9 @@ type PaymentEvent struct {
 	Updated bool `json:"updated,omitempty"`
 	// Tenants let a reader skip the events of others without decoding their snapshots.
 	Tenants []string `json:"tenants"`
+	// BatchOf is the tenant of an event that is about a batch, and whose snapshot is a [BatchSnapshot]. Such an event has no Tenants, so
+	// an earlier release skips it.
+	BatchOf string `json:"batchOf,omitempty"`
 	// Snapshot is the folded journal after the change, as JSON.
 	Snapshot []byte `json:"-"`
 

@@ -55,6 +55,7 @@ var HTTPRules = map[string]Rule{
 	"POST /v1/payments/{id}/refunds": byAccount(Pay),
 	"GET /v1/parties/{type}/{party}": byAccount(Pay),
 	"POST /v1/batches":               byAccount(Pay),
+	"GET /v1/batches":                byAccount(Pay),
 	"GET /v1/batches/{id}":           byAccount(Pay),
 	"POST /v1/batches/{id}/cancel":   byAccount(Pay),
 

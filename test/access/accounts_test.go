@@ -51,6 +51,12 @@ func TestAKeyKeepsToItsAccounts(t *testing.T) {
 		if !strings.Contains(own.body, id) || strings.Contains(others.body, id) {
 			t.Errorf("the key lists %s, and another one %s", own.body, others.body)
 		}
+		for request, part := range map[string]string{"GET /v1/batches": batch, "GET /v1/events?include=batches": "batch.completed"} {
+			own, others, all := shop(request, "").body, h.want(http.StatusOK, other(request, "")).body, bank(request, "").body
+			if !strings.Contains(own, part) || strings.Contains(others, batch) || !strings.Contains(all, part) {
+				t.Errorf("%s gives the key %s, another one %s, and the tenant %s", request, own, others, all)
+			}
+		}
 	})
 }
 

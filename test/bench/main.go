@@ -48,6 +48,7 @@ var groups = []group{
 	{"overload", "payments/s of 1,500 callers who obey Retry-After, against 64; another tenant's 429s", measureOverload},
 	{"history", "payments/s with many finished payments in the engine and the store, against none", measureHistory},
 	{"batch", "rows/s of a payroll on the built-in ledgers, against the last release", measureBatch},
+	{"pending", "rows/s of a payroll to a rail that responds pending, against an instant one; the cost of their wait", measurePendingRail},
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "Fineract payments/s with three replicas, against one node", measureReplicatedPayments},
 	{"production", "three nodes from payhub init with PostgreSQL, against the last release: the basis of sizing", measureProduction},

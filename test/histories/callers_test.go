@@ -311,6 +311,10 @@ func (w *world) retry(row *item, name string) (problem string) {
 		return got.String()
 	}
 	w.addBatch(name, batchID(got))
+	var created struct{ HeldBatchID string }
+	if got.into(&created); created.HeldBatchID != "" { // equal rows are one debt here, so the duplicate is discarded
+		w.hub.post(green, "/v1/batches/"+created.HeldBatchID+"/cancel", object{})
+	}
 	return ""
 }
 

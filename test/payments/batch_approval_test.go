@@ -3,8 +3,10 @@ package payments_test
 import (
 	"net/http"
 	"path"
+	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -42,9 +44,10 @@ func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
 		mistake := sendBatch(t, p, "mistake", file)
 		approval = "actions/" + decide(mistake, "approve", http.StatusAccepted) + "/approve"
 		decide(mistake, "reject", http.StatusOK) // one operator may stop a payment
-		if a := act(t, p, approval, `{"reason":"too late"}`, "checker"); a.State != "FAILED" {
-			t.Errorf("the approval of a rejected batch is %+v", a)
-		}
+		testkit.Eventually(t, "the rejection ends the approval", func() bool {
+			action := p.Ask(http.MethodGet, "/api/v1/"+path.Dir(approval), "").Body
+			return strings.Contains(action, `"state":"REFUSED"`) && strings.Contains(action, "the batch was discarded")
+		})
 		is(mistake, "CANCELLED")
 		expectMoney(t, p, money(2))
 	})

@@ -1,7 +1,6 @@
 package rails
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"path"
@@ -81,20 +80,22 @@ func TestARowThatSucceedsAfterItWasPaidAgainIsAnException(t *testing.T) {
 	}
 }
 
-func TestARowThatARetryHasSkippedCanStillBePaid(t *testing.T) {
+func TestARetryHoldsARowThatEqualsAnother(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
 		first := h.failWage()
 		h.expectAt("/batch/Summary/"+h.sendWage(), `"successful":1,`) // a bonus of the same amount
-		if code, out, errs := h.Command("batch", "retry", first, "--tenant", "greenbank", "--watch"); code != 1 {
-			t.Errorf("a retry that skips its row exits with %d: %s%s", code, out, errs)
+		if code, out, errs := h.Command("batch", "retry", first, "--tenant", "greenbank", "--watch", "--id", "again"); code != 1 {
+			t.Errorf("a retry that holds its row exits with %d: %s%s", code, out, errs)
 		}
-		h.expectAt("/api/v1/batches/"+first+"/failed-rows", `"skippedBy"`)
+		var draft struct {
+			BatchID string `json:"heldBatchId"`
+		}
+		h.Ask(http.MethodPost, "/batchtransactions/"+first+"/retry", "{}", asJSON, asGreenbank, "X-CorrelationID: again").JSON(t, &draft)
+		h.expectAt("/api/v1/batches/"+first+"/failed-rows", `"retriedBy":"`+draft.BatchID)
+		h.expectAt("/api/v1/batches/held", draft.BatchID, `"totalAmount":"10.00"`)
+		h.expectBooks("green-1 990.00")
 
-		var draft struct{ BatchID string }
-		if err := json.Unmarshal([]byte(h.run("batch", "retry", first, "--tenant", "greenbank", "--draft", "-o", "json")), &draft); err != nil {
-			t.Fatal(err)
-		}
 		var acted struct{ ActionID string }
 		h.Ask(http.MethodPost, "/batchtransactions/"+draft.BatchID+"/approve", "", asGreenbank).JSON(t, &acted)
 		h.approveAction(acted.ActionID, "DONE")

@@ -129,6 +129,17 @@ func batchDecideCommand(a *app, verb, short string) *cobra.Command {
 	return required(c, "tenant", "the paying tenant")
 }
 
+// batchRemarks explains what a batch's status does not show.
+func batchRemarks(c batch.Counts) string {
+	switch {
+	case c.NotStopped > 0:
+		return fmt.Sprintf("; the cancellation did not stop %d, of which %d may still be paid", c.NotStopped, c.NotStopped-c.Successful)
+	case c.Blocked > 0:
+		return fmt.Sprintf("; %d cannot start, because earlier rows wait for their place or an operator", c.Blocked)
+	}
+	return ""
+}
+
 // showBatch prints a batch. With watch it prints a line at each change, until the batch ends or is held for approval.
 func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool) error {
 	call := httpCall{method: http.MethodGet, path: "/batch/Summary/" + url.PathEscape(id), header: map[string]string{"Platform-TenantId": tenant}}
@@ -138,6 +149,7 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 			return err
 		}
 		line := fmt.Sprintf("batch %s: %s, %d of %d paid, %d failed, %d in doubt, %d cancelled", id, s.Status, s.Successful, s.Total, s.Failed, s.InDoubt, s.Cancelled)
+		line += batchRemarks(s.Counts)
 		if a.output == "text" && line != last {
 			fmt.Fprintln(a.Out, line)
 		}
@@ -175,7 +187,7 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 	})
 	if err == nil && watch && s.RetryOf != "" && s.Skipped > 0 {
 		return failed(what, fmt.Sprintf("%d of %d rows were skipped, because another payment equals them", s.Skipped, s.Total),
-			"if they are still owed, run payhub batch retry "+s.RetryOf+" --draft, and then payhub batch approve")
+			"payhub batch held lists the draft with those that may still be owed: approve or reject it")
 	}
 	unpaid := s.Total - s.Skipped - s.Successful
 	if err == nil && watch && unpaid > 0 {

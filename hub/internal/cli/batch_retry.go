@@ -40,9 +40,15 @@ func batchRetryCommand(a *app) *cobra.Command {
 				method: http.MethodPost, path: "/batchtransactions/" + url.PathEscape(args[0]) + "/retry", body: body, timeout: batchTimeout,
 				header: map[string]string{"Platform-TenantId": tenant, "X-CorrelationID": cmp.Or(flagText(c, "id"), uuid.NewString())},
 			}
-			var created api.BatchCreated
+			var created struct {
+				api.BatchCreated
+				HeldBatchID string `json:"heldBatchId"`
+			}
 			if err := a.callHTTP(c.Context(), "batch retry", call, &created); err != nil {
 				return err
+			}
+			if created.HeldBatchID != "" && a.output == "text" {
+				fmt.Fprintf(a.Out, "rows that equal those of another batch are held for an operator as the batch %s\n", created.HeldBatchID)
 			}
 			return showBatch(c.Context(), a, "batch retry", tenant, path.Base(created.PollingPath), watch)
 		},

@@ -20,10 +20,27 @@ type Event struct {
 	Type      string         `json:"type"`
 	Timestamp time.Time      `json:"timestamp"`
 	Data      public.Payment `json:"data"`
+	// Batch takes the place of Data in an event of a batch.
+	Batch *Batch `json:"-"`
+}
+
+// MarshalJSON implements json.Marshaler.
+func (e Event) MarshalJSON() ([]byte, error) {
+	type fields Event // without this method
+	if e.Batch == nil {
+		return json.Marshal(fields(e))
+	}
+	return json.Marshal(struct {
+		fields
+		Data *Batch `json:"data"`
+	}{fields(e), e.Batch})
 }
 
 // show returns a stored event as a viewer sees it.
 func (f Feed) show(ctx context.Context, stored *ops.PaymentEvent, viewer public.Viewer) (e Event, visible bool, err error) {
+	if stored.BatchOf != "" {
+		return showBatch(stored, viewer)
+	}
 	if !slices.Contains(stored.Tenants, viewer.Tenant) {
 		return Event{}, false, nil
 	}

@@ -8,7 +8,7 @@ import (
 
 // Routes returns GET /v1/events.
 func (f Feed) Routes() []rest.Route {
-	return []rest.Route{{Pattern: "GET /v1/events", Query: []string{"after", "since", "limit"}, Handle: f.list}}
+	return []rest.Route{{Pattern: "GET /v1/events", Query: []string{"after", "since", "limit", "include"}, Handle: f.list}}
 }
 
 type eventList struct {
@@ -26,7 +26,14 @@ func (f Feed) list(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	page, err := f.Read(r.Context(), after, Query{Viewer: r.Viewer, Limit: limit})
+	query := Query{Viewer: r.Viewer, Limit: limit}
+	switch include := r.URL.Query(); {
+	case !include.Has("include"): // a released client takes every event for a payment's
+		query.Keep = func(e Event) bool { return e.Batch == nil }
+	case include.Get("include") != "batches":
+		return rest.Response{}, rest.Invalid("include", "must be batches")
+	}
+	page, err := f.Read(r.Context(), after, query)
 	if errors.Is(err, ErrGone) {
 		err = rest.Errorf(rest.CursorExpired, "%v; start again without after, and compare your records with GET /v1/payments", err)
 	}

@@ -18,15 +18,17 @@ type batches struct{ *API }
 const batchScheduled = "SCHEDULED"
 
 type batchObject struct {
-	ID          string       `json:"id"`
-	State       string       `json:"state"`
-	Purpose     string       `json:"purpose,omitempty"`
-	Counts      batchCounts  `json:"counts"`
-	Totals      []batchTotal `json:"totals"`
-	DuplicateOf string       `json:"duplicateOf,omitempty"`
-	Warnings    []string     `json:"warnings,omitempty"`
-	ExecuteAt   time.Time    `json:"executeAt,omitzero"`
-	CreatedAt   time.Time    `json:"createdAt"`
+	ID          string            `json:"id"`
+	State       string            `json:"state"`
+	Purpose     string            `json:"purpose,omitempty"`
+	Metadata    map[string]string `json:"metadata,omitempty"`
+	RetryOf     string            `json:"retryOf,omitempty"`
+	Counts      batchCounts       `json:"counts"`
+	Totals      []batchTotal      `json:"totals"`
+	DuplicateOf string            `json:"duplicateOf,omitempty"`
+	Warnings    []string          `json:"warnings,omitempty"`
+	ExecuteAt   time.Time         `json:"executeAt,omitzero"`
+	CreatedAt   time.Time         `json:"createdAt"`
 }
 
 type batchCounts struct {
@@ -39,6 +41,9 @@ type batchCounts struct {
 	Skipped   int `json:"skipped"`
 	Returned  int `json:"returned,omitempty"`
 	Refunded  int `json:"refunded,omitempty"`
+
+	Blocked    int `json:"blocked,omitempty"`
+	NotStopped int `json:"notStopped,omitempty"`
 }
 
 type batchTotal struct {
@@ -132,9 +137,11 @@ func (h batches) read(r *rest.Request, id string) (batchObject, error) {
 	}
 	b := batchObject{
 		ID: id, State: s.Status, Purpose: s.Purpose, DuplicateOf: s.PossibleDuplicateOf, CreatedAt: time.UnixMilli(s.CreatedAt).UTC(),
+		Metadata: order.Labels.Metadata, RetryOf: s.RetryOf,
 		Counts: batchCounts{
 			Total: s.Total, Committed: s.Successful, Aborted: s.Failed, InDoubt: s.InDoubt,
 			Pending: s.Ongoing, Cancelled: s.Cancelled, Skipped: s.Skipped, Returned: s.Returned, Refunded: s.Refunded,
+			Blocked: s.Blocked, NotStopped: s.NotStopped,
 		},
 	}
 	for _, sum := range s.Amounts {

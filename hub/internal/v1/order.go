@@ -38,9 +38,10 @@ type RefundRequest struct {
 
 // BatchRequest is the body of POST /v1/batches.
 type BatchRequest struct {
-	Payments  []public.Order `json:"payments"`
-	Purpose   string         `json:"purpose"`
-	ExecuteAt time.Time      `json:"executeAt"`
+	Payments  []public.Order    `json:"payments"`
+	Purpose   string            `json:"purpose"`
+	ExecuteAt time.Time         `json:"executeAt"`
+	Metadata  map[string]string `json:"metadata,omitempty"`
 }
 
 // Instruction returns the instruction of the order.

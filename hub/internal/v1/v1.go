@@ -70,6 +70,7 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"institution", "currency", "bankCode"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
 		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: 8 << 20},
+		{Pattern: "GET /v1/batches", Handle: batches.list, Query: batchListParameters},
 		{Pattern: "GET /v1/batches/{id}", Handle: batches.get},
 		{Pattern: "POST /v1/batches/{id}/cancel", Handle: batches.cancel, Timeout: time.Minute},
 	}

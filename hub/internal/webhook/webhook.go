@@ -60,7 +60,7 @@ func (w webhook) wants(e feed.Event) bool {
 	if e.Timestamp.Before(w.CreatedAt) {
 		return false
 	}
-	return len(w.Types) == 0 || slices.Contains(w.Types, e.Type)
+	return len(w.Types) == 0 && e.Batch == nil || slices.Contains(w.Types, e.Type)
 }
 
 // Key is the hub's secret, from which those of the webhooks are derived.

@@ -24,7 +24,14 @@ func Topics(p *payment.Payment) (topics []int64) {
 	return topics
 }
 
-// Topics returns the topics of the payments that the viewer may see.
+// BatchTopics returns the topics of a batch. A key with limited accounts sees only the batches that it has created.
+func BatchTopics(tenant, creator string) []int64 {
+	return []int64{topic(tenant, ""), creatorTopic(tenant, creator)}
+}
+
+func creatorTopic(tenant, creator string) int64 { return topic(tenant, "batches of "+creator) }
+
+// Topics returns the topics of the payments and batches that the viewer may see.
 func (v Viewer) Topics() (topics []int64) {
 	if len(v.Accounts) == 0 {
 		return []int64{topic(v.Tenant, "")}
@@ -32,7 +39,7 @@ func (v Viewer) Topics() (topics []int64) {
 	for _, account := range v.Accounts {
 		topics = append(topics, topic(v.Tenant, account))
 	}
-	return topics
+	return append(topics, creatorTopic(v.Tenant, v.Caller))
 }
 
 // topic is stored, so it must never change. A collision only makes a reader look at a block in vain.

@@ -7,7 +7,8 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// freshRow is how long a row relies on the check that its batch made when it started the row. A row that does not wait costs no read.
+// freshRow is how long a row relies on the check before its first operation. That check cannot be left to the batch: a row that starts
+// during a cancellation may have been reported as cancelled.
 const freshRow = 5 * time.Second
 
 // whyNotSend returns why the operation must not begin to pay a row, or "". Nothing signals a row when its batch is cancelled at the
@@ -19,6 +20,7 @@ func (u unsent) whyNotSend(ctx context.Context) (string, error) {
 		return "", nil
 	case !p.Terms.Ruleset().Queues, !p.MayVoid(u.o): // it cannot be withdrawn
 		return "", nil
+	case u.o == p.Operations[0]:
 	case len(p.Terms.RetryOf) == 0 && payment.Age(p.History.AcceptedAt, u.Now) < freshRow:
 		return "", nil
 	}

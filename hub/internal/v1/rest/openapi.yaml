@@ -206,6 +206,27 @@ paths:
       responses:
         '201': {$ref: '#/components/responses/Batch'}
         default: {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: listBatches
+      tags: [batches]
+      summary: List batches
+      description: |
+        The newest comes first, and a list may be a moment behind. A key with limited accounts sees only its own batches.
+        A page may be short or empty. Continue until there is no `next`.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: state, in: query, description: Only this state., schema: {$ref: '#/components/schemas/BatchState'}}
+        - {name: createdFrom, in: query, description: Created at this time or later., schema: {type: string, format: date-time}}
+        - {name: createdBefore, in: query, description: Created before this time., schema: {type: string, format: date-time}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
+        - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        '200':
+          description: One page.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BatchList'}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/batches/{id}:
     get:
       operationId: getBatch
@@ -223,7 +244,8 @@ paths:
       tags: [batches]
       summary: Cancel a batch
       description: |
-        Payments that were sent continue, and the others are not made.
+        Payments that were sent continue unless their rail cancels them, and the others are not made.
+        `counts.notStopped` has those that are paid or may still be. The batch is `IN_PROGRESS` until they have ended.
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - $ref: '#/components/parameters/ID'
@@ -240,6 +262,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
+        - {name: include, in: query, description: Adds the events of batches., schema: {type: string, enum: [batches]}}
         - {name: since, in: query, description: Where to start without `after`., schema: {type: string, format: date-time}}
         - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
       responses:
@@ -650,6 +673,7 @@ components:
       properties:
         payments: {type: array, minItems: 1, maxItems: 10000, items: {$ref: '#/components/schemas/BatchPayment'}}
         purpose: {$ref: '#/components/schemas/Code'}
+        metadata: {$ref: '#/components/schemas/Metadata'}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
       examples:
         - payments:
@@ -682,13 +706,33 @@ components:
       required: [id, state, counts, totals, createdAt]
       properties:
         id: {type: string}
-        state: {type: string, enum: [SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED]}
+        state: {$ref: '#/components/schemas/BatchState'}
         purpose: {type: string}
+        metadata: {$ref: '#/components/schemas/Metadata'}
+        retryOf: {type: string, description: The batch in which the rows have failed.}
         counts: {$ref: '#/components/schemas/BatchCounts'}
         totals: {type: array, items: {$ref: '#/components/schemas/BatchTotal'}}
         duplicateOf: {type: string, description: A recent batch with some of the same payments.}
         warnings: {type: array, items: {type: string}, description: Only in the response that creates the batch.}
         executeAt: {type: string, format: date-time}
+        createdAt: {type: string, format: date-time}
+    BatchState: {type: string, enum: [SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED]}
+    BatchList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Batch'}}
+        next: {type: string}
+    BatchEventData:
+      type: object
+      description: Read the batch for its state and counts.
+      required: [id, createdAt]
+      properties:
+        id: {type: string}
+        purpose: {type: string}
+        metadata: {$ref: '#/components/schemas/Metadata'}
+        retryOf: {type: string}
+        duplicateOf: {type: string, description: Only in `batch.held` and `batch.rejected`.}
         createdAt: {type: string, format: date-time}
     BatchCounts:
       type: object
@@ -703,6 +747,8 @@ components:
         skipped: {type: integer, description: Duplicates that an approver has left out.}
         returned: {type: integer, description: 'Those of the committed rows that have come back, in whole or part.'}
         refunded: {type: integer, description: 'Those of the committed rows that were refunded, in whole or part.'}
+        blocked: {type: integer, description: 'Those of the pending rows that cannot start, because 1,000 earlier ones wait.'}
+        notStopped: {type: integer, description: The rows of a cancelled batch that are paid or may still be.}
     BatchTotal:
       type: object
       required: [currency, total, committed, aborted]
@@ -715,7 +761,8 @@ components:
         refunded: {type: string, description: The part of committed that was refunded.}
     EventType:
       type: string
-      enum: [payment.received, payment.reserved, payment.committed, payment.aborted, payment.in_doubt, payment.updated]
+      enum: [payment.received, payment.reserved, payment.committed, payment.aborted, payment.in_doubt, payment.updated,
+        batch.held, batch.rejected, batch.accepted, batch.completed, batch.cancel_requested]
     Event:
       type: object
       required: [id, type, timestamp, data]
@@ -723,7 +770,7 @@ components:
         id: {type: string}
         type: {$ref: '#/components/schemas/EventType'}
         timestamp: {type: string, format: date-time}
-        data: {$ref: '#/components/schemas/Payment'}
+        data: {anyOf: [{$ref: '#/components/schemas/Payment'}, {$ref: '#/components/schemas/BatchEventData'}]}
     EventList:
       type: object
       required: [items, next, hasMore]
@@ -737,7 +784,12 @@ components:
       required: [url]
       properties:
         url: {type: string, pattern: '^https?://[!#-;=?-~]+$', maxLength: 512}
-        types: {type: array, description: The default is all., minItems: 1, uniqueItems: true, items: {$ref: '#/components/schemas/EventType'}}
+        types:
+          type: array
+          description: The default is all events of payments.
+          minItems: 1
+          uniqueItems: true
+          items: {$ref: '#/components/schemas/EventType'}
         stopOnGone: {type: boolean, description: A response with the status 410 disables the webhook.}
     RotationRequest:
       type: object

@@ -133,6 +133,8 @@ export interface Batch {
   ongoing: number;
   cancelled: number;
   skipped?: number;
+  blocked?: number;
+  notStopped?: number;
   returned?: number;
   refunded?: number;
   executeAt?: number;

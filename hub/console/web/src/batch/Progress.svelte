@@ -30,12 +30,17 @@
 
 <div class="row">
   <a class="button" href={batches.at(batchId) + '/result.csv?bom=true'} download="result.csv">{t('batch.result')}</a>
-  {#if b.status === 'IN_PROGRESS'}
+  {#if b.status === 'IN_PROGRESS' && !b.notStopped}
     <button type="button" onclick={() => ask(cancel(b.processInstanceKey, subject, 'act.cancel.batch'), done)}>{t('act.cancel.batch')}</button>
   {/if}
 </div>
 <section class="card facts">
   <BatchBar batch={b} />
+  {#if b.notStopped}
+    <p role="status">{t('batch.notStopped', { paid: count(b.successful), open: count(b.notStopped - b.successful) })}</p>
+  {:else if b.blocked}
+    <p role="status">{t('batch.blocked', { rows: count(b.blocked) })}</p>
+  {/if}
   <dl class="facts">
     {#each ['successful', 'failed', 'inDoubt', 'ongoing', 'cancelled', 'skipped'] as const as n (n)}
       {#if b[n]}<dt>{t(`batch.${n}`)}</dt><dd>{count(b[n])}</dd>{/if}

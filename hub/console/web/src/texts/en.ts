@@ -121,6 +121,8 @@ export const en = {
   'batch.inDoubt': 'In doubt',
   'batch.ongoing': 'Pending',
   'batch.cancelled': 'Not started',
+  'batch.notStopped': 'The batch was cancelled after some rows had been sent. Paid: {paid}. May still be paid: {open}.',
+  'batch.blocked': 'Earlier rows wait for their place or for an operator. Rows that cannot start yet: {rows}.',
   'batch.paid': 'Amount paid',
   'batch.money': '{paid} of {total} {currency}',
   'batch.correlation': 'Correlation ID',

@@ -122,6 +122,8 @@ export const fr: Texts = {
   'batch.inDoubt': 'En suspens',
   'batch.ongoing': 'En attente',
   'batch.cancelled': 'Non lancés',
+  'batch.notStopped': 'Le lot a été annulé après l’envoi de certaines lignes. Payées : {paid}. Peuvent encore être payées : {open}.',
+  'batch.blocked': 'Des lignes précédentes attendent leur système ou un opérateur. Lignes qui ne peuvent pas encore démarrer : {rows}.',
   'batch.paid': 'Montant payé',
   'batch.money': '{paid} sur {total} {currency}',
   'batch.correlation': 'ID de corrélation',

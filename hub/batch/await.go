@@ -1,0 +1,60 @@
+package batch
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/platform/retry"
+)
+
+// awaiter is an engine that responds as soon as an instance ends, or as soon as its journal has another length.
+type awaiter interface {
+	AwaitJournal(ctx context.Context, key sdk.OnceKey, length int, atMost time.Duration) (sdk.InstanceView, error)
+}
+
+var _ awaiter = (*sdk.Client)(nil)
+
+// promptEnd is how long a row waits at the engine before it starts to poll.
+const promptEnd = 500 * time.Millisecond
+
+// freesSlot reports whether the next row need not wait for this one.
+func (p rowPayment) freesSlot() bool { return p.ended || p.stuck || p.pending }
+
+// await reads a payment until it frees its slot, for some five seconds. The next steps read it after that.
+func (p payer) await(ctx context.Context, key sdk.OnceKey, expectsPending bool) (seen rowPayment, err error) {
+	if engine, able := p.engine.(awaiter); able {
+		seen, err = p.awaitPromptly(ctx, engine, key, expectsPending)
+		if err != nil || seen.freesSlot() {
+			return seen, err
+		}
+	}
+	// A payment may be final or stuck before its flow ends.
+	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: 3 * time.Second}).Polls(ctx) {
+		if seen, err = look(ctx, p.engine, key); err != nil || seen.freesSlot() {
+			return seen, err
+		}
+	}
+	return seen, ctx.Err()
+}
+
+// awaitPromptly waits for the end of a flow, which costs one read. A flow whose payout is pending does not end, so with expectsPending
+// it reads each change of the journal instead.
+func (p payer) awaitPromptly(ctx context.Context, engine awaiter, key sdk.OnceKey, expectsPending bool) (rowPayment, error) {
+	length := 0
+	if expectsPending {
+		length = 1
+	}
+	for deadline := p.now().Add(promptEnd); ; {
+		view, err := engine.AwaitJournal(ctx, key, length, deadline.Sub(p.now()))
+		if err != nil {
+			return rowPayment{}, err
+		}
+		seen, err := rowOf(key, view)
+		timedOut := length == 0 || length == len(view.Journal) || !p.now().Before(deadline)
+		if err != nil || seen.freesSlot() || timedOut {
+			return seen, err
+		}
+		length = len(view.Journal)
+	}
+}
