@@ -41,7 +41,7 @@ export function batches() {
     await s.page.getByRole('button', { name: 'Cancel batch' }).click();
     await s.page.getByText('rows that have not started are not paid').waitFor();
     await confirm(s.page, 'sent twice');
-    await s.page.getByText('Cancelled', { exact: true }).waitFor();
+    await s.page.getByText('May still be paid: 1.').waitFor(); // the row's flow has no money tasks, so it runs on
     await s.done();
   });
 }
