@@ -194,6 +194,8 @@ connectors:
       concurrent: 0
       # circuit breaker: consecutive failures that pause a tenant's requests to a host for 10 s; 0 is off
       failures: 0
+  # job types that the built-in workers leave to your own; a trailing * matches any rest
+  disabled: []
   # settings of the connectors that a custom binary registers: a list of {kind: …}
   custom: []
   mail:

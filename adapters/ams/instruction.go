@@ -21,3 +21,19 @@ func InstructionOf(ctx context.Context) contract.Instruction {
 	in, _ := ctx.Value(instructionKey{}).(contract.Instruction)
 	return in
 }
+
+type providerReceiptKey struct{}
+
+// WithProviderReceipt returns the context of a credit whose money has arrived on a rail.
+func WithProviderReceipt(ctx context.Context, r contract.ProviderReceipt) context.Context {
+	return context.WithValue(ctx, providerReceiptKey{}, r)
+}
+
+// ProviderReceiptOf returns the rail on which the money of a credit has arrived, and the provider's receipt. It returns the zero value
+// for any other operation.
+//
+// A repeat may have a receipt that the first request lacked, so it is no part of the body that makes a repeated reference a conflict.
+func ProviderReceiptOf(ctx context.Context) contract.ProviderReceipt {
+	r, _ := ctx.Value(providerReceiptKey{}).(contract.ProviderReceipt)
+	return r
+}

@@ -45,6 +45,14 @@ type Party struct {
 	Name     string
 	Currency money.Currency
 	Standing Standing
+	// Details may be nil.
+	Details *PartyDetails
+}
+
+// PartyDetails are what a lookup shows beside the name.
+type PartyDetails struct {
+	// Attributes, such as the amount due, are shown to every caller and scheme that looks the party up.
+	Attributes map[string]string
 }
 
 // Direction is which way money would go through an account.

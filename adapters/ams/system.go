@@ -113,6 +113,12 @@ type Capabilities struct {
 	Transfers bool
 	// SerialWrites is true if the writes to one account wait for each other. The hub then lets few batch rows of an account run at once.
 	SerialWrites bool
+	// CreditOnly is true if the system only looks accounts up and credits them. It has no status query, and executes every request
+	// that it gets, so rules 1 and 2 do not apply: the hub sends a credit once, and an operator settles a lost response. Every other
+	// write, Status, Balance and Statement are CodeUnsupported.
+	CreditOnly bool
+	// NeedsReceipt is true if the credit of a rail's money must wait for the provider's receipt; see [ProviderReceiptOf].
+	NeedsReceipt bool
 	// RequestTimeout is how long the adapter waits for one response. Its callers wait longer. Zero means 8 seconds or less.
 	RequestTimeout time.Duration
 }

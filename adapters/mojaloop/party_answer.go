@@ -31,8 +31,14 @@ func partyAnswer(all Participants) sdk.Handler {
 				if fspiop.IsName(r.Name) {
 					party.Name = r.Name
 				}
-				var found contract.LookupResult
-				_ = json.Unmarshal(t.request.Lookup, &found) // a custom flow may use the name for something else
+				var found struct {
+					contract.LookupResult
+					Attributes map[string]string `json:"attributes"`
+				}
+				_ = json.Unmarshal(t.request.Lookup, &found)                     // a custom flow may use the name for something else
+				if len(found.Attributes) > 0 && m.version.AtLeast(fspiop.V1_1) { // 1.0 has no extensions of a party
+					party.Describe(party.Name, "", extensionsOf(found.Attributes))
+				}
 				// The reference SDK converts only if the payee's party lists its currencies.
 				if found.Currency != "" && m.version.AtLeast(fspiop.V2_0) {
 					party.SupportedCurrencies = []string{found.Currency}

@@ -165,6 +165,8 @@ type Result struct {
 	Reason string
 	// ProviderReference is the provider's own name for the operation, such as a receipt number.
 	ProviderReference string
+	// NoReceipt is true if ProviderReference names only the request, as the id of a prompt does. Account systems do not get it.
+	NoReceipt bool
 	// Charge is what the provider took by itself beside the amount.
 	Charge money.Amount
 	// Halted is set if the cause of a failure is the tenant's own account at the provider, and not the payment. payhub then sends the

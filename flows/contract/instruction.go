@@ -23,3 +23,10 @@ type PartyDetails struct {
 	BankCode   string            `json:"bankCode,omitempty"`
 	Attributes map[string]string `json:"attributes,omitempty"`
 }
+
+// ProviderReceipt names money that has arrived on a rail.
+type ProviderReceipt struct {
+	Rail string `json:"rail"`
+	// Number is the receipt that the provider has given the payer. It is empty if the provider has sent none.
+	Number string `json:"number,omitempty"`
+}

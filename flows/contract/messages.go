@@ -28,6 +28,7 @@ const (
 	DecideDone     Decision = "done"     // it has happened: the operator saw it in the ledger
 	DecideRejected Decision = "rejected" // it has not happened and never will
 	DecideRetry    Decision = "retry"    // ask the account system again, now
+	DecideResend   Decision = "resend"   // a credit-only account system has not posted the credit: send it once more
 )
 
 // OperatorMessage is the content of MessageOperatorDecision.

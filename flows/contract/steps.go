@@ -62,6 +62,8 @@ type Prepared struct {
 	RailCharge Amount `json:"railCharge,omitzero"`
 	// Cost is set if the rail converts the amount. It is what that costs in the payer's currency, before fees.
 	Cost Amount `json:"cost,omitzero"`
+	// Receipt is set if the payer's money has arrived on a rail.
+	Receipt ProviderReceipt `json:"receipt,omitzero"`
 	// Instruction is set if a hook is bound.
 	Instruction *Instruction `json:"instruction,omitempty"`
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -30,9 +32,23 @@ type Identifier struct {
 	Value string `json:"value"`
 }
 
-// accountKinds are the identifiers of accounts that can be paid into, with the account system that Payment Hub EE keeps such
-// accounts in (its setting ams.groups).
-var accountKinds = map[string]string{"ACCOUNTID": "paygops", "FOUNDATIONALID": "roster"}
+// collectionKeys returns the keys of the accounts that can be paid into, each with the name of its account system. The default is that
+// of Payment Hub EE's setting ams.groups.
+func collectionKeys(t tenant.Tenant) map[string]string {
+	if len(t.CollectionKeys) > 0 {
+		return t.CollectionKeys
+	}
+	return map[string]string{"ACCOUNTID": "paygops", "FOUNDATIONALID": "roster"}
+}
+
+// collectionPayee returns the account that a key and its value name. Only the tenant's own keys choose a further account system.
+func collectionPayee(t tenant.Tenant, account contract.Party) contract.Party {
+	payee := contract.Party{Type: "ACCOUNT_ID", ID: account.ID}
+	if id := payment.QualifiedAccount(t.CollectionKeys[account.Type], account.ID); t.SystemOfAccount(id) != "" {
+		payee.ID = id
+	}
+	return payee
+}
 
 // schemeName is what may be put into the name of a flow.
 var schemeName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,32}$`)
@@ -83,17 +99,18 @@ func readCollection(in *posted, onRail bool) (request CollectionRequest, o intak
 		}
 	}
 	validated, _ := json.Marshal(members) // they were read from JSON
+	keys := collectionKeys(in.caller)
 	var account contract.Party
 	if decode(validated, &request, v) {
-		o.Payer, account = request.parties(v, onRail)
+		o.Payer, account = request.parties(v, onRail, keys)
 		validateAmount(v, "amount", request.Amount)
 		text(v, "clientRefId", request.ClientRefID, 128)
 		request.TransactionType.validate(v)
 		validateCustomData(request.CustomData, v)
 	}
 	o.Kind, o.API = payment.KindCollection, apiCollection
-	o.Payee, o.Amount = contract.Party{Type: "ACCOUNT_ID", ID: account.ID}, request.Amount
-	o.Channel = intake.Channel{Body: in.body, CustomData: customData(request.CustomData), AccountSystem: accountKinds[account.Type]}
+	o.Payee, o.Amount = collectionPayee(in.caller, account), request.Amount
+	o.Channel = intake.Channel{Body: in.body, CustomData: customData(request.CustomData), AccountSystem: keys[account.Type]}
 	_ = json.Unmarshal(members["transactionType"], &o.Details.TransactionType) // it may be absent
 	var payer collectionPayer
 	_ = json.Unmarshal(in.body, &payer) // it skips a value of another type
@@ -111,7 +128,8 @@ func readCollection(in *posted, onRail bool) (request CollectionRequest, o intak
 
 // parties finds the two identifiers: the payer, and the account that is paid into, its kind as its type. A flow without a rail knows
 // only phones.
-func (c CollectionRequest) parties(v *violations, onRail bool) (payer, account contract.Party) {
+func (c CollectionRequest) parties(v *violations, onRail bool, accountKinds map[string]string) (payer, account contract.Party) {
+	keys := slices.Sorted(maps.Keys(accountKinds))
 	payerTypes := []string{"MSISDN"}
 	if onRail {
 		payerTypes = partyTypes
@@ -124,7 +142,7 @@ func (c CollectionRequest) parties(v *violations, onRail bool) (payer, account c
 		case accountKinds[kind] != "" && account.ID == "":
 			account = contract.Party{Type: kind, ID: i.Value}
 		default:
-			v.add(codeFormat, "payer.key", "must be %s once, and one of ACCOUNTID and FOUNDATIONALID once", wanted)
+			v.add(codeFormat, "payer.key", "must be %s once, and one of %s once", wanted, strings.Join(keys, " and "))
 			return payer, account
 		}
 	}
@@ -137,7 +155,11 @@ func (c CollectionRequest) parties(v *violations, onRail bool) (payer, account c
 		v.add(codeFormat, "payer.value", "of MSISDN must be a phone number: 5 to 15 digits, with or without a leading +")
 	}
 	if strings.TrimSpace(account.ID) == "" {
-		v.add(codeMissing, "payer", "has neither ACCOUNTID nor FOUNDATIONALID: which account is paid into")
+		missing := "no " + keys[0]
+		if len(keys) > 1 {
+			missing = "neither " + strings.Join(keys, " nor ")
+		}
+		v.add(codeMissing, "payer", "has %s: which account is paid into", missing)
 	}
 	text(v, "payer.value", account.ID, 128)
 	return payer, account

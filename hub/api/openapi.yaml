@@ -1679,6 +1679,7 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         tenant: {type: string}
         rail: {type: string, description: "Present if the party is outside the hub."}
+        system: {type: string, description: "Present if the account is at a further account system of the tenant."}
         state: {type: string, enum: [idle, open, held, done]}
         providerReference: {type: string, description: "The rail's or account system's own name for the leg's latest operation."}
     RefundState:

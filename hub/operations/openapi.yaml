@@ -2518,7 +2518,7 @@ components:
       additionalProperties: false
       properties:
         reason: {type: string, minLength: 1, maxLength: 512}
-        decision: {type: string, enum: [done, rejected, retry]}
+        decision: {type: string, enum: [done, rejected, retry, resend], description: "resend sends a credit in doubt to a credit-only account system once more"}
         operation: {type: string, maxLength: 128, description: "what follows the transaction id in the operation's idempotency key, such as credit, payout or fee:credit; default is the operation in doubt; a pending one must be named"}
         reference: {type: string, maxLength: 128}
     Refund:
@@ -2670,6 +2670,7 @@ components:
       properties:
         tenantId: {type: string}
         rail: {type: string, description: "absent for an account system"}
+        system: {type: string, description: "the id of a further account system"}
         kind: {type: string}
         state: {type: string, enum: [idle, up, down, paused], description: "idle: this node has not called it"}
         backlog: {type: integer, description: "the payments that have a lookup or an operation there without a result"}
@@ -3144,7 +3145,7 @@ components:
               problem: {type: string, description: "why it is open"}
         originalTransactionId: {type: string}
         transferId: {type: string}
-    Movement: {type: object, required: [operation, tenantId, key, outcome], description: "An operation at an account system, with its idempotency key and external reference", properties: {operation: {type: string}, tenantId: {type: string}, key: {type: string}, outcome: {type: string}, reference: {type: string}, code: {type: string}, reason: {type: string}, leg: {type: string}, rail: {type: string}, state: {type: string, enum: [unsent, open, pending, done, rejected, void]}}}
+    Movement: {type: object, required: [operation, tenantId, key, outcome], description: "An operation at an account system, with its idempotency key and external reference", properties: {operation: {type: string}, tenantId: {type: string}, key: {type: string}, outcome: {type: string}, reference: {type: string}, code: {type: string}, reason: {type: string}, leg: {type: string}, rail: {type: string}, resendable: {type: boolean}, state: {type: string, enum: [unsent, open, pending, done, rejected, void]}}}
     Leg:
       type: object
       description: One debit or credit of a payment
@@ -3157,6 +3158,7 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         tenant: {type: string}
         rail: {type: string}
+        system: {type: string}
         account: {type: string}
         state: {type: string, enum: [idle, open, held, done]}
         reference: {type: string, description: "the idempotency key of its latest operation"}

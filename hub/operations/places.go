@@ -97,7 +97,7 @@ func (a *placeAPI) requestMove(r *request) (any, error) {
 	if err := r.read(&body); err != nil {
 		return nil, err
 	}
-	at := payment.Place{Tenant: r.PathValue("tenant"), Rail: body.Rail}
+	at := a.directory.Named(r.PathValue("tenant"), body.Rail)
 	place := a.directory.Find(at)
 	if place == nil {
 		return nil, refuse(http.StatusNotFound, "see payhub place list", "there is no place %q", short(at.String()))
@@ -110,7 +110,7 @@ func (a *placeAPI) requestMove(r *request) (any, error) {
 	}
 	return a.perform(r, plan{
 		kind: contract.ActionConfirmMove, reason: body.Reason,
-		targets: []contract.ActionTarget{{Tenant: at.Tenant, Rail: at.Rail}},
+		targets: []contract.ActionTarget{{Tenant: at.Tenant, Rail: body.Rail}},
 		details: contract.ActionDetails{Identity: identity, Reference: place.Host},
 		effect: fmt.Sprintf("the open payments of %s continue at %s; "+
 			"if that is not the same system, they can debit or credit the wrong customers", at, cmp.Or(place.Host, "the configured system")),
@@ -118,7 +118,7 @@ func (a *placeAPI) requestMove(r *request) (any, error) {
 }
 
 func (a *placeAPI) confirmMove(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
-	at := payment.Place{Tenant: t.Tenant, Rail: t.Rail}
+	at := a.directory.Named(t.Tenant, t.Rail)
 	if a.directory.Find(at) == nil {
 		return failed("there is no place %s any more", at), nil
 	}

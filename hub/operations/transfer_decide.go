@@ -57,7 +57,7 @@ func (a *transferActions) decideTransfer(r *request) (any, error) {
 	if err := r.read(&d); err != nil {
 		return nil, err
 	}
-	decisions := []contract.Decision{contract.DecideDone, contract.DecideRejected, contract.DecideRetry}
+	decisions := []contract.Decision{contract.DecideDone, contract.DecideRejected, contract.DecideRetry, contract.DecideResend}
 	switch {
 	case !slices.Contains(decisions, d.Decision):
 		return nil, wrong("decision must be one of %v", decisions)
@@ -84,6 +84,8 @@ func (a *transferActions) decideTransfer(r *request) (any, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case d.Decision == contract.DecideResend:
+		return nil, errNoResend
 	case d.Operation != "" && !slices.Contains(contract.Operations(), d.Operation):
 		return nil, wrong("operation must be one of %v", contract.Operations())
 	case t.Late != nil && t.State != string(contract.InDoubt):

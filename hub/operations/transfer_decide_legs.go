@@ -59,6 +59,12 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 		if o == p.Contradiction() || p.DoubtfulClaim() != nil {
 			planned.effect = fmt.Sprintf("%s counts as %s, without a query. The doubt is that %s", o.Reference, d.Decision, o.Reason)
 		}
+		if d.Decision == contract.DecideResend && !payment.MayResend(o) {
+			return plan{}, errNoResend
+		}
+		if o.Resendable {
+			planned.effect = fmt.Sprintf(effectsWithoutQuery[d.Decision], o.Reference, p.PlaceOf(o))
+		}
 		planned.details.Pending = !o.Overdue
 		if planned.details.Pending {
 			planned.effect += "; the provider has accepted the operation, and may still execute or reject it"
@@ -68,6 +74,16 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 		planned.effect += "; a task that has an incident continues only after you retry the payment"
 	}
 	return planned, nil
+}
+
+var errNoResend = refuse(http.StatusConflict, "decide done, rejected or retry",
+	"resend is only for a credit in doubt at a credit-only account system")
+
+// effectsWithoutQuery say what a decision does at a credit-only account system.
+var effectsWithoutQuery = map[contract.Decision]string{
+	contract.DecideDone:     "%s counts as posted at %s, which cannot be queried; if it is not, the payee never gets the money",
+	contract.DecideRejected: "%s counts as not posted at %s, which cannot be queried; if it is, the money is paid twice",
+	contract.DecideResend:   "%s is sent once more to %s, which cannot be queried; if it is posted already, the payee is credited twice",
 }
 
 func nothingToDecide(p *payment.Payment, named contract.Operation) error {

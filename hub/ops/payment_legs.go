@@ -112,6 +112,7 @@ func movementOf(p *payment.Payment, o *payment.Operation) Movement {
 	place := p.PlaceOf(o)
 	m := Movement{
 		Operation: contract.Operation(o.Kind), Tenant: place.Tenant, Key: o.Reference, Leg: o.Leg, Rail: place.Rail, State: string(o.State),
+		Resendable: payment.MayResend(o),
 	}
 	m.Result = contract.Result{Outcome: contract.Unknown, Reference: o.ProviderReference, Code: o.Code, Reason: o.Reason}
 	switch o.State {

@@ -104,4 +104,6 @@ type Movement struct {
 	Leg   string `json:"leg,omitempty"`
 	Rail  string `json:"rail,omitempty"`
 	State string `json:"state,omitempty"`
+	// Resendable is true if an operator can decide resend.
+	Resendable bool `json:"resendable,omitempty"`
 }

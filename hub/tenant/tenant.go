@@ -66,6 +66,10 @@ type Tenant struct {
 	Fees Fees
 	// Checks guard against mistakes in its flows and hooks.
 	Checks Checks
+	// Systems are its account systems beside the default one.
+	Systems []System
+	// CollectionKeys maps the keys of an account in POST /channel/collection to the name of its system. Nil means Payment Hub EE's two.
+	CollectionKeys map[string]string
 	// Rails are the ids of its rails.
 	Rails []string
 	// Routes pick the rails of a payment whose caller names no institution.

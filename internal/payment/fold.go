@@ -244,6 +244,10 @@ func (p *Payment) applySignal(e Entry) error {
 	if o == nil {
 		return nil
 	}
+	if s.Decision != nil && s.Decision.Decision == contract.DecideResend {
+		resend(o, e.At)
+		return nil
+	}
 	if s.Decision != nil {
 		if p.decideClaim(o, *s.Decision) {
 			return nil

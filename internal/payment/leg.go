@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -37,6 +38,8 @@ type Leg struct {
 	Checked bool `json:"checked,omitempty"`
 	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
 	Screened string `json:"screened,omitempty"`
+	// DivertedFrom is the further account system that the leg was at before it went to suspense, which is at the default one.
+	DivertedFrom string `json:"divertedFrom,omitempty"`
 	Provenance
 	// Returns is set in a refund to a payer on a rail.
 	Returns Receipt `json:"returns,omitzero"`
@@ -52,10 +55,12 @@ func findLeg(legs []Leg, id string) *Leg {
 	return nil
 }
 
-// Place is the account system of a tenant, or one of its rails.
+// Place is an account system of a tenant, or one of its rails.
 type Place struct {
 	Tenant string `json:"tenant"`
 	Rail   string `json:"rail,omitempty"`
+	// System is the id of a further account system. It is empty for the tenant's default one, and on a rail.
+	System string `json:"system,omitempty"`
 }
 
 // OnRail reports whether the place is outside the hub's tenants.
@@ -63,8 +68,8 @@ func (p Place) OnRail() bool { return p.Rail != "" }
 
 // String names the place in messages and metrics.
 func (p Place) String() string {
-	if p.OnRail() {
-		return p.Tenant + "/" + p.Rail
+	if name := cmp.Or(p.Rail, p.System); name != "" {
+		return p.Tenant + "/" + name
 	}
 	return p.Tenant
 }

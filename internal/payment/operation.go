@@ -84,6 +84,10 @@ type Outcome struct {
 	Reason string        `json:"reason,omitempty"`
 	// ProviderReference is the place's own name for the operation, such as a receipt number.
 	ProviderReference string `json:"providerReference,omitempty"`
+	// RequestID is a provider's reference that names only the request, and so is no receipt.
+	RequestID string `json:"providerRequestId,omitempty"`
+	// Resendable goes with an unknown outcome at a place that cannot be queried. Only an operator can have it sent again.
+	Resendable bool `json:"resendable,omitempty"`
 	// Charge is what the place took by itself beside the amount.
 	Charge money.Amount `json:"charge,omitzero"`
 	// ByOperator is true if an operator decided the outcome.

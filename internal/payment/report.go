@@ -168,11 +168,12 @@ func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 	switch r.Finding {
 	case FoundPending:
 		o.State, o.Overdue, o.Decision, o.Disputed = Pending, false, nil, false
-		o.Action = cmp.Or(r.Action, o.Action)
+		o.Action, o.RequestID = cmp.Or(r.Action, o.Action), cmp.Or(r.RequestID, o.RequestID)
 		o.ExpectedBy, o.Cancellable = r.ExpectedBy, r.Cancellable
 		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference)
 	case FoundOverdue:
-		o.Overdue, o.Reason = true, r.Reason
+		o.Overdue, o.Reason, o.Resendable = true, r.Reason, r.Resendable
+		o.RequestID = cmp.Or(r.RequestID, o.RequestID)
 		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference) // the receipt of a mismatch
 	case FoundNotSent:
 		if o.FirstSentBy(delivery) && p.MayVoid(o) {
@@ -213,6 +214,7 @@ func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64)
 	endsHold := o.Kind == Book || o.Kind == Release
 	contested := o.Unresolved() && len(o.Deliveries) > 1 && state == Rejected && !endsHold
 	outcome.ProviderReference = cmp.Or(outcome.ProviderReference, o.ProviderReference)
+	outcome.RequestID = cmp.Or(outcome.RequestID, o.RequestID)
 	o.State, o.Outcome, o.Since = state, outcome, now
 	o.Deliveries, o.Overdue, o.Decision = nil, false, nil
 	o.Unverified = outcome.ByOperator || calledBack || contested
@@ -242,8 +244,12 @@ func (p *Payment) describe(o *Operation) string {
 
 // PlaceOf returns where an operation is sent.
 func (p *Payment) PlaceOf(o *Operation) Place {
-	place := p.Leg(cmp.Or(o.Leg, PayerLeg)).Place
+	l := p.Leg(cmp.Or(o.Leg, PayerLeg))
+	place := l.Place
 	place.Rail = cmp.Or(o.Rail, place.Rail)
+	if _, isThere := LocalAccount(l.DivertedFrom, o.Account); isThere && l.DivertedFrom != "" {
+		place.System = l.DivertedFrom
+	}
 	return place
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // Controls are the optional parts of the terms that decide where, when and how a payment is sent.
@@ -22,6 +24,10 @@ type Controls struct {
 	PinnedPayer PinnedPayer `json:"payerAtAcceptance,omitzero"`
 	// Evidence goes with [Terms.Received].
 	Evidence Evidence `json:"evidence,omitzero"`
+	// AssignedReceipt is that of the payment whose money an assignment takes out of suspense.
+	AssignedReceipt contract.ProviderReceipt `json:"assignedReceipt,omitzero"`
+	// Pulled is true if the money was found in the provider's list, and so may be much older than the payment.
+	Pulled bool `json:"pulled,omitempty"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
 	Details json.RawMessage `json:"details,omitempty"`
 }

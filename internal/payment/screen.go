@@ -42,7 +42,10 @@ func unscreened(p *Payment) []*Leg {
 func MayBeScreened(p *Payment) bool { return len(p.Terms.Screenings) > 0 }
 
 // AtFurtherTenant reports whether a credit is at another tenant than the payee's. The terms do not have that tenant's payee hooks.
-func AtFurtherTenant(p *Payment, l *Leg) bool { return l.Place != p.Leg(PayeeLeg).Place }
+func AtFurtherTenant(p *Payment, l *Leg) bool {
+	payee := p.Leg(PayeeLeg)
+	return l.Tenant != payee.Tenant || l.Rail != payee.Rail
+}
 
 // notePayeeScreened follows the flow's run of the hooks, which has seen the payee.
 func notePayeeScreened(p *Payment) {

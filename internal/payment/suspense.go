@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -63,6 +64,7 @@ func applySuspense(p *Payment, accounts map[string]string) {
 	for i := range p.Legs {
 		if l := &p.Legs[i]; moves(l) {
 			l.Account, l.Role = accounts[l.ID], RoleSuspense
+			l.DivertedFrom, l.System = cmp.Or(l.System, l.DivertedFrom), ""
 		}
 	}
 }

@@ -62,6 +62,9 @@ type Settings struct {
 	MaxFees money.Amount `json:"maxFees,omitzero"`
 	// Conversion is set if the payer's account has another currency than the amount.
 	Conversion Conversion `json:"conversion,omitzero"`
+	// PayerSystem and PayeeSystem are set for a party at a further account system of its tenant.
+	PayerSystem string `json:"payerSystem,omitempty"`
+	PayeeSystem string `json:"payeeSystem,omitempty"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.
 	CallbackToken string `json:"callbackToken,omitempty"`
 }
@@ -120,21 +123,27 @@ func (t Terms) firstLegs() ([]Leg, error) {
 		return nil, fmt.Errorf("amount: %w", err)
 	}
 	legs := []Leg{
-		{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: amount, Place: t.place(t.Tenant, t.PayerRail), Party: t.Payer},
-		{ID: PayeeLeg, Side: Credit, Role: RolePayee, Amount: amount, Place: t.place(t.PayeeTenant, t.PayeeRail), Party: t.Payee},
+		{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: amount, Place: t.PayerPlace(), Party: t.Payer},
+		{ID: PayeeLeg, Side: Credit, Role: RolePayee, Amount: amount, Place: t.PayeePlace(), Party: t.Payee},
 	}
 	return legs, validateLegs(legs)
 }
 
-func (t Terms) place(tenant, rail string) Place {
+// PayerPlace returns where the payer's money comes from.
+func (t Terms) PayerPlace() Place { return t.place(t.Tenant, t.PayerRail, t.PayerSystem) }
+
+// PayeePlace returns where the payee is paid.
+func (t Terms) PayeePlace() Place { return t.place(t.PayeeTenant, t.PayeeRail, t.PayeeSystem) }
+
+func (t Terms) place(tenant, rail, system string) Place {
 	if rail != "" {
 		return Place{Tenant: t.Owner(), Rail: rail}
 	}
-	return Place{Tenant: tenant}
+	return Place{Tenant: tenant, System: system}
 }
 
 // Targets names what the payment's jobs call: both places for the lookups, then the payer's, then the payee's. Each has a bulkhead.
 func (t Terms) Targets() []string {
-	payer, payee := t.place(t.Tenant, t.PayerRail).String(), t.place(t.PayeeTenant, t.PayeeRail).String()
+	payer, payee := t.PayerPlace().String(), t.PayeePlace().String()
 	return []string{payer + " to " + payee, payer, payee}
 }

@@ -41,6 +41,7 @@ func applyWait(p *Payment, o *Operation, r Result, now int64) {
 		}
 	case r.Finding == FoundPending && o.Losses > 0 && p.Terms.Ruleset().Queues:
 		o.State, o.Parked, o.ProviderReference, o.Action = Pending, false, r.ProviderReference, r.Action
+		o.RequestID = r.RequestID
 	case r.Finding == FoundWithdrawn:
 		withdraw(p, o, r, now)
 	case r.Finding == FoundParked && p.Terms.Ruleset().Queues:

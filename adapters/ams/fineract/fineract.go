@@ -73,6 +73,8 @@ type Options struct {
 	ClearingAccounts map[string]int64
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
+	// NeedsReceipt is [ams.Capabilities.NeedsReceipt].
+	NeedsReceipt bool
 }
 
 // New makes the account system. It sends nothing. The error says which option is missing.
@@ -165,7 +167,7 @@ var (
 func (c *core) Can() ams.Capabilities {
 	return ams.Capabilities{
 		NativeHold: true, Reverse: true, Fees: true, Loans: true, Transfers: len(c.options.PaymentTypes) > 0, RequestTimeout: c.options.Timeout,
-		SerialWrites: true,
+		SerialWrites: true, NeedsReceipt: c.options.NeedsReceipt,
 	}
 }
 

@@ -159,7 +159,7 @@ func (c *core) repay(ctx context.Context, l loan, m guard.Move) ams.Outcome[time
 	if err != nil {
 		return ams.NotSent[time.Time](err)
 	}
-	body := loanBody(m, today, json.Number(m.Amount.Decimal()))
+	body := withProviderReceipt(loanBody(m, today, json.Number(m.Amount.Decimal())), m)
 	body["externalId"] = externalID(m)
 	if paymentType := cmp.Or(c.route(ctx, m, m.Account).PaymentType, c.options.PaymentTypes[Default]); paymentType != 0 {
 		body["paymentTypeId"] = paymentType

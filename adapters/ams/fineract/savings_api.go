@@ -43,10 +43,11 @@ func (c *core) posting(m guard.Move, n int, r route, code string, amount money.A
 	if amount.Minor < 0 {
 		command, amount = "withdrawal", amount.Neg()
 	}
-	return batchCommand{path: savingsPath(r.ID) + "/transactions?command=" + command, key: c.batchKey(m, n), body: map[string]any{
+	body := withProviderReceipt(map[string]any{
 		"transactionAmount": json.Number(amount.Decimal()), "paymentTypeId": r.PaymentType,
 		"routingCode": routing, "receiptNumber": code, "note": remark(m),
-	}}
+	}, m)
+	return batchCommand{path: savingsPath(r.ID) + "/transactions?command=" + command, key: c.batchKey(m, n), body: body}
 }
 
 // post is Do by the savings API.

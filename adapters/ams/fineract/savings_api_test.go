@@ -2,6 +2,7 @@ package fineract_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
@@ -335,6 +337,37 @@ func TestNoReadGrowsWithTheHistory(t *testing.T) {
 		}
 		if !slices.Equal(few, many) || slices.ContainsFunc(many, loadsAll) {
 			t.Errorf("%s: with a short history\n%s\nand with a long one\n%s", name, strings.Join(few, "\n"), strings.Join(many, "\n"))
+		}
+	}
+}
+
+// receipted gives each credit a provider's receipt.
+type receipted struct{ ams.System }
+
+func (s receipted) Credit(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
+	return s.System.Credit(ams.WithProviderReceipt(ctx, contract.ProviderReceipt{Rail: "mpesa", Number: "SGR7RT61SV"}), r)
+}
+
+func TestADepositAndARepaymentHaveTheProvidersReceipt(t *testing.T) {
+	for name, route := range routes {
+		for _, account := range []ams.Account{"bob", ams.LoanAccount("7")} {
+			f := newFixture(t, route)
+			f.OpenLoan("green", "7", "Bob", usd(500))
+			var sent bytes.Buffer
+			f.intercept(func(_ http.ResponseWriter, r *http.Request) bool {
+				r.Body = io.NopCloser(io.TeeReader(r.Body, &sent))
+				return false
+			})
+			p := f.payment("in", "switch")
+			p.system = receipted{p.system}
+			credit := p.do(p.leg(account, 50))
+			hasCheque := strings.Contains(sent.String(), "checkNumber")
+			if !strings.Contains(sent.String(), "in:credit / SGR7RT61SV") || name == "savings API" && !hasCheque {
+				t.Errorf("%s, %s: Fineract got %s", name, account, &sent)
+			}
+			if state := p.query(credit).State; state != ams.StateBooked {
+				t.Errorf("%s, %s: the credit is %s", name, account, state)
+			}
 		}
 	}
 }

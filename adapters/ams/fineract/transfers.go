@@ -94,6 +94,17 @@ func remark(m guard.Move) string {
 	return note + descriptionSeparator + m.Description
 }
 
+// maxCheckNumber is the length of that field of a payment's details.
+const maxCheckNumber = 50
+
+// withProviderReceipt adds the provider's receipt to a posting as its cheque number. The receipt number is payhub's own reference.
+func withProviderReceipt(body map[string]any, m guard.Move) map[string]any {
+	if m.ProviderReceipt != "" {
+		body["checkNumber"] = fmt.Sprintf("%.*s", maxCheckNumber, m.ProviderReceipt)
+	}
+	return body
+}
+
 // ourRemark finds a remark in the note of a transaction, which Fineract puts the name of its type before and a blank behind.
 var ourRemark = regexp.MustCompile(`(?:^| )(book|credit|reverse|transfer) (\S.*?) *$`)
 
@@ -130,7 +141,9 @@ func (s step) body() map[string]any {
 
 // Do carries a move out.
 func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
-	m.Description = plaintext.Of(ams.InstructionOf(ctx).Description, maxDescription)
+	// The receipt is in the note too, because the interoperation API has no other field for it.
+	m.ProviderReceipt = ams.ProviderReceiptOf(ctx).Number
+	m.Description = plaintext.Of(strings.TrimSpace(m.ProviderReceipt+" "+ams.InstructionOf(ctx).Description), maxDescription)
 	if m.Operation == ams.OperationTransfer {
 		return c.transferAll(ctx, m)
 	}

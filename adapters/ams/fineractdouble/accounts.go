@@ -46,6 +46,7 @@ type line struct {
 	at          time.Time
 	routing     string
 	receipt     string
+	check       string
 	note        string
 	reason      string // of a hold by the savings API
 	paymentType int64

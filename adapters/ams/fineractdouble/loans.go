@@ -108,7 +108,7 @@ func (s *Server) loanTransaction(c *call, l *loan, least int64) (r repayment, no
 	var day, format string
 	if no := c.fields(map[string]any{
 		"transactionAmount": &amount, "transactionDate": &day, "locale": nil, "dateFormat": &format, "paymentTypeId": &r.paymentType,
-		"externalId": &r.external, "note": nil,
+		"externalId": &r.external, "note": nil, "checkNumber": nil,
 	}); no != nil {
 		return r, no
 	}

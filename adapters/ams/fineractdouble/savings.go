@@ -124,7 +124,7 @@ func transaction(a *account, l *line) map[string]any {
 	}
 	if l.receipt != "" && l.kind != typeHold && l.kind != typeRelease {
 		shown["paymentDetailData"] = map[string]any{
-			"id": l.id, "paymentType": paymentType(max(l.paymentType, 1)), "accountNumber": a.externalID, "checkNumber": "",
+			"id": l.id, "paymentType": paymentType(max(l.paymentType, 1)), "accountNumber": a.externalID, "checkNumber": l.check,
 			"routingCode": l.routing, "receiptNumber": l.receipt, "bankNumber": "",
 		}
 	}
@@ -173,7 +173,7 @@ func (s *Server) commandTransaction(c *call) answer {
 	l := &line{at: s.today(c.bank)}
 	if no := c.fields(map[string]any{
 		"transactionAmount": &text, "transactionDate": &day, "locale": nil, "dateFormat": &format, "paymentTypeId": &l.paymentType,
-		"accountNumber": nil, "checkNumber": nil,
+		"accountNumber": nil, "checkNumber": &l.check,
 		"routingCode": &l.routing, "receiptNumber": &l.receipt, "bankNumber": nil, "note": &l.note, "reasonForBlock": &l.reason, "lienAllowed": nil,
 	}); no != nil {
 		return *no

@@ -44,6 +44,8 @@ type Move struct {
 	Attempt int `json:"-"`
 	// Description is where an adapter may keep the text of [ams.InstructionOf] during a call. It is not stored.
 	Description string `json:"-"`
+	// ProviderReceipt is the same for the number of [ams.ProviderReceiptOf].
+	ProviderReceipt string `json:"-"`
 	// Admitted is true for an operation of a payment with legs, which has no notes. Quoted is then the fee of the debit quote for a
 	// hold and its booking, and Hold is the hold of a booking that is reversed.
 	Admitted bool          `json:"-"`
@@ -69,7 +71,7 @@ type Core interface {
 	// Party is who an account belongs to, by the account.
 	Party(ctx context.Context, account ams.Account) ams.Outcome[ams.Party]
 	// Can says what the system and its core can do: PartialBook, Reverse, Fees, Loans, Transfers, NativeHold, HoldSurvivesFreeze,
-	// SerialWrites and RequestTimeout are taken from it, the rest is the guard's.
+	// SerialWrites, NeedsReceipt and RequestTimeout are taken from it, the rest is the guard's.
 	Can() ams.Capabilities
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -24,6 +25,8 @@ type account struct {
 	Status    ams.Standing `json:"status"`
 	Balance   json.Number  `json:"balance"`
 	Available json.Number  `json:"available"`
+	// Attributes is decoded leniently, because an adapter may have used the name before the contract did.
+	Attributes json.RawMessage `json:"attributes"`
 }
 
 func (a account) party() (ams.Party, error) {
@@ -32,6 +35,21 @@ func (a account) party() (ams.Party, error) {
 		return ams.Party{}, errors.New("an account needs account, an ISO 4217 currency, and the status OPEN, FROZEN or CLOSED")
 	}
 	return ams.Party{Account: a.Account, Name: a.Name, Currency: money.Currency(a.Currency), Standing: a.Status}, nil
+}
+
+// withAttributes is account.party with the attributes that the tenant has listed.
+func (c *core) withAttributes(a account) (ams.Party, error) {
+	party, err := a.party()
+	if err != nil || len(c.Attributes) == 0 || a.Attributes == nil {
+		return party, err
+	}
+	var all map[string]string
+	if err := json.Unmarshal(a.Attributes, &all); err != nil {
+		return party, errors.New("attributes must be an object of strings")
+	}
+	maps.DeleteFunc(all, func(name, _ string) bool { return !slices.Contains(c.Attributes, name) })
+	party.Details = &ams.PartyDetails{Attributes: all}
+	return party, nil
 }
 
 func (a account) balance() (ams.Balance, error) {
@@ -61,7 +79,7 @@ func (c *core) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.
 	if id.SubID != "" {
 		query.Set("subId", id.SubID)
 	}
-	return get(ctx, c, "/parties?"+query.Encode(), ams.CodePartyNotFound, account.party)
+	return get(ctx, c, "/parties?"+query.Encode(), ams.CodePartyNotFound, c.withAttributes)
 }
 
 // Party returns the holder and status of an account.

@@ -43,6 +43,12 @@ type Options struct {
 	DebitHolds bool
 	// SendInstruction adds the parties and the description to each write. The adapter must ignore them when it compares two bodies.
 	SendInstruction bool
+	// Validate has POST /validations check each credit beforehand, with its amount and its payer.
+	Validate bool
+	// NeedsReceipt is [ams.Capabilities.NeedsReceipt].
+	NeedsReceipt bool
+	// Attributes names those of an account that callers and schemes may see.
+	Attributes []string
 	// HTTP sends the requests and carries the TLS configuration. Nil means a default client. Redirects are never followed.
 	HTTP *http.Client
 	// OAuth gets bearer tokens by the client credentials grant. Nil sends none.
@@ -57,6 +63,14 @@ type Options struct {
 
 // New returns the account system. It sends no request.
 func New(options Options) (*guard.Guard, error) {
+	c, err := newCore(options)
+	if err != nil {
+		return nil, err
+	}
+	return guard.New(c, options.Notes, options.Now), nil
+}
+
+func newCore(options Options) (*core, error) {
 	base, err := url.Parse(options.URL)
 	switch {
 	case err != nil || base.Host == "" || base.Scheme != "http" && base.Scheme != "https" || strings.ContainsAny(options.URL, "?#"):
@@ -72,7 +86,7 @@ func New(options Options) (*guard.Guard, error) {
 	if options.OAuth != nil {
 		c.tokens = oauth.NewSource(oauth.ClientCredentials(options.OAuth, options.TokenHTTP), time.Now)
 	}
-	return guard.New(c, options.Notes, options.Now), nil
+	return c, nil
 }
 
 // core is the remote adapter without the guard.
@@ -85,14 +99,14 @@ var _ ams.HoldLister = (*core)(nil)
 
 // Can reports the capabilities of the contract.
 func (c *core) Can() ams.Capabilities {
-	return ams.Capabilities{NativeHold: !c.DebitHolds, Reverse: true, RequestTimeout: c.Timeout}
+	return ams.Capabilities{NativeHold: !c.DebitHolds, Reverse: true, NeedsReceipt: c.NeedsReceipt, RequestTimeout: c.Timeout}
 }
 
 // call sends one request.
 func (c *core) call(ctx context.Context, method, path string, body any) (response, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	header := http.Header{}
+	header := receiptHeader(ctx)
 	token, err := c.bearer(ctx)
 	if err != nil {
 		return response{}, wire.NotSent{Cause: fmt.Errorf("get an OAuth2 token: %w", err)}
@@ -111,6 +125,18 @@ func (c *core) call(ctx context.Context, method, path string, body any) (respons
 		failed.URL = "/" + route // the rest names customers, and errors are logged
 	}
 	return response{Reply: reply, request: method + " /" + route}, err
+}
+
+// receiptHeader has the provider's receipt of a credit. It is outside the body, which adapters compare when a reference is repeated.
+func receiptHeader(ctx context.Context) http.Header {
+	header, receipt := http.Header{}, ams.ProviderReceiptOf(ctx)
+	if receipt.Rail != "" {
+		header.Set("Payhub-Rail", url.PathEscape(receipt.Rail))
+	}
+	if receipt.Number != "" {
+		header.Set("Payhub-Receipt", url.PathEscape(receipt.Number))
+	}
+	return header
 }
 
 // bearer returns a valid token, or nil without OAuth.

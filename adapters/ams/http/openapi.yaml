@@ -13,6 +13,10 @@ info:
        unknown outcome: it queries `GET /operations` and repeats the request. Status 429 means that the request was not started.
     4. A hold stays until payhub posts or releases it. It must not expire.
 
+    With `creditOnly: true`, rules 1, 2 and 4 do not apply, and the adapter keeps no state. It serves `/health`, `/parties`,
+    `/accounts/{account}` without balances, and credits to `/postings`. payhub sends each credit once, and an operator settles an
+    unknown outcome.
+
     Amounts are decimal strings in major units. Trailing zeros do not matter. Ignore unknown fields in requests.
 security: [{}, {oauth2: []}]
 paths:
@@ -81,10 +85,38 @@ paths:
       operationId: post
       summary: Debit or credit an account against the settlement account
       description: "`direction` is set. A debit with `hold` posts that whole hold and ends it; a debit without it needs available funds."
+      parameters:
+        - {name: Payhub-Rail, in: header, description: "The rail on which the money of a credit has arrived, percent-encoded.", schema: {type: string}}
+        - name: Payhub-Receipt
+          in: header
+          description: The provider's receipt of that money, percent-encoded. A repeat may have one that the first request lacked.
+          schema: {type: string}
       requestBody: {$ref: "#/components/requestBodies/Operation"}
       responses:
         "200": {$ref: "#/components/responses/Receipt"}
         "422": {$ref: "#/components/responses/Rejection"}
+  /validations:
+    post:
+      operationId: validate
+      summary: Check a credit before its money is taken from the payer
+      description: "Called only with `validate: true`, in place of `GET /accounts/{account}`. It changes nothing, and may be repeated."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [account, amount, currency]
+              properties:
+                account: {type: string}
+                amount: {$ref: "#/components/schemas/Amount"}
+                currency: {$ref: "#/components/schemas/Currency"}
+                instruction: {$ref: "#/components/schemas/Instruction"}
+      responses:
+        "200": {$ref: "#/components/responses/Account"}
+        "422":
+          description: "`ACCOUNT_NOT_FOUND`, `ACCOUNT_CLOSED`, `ACCOUNT_FROZEN`, `CURRENCY_MISMATCH`, `LIMIT_EXCEEDED` or `OTHER`"
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
   /releases:
     post:
       operationId: release
@@ -178,7 +210,8 @@ components:
         message: {type: string, description: Shown to operators and callers.}
     Account:
       type: object
-      required: [account, name, currency, status, balance, available]
+      description: Only a credit-only system and a validation may omit `balance` and `available`.
+      required: [account, name, currency, status]
       properties:
         account: {type: string, description: The core's own identifier.}
         name: {type: string, description: The holder.}
@@ -186,6 +219,10 @@ components:
         status: {$ref: "#/components/schemas/Status"}
         balance: {$ref: "#/components/schemas/Amount"}
         available: {$ref: "#/components/schemas/Amount"}
+        attributes:
+          type: object
+          description: Such as the amount due. A party lookup shows those that the tenant lists in `attributes`.
+          additionalProperties: {type: string}
     Operation:
       type: object
       required: [reference, operation, account, amount, currency]

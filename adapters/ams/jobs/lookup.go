@@ -15,18 +15,21 @@ import (
 // currency is refused here already, before anything is held.
 func Lookup(systems Systems) sdk.Handler {
 	type input = lookupInput
-	type answer = contract.Answer[contract.LookupResult]
+	type answer = contract.Answer[lookupResult]
 	return sdk.HandleWith(contract.JobLookup, sdk.Handling[input, answer]{
 		Calls: func(in input) string { return in.Request.Tenant },
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[answer] {
 			request := job.Variables.Request
 			if recorded, found := job.Variables.recorded(); found {
-				return sdk.Done(answer{Result: recorded})
+				return sdk.Done(answer{Result: lookupResult{LookupResult: recorded}})
 			}
 			return reportRead(call(ctx, systems, request.Tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Party] {
 				return lookUp(ctx, system, request)
 			}), func(party ams.Party) answer {
-				found := contract.LookupResult{Account: string(party.Account), Name: party.Name}
+				found := lookupResult{LookupResult: contract.LookupResult{Account: string(party.Account), Name: party.Name}}
+				if party.Details != nil {
+					found.Attributes = party.Details.Attributes
+				}
 				found.Outcome = contract.Done
 				if request.Currency == "" {
 					found.Currency = string(party.Currency)
@@ -34,8 +37,16 @@ func Lookup(systems Systems) sdk.Handler {
 				return answer{Result: found}
 			})
 		},
-		OnRejected: func(r sdk.Rejection) answer { return answer{Result: contract.LookupResult{Result: rejected(r)}} },
+		OnRejected: func(r sdk.Rejection) answer {
+			return answer{Result: lookupResult{LookupResult: contract.LookupResult{Result: rejected(r)}}}
+		},
 	}, sdk.Lease(lease), sdk.Urgent())
+}
+
+// lookupResult extends the released type, which must stay comparable.
+type lookupResult struct {
+	contract.LookupResult
+	Attributes map[string]string `json:"attributes,omitempty" doc:"what the tenant shows of the account, such as the amount due"`
 }
 
 // lookupInput is the request of a lookup, with the accounts that a refund must use.

@@ -39,11 +39,11 @@ func (r *Rail) queryPrompt(ctx context.Context, checkoutRequestID string) rail.R
 func promptResult(a daraja.Answer) rail.Result {
 	switch {
 	case a.Outcome == contract.Done:
-		return rail.Result{State: rail.Done, ProviderReference: a.CheckoutRequestID}
+		return rail.Result{State: rail.Done, ProviderReference: a.CheckoutRequestID, NoReceipt: true}
 	case a.Outcome == contract.Rejected:
 		return rail.Result{State: rail.Rejected, Code: a.Code, Reason: a.Reason, ProviderReference: a.CheckoutRequestID}
 	case a.Accepted:
-		return rail.Result{State: rail.Pending, ProviderReference: a.CheckoutRequestID}
+		return rail.Result{State: rail.Pending, ProviderReference: a.CheckoutRequestID, NoReceipt: true}
 	case a.Fault != nil:
 		return rail.Result{Reason: "M-PESA returned " + describe(a.Fault)}
 	}
@@ -82,5 +82,5 @@ func (r *Rail) readPrompt(ctx context.Context, op rail.Operation, body []byte) r
 	case confirmed.State == rail.Rejected:
 		return confirmed
 	}
-	return rail.Result{State: rail.Pending, ProviderReference: id, Receipt: claimed.ProviderReference}
+	return rail.Result{State: rail.Pending, ProviderReference: id, NoReceipt: true, Receipt: claimed.ProviderReference}
 }

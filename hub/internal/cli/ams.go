@@ -54,7 +54,8 @@ func amsNewCommand(a *app) *cobra.Command {
 }
 
 func amsTestCommand(a *app) *cobra.Command {
-	var holds, only string
+	var holds, only, account string
+	var creditOnly, validates, sendInstruction bool
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use: "test URL", Short: "run the conformance kit against an adapter", Args: arguments(1, 1, "the URL of one adapter"),
@@ -63,12 +64,20 @@ func amsTestCommand(a *app) *cobra.Command {
 		Example: "  payhub ams test http://127.0.0.1:9100\n  payhub ams test http://127.0.0.1:9100 --holds debit --run repeated",
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			address, err := url.Parse(args[0])
-			checks := slices.DeleteFunc(amskit.Checks(), func(check amskit.Check) bool { return !strings.Contains(check.Name, only) })
+			checks := amskit.Checks()
+			if creditOnly {
+				checks = amskit.CreditChecks(account, validates)
+			} else if validates {
+				checks = append(checks, amskit.ValidationCheck())
+			}
+			checks = slices.DeleteFunc(checks, func(check amskit.Check) bool { return !strings.Contains(check.Name, only) })
 			switch {
 			case err != nil || address.Host == "":
 				return usage("ams test", "the argument is not a URL", "write it as http://127.0.0.1:9100")
 			case holds != "native" && holds != "debit":
 				return usage("ams test", fmt.Sprintf("--holds is %q", holds), "use native or debit")
+			case creditOnly != (account != ""):
+				return usage("ams test", "--credit-only and --account go together", "name an account that may be credited")
 			case len(checks) == 0:
 				return usage("ams test", fmt.Sprintf("no check has %q in its name", only), "-o json lists all checks")
 			}
@@ -81,20 +90,25 @@ func amsTestCommand(a *app) *cobra.Command {
 			}
 			target := amskit.Target{
 				URL: args[0], Transport: transport, Token: a.env("AMS_TOKEN"), DebitHolds: holds == "debit", Timeout: timeout,
+				SendInstruction: sendInstruction,
+			}
+			if err := target.Ready(c.Context(), !creditOnly); err != nil {
+				return unreachable("ams test", "the adapter is not ready: "+err.Error(), "")
 			}
 			return testAdapter(a, c, target, checks)
 		},
 	}
 	c.Flags().StringVar(&holds, "holds", "native", "native, or debit for a core without holds, as in accountSystem.holds")
+	c.Flags().BoolVar(&creditOnly, "credit-only", false, "test a credit-only adapter, which needs no /sandbox routes")
+	c.Flags().StringVar(&account, "account", "", "the account that --credit-only credits with one unit of its currency")
+	c.Flags().BoolVar(&validates, "validate", false, "test POST /validations, as for accountSystem.validate")
+	c.Flags().BoolVar(&sendInstruction, "send-instruction", false, "test what accountSystem.sendInstruction needs")
 	c.Flags().DurationVar(&timeout, "timeout", 8*time.Second, "timeout of one request; a hub allows accountSystem.timeout")
 	c.Flags().StringVar(&only, "run", "", "run only the checks with this text in their name")
 	return c
 }
 
 func testAdapter(a *app, c *cobra.Command, target amskit.Target, checks []amskit.Check) error {
-	if err := target.Ready(c.Context()); err != nil {
-		return unreachable("ams test", "the adapter is not ready: "+err.Error(), "")
-	}
 	runs := make([]func() amskit.Result, len(checks))
 	for i, check := range checks {
 		runs[i] = func() amskit.Result { return check.Run(target) }

@@ -44,7 +44,7 @@ func TestScaffoldedAdaptersPassTheKit(t *testing.T) {
 				}
 			}
 			for _, holds := range []string{"native", "debit"} {
-				r := payhub(nil, "ams", "test", "http://"+address, "--holds", holds, "--timeout", "5m")
+				r := payhub(nil, "ams", "test", "http://"+address, "--holds", holds, "--send-instruction", "--timeout", "5m")
 				if t.Log(holds, r.out); r.code != 0 {
 					t.Errorf("%s\n%s", r.err, log)
 				}

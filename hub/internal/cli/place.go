@@ -38,7 +38,8 @@ func placeRow(p *operations.Place) []string {
 	if p.LastError != "" {
 		lastError = p.LastErrorAt.Format(time.RFC3339) + " " + p.LastError
 	}
-	return []string{payment.Place{Tenant: p.Tenant, Rail: p.Rail}.String(), p.Kind, p.State, backlog, oldest, accepted, lastError}
+	at := payment.Place{Tenant: p.Tenant, Rail: p.Rail, System: p.System}
+	return []string{at.String(), p.Kind, p.State, backlog, oldest, accepted, lastError}
 }
 
 func placeConfirmMoveCommand(a *app) *cobra.Command {

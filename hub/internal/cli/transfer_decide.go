@@ -10,7 +10,8 @@ func transferDecideCommand(a *app) *cobra.Command {
 	var o act
 	var operation, reference string
 	c := &cobra.Command{
-		Use: "decide TRANSACTION-ID done|rejected|retry", Short: "decide the outcome of a payment in doubt", Args: arguments(2, 2, "a transaction id and a decision"),
+		Use: "decide TRANSACTION-ID done|rejected|retry|resend", Short: "decide the outcome of a payment in doubt",
+		Args: arguments(2, 2, "a transaction id and a decision"),
 		Example: "  payhub transfer decide 6f2d0c1e-… done --reference 4711 --reason 'seen in the ledger'\n" +
 			"  payhub transfer decide 6f2d0c1e-… rejected --operation payout --reason 'the provider has cancelled it'",
 		RunE: func(c *cobra.Command, args []string) error {

@@ -42,6 +42,9 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 	if r, err = withNamedDFSP(s, owner, r); err != nil {
 		return sdk.Instance{}, false, err
 	}
+	if err := checkDefaultSystems(s.tenants, r); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
 	return s.withoutLegs(ctx, owner, r.Unprepared())
 }
 

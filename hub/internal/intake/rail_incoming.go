@@ -138,7 +138,9 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 	}
 	// The hash has only the amount, because a confirmation and a statement may spell the same parties differently.
 	once := sdk.Once{OnceKey: key, BodyHash: Hash([]byte(amount.String())), ProcessID: flow, Variables: map[string]string{"note": report.Note}}
-	return s.startIncoming(ctx, receipt, Request{Once: once, Terms: report.terms(on, key.Key, amount)})
+	terms := report.terms(on, key.Key, amount)
+	terms.Pulled = places.IsPulled(ctx)
+	return s.startIncoming(ctx, receipt, Request{Once: once, Terms: terms})
 }
 
 func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r Request) (Accepted, error) {

@@ -20,7 +20,7 @@ const statementPage = 1000
 
 // loadPostings copies the postings of a period: all of them, or only those of the payments and open breaks that the run has.
 func (r *run) loadPostings(ctx context.Context, when period, knownOnly bool) error {
-	if r.unlisted || !when.from.Before(when.to) {
+	if r.unlisted || r.creditOnly || !when.from.Before(when.to) {
 		return nil
 	}
 	visit := func(p ams.Posting) error {
@@ -106,6 +106,13 @@ func (r *run) postingOf(p ams.Posting) posting {
 
 // loadHolds copies the holds that are open now and were placed by the end of the day.
 func (r *run) loadHolds(ctx context.Context) error {
+	for _, id := range r.furtherSystems {
+		r.warn("the account system " + id + " was not compared: only the default account system is")
+	}
+	if r.creditOnly {
+		r.warn("the account system was not compared: it takes only credits, and has no statements")
+		return nil
+	}
 	listed := ams.Rejected[[]ams.HeldAmount](ams.CodeUnsupported, "")
 	if lister, ok := r.system.(ams.HoldLister); ok {
 		listed = lister.HeldBefore(ctx, r.day.to, mostHolds)

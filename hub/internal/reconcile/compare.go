@@ -89,6 +89,10 @@ type rules struct {
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
 
+	// furtherSystems are not compared, and with creditOnly neither is the default account system.
+	furtherSystems []string
+	creditOnly     bool
+
 	dismissalsNeedApproval, clearingNeedsApproval bool
 	// uncheckedAt is that of the run's own statement.
 	uncheckedAt int64

@@ -140,6 +140,7 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 	}
 	r.limits, r.suspense, r.dismissalsNeedApproval = tenant.MaxExplained, tenant.SuspenseAccounts, e.DismissalsNeedApproval
 	r.clearingNeedsApproval = e.ClearingNeedsApproval
+	r.furtherSystems, r.creditOnly = tenant.FurtherSystems, tenant.System.Capabilities().CreditOnly
 	r.removal = removal{
 		withdraws: request.WithdrawnRuns(), approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun,
 	}

@@ -25,6 +25,8 @@ type accountLeg struct {
 	Done bool `json:",omitempty"`
 	// Charge reports that the account system took it by itself, and may or may not list it under the payment's references.
 	Charge bool `json:",omitempty"`
+	// Further reports that the leg is at another account system than its tenant's default one.
+	Further bool `json:",omitempty"`
 }
 
 // addLegs derives what the books and a rail's statement should have from the legs.
@@ -40,7 +42,7 @@ func (p *payment) addLegs(source *model.Payment) {
 		}
 		l := accountLeg{
 			ID: line.ID, Tenant: line.Tenant, Account: line.Account, Side: sideCredit, Amount: parseAmount(line.Amount.Value, line.Amount.Currency),
-			Done: line.State == model.LegDone, Charge: charge,
+			Done: line.State == model.LegDone, Charge: charge, Further: line.System != "",
 		}
 		if line.Side == model.Debit {
 			l.Side, l.Amount.Minor = sideDebit, -l.Amount.Minor
@@ -143,7 +145,7 @@ func (p *payment) hasAccount(tenant, account string) bool {
 func (r *rules) matchLegs(g *group, p *payment, left *[]posting, v *verdict) {
 	var missing []accountLeg
 	for _, l := range p.Legs {
-		if l.Tenant != r.tenant || !l.Done {
+		if l.Tenant != r.tenant || !l.Done || l.Further || r.creditOnly {
 			continue
 		}
 		v.countLeg(p, l.Side, l.Amount, false)
@@ -240,7 +242,7 @@ func (a amount) abs() amount { return amount{max(a.Minor, -a.Minor), a.Currency}
 // queryLegs adds the postings that the account system reports under the references of a payment's legs, on the wanted accounts.
 func (r *run) queryLegs(ctx context.Context, g *group, p *payment, wanted func(ams.Account) bool) error {
 	for _, l := range p.Legs {
-		if l.Tenant != r.tenant || l.Reference == "" || !wanted(ams.Account(l.Account)) {
+		if l.Tenant != r.tenant || l.Further || l.Reference == "" || !wanted(ams.Account(l.Account)) {
 			continue
 		}
 		queried := r.system.Status(ctx, ams.Reference(l.Reference))

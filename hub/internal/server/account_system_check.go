@@ -20,9 +20,9 @@ import (
 // Finding is one result of CheckAccountSystem.
 type Finding = fineract.Finding
 
-// CheckAccountSystem reads a tenant's account system and reports what would make payments fail. Of a kind other than fineract it checks
+// CheckAccountSystem reads a tenant's account systems and reports what would make payments fail. Of a kind other than fineract it checks
 // only that it responds.
-func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) ([]Finding, error) {
+func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (findings []Finding, err error) {
 	ids := tenantIDs(loaded.Hub.Tenants)
 	i := slices.Index(ids, id)
 	if i < 0 {
@@ -30,20 +30,36 @@ func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (
 			"hub.tenants has: "+cmp.Or(strings.Join(ids, ", "), "none"))
 	}
 	t := loaded.Hub.Tenants[i]
-	if cmp.Or(t.AccountSystem.Kind, "ledger") == "ledger" {
+	isLedger := cmp.Or(t.AccountSystem.Kind, "ledger") == "ledger"
+	if isLedger && len(t.AccountSystems) == 0 {
 		return nil, usage("ams check", "tenant "+id+" has the built-in ledger, which needs no setup", "payhub health shows whether it is open")
 	}
 	h := newHost(newProcess(Options{Config: loaded, Log: io.Discard}), nil)
 	defer func() { _ = h.stop(time.Second) }() // it only closes what the check opened
-	check := checkHealth
-	if t.AccountSystem.Kind == "fineract" {
-		check = checkFineract
+	if !isLedger {
+		if findings, err = checkSystem(ctx, h.node, t); err != nil {
+			return nil, usage("configuration", "hub.tenants: "+id+": accountSystem: "+err.Error(), "")
+		}
 	}
-	findings, err := check(ctx, h.node, t)
-	if err != nil {
-		return nil, usage("configuration", "hub.tenants: "+id+": accountSystem: "+err.Error(), "")
+	for _, s := range t.AccountSystems {
+		// The fee and suspense accounts are at the default system, so they are left out.
+		found, err := checkSystem(ctx, h.node, config.Tenant{ID: t.ID, Rails: t.Rails}.With(s))
+		if err != nil {
+			return nil, usage("configuration", "hub.tenants: "+id+": accountSystems: "+s.ID+": "+err.Error(), "")
+		}
+		for _, f := range found {
+			f.Subject = s.ID + ": " + f.Subject
+			findings = append(findings, f)
+		}
 	}
 	return findings, nil
+}
+
+func checkSystem(ctx context.Context, n *node, t config.Tenant) ([]Finding, error) {
+	if t.AccountSystem.Kind == "fineract" {
+		return checkFineract(ctx, n, t)
+	}
+	return checkHealth(ctx, n, t)
 }
 
 func checkHealth(ctx context.Context, n *node, t config.Tenant) ([]Finding, error) {

@@ -22,7 +22,9 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // openLedgers opens the built-in ledgers, by tenant, on a node with the role connectors. In dev they are seeded with accounts.
@@ -139,6 +141,7 @@ func openAccountSystems(h *Host) (systemsByTenant, error) {
 		if err != nil {
 			return nil, fmt.Errorf("accountSystem: %w", err)
 		}
+		system = amscall.OnlyWithLegs(system)
 		if h.dev {
 			system = amssim.NewFaulty(system, t.ID, h.faults)
 		}
@@ -146,9 +149,9 @@ func openAccountSystems(h *Host) (systemsByTenant, error) {
 	})
 }
 
-// reachableSystem returns a tenant's account system, or nil for a built-in ledger that this node has not opened.
+// reachableSystem returns a tenant's account systems for reads, or nil for a built-in ledger that this node has not opened.
 func reachableSystem(h *Host, tenant string) (ams.System, error) {
-	systems, err := h.accountSystems()
+	systems, err := readableSystems(h)
 	if err != nil {
 		return nil, err
 	}
@@ -184,7 +187,16 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
+	further, err := h.furtherSystems()
+	if err != nil {
+		return nil, err
+	}
+	readable, err := readableSystems(h)
+	if err != nil {
+		return nil, err
+	}
 	executor := newExecutor(h, systems)
+	executor.FurtherSystems = func(at payment.Place) (ams.System, bool) { return further[at], further[at] != nil }
 	if err := connectRails(h, executor); err != nil {
 		return nil, err
 	}
@@ -192,7 +204,7 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	return append(legacyHandlers(fenced(h, systems), tenantIDs(h.Hub.Tenants)...), steps...), nil
+	return append(legacyHandlers(fenced(h, readable), tenantIDs(h.Hub.Tenants)...), steps...), nil
 }
 
 // Tenant is what a kind of account system is given beside its settings.
@@ -201,6 +213,8 @@ type Tenant struct {
 	Notes guard.Notes
 	node  *node
 	books *ledger.Ledger
+	// system is the id of a further account system.
+	system string
 }
 
 // AccountSystemKinds returns the values of accountSystem.kind.
@@ -225,6 +239,7 @@ func fineractOptions(t Tenant, a config.AccountSystem) (fineract.Options, error)
 	return fineract.Options{
 		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.Notes,
 		HTTP: t.node.limitedClient(t.ID, a.Limits, nil), Timeout: a.Timeout, PaymentTypes: a.PaymentTypes, ClearingAccounts: a.ClearingAccounts,
+		NeedsReceipt: a.RequireReceipt,
 	}, nil
 }
 
@@ -239,15 +254,18 @@ func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
 	if a.User != "" || a.Password != "" {
 		return nil, errors.New("the kind http has no user and password: use tls or oauth")
 	}
-	client, tokenClient, err := adapterClients(t.node, t.ID, "account system of "+t.ID, a)
+	client, tokenClient, err := adapterClients(t.node, t.ID, "account system of "+payment.Place{Tenant: t.ID, System: t.system}.String(), a)
 	if err != nil {
 		return nil, err
 	}
-	return amshttp.New(amshttp.Options{
+	options := amshttp.Options{
 		URL: a.URL, Notes: t.Notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a), TokenHTTP: tokenClient,
-		SendInstruction: a.SendInstruction,
-		Timeout:         a.Timeout,
-	})
+		SendInstruction: a.SendInstruction, Validate: a.Validate, Attributes: a.Attributes, NeedsReceipt: a.RequireReceipt, Timeout: a.Timeout,
+	}
+	if a.CreditOnly {
+		return amshttp.NewCreditOnly(options)
+	}
+	return amshttp.New(options)
 }
 
 // adapterClients returns the clients of an HTTP adapter and, if it has one, of its token endpoint. use names the certificate in metrics.

@@ -121,6 +121,10 @@ func checkTenants(h *Host, note func(key string, err error)) {
 		if n.HasRole("connectors") {
 			_, err = openAccountSystem(n, t, guard.NewMemory(), nil)
 			note(key+"accountSystem: ", err)
+			for _, s := range t.AccountSystems {
+				_, err = openFurtherSystem(n, t, s)
+				note(key+"accountSystems: "+s.ID+": ", err)
+			}
 		}
 		if n.HasRole("hub") && t.Signature.SignKey != "" {
 			note(key+"signature.signKey: ", checkSignKey(t.Signature.SignKey))

@@ -3,6 +3,7 @@ package server
 import (
 	"sync"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/adapters/mojaloop"
@@ -16,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Host is what the parts behind the gateway client share: the hub and the connectors.
@@ -30,6 +32,7 @@ type Host struct {
 
 	// Several parts call the same outside systems. Each client is opened on first use.
 	accountSystems func() (systemsByTenant, error)
+	furtherSystems func() (map[payment.Place]ams.System, error)
 	wallets        func() (pheegsma.Providers, error)
 	businesses     func() (pheempesa.Providers, error)
 	rails          func() (places.Set, error)
@@ -51,6 +54,7 @@ func newHost(p process, client *sdk.Client) *Host {
 		return sim.NewFaults(amssim.Kinds(), amssim.Operations(), simulator.GSMA().System, simulator.MPESA().System), nil
 	})
 	h.accountSystems = sync.OnceValues(func() (systemsByTenant, error) { return openAccountSystems(h) })
+	h.furtherSystems = sync.OnceValues(func() (map[payment.Place]ams.System, error) { return openFurtherSystems(h) })
 	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
 	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
 	h.wallets = sync.OnceValues(func() (pheegsma.Providers, error) { return openWallets(h) })

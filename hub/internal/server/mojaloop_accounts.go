@@ -20,7 +20,7 @@ const accountReadTimeout = 4 * time.Second
 func hasAccountSystems(h *Host) bool { return h.dev || h.HasRole("connectors") }
 
 func accountSystemOfTenant(h *Host, tenantID string) (ams.System, bool) {
-	systems, err := h.accountSystems()
+	systems, err := readableSystems(h)
 	if err != nil { // it has failed the node's start
 		return nil, false
 	}

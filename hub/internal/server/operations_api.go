@@ -36,7 +36,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 		if err != nil {
 			return nil, err
 		}
-		systems, err := h.accountSystems()
+		systems, err := readableSystems(h)
 		if err != nil {
 			return nil, err
 		}

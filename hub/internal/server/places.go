@@ -27,6 +27,9 @@ func openPlaces(h *Host) (*places.Directory, error) {
 	directory := &places.Directory{Engine: h.Client, Now: time.Now}
 	for _, t := range h.Hub.Tenants {
 		directory.All = append(directory.All, systemPlace(h, t))
+		for _, s := range t.AccountSystems {
+			directory.All = append(directory.All, furtherPlace(h, t.ID, s))
+		}
 	}
 	rails, err := h.rails()
 	for _, r := range rails {
@@ -35,9 +38,18 @@ func openPlaces(h *Host) (*places.Directory, error) {
 	return directory, err
 }
 
+// identityOf changes with creditOnly, so that a credit in doubt is not queried and repeated because that setting was removed.
+func identityOf(a config.AccountSystem) string {
+	kind := cmp.Or(a.Kind, "ledger")
+	if a.CreditOnly {
+		kind += " credit-only"
+	}
+	return places.Identity(kind, a.URL, a.Tenant)
+}
+
 func systemPlace(h *Host, t config.Tenant) *places.Place {
 	at, kind := payment.Place{Tenant: t.ID}, cmp.Or(t.AccountSystem.Kind, "ledger")
-	identity := places.Identity(kind, t.AccountSystem.URL, t.AccountSystem.Tenant)
+	identity := identityOf(t.AccountSystem)
 	return &places.Place{
 		Place: at, Kind: kind, Host: places.HostOf(t.AccountSystem.URL), Gate: newGate(h, at),
 		Identify: func(ctx context.Context) (string, error) {

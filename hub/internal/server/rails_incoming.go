@@ -9,9 +9,11 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -73,7 +75,7 @@ func acceptsIncoming(ctx context.Context, h *Host, on *places.Configured, in rai
 	if collection != nil || err != nil {
 		return true
 	}
-	systems, err := h.accountSystems()
+	systems, err := readableSystems(h)
 	if err != nil {
 		return true
 	}
@@ -81,6 +83,11 @@ func acceptsIncoming(ctx context.Context, h *Host, on *places.Configured, in rai
 	if !known {
 		return true
 	}
+	ctx = ams.WithInstruction(ctx, contract.Instruction{
+		Kind: string(payment.KindIncoming), Description: in.Description,
+		Payer: contract.PartyDetails{Party: in.Payer, Name: in.PayerName, BankCode: in.PayerBankCode},
+		Payee: contract.PartyDetails{Party: contract.Party{Type: "ACCOUNT_ID", ID: in.Account}},
+	})
 	account, party := on.Payee(ctx, in)
 	if party.ID != "" {
 		outcome := amscall.FindParty(ctx, system, party)

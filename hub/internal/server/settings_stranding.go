@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,7 +34,10 @@ func dependenciesOf(ctx context.Context, h *Host) (map[string]dependency, error)
 		if address, err := url.Parse(system.URL); err == nil { // ledgers share a database, with a schema each
 			system.Tenant += address.Query().Get("search_path")
 		}
-		add("the account system", cmp.Or(system.Kind, "ledger"), system.URL, system.Tenant)
+		all["the account system of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, identityOf(system)}
+		for _, s := range t.AccountSystems {
+			all["the account system "+s.ID+" of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, identityOf(s.AccountSystem)}
+		}
 		if t.Scheme == tenant.SchemeMojaloop {
 			add("the scheme", strconv.FormatBool(usesPheeFlows(t)), t.Mojaloop.Hub, fspIDOf(t))
 		}

@@ -50,7 +50,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
-			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country,
+			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,
 		}
 		if t.Country != "" && !payroll.IsCountry(t.Country) {
 			return nil, fmt.Errorf("tenant %q: country is %q: must be two capital letters of ISO 3166-1, such as KE", t.ID, t.Country)

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -32,10 +33,28 @@ type workers struct {
 
 // serve adds handlers to a generation. They get jobs while it is the current one.
 func (w *workers) serve(name string, handlers []sdk.Handler) {
+	if len(w.node.Connectors.Disabled) > 0 {
+		handlers = slices.DeleteFunc(slices.Clone(handlers), func(h sdk.Handler) bool { return w.isDisabled(h.Type()) })
+		if len(handlers) == 0 {
+			return
+		}
+	}
 	for w.handlers[name] != nil { // a custom scheme may have the name of a built-in worker
 		name += "+"
 	}
 	w.handlers[name], w.names = handlers, append(w.names, name)
+}
+
+// isDisabled reports whether connectors.disabled has a job type, and logs that.
+func (w *workers) isDisabled(jobType string) bool {
+	for _, pattern := range w.node.Connectors.Disabled {
+		prefix, open := strings.CutSuffix(pattern, "*")
+		if jobType == pattern || open && strings.HasPrefix(jobType, prefix) {
+			w.node.log.Info("a built-in worker is disabled", "jobType", jobType)
+			return true
+		}
+	}
+	return false
 }
 
 // run runs a worker until the node stops.

@@ -47,7 +47,7 @@ func (h parties) get(r *rest.Request) (rest.Response, error) {
 	case err != nil:
 		return rest.Response{}, err
 	case result.Outcome == contract.Done:
-		party.Name, party.Institution = result.Name, result.Institution
+		party.Name, party.Institution, party.Attributes = result.Name, result.Institution, result.Attributes
 		return rest.OK(party), nil
 	case result.IsRejected():
 		return rest.Response{}, rest.Errorf(rest.NotFound, "the party cannot be paid: %s", cmp.Or(result.Reason, string(result.Code)))

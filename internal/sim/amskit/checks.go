@@ -64,13 +64,13 @@ func Checks() (checks []Check) {
 	return checks
 }
 
-// Ready returns an error unless the adapter is healthy and opens sandbox accounts.
-func (t Target) Ready(ctx context.Context) error {
+// Ready returns an error unless the adapter is healthy and, with sandbox, opens test accounts.
+func (t Target) Ready(ctx context.Context, sandbox bool) error {
 	s, err := t.subject()
 	if err != nil {
 		return err
 	}
-	if err := s.Health(ctx); err != nil {
+	if err := s.Health(ctx); err != nil || !sandbox {
 		return err
 	}
 	if err := s.openAlice(); err != nil {
@@ -127,6 +127,7 @@ var wireChecks = []wireCheck{
 	{"a reference with another body is rejected", "compare a repeat with the stored request, and return 422 REFERENCE_CONFLICT if it differs", func(s *subject) error {
 		return cmp.Or(s.credit("c", "1.00").succeeded(), s.credit("c", "2.00").rejected(422, "REFERENCE_CONFLICT"), s.available(600))
 	}},
+	{"a repeat may have another instruction or receipt", "ignore both when you compare a repeat", repeatWithInstruction},
 	{"a rejection is stored", "store rejections too; otherwise a delayed copy takes money for a payment that has already failed", func(s *subject) error {
 		return cmp.Or(
 			s.hold("h", "6.00").rejected(422, "INSUFFICIENT_FUNDS"), s.credit("c", "5.00").succeeded(),

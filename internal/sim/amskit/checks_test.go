@@ -60,7 +60,7 @@ func TestReferenceServerAndClientFollowOpenAPI(t *testing.T) {
 		w.WriteHeader(got.Code)
 		w.Write(got.Body.Bytes())
 	}))
-	if err := target.Ready(t.Context()); err != nil {
+	if err := target.Ready(t.Context(), true); err != nil {
 		t.Fatal(err)
 	}
 	for _, target.DebitHolds = range []bool{false, true} {
@@ -71,6 +71,9 @@ func TestReferenceServerAndClientFollowOpenAPI(t *testing.T) {
 				}
 			}
 		}
+	}
+	if r := ValidationCheck().Run(target); r.State != Passed {
+		t.Errorf("%+v", r)
 	}
 	for _, path := range document.Paths.Map() {
 		for _, operation := range path.Operations() {
@@ -89,9 +92,14 @@ func TestWireChecksFindFaultyAdapters(t *testing.T) {
 		"a repeated reference is executed once":     func(_ *http.Request, o object) { onlyFor(o, "credit", fresh) },
 		"concurrent copies are executed once":       func(_ *http.Request, o object) { onlyFor(o, "credit", fresh) },
 		"a reference with another body is rejected": func(_ *http.Request, o object) { o["amount"] = "1.00" },
-		"a rejection is stored":                     func(_ *http.Request, o object) { o["retryable"] = true },
-		"a retryable rejection is not stored":       func(_ *http.Request, o object) { delete(o, "retryable") },
-		"only executed references are found":        func(r *http.Request, _ object) { r.URL.RawQuery = "" },
+		"a repeat may have another instruction or receipt": func(_ *http.Request, o object) {
+			if o["instruction"] != nil {
+				o["amount"] = "2.00"
+			}
+		},
+		"a rejection is stored":               func(_ *http.Request, o object) { o["retryable"] = true },
+		"a retryable rejection is not stored": func(_ *http.Request, o object) { delete(o, "retryable") },
+		"only executed references are found":  func(r *http.Request, _ object) { r.URL.RawQuery = "" },
 	}
 	for _, check := range wireChecks {
 		adapter := bank.Handler(bank.NewCore(), true)
@@ -103,6 +111,7 @@ func TestWireChecksFindFaultyAdapters(t *testing.T) {
 			r.Body = io.NopCloser(bytes.NewReader(body))
 			adapter.ServeHTTP(w, r)
 		}))
+		target.SendInstruction = true
 		if r := check.run(target); r.State != Failed || !strings.Contains(r.Found, "expected") || r.Hint == "" {
 			t.Errorf("%+v", r)
 		}
@@ -116,7 +125,7 @@ func onlyFor(o object, operation string, change func(object)) {
 }
 
 func TestAdapterWithoutSandboxIsNotReady(t *testing.T) {
-	err := serve(t, bank.Handler(bank.NewCore(), false)).Ready(t.Context())
+	err := serve(t, bank.Handler(bank.NewCore(), false)).Ready(t.Context(), true)
 	if err == nil || !strings.Contains(err.Error(), "SANDBOX=1") {
 		t.Errorf("got %v", err)
 	}

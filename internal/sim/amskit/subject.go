@@ -32,6 +32,8 @@ type Target struct {
 	Token string
 	// DebitHolds is for a core without holds.
 	DebitHolds bool
+	// SendInstruction is for an adapter whose tenant has that setting.
+	SendInstruction bool
 	// Timeout bounds one request. Zero means 8 seconds, as in a hub.
 	Timeout time.Duration
 }
@@ -43,6 +45,8 @@ type subject struct {
 	network amstest.Network
 	notes   *guard.Memory
 	ahead   time.Duration
+	// header goes with each request that bypasses the guard.
+	header http.Header
 }
 
 // Subject is the amstest.Factory of the target.
@@ -132,7 +136,8 @@ type exchange struct {
 // call sends a request past the guard and the injected faults.
 func (s *subject) call(method, path string, body any) exchange {
 	client := &http.Client{Transport: s.Transport, Timeout: cmp.Or(s.Timeout, 8*time.Second), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	reply, err := wire.Call(context.Background(), client, wire.Request{Method: method, URL: strings.TrimSuffix(s.URL, "/") + path, Body: body})
+	request := wire.Request{Method: method, URL: strings.TrimSuffix(s.URL, "/") + path, Header: s.header, Body: body}
+	reply, err := wire.Call(context.Background(), client, request)
 	e := exchange{request: method + " " + path, status: reply.Status, body: reply.Body, err: err}
 	if body != nil {
 		text, _ := json.Marshal(body) // it has just been sent

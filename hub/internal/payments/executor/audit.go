@@ -98,6 +98,9 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 	if o.Kind == payment.Transfer && o.State == "" && !transfers(d, p.PlaceOf(o)) {
 		return nil, ""
 	}
+	if at.creditOnly() {
+		return auditCreditOnly(ctx, d, o)
+	}
 	answer := at.query(ctx, o)
 	if answer.Busy {
 		return nil, "the query for " + o.Reference + " waits for " + p.PlaceOf(o).String()

@@ -73,13 +73,7 @@ func accountsOf(p *payment.Payment, o *payment.Operation) (accounts []string) {
 	return accounts
 }
 
-func (g gated) writesSerially() bool {
-	if g.at.OnRail() {
-		return false
-	}
-	system, known := g.delivery.Systems(g.at.Tenant)
-	return known && system.Capabilities().SerialWrites
-}
+func (g gated) writesSerially() bool { return g.delivery.abilitiesAt(g.at).SerialWrites }
 
 // shortageTerms returns the kind and the amount by which a shortage covers an operation.
 func shortageTerms(p *payment.Payment, o *payment.Operation) (kind string, amount money.Amount) {
@@ -110,6 +104,9 @@ func (g gated) enter(ctx context.Context, call gate.Call) (slot *gate.Slot, wait
 func (g gated) missing() string {
 	if g.at.OnRail() {
 		return fmt.Sprintf("tenant %s has no rail %q", g.at.Tenant, g.at.Rail)
+	}
+	if g.at.System != "" {
+		return fmt.Sprintf("tenant %s has no account system %q", g.at.Tenant, g.at.System)
 	}
 	return "no account system is configured for this tenant"
 }
@@ -166,6 +163,9 @@ func (g gated) send(ctx context.Context, o *payment.Operation, deadline time.Tim
 	if o.Kind == payment.Reverse && g.at.OnRail() {
 		return surplusOutcome(d.payment)
 	}
+	if o.Kind != payment.Post && g.creditOnly() {
+		return creditOnlyOutcome(o)
+	}
 	slot, wait := g.enter(ctx, g.sending(o))
 	if wait != nil {
 		return withheld(rail.NotSent, wait)
@@ -181,6 +181,9 @@ func (g gated) send(ctx context.Context, o *payment.Operation, deadline time.Tim
 func (g gated) query(ctx context.Context, o *payment.Operation) rail.Result {
 	if o.Kind == payment.Reverse && g.at.OnRail() {
 		return surplusOutcome(g.delivery.payment)
+	}
+	if g.creditOnly() {
+		return creditOnlyOutcome(o)
 	}
 	if answer, proved := noticed(o); proved && !isConfirmed(o) {
 		return answer

@@ -173,10 +173,7 @@ func (d *delivery) atomic() bool {
 
 // transfers reports whether a place is an account system that can transfer.
 func transfers(d *delivery, at payment.Place) bool {
-	if at.OnRail() {
-		return false
-	}
-	system, known := d.Systems(at.Tenant)
+	system, known := d.systemAt(at)
 	_, transfers := system.(ams.Transferer)
 	return known && transfers && system.Capabilities().Transfers
 }

@@ -30,6 +30,7 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	var report payment.Report
 	for _, result := range news {
 		if result != nil {
+			offerResend(d, result)
 			blameFloat(d, result)
 			steer(ctx, d, result)
 			noteShortage(d, *result)
@@ -181,6 +182,8 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 	decidedWhilePending := o.Decision != nil && !o.Overdue
 	newReceipt := answer.ProviderReference != "" && shorten(answer.ProviderReference) != o.ProviderReference
 	switch {
+	case lacksReceipt(d, o, answer):
+		return awaitReceipt(d, o, answer)
 	case answer.State == rail.Done:
 		return result(o, payment.FoundDone, answer)
 	case answer.State == rail.Rejected:
@@ -194,6 +197,8 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 		decided := payment.DecisionResult(o)
 		return &decided
 	case answer.State == rail.Mismatch && (!o.Overdue || newReceipt):
+		return result(o, payment.FoundOverdue, answer)
+	case o.Overdue && answer == cannotQuery && !o.Resendable: // a node that lacked the place has put it in doubt
 		return result(o, payment.FoundOverdue, answer)
 	case o.Overdue:
 		return nil
@@ -216,6 +221,8 @@ func (d *delivery) verify(o *payment.Operation, answer rail.Result) *payment.Res
 	case isConfirmed(o) && answer.State == rail.Rejected: // it says nothing of an amount that came back, so it becomes an open item
 		return result(o, payment.FoundDone, rail.Result{Return: &rail.Return{Reason: "the rail now calls it rejected: " + answer.Reason}})
 	case answer == paidTwice: // the reversal of a payout never reaches a rail, so no query can confirm or contradict the operator
+		return result(o, payment.FoundUnchanged, rail.Result{})
+	case answer == cannotQuery, answer == debitByHand:
 		return result(o, payment.FoundUnchanged, rail.Result{})
 	case answer.State == rail.Done:
 		return result(o, payment.FoundDone, answer)
@@ -245,7 +252,7 @@ func (d *delivery) deadline(sent int64) time.Time {
 func (d *delivery) expired(sent int64) bool {
 	longest := callTimeout
 	for _, l := range d.payment.Legs {
-		if system, known := d.Systems(l.Tenant); known && !l.OnRail() {
+		if system, known := d.systemAt(l.Place); known {
 			longest = max(longest, amscall.Timeout(system))
 		}
 	}
@@ -255,6 +262,9 @@ func (d *delivery) expired(sent int64) bool {
 func result(o *payment.Operation, finding payment.Finding, answer rail.Result) *payment.Result {
 	r := &payment.Result{Reference: o.Reference, Finding: finding}
 	r.ProviderReference, r.Reason = shorten(answer.ProviderReference), shorten(answer.Reason)
+	if answer.NoReceipt {
+		r.RequestID = r.ProviderReference
+	}
 	if answer.Return != nil {
 		r.Return = new(ReturnOf(o, *answer.Return))
 	}

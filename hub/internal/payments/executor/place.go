@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -37,12 +38,31 @@ func (d *delivery) adapterAt(at payment.Place) place {
 			return contained{railPlace{d, r}, d}
 		}
 	}
-	if !at.OnRail() {
-		if system, ok := d.Systems(at.Tenant); ok {
-			return contained{systemPlace{d, at.Tenant, system}, d}
-		}
+	if system, ok := d.systemAt(at); ok {
+		return contained{systemPlace{d, at, system}, d}
 	}
 	return nil
+}
+
+// systemAt reports false for a rail, and for an account system that this node's configuration lacks.
+func (e *Executor) systemAt(at payment.Place) (ams.System, bool) {
+	switch {
+	case at.OnRail():
+		return nil, false
+	case at.System == "":
+		return e.Systems(at.Tenant)
+	case e.FurtherSystems == nil:
+		return nil, false
+	}
+	return e.FurtherSystems(at)
+}
+
+// abilitiesAt returns the zero value unless the place is an account system of this node.
+func (e *Executor) abilitiesAt(at payment.Place) ams.Capabilities {
+	if system, known := e.systemAt(at); known {
+		return system.Capabilities()
+	}
+	return ams.Capabilities{}
 }
 
 // The defaults of a place's traits.

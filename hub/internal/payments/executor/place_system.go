@@ -21,16 +21,22 @@ import (
 // noStatusQuery is the reason of an answer that allows an operation to be sent again, but proves nothing about it.
 const noStatusQuery = "the account system has no status query"
 
-// systemPlace is the account system of a tenant.
+// systemPlace is an account system of a tenant.
 type systemPlace struct {
 	*delivery
-	tenant string
+	at     payment.Place
 	system ams.System
 }
 
-// traits follow from the first rule of package ams: every operation is idempotent by its reference.
-func (systemPlace) traits(context.Context) rail.Capabilities {
-	return rail.Capabilities{Idempotent: true, PollEvery: defaultPollEvery, MaxPending: defaultMaxPending}
+// traits follow from the first rule of package ams: every operation is idempotent by its reference, unless the system only credits.
+func (s systemPlace) traits(context.Context) rail.Capabilities {
+	return rail.Capabilities{Idempotent: !s.system.Capabilities().CreditOnly, PollEvery: defaultPollEvery, MaxPending: defaultMaxPending}
+}
+
+// local returns the system's own id of an account.
+func (s systemPlace) local(account string) ams.Account {
+	local, _ := payment.LocalAccount(s.at.System, account)
+	return ams.Account(local)
 }
 
 func (s systemPlace) call(ctx context.Context) (context.Context, context.CancelFunc) {
@@ -38,13 +44,13 @@ func (s systemPlace) call(ctx context.Context) (context.Context, context.CancelF
 	if s.payment.Terms.Rules != payment.FirstRules { // otherwise an older node may repeat the request without it
 		ctx = ams.WithInstruction(ctx, payment.Describe(s.payment))
 	}
-	return context.WithTimeout(admitted.WithMemos(ctx, s.memos.of(s.tenant)), amscall.Timeout(s.system))
+	return context.WithTimeout(admitted.WithMemos(ctx, s.memos.of(s.at.String())), amscall.Timeout(s.system))
 }
 
 // counterparty names the place of the payer or payee that is not at this account system.
 func (s systemPlace) counterparty() string {
 	for _, id := range []string{payment.PayeeLeg, payment.PayerLeg} {
-		if l := s.payment.Leg(id); l != nil && l.Place != (payment.Place{Tenant: s.tenant}) {
+		if l := s.payment.Leg(id); l != nil && l.Place != s.at {
 			return cmp.Or(l.Rail, l.Tenant)
 		}
 	}
@@ -63,7 +69,7 @@ func (s systemPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
 func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp {
 	found := lookedUp{LookedUpLeg: payment.LookedUpLeg{Account: l.Account}}
 	if l.Account == "" {
-		outcome := amscall.FindParty(ctx, s.system, l.Party)
+		outcome := amscall.FindPartyAt(ctx, s.system, s.at.System, l.Party)
 		party, ok := outcome.Value()
 		if !ok {
 			found.Result = failure(s, outcome)
@@ -74,6 +80,14 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 			found.Result = rejected(*rejection)
 			return found
 		}
+	}
+	if _, isHere := payment.LocalAccount(s.at.System, found.Account); !isHere { // its local id may be a stranger's here
+		found.Result = rejected(ams.Rejection{Code: ams.CodeAccountNotFound})
+		return found
+	}
+	if l.Side == payment.Debit && s.system.Capabilities().CreditOnly && !s.payment.MustComplete() {
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: "the account system takes only credits"}
+		return found
 	}
 	if s.spendsSuspense(l, found.Account) {
 		const reason = "the payer is a suspense account, whose money leaves only by an assignment or a refund"
@@ -90,7 +104,7 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 	// A system may replay a quote by its reference, and a fee can change the amount.
 	request := ams.QuoteRequest{
 		Reference: ams.Reference(l.QuoteReference(s.payment.Terms.TransactionID)),
-		Account:   ams.Account(found.Account), Direction: ams.DirectionCredit, Amount: l.Amount,
+		Account:   s.local(found.Account), Direction: ams.DirectionCredit, Amount: l.Amount,
 	}
 	if l.Side == payment.Debit {
 		request.Direction = ams.DirectionDebit
@@ -121,7 +135,7 @@ func (s systemPlace) spendsSuspense(l *payment.Leg, account string) bool {
 	if payment.LeavesSuspense(t) || t.Refund != nil || t.ReturnOf != "" {
 		return false
 	}
-	return s.Reserved(s.tenant, account)
+	return s.Reserved(s.at.Tenant, account)
 }
 
 // recheck rejects only an account that can take no part. Funds and limits are for the operation itself, which may hold them already.
@@ -130,14 +144,14 @@ func (s systemPlace) recheck(ctx context.Context, l *payment.Leg) lookedUp {
 	if l.Account == "" {
 		ctx, cancel := s.call(ctx)
 		defer cancel()
-		outcome := amscall.FindParty(ctx, s.system, l.Party)
+		outcome := amscall.FindPartyAt(ctx, s.system, s.at.System, l.Party)
 		party, ok := outcome.Value()
 		if !ok {
 			return lookedUp{Result: failure(s, outcome)}
 		}
 		found.Account, found.Name = string(party.Account), party.Name
 	}
-	request := ams.ValidateRequest{Account: ams.Account(found.Account), Direction: ams.DirectionCredit, Amount: l.Amount}
+	request := ams.ValidateRequest{Account: s.local(found.Account), Direction: ams.DirectionCredit, Amount: l.Amount}
 	if l.Side == payment.Debit {
 		request.Direction = ams.DirectionDebit
 	}
@@ -164,7 +178,7 @@ func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
 	}
 	described := admitted.Operation{
 		Kind: ams.Operation(o.Kind), Reference: ams.Reference(o.Reference), Target: ams.Reference(o.Target),
-		Account: ams.Account(o.Account), Amount: leg.Amount, Quoted: leg.Quoted, Since: time.UnixMilli(o.Since).UTC(), Rejections: o.Rejections,
+		Account: s.local(o.Account), Amount: leg.Amount, Quoted: leg.Quoted, Since: time.UnixMilli(o.Since).UTC(), Rejections: o.Rejections,
 		Routes: []string{leg.Route}, Restored: s.payment.Restore != nil,
 	}
 	if o.Kind == payment.Transfer {
@@ -179,8 +193,14 @@ func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
 	return described
 }
 
-// send ignores the deadline: a late copy of a request is harmless at an idempotent place, and its success is reported.
-func (s systemPlace) send(ctx context.Context, o *payment.Operation, _ time.Time) rail.Result {
+// send ignores the deadline at an idempotent place: a late copy of a request is harmless there, and its success is reported.
+func (s systemPlace) send(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Result {
+	if s.system.Capabilities().CreditOnly && !s.now().Before(deadline) { // an operator may be deciding it by now
+		return tooLate
+	}
+	if o.Kind == payment.Post || o.Kind == payment.Transfer {
+		ctx = ams.WithProviderReceipt(ctx, payment.ProviderReceiptOf(s.payment))
+	}
 	op := s.describe(o)
 	ctx, cancel := s.call(admitted.With(ctx, op))
 	defer cancel()
@@ -219,7 +239,7 @@ func (s systemPlace) transfer(reference ams.Reference) (request ams.TransferRequ
 	request.Reference = reference
 	for _, l := range s.payment.Legs {
 		routes = append(routes, l.Route)
-		entry := ams.TransferEntry{Account: ams.Account(l.Account), Amount: l.Amount}
+		entry := ams.TransferEntry{Account: s.local(l.Account), Amount: l.Amount}
 		if l.Side == payment.Debit {
 			request.Debits = append(request.Debits, entry)
 		} else {
@@ -323,7 +343,7 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	if throttled && outcome.Kind() == ams.KindNotSent {
 		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the account system's rate limit is reached"}
 	}
-	s.warn("an account system gave no valid response", "tenant", s.tenant, "error", outcome.Err())
+	s.warn("an account system gave no valid response", "tenant", s.at.Tenant, "place", s.at.String(), "error", outcome.Err())
 	if outcome.Kind() == ams.KindNotSent {
 		reason := amscall.WithCauseOf(outcome.Err(), "the account system cannot be reached")
 		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: reason}

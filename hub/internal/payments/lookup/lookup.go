@@ -2,7 +2,6 @@
 package lookup
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -29,6 +28,8 @@ type Result struct {
 	Name        string `json:"name"`
 	Institution string `json:"fspId"`
 	Account     string `json:"account"`
+	// Attributes are those that an account system's tenant shows.
+	Attributes map[string]string `json:"attributes"`
 }
 
 // IsRejected reports whether the party is known to be unusable.
@@ -63,5 +64,8 @@ func ByFlow(ctx context.Context, engine *sdk.Client, tenant, flow string, variab
 	}
 	var results struct{ PayeeLookup, Result Result }
 	err = json.Unmarshal(view.Variables, &results)
-	return cmp.Or(results.PayeeLookup, results.Result), err
+	if results.PayeeLookup.Outcome == "" {
+		return results.Result, err
+	}
+	return results.PayeeLookup, err
 }

@@ -45,6 +45,14 @@ func (d *Directory) Find(at payment.Place) *Place {
 	return d.All[i]
 }
 
+// Named returns the place that an operator names: a tenant's further account system, its rail, or without a name its default system.
+func (d *Directory) Named(tenant, name string) payment.Place {
+	if at := (payment.Place{Tenant: tenant, System: name}); d.Find(at) != nil {
+		return at
+	}
+	return payment.Place{Tenant: tenant, Rail: name}
+}
+
 // Gate returns nil if this node lacks the place.
 func (d *Directory) Gate(at payment.Place) *gate.Gate {
 	if p := d.Find(at); p != nil {
@@ -55,9 +63,9 @@ func (d *Directory) Gate(at payment.Place) *gate.Gate {
 
 // Available returns an error if a new payment has no way past the places that are down. Its caller reads the text.
 func (d *Directory) Available(t payment.Terms) error {
-	for _, tenant := range slices.Compact([]string{t.Tenant, t.PayeeTenant}) {
-		if d.Gate(payment.Place{Tenant: tenant}).Refuses(gate.Call{Effect: gate.Begin}) {
-			return fmt.Errorf("the account system of %s is down", tenant)
+	for _, at := range slices.Compact([]payment.Place{t.PayerPlace(), t.PayeePlace()}) {
+		if !at.OnRail() && d.Gate(at).Refuses(gate.Call{Effect: gate.Begin}) {
+			return fmt.Errorf("the account system of %s is down", at)
 		}
 	}
 	rails := t.Route
@@ -81,13 +89,15 @@ type Status struct {
 	Tenant string `json:"tenantId"`
 	// Rail is empty for an account system.
 	Rail string `json:"rail,omitempty"`
-	Kind string `json:"kind"`
+	// System is the id of a further account system.
+	System string `json:"system,omitempty"`
+	Kind   string `json:"kind"`
 	gate.Status
 }
 
 // Status returns the state of the place.
 func (p *Place) Status(ctx context.Context) Status {
-	s := Status{Tenant: p.Tenant, Rail: p.Rail, Kind: p.Kind, Status: p.Gate.Status()}
+	s := Status{Tenant: p.Tenant, Rail: p.Rail, System: p.System, Kind: p.Kind, Status: p.Gate.Status()}
 	if p.rail != nil && p.rail.KnownToBePaused(ctx) {
 		s.State = gate.StatePaused
 	}

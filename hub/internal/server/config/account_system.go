@@ -1,9 +1,12 @@
 package config
 
 import (
+	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/go-viper/mapstructure/v2"
 )
@@ -51,4 +54,106 @@ func (l *Loaded) accountSystemKinds() []string {
 		}
 	}
 	return kinds
+}
+
+// With returns the tenant with a further account system in the place of its default one.
+func (t Tenant) With(s FurtherSystem) Tenant {
+	t.AccountSystem = s.AccountSystem
+	return t
+}
+
+// Pattern compiles Match. It returns nil without one.
+func (s FurtherSystem) Pattern() (*regexp.Regexp, error) {
+	if s.Match == "" {
+		return nil, nil
+	}
+	return regexp.Compile("^(?:" + s.Match + ")$")
+}
+
+// DefaultSystem names a tenant's accountSystem in collectionKeys.
+const DefaultSystem = "default"
+
+var (
+	systemID = regexp.MustCompile(`^[a-z][a-z0-9-]{0,31}$`)
+	// keyName is also what may be put into the id of a flow.
+	keyName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,32}$`)
+)
+
+// validateAccountSystems checks the default account system, the further ones, and the settings that name them.
+func (t Tenant) validateAccountSystems(refuse func(key, format string, args ...any)) {
+	reject := func(format string, args ...any) {
+		refuse("hub.tenants", "has a tenant %q "+format, append([]any{t.ID}, args...)...)
+	}
+	t.AccountSystem.validate("accountSystem", reject)
+	if t.AccountSystem.CreditOnly && len(t.SuspenseAccounts) > 0 {
+		reject("with suspenseAccounts at a credit-only accountSystem, which cannot pay that money out: move the system to accountSystems")
+	}
+	taken := []string{DefaultSystem, "mojaloop", "loan", "gl"} // The last two begin the ids of Fineract's accounts.
+	for _, r := range t.Rails {
+		taken = append(taken, r.ID)
+	}
+	names := []string{DefaultSystem}
+	for _, s := range t.AccountSystems {
+		if !systemID.MatchString(s.ID) || slices.Contains(taken, s.ID) {
+			reject("with the id %q in accountSystems: use lower-case letters, digits and hyphens, and none of %v", s.ID, taken)
+		}
+		taken, names = append(taken, s.ID), append(names, s.ID)
+		t.validateFurther(s, reject)
+	}
+	for _, key := range slices.Sorted(maps.Keys(t.CollectionKeys)) {
+		switch name := t.CollectionKeys[key]; {
+		case !keyName.MatchString(key) || key != strings.ToUpper(key) || key == "MSISDN" || !keyName.MatchString(name):
+			reject("with %q: %q in collectionKeys: write a key other than MSISDN in capitals, and a name such as roster", key, name)
+		case len(t.AccountSystems) > 0 && !slices.Contains(names, name):
+			reject("whose collectionKeys.%s is %q: must be %s", key, name, strings.Join(names, ", "))
+		}
+	}
+}
+
+func (t Tenant) validateFurther(s FurtherSystem, reject func(format string, args ...any)) {
+	name := "accountSystems[" + s.ID + "]"
+	if s.Kind == "ledger" || !slices.Contains(builtInAccountSystems, s.Kind) {
+		reject("whose %s.kind is %q: must be http, fineract or blnk", name, s.Kind)
+	}
+	if _, err := s.Pattern(); err != nil {
+		reject("whose %s.match is no regular expression: %v", name, err)
+	}
+	s.validate(name, reject)
+	own := slices.Concat(slices.Collect(maps.Values(t.SuspenseAccounts)), slices.Collect(maps.Values(t.Fees.Accounts)))
+	for _, account := range append(own, t.Hooks.Payer.FeeAccount, t.Hooks.Payee.FeeAccount) {
+		if strings.HasPrefix(account, s.ID+":") {
+			reject("with the suspense or fee account %q: those accounts must be at accountSystem", account)
+		}
+	}
+}
+
+// validate checks the keys of one account system. name is its key in the tenant's settings.
+func (a AccountSystem) validate(name string, reject func(format string, args ...any)) {
+	if !slices.Contains([]string{"", "native", "debit"}, a.Holds) {
+		reject("whose %s.holds is %q: must be native, debit", name, a.Holds)
+	}
+	if min(a.Limits.PerSecond, a.Limits.Concurrent, a.Limits.Failures) < 0 {
+		reject("with a negative number in %s.limits: 0 is no limit", name)
+	}
+	if a.Kind != "http" && (a.TLS.On() || a.Holds != "" || len(a.Scopes) > 0) {
+		reject("with %s.tls, holds or scopes, which only the kind http reads", name)
+	}
+	if a.Kind != "http" && (a.CreditOnly || a.Validate || len(a.Attributes) > 0) {
+		reject("with %s.creditOnly, validate or attributes, which only the kind http reads", name)
+	}
+	if a.RequireReceipt && a.Kind != "http" && a.Kind != "fineract" {
+		reject("with %s.requireReceipt, which only the kinds http and fineract read", name)
+	}
+	if a.CreditOnly && a.Holds != "" {
+		reject("with %s.holds, and a credit-only system has none", name)
+	}
+	if a.Kind != "fineract" && len(a.PaymentTypes)+len(a.ClearingAccounts) > 0 {
+		reject("with %s.paymentTypes or clearingAccounts, which only the kind fineract reads", name)
+	}
+	if a.Timeout != 0 && (a.Timeout < time.Millisecond || a.Kind == "" || a.Kind == "ledger") {
+		reject("with %s.timeout %s: it is a duration such as 20s, and not for a ledger", name, a.Timeout)
+	}
+	if a.Kind != "ledger" && slices.Contains(builtInAccountSystems, a.Kind) && a.URL == "" {
+		reject("whose %s is %s without a url: name its address", name, a.Kind)
+	}
 }

@@ -218,6 +218,8 @@ type Connectors struct {
 	HTTP    REST    `koanf:"http"`
 	Mail    Mail    `koanf:"mail"`
 	Webhook Webhook `koanf:"webhook"`
+	// Disabled are the job types that this process leaves to other workers.
+	Disabled []string `koanf:"disabled"`
 	// Custom configures the connectors of a custom binary.
 	Custom []map[string]any `koanf:"custom"`
 }

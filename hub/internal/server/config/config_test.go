@@ -46,7 +46,10 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		Scheme: Scheme{Security: SchemeSecurity{Names: []string{}}},
 		Gateway: Gateway{Security{Mode: "none", Engine: []string{}, Hosts: []string{}, Roles: []RoleBinding{}, OIDC: OIDC{
 			UsernameClaim: "preferred_username", GroupsClaim: "groups", Scopes: []string{"openid", "profile"}, IdleTimeout: 15 * time.Minute, MaxAge: 12 * time.Hour,
-		}}}, Connectors: Connectors{Clients: []string{}, Custom: []map[string]any{}, HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}}},
+		}}}, Connectors: Connectors{
+			Clients: []string{}, Disabled: []string{}, Custom: []map[string]any{},
+			HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}},
+		},
 		Hub: Hub{
 			Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour,
 			SecretReferences: "anywhere",
@@ -289,12 +292,19 @@ func TestTenantsAreNamesOrObjects(t *testing.T) {
 		}
 	}
 	for value, want := range map[string]string{
-		"[a, a]":                                 "twice",
-		"[{id: a, scheme: swift}]":               "must be local, mojaloop",
-		"[{id: a, scheme: mojaloop}]":            "must be the scheme's address",
-		"[{id: a, accountSystem: {kind: blnk}}]": "without a url",
-		"[{id: a, shceme: local}]":               "shceme",
-		"[7]":                                    "list of objects",
+		"[a, a]":                                                                                       "twice",
+		"[{id: a, scheme: swift}]":                                                                     "must be local, mojaloop",
+		"[{id: a, scheme: mojaloop}]":                                                                  "must be the scheme's address",
+		"[{id: a, accountSystem: {kind: blnk}}]":                                                       "without a url",
+		"[{id: a, shceme: local}]":                                                                     "shceme",
+		"[{id: a, accountSystems: [{id: b}]}]":                                                         "must be http, fineract or blnk",
+		"[{id: a, accountSystems: [{id: loan, kind: http, url: u}]}]":                                  "and none of",
+		"[{id: a, accountSystems: [{id: b, kind: http, url: u, match: (}]}]":                           "no regular expression",
+		"[{id: a, accountSystems: [{id: b, kind: blnk, url: u, creditOnly: true}]}]":                   "only the kind http",
+		"[{id: a, accountSystems: [{id: b, kind: http, url: u}], collectionKeys: {ID: c}}]":            "must be default, b",
+		"[{id: a, accountSystems: [{id: b, kind: http, url: u}], suspenseAccounts: {USD: 'b:1'}}]":     "must be at accountSystem",
+		"[{id: a, accountSystem: {kind: http, url: u, creditOnly: true}, suspenseAccounts: {USD: s}}]": "cannot pay that money out",
+		"[7]": "list of objects",
 	} {
 		_, err := Load(Sources{Environ: []string{"PAYHUB_HUB_TENANTS=" + value}})
 		if err == nil || !strings.Contains(err.Error(), want) {

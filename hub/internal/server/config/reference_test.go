@@ -134,6 +134,9 @@ type row struct {
 func fields(rows []row, all map[string]*ast.StructType, name, prefix string) []row {
 	for _, f := range all[name].Fields.List {
 		key := prefix + reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("koanf")
+		if strings.HasSuffix(key, ",squash") { // Its keys are listed elsewhere.
+			continue
+		}
 		if f.Doc != nil {
 			rows = append(rows, row{description: strings.Join(strings.Fields(f.Doc.Text()), " ")})
 		}

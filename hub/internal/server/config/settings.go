@@ -123,6 +123,7 @@ var settings = []Setting{
 	{"connectors.http.limits.perSecond", "rate limit per tenant and host, in requests per second; 0 is off", number, 0},
 	{"connectors.http.limits.concurrent", "bulkhead: concurrent requests per tenant and host; 0 is off", number, 0},
 	{"connectors.http.limits.failures", "circuit breaker: consecutive failures that pause a tenant's requests to a host for 10 s; 0 is off", number, 0},
+	{"connectors.disabled", "job types that the built-in workers leave to your own; a trailing * matches any rest", texts, []string{}},
 	{"connectors.custom", "settings of the connectors that a custom binary registers: a list of {kind: …}", objects, []any{}},
 	{"connectors.mail.server", "mail server of the notify connector, host:port; empty sends no e-mail", text, ""},
 	{"connectors.mail.from", "sender address of e-mails", text, ""},

@@ -68,7 +68,7 @@ const covered = "********"
 var secretName = regexp.MustCompile(`(?i)(passw|secret|token|credential|key)`)
 
 // notSecret are fields that only look so: public keys, and names of files and addresses.
-var notSecret = regexp.MustCompile(`^(publicKey|signKey|verifyKeys|tokenUrl)$`)
+var notSecret = regexp.MustCompile(`^(publicKey|signKey|verifyKeys|tokenUrl|collectionKeys)$`)
 
 // builtInKinds are the account systems and exporters whose secrets secretName finds.
 var builtInKinds = append([]string{"elasticsearch", "file", "kafka"}, builtInAccountSystems...)

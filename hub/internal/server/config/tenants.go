@@ -46,6 +46,11 @@ type Tenant struct {
 	Times Times `koanf:"times"`
 	// AccountSystem holds the accounts of the tenant's customers.
 	AccountSystem AccountSystem `koanf:"accountSystem"`
+	// AccountSystems are further ones. The ids of their accounts begin with theirs, as in roster:1042.
+	AccountSystems []FurtherSystem `koanf:"accountSystems"`
+	// CollectionKeys maps the keys of an account in POST /channel/collection to an id of accountSystems, or to default. Without
+	// accountSystems the names are free, and replace {ams} in the flow's id. The default is ACCOUNTID: paygops, FOUNDATIONALID: roster.
+	CollectionKeys map[string]string `koanf:"collectionKeys" setting:"public"`
 	// Rails are the schemes and providers through which it pays and collects from parties outside the hub.
 	Rails []Rail `koanf:"rails"`
 	// Routes pick the rails of a payment whose caller names no institution.
@@ -227,8 +232,30 @@ type AccountSystem struct {
 	Holds string `koanf:"holds" setting:"public"`
 	// SendInstruction is for the kind http: each write also has the payment's parties and description.
 	SendInstruction bool `koanf:"sendInstruction"`
+	// CreditOnly is for the kind http: the system takes only credits, has no status query, and may post a repeated request again.
+	// Each credit is sent once, and an operator settles a lost response.
+	CreditOnly bool `koanf:"creditOnly"`
+	// Validate is for the kind http: the adapter checks each credit by its amount and its payer, before the money is taken.
+	Validate bool `koanf:"validate"`
+	// Attributes is for the kind http. It names the attributes of an account that a party lookup shows to callers and schemes.
+	Attributes []string `koanf:"attributes" setting:"public"`
+	// RequireReceipt is for the kinds http and fineract: the credit of a collection waits for the provider's receipt.
+	RequireReceipt bool `koanf:"requireReceipt"`
 	// Limits are each node's rate limit, bulkhead and circuit breaker (10 s pause) for the account system. 0 is off.
 	Limits Limits `koanf:"limits" setting:"public"`
+}
+
+// FurtherSystem is an account system beside a tenant's default one.
+type FurtherSystem struct {
+	// ID has lower-case letters, digits and hyphens. Each entry also takes the keys of accountSystem, with the kind http, fineract or blnk.
+	ID string `koanf:"id" setting:"public"`
+	// PartyIDTypes, such as BUSINESS, are those of the parties that are looked up here.
+	PartyIDTypes []string `koanf:"partyIdTypes" setting:"public"`
+	// Match is a regular expression for the whole id of those parties. With partyIdTypes, a party needs both. The first system
+	// that fits applies.
+	Match string `koanf:"match" setting:"public"`
+
+	AccountSystem `koanf:",squash"`
 }
 
 // OAuth is a client's registration at an authorization server, for the client credentials grant.
@@ -380,7 +407,6 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")
 		choice("duplicateBatches", t.DuplicateBatches, "report", "hold")
 		choice("accountSystem.kind", t.AccountSystem.Kind, l.accountSystemKinds()...)
-		choice("accountSystem.holds", t.AccountSystem.Holds, "native", "debit")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.format", t.Mojaloop.Format, "fspiop", "iso20022")
 		t.Mojaloop.validateFormat(t.ID, refuse)
@@ -410,24 +436,12 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 				refuse("scheme.listen", "is empty, and tenant %q is reached by its scheme there: name an address", t.ID)
 			}
 		}
-		for i, limits := range []Limits{t.AccountSystem.Limits, t.GSMA.Limits, t.MPESA.Limits} {
+		for i, limits := range []Limits{t.GSMA.Limits, t.MPESA.Limits} {
 			if min(limits.PerSecond, limits.Concurrent, limits.Failures) < 0 {
-				refuse("hub.tenants", "has a tenant %q with a negative number in %s.limits: 0 is no limit", t.ID, []string{"accountSystem", "gsma", "mpesa"}[i])
+				refuse("hub.tenants", "has a tenant %q with a negative number in %s.limits: 0 is no limit", t.ID, []string{"gsma", "mpesa"}[i])
 			}
 		}
-		if a := t.AccountSystem; a.Kind != "http" && (a.TLS.On() || a.Holds != "" || len(a.Scopes) > 0) {
-			refuse("hub.tenants", "has a tenant %q with accountSystem.tls, holds or scopes, which only the kind http reads", t.ID)
-		}
-		if a := t.AccountSystem; a.Kind != "fineract" && len(a.PaymentTypes)+len(a.ClearingAccounts) > 0 {
-			refuse("hub.tenants", "has a tenant %q with accountSystem.paymentTypes or clearingAccounts, which only the kind fineract reads", t.ID)
-		}
-		if a := t.AccountSystem; a.Timeout != 0 && (a.Timeout < time.Millisecond || a.Kind == "" || a.Kind == "ledger") {
-			refuse("hub.tenants", "has a tenant %q with accountSystem.timeout %s: it is a duration such as 20s, and not for a ledger", t.ID,
-				a.Timeout)
-		}
-		if kind := t.AccountSystem.Kind; kind != "ledger" && slices.Contains(builtInAccountSystems, kind) && t.AccountSystem.URL == "" {
-			refuse("hub.tenants", "has a tenant %q whose accountSystem is %s without a url: name its address", t.ID, kind)
-		}
+		t.validateAccountSystems(refuse)
 	}
 }
 

@@ -639,6 +639,7 @@ components:
         currency: {type: string}
         tenant: {type: string}
         rail: {type: string}
+        system: {type: string, description: Present if the account is at a further account system of the tenant.}
         account: {type: string, description: Present if the account is the caller's own.}
         state: {type: string, enum: [idle, open, held, done]}
         providerReference: {type: string}

@@ -42,6 +42,7 @@ func Handler(core *Core, sandbox bool) http.Handler {
 		before, err := time.Parse(time.RFC3339, r.FormValue("before"))
 		return map[string]any{"holds": core.Holds(before, number(r, "limit"))}, err
 	})
+	handle("POST /validations", withBody(func(_ string, o Operation) (Account, error) { return core.Account(o.Account) }))
 	handle("POST /holds", withBody(func(_ string, o Operation) (Receipt, error) { return core.Hold(o) }))
 	handle("POST /postings", withBody(func(_ string, o Operation) (Receipt, error) { return core.Post(o) }))
 	handle("POST /releases", withBody(func(_ string, o Operation) (Receipt, error) { return core.Release(o) }))

@@ -59,10 +59,13 @@ export function pendingOperation(x: Transfer): string | undefined {
   return x.details?.movements?.find(m => m.state === 'pending')?.key.slice(x.transactionId.length + 1);
 }
 
+const decisions = (x: Transfer): ('retry' | 'done' | 'rejected' | 'resend')[] =>
+  x.details?.movements?.some(m => m.resendable) ? ['retry', 'done', 'rejected', 'resend'] : ['retry', 'done', 'rejected'];
+
 export const decide = (x: Transfer, operation = pendingOperation(x)): Act => ({
   title: 'act.decide.title', subject: money(x), button: 'act.decide', path: `/api/v1/transfers/${enc(idOf(x))}/decide`,
   fields: [
-    { name: 'decision', label: 'act.decide.what', kind: 'choice', initial: 'retry', options: (['retry', 'done', 'rejected'] as const).map(value => ({ value, label: t(`act.decide.${value}`) })) },
+    { name: 'decision', label: 'act.decide.what', kind: 'choice', initial: 'retry', options: decisions(x).map(value => ({ value, label: t(`act.decide.${value}`) })) },
     { name: 'reference', label: 'act.decide.reference', kind: 'text' },
   ],
   body: v => ({ decision: v.decision, ...given({ operation, reference: v.reference }) }),

@@ -24,6 +24,8 @@ export interface Place {
   tenantId: string;
   /** Absent for an account system. */
   rail?: string;
+  /** The id of a further account system. */
+  system?: string;
   kind: string;
   state: Rail['state'];
   backlog: number;
@@ -34,6 +36,6 @@ export interface Place {
   lastErrorAt?: string;
 }
 
-export const placeName = (p: { tenantId?: string; rail?: string }): string => [p.tenantId, p.rail].filter(Boolean).join('/');
+export const placeName = (p: { tenantId?: string; rail?: string; system?: string }): string => [p.tenantId, p.rail ?? p.system].filter(Boolean).join('/');
 
 export const places = (s: AbortSignal) => get<List<Place>>('/api/v1/places', {}, s);

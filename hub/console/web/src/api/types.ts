@@ -24,6 +24,8 @@ export interface Movement {
   leg?: string;
   rail?: string;
   state?: 'unsent' | 'open' | 'pending' | 'done' | 'rejected' | 'void';
+  /** The operation is in doubt at a credit-only account system. */
+  resendable?: boolean;
 }
 
 export interface Amount { amount: string; currency: string }

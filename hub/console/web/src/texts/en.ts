@@ -529,6 +529,7 @@ export const en = {
   'act.decide.retry': 'Unknown: query the account system or rail again now',
   'act.decide.done': 'Succeeded: I verified it in the account system or with the provider',
   'act.decide.rejected': 'Failed: it was not posted and never will be',
+  'act.decide.resend': 'Not posted: I verified it in the account system, so send it once more',
   'act.decide.reference': 'External reference (optional)',
   'act.refund': 'Refund',
   'act.refund.title': 'Refund the payment',

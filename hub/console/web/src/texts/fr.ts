@@ -530,6 +530,7 @@ export const fr: Texts = {
   'act.decide.retry': 'Inconnu : interroger de nouveau le système de comptes ou le rail',
   'act.decide.done': 'Réussie : je l’ai vérifié dans le système de comptes ou auprès du fournisseur',
   'act.decide.rejected': 'En échec : elle n’a pas été comptabilisée et ne le sera jamais',
+  'act.decide.resend': 'Non comptabilisée : je l’ai vérifié dans le système de comptes, la renvoyer une fois',
   'act.decide.reference': 'Référence externe (facultative)',
   'act.refund': 'Rembourser',
   'act.refund.title': 'Rembourser le paiement',

@@ -1,0 +1,150 @@
+package executor_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// creditOnly counts its credits. It loses each response unless responds is set.
+type creditOnly struct {
+	ams.System
+	credits  int
+	responds bool
+}
+
+func (*creditOnly) Capabilities() ams.Capabilities { return ams.Capabilities{CreditOnly: true} }
+
+func (c *creditOnly) Credit(_ context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
+	if c.credits++; c.responds {
+		return ams.Done(ams.Receipt{Reference: r.Reference})
+	}
+	return ams.Unknown[ams.Receipt](errors.New("the connection was reset"))
+}
+
+// startCreditOnly starts a payment whose tenant blue has a credit-only account system.
+func startCreditOnly(t *testing.T, flow string, terms payment.Terms) (*hub, *creditOnly) {
+	terms.Rules = payment.CurrentRules
+	h := startReady(t, flow, terms)
+	systems := h.executor.Systems
+	blue, _ := systems("blue")
+	system := &creditOnly{System: blue}
+	h.executor.Systems = func(tenant string) (ams.System, bool) {
+		if tenant == "blue" {
+			return system, true
+		}
+		return systems(tenant)
+	}
+	return h, system
+}
+
+func (h *hub) decideOn(reference string, d contract.Decision) {
+	name := payment.SignalDecision + time.UnixMilli(h.clock).String()
+	h.signal(name, payment.Signal{Reference: reference, Decision: &payment.Decision{Decision: d}})
+	h.run(time.Hour)
+	h.advance(time.Second)
+}
+
+func expectCredits(h *hub, system *creditOnly, credits int, state contract.State) {
+	h.t.Helper()
+	p := h.payment()
+	if system.credits != credits || p.Status().State != state || state.Final() && !p.Closed() {
+		h.t.Fatalf("%d credits were sent, want %d and %s:\n%s", system.credits, credits, state, h.describe())
+	}
+}
+
+func TestOnlyAnOperatorRepeatsACreditAtACreditOnlySystem(t *testing.T) {
+	histories := map[string]func(h *hub) (credits int){
+		"the response is lost": func(*hub) int { return 1 },
+		"the worker dies after the request": func(h *hub) int {
+			h.execute(h.activate()[0])
+			return 1
+		},
+		"the worker dies before the request": func(h *hub) int {
+			h.activate()
+			return 0
+		},
+		"two workers have the job": func(h *hub) int {
+			first := h.activate()[0]
+			h.advance(2 * lease)
+			second := h.activate()[0]
+			for _, j := range []*job{second, first} {
+				h.execute(j)
+				h.report(j)
+			}
+			return 1
+		},
+		"a restore loses the request": func(h *hub) int {
+			backup := slices.Clone(h.rows)
+			h.serve()
+			h.restore(backup)
+			return 1
+		},
+	}
+	ends := map[contract.Decision]contract.State{
+		contract.DecideDone: contract.Committed, contract.DecideRejected: contract.Aborted, contract.DecideResend: contract.Committed,
+	}
+	for name, history := range histories {
+		for decision, end := range ends {
+			t.Run(name+", "+string(decision), func(t *testing.T) {
+				h, system := startCreditOnly(t, contract.PaymentBetweenAccounts, terms())
+				h.serve() // the lookups
+				h.serve() // the hold
+				credits := history(h)
+				h.run(time.Hour)
+				h.decideOn("", contract.DecideRetry)
+				expectCredits(h, system, credits, contract.InDoubt)
+				if decision == contract.DecideResend {
+					h.decideOn("p:credit", decision) // This response is lost too.
+					expectCredits(h, system, credits+1, contract.InDoubt)
+					credits, system.responds = credits+2, true
+				}
+				h.decideOn("p:credit", decision)
+				expectCredits(h, system, credits, end)
+			})
+		}
+	}
+}
+
+func TestAfterARestoreOnlyMoneyThatMayBeOldIsInDoubt(t *testing.T) {
+	for _, c := range []struct {
+		after   time.Duration
+		pulled  bool
+		credits int
+		state   contract.State
+	}{{time.Minute, false, 0, contract.InDoubt}, {2 * time.Hour, true, 0, contract.InDoubt}, {2 * time.Hour, false, 1, contract.Committed}} {
+		h, system := startCreditOnly(t, contract.PaymentCollection, terms())
+		system.responds = true
+		h.cancel(h.owner)
+		h.run(time.Hour)
+		h.restore(h.rows)
+		h.advance(c.after)
+		incoming := terms()
+		incoming.TransactionID, incoming.Tenant, incoming.PayerRail, incoming.Received = "in", "", "acme", "R-1"
+		incoming.Rules, incoming.Pulled = payment.CurrentRules, c.pulled
+		h.start(contract.PaymentCollection, incoming)
+		h.run(time.Hour)
+		expectCredits(h, system, c.credits, c.state)
+	}
+}
+
+func TestACreditOnlySystemIsDebitedOnlyByHand(t *testing.T) {
+	fromBlue := terms()
+	fromBlue.Tenant, fromBlue.PayeeTenant, fromBlue.PayeeRail = "blue", "", "acme"
+	h, _ := startCreditOnly(t, contract.PaymentPayout, fromBlue)
+	h.run(time.Hour)
+	h.expect(contract.Aborted, "takes only credits")
+
+	fromBlue.PaidOut = "reversal-1"
+	h, system := startCreditOnly(t, contract.PaymentPayout, fromBlue)
+	h.run(time.Hour)
+	h.expect(contract.InDoubt, "by hand")
+	h.decideOn("p:hold", contract.DecideDone)
+	expectCredits(h, system, 0, contract.Committed)
+}

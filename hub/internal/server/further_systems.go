@@ -1,0 +1,95 @@
+package server
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/payment/amscall"
+)
+
+// openFurtherSystems opens the accountSystems of all tenants.
+func openFurtherSystems(h *Host) (map[payment.Place]ams.System, error) {
+	all := map[payment.Place]ams.System{}
+	for _, t := range h.Hub.Tenants {
+		for _, s := range t.AccountSystems {
+			system, err := openFurtherSystem(h.node, t, s)
+			if err != nil {
+				return nil, tenantFailure(t.ID, fmt.Errorf("accountSystems: %s: %w", s.ID, err))
+			}
+			all[payment.Place{Tenant: t.ID, System: s.ID}] = system
+		}
+	}
+	return all, nil
+}
+
+func openFurtherSystem(n *node, t config.Tenant, s config.FurtherSystem) (ams.System, error) {
+	settings, err := accountSystemSettings(n, t.With(s))
+	if err != nil {
+		return nil, err
+	}
+	notes := admitted.Routed{Otherwise: guard.NewMemory()} // Only payments with legs write here, and they bring their own.
+	return accountSystemKinds[s.Kind](Tenant{ID: t.ID, Notes: notes, node: n, system: s.ID}, settings)
+}
+
+// readableSystems returns each tenant's default account system, with its lookups and other reads sent to the system that they concern.
+func readableSystems(h *Host) (systemsByTenant, error) {
+	defaults, err := h.accountSystems()
+	if err != nil {
+		return nil, err
+	}
+	further, err := h.furtherSystems()
+	if err != nil {
+		return nil, err
+	}
+	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+		system, _ := defaults(t.ID)
+		books, isLedger := system.(*ledger.Ledger)
+		if len(t.AccountSystems) == 0 || isLedger && books == nil {
+			return system, nil
+		}
+		reads := amscall.Reads{System: system, Further: map[string]ams.System{}, SystemOf: tenant.Tenant{Systems: systemsOf(t)}.SystemOf}
+		for _, s := range t.AccountSystems {
+			reads.Further[s.ID] = further[payment.Place{Tenant: t.ID, System: s.ID}]
+		}
+		return reads, nil
+	})
+}
+
+func systemsOf(t config.Tenant) (systems []tenant.System) {
+	for _, s := range t.AccountSystems {
+		match, _ := s.Pattern() // checked with the configuration
+		systems = append(systems, tenant.System{ID: s.ID, PartyTypes: s.PartyIDTypes, Match: match})
+	}
+	return systems
+}
+
+func furtherIDs(t config.Tenant) (ids []string) {
+	for _, s := range t.AccountSystems {
+		ids = append(ids, s.ID)
+	}
+	return ids
+}
+
+func furtherPlace(h *Host, tenantID string, s config.FurtherSystem) *places.Place {
+	at, identity := payment.Place{Tenant: tenantID, System: s.ID}, identityOf(s.AccountSystem)
+	return &places.Place{
+		Place: at, Kind: s.Kind, Host: places.HostOf(s.URL), Gate: newGate(h, at),
+		Identify: func(context.Context) (string, error) { return identity, nil },
+		Probe: func(ctx context.Context) gate.Response {
+			systems, _ := h.furtherSystems() // the executor has opened them
+			if system, known := systems[at]; known && system.Health(ctx) == nil {
+				return gate.Responded
+			}
+			return gate.Unavailable
+		},
+	}
+}
