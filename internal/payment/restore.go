@@ -22,6 +22,8 @@ const SignalRecoveredOutcome = "recovered outcome "
 // CodeLostInRestore is the code of a payment whose flow a restore has lost before it paid.
 const CodeLostInRestore contract.Code = "LOST_IN_RESTORE"
 
+const reasonLost = "the hub was restored from a backup that lacks this payment, which had not paid yet. Send it again under a new key"
+
 // versionsPerRestore is more than a restore can lose of a journal. It serves a payment that ends before the recovery has its record.
 const versionsPerRestore = 1000
 
@@ -30,9 +32,18 @@ func MarkLost(recorded *Payment) bool {
 	if WasStopped(recorded) || recorded.MustComplete() || slices.ContainsFunc(recorded.Operations, mayPay) {
 		return false
 	}
-	const reason = "the hub was restored from a backup that lacks this payment, which had not paid yet. Send it again under a new key"
-	recorded.Failure = &Rejection{Code: CodeLostInRestore, Reason: reason, Step: StepFlow}
+	recorded.Failure = &Rejection{Code: CodeLostInRestore, Reason: reasonLost, Step: StepFlow}
 	return true
+}
+
+// wasRecreated reports whether a recovery has made a payment anew, without its flow. If its payout turns out to be unsent, the
+// restore is why it fails.
+func wasRecreated(p *Payment) bool {
+	if p.Restore == nil || !p.Terms.Ruleset().StopsAfterRestore {
+		return false
+	}
+	first := p.Restore.FirstAcceptedAt
+	return first != 0 && first < p.History.AcceptedAt
 }
 
 // WasStopped reports whether a payment was cancelled, rejected or released before its payee was paid.

@@ -75,6 +75,9 @@ func (p *Payment) aborted() contract.Status {
 		}
 	}
 	code, reason := CodeRejectedByFlow, "the flow did not complete the payment, and no money moved"
+	if wasRecreated(p) {
+		code, reason = CodeLostInRestore, reasonLost
+	}
 	if p.Flow.Cancelled {
 		code, reason = CodeCancelled, "the payment was cancelled, and no money moved"
 	}
