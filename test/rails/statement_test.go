@@ -19,6 +19,8 @@ func TestAStatementIsReadFromItsRail(t *testing.T) {
 			switch {
 			case r.URL.Path != "/statement":
 				a.ServeHTTP(w, r)
+			case !strings.HasPrefix(r.FormValue("from"), time.Now().UTC().Format(time.DateOnly)): // the daily run is about an earlier day
+				fmt.Fprint(w, `{"movements":[]}`)
 			case r.FormValue("after") == "":
 				fmt.Fprint(w, `{"movements":[{"kind":"payment","providerReference":"R-1","amount":{"amount":"-10","currency":"USD"}}],"next":"2"}`)
 			case secondPages.Add(1)%3 != 0:
