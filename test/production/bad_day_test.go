@@ -104,23 +104,21 @@ func startBucket(t *testing.T) string {
 	return "s3://backups/payhub?region=eu-west-1&endpoint=" + server.URL
 }
 
-// loseDataAndRestore deletes all data folders during a payroll, and follows the backup guide.
-func (s *site) loseDataAndRestore(day *badday.Day, steps procedure, bucket string, db *postgres) {
+// restoreLostData deletes the data folders of the stopped nodes, and follows the backup guide.
+func (s *site) restoreLostData(steps procedure, bucket string, db *postgres) (completeUntil time.Time) {
 	const stores = "BACKUPS='%s' STORE='%s&search_path=payhub_operations' TAIL='%[2]s&search_path=payhub_previous'"
-	day.Disaster(s.killAll, func() time.Time {
-		s.sh("", "rm -r data/node-*")
-		completeUntil := s.restore(steps, fmt.Sprintf(stores, bucket, db.url()))
-		s.start()
-		s.recoverPayments(steps)
-		return completeUntil
-	})
+	s.sh("", "rm -r data/node-*")
+	completeUntil = s.restore(steps, fmt.Sprintf(stores, bucket, db.url()))
+	s.start()
+	s.recoverPayments(steps)
+	return completeUntil
 }
 
-// A node is killed, a node is frozen, PostgreSQL is stopped and all data folders are lost, in an order that the seed decides. Places have
-// faults meanwhile. The backup is from before the first payment, and lies in S3 with the archive.
+// A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides. Places have faults meanwhile.
+// All data folders are lost too: in make torture under traffic, and otherwise after the last payment, because no seed decides what falls
+// into the lost moment. The backup is from before the first payment, and lies in S3 with the archive.
 func TestABadDayOnThreeNodes(t *testing.T) {
 	testkit.Integration(t)
-	t.Parallel()
 	world, seed := badday.NewWorld(t), testkit.Seed(t)
 	world.KeepOneToken()
 	bucket, steps := startBucket(t), readProcedure(t)
@@ -129,7 +127,7 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 	dice, outage := rand.New(rand.NewPCG(seed, 0)), testkit.Scale(8*time.Second, 40*time.Second)
 	day := world.Begin(b, seed)
 	consumer := day.Consume(badday.Amber)
-	day.Traffic(testkit.Scale(65, 400), 8*outage)
+	day.Traffic(testkit.Scale(65, 400), testkit.Scale[time.Duration](5, 8)*outage)
 	badday.BriefEvents(day, outage)
 	day.Events(testkit.Scale(0, 4), 2*outage)
 
@@ -148,7 +146,6 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 		return func(id int) { must(t, s.nodes[id].Process.Signal(signal)) }
 	}
 	events := []func(){
-		func() { s.loseDataAndRestore(day, steps, bucket, b.db) },
 		func() { withoutNode("killed", s.kill, s.restartAfterDoctor) },
 		func() { withoutNode("frozen", signal(syscall.SIGSTOP), signal(syscall.SIGCONT)) },
 		func() {
@@ -159,6 +156,10 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 			})
 		},
 	}
+	restore := func() time.Time { return s.restoreLostData(steps, bucket, b.db) }
+	if testkit.Torturing() {
+		events = append(events, func() { day.Disaster(s.killAll, restore) })
+	}
 	for _, i := range dice.Perm(len(events)) {
 		time.Sleep(outage / 2)
 		consumer.Read()
@@ -166,6 +167,10 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 	}
 	timed(t, "the payments end", func() { day.End().Expect(t) })
 	timed(t, "the consumer catches up", consumer.Expect)
+	if !testkit.Torturing() {
+		s.killAll()
+		restore()
+	}
 	// The world's tenants keep the defaults that the doctor warns of. Cobalt's slow Fineract would take a minute to reconcile.
 	const accepted = "unbounded-fees,strict-checks,duplicate-batches,own-customers,outbound,default-payee,reconciliation"
 	s.check(steps, accepted, badday.Amber, badday.Jade)

@@ -177,7 +177,6 @@ func (s *hostedSite) failover() {
 
 func TestThreeMachinesThroughAPartitionAndAFailover(t *testing.T) {
 	testkit.Integration(t)
-	besideTheBadDay(t)
 	var tap wiretap
 	s := initHostedSite(t, &tap)
 	timed(t, "start", s.start)

@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -28,15 +27,6 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-var oneAtATime sync.Mutex
-
-// besideTheBadDay runs a test while the bad day waits for its providers, but not together with a third one.
-func besideTheBadDay(t *testing.T) {
-	t.Parallel()
-	oneAtATime.Lock()
-	t.Cleanup(oneAtATime.Unlock)
 }
 
 // timed logs how long a phase took, for the reader of a verbose run.
