@@ -61,7 +61,7 @@ type Options struct {
 	Upgrading func(context.Context) (bool, error)
 	// DismissalsNeedApproval keeps one operator from removing a statement that has open breaks.
 	DismissalsNeedApproval bool
-	// ClearingNeedsApproval keeps a break open if only a file that one operator has uploaded since then would clear it.
+	// ClearingNeedsApproval keeps one operator from clearing a break by uploading a file that nobody else has checked.
 	ClearingNeedsApproval bool
 	// PaymentAPIs are the namespaces of idempotency keys under which payments are found.
 	PaymentAPIs []string
