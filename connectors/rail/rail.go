@@ -12,7 +12,7 @@
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
 // [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier], an [Authorizer], a [ChargeQuoter],
-// a [Resumer], a [RuleDeclarer], a [Quoter] and a [Canceller].
+// a [Resumer], a [RuleDeclarer], a [Quoter], a [Canceller] and a [Submitter].
 package rail
 
 import (
@@ -59,6 +59,8 @@ type Capabilities struct {
 	Quotes bool
 	// Cancels is true if the rail is a [Canceller].
 	Cancels bool
+	// Submissions is set if the rail is a [Submitter]. All its payouts then go out in submissions.
+	Submissions *SubmissionRules
 	// Issuer names the provider that assigns references to incoming payments, such as "mpesa". A rail that reports them needs one.
 	// A tenant is credited once for each issuer and reference, whatever its rails are called, so the name must never change. If the
 	// provider's references are unique only within one account, include that account.
