@@ -15,6 +15,7 @@ func TestConfigurationsOfHowtosAreAccepted(t *testing.T) {
 	if err != nil || len(pages) == 0 {
 		t.Fatal(err, "no how-to is found")
 	}
+	pages = append(pages, "../../../../docs/compatibility/payment-hub-ee.md")
 	made := strings.NewReplacer("THE OUTPUT OF openssl rand -base64 32", "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=")
 	found := 0
 	for _, page := range pages {
