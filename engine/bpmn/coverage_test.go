@@ -42,7 +42,7 @@ func eventsInModels(t *testing.T) map[string]map[string]bool {
 }
 
 func TestTheCoveragePageListsEveryElement(t *testing.T) {
-	const page, header = "../../docs/reference/bpmn-coverage.md", "| Element | Type in records | Event definitions |\n|---|---|---|\n"
+	const page, header = "../../docs/reference/bpmn.md", "| Element | Type in records | Event definitions |\n|---|---|---|\n"
 	found, table := eventsInModels(t), header
 	for _, name := range slices.Sorted(maps.Keys(kinds)) {
 		if found[name] == nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// causes are the known differences from Zeebe 8.8. docs/reference/bpmn-coverage.md explains them under the same names.
+// causes are the known differences from Zeebe 8.8. docs/compatibility/zeebe.md explains them under the same names.
 var causes = []cause{
 	{"stricter modification", func(d *difference) bool {
 		return d.has(`^answers \+ modify .* -> INVALID_ARGUMENT .*(could be activated in any of|which an event has interrupted|still starting or already ending|`+
