@@ -48,8 +48,8 @@ func (e *Exporter) Configure(c export.Context) error {
 }
 
 // Open reads how far the store is. It may be ahead of the acknowledgement, and is refilled if it is behind.
-func (e *Exporter) Open(ctx context.Context) (err error) {
-	if e.stored, err = e.writer.store.Progress(ctx, e.writer.partition); err != nil {
+func (e *Exporter) Open(ctx context.Context) error {
+	if err := e.readProgress(ctx); err != nil {
 		return err
 	}
 	if err := checkHistory(ctx, e.settings, e.stored); err != nil {
@@ -60,7 +60,7 @@ func (e *Exporter) Open(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	_, err = e.Flush(ctx)
+	_, err := e.Flush(ctx)
 	return err
 }
 
@@ -149,6 +149,9 @@ func (e *Exporter) Flush(ctx context.Context) ([]byte, error) {
 // readProgress finds out where another node's write or a failover has left the store.
 func (e *Exporter) readProgress(ctx context.Context) error {
 	stored, err := e.writer.store.Progress(ctx, e.writer.partition)
+	if err == nil && stored.Position > e.reached.Position { // These records will be acknowledged without a write.
+		err = ops.ConfirmReads(ctx, e.writer.store)
+	}
 	if err == nil {
 		e.stored = stored
 	}

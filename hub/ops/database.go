@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -39,6 +40,8 @@ type database struct {
 	read  *sql.DB
 	// server says that it is a server: others may write into it too, it may be away, and each call of it takes a while.
 	server bool
+	// waitCancelled is set when a server stops waiting for its standby. It is nil for a file.
+	waitCancelled *atomic.Bool
 }
 
 // isServer tells whether an address is that of a server, not the path of a file.
@@ -97,11 +100,11 @@ func openFile(file string, connections int, pragmas ...string) (*sql.DB, error) 
 
 // openPostgres takes a server's address. It does not connect: the server may come later.
 func openPostgres(address string) (d database, err error) {
-	d.server = true
-	if d.write, err = openPool(address, writeTime, writers); err != nil {
+	d.server, d.waitCancelled = true, new(atomic.Bool)
+	if d.write, err = d.openPool(address, writeTime, writers); err != nil {
 		return d, err
 	}
-	d.read, err = openPool(address, askTime, readers)
+	d.read, err = d.openPool(address, askTime, readers)
 	return d, err
 }
 
@@ -116,11 +119,12 @@ var abandoned = map[string]string{
 }
 
 // openPool makes a pool of connections on which nothing takes longer than a time.
-func openPool(address string, longest time.Duration, connections int) (*sql.DB, error) {
+func (d database) openPool(address string, longest time.Duration, connections int) (*sql.DB, error) {
 	c, settings, err := connection(address, longest)
 	if err != nil {
 		return nil, err
 	}
+	pgpool.NoteCancelledWaits(c, d.waitCancelled)
 	prepare := func(ctx context.Context, conn *pgx.Conn) error {
 		batch := &pgx.Batch{}
 		for name, value := range settings {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"database/sql"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -124,8 +125,15 @@ func (t *transaction) flush() {
 // commit ends the transaction. After an error nothing of it is left.
 func (t *transaction) commit() error {
 	t.flush()
-	if t.err == nil {
+	switch {
+	case t.err == nil && t.store.server:
+		t.err = t.commitReplicated()
+	case t.err == nil:
 		_, t.err = t.conn.ExecContext(t.ctx, "COMMIT")
+	case errors.Is(t.err, errRepeated) && t.store.server: // The standby may lack the earlier attempt.
+		if _, t.err = t.conn.ExecContext(t.ctx, "ROLLBACK; BEGIN"); t.err == nil {
+			t.err = t.commitReplicated()
+		}
 	}
 	if t.err != nil {
 		t.rollback()

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/payhub/payhub/internal/platform/pgpool"
@@ -30,7 +29,7 @@ type server struct {
 	// owner is Options.Owner, and storedOwner the one in the books at the last connection.
 	owner       string
 	storedOwner atomic.Pointer[string]
-	// waitCancelled is set when the server stops waiting for a standby. It then reports the commit as a success, with only a warning.
+	// waitCancelled is set when the server stops waiting for a standby.
 	waitCancelled atomic.Bool
 }
 
@@ -40,11 +39,7 @@ func (s *server) openPool(config *pgx.ConnConfig, connections int, prepare func(
 
 func (s *server) openWrites() *sql.DB {
 	config := s.config.Copy()
-	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) {
-		if notice.Routine == "SyncRepWaitForLSN" { // the warning has no code of its own, and its text is translated
-			s.waitCancelled.Store(true)
-		}
-	}
+	pgpool.NoteCancelledWaits(config, &s.waitCancelled)
 	db := s.openPool(config, 2, nil) // a migration needs a second connection for its lock
 	db.SetMaxIdleConns(0)            // a connection that the writer gives up must not be reused
 	return db
