@@ -39,6 +39,32 @@ func TestALeaderIgnoresAJumpOfItsClockUntilMostNodesAgree(t *testing.T) {
 	})
 }
 
+func TestALeaderWithAWrongClockKeepsTheLeadIfNoReplicaCanLead(t *testing.T) {
+	var skew atomic.Int64
+	w := newWorld(t, shape{nodes: 3, partitions: 1, factor: 3, change: func(c *Config) {
+		if c.ID == 0 {
+			c.Now = func() time.Time { return time.Now().Add(time.Duration(skew.Load())).Round(0) }
+		} else {
+			c.MinFree = 1 << 62
+		}
+	}})
+	w.waitFor("node 0 leads", w.leads(1, 0))
+	leader := w.node(0)
+	w.deploy(leader)
+
+	skew.Store(int64(5 * time.Minute))
+	for range 3 {
+		leader.evade(leader.askDisks())
+		if err := w.leads(1, 0)(); err != nil {
+			t.Fatal(err)
+		}
+		w.create(leader, 1)
+	}
+	if _, ahead := w.node(1).TimeAhead(); !leader.ClockJumped() || ahead > MaxClockJump {
+		t.Errorf("the leader ignores the jump: %t, and the partition's time is %s ahead", leader.ClockJumped(), ahead)
+	}
+}
+
 func TestANodeAloneFollowsItsClockAndReportsAPartitionThatIsAhead(t *testing.T) {
 	var skew atomic.Int64
 	w := newWorld(t, shape{nodes: 1, partitions: 1, factor: 1, change: func(c *Config) {

@@ -55,7 +55,7 @@ func BenchmarkRestore(b *testing.B) {
 	}
 }
 
-// BenchmarkReplay times both commands of an exact restore, at ten times the history and at ten times the payments after the backup.
+// BenchmarkReplay times both commands of an exact restore, at ten times the history, the payments after the backup, and both.
 func BenchmarkReplay(b *testing.B) {
 	run := func(b *testing.B, args ...string) string {
 		got := dev.Run(b, nil, args...)
@@ -68,7 +68,7 @@ func BenchmarkReplay(b *testing.B) {
 	hub := dev.Start(b, "", "--backup.store", backups, "--backup.archive", "log")
 	publicKey := run(b, "audit", "key", "--data", hub.Data)
 	paid := 0
-	for _, c := range []struct{ history, tail int }{{500, 100}, {500, 1000}, {5000, 100}} {
+	for _, c := range []struct{ history, tail int }{{500, 100}, {500, 1000}, {5000, 100}, {5000, 1000}} {
 		payUpTo := func(count int) {
 			for ; paid < count; paid++ {
 				hub.Insist(fmt.Sprint("payment-", paid), dev.TransferBody("0.01", "USD"), "Prefer: wait=10")
