@@ -46,6 +46,8 @@ type Report struct {
 	Results []Result `json:"results,omitempty"`
 	// Audited is true if Results have every operation that ran before the restore.
 	Audited bool `json:"audited,omitempty"`
+	// ConfirmedVersion is the [Draft.Version] for whose amounts the places have confirmed Results. See [MayConfirmLegs].
+	ConfirmedVersion *int `json:"confirmedVersion,omitempty"`
 	// Expiry fails a payment that has waited too long for that audit. What the audit then finds is still completed.
 	Expiry Rejection `json:"expiry,omitzero"`
 	// Screening follows [Plan.Screen].

@@ -26,6 +26,9 @@ func (p *Payment) applyReport(r Report, now int64) error {
 		p.applyLookup(r.Lookup)
 	}
 	auditing := p.Restore != nil && r.Step > p.Restore.Entry
+	if auditing && r.ConfirmedVersion != nil && *r.ConfirmedVersion == p.Draft.Version {
+		p.Restore.LegsOpen = false
+	}
 	premature := func(found Result) bool { return NeedsRecordedLegs(p, found) }
 	if auditing && slices.ContainsFunc(r.Results, premature) {
 		return nil // a parallel branch has changed the legs during the audit

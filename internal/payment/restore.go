@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // BlockedByOpenLegs is why a payment waits whose audit has found an operation while [Restore.LegsOpen] is set.
@@ -110,6 +111,21 @@ func mayChangeLegs(p *Payment, steps []contract.Step) bool {
 // NeedsRecordedLegs reports whether the finding of an audit must wait, because it is not known for which legs the money has moved.
 func NeedsRecordedLegs(p *Payment, found Result) bool {
 	return p.Restore != nil && p.Restore.LegsOpen && found.Finding != FoundRejected
+}
+
+// MayConfirmLegs reports whether the places can stand in for a record of the legs. A flow that asks for money to move has computed its
+// fees and splits again, and a place confirms an operation only for the amount that it has executed. Any other step may lack legs.
+func MayConfirmLegs(p *Payment, step contract.Step) bool {
+	movesMoney := step == contract.StepTransfer || step == contract.StepReserve || step == contract.StepDeliver
+	if !movesMoney || !p.Terms.Ruleset().StopsAfterRestore || !p.Prepared() || p.AwaitsHooks() {
+		return false
+	}
+	if !p.Draft.Atomic {
+		return true
+	}
+	// The receipt of a transfer has only its debit, so it does not show what was deducted from the payee.
+	amount, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
+	return err == nil && p.Leg(PayeeLeg).Amount == amount
 }
 
 // acceptLegs takes an operator's word that the journal has the legs of the operations which ran before the restore.

@@ -31,7 +31,15 @@ type archived struct {
 	flags                   []string
 }
 
+// startArchived starts a hub, and takes a backup that has one payment.
 func startArchived(t *testing.T, flags ...string) *archived {
+	a := launchArchived(t, flags...)
+	payWithLegs(t, a.Process, "before the backup", "1.00")
+	a.backUp()
+	return a
+}
+
+func launchArchived(t *testing.T, flags ...string) *archived {
 	key, err := age.GenerateX25519Identity()
 	dir := t.TempDir()
 	a := &archived{t: t, backups: t.TempDir(), identity: filepath.Join(dir, "key.txt"), tail: filepath.Join(dir, "previous.db")}
@@ -51,9 +59,11 @@ func startArchived(t *testing.T, flags ...string) *archived {
 		t.Error("a new cluster has started without its flows")
 	}
 	a.publicKey = a.run("audit", "key", "--data", a.Data)
-	payWithLegs(t, a.Process, "before the backup", "1.00")
-	a.run("backup", "create", "--backup", "7", "--management-address", a.Addresses.Management)
 	return a
+}
+
+func (a *archived) backUp() {
+	a.run("backup", "create", "--backup", "7", "--management-address", a.Addresses.Management)
 }
 
 func (a *archived) run(args ...string) string {

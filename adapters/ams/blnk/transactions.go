@@ -259,10 +259,13 @@ func (c *core) Trace(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 	switch {
 	case err != nil:
 		return ams.NotSent[bool](err)
-	case own:
-		return ams.Done(found && t.Meta.Payhub == string(m.Operation))
-	case !found:
+	case !found, own && t.Meta.Payhub != string(m.Operation):
 		return ams.Done(false)
+	case own:
+		if amount, err := c.amount(t); m.Admitted && (err != nil || amount != m.Amount) { // a restore may have lost the first request
+			return ams.NotSent[bool](fmt.Errorf("blnk has %s for another amount than %s", m.Reference, m.Amount))
+		}
+		return ams.Done(true)
 	}
 	children, err := c.children(ctx, t.ID)
 	if err != nil {

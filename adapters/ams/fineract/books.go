@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // The ids of the types of savings transactions.
@@ -252,6 +253,10 @@ func (c *core) traceTransfer(ctx context.Context, m guard.Move, r route) ams.Out
 		}
 	}
 	return then(c.rows(ctx, m.Account, last.code, m.Amount, r.earliest()), func(found rows) ams.Outcome[bool] {
+		// An older Fineract cannot search by amount, and a restore may have lost the first request.
+		if o, _ := admitted.From(ctx); o.Restored && found != (rows{}) && found.debit != m.Amount && found.credit != m.Amount {
+			return ams.NotSent[bool](fmt.Errorf("fineract has %s for another amount than %s", m.Reference, m.Amount))
+		}
 		if last.role == rolePayer {
 			return ams.Done(found.debit.Minor > 0)
 		}

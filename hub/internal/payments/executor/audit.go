@@ -27,6 +27,9 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		o := candidates[i]
 		queried[o.Reference] = true
 		found, obstacle := d.audit(ctx, o)
+		if obstacle != "" && report.ConfirmedVersion != nil { // The legs are not confirmed until every finding is.
+			report = payment.Report{}
+		}
 		if obstacle != "" {
 			return d.awaitAudit(report, obstacle), nil
 		}
@@ -34,9 +37,13 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 			continue
 		}
 		if payment.NeedsRecordedLegs(p, *found) {
-			return awaitRecovery(d), nil
+			if !payment.MayConfirmLegs(p, d.step) || d.safeguards.Recovered(ctx, time.Time{}) != nil {
+				return awaitRecovery(d), nil
+			}
+			report.ConfirmedVersion = new(p.Draft.Version) // The recovery has ended without a record of the legs.
 		}
-		if err := d.assume(payment.Report{Results: []payment.Result{*found}}); err != nil {
+		assumed := payment.Report{Results: []payment.Result{*found}, ConfirmedVersion: report.ConfirmedVersion, Blocked: p.Blocked}
+		if err := d.assume(assumed); err != nil {
 			return Verdict{}, err
 		}
 		report.Results = append(report.Results, *found)

@@ -47,6 +47,8 @@ type hub struct {
 	folded   *payment.Payment
 	// announced counts the calls of Safeguards.Reopened.
 	announced int
+	// awaitsRecovery is true if the recovery of a restore has not ended.
+	awaitsRecovery bool
 }
 
 // The clock starts in the far future, because the executor compares a rail's deadline with the real time.
@@ -85,6 +87,13 @@ func newHub(t failer, seed uint64, models ...string) *hub {
 type announcing struct {
 	executor.Alone
 	hub *hub
+}
+
+func (a announcing) Recovered(context.Context, time.Time) error {
+	if a.hub.awaitsRecovery {
+		return errors.New("the recovery has not ended")
+	}
+	return nil
 }
 
 func (a announcing) Reopened(context.Context, *payment.Payment) error {

@@ -184,7 +184,10 @@ func (b *bank) Trace(_ context.Context, m guard.Move) ams.Outcome[bool] {
 	if b.draw("trace "+string(m.Reference)) != noFault {
 		return ams.NotSent[bool](errNetwork)
 	}
-	_, ran := b.executed[m.Reference]
+	before, ran := b.executed[m.Reference]
+	if before.Amount.IsPositive() && before.Amount != m.Amount {
+		return ams.NotSent[bool](errors.New("it was executed for another amount"))
+	}
 	return ams.Done(ran)
 }
 
