@@ -133,9 +133,8 @@ func (b *batchRows) corrected(row contract.BatchRow, c batch.Correction) contrac
 		PayeeType: cmp.Or(c.PayeeType, row.Payee.Type), Payee: cmp.Or(c.PayeeID, row.Payee.ID), PayeeFSP: cmp.Or(c.PayeeFSP, row.PayeeTenant),
 		PayeeName: cmp.Or(oneLine(c.PayeeName), row.PayeeName), BankCode: cmp.Or(c.BankCode, row.BankCode),
 	}
-	wasRouted := row.Payee.FSP == "" && b.caller.MayRouteTo(row.PayeeTenant)
 	byOracle := b.caller.Scheme == tenant.SchemeMojaloop && row.PayeeTenant == b.caller.DefaultPayee && !row.NamesDefault
-	if wasRouted || byOracle {
+	if byOracle {
 		f.PayeeFSP = c.PayeeFSP
 	}
 	names := rawNames

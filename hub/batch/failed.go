@@ -23,6 +23,9 @@ type FailedRow struct {
 	// Outcome says which retry can take the row: void for any, returned for one that names the row, and unconfirmed or returnedInPart
 	// for a draft that names it.
 	Outcome string `json:"outcome"`
+
+	// routed is true if the hub, and not the file, chose the row's rail.
+	routed bool
 }
 
 // FailedRows returns the failed rows of a batch that has started, or sdk.ErrNotFound.
@@ -70,6 +73,7 @@ func failedRow(row contract.BatchRow, id string, p *payment.Payment, earlier ret
 	return FailedRow{
 		BatchRow: row, TransactionID: id, Code: status.Code, Reason: status.Reason, Outcome: string(outcomeOf(p)),
 		RetriedBy: earlier.owners[row.Row], SkippedBy: earlier.skipped[row.Row],
+		routed: row.Payee.FSP == "" && p.Terms.PayeeRail != "",
 	}
 }
 

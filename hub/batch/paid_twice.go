@@ -50,12 +50,16 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 	if err != nil || json.Unmarshal(view.Variables, &row) != nil || row.Number == 0 {
 		return row, other, err
 	}
-	if first, err := rowOf(key, view); err != nil || first.state == contract.Committed {
+	first, err := rowOf(key, view)
+	if err != nil {
 		return row, other, err
 	}
 	p, err := load(ctx, engine, key)
 	if err != nil || p == nil || isAborted(p) {
 		return row, other, err
+	}
+	if first.state == contract.Committed && p.History.Reopened == 0 { // It has never failed.
+		return row, other, nil
 	}
 	if other, err = findEarlierAttempt(ctx, engine, p); other.batch != "" || err != nil {
 		return row, other, err

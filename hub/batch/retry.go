@@ -92,6 +92,9 @@ func (r Retry) holdNext(ctx context.Context, engine Engine, earlier retries, cor
 	}
 	var selected []contract.BatchRow
 	for _, row := range chosen {
+		if row.routed { // The retry takes today's route, because that rail may be gone.
+			row.PayeeTenant = ""
+		}
 		selected = append(selected, row.BatchRow)
 		if risks[outcome(row.Outcome)] != "" {
 			order.Retry.Risks = append(order.Retry.Risks, contract.BatchRisk{Row: row.Row, Attempt: row.TransactionID, Outcome: row.Outcome})

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
@@ -231,7 +232,7 @@ func (p *Payment) applySignal(e Entry) error {
 			o.Disputed, o.RetryAt = false, 0
 		}
 		acceptLegs(p)
-		p.ExcessAccepted = p.ExcessAccepted || p.Blocked == BlockedByExcess
+		p.ExcessAccepted = p.ExcessAccepted || strings.HasPrefix(p.Blocked, BlockedByExcess)
 		return nil
 	}
 	if e.Name == SignalCancellation {

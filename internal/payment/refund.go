@@ -26,9 +26,18 @@ type Refund struct {
 	Parts map[string]int64 `json:"parts,omitempty"`
 }
 
-// BlockedByExcess is why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
+// BlockedByExcess begins the reason why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
 const BlockedByExcess = "the rail rejected this refund and executed it later. With the payment's other refunds, the payer has got back " +
 	"more than was paid. Recover or write off the excess, then decide retry to debit the account that refunds"
+
+// ExcessReason is [BlockedByExcess] with the payments that the operator has to compare.
+func ExcessReason(original string, others []string) string {
+	reason := BlockedByExcess + ". It refunds the payment " + original
+	if len(others) == 0 {
+		return reason
+	}
+	return reason + ", on which these have drawn too: " + listOfIDs(others)
+}
 
 // IsLateRefund reports whether a refund that was ABORTED has paid its payee, and has yet to debit its payer.
 func IsLateRefund(p *Payment) bool {

@@ -95,14 +95,19 @@ func (p *Payment) withstands(o *Operation, now int64) bool {
 	if len(related) == 0 {
 		return false
 	}
-	const maxNamed = 10
-	if len(related) > maxNamed {
-		related = append(related[:maxNamed], "…")
-	}
 	p.Remainder.Contradicted = o.Reference
 	o.State, o.Since, o.Deliveries = Pending, now, nil
 	o.Overdue, o.Unverified, o.Decision, o.ByOperator = true, false, nil, false
 	o.Reason = "an operator decided done, and the place denies it. Nothing was undone, because these payments have already drawn on it: " +
-		strings.Join(related, ", ") + ". Decide done to keep the books as they are, and then book what is left as a return or a refund"
+		listOfIDs(related) + ". Decide done to keep the books as they are, and then book what is left as a return or a refund"
 	return true
+}
+
+// listOfIDs names the first few payments, because a reason is stored in the journal.
+func listOfIDs(ids []string) string {
+	const maxNamed = 10
+	if len(ids) > maxNamed {
+		ids = append(ids[:maxNamed:maxNamed], "…")
+	}
+	return strings.Join(ids, ", ")
 }

@@ -102,9 +102,12 @@ func (w *world) exceptions() string {
 	return text.String()
 }
 
-// isNamed reports whether the exceptions name two of a money's payments, or its only one. A batch stands for its row.
+// isNamed reports whether the exceptions name two of the payments that have moved some of a money, or the only one. A batch stands for
+// its row.
 func (w *world) isNamed(m *money, exceptions string) bool {
-	payments := w.paymentsOf(m)
+	payments := filter(w.paymentsOf(m), func(p *payment) bool {
+		return p.State != aborted || slices.ContainsFunc(w.rail.movements, func(moved *movement) bool { return w.standsFor(p, moved) })
+	})
 	named := filter(payments, func(p *payment) bool {
 		isInBatch := p.Links.Batch != "" && strings.Contains(exceptions, p.Links.Batch)
 		return isInBatch || strings.Contains(exceptions, p.ID) || strings.Contains(exceptions, p.transfer())

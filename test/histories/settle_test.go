@@ -175,6 +175,7 @@ func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem
 		if problem = w.hub.act("/breaks/book", body); problem == "" {
 			return ""
 		}
+		w.reportReturnedRefunds(owner)
 		return problem + w.hub.act("/transfers/"+original.ID+"/return", object{"returnId": m.receipt, "amount": abs(m.amount)})
 	case m.undoes == nil && m.amount > 0:
 		body["as"], body["account"] = "credit", owner.payee
@@ -182,6 +183,19 @@ func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem
 		return "no booking fits the row " + m.reference
 	}
 	return w.hub.act("/breaks/book", body)
+}
+
+// reportReturnedRefunds follows the advice of a reversal that does not fit. Such a return may have been credited as a statement's row.
+func (w *world) reportReturnedRefunds(owner *money) {
+	for _, m := range slices.Clone(w.rail.movements) {
+		if m.undoes == nil || m.amount < 0 || w.moneyOf(m) != owner {
+			continue
+		}
+		refund, credit := w.bookingOf(m.undoes), w.bookingOf(m)
+		if refund != nil && credit != nil && credit.Kind == "incoming" {
+			w.hub.act("/transfers/"+refund.transfer()+"/return", object{"returnId": m.receipt, "amount": m.amount})
+		}
+	}
 }
 
 // bookingOf returns the payment that stands for a movement, or nil.

@@ -133,7 +133,9 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 		if isUpToDate(current, recorded) || hasRecordedEntries(view, t) {
 			return unchanged, r.bindKeys(ctx, t, view.Key)
 		}
-		if current.History.Final == contract.Committed && payment.IsVoid(recorded) {
+		// A record that was COMMITTED at first has overturned the success that the backup still has.
+		wasOverturned := recorded.History.First == contract.Committed
+		if current.History.Final == contract.Committed && payment.IsVoid(recorded) && !wasOverturned {
 			return unchanged, errPaidSince
 		}
 	}

@@ -54,7 +54,7 @@ func findRail(h *Host, at payment.Place) (*places.Configured, error) {
 	return opened.Find(at.Tenant, at.Rail), err
 }
 
-func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (bool, error) {
+func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, error) {
 	return s.refunds.Recount(ctx, refund)
 }
 

@@ -19,8 +19,8 @@ type Safeguards interface {
 	// ClaimLateReceipt is for collections under rules without claims. It returns the id of the payment that gets the money of a
 	// receipt: the collection, unless another one has come first.
 	ClaimLateReceipt(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
-	// Recount counts a refund again that has succeeded late, and reports whether its original's refunds now exceed the amount paid.
-	Recount(ctx context.Context, refund payment.Terms) (exceeds bool, err error)
+	// Recount counts a refund again that has succeeded late, and returns a reason if its original's refunds now exceed the amount paid.
+	Recount(ctx context.Context, refund payment.Terms) (excess string, err error)
 	// WhyNotSend returns why the row of a batch must no longer be sent, or "".
 	WhyNotSend(ctx context.Context, row payment.Terms) (string, error)
 	// Reopened tells those who have learned a payment's final state that it has changed.
@@ -46,7 +46,7 @@ func (Alone) ClaimLateReceipt(_ context.Context, _ payment.Place, collection, _ 
 }
 
 // Recount implements [Safeguards].
-func (Alone) Recount(context.Context, payment.Terms) (bool, error) { return false, nil }
+func (Alone) Recount(context.Context, payment.Terms) (string, error) { return "", nil }
 
 // WhyNotSend implements [Safeguards].
 func (Alone) WhyNotSend(context.Context, payment.Terms) (string, error) { return "", nil }

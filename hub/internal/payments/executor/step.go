@@ -16,12 +16,12 @@ const recountBackoff = 15 * time.Second
 func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	p := d.payment
 	if payment.IsLateRefund(p) && !p.ExcessAccepted {
-		exceeds, err := d.safeguards.Recount(ctx, p.Terms)
+		excess, err := d.safeguards.Recount(ctx, p.Terms)
 		if err != nil {
 			return d.wait(nil, recountBackoff, "the refunds of the original payment cannot be counted: "+err.Error()), nil
 		}
-		if exceeds {
-			return d.block(payment.Report{}, time.Hour, payment.BlockedByExcess), nil
+		if excess != "" {
+			return d.block(payment.Report{}, time.Hour, excess), nil
 		}
 	}
 	version := p.Draft.Version

@@ -32,14 +32,15 @@ func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended
 	return appended, err
 }
 
-// Recount reserves a refund again that has succeeded late. It reports whether the payment's refunds now exceed what was paid.
-func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (exceeds bool, err error) {
+// Recount reserves a refund again that has succeeded late. If the payment's refunds now exceed what was paid, it returns a
+// [payment.ExcessReason].
+func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (excess string, err error) {
 	b, err := s.originalOf(ctx, transfer)
 	if errors.Is(err, ErrNoLegs) { // the original has expired, so nothing proves that the refund fits
-		return true, nil
+		return payment.ExcessReason(transfer.RefundOf, nil), nil
 	}
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	var others []State
 	err = b.update(ctx, func() (err error) {
@@ -49,7 +50,14 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (exceeds 
 		others, err = b.freeAborted(ctx, transfer.Refund.TransactionID)
 		return err
 	})
-	return payment.Exceeds(b.Original, append(drawsOf(others), *transfer.Refund)), err
+	if err != nil || !payment.Exceeds(b.Original, append(drawsOf(others), *transfer.Refund)) {
+		return "", err
+	}
+	var ids []string
+	for _, other := range others {
+		ids = append(ids, other.TransactionID)
+	}
+	return payment.ExcessReason(transfer.RefundOf, ids), nil
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {

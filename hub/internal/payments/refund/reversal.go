@@ -54,6 +54,10 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	}
 	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(b.lessReturned(refunds)))
 	if rejection != nil {
+		const advice = "If the rail has returned one of the refunds, report that return first"
+		if rejection.Code == contract.CodeLimitExceeded && !b.inSuspense() {
+			rejection.Reason += ". " + advice
+		}
 		return wanted, payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason), nil
 	}
 	if planned.Parts[payment.PayerLeg] != r.Amount.Minor {
