@@ -40,8 +40,8 @@ type database struct {
 	read  *sql.DB
 	// server says that it is a server: others may write into it too, it may be away, and each call of it takes a while.
 	server bool
-	// waitCancelled is set when a server stops waiting for its standby. It is nil for a file.
-	waitCancelled *atomic.Bool
+	// cancelledWaits counts how often a server has stopped waiting for its standby. It is nil for a file.
+	cancelledWaits *atomic.Uint64
 }
 
 // isServer tells whether an address is that of a server, not the path of a file.
@@ -100,7 +100,7 @@ func openFile(file string, connections int, pragmas ...string) (*sql.DB, error) 
 
 // openPostgres takes a server's address. It does not connect: the server may come later.
 func openPostgres(address string) (d database, err error) {
-	d.server, d.waitCancelled = true, new(atomic.Bool)
+	d.server, d.cancelledWaits = true, new(atomic.Uint64)
 	if d.write, err = d.openPool(address, writeTime, writers); err != nil {
 		return d, err
 	}
@@ -124,7 +124,7 @@ func (d database) openPool(address string, longest time.Duration, connections in
 	if err != nil {
 		return nil, err
 	}
-	pgpool.NoteCancelledWaits(c, d.waitCancelled)
+	pgpool.CountCancelledWaits(c, d.cancelledWaits)
 	prepare := func(ctx context.Context, conn *pgx.Conn) error {
 		batch := &pgx.Batch{}
 		for name, value := range settings {

@@ -18,11 +18,11 @@ var errWaitCancelled = errors.New("the wait for the synchronous standby was canc
 
 // commitReplicated returns nil only once the synchronous standbys, if any, have all that the transaction has read and written.
 func (t *transaction) commitReplicated() error {
-	t.store.waitCancelled.Store(false)
+	cancelled := t.store.cancelledWaits.Load()
 	if _, err := t.conn.ExecContext(t.ctx, replicatedCommit); err != nil {
 		return err
 	}
-	if t.store.waitCancelled.Load() {
+	if t.store.cancelledWaits.Load() != cancelled {
 		return errWaitCancelled
 	}
 	return nil

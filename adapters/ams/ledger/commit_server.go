@@ -142,12 +142,12 @@ func (w *writer) confirmReads() error {
 func (w *writer) commitOnServer(statement string, args ...any) error {
 	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 	defer cancel()
-	w.store.server.waitCancelled.Store(false)
+	cancelled := w.store.server.cancelledWaits.Load()
 	result, err := w.conn.ExecContext(ctx, statement, append([]any{*w.identity.Load()}, args...)...)
 	if err != nil {
 		return err
 	}
-	if w.store.server.waitCancelled.Load() {
+	if w.store.server.cancelledWaits.Load() != cancelled {
 		return errWaitCancelled
 	}
 	rows, err := result.RowsAffected()

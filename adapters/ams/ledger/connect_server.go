@@ -29,8 +29,8 @@ type server struct {
 	// owner is Options.Owner, and storedOwner the one in the books at the last connection.
 	owner       string
 	storedOwner atomic.Pointer[string]
-	// waitCancelled is set when the server stops waiting for a standby.
-	waitCancelled atomic.Bool
+	// cancelledWaits counts how often the server has stopped waiting for a standby.
+	cancelledWaits atomic.Uint64
 }
 
 func (s *server) openPool(config *pgx.ConnConfig, connections int, prepare func(context.Context, *pgx.Conn) error) *sql.DB {
@@ -39,7 +39,7 @@ func (s *server) openPool(config *pgx.ConnConfig, connections int, prepare func(
 
 func (s *server) openWrites() *sql.DB {
 	config := s.config.Copy()
-	pgpool.NoteCancelledWaits(config, &s.waitCancelled)
+	pgpool.CountCancelledWaits(config, &s.cancelledWaits)
 	db := s.openPool(config, 2, nil) // a migration needs a second connection for its lock
 	db.SetMaxIdleConns(0)            // a connection that the writer gives up must not be reused
 	return db
