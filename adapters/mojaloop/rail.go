@@ -43,11 +43,14 @@ type Rail struct {
 	quotes   openQuotes
 	// relayAfter is how long a lookup waits before it looks for a response that another node has received.
 	relayAfter time.Duration
+	// startedAt is when this node built the rail. Responses to named lookups from before then may still arrive.
+	startedAt time.Time
 }
 
 // NewRail returns the rail of a participant. alone is true if this node receives all of the switch's callbacks.
 func NewRail(p *Participant, engine RailEngine, alone bool) *Rail {
 	r := &Rail{Participant: p, engine: engine, payments: railview.Payments{Engine: engine, Rail: railID}, relayAfter: 25 * time.Millisecond}
+	r.startedAt = p.Now()
 	if alone {
 		r.relayAfter = time.Second
 	} else {

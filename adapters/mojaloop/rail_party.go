@@ -65,7 +65,8 @@ func confirmedResponse(ctx context.Context, r *Rail, op rail.Operation) (contrac
 		return response, wait, result
 	}
 	receivedAt, stored := p.Memos.Get(memoPartyResponse, nil)
-	if !stored && !r.mixedLookups.Load() {
+	mayBeMixed := r.mixedLookups.Load() || r.Now().Sub(r.startedAt) < namedLookupTTL
+	if !stored && !mayBeMixed {
 		return response, 0, result
 	}
 	found := op.Party

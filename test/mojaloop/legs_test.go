@@ -99,6 +99,7 @@ func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
 		s := newScheme(t, nil, nil, dev.ExportTo(export)...)
 		s.addPayee(t, simhub.PeerOptions{})
 		body := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, abroad, 1)
+		time.Sleep(10 * time.Minute) // Until then, a lookup also checks for the named lookups of the node's previous run.
 		s.ExpectBudget(export, dev.Budget{Commands: 9, Reads: 1, Records: 110}, func(n int) int {
 			s.Begin(fmt.Sprint(n), body)
 			return 0
