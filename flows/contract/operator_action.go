@@ -134,6 +134,8 @@ type ActionDetails struct {
 	Pending  bool   `json:"pending,omitempty"`  // decide: the operation is pending at its provider, and not in doubt
 	Identity string `json:"identity,omitempty"` // confirm-move: the digest that names the new system
 
+	Despite *RefundRisk `json:"despite,omitempty"` // refund
+
 	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
 
 	Assignee string          `json:"assignee,omitempty"` // assign-break: the new owner; empty for none
@@ -143,6 +145,12 @@ type ActionDetails struct {
 
 	Elements map[string]string `json:"elements,omitempty"`                          // migrate, move of a batch: target by source element id
 	Target   int64             `json:"targetProcessDefinitionKey,string,omitempty"` // migrate
+}
+
+// RefundRisk names an earlier refund whose rejection its place has not confirmed, and says what the approver accepts by replacing it.
+type RefundRisk struct {
+	RefundID string `json:"refundId"`
+	Risk     string `json:"risk"`
 }
 
 // ApprovalMessage is the content of MessageOperatorApproval.

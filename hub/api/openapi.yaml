@@ -1111,7 +1111,7 @@ paths:
       operationId: cancelWorkflow
       tags: [operators]
       summary: Cancel an instance
-      description: "Cancelling reverses no posting. A payment that may have moved money becomes IN_DOUBT."
+      description: "Cancelling reverses no posting. The settlement completes or unwinds a payment with legs. Any other payment that may have moved money becomes IN_DOUBT."
       parameters:
         - name: key
           in: path

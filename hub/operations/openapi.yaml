@@ -1812,7 +1812,7 @@ paths:
       operationId: cancelInstance
       tags: [actions]
       summary: "Cancel an instance"
-      description: "Cancelling reverses no posting. A payment that may have moved money becomes IN_DOUBT."
+      description: "Cancelling reverses no posting. The settlement completes or unwinds a payment with legs. Any other payment that may have moved money becomes IN_DOUBT."
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -2528,6 +2528,7 @@ components:
         reason: {type: string, maxLength: 512}
         comment: {type: string, maxLength: 512, description: Payment Hub EE's name of the reason}
         amount: {$ref: "#/components/schemas/Amount"}
+        despite: {type: string, description: "an ABORTED refund whose rejection its place has not confirmed. It stops counting, and the action needs an approver"}
         tenantId: {type: string, description: "the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id"}
     Amount:
       type: object
@@ -2590,6 +2591,12 @@ components:
         settle: {type: string, description: "settle: attach, compensate, refund or dismiss"}
         attach: {$ref: "#/components/schemas/Attachment"}
         pending: {type: boolean, description: "decide: the operation was pending, and not in doubt"}
+        despite:
+          type: object
+          description: "refund: the earlier refund that its place may still pay"
+          properties:
+            refundId: {type: string}
+            risk: {type: string}
         identity: {type: string, description: "confirm-move: the digest that names the new system"}
         assignee: {type: string, description: "assign-break: the new owner"}
         since: {type: string, description: "recover: when the backup was taken"}

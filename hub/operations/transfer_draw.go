@@ -2,6 +2,7 @@ package operations
 
 import (
 	"context"
+	"errors"
 	"net/http"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -31,4 +32,38 @@ func (a *transferActions) checkDraw(t ops.Transfer, amount contract.Amount) func
 		}
 		return refuse(http.StatusConflict, "see what has followed from the payment with payhub transfer show", "%s", rejection.Reason)
 	}
+}
+
+const riskOfUnconfirmedRefund = "its place has not confirmed the rejection, and may still pay it. The payer would then get the money twice"
+
+// checkWaiver returns the check that a refund is one which an approver can set aside.
+func (a *transferActions) checkWaiver(t ops.Transfer, refundID string) func(context.Context) error {
+	return func(ctx context.Context) error {
+		if a.intake == nil || t.Payment == nil {
+			return wrong("despite: %v", refund.ErrNotWaivable)
+		}
+		book, err := a.intake.Refunds().OfRecorded(ctx, t.Payment)
+		if err == nil {
+			_, err = book.Waivable(ctx, refundID)
+		}
+		if errors.Is(err, refund.ErrNotWaivable) {
+			return wrong("despite: %v", err)
+		}
+		return err
+	}
+}
+
+// waive stops an earlier refund from counting. It returns a problem if that refund is not ABORTED, or no longer is.
+func (a *transferActions) waive(ctx context.Context, t contract.ActionTarget, refundID string) (problem string, err error) {
+	if a.intake == nil {
+		return refund.ErrNotWaivable.Error(), nil
+	}
+	book, err := a.intake.Refunds().Find(ctx, t.Tenant, t.TransactionID)
+	if err == nil {
+		err = book.Waive(ctx, refundID)
+	}
+	if errors.Is(err, refund.ErrNotWaivable) || errors.Is(err, refund.ErrNoLegs) {
+		return err.Error(), nil
+	}
+	return "", err
 }

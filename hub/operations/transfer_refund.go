@@ -22,6 +22,8 @@ type refunding struct {
 	Amount  *contract.Amount `json:"amount"` // all of it without
 	// Tenant is the institution of this hub that was paid, for a payment that came over a scheme.
 	Tenant string `json:"tenantId"`
+	// Despite is an earlier refund whose rejection its place has not confirmed.
+	Despite string `json:"despite"`
 }
 
 // refundTransfer serves POST /api/v1/transfers/{id}/refund, and Payment Hub EE's POST /api/v1/transfer/{id}/refund: the
@@ -37,6 +39,9 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 	}
 	if body.Reason == "" {
 		body.Reason = body.Comment
+	}
+	if body.Tenant != "" && body.Despite != "" {
+		return nil, wrong("despite: name the payment by its own id, without tenantId")
 	}
 	if body.Tenant != "" {
 		return a.refundReceived(r, id, body)
@@ -55,11 +60,17 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 	if body.Amount != nil {
 		back = *body.Amount
 	}
-	return a.perform(r, plan{
+	p := plan{
 		kind: contract.ActionRefund, reason: body.Reason, details: contract.ActionDetails{Amount: body.Amount}, check: a.checkDraw(t, back),
 		effect:  fmt.Sprintf("%s %s is refunded from %s to %s as a separate payment", back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP),
 		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.PayeeTenant, Instance: t.InstanceKey}},
-	})
+	}
+	if body.Despite != "" {
+		p.approval, p.check = true, a.checkWaiver(t, body.Despite)
+		p.details.Despite = &contract.RefundRisk{RefundID: body.Despite, Risk: riskOfUnconfirmedRefund}
+		p.effect += ", despite the refund " + body.Despite + ": " + riskOfUnconfirmedRefund
+	}
+	return a.perform(r, p)
 }
 
 // refundReceived has a tenant give back what came to it over a scheme, by the scheme's id of the transfer. Whether it may is found out by
@@ -134,6 +145,11 @@ func (a *transferActions) refund(
 ) (contract.ActionItem, error) {
 	if a.refunds == nil {
 		return failed("this hub has no tenants, so it cannot refund"), nil
+	}
+	if action.Despite != nil {
+		if problem, err := a.waive(ctx, t, action.Despite.RefundID); problem != "" || err != nil {
+			return failed("%s", problem), err
+		}
 	}
 	id, err := a.refunds.Refund(auth.WithOperator(ctx, action.By), t.Tenant, t.TransactionID, action.ID, action.Amount, action.Reason)
 	if errors.Is(err, sdk.ErrKeyReused) {

@@ -22,6 +22,8 @@ type Refund struct {
 	Fees   bool         `json:"fees,omitempty"`
 	// ToSuspense is true for the refund of an assignment. Its money goes back to the remainder of the payment that it was assigned from.
 	ToSuspense bool `json:"toSuspense,omitempty"`
+	// Waived is true once an approver has accepted that its place may still pay it. It then counts as void while it is ABORTED.
+	Waived bool `json:"waived,omitempty"`
 	// Parts are the minor units by which each leg of the original is reversed, by the leg's id.
 	Parts map[string]int64 `json:"parts,omitempty"`
 }

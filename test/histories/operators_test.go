@@ -39,6 +39,12 @@ var operatorActions = []action{
 		},
 	},
 	{
+		verb: "refund-anyway", weight: 8, names: "r", options: railResponses, onItem: (*world).refundAnyway,
+		fitsItem: func(w *world, it *item) bool {
+			return it.kind == "refund" && w.paymentOf(it).State == aborted && w.operationOf(it).isOpen()
+		},
+	},
+	{
 		verb: "undo-assignment", weight: 8, names: "r", options: "amount=||half by=|operator", onItem: (*world).refund,
 		fitsItem: func(w *world, it *item) bool { return it.kind == "assignment" && w.paymentOf(it).State == committed },
 	},
@@ -106,6 +112,17 @@ func (w *world) draftRetry(row *item, s step) {
 		row.money.doubleExcuse = "the approver was shown: " + preview.Rows[0].Risk
 	}
 	w.addBatch(s.options["as"], draft.BatchID)
+}
+
+// refundAnyway repeats a refund that an operator has rejected, and that its rail may still pay.
+func (w *world) refundAnyway(earlier *item, s step) {
+	p := w.paymentOf(earlier)
+	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(p.Amount), "despite": p.ID}
+	if !strings.Contains(w.hub.preview(path, body), "may still pay it") {
+		w.fail(owed, "an approver cannot repeat a rejected refund", earlier.money, "%s", p.ID)
+		return
+	}
+	w.adopt(w.newItem(s.options["as"], "refund", earlier.money), func() { w.hub.act(path, body) })
 }
 
 // bookReturn reports the rail's latest return. For a payout that is done only by a decision, the operator has seen the money bounce.

@@ -26,6 +26,7 @@ func (w *world) settle() {
 	if w.notifyLate() {
 		w.workStatements() // the reversal of a deposit can be booked only after the deposit
 	}
+	w.finishPayments() // a booking may have started one that the lists did not show yet
 	w.emptySuspense()
 	w.payWages()
 }

@@ -8,7 +8,7 @@ import (
 
 func transferRefundCommand(a *app) *cobra.Command {
 	var o act
-	var amount, currency, tenant string
+	var amount, currency, tenant, despite string
 	c := &cobra.Command{
 		Use: "refund TRANSACTION-ID", Short: "refund all or part of a payment", Args: arguments(1, 1, "one transaction id"),
 		Example: "  payhub transfer refund 6f2d0c1e-… --reason 'paid twice'\n  payhub transfer refund 6f2d0c1e-… --amount 4.00 --currency USD --reason 'one of two was broken'\n" +
@@ -21,6 +21,9 @@ func transferRefundCommand(a *app) *cobra.Command {
 			if amount != "" {
 				body["amount"] = map[string]string{"amount": amount, "currency": currency}
 			}
+			if despite != "" {
+				body["despite"] = despite
+			}
 			if tenant != "" {
 				body["tenantId"] = tenant
 			}
@@ -31,5 +34,6 @@ func transferRefundCommand(a *app) *cobra.Command {
 	c.Flags().StringVar(&amount, "amount", "", "amount to refund, such as 4.00; default: all")
 	c.Flags().StringVar(&currency, "currency", "", "currency of the amount")
 	c.Flags().StringVar(&tenant, "tenant", "", "the tenant that was paid, when the payment came over a scheme; the id is then the scheme's transfer id")
+	c.Flags().StringVar(&despite, "despite", "", "an ABORTED refund that its provider may still pay, to refund anyway; needs an approver")
 	return c
 }

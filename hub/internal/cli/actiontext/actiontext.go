@@ -46,6 +46,10 @@ func Request(a contract.OperatorAction) []string {
 	} else if a.Kind == contract.ActionRefund {
 		add("amount", "all of the payment")
 	}
+	if a.Despite != nil {
+		add("despite the refund", a.Despite.RefundID)
+		add("risk", a.Despite.Risk)
+	}
 	add("reference", a.Reference)
 	if account := a.NewAccount; account != nil {
 		add("holder", account.Holder)

@@ -74,7 +74,8 @@ func (b *Book) transferState(ctx context.Context, r payment.Refund, transfer *pa
 	if of := transfer.Terms.RefundOf; of != "" && of != b.Original.Terms.TransactionID { // the caller's key refunded another payment
 		return State{Refund: r, void: true}, nil
 	}
-	state = State{Refund: r, Status: transfer.Status(), known: true, void: payment.IsVoid(transfer), transfer: transfer}
+	state = State{Refund: r, Status: transfer.Status(), known: true, transfer: transfer}
+	state.void = payment.IsVoid(transfer) || r.Waived && state.Status.State == contract.Aborted
 	if transfer.Terms.Kind == payment.KindAssignment && !state.void {
 		state.back, err = b.service.backInSuspense(ctx, transfer)
 	}
