@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -71,6 +72,20 @@ func TestAPaymentDoesNotTakeTheResponseToACallersLookup(t *testing.T) {
 		time.Sleep(200 * time.Millisecond)
 		s.Ask(http.MethodGet, "/v1/parties/MSISDN/"+dev.Payee+"?institution=pinkbank", "", "Platform-TenantId: "+dev.PayerBank)
 		expectPaidAt(t, s, id, dev.PayeeBank)
+	})
+}
+
+func TestAPaymentDoesNotTakeTheResponseToALookupFromBeforeARestart(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, nil)
+		addNamesake(t, s)
+		s.fault(t, simhub.Fault{Kind: simhub.Double, Method: http.MethodPut, Resource: "parties", To: dev.PayerBank, Delay: "30s"})
+		namedAt := time.Now()
+		expectPaidAt(t, s, s.Begin("named", transferAt("pinkbank")), "pinkbank")
+		s.restart(t, syscall.SIGTERM)
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodGet, Resource: "parties", To: dev.PayeeBank, Delay: "3s"})
+		time.Sleep(time.Until(namedAt.Add(29500 * time.Millisecond))) // The copy arrives while the next lookup waits.
+		expectPaidAt(t, s, s.Begin("unnamed", dev.TransferBody("10.50", "USD")), dev.PayeeBank)
 	})
 }
 
