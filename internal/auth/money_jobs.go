@@ -28,6 +28,9 @@ func (s *Subject) namedMoneyJobs() (patterns []string) {
 	return patterns
 }
 
+// ServesMoneyJobs reports whether the subject's grants name any money job.
+func (s *Subject) ServesMoneyJobs() bool { return len(s.namedMoneyJobs()) > 0 }
+
 // Names reports whether one of the subject's grants names a money job.
 func (s *Subject) Names(moneyJob string) bool {
 	return slices.ContainsFunc(s.namedMoneyJobs(), func(pattern string) bool { return matches(pattern, moneyJob) })

@@ -46,6 +46,8 @@ type Policy struct {
 	FourEyes, EngineFourEyes bool
 	// NamedMoneyJobs keeps money jobs and journals from every caller but a hub, unless one of its grants names them.
 	NamedMoneyJobs bool
+	// ReservedKeys keeps the idempotency keys from every caller but a hub and the workers of money jobs.
+	ReservedKeys bool
 	// Dev opens the operations API to every certificate unless the policy is strict.
 	Dev bool
 }

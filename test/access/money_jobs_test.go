@@ -143,6 +143,16 @@ func TestOnlyTheHubStartsAProcessThatCanPay(t *testing.T) {
 			h.want(http.StatusForbidden, start(process))
 		}
 		h.want(http.StatusOK, start("mail"))
+		for user, want := range map[string]codes.Code{"worker": codes.PermissionDenied, "hub": codes.OK} {
+			record := sdk.Once{OnceKey: sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: user}, BodyHash: []byte{1}, ProcessID: "mail"}
+			if _, _, err := h.dial(sdk.WithToken(h.idp.Token(user))).CreateOnce(t.Context(), record); status.Code(err) != want {
+				t.Errorf("%s takes the key of a payment: %v", user, err)
+			}
+		}
+		_, err := h.dial(sdk.WithToken(h.idp.Token("worker"))).Claim(t.Context(), sdk.OnceKey{API: "job.sendings", Key: "1#1"}, 1<<51+1)
+		if status.Code(err) == codes.PermissionDenied {
+			t.Errorf("a worker cannot announce a request: %v", err)
+		}
 		for name, want := range map[string]int{"payer-consent": http.StatusForbidden, "parcel-sent": http.StatusAccepted} {
 			message := `{"tenant":"greenbank","name":"` + name + `","key":"k","id":"` + name + `","source":"x","channel":"x"}`
 			h.want(want, h.as("connector", "POST /inbox/v1/messages", message))

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth/guard"
 )
 
 // startInbox serves the jobs and endpoints of inbound messages.
@@ -61,9 +62,10 @@ func startInbox(h *Host, payments *api.API, store *ops.Store) (*inbox.Inbox, err
 	callbacks.Receive, callbacks.Archive, callbacks.BookExpired = box.Receive, archiveOf(h, store), expiredReturns(h, store, box)
 	callbacks.Register(h.listeners.routes)
 	box.Register(h.listeners.routes)
-	var denied []string
+	denied := guard.RecordMessages()            // the inbox publishes with the hub's own role
 	if h.Gateway.Security.PaymentStarts != "" { // a consent or a decision starts a payment too
-		denied = append(contract.OperatorMessages(), contract.MessagePayerConsent)
+		denied = append(denied, contract.OperatorMessages()...)
+		denied = append(denied, contract.MessagePayerConsent)
 	}
 	h.listeners.routes.Handle(inbox.MessagesPath, box.MessagesExcept(denied...))
 	h.workers.serve("inbox", box.Handlers())

@@ -25,9 +25,15 @@ import (
 // commands are the actions that change the engine's state. Any of them can move money, because any flow can have a payment's jobs.
 var commands = []auth.Action{auth.Deploy, auth.Start, auth.Modify, auth.FinishJobs, auth.Journal}
 
+// RecordMessages lists the messages that carry the hub's own records, which the audit stream and the operations store trust.
+func RecordMessages() []string { return []string{AuditMessage, contract.MessageReconciliationArchive} }
+
 // reservedMessages are the messages that need more than the permission to publish.
 var reservedMessages = func() map[string]auth.Action {
-	reserved := map[string]auth.Action{AuditMessage: auth.PublishAudit, contract.MessageReconciliationArchive: auth.PublishAudit}
+	reserved := map[string]auth.Action{}
+	for _, name := range RecordMessages() {
+		reserved[name] = auth.PublishAudit
+	}
 	for _, name := range contract.Messages() {
 		reserved[name] = auth.PublishScheme
 	}
@@ -137,6 +143,9 @@ func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, r
 	err := check(s, method, request)
 	if err == nil && mustNameMoneyJobs(g.Policy(), s) {
 		err = checkMoneyJobs(s, request)
+	}
+	if err == nil {
+		err = checkKeys(g.Policy(), s, method, request)
 	}
 	if err == nil {
 		return nil

@@ -54,3 +54,23 @@ func maySkipApproval(action auth.Action, request any) bool {
 	mayBeAction := func(s Start) bool { return s.ProcessID == contract.OperatorActionFlow || s.DefinitionKey > 0 }
 	return action == auth.Modify || slices.ContainsFunc(startsOf(request), mayBeAction)
 }
+
+// announcements is the namespace in which any worker claims the right to send a request, with the SDK's AnnounceOnce.
+const announcements = "job.sendings"
+
+// checkKeys denies the commands that write an idempotency key. The hub finds payments, held batches and its registers by such keys, and
+// trusts the variables of the instance that a key leads to. Without roles nothing is checked, because a remote hub looks like a worker.
+func checkKeys(p *auth.Policy, s *auth.Subject, method string, request any) error {
+	rule, _ := ruleOf(method)
+	if !p.ReservedKeys || !p.Strict || rule.Action != auth.Journal {
+		return nil
+	}
+	if bind, ok := request.(*enginepb.BindRequest); ok && bind.GetKey().GetApi() == announcements {
+		return nil
+	}
+	if slices.Contains(s.Roles, auth.Hub) || s.ServesMoneyJobs() {
+		return nil
+	}
+	return fmt.Errorf("%q may not write idempotency keys: under gateway.security.paymentStarts, only the hub and the workers of "+
+		"money jobs do", s.Name)
+}

@@ -81,7 +81,8 @@ func Open(c *config.Config, o Options) (_ *Control, err error) {
 func policy(c *config.Config, dev bool) (*auth.Policy, error) {
 	s := c.Gateway.Security
 	p := &auth.Policy{
-		Strict: s.Mode == "oidc" || len(s.Roles) > 0 || s.APIKeys != "", Dev: dev, NamedMoneyJobs: s.MoneyJobs == "named",
+		Strict: s.Mode == "oidc" || len(s.Roles) > 0 || s.APIKeys != "", Dev: dev,
+		NamedMoneyJobs: s.MoneyJobs == "named", ReservedKeys: s.PaymentStarts != "",
 		Lists: auth.Lists{Engine: s.Engine, Operators: c.Operations.Operators, Connectors: c.Connectors.Clients, Clients: map[string][]string{}},
 		// A gateway without a hub has no operations API, and its operators are remote hubs.
 		FourEyes: c.HasRole("hub") && len(c.Operations.FourEyes) > 0,
