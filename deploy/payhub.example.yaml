@@ -143,7 +143,7 @@ gateway:
     grpcRateLimit: 0
     # named: money jobs and journals need a grant in jobTypes; empty: any worker has them
     moneyJobs: ""
-    # hub: only the hub may start a process that can pay; empty: any worker may
+    # hub: only the hub starts a process that can pay, or writes keys; empty: any worker may
     paymentStarts: ""
     # open connections of each HTTP listener, above which new ones wait; 0 is no limit
     maxConnections: 0
@@ -222,7 +222,7 @@ operations:
   retention: 0s
   # common names of operators under mtls
   operators: []
-  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, delete-backup, pause-exporter, correct-payroll, clear-break; any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, and engine too where roles are configured
+  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, delete-backup, pause-exporter, correct-payroll, accept-statement, withdraw-statement; any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, and engine too where roles are configured
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s

@@ -1,5 +1,7 @@
 package contract
 
+import "encoding/json"
+
 // ActionBook accounts for the rows of statements that have a break. Each target has a [Booking].
 const ActionBook ActionKind = "book"
 
@@ -52,16 +54,21 @@ type BookingRule struct {
 	Limit string `json:"limit"`
 }
 
-// ActionWithdrawStatement takes statements out of the reconciliation, or replaces them. Each target has a [StatementTarget].
-const ActionWithdrawStatement ActionKind = "withdraw-statement"
+// The actions on statements. Each target has a [StatementTarget].
+const (
+	// ActionWithdrawStatement takes a statement out of the reconciliation.
+	ActionWithdrawStatement ActionKind = "withdraw-statement"
+	// ActionAcceptStatement reconciles a day with the held statement of its first target. Further targets are those that it replaces.
+	ActionAcceptStatement ActionKind = "accept-statement"
+)
 
-// StatementTarget is a statement that is withdrawn.
+// StatementTarget is a statement that is accepted, replaced or withdrawn.
 type StatementTarget struct {
-	// Run is the reconciliation that has stored it, and Name that of its file.
+	// Run is the reconciliation that holds it or has stored it, and Name that of its file.
 	Run  string `json:"reconciliationId"`
 	Name string `json:"name,omitempty"`
-	// ReplacedBy is the held reconciliation whose file takes its place, if there is one.
-	ReplacedBy string `json:"replacedBy,omitempty"`
+	// Held is set for the one that is accepted.
+	Held *HeldStatement `json:"held,omitempty"`
 	// OpenBreaks counts those that it had at the request. Breaks are the first of them.
 	OpenBreaks int              `json:"openBreaks"`
 	Breaks     []StatementBreak `json:"breaks,omitempty"`
@@ -72,4 +79,27 @@ type StatementBreak struct {
 	ID     string `json:"breakId"`
 	Kind   string `json:"kind"`
 	Amount Amount `json:"amount"`
+}
+
+// HeldStatement is what an approver compares with the provider's own records.
+type HeldStatement struct {
+	// By is who has sent it. Checksum is the SHA-256 of the file, and empty if the statement is read from its rail.
+	By       string `json:"by"`
+	Checksum string `json:"checksum,omitempty"`
+	// Options are those that it was sent with, and Layout is the saved layout that it is read with. Each is a JSON object.
+	Options json.RawMessage `json:"options"`
+	Layout  json.RawMessage `json:"layout,omitempty"`
+	Rows    int64           `json:"rows"`
+	// Totals are the sums of its positive rows and of its negative rows, for each currency.
+	Totals   []Amount      `json:"totals,omitempty"`
+	Balances []HeldBalance `json:"balances,omitempty"`
+	// NewAccounts are on no earlier statement of its rail.
+	NewAccounts []string `json:"newAccounts,omitempty"`
+}
+
+// HeldBalance is the balance of an account before and after the rows of a held statement.
+type HeldBalance struct {
+	Account string `json:"account,omitempty"`
+	Opening Amount `json:"opening"`
+	Closing Amount `json:"closing"`
 }

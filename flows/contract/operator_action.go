@@ -63,6 +63,7 @@ func ActionKinds() []ActionKind {
 	kinds := append([]ActionKind{
 		ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle,
 		ActionApproveBatch, ActionEngine, ActionApplySettings, ActionBook, ActionDisableWebhook, ActionStopKey, ActionWithdrawStatement,
+		ActionAcceptStatement,
 	}, slices.Concat(accountActions, railActions)...)
 	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay, ActionApproveNewRows, ActionRecover, ActionSkipRecovery)
 }
@@ -113,7 +114,7 @@ type ActionTarget struct {
 
 	Booking *Booking `json:"booking,omitempty"` // book: what becomes of Break
 
-	Statement *StatementTarget `json:"statement,omitempty"` // withdraw-statement: of Tenant and Day
+	Statement *StatementTarget `json:"statement,omitempty"` // accept-statement, withdraw-statement: of Tenant and Day
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.

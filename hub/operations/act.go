@@ -129,8 +129,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return succeeded("it is recorded with the break"), nil
 	case contract.ActionBook:
 		return s.bookings.book(ctx, action, t)
-	case contract.ActionWithdrawStatement:
-		return s.reconciliations.withdraw(ctx, action)
+	case contract.ActionAcceptStatement, contract.ActionWithdrawStatement:
+		return s.reconciliations.carryOut(ctx, action)
 	case contract.ActionSignDay:
 		return s.dayCloses.closeDay(ctx, action, t)
 	}

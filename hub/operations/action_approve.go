@@ -16,7 +16,7 @@ func permissionFor(kind contract.ActionKind) Permission {
 	switch kind {
 	case contract.ActionRefund, contract.ActionDecide, contract.ActionSettle,
 		contract.ActionFund, contract.ActionMigrate, contract.ActionApproveBatch,
-		contract.ActionReturn, contract.ActionAssign, contract.ActionWithdrawStatement:
+		contract.ActionReturn, contract.ActionAssign, contract.ActionWithdrawStatement, contract.ActionAcceptStatement:
 		return Money
 	case contract.ActionSignDay, contract.ActionApproveNewRows, contract.ActionRecover, contract.ActionSkipRecovery:
 		return Money

@@ -217,7 +217,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/breaks/reverse":                  operations.Money,
 		"POST /api/v1/booking-rules/{tenant}/{id}/end": operations.Money,
 		"POST /api/v1/reconciliations/{id}/withdraw":   operations.Money,
-		"POST /api/v1/reconciliations/{id}/replace":    operations.Money,
+		"POST /api/v1/reconciliations/{id}/accept":     operations.Money,
 		"POST /api/v1/breaks/note":                     operations.Repair,
 		"POST /api/v1/breaks/dismiss":                  operations.Money,
 		"POST /api/v1/breaks/compensate":               operations.Money,

@@ -19,7 +19,7 @@ var optionalApproval = []contract.ActionKind{
 	contract.ActionRetry, contract.ActionCancel, contract.ActionDecide, contract.ActionRefund, contract.ActionSettle,
 	contract.ActionApproveBatch, contract.ActionOpenAccount, contract.ActionBlockAccount, contract.ActionUnblockAccount,
 	contract.ActionPauseRail, contract.ActionResumeRail, contract.ActionRegisterRail,
-	contract.ActionAssignBreak, contract.ActionNoteBreak,
+	contract.ActionAssignBreak, contract.ActionNoteBreak, contract.ActionAcceptStatement, contract.ActionWithdrawStatement,
 }
 
 // OptionalApproval returns the kinds of action that need an approval under maker-checker only if operations.fourEyes lists them.
@@ -39,9 +39,6 @@ func (a *API) needsApproval(kind contract.ActionKind, details contract.ActionDet
 	}
 	if len(a.fourEyes) == 0 {
 		return false
-	}
-	if kind == contract.ActionWithdrawStatement { // with open breaks, its plan asks for the approval of a dismissal
-		return slices.Contains(a.fourEyes, kind)
 	}
 	if kind == contract.ActionApproveNewRows && !slices.Contains(a.fourEyes, kind) {
 		kind = contract.ActionApproveBatch

@@ -1038,12 +1038,12 @@ paths:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         default: {$ref: "#/components/responses/Problem"}
-  /api/v1/reconciliations/{id}/replace:
+  /api/v1/reconciliations/{id}/accept:
     post:
-      operationId: replaceStatements
+      operationId: acceptStatement
       tags: [actions]
-      summary: "Let the file of a held run replace statements that have open breaks"
-      description: "It always needs an approval."
+      summary: "Reconcile a day with the statement of a held run"
+      description: "It always needs an approval. Only the uploader of the file can request it."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -1054,7 +1054,7 @@ paths:
         content:
           application/json:
             schema: {type: object, required: [reason], additionalProperties: false, properties: {reason: {type: string}}}
-            example: {reason: it was the wrong file}
+            example: {reason: downloaded from the bank's portal}
       responses:
         "200":
           description: OK
@@ -2621,7 +2621,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
     Target:
       type: object
       additionalProperties: false
@@ -3464,6 +3464,7 @@ components:
         replace: {type: boolean, description: "withdraws the day's earlier statements of the account"}
         directions: {type: object, additionalProperties: {type: string, enum: [in, out]}, description: "what the file's direction marks mean"}
         dateOrder: {type: string, enum: [dmy, mdy]}
+        newAccount: {type: boolean, description: "lets a file add an account to its rail where uploads need an approval"}
         knownAccountsOnly: {type: boolean, description: "holds a file that would add an account to its rail"}
         saveAs: {type: string, description: "saves columns, currency, directions, dateOrder, covers and rail under this name, for later files with these headings"}
     Reconciliation:
@@ -3489,6 +3490,9 @@ components:
             knownAccounts: {type: array, items: {type: string}}
             replaces: {type: array, items: {$ref: "#/components/schemas/StatementTarget"}}
             fromRail: {type: boolean}
+            statement: {$ref: "#/components/schemas/HeldStatement"}
+            acceptedAs: {type: string, description: "the run that has stored the statement since"}
+        accepts: {type: string, description: "the held run whose statement it has"}
         withdraws: {type: array, items: {type: string}, description: "the runs whose statements it withdraws or replaces for an action"}
         approved: {type: boolean, description: "a second operator has approved that action"}
         withdrawn: {type: boolean, description: "its own statement has been withdrawn or replaced since"}
@@ -3561,9 +3565,23 @@ components:
       properties:
         reconciliationId: {type: string}
         name: {type: string}
-        replacedBy: {type: string, description: "the held run whose file takes its place"}
+        held: {$ref: "#/components/schemas/HeldStatement"}
         openBreaks: {type: integer}
         breaks: {type: array, description: "the first 20", items: {type: object, properties: {breakId: {type: string}, kind: {$ref: "#/components/schemas/BreakKind"}, amount: {type: object}}}}
+    HeldStatement:
+      type: object
+      description: "a statement that waits for an approval"
+      required: [by, options, rows]
+      additionalProperties: false
+      properties:
+        by: {type: string, description: "who has sent it"}
+        checksum: {type: string, description: "the SHA-256 of the file; absent if it is read from its rail"}
+        options: {type: object, description: "those that it was sent with"}
+        layout: {type: object, description: "the saved layout that it is read with"}
+        rows: {type: integer}
+        totals: {type: array, description: "the sums of its positive and of its negative rows", items: {type: object}}
+        balances: {type: array, items: {type: object, properties: {account: {type: string}, opening: {type: object}, closing: {type: object}}}}
+        newAccounts: {type: array, items: {type: string}}
     StatementSummary:
       type: object
       description: "rows is the sum of matched, carried, reported and the counts of explained"

@@ -183,7 +183,7 @@ func (a *API) actions(s subjects) []route {
 		{"POST", "/api/v1/instances/{key}/move", Repair, s.instanceActions.moveToken},
 		{"POST", "/api/v1/reconciliations", Repair, s.reconciliations.startReconciliation},
 		{"POST", "/api/v1/reconciliations/{id}/withdraw", Money, s.reconciliations.withdrawStatement},
-		{"POST", "/api/v1/reconciliations/{id}/replace", Money, s.reconciliations.replaceStatements},
+		{"POST", "/api/v1/reconciliations/{id}/accept", Money, s.reconciliations.acceptStatement},
 		{"POST", "/api/v1/breaks/assign", Repair, s.breaks.assignBreaks},
 		{"POST", "/api/v1/breaks/note", Repair, s.breaks.noteBreaks},
 		{"POST", "/api/v1/breaks/dismiss", Money, s.breaks.resolveBreaks},

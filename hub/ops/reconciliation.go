@@ -26,6 +26,8 @@ type Reconciliation struct {
 	Result *ReconciliationResult `json:"result,omitempty"`
 	// Held is set if the run has failed only because its statement needs an operator's decision.
 	Held *StatementHold `json:"held,omitempty"`
+	// Accepts is the held run whose statement this one has, for an approved action.
+	Accepts string `json:"accepts,omitempty"`
 	// Withdraws are the runs whose statements an operator action withdraws, or replaces with this run's. Approved reports that a second
 	// operator has agreed. The pointer keeps the struct comparable.
 	Withdraws *[]string `json:"withdraws,omitempty"`
@@ -47,9 +49,13 @@ type StatementHold struct {
 	// NewAccounts are on no earlier statement of the rail, and KnownAccounts are.
 	NewAccounts   []string `json:"newAccounts,omitempty"`
 	KnownAccounts []string `json:"knownAccounts,omitempty"`
-	// Replaces are the statements that it would replace, which needs an approval. The store keeps the file for that, unless FromRail is set.
+	// Statement is set if it needs an approval. The store keeps the file for that, unless FromRail is set.
+	Statement *contract.HeldStatement `json:"statement,omitempty"`
+	FromRail  bool                    `json:"fromRail,omitempty"`
+	// Replaces are the statements that it would replace.
 	Replaces []contract.StatementTarget `json:"replaces,omitempty"`
-	FromRail bool                       `json:"fromRail,omitempty"`
+	// AcceptedAs is the run that has stored it since.
+	AcceptedAs string `json:"acceptedAs,omitempty"`
 }
 
 // ReconciliationState is the state of a run.
@@ -82,6 +88,8 @@ type StatementOptions struct {
 	Account string `json:"account,omitempty"`
 	// KnownAccountsOnly holds a file that would add an account to its rail.
 	KnownAccountsOnly bool `json:"knownAccountsOnly,omitempty"`
+	// NewAccount lets a file add an account to its rail where uploads need an approval.
+	NewAccount bool `json:"newAccount,omitempty"`
 	// Replace withdraws the day's earlier statements of the same account, for a file that corrects them.
 	Replace bool `json:"replace,omitempty"`
 	// Window selects the rows of one settlement window.

@@ -115,7 +115,7 @@ func (t *transaction) saveRun(lease Lease, until time.Time, run Reconciliation, 
 	if run.State != ReconciliationRunning {
 		t.exec("UPDATE reconciliations SET statement = NULL WHERE id = ?", lease.ID)
 	}
-	awaitsApproval := run.Held != nil && len(run.Held.Replaces) > 0
+	awaitsApproval := run.Held != nil && run.Held.Statement != nil
 	if run.State != ReconciliationRunning && !awaitsApproval {
 		t.exec("DELETE FROM reconciliation_files WHERE run = ?", lease.ID)
 	}
@@ -178,10 +178,22 @@ func (r Reconciliations) Get(ctx context.Context, id string) (run Reconciliation
 	return run, err
 }
 
-// HeldFile returns the statement of a run that waits for the approval of a replacement, or ErrNotFound.
+// HeldFile returns the statement of a run that waits for an approval, or ErrNotFound.
 func (r Reconciliations) HeldFile(ctx context.Context, id string) (content []byte, err error) {
 	err = r.store.one(ctx, "SELECT content FROM reconciliation_files WHERE run = ?", []any{id}, func(r row) error { return r.Scan(&content) })
 	return content, err
+}
+
+// endHold links a held run to the one that has stored its statement, and deletes its file.
+func endHold(t *transaction, id, acceptedAs string) {
+	var run Reconciliation
+	t.each("SELECT report FROM reconciliations WHERE id = ?", []any{id}, func(r row) error { return scanJSON(r, &run) })
+	if run.Held == nil { // its retention has ended
+		return
+	}
+	run.Held.AcceptedAs = acceptedAs
+	t.exec("UPDATE reconciliations SET report = ? WHERE id = ?", t.encode(run), id)
+	t.exec("DELETE FROM reconciliation_files WHERE run = ?", id)
 }
 
 // ReconciliationFilter selects runs. Empty fields match all.

@@ -71,8 +71,6 @@ type StoredStatement struct {
 	FeesIncluded bool `json:"feesIncluded,omitempty"`
 	// Replaces are the runs whose statements it has replaced.
 	Replaces []string `json:"replaces,omitempty"`
-	// UncheckedAt is when one operator uploaded it. It is 0 if it was read from its rail, or approved.
-	UncheckedAt int64 `json:"uncheckedAt,omitempty"`
 	// Repeats are the runs that have stored some of its rows before.
 	Repeats []string `json:"repeats,omitempty"`
 }
@@ -178,6 +176,9 @@ func (r Reconciliations) Finish(ctx context.Context, lease Lease, run Reconcilia
 			// Its entry in the exception queue is dismissed, and the break gets a new one if it opens again.
 			t.exec("UPDATE break_cases SET state = 'CLEARED', closed_at = ?, closed_by = ?, inbox_key = '' WHERE id = ? AND state = 'OPEN'",
 				run.EndedAt, run.ID, id)
+		}
+		if run.Accepts != "" {
+			endHold(t, run.Accepts, run.ID)
 		}
 		deleteStatements(t, outcome.Replaced)
 		t.exec(`DELETE FROM day_items WHERE run IN

@@ -27,13 +27,11 @@ const (
 	PauseExporter = "pause-exporter"
 	// CorrectPayroll keeps a payment client from changing a payee in a batch that two users have approved.
 	CorrectPayroll = "correct-payroll"
-	// ClearBreak keeps one operator's uploaded statement from clearing an earlier break.
-	ClearBreak = "clear-break"
 )
 
 // FurtherApprovals lists those entries.
 func FurtherApprovals() []string {
-	return []string{DeleteBackup, PauseExporter, CorrectPayroll, ClearBreak}
+	return []string{DeleteBackup, PauseExporter, CorrectPayroll}
 }
 
 // Policy turns identities into subjects.

@@ -219,7 +219,7 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/booking-rules/{tenant}/{id}/end":         byTenant(Money),
 	"POST /api/v1/statements/preview":                      byTenant(Repair),
 	"POST /api/v1/reconciliations/{id}/withdraw":           byTenant(Money),
-	"POST /api/v1/reconciliations/{id}/replace":            byTenant(Money),
+	"POST /api/v1/reconciliations/{id}/accept":             byTenant(Money),
 	"POST /api/v1/breaks/book":                             byTenant(Money),
 	"POST /api/v1/breaks/reverse":                          byTenant(Money),
 	"POST /api/v1/breaks/assign":                           byTenant(Repair),

@@ -1,11 +1,16 @@
 package access
 
 import (
+	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -84,6 +89,57 @@ func TestAPauseIsVisibleWhileItLasts(t *testing.T) {
 			}
 			manage("POST /actuator/" + c.resume)
 			expect(false)
+		}
+	})
+}
+
+func TestAnUploadedStatementCountsOnlyOnceASecondUserHasSeenIt(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h, dir := startAudited(t, "--operations.fourEyes", "[accept-statement]")
+		day, file := time.Now().UTC().Format(time.DateOnly), filepath.Join(t.TempDir(), "bank.csv")
+		// run returns the first UUID that the command prints. Each user is both an operator and an approver.
+		run := func(user, want string, args ...string) string {
+			t.Helper()
+			out, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token(user, "operator", "approver")}, args...)
+			if !strings.Contains(out, want) {
+				t.Fatalf("%v prints %s, want %q", args, out, want)
+			}
+			return regexp.MustCompile(`\w{8}(-\w{4}){3}-\w{12}`).FindString(out)
+		}
+		content := func(account string) []byte {
+			return []byte("Account:," + account + "\nDate,Reference,Debit,Balance,Currency\n" + day + ",X" + account + ",7.00,93.00,USD\n")
+		}
+		send := func(want, account string, flags ...string) string {
+			t.Helper()
+			h.must(os.WriteFile(file, content(account), 0o600))
+			return run("amina", want, append([]string{"reconcile", "--tenant", "greenbank", "--date", day, "--statement", file}, flags...)...)
+		}
+		held := send("payhub statement accept", "1")
+		h.want(http.StatusNotFound, h.as("operator", "GET /api/v1/day-closes/greenbank/"+day, ""))
+		run("grace", "only amina, who has uploaded the file", "statement", "accept", held, "--reason", "for amina")
+		accept := []string{"statement", "accept", held, "--reason", "from the portal", "--id", "once"}
+		action := run("amina", "WAITING", accept...)
+		run("amina", "cannot also approve", "action", "approve", action, "--reason", "mine")
+		checksum := fmt.Sprintf("sha256:%x", sha256.Sum256(content("1")))
+		for _, line := range []string{"sent by: amina", checksum, "from 100.00 USD to 93.00 USD 1", "sum of rows: -7.00 USD"} {
+			run("grace", line, "action", "show", action)
+		}
+		run("grace", "the day's reconciliation is BREAKS", "action", "approve", action, "--reason", "compared")
+		run("amina", "DONE", accept...)
+		run("amina", "already accepted", "statement", "accept", held, "--reason", "again")
+
+		send("send it again with --new-account", "2")
+		run("amina", "NEW ACCOUNT: 2", "statement", "accept", send("payhub statement accept", "2", "--new-account"), "--reason", "ours")
+		h.wantExported(dir, `accept-statement.*`+checksum)
+	})
+}
+
+func TestAConnectorCannotWriteTheHubsOwnRecords(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t))
+		for _, name := range []string{"payhub-access", "payhub-reconciliation"} {
+			message := `{"tenant":"greenbank","name":"` + name + `","key":"k","id":"1","source":"x","channel":"x"}`
+			h.want(http.StatusForbidden, h.as("connector", "POST /inbox/v1/messages", message))
 		}
 	})
 }

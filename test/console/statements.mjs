@@ -84,11 +84,13 @@ export function statements() {
       await amina.locator('summary').click();
       await amina.getByLabel('It corrects the day’s earlier statement').check();
     });
-    await amina.getByText('This file replaces a statement with open breaks').waitFor();
+    await amina.getByText('This file needs an approval').waitFor();
     await fits(amina, 'held-replacement');
-    await act(amina, 'Request replacement', { Reason: 'the bank has corrected it' });
+    await act(amina, 'Request approval', { Reason: 'the bank has corrected it' });
     await approve('the bank has corrected it');
-    await grace.getByText('the statement is replaced').waitFor();
+    await grace.getByText('the statement is accepted').first().waitFor();
+    await grace.getByText(/^sha256:[0-9a-f]{64}$/).waitFor();
+    await amina.getByRole('link', { name: 'The reconciliation with this file' }).waitFor();
     assert.deepEqual(await openBreaks(date), []);
     await maker.done();
     await checker.done();

@@ -161,7 +161,7 @@ func (w *world) upload(day, file string) {
 		return run.State != "RUNNING"
 	})
 	if run.Held != nil { // it replaces a statement with open breaks
-		if run.Error = w.hub.act("/reconciliations/"+run.ID+"/replace", object{}); run.Error == "" {
+		if run.Error = w.hub.act("/reconciliations/"+run.ID+"/accept", object{}); run.Error == "" {
 			return
 		}
 	}

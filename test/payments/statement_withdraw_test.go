@@ -37,11 +37,11 @@ func TestOneOperatorCannotRemoveAStatementWithABreak(t *testing.T) {
 				flags...)...)
 		}
 		send("maxExplained does not allow", "1", "90000.00")
-		held := send("payhub statement replace", "1", "9.00", "--replace")
-		action := run("WAITING", "statement", "replace", held, "--reason", "corrected", "--by", "amina")
+		held := send("payhub statement accept", "1", "9.00", "--replace")
+		action := run("WAITING", "statement", "accept", held, "--reason", "corrected")
 		run("90000.00", "break", "list", "--state", "OPEN")
 		run("missing-in-hub 90000.00 USD", "action", "show", action)
-		run("the statement is replaced", "action", "approve", action, "--reason", "agreed", "--by", "grace")
+		run("the statement is accepted", "action", "approve", action, "--reason", "agreed", "--by", "grace")
 		run("CLEARED", "break", "list")
 
 		send("to add the account 2", "2", "30.00", "--known-accounts-only")

@@ -49,7 +49,8 @@ func reconcileCommand(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "reconcile --tenant TENANT --date DATE", Short: "compare a tenant's payments of a day with its books and with a statement", Args: noArguments,
 		Long: "Compares a tenant's payments of a day with the books of its account system and, optionally, with the statement of a scheme or provider. " +
-			"New breaks stay open (payhub break list). The exit code is 0 without breaks, 4 with breaks, and 1 if the comparison failed.",
+			"New breaks stay open (payhub break list). The exit code is 0 without breaks, 4 with breaks, " +
+			"and 1 if the comparison failed or the statement is held for an approval (payhub statement accept).",
 		Example: `  payhub reconcile --tenant greenbank --date 2026-05-31
   payhub reconcile --tenant greenbank --date 2026-05-31 --statement camt053.xml --csv report.csv
   payhub reconcile --tenant greenbank --date 2026-05-31 --statement acme.xlsx --column id="Our ref" --save-layout acme`,
@@ -65,6 +66,7 @@ func reconcileCommand(a *app) *cobra.Command {
 	flags.StringToStringVar(&f.statement.Directions, "direction", nil, "MARK=in or MARK=out: what a direction mark means; may be repeated")
 	flags.StringVar(&f.statement.DateOrder, "date-order", "", "dmy or mdy: how the statement writes a date such as 01/02/2026")
 	flags.BoolVar(&f.statement.KnownAccountsOnly, "known-accounts-only", false, "fail if the statement would add an account to its rail")
+	flags.BoolVar(&f.statement.NewAccount, "new-account", false, "let the statement add an account to its rail")
 	flags.StringSliceVar(&f.statement.Covers, "covers", nil, "the payments that must be on the statement: incoming or outgoing, external; all by default")
 	flags.StringVar(&f.statement.Rail, "rail", "", "the rail that the statement is about; without --statement, it is read from that rail")
 	flags.StringVar(&f.statement.Account, "account", "", "the rail's account that the statement is about; selects one of a file's several")

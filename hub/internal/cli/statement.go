@@ -9,11 +9,10 @@ import (
 )
 
 func statementCommand(a *app) *cobra.Command {
-	return group("statement", "list, withdraw and replace the statements of reconciliations", "  payhub statement list --date 2026-05-31",
+	return group("statement", "list, accept and withdraw the statements of reconciliations", "  payhub statement list --date 2026-05-31",
 		statementListCommand(a),
 		statementActionCommand(a, "withdraw", "take the statement of a run out of the reconciliation", "--reason 'the file of another account'"),
-		statementActionCommand(a, "replace", "request the approval for a held file that replaces a statement with open breaks",
-			"--reason 'the bank has corrected it'"),
+		statementActionCommand(a, "accept", "request the approval of a held statement", "--reason 'downloaded from the portal'"),
 	)
 }
 
@@ -37,6 +36,8 @@ func statementState(r *ops.Reconciliation) string {
 	switch {
 	case r.Withdrawn:
 		return "withdrawn"
+	case r.Held != nil && r.Held.AcceptedAs != "":
+		return "accepted"
 	case r.Held != nil:
 		return "held"
 	case r.Result == nil || r.DryRun:
@@ -62,8 +63,8 @@ func heldHint(r *ops.Reconciliation) string {
 	switch {
 	case r.Held == nil:
 		return ""
-	case len(r.Held.Replaces) > 0:
-		return "request it with payhub statement replace " + r.ID + " --reason …"
+	case r.Held.Statement != nil:
+		return "request it with payhub statement accept " + r.ID + " --reason …"
 	}
-	return "to add the account " + r.Held.NewAccounts[0] + ", leave out --known-accounts-only"
+	return "to add the account " + r.Held.NewAccounts[0] + ", send it again with --new-account"
 }

@@ -114,7 +114,8 @@ func (r *intake) findNewAccounts(c *ops.StoredStatement) error {
 		return nil
 	}
 	c.Summary.NewAccounts = added
-	if !r.options.KnownAccountsOnly || r.removal.dryRun {
+	knownOnly := r.options.KnownAccountsOnly || r.isUnchecked() && r.rail == nil
+	if !knownOnly || r.options.NewAccount || r.removal.dryRun {
 		return nil
 	}
 	hold := ops.StatementHold{NewAccounts: added, KnownAccounts: known}

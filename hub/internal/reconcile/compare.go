@@ -83,7 +83,8 @@ type rules struct {
 	statements []ops.StoredStatement
 	current    *ops.StoredStatement
 	bookings   bookings
-	limits     typeLimits
+	// limits bound each row that its type explains, and dayLimits their sum.
+	limits, dayLimits typeLimits
 	// suspense has the suspense accounts that are compared, by currency.
 	suspense map[string]string
 	// floats are the positions whose provider's balance is known.
@@ -92,10 +93,6 @@ type rules struct {
 	// furtherSystems are not compared, and with creditOnly neither is the default account system.
 	furtherSystems []string
 	creditOnly     bool
-
-	dismissalsNeedApproval, clearingNeedsApproval bool
-	// uncheckedAt is that of the run's own statement.
-	uncheckedAt int64
 }
 
 func (r *rules) judge(g *group) (v verdict) {

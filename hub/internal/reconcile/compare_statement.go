@@ -76,7 +76,7 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 	r.reportDiscrepancies(g, v)
 	r.reportGaps(g, v)
 	p := r.principal(g)
-	s := sortRows(r.unbookedRows(g, p, v), p, r.dismissalsNeedApproval)
+	s := sortRows(r.unbookedRows(g, p, v), p)
 	fate, found := rowCarried, len(v.findings)
 	if !v.inFlight {
 		fate = rowMatched

@@ -138,17 +138,14 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		payments: ops.NewPaymentRecords(e.store), history: historyOf(e.store),
 		system: tenant.System, catchUp: e.CatchUp,
 	}
-	r.limits, r.suspense, r.dismissalsNeedApproval = tenant.MaxExplained, tenant.SuspenseAccounts, e.DismissalsNeedApproval
-	r.clearingNeedsApproval = e.ClearingNeedsApproval
+	r.limits, r.dayLimits, r.suspense = tenant.MaxExplained, tenant.MaxExplainedPerDay, tenant.SuspenseAccounts
 	r.furtherSystems, r.creditOnly = tenant.FurtherSystems, tenant.System.Capabilities().CreditOnly
 	r.removal = removal{
 		withdraws: request.WithdrawnRuns(), approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun,
+		by: request.By, checksUploads: e.UploadsNeedApproval,
 	}
 	if request.Statement != nil && len(statement) == 0 {
 		r.rail = tenant.Statements[request.Statement.Rail]
-	}
-	if len(statement) > 0 && !request.Approved {
-		r.uncheckedAt = request.CreatedAt
 	}
 	if e.Retention > 0 {
 		r.expired = r.began.Add(-e.Retention)
@@ -159,9 +156,6 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 	r.outcome.Figures.AccountCodes = tenant.AccountCodes
 	if r.result.Raised = e.raised; e.heldBack > 0 {
 		r.warn(fmt.Sprintf("%d breaks are listed only as breaks, because a run adds at most %d to the exception queue", e.heldBack, mostRaised))
-	}
-	if kept := r.outcome.keptOpen; kept > 0 {
-		r.warn(fmt.Sprintf("%d breaks stay open, because only an uploaded file explains them: check that file, and dismiss them", kept))
 	}
 	if request.DryRun {
 		r.result.Cleared = 0

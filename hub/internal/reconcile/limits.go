@@ -3,6 +3,7 @@ package reconcile
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/statement"
@@ -61,3 +62,39 @@ func (r *rules) reportFees(g *group, v *verdict) {
 		v.findings = append(v.findings, f)
 	}
 }
+
+// addTyped counts what a row of the day has moved on the strength of its type alone. Sizes are added, so that no row offsets another.
+func (r *rules) addTyped(sums moveSums, row accountedRow) {
+	from := r.statementOf(row.line)
+	if from.Date != r.date || !row.moves() {
+		return
+	}
+	if row.isTyped() && row.fate == rowFate(row.Kind) && row.rule == "" {
+		sums.add(move{placeOf(from), ops.Category(row.Kind), row.size()})
+	}
+	fee := amount{row.Fee, row.Amount.Currency}.abs()
+	if row.Fee != 0 && r.limits.explain(statement.Charge, fee) {
+		sums.add(move{placeOf(from), ops.Category(statement.Charge), fee})
+	}
+}
+
+// aboveDayLimits returns a break for each sum of addTyped that exceeds its limit. The journal has the rows, so it cannot be booked.
+func (r *rules) aboveDayLimits(sums moveSums) (findings []finding) {
+	for _, e := range sums.entries(r.date) {
+		limit, listed := r.dayLimits[string(e.Category)][e.Currency]
+		if !listed || signedMinor(e.Amount, e.Currency) <= signedMinor(limit, e.Currency) {
+			continue
+		}
+		key := strings.TrimSpace(fmt.Sprintf("%s %s total of %s in %s", e.Place, e.Category, r.date, e.Currency))
+		detail := fmt.Sprintf("the day has %d amounts of the type %s, which add up to more than the %s of reconciliation.maxExplainedPerDay",
+			e.Count, e.Category, limit)
+		f := newFinding(&group{key: key}, nil, ops.BreakWrongTotal, sourceStatement, sideFee, detail)
+		f.FoundAmount, f.FoundCurrency = e.Amount, e.Currency
+		f.Place, f.carried = e.Place, placeOf(r.current) != e.Place
+		f.subject = e.Amount // a dismissal covers only the sum that its approver has seen
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+func isAboveDayLimit(b *ops.Break) bool { return b.Kind == ops.BreakWrongTotal && b.Side == sideFee }

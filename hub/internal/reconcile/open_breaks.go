@@ -14,7 +14,10 @@ type openBreak struct {
 	ID, Source, InboxKey string
 	Kind                 ops.BreakKind
 	HasPayment           bool
-	OpenedAt             int64
+}
+
+func openBreakOf(c *ops.BreakCase) openBreak {
+	return openBreak{c.ID, c.Break.Source, c.Break.InboxKey, c.Break.Kind, c.Break.InstanceKey != 0}
 }
 
 // loadOpenBreaks makes the payments and references of the tenant's open breaks part of the comparison.
@@ -27,6 +30,12 @@ func (r *run) loadOpenBreaks(ctx context.Context) error {
 		}
 		if c.Break.Kind == ops.BreakSuspense { // every run compares the present balance
 			return r.addOpenBreaks(ctx, []ops.BreakCase{*c})
+		}
+		if isAboveDayLimit(&c.Break) { // it is about no payment or row, and a run adds up only its own day
+			if c.Date == r.date {
+				r.outcome.aboveDayLimit = append(r.outcome.aboveDayLimit, openBreakOf(c))
+			}
+			return nil
 		}
 		// A break stays open if its evidence has expired, or is in the books after the days that this run reads.
 		if day.from.Before(r.expired) || c.Break.Source == sourceBooks && c.Date > r.date {
@@ -68,7 +77,7 @@ func (r *run) addOpenBreaks(ctx context.Context, cases []ops.BreakCase) error {
 		if b.InstanceKey != 0 || b.Source == sourceStatement { // the payment of a row may have become known since
 			key = cmp.Or(r.scratch.resolve(key).Key, key)
 		}
-		r.scratch.add(key, breakItem, c.ID, true, openBreak{c.ID, b.Source, b.InboxKey, b.Kind, b.InstanceKey != 0, c.OpenedAt})
+		r.scratch.add(key, breakItem, c.ID, true, openBreakOf(&c))
 	}
 	return r.scratch.err
 }
@@ -81,27 +90,10 @@ func (r *run) clear(g *group, v *verdict) {
 		if remains || unread || v.inFlight {
 			continue
 		}
-		if r.clearingNeedsApproval && r.restsOnUncheckedFile(g, b) {
-			r.outcome.keptOpen++
-			continue
-		}
 		r.result.Cleared++
 		r.outcome.Cleared = append(r.outcome.Cleared, b.ID)
 		if b.InboxKey != "" {
 			r.outcome.dismissed = append(r.outcome.dismissed, b.InboxKey)
 		}
 	}
-}
-
-// restsOnUncheckedFile reports whether a file that one operator has uploaded since a break opened may be what explains it. The hub cannot
-// tell an invented row from the provider's.
-func (r *run) restsOnUncheckedFile(g *group, b openBreak) bool {
-	if b.Source != sourceStatement {
-		return false
-	}
-	isSuspect := func(s ops.StoredStatement) bool { return s.UncheckedAt > b.OpenedAt }
-	if b.Kind == ops.BreakBalanceGap { // it has no rows, and any file up to its day can fill it
-		return slices.ContainsFunc(r.statements, func(s ops.StoredStatement) bool { return isSuspect(s) && s.Date <= r.date })
-	}
-	return slices.ContainsFunc(g.lines, func(l line) bool { return isSuspect(*r.statementOf(l)) })
 }

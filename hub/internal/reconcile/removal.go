@@ -13,25 +13,20 @@ import (
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// removal says which statements a run may take out of the store.
+// removal says which statements a run may put into the store, and take out of it.
 type removal struct {
 	// withdraws and approved are as in ops.Reconciliation.
 	withdraws []string
 	approved  bool
 	// guarded reports that a statement with open breaks needs an approval.
 	guarded, dryRun bool
+	// checksUploads reports that what an operator sends needs one too. by is who has started the run.
+	checksUploads bool
+	by            string
 }
-
-// heldError stops a run until an operator has decided.
-type heldError struct {
-	ops.StatementHold
-	reason string
-}
-
-func (e heldError) Error() string { return e.reason }
 
 // withdraw takes out the statements that the run withdraws, and checks these and the ones that it replaces.
-func (r *intake) withdraw(ctx context.Context) error {
+func (r *intake) withdraw(ctx context.Context, file []byte) error {
 	if r.options == nil {
 		for _, run := range r.removal.withdraws {
 			s, err := withdrawable(r.statements, run)
@@ -42,7 +37,7 @@ func (r *intake) withdraw(ctx context.Context) error {
 			r.statements = slices.DeleteFunc(r.statements, func(o ops.StoredStatement) bool { return o.Run == run })
 		}
 	}
-	if err := r.checkApproval(ctx); err != nil {
+	if err := r.checkApproval(ctx, file); err != nil {
 		return err
 	}
 	for _, s := range r.removed {
@@ -75,31 +70,6 @@ func withdrawable(all []ops.StoredStatement, run string) (ops.StoredStatement, e
 		}
 	}
 	return s, nil
-}
-
-// checkApproval stops a run that would clear open breaks as a dismissal does, and lacks the approval of one.
-func (r *intake) checkApproval(ctx context.Context) error {
-	if !r.removal.guarded || r.removal.dryRun {
-		return nil
-	}
-	hold := ops.StatementHold{FromRail: r.rail != nil}
-	needed := false
-	for _, s := range r.removed {
-		target, err := describeRemoval(ctx, r.history, r.tenant, &s)
-		if err != nil {
-			return err
-		}
-		hold.Replaces = append(hold.Replaces, target)
-		approved := r.removal.approved && slices.Contains(r.removal.withdraws, s.Run)
-		needed = needed || target.OpenBreaks > 0 && !approved
-	}
-	switch {
-	case !needed:
-		return nil
-	case r.options == nil:
-		return errors.New("the statement has open breaks now, so its withdrawal needs an approval: request it again")
-	}
-	return heldError{hold, "the file replaces a statement that has open breaks, which needs the approval of a second operator"}
 }
 
 // maxShownBreaks bounds the breaks that an action lists for its approver.
@@ -211,16 +181,20 @@ func PlanWithdrawal(ctx context.Context, s *Service, run ops.Reconciliation) (co
 	return target, err
 }
 
-// Withdraw carries out an action that withdraws or replaces statements, and returns its run once that has ended. It is idempotent.
-func Withdraw(ctx context.Context, s *Service, action contract.OperatorAction) (ops.Reconciliation, error) {
-	first := action.Targets[0]
-	run, err := s.runs.Get(ctx, "withdrawal-"+action.ID)
+// CarryOut executes an action that accepts or withdraws statements, and returns its run once that has ended. It is idempotent.
+func CarryOut(ctx context.Context, s *Service, action contract.OperatorAction) (ops.Reconciliation, error) {
+	first, removed := action.Targets[0], action.Targets
+	request := ops.Reconciliation{ID: "withdrawal-" + action.ID, Tenant: first.Tenant, Date: first.Day, By: action.By}
+	request.Approved = action.Approval
+	if action.Kind == contract.ActionAcceptStatement {
+		request.ID, request.Accepts, removed = AcceptedRun(action.ID), first.Statement.Run, removed[1:]
+	}
+	for _, t := range removed {
+		request.Withdraws = new(append(request.WithdrawnRuns(), t.Statement.Run))
+	}
+	run, err := s.runs.Get(ctx, request.ID)
 	if errors.Is(err, ops.ErrNotFound) {
-		run = ops.Reconciliation{ID: "withdrawal-" + action.ID, Tenant: first.Tenant, Date: first.Day, By: action.By, Approved: action.Approval}
-		for _, t := range action.Targets {
-			run.Withdraws = new(append(run.WithdrawnRuns(), t.Statement.Run))
-		}
-		run, err = s.startWithHeldFile(ctx, run, first.Statement.ReplacedBy)
+		run, err = s.startWithHeldFile(ctx, request)
 	}
 	for range (retry.Backoff{First: 100 * time.Millisecond, Max: 2 * time.Second}).Attempts(ctx) {
 		if err == nil {
@@ -231,24 +205,4 @@ func Withdraw(ctx context.Context, s *Service, action contract.OperatorAction) (
 		}
 	}
 	return run, ctx.Err()
-}
-
-// startWithHeldFile starts a run with the statement of a held one. held is empty for a run without a statement.
-func (s *Service) startWithHeldFile(ctx context.Context, request ops.Reconciliation, held string) (ops.Reconciliation, error) {
-	if held == "" {
-		return s.Start(ctx, request, nil)
-	}
-	earlier, err := s.runs.Get(ctx, held)
-	if err != nil {
-		return request, err
-	}
-	content, err := s.runs.HeldFile(ctx, held)
-	if errors.Is(err, ops.ErrNotFound) && earlier.Held != nil && earlier.Held.FromRail {
-		err = nil
-	}
-	if err != nil {
-		return request, err
-	}
-	request.Statement = earlier.Statement
-	return s.Start(ctx, request, content)
 }

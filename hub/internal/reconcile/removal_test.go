@@ -31,19 +31,31 @@ func (m *month) report(id string) ops.Reconciliation {
 }
 
 // withdraw returns the state of the action's run, or what has stopped it.
-func (m *month) withdraw(id, replacedBy string, approved bool) string {
-	time.Sleep(time.Minute)
+func (m *month) withdraw(id string, approved bool) string {
 	run := m.report(id)
 	target, err := PlanWithdrawal(m.t.Context(), m.service, run)
 	if err != nil {
 		return err.Error()
 	}
-	target.ReplacedBy = replacedBy
+	return m.carryOut(contract.OperatorAction{Kind: contract.ActionWithdrawStatement, Approval: approved}, run.Date, target)
+}
+
+// accept is like withdraw, for a held statement.
+func (m *month) accept(id string) string {
+	run := m.report(id)
+	action := contract.OperatorAction{Kind: contract.ActionAcceptStatement, Approval: true}
+	return m.carryOut(action, run.Date, append([]contract.StatementTarget{{Run: id}}, run.Held.Replaces...)...)
+}
+
+func (m *month) carryOut(action contract.OperatorAction, date string, targets ...contract.StatementTarget) string {
+	time.Sleep(time.Minute)
+	action.ID = uuid.NewString()
+	for _, target := range targets {
+		action.Targets = append(action.Targets, contract.ActionTarget{Tenant: "green", Day: date, Statement: &target})
+	}
 	drained := make(chan error)
 	time.AfterFunc(time.Second, func() { drained <- m.service.drain(m.t.Context()) })
-	run, err = Withdraw(m.t.Context(), m.service, contract.OperatorAction{
-		ID: uuid.NewString(), Approval: approved, Targets: []contract.ActionTarget{{Tenant: "green", Day: run.Date, Statement: &target}},
-	})
+	run, err := CarryOut(m.t.Context(), m.service, action)
 	must(m.t, errors.Join(err, <-drained))
 	return strings.TrimSpace(string(run.State) + " " + run.Error)
 }
@@ -62,7 +74,7 @@ func TestAnotherAccountIsNewAndItsFileCanBeWithdrawn(t *testing.T) {
 
 			stored := m.send("foreign", 1, ops.StatementOptions{Rail: rail}, foreign)
 			expect(t, fmt.Sprint(stored.Result.Statement.NewAccounts, m.standing() == before), "[9988] false")
-			expect(t, m.withdraw("foreign", "", true)+" "+m.standing(), "BREAKS "+before)
+			expect(t, m.withdraw("foreign", true)+" "+m.standing(), "BREAKS "+before)
 			expect(t, fmt.Sprint(m.report("foreign").Withdrawn, m.report("own").Withdrawn), "true false")
 		})
 	}
@@ -80,11 +92,11 @@ func TestOpenBreaksAreNotRemovedWithoutAnApproval(t *testing.T) {
 		withBank(t, name, true, func(t *testing.T, m *month) {
 			m.service.DismissalsNeedApproval = true
 			m.send("wrong", 1, ofBank, files[0])
-			expect(t, m.withdraw("wrong", "", false),
+			expect(t, m.withdraw("wrong", false),
 				"FAILED the statement has open breaks now, so its withdrawal needs an approval: request it again")
 			held := m.send("right", 1, ops.StatementOptions{Rail: "bank", Replace: files[1] == whole}, files[1])
 			expect(t, fmt.Sprint(held.State, held.Held.Replaces[0].OpenBreaks, len(m.openBreaks())), "FAILED1 1")
-			expect(t, fmt.Sprint(m.withdraw("wrong", "right", true), len(m.openBreaks())), "CLEAN0")
+			expect(t, fmt.Sprint(m.accept("right"), len(m.openBreaks())), "CLEAN0")
 			expect(t, string(m.send("again", 1, ops.StatementOptions{Rail: "bank", Replace: true}, files[1]).State), "CLEAN")
 		})
 	}
@@ -95,7 +107,7 @@ func TestAWithdrawalUndoesWhatReliedOnTheFile(t *testing.T) {
 		const columns = "Date,Reference,Debit\n"
 		m.send("first", 1, ofBank, columns+"2000-01-01,FT26AAA001,10.50\n2000-01-01,FT26AAA002,234\n")
 		m.send("late", 2, ofBank, columns+"2000-01-02,4417002931,40\n")
-		expect(t, m.standing()+m.withdraw("late", "", false)+" "+m.standing(), "BREAKS missing-in-statement 40.00")
+		expect(t, m.standing()+m.withdraw("late", false)+" "+m.standing(), "BREAKS missing-in-statement 40.00")
 	})
 	withBank(t, "the next day's balance, and a rebuilt store", false, func(t *testing.T, m *month) {
 		for i, row := range []string{sweep1, sweep2, sweep3} {
@@ -103,7 +115,7 @@ func TestAWithdrawalUndoesWhatReliedOnTheFile(t *testing.T) {
 			must(t, m.service.archive(t.Context()))
 		}
 		whole := m.standing()
-		expect(t, m.withdraw("2", "", false)+" "+m.standing(), "CLEAN balance-gap -10.00, "+swept1+", 3: transfers -10.00, 3: 80.00 of 70.00")
+		expect(t, m.withdraw("2", false)+" "+m.standing(), "CLEAN balance-gap -10.00, "+swept1+", 3: transfers -10.00, 3: 80.00 of 70.00")
 		must(t, m.service.archive(t.Context()))
 		rebuilt := newMonth(t)
 		rebuilt.apply(t, func(changes *ops.Changes) { changes.Archive = slices.Clone(m.archive) })
@@ -114,17 +126,17 @@ func TestAWithdrawalUndoesWhatReliedOnTheFile(t *testing.T) {
 	withBank(t, "a booking", false, func(t *testing.T, m *month) {
 		m.send("wrong", 1, ofBank, heading+"01/01/2000,X1,,7,93\n")
 		m.decide(m.openBreaks()[0], &contract.Booking{Kind: contract.BookTransfer})
-		expect(t, m.withdraw("wrong", "", false)+" "+m.standing(), "BREAKS balance-gap 7.00, 1: transfers -7.00")
+		expect(t, m.withdraw("wrong", false)+" "+m.standing(), "BREAKS balance-gap 7.00, 1: transfers -7.00")
 	})
 	withBank(t, "a file that repeats its rows", false, func(t *testing.T, m *month) {
 		m.send("first", 1, ofBank, heading+sweep1)
 		m.send("both", 2, ofBank, heading+sweep1+sweep2)
-		expect(t, m.withdraw("first", "", true),
+		expect(t, m.withdraw("first", true),
 			`the statement "both" of 2000-01-02 repeats its rows: withdraw that first (run both), or replace this one`)
 		corrected := m.send("corrected", 1, ops.StatementOptions{Rail: "bank", Replace: true}, heading+sweep1)
 		expect(t, fmt.Sprint(len(corrected.Result.Warnings), " ", m.standing()), "1 "+swept2)
-		expect(t, fmt.Sprint(strings.Contains(m.withdraw("corrected", "", true), "repeats its rows")), "true")
-		expect(t, m.withdraw("both", "", false)+" "+m.standing(), "CLEAN "+swept1)
+		expect(t, fmt.Sprint(strings.Contains(m.withdraw("corrected", true), "repeats its rows")), "true")
+		expect(t, m.withdraw("both", false)+" "+m.standing(), "CLEAN "+swept1)
 	})
 }
 
@@ -135,51 +147,5 @@ func TestEqualRowsOnTwoPagesAreTwoRows(t *testing.T) {
 			m.upload(on(1, "01/01/2000,,Sweep,10,80\n"))
 			expect(t, m.standing(), "1: transfers -20.00, 1: 80.00 of 80.00")
 		}
-	})
-}
-
-func TestAFurtherFileDoesNotDismissAnUnknownRow(t *testing.T) {
-	for guarded, want := range map[bool]int{false: 0, true: 2} {
-		withBank(t, fmt.Sprint("guarded ", guarded), false, func(t *testing.T, m *month) {
-			const columns = "Date,Reference,Type,Debit,Credit\n"
-			m.service.DismissalsNeedApproval = guarded
-			m.send("real", 1, ofBank, columns+"2000-01-01,X900,,900,\n")
-			m.send("invented", 1, ofBank, columns+"2000-01-01,X900,Reversal,,900\n")
-			expect(t, fmt.Sprint(len(m.openBreaks())), fmt.Sprint(want))
-		})
-	}
-}
-
-func TestOneOperatorsFileClearsNoEarlierBreak(t *testing.T) {
-	const columns = "Date,Reference,Type,Debit,Credit\n"
-	const two, third = columns + "2000-01-01,FT26AAA001,,10.50,\n2000-01-01,FT26AAA002,,234,\n", "2000-01-01,4417002931,,40,\n"
-	for name, files := range map[string][]string{
-		"a missing row": {two, columns + third},
-		"a duplicate":   {two + third + third, columns + "2000-01-01,4417002931,Reversal,,40\n"},
-	} {
-		for guarded, want := range map[bool]string{false: "1 0", true: "1 1"} {
-			withBank(t, fmt.Sprint(name, guarded), true, func(t *testing.T, m *month) {
-				m.service.ClearingNeedsApproval = guarded
-				m.send("real", 1, ofBank, files[0])
-				before := len(m.openBreaks())
-				warnings := m.send("invented", 2, ofBank, files[1]).Result.Warnings
-				m.send("repeated", 2, ofBank, files[1])
-				expect(t, fmt.Sprint(before, len(m.openBreaks())), want)
-				expect(t, fmt.Sprint(strings.Contains(fmt.Sprint(warnings), "1 breaks stay open")), fmt.Sprint(guarded))
-			})
-		}
-	}
-	withBank(t, "a balance gap", false, func(t *testing.T, m *month) {
-		m.service.ClearingNeedsApproval = true
-		m.send("1", 1, ofBank, heading+sweep1)
-		m.send("3", 3, ofBank, heading+sweep3)
-		m.send("2", 2, ofBank, heading+sweep2)
-		expect(t, fmt.Sprint(len(m.openBreaks())), "1")
-	})
-	withBank(t, "an approved replacement", true, func(t *testing.T, m *month) {
-		m.service.DismissalsNeedApproval, m.service.ClearingNeedsApproval = true, true
-		m.send("wrong", 1, ofBank, two)
-		m.send("right", 1, ops.StatementOptions{Rail: "bank", Replace: true}, two+third)
-		expect(t, fmt.Sprint(m.withdraw("wrong", "right", true), len(m.openBreaks())), "CLEAN0")
 	})
 }

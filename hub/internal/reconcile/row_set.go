@@ -21,7 +21,7 @@ type rowSet struct {
 func (s *rowSet) ofPayment() []line { return slices.Concat(s.paid, s.reversed, s.orphans, s.unsettled) }
 
 // sortRows pairs each reversal with the row that it undoes. p may be nil.
-func sortRows(rows []line, p *payment, guarded bool) (s rowSet) {
+func sortRows(rows []line, p *payment) (s rowSet) {
 	hasPayment := slices.ContainsFunc(rows, func(l line) bool { return l.Kind == statement.Payment })
 	var moving, reversals []line
 	for _, l := range rows {
@@ -36,7 +36,7 @@ func sortRows(rows []line, p *payment, guarded bool) (s rowSet) {
 			moving = append(moving, l)
 		}
 	}
-	pairs := pairing{p, len(moving), guarded}
+	pairs := pairing{p, len(moving)}
 	mixed := slices.ContainsFunc(moving, func(l line) bool { return (l.Amount.Minor < 0) != (moving[0].Amount.Minor < 0) })
 	for _, l := range moving {
 		opposite := func(o line) bool { return o.Directed == l.Directed && o.Amount == l.Amount.Neg() && pairs.linked(l, o) }
@@ -91,8 +91,6 @@ func (l line) mayUndo(o line) bool {
 type pairing struct {
 	payment *payment
 	rows    int
-	// guarded keeps a further file from cancelling a row without a payment, because that would dismiss its break without an approval.
-	guarded bool
 }
 
 // linked reports whether a row may cancel an earlier one under the same reference. Sharing that reference is not enough: the provider
@@ -100,9 +98,6 @@ type pairing struct {
 func (x pairing) linked(l, original line) bool {
 	marked := l.Status == statement.Reversed || l.Kind == statement.Reversal && !l.Described || l.TakenBack || original.TakenBack
 	p := x.payment
-	if p == nil && x.guarded && l.Run != original.Run {
-		return false
-	}
 	if p == nil {
 		return marked && original.Receipt != "" && !isFiller(original.Key)
 	}

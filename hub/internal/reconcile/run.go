@@ -95,8 +95,8 @@ type outcome struct {
 	ops.RunOutcome
 	// dismissed are the entries of the cleared breaks in the exception queue.
 	dismissed []string
-	// keptOpen counts the breaks that only an unchecked statement would clear.
-	keptOpen int
+	// aboveDayLimit are the day's open breaks about its limits, which are judged after all groups.
+	aboveDayLimit []openBreak
 	// changedDays has, for other days, when a payment, row or balance of theirs last changed.
 	changedDays map[string]int64
 }
@@ -107,7 +107,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		return fmt.Errorf("scratch file: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.scratch.close()) }()
-	rows := &intake{run: r, survey: survey{places: map[string]int64{}, settled: map[string]int64{}}}
+	rows := &intake{run: r, survey: survey{places: map[string]int64{}, settled: map[string]int64{}, totals: moveSums{}}}
 	if rows.stage, err = openScratch(ctx, folder); err != nil {
 		return fmt.Errorf("scratch file: %w", err)
 	}
@@ -121,7 +121,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		r.loadOpenBreaks,
 		rows.loadHistory, // after the breaks, so that it has the statement of each
 		func(ctx context.Context) error { return rows.loadStatement(ctx, statement) },
-		rows.withdraw,
+		func(ctx context.Context) error { return rows.withdraw(ctx, statement) },
 		rows.loadRowsOfDay,
 		func(ctx context.Context) error { return r.loadPostings(ctx, listed, false) },
 		r.loadHolds,

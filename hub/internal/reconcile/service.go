@@ -34,6 +34,8 @@ type Tenant struct {
 	AccountCodes map[string]string
 	// MaxExplained has the largest amount that a row's type explains, by charge, interest or sweep, and by currency. Empty is no limit.
 	MaxExplained map[string]map[string]string
+	// MaxExplainedPerDay bounds the sum of those amounts for one day and rail. What it does not list has no such limit.
+	MaxExplainedPerDay map[string]map[string]string
 	// SuspenseAccounts are those that are compared with their open items, by currency.
 	SuspenseAccounts map[string]string
 }
@@ -61,8 +63,8 @@ type Options struct {
 	Upgrading func(context.Context) (bool, error)
 	// DismissalsNeedApproval keeps one operator from removing a statement that has open breaks.
 	DismissalsNeedApproval bool
-	// ClearingNeedsApproval keeps one operator from clearing a break by uploading a file that nobody else has checked.
-	ClearingNeedsApproval bool
+	// UploadsNeedApproval holds a statement that one operator has uploaded or described until a second user has accepted it.
+	UploadsNeedApproval bool
 	// PaymentAPIs are the namespaces of idempotency keys under which payments are found.
 	PaymentAPIs []string
 	// Folder holds the scratch files. The service empties it.
@@ -92,8 +94,8 @@ func New(store *ops.Store, options Options) *Service {
 // InvalidError is a request that cannot be run.
 type InvalidError struct{ error }
 
-// Start validates and queues a run with the request's ID, Tenant, Date, By, DryRun, Statement, Withdraws and Approved. It is idempotent
-// by the ID. A Statement without content is read from its rail.
+// Start validates and queues a run with the request's ID, Tenant, Date, By, DryRun, Statement, Accepts, Withdraws and Approved. It is
+// idempotent by the ID. A Statement without content is read from its rail.
 func (s *Service) Start(ctx context.Context, request ops.Reconciliation, statement []byte) (ops.Reconciliation, error) {
 	if err := s.validate(request, statement); err != nil {
 		return request, InvalidError{err}

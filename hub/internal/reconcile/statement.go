@@ -60,6 +60,8 @@ type survey struct {
 	first, last int64
 	// negativeOut and negativeIn are how many more undirected rows of outgoing and of incoming payments are negative than positive.
 	negativeOut, negativeIn int64
+	// totals add up the positive and the negative rows apart.
+	totals moveSums
 }
 
 // signed reports whether the signs of the undirected rows are directions. A list without directions has negative rows too, but only
@@ -68,6 +70,11 @@ func (s *survey) signed() bool { return s.negativeOut > 0 || s.negativeIn > 0 }
 
 func (s *survey) add(row statement.Row, match alias) {
 	s.rows++
+	sign := ops.CategoryIn
+	if row.Amount.Minor < 0 {
+		sign = ops.CategoryOut
+	}
+	s.totals.add(move{Category: sign, Amount: amount(row.Amount)})
 	s.dated = s.dated || row.Date != ""
 	if row.Directed {
 		s.directed++
@@ -100,6 +107,8 @@ type intake struct {
 	// accounts are those of the run's statement, and otherRows counts the rows of the file that are not the selected account's.
 	accounts  []ops.StatementAccount
 	otherRows int64
+	// layout is the saved one that the statement is read with, or nil.
+	layout *ops.StatementOptions
 	// removed are the statements that the run replaces or withdraws.
 	removed []ops.StoredStatement
 }
@@ -134,6 +143,7 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 	declared, s := *r.options, &r.survey
 	i := slices.IndexFunc(saved, func(o ops.StatementOptions) bool { return o.SaveAs == summary.Layout })
 	if i >= 0 && len(declared.Columns) == 0 {
+		r.layout = &saved[i]
 		declared.Rail = cmp.Or(declared.Rail, saved[i].Rail)
 		if len(declared.Covers) == 0 {
 			declared.Covers = saved[i].Covers
@@ -278,7 +288,7 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 	s := &r.survey
 	c := &ops.StoredStatement{
 		Run: r.id, Date: r.date, Name: declared.Name, Covers: declared.Covers, StoredAt: r.began.UnixMilli(),
-		Accounts: r.accounts, FeesIncluded: summary.FeesIncluded, UncheckedAt: r.uncheckedAt,
+		Accounts: r.accounts, FeesIncluded: summary.FeesIncluded,
 		Summary: ops.StatementSummary{
 			Format: string(summary.Format), Layout: summary.Layout, Window: summary.Window, Rows: s.rows, OtherLines: summary.Skipped + r.otherRows,
 			Directed: s.signed() || s.directed > 0, Places: []string{}, Balances: []ops.StatementBalance{},

@@ -14,12 +14,14 @@ type tally struct {
 	figures *figures
 	// explained has the rows that need no payment, with their fate as the category.
 	explained, fees moveSums
+	// typed has the sizes of the day's rows and fees that only their type explains, with that type as the category.
+	typed moveSums
 	// findings wait until there is a batch of them.
 	findings []finding
 }
 
 func (r *run) compare(ctx context.Context) error {
-	t := &tally{totals: totals{}, figures: newFigures(&r.rules), explained: moveSums{}, fees: moveSums{}}
+	t := &tally{totals: totals{}, figures: newFigures(&r.rules), explained: moveSums{}, fees: moveSums{}, typed: moveSums{}}
 	err := r.scratch.eachGroup(func(g *group) error {
 		r.progress(phaseComparing)
 		v, err := r.verdictOf(ctx, g)
@@ -30,6 +32,7 @@ func (r *run) compare(ctx context.Context) error {
 		r.countPayments(t, g, &v)
 		t.figures.add(g, &v)
 		for _, row := range v.rows {
+			r.addTyped(t.typed, row)
 			if row.Listed > 0 {
 				t.countRow(&r.current.Summary, row)
 			}
@@ -43,6 +46,9 @@ func (r *run) compare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	ofDay := verdict{findings: r.aboveDayLimits(t.typed)}
+	r.clear(&group{breaks: r.outcome.aboveDayLimit}, &ofDay)
+	t.findings = append(t.findings, ofDay.findings...)
 	r.sumUp(t)
 	return r.flush(ctx, t)
 }

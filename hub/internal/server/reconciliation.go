@@ -16,7 +16,6 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -46,7 +45,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		tenants[t.ID] = operations.ReconciledTenant{
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
 			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
-			FurtherSystems: furtherIDs(t),
+			FurtherSystems: furtherIDs(t), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
 		}
 		rails[t.ID] = railIDs(t)
 		if t.Scheme == tenant.SchemeMojaloop {
@@ -61,7 +60,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		PaymentAPIs: append(api.TransferAPIs(), contract.APISchemeTransfers),
 		Folder:      filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
 		DismissalsNeedApproval: slices.Contains(n.Operations.FourEyes, string(contract.ActionSettle)),
-		ClearingNeedsApproval:  slices.Contains(n.Operations.FourEyes, auth.ClearBreak),
+		UploadsNeedApproval:    slices.Contains(n.Operations.FourEyes, string(contract.ActionAcceptStatement)),
 		Upgrading: func(ctx context.Context) (bool, error) {
 			rules, err := intake.Rules(ctx, client)
 			return rules == payment.FirstRules, err

@@ -9,7 +9,7 @@ const tones: Record<string, Record<string, Tone>> = {
   inbox: { orphaned: 'wait', late: 'wait', buffered: 'busy', correlated: 'good', started: 'good', forwarded: 'good', duplicate: 'calm' },
   batch: { HELD: 'wait', IN_PROGRESS: 'busy', COMPLETED: 'good', CANCELLED: 'calm' },
   task: { CREATED: 'wait', CREATING: 'busy', ASSIGNING: 'busy', UPDATING: 'busy', COMPLETING: 'busy', CANCELING: 'busy', COMPLETED: 'good' },
-  run: { RUNNING: 'busy', CLEAN: 'good', BREAKS: 'wait', FAILED: 'bad', HELD: 'wait', WITHDRAWN: 'calm' },
+  run: { RUNNING: 'busy', CLEAN: 'good', BREAKS: 'wait', FAILED: 'bad', HELD: 'wait', ACCEPTED: 'calm', WITHDRAWN: 'calm' },
   case: { OPEN: 'wait', CLEARED: 'good', CLOSED: 'calm' },
   day: { DRAFT: 'calm', PENDING: 'wait', SIGNED: 'good', CHANGED: 'wait' },
   standing: { OPEN: 'good', FROZEN: 'wait' },

@@ -145,15 +145,38 @@ func jsonText(value any) string {
 	return string(text)
 }
 
-// addStatement words a statement that is withdrawn. s may be nil.
+// addStatement words a statement that is accepted, replaced or withdrawn. s may be nil.
 func addStatement(add func(name, value string), s *contract.StatementTarget) {
 	if s == nil {
 		return
 	}
 	add("statement", fmt.Sprintf("%q of run %s", s.Name, s.Run))
-	add("replaced by the file of run", s.ReplacedBy)
-	add("open breaks", strconv.Itoa(s.OpenBreaks))
+	if s.Held != nil {
+		addHeld(add, s.Held)
+	}
+	if s.Held == nil || s.OpenBreaks > 0 {
+		add("it is taken out; open breaks", strconv.Itoa(s.OpenBreaks))
+	}
 	for _, b := range s.Breaks {
 		add("break", fmt.Sprint(b.ID, " ", b.Kind, " ", b.Amount.Value, " ", b.Amount.Currency))
+	}
+}
+
+// addHeld words what an approver compares with the provider's own records.
+func addHeld(add func(name, value string), h *contract.HeldStatement) {
+	add("sent by", h.By)
+	add("checksum", h.Checksum)
+	add("options", string(h.Options))
+	add("saved layout", string(h.Layout))
+	add("rows", strconv.FormatInt(h.Rows, 10))
+	for _, total := range h.Totals {
+		add("sum of rows", total.Value+" "+total.Currency)
+	}
+	for _, b := range h.Balances {
+		add("balance", strings.TrimSpace(fmt.Sprintf("from %s %s to %s %s %s",
+			b.Opening.Value, b.Opening.Currency, b.Closing.Value, b.Closing.Currency, b.Account)))
+	}
+	for _, account := range h.NewAccounts {
+		add("NEW ACCOUNT", account)
 	}
 }

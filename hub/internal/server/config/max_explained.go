@@ -7,9 +7,9 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// MaxExplained has the largest amount of one row. If any is set, a type or a currency that is not listed explains nothing.
+// MaxExplained has the largest amounts that the types of a statement's rows explain.
 type MaxExplained struct {
-	// Charge maps currencies to the largest charge or fee that needs no booking, e.g. USD: "50.00". If any of the three is set, others are 0.
+	// Charge maps currencies to the limit for charges and fees, e.g. USD: "50.00". Once maxExplained has any limit, its others are 0.
 	Charge map[string]string `koanf:"charge"`
 	// Interest is the same for interest.
 	Interest map[string]string `koanf:"interest"`
@@ -24,14 +24,14 @@ func (m MaxExplained) ByKind() map[string]map[string]string {
 	return all
 }
 
-func (m MaxExplained) validate(tenant string, refuse func(key, format string, args ...any)) {
+func (m MaxExplained) validate(tenant, setting string, refuse func(key, format string, args ...any)) {
 	all := m.ByKind()
 	for _, kind := range slices.Sorted(maps.Keys(all)) {
 		for _, currency := range slices.Sorted(maps.Keys(all[kind])) {
 			limit, err := money.ParseSigned(all[kind][currency], currency)
 			if err != nil || limit.Minor < 0 {
-				refuse("hub.tenants", "has a tenant %q whose reconciliation.maxExplained.%s has %s: %q: "+
-					`must be a currency and an amount, such as USD: "50.00"`, tenant, kind, currency, all[kind][currency])
+				refuse("hub.tenants", "has a tenant %q whose reconciliation.%s.%s has %s: %q: "+
+					`must be a currency and an amount, such as USD: "50.00"`, tenant, setting, kind, currency, all[kind][currency])
 			}
 		}
 	}

@@ -98,7 +98,7 @@ var settings = []Setting{
 	{"gateway.security.rateLimit", "requests a second for each caller of http.listen, above which it gets 429; 0 is no limit", number, 0},
 	{"gateway.security.grpcRateLimit", "gRPC calls a second for each authenticated caller except a hub, above which it gets RESOURCE_EXHAUSTED; 0 is no limit", number, 0},
 	{"gateway.security.moneyJobs", "named: money jobs and journals need a grant in jobTypes; empty: any worker has them", text, ""},
-	{"gateway.security.paymentStarts", "hub: only the hub may start a process that can pay; empty: any worker may", text, ""},
+	{"gateway.security.paymentStarts", "hub: only the hub starts a process that can pay, or writes keys; empty: any worker may", text, ""},
 	{"gateway.security.maxConnections", "open connections of each HTTP listener, above which new ones wait; 0 is no limit", number, 0},
 	{"hub.tenants", "the tenants: their names, or objects with id, scheme, flows, accountSystem …", named, []any{}},
 	{"hub.gateway", "address of the gateway the hub uses; empty is the one in this process", text, ""},
@@ -139,7 +139,7 @@ var settings = []Setting{
 		"operations.fourEyes",
 		"actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, " +
 			"pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, " +
-			"delete-backup, pause-exporter, correct-payroll, clear-break; " +
+			"delete-backup, pause-exporter, correct-payroll, accept-statement, withdraw-statement; " +
 			"any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, " +
 			"and engine too where roles are configured",
 		texts,

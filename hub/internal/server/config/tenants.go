@@ -147,13 +147,16 @@ type Reconciliation struct {
 	AccountCodes map[string]string `koanf:"accountCodes"`
 	// MaxExplained bounds the rows of a statement that their type alone explains.
 	MaxExplained MaxExplained `koanf:"maxExplained"`
+	// MaxExplainedPerDay bounds the sum of those rows for one day and rail. What it does not list has no such bound.
+	MaxExplainedPerDay MaxExplained `koanf:"maxExplainedPerDay"`
 	// CompareSuspense compares the balance of each suspense account with its open items. The accounts must have no other use.
 	CompareSuspense bool `koanf:"compareSuspense"`
 }
 
 // validate checks the settings of a tenant.
 func (r Reconciliation) validate(tenant string, refuse func(key, format string, args ...any)) {
-	r.MaxExplained.validate(tenant, refuse)
+	r.MaxExplained.validate(tenant, "maxExplained", refuse)
+	r.MaxExplainedPerDay.validate(tenant, "maxExplainedPerDay", refuse)
 	if _, err := time.LoadLocation(r.TimeZone); err != nil {
 		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", tenant, r.TimeZone)
 	}

@@ -5,8 +5,7 @@ import { hasWarnings } from '../batch/warnings';
 import { money, party } from '../format';
 import { named, t } from '../texts/index.svelte';
 
-export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal'
-  : action.targets[0]?.statement?.replacedBy ? 'replace-statement' : action.kind);
+export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal' : action.kind);
 
 // The fields that the action's page presents in its own words. It lists every other one as it is, so an approver misses no new field.
 const presented = new Set([
@@ -50,6 +49,7 @@ export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPr
     const effect = t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount });
     return hasWarnings(batch) ? `${effect} ${t('effect.warnings')}` : effect;
   }
+  if (action.kind === 'accept-statement') return t('effect.accept-statement');
   const suspended = payment?.details?.legs?.find(l => l.id === 'payee' && l.role === 'suspense')?.amount;
   const moved = action.amount ?? suspended ?? payment;
   const kind = (['assign', 'refund', 'return', 'fund'] as const).find(k => k === action.kind);

@@ -1,6 +1,6 @@
 // Reconciliation runs and their breaks.
 import { get, post } from './call';
-import type { BookingKind, List, StatementTarget, Sum } from './types';
+import type { BookingKind, HeldStatement, List, StatementTarget, Sum } from './types';
 
 export const sums = ['hubDebits', 'booksDebits', 'hubCredits', 'booksCredits', 'booksFees', 'statement', 'statementFees'] as const;
 
@@ -33,7 +33,7 @@ export interface Run {
   statement?: { name?: string };
   state: 'RUNNING' | 'CLEAN' | 'BREAKS' | 'FAILED';
   error?: string;
-  held?: { newAccounts?: string[]; knownAccounts?: string[]; replaces?: StatementTarget[] };
+  held?: { newAccounts?: string[]; knownAccounts?: string[]; statement?: HeldStatement; replaces?: StatementTarget[]; acceptedAs?: string };
   withdraws?: string[];
   withdrawn?: boolean;
   createdAt: number | string;
@@ -82,7 +82,7 @@ export const breaks = (id: string, after: string, s: AbortSignal) => get<List<Br
 export const report = (id: string) => at(id) + '/report.csv?bom=true';
 
 /** The state of a run as a list shows it. */
-export const standing = (r: Run) => (r.withdrawn ? 'WITHDRAWN' : r.held ? 'HELD' : r.state);
+export const standing = (r: Run) => (r.withdrawn ? 'WITHDRAWN' : r.held?.acceptedAs ? 'ACCEPTED' : r.held ? 'HELD' : r.state);
 
 export function base64(file: File): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -132,5 +132,5 @@ export const hasFileOf = (id: string) => last?.run === id;
 /** Sends the file of the last run again, and lets it add its account. */
 export function addAccount(key: string) {
   const { request } = last!;
-  return send({ ...request, statement: { ...request.statement, knownAccountsOnly: false } }, false, key);
+  return send({ ...request, statement: { ...request.statement, newAccount: true } }, false, key);
 }

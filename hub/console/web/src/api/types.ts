@@ -280,13 +280,20 @@ export interface Inbound {
   matches?: { transfer: Transfer; because: string[] }[];
 }
 
-export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'book' | 'withdraw-statement' | 'sign-day' | 'migrate' | 'engine'
+export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'book' | 'accept-statement' | 'withdraw-statement' | 'sign-day' | 'migrate' | 'engine'
   | 'pause-rail' | 'resume-rail' | 'register-rail' | 'assign' | 'confirm-move' | 'apply-settings' | 'return'
   | 'disable-webhook' | 'stop-key';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED' | 'SUSPENDED' | 'CANCELLED';
 
+type Money = { amount: string; currency: string };
+
+export interface HeldStatement {
+  by: string; checksum?: string; options: object; layout?: object; rows: number; totals?: Money[];
+  balances?: { account?: string; opening: Money; closing: Money }[]; newAccounts?: string[];
+}
+
 export interface StatementTarget {
-  reconciliationId: string; name?: string; replacedBy?: string; openBreaks: number;
+  reconciliationId: string; name?: string; held?: HeldStatement; openBreaks: number;
   breaks?: { breakId: string; kind: string; amount: { amount: string; currency: string } }[];
 }
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Asks about a file that was not stored: it has a new account, or replaces a statement with open breaks.
+  // Asks about a file that was not stored: it has a new account, or needs an approval.
   import { ask } from '../act/ask.svelte';
   import { once } from '../act/once';
   import { changeStatement } from '../act/statements';
@@ -7,6 +7,7 @@
   import * as api from '../api/reconciliations';
   import { go, part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
+  import HeldStatement from './HeldStatement.svelte';
   import StatementBreaks from './StatementBreaks.svelte';
   import Trouble from './Trouble.svelte';
 
@@ -35,12 +36,16 @@
       {#if problem}<Trouble {problem} />{/if}
     </div>
   {:else}
-    <header><h2>{t('hold.replace')}</h2></header>
+    <header><h2>{t(run.held?.acceptedAs ? 'run.ACCEPTED' : 'hold.approval')}</h2></header>
     <div class="body">
+      {#if run.held?.statement}<HeldStatement held={run.held.statement} />{/if}
+      {#if run.held?.replaces}<p><strong>{t('hold.replaces')}</strong></p>{/if}
       {#each run.held?.replaces ?? [] as statement (statement.reconciliationId)}<StatementBreaks {statement} />{/each}
-      {#if !requested}
-        <p>{t('hold.replace.effect')}</p>
-        <div class="row"><button type="button" class="main" onclick={() => ask(changeStatement(run, 'replace'), done)}>{t('statement.replace')}</button></div>
+      {#if run.held?.acceptedAs}
+        <p><a href={to('/reconciliations/' + part(run.held.acceptedAs))}>{t('hold.accepted')}</a></p>
+      {:else if !requested}
+        <p>{t('hold.approval.effect')}</p>
+        <div class="row"><button type="button" class="main" onclick={() => ask(changeStatement(run, 'accept'), done)}>{t('statement.accept')}</button></div>
       {/if}
     </div>
   {/if}

@@ -17,10 +17,8 @@
 
   let { id }: { id: string } = $props();
   const run = load(s => api.run(id, s), () => false, 2000);
-  const target = $derived(run.data?.held?.replaces?.[0].reconciliationId ?? id);
-  const actions = load(s => payhub.actions({ target }, s), c => !!c.actions, 5000);
+  const actions = load(s => payhub.actions({ target: id }, s), c => !!c.actions, 5000);
   const pending = $derived(actions.data?.items.some(a => a.state === 'WAITING' || a.state === 'RUNNING') ?? false);
-  const replaced = $derived(actions.data?.items.some(a => a.state === 'DONE') ?? false);
   const found = $derived(run.data?.result?.breaks ?? 0);
   const breaks = load(s => (found ? api.breaks(id, route.query.get('after') ?? '', s) : Promise.resolve<List<api.Break>>({ items: [] })), c => !!c.actions, 10_000);
 </script>
@@ -44,7 +42,7 @@
           </div>
         {/if}
       </header>
-      {#if r.held}<StatementHold run={r} requested={pending || replaced} done={actions.again} />
+      {#if r.held}<StatementHold run={r} requested={pending} done={actions.again} />
       {:else if r.error}<p class="card pad bad wrap" role="alert">{r.error}</p>{/if}
       {#if r.withdrawn}<p class="card pad wait">{t('statement.withdrawn')}</p>{/if}
       {#if r.result && !r.statement}

@@ -53,27 +53,41 @@ func (a *reconciliationAPI) withdrawStatement(r *request) (any, error) {
 	return a.perform(r, p)
 }
 
-// replaceStatements serves POST /api/v1/reconciliations/{id}/replace, for a run that is held because it would clear open breaks.
-func (a *reconciliationAPI) replaceStatements(r *request) (any, error) {
+// acceptStatement serves POST /api/v1/reconciliations/{id}/accept, for a run whose statement is held for an approval. Only its uploader
+// may request that, so the uploader is never the approver.
+func (a *reconciliationAPI) acceptStatement(r *request) (any, error) {
 	p, run, err := a.planFor(r)
-	if err != nil {
+	switch {
+	case err != nil:
 		return nil, err
+	case run.Held == nil || run.Held.Statement == nil:
+		return nil, refuse(http.StatusConflict, "see payhub statement list", "the run waits for no approval")
+	case !run.Held.FromRail && run.By != r.actor:
+		return nil, refuse(http.StatusConflict, "send the file yourself", "only %s, who has uploaded the file, can request its approval", run.By)
 	}
-	if run.Held == nil || len(run.Held.Replaces) == 0 {
-		return nil, refuse(http.StatusConflict, "send the file with payhub reconcile --replace", "the run waits for no approval")
+	p.kind, p.approval = contract.ActionAcceptStatement, true
+	if stored := run.Held.AcceptedAs; stored != "" {
+		obstacle := refuse(http.StatusConflict, "see payhub statement list", "the statement is already accepted, as the run %s", stored)
+		if id, _ := r.actionID(); stored != reconcile.AcceptedRun(id) { // otherwise the request repeats the one that has accepted it
+			return nil, obstacle
+		}
+		p.check = func(context.Context) error { return obstacle }
 	}
+	held := contract.StatementTarget{Run: run.ID, Name: run.Statement.Name, Held: run.Held.Statement}
 	open := 0
-	for _, target := range run.Held.Replaces {
-		target.ReplacedBy, open = run.ID, open+target.OpenBreaks
+	for _, target := range append([]contract.StatementTarget{held}, run.Held.Replaces...) {
+		open += target.OpenBreaks
 		p.targets = append(p.targets, contract.ActionTarget{Tenant: run.Tenant, Day: run.Date, Statement: &target})
 	}
-	p.approval = true
-	p.effect = fmt.Sprintf("no money moves: the file replaces the earlier statement, whose open breaks (%d) are cleared where it agrees", open)
+	p.effect = fmt.Sprintf("no money moves: the statement counts as the provider's own, and %s is reconciled with it", run.Date)
+	if len(run.Held.Replaces) > 0 {
+		p.effect += fmt.Sprintf("; it replaces the earlier statement, whose open breaks (%d) are cleared where it agrees", open)
+	}
 	return a.perform(r, p)
 }
 
-// withdraw carries out the action. All its targets share one run.
-func (a *reconciliationAPI) withdraw(ctx context.Context, action contract.OperatorAction) (contract.ActionItem, error) {
+// carryOut accepts or withdraws a statement. All targets of the action share one run.
+func (a *reconciliationAPI) carryOut(ctx context.Context, action contract.OperatorAction) (contract.ActionItem, error) {
 	for _, t := range action.Targets {
 		if t.Statement == nil {
 			return failed("the action names no statement"), nil
@@ -82,18 +96,18 @@ func (a *reconciliationAPI) withdraw(ctx context.Context, action contract.Operat
 	if a.reconciler == nil {
 		return contract.ActionItem{}, status.Error(codes.Unavailable, "this node cannot reconcile")
 	}
-	run, err := reconcile.Withdraw(ctx, a.reconciler, action)
+	run, err := reconcile.CarryOut(ctx, a.reconciler, action)
 	switch {
 	case errors.As(err, new(reconcile.InvalidError)):
-		return failed("nothing is withdrawn: %v", err), nil
+		return failed("nothing has changed: %v", err), nil
 	case errors.Is(err, ops.ErrNotFound):
-		return failed("nothing is replaced: the store no longer has the file, so send it again"), nil
+		return failed("nothing has changed: the store no longer has the file, so send it again"), nil
 	case err != nil:
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
 	case run.Result == nil:
-		return failed("nothing is withdrawn: %s", run.Error), nil
+		return failed("nothing has changed: %s", run.Error), nil
 	case run.Statement != nil:
-		return succeeded("the statement is replaced, and the day's reconciliation is %s", run.State), nil
+		return succeeded("the statement is accepted, and the day's reconciliation is %s (run %s)", run.State, run.ID), nil
 	case run.Withdraws == nil:
 		return failed("nothing is withdrawn, because a node of an earlier release has reconciled the day: finish the upgrade"), nil
 	}
