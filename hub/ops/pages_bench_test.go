@@ -60,7 +60,7 @@ func BenchmarkConsolePagesOnPostgreSQL(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer s.Close()
-	loader, err := openPool(address, time.Hour, 1)
+	loader, err := s.openPool(address, time.Hour, 1)
 	if err != nil {
 		b.Fatal(err)
 	}

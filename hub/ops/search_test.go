@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/pressly/goose/v3"
@@ -56,7 +57,8 @@ func earlierStore(t *testing.T, address string) *Store {
 	var err error
 	if d.server {
 		dialect, folder, version = goose.DialectPostgres, "migrations/postgres", 22
-		d.write, err = openPool(address, writeTime, 1)
+		d.cancelledWaits = new(atomic.Uint64)
+		d.write, err = d.openPool(address, writeTime, 1)
 	} else {
 		d.write, err = openFile(address, 1, "synchronous(OFF)")
 	}
