@@ -28,6 +28,7 @@ type installation struct {
 	bench    *bench
 	dir      string
 	database *ledgertest.Postgres
+	made     float64 // payments of all rounds
 }
 
 // install starts a new installation in which each caller has an account at both banks. The caller ends it.

@@ -60,7 +60,7 @@ var groups = []group{
 }
 
 // summary sets the flags that -summary stands for. Its groups fit into five minutes on two cores.
-var summary = map[string]string{"only": "production,one-node", "window": "6s", "alone": "true"}
+var summary = map[string]string{"only": "production,one-node,scaling", "window": "3s", "runs": "2", "alone": "true"}
 
 func main() {
 	var o options

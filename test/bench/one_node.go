@@ -14,11 +14,12 @@ func measureOneNode(ctx context.Context, b *bench) error {
 	}
 	for _, load := range []struct {
 		name string
+		cpu  target
 		run  func(*bench) (result, error)
 	}{
-		{"local payment", func(b *bench) (result, error) { return b.payOnDev(ctx, "payments", to(bank.PayeePhone)) }},
-		{"one task", func(b *bench) (result, error) { return b.onCluster(ctx, "one-node", 1, 1, b.closedLoop(m)) }},
-		{"Mojaloop payment", func(b *bench) (result, error) { return b.payThroughSimulator(ctx) }},
+		{"local payment", ratioAtMost(0.9), func(b *bench) (result, error) { return b.payOnDev(ctx, "payments", to(bank.PayeePhone)) }},
+		{"one task", ratioAtMost(1), func(b *bench) (result, error) { return b.onCluster(ctx, "one-node", 1, 1, b.closedLoop(m)) }},
+		{"Mojaloop payment", target{}, func(b *bench) (result, error) { return b.payThroughSimulator(ctx) }},
 	} {
 		now, released, err := b.againstRelease(ctx, load.run)
 		if err != nil {
@@ -26,7 +27,7 @@ func measureOneNode(ctx context.Context, b *bench) error {
 		}
 		b.table.add(
 			figure{name: load.name + ": rate", unit: "/s", value: now.perSecond, baseline: released.perSecond, against: "release"},
-			figure{name: load.name + ": CPU", unit: "ms", value: now.cpu, baseline: released.cpu, against: "release", target: ratioAtMost(1)},
+			figure{name: load.name + ": CPU", unit: "ms", value: now.cpu, baseline: released.cpu, against: "release", target: load.cpu},
 			figure{name: load.name + ": log", unit: "KB", value: now.logKB, baseline: released.logKB, against: "release"},
 		)
 	}

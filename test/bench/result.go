@@ -35,10 +35,7 @@ func mean(results []result) (m result) {
 		m = result{
 			perSecond: m.perSecond + r.perSecond/n, cpu: m.cpu + r.cpu/n, p50: m.p50 + r.p50/n, p99: m.p99 + r.p99/n,
 			logKB: m.logKB + r.logKB/n, commands: m.commands + r.commands/n, withLegs: m.withLegs + r.withLegs/n,
-			refused: m.refused + r.refused, failed: m.failed + r.failed, used: m.used,
-		}
-		for i, amount := range r.used {
-			m.used[i] += amount / n
+			refused: m.refused + r.refused, failed: m.failed + r.failed,
 		}
 	}
 	return m
@@ -70,8 +67,8 @@ func (b *bench) inTurns(variants ...variant) ([]result, error) {
 	return means, nil
 }
 
-// caughtUp is the lag in seconds below which an exporter only waits for its next flush.
-const caughtUp = 0.5
+// caughtUp is the lag in seconds below which an exporter only waits for its next flush. The store and the archive wait for 0.8 s.
+const caughtUp = 1
 
 // exported runs a load and waits for the exporters. The time and CPU of their backlog count as part of the load, so the rate is
 // one that the nodes can sustain.

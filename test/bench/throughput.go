@@ -12,7 +12,7 @@ const inFlight = 128
 
 // closedLoop and openLoop are loads of the one-task process that still lack their servers.
 func (b *bench) closedLoop(m model) work {
-	return work{model: m, inFlight: inFlight, warm: 3 * time.Second, window: b.window(10 * time.Second)}
+	return work{model: m, inFlight: inFlight, warm: b.window(3 * time.Second), window: b.window(10 * time.Second)}
 }
 
 func (b *bench) openLoop(m model, rate int) work {

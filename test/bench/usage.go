@@ -27,6 +27,7 @@ const (
 	storeSize
 	ledgerSize
 	databaseWAL
+	streamsWritten // before their compaction
 	auditSize
 	recoverySize
 	archiveSize
@@ -62,6 +63,7 @@ func (s *installation) usage(ctx context.Context) (u usage, err error) {
 		if u[r], _, err = s.measureStream(exporter); err != nil {
 			return u, err
 		}
+		u[streamsWritten] += u[r]
 	}
 	backups := filepath.Join(s.dir, "backups")
 	u[archiveSize] = folderSize(filepath.Join(backups, "archive")) * 1024
