@@ -57,11 +57,20 @@ func (w *workers) isDisabled(jobType string) bool {
 	return false
 }
 
+// ownGatewayPolls is the interval of polls beside a job stream of the node's own gateway. Unlike Zeebe's, such a stream also brings the
+// jobs that have waited, so the polls are only a safeguard. Each job type makes them at every partition.
+const ownGatewayPolls = time.Minute
+
 // run runs a worker until the node stops.
 func (w *workers) run(name string, handlers []sdk.Handler) {
 	n := w.node
-	worker := w.client.NewWorker(handlers, sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(secrets(n.Loaded)),
-		sdk.Trace(n.telemetry.Record))
+	options := []sdk.WorkerOption{
+		sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(secrets(n.Loaded)), sdk.Trace(n.telemetry.Record),
+	}
+	if n.Hub.Gateway == "" {
+		options = append(options, sdk.PollInterval(ownGatewayPolls))
+	}
+	worker := w.client.NewWorker(handlers, options...)
 	if w.life == nil {
 		w.life, w.stopAll = context.WithCancel(context.Background())
 	}
