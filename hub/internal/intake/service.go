@@ -50,6 +50,8 @@ type Accepted struct {
 	Repeated bool
 	// OnZeebe is true if the engine is a plain Zeebe, where a repeat starts the flow again.
 	OnZeebe bool
+	// RunsThrough is true for a new payment that waits neither for its caller nor for a date.
+	RunsThrough bool
 }
 
 // Refunds returns the reservations of refunds.

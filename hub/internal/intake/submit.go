@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/payments/await"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -48,6 +49,7 @@ func (s *Service) submit(ctx context.Context, o Order) (Accepted, error) {
 	if err != nil {
 		return accepted, explainUnknownScheme(o, err)
 	}
+	accepted.RunsThrough = r.isPayment() && r.Single && !accepted.Repeated && !await.MayNeedCaller(r.Terms)
 	return accepted, s.bindReusedKey(ctx, o.Key, accepted.Key)
 }
 

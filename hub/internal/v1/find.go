@@ -228,6 +228,15 @@ func (f finder) until(ctx context.Context, p found, wait time.Duration, reached 
 	return p
 }
 
+// afterFlow is byKey once the payment's flow has ended, or else after a pause.
+func (f finder) afterFlow(ctx context.Context, key sdk.OnceKey) (found, error) {
+	view, err := f.Engine.AwaitJournal(ctx, key, 0, lastPause)
+	if err != nil {
+		return f.byKey(ctx, key)
+	}
+	return f.read(ctx, key, view)
+}
+
 // after reads a payment as soon as its flow has news for the caller, or else after a pause.
 func (f finder) after(ctx context.Context, p found, pause time.Duration) (found, error) {
 	ownFlowRuns := !p.view.Ended && p.key.Key == p.Terms.TransactionID

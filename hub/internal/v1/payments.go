@@ -2,6 +2,7 @@ package v1
 
 import (
 	"context"
+	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -107,20 +108,34 @@ func checkRefundable(viewer public.Viewer, p *payment.Payment, order RefundReque
 	return nil
 }
 
+// created responds to a request that was accepted. If nothing but the flow's end can end the caller's wait, the first read waits for
+// that, so a quick payment is read once.
 func (h payments) created(r *rest.Request, accepted intake.Accepted) (rest.Response, error) {
-	p, err := h.find.byKey(r.Context(), accepted.Key)
+	wait, began := await.Preferred(r.Header), time.Now()
+	read := h.find.byKey
+	if accepted.RunsThrough && wait > lastPause {
+		read = h.find.afterFlow
+	}
+	p, err := read(r.Context(), accepted.Key)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	shown, err := h.show(r, p)
+	shown, err := h.showAfter(r, p, wait-time.Since(began))
 	return Started{Accepted: accepted}.response("/v1/payments/", shown.Body), err
 }
 
 // show responds with the payment object, after the wait that the caller prefers.
 func (h payments) show(r *rest.Request, p found) (rest.Response, error) {
-	p = h.find.until(r.Context(), p, await.Preferred(r.Header), func(p found) bool {
+	return h.showAfter(r, p, await.Preferred(r.Header))
+}
+
+func (h payments) showAfter(r *rest.Request, p found, wait time.Duration) (rest.Response, error) {
+	p = h.find.until(r.Context(), p, wait, func(p found) bool {
+		if p.Status().State.Final() {
+			return true
+		}
 		shown := public.Of(p.Payment, r.Viewer)
-		return shown.State.Final() || shown.NextAction != nil || shown.ExecuteAt.After(h.Now().Add(await.Preferred(r.Header)))
+		return shown.NextAction != nil || shown.ExecuteAt.After(h.Now().Add(await.Preferred(r.Header)))
 	})
 	shown, err := h.Show(r.Context(), p.Payment, r.Viewer)
 	return rest.OK(shown), err
