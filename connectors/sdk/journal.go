@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -90,6 +91,7 @@ func (once *Once) addExtras(request *enginepb.CreateOnceRequest) error {
 }
 
 func journalOf(entries []*enginepb.JournalEntry) (journal []JournalEntry) {
+	journal = slices.Grow(journal, len(entries))
 	for i, e := range entries {
 		journal = append(journal, JournalEntry{
 			Sequence: int32(i + 1), At: time.UnixMilli(e.At).UTC(), Kind: e.Kind, Name: e.Name, Ref: e.Ref, Variables: json.RawMessage(e.Variables),

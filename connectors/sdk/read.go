@@ -175,30 +175,29 @@ type own struct {
 }
 
 func (a attempt) readOwn(text []byte) (o own) {
-	type variables struct {
-		Marker      json.RawMessage `json:"payhubAttempt"`
-		Loop        json.RawMessage `json:"loopCounter"`
-		Institution json.RawMessage `json:"tenantId"`
-		Parent      json.RawMessage `json:"traceparent"`
-		State       json.RawMessage `json:"tracestate"`
-	}
-	raw, err := fastjson.Decode[variables](text)
-	if err != nil {
-		return own{}
-	}
-	for _, field := range []struct {
-		text json.RawMessage
-		into any
-	}{{raw.Marker, &o.Marker}, {raw.Loop, &o.Loop}, {raw.Institution, &o.Institution}, {raw.Parent, &o.parent}, {raw.State, &o.state}} {
-		if len(field.text) == 0 {
+	for name, value := range fastjson.Members(text) {
+		var into any
+		is := func(variable string) bool { return strings.EqualFold(string(name), variable) }
+		switch {
+		case is(markerVariable):
+			into = &o.Marker
+			if string(value) == "null" { // an operator has cleared the first request
+				o.Marker.Cleared = 1
+			}
+		case is(loopVariable):
+			into = &o.Loop
+		case is(institutionVariable):
+			into = &o.Institution
+		case is(trace.Parent):
+			into = &o.parent
+		case is(trace.State):
+			into = &o.state
+		default:
 			continue
 		}
-		if err := json.Unmarshal(field.text, field.into); err != nil {
+		if err := json.Unmarshal(value, into); err != nil {
 			a.log.Debug("a variable that the SDK reads has another form", "error", err)
 		}
-	}
-	if string(raw.Marker) == "null" { // an operator has cleared the first request
-		o.Marker.Cleared = 1
 	}
 	return o
 }

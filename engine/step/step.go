@@ -88,7 +88,9 @@ func (s *Step) Begin(now int64, seed uint64, format int, streams Streams) {
 	s.tables.MadeFrom(record.Key(s.partition, s.meta.NextKey))
 	s.streams = streams
 	s.Env.Now, s.Env.Seed = s.meta.Now, seed
-	s.records = make([]record.Record, 0, len(s.records)+len(s.records)/4) // decisions resemble each other
+	if len(s.records) > 0 { // A decision without records, such as one after a query, passes its room on.
+		s.records = make([]record.Record, 0, len(s.records)+len(s.records)/4) // decisions resemble each other
+	}
 	s.responses, s.pushes, s.sends = make([]Response, 0, len(s.responses)), make([]Push, 0, len(s.pushes)), nil
 	s.forgetFollowUps()
 	s.resumed, s.putOff = nil, false

@@ -159,7 +159,7 @@ func validateLegs(legs []Leg) error {
 
 func (l Leg) validate() error {
 	switch {
-	case !legID.MatchString(l.ID):
+	case l.ID != PayerLeg && l.ID != PayeeLeg && !legID.MatchString(l.ID):
 		return errors.New("an id has 1 to 16 lower-case letters and digits, and starts with a letter")
 	case l.Side != Debit && l.Side != Credit:
 		return errors.New("its side is neither debit nor credit")

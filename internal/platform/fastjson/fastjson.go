@@ -1,4 +1,4 @@
-// Package fastjson decodes JSON with the results and errors of encoding/json, in about half the time.
+// Package fastjson decodes and encodes JSON with the results and errors of encoding/json, in about half the time.
 //
 // It is for payhub's own types on the path of every payment. A user's types stay with encoding/json, because the faster decoder also
 // obeys struct tags that encoding/json ignores.
@@ -7,6 +7,7 @@ package fastjson
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -29,6 +30,16 @@ func Decode[T any](text []byte) (T, error) {
 	var standard T
 	err := json.Unmarshal(text, &standard)
 	return standard, err
+}
+
+// String is Decode for a string. One of plain ASCII needs no decoder.
+func String(text []byte) (string, error) {
+	last := len(text) - 1
+	isSpecial := func(c byte) bool { return c < ' ' || c > '~' || c == '"' || c == '\\' }
+	if last > 0 && text[0] == '"' && text[last] == '"' && !slices.ContainsFunc(text[1:last], isSpecial) {
+		return string(text[1:last]), nil
+	}
+	return Decode[string](text)
 }
 
 var errNoNumber = errors.New("not a number")

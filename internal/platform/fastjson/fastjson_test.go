@@ -43,6 +43,7 @@ func FuzzDecodeAgreesWithEncodingJSON(f *testing.F) {
 		`{"key":{"bodyHash":[1,2]}}`, `{"sequence":1,"variables":null}`, `{"sequence":1,"variables":{ "a":1, "a":2 }}`,
 		`{"balance":10.500000}`, `{"balance":1e400}`, `{"balance":"10.5"}`, `{"balance":"ten"}`, `{"balance":1,"balance":null}`,
 		`{"BALANCE":1}`, `{"ba_lance":1}`, `{"limit":null}`, `{"limit":-0}`, `{"date":[2026,1]}`, `{"date":[2026,1,2,3]}`, `"a\"\u00e9"`,
+		`"plain"`, `""`, `"`, `"a" "b"`,
 	} {
 		f.Add(text)
 	}
@@ -54,6 +55,10 @@ func FuzzDecodeAgreesWithEncodingJSON(f *testing.F) {
 		decodesAsStandard[account](t, text)
 		decodesAsStandard[map[string]json.RawMessage](t, text)
 		decodesAsStandard[string](t, text)
+		want, wantErr := fastjson.Decode[string]([]byte(text))
+		if got, err := fastjson.String([]byte(text)); got != want || fmt.Sprint(err) != fmt.Sprint(wantErr) {
+			t.Errorf("%q: got the string %q and %v", text, got, err)
+		}
 	})
 }
 

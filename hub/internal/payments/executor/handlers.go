@@ -7,28 +7,10 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // lease is how long a job stays with a worker that has died. The SDK extends it while the worker lives.
 const lease = 8 * time.Second
-
-// input is the journal of a job, with its fold.
-type input struct {
-	Journal Journal `json:"payhubJournal"`
-	payment *payment.Payment
-}
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (in *input) UnmarshalJSON(text []byte) error {
-	type variables input // without this method
-	read, err := fastjson.Decode[variables](text)
-	if err != nil {
-		return err
-	}
-	in.Journal, in.payment = read.Journal, payment.Fold(read.Journal.Entries)
-	return nil
-}
 
 // Output is what a money task sends to the engine, which takes the report out before it sets variables.
 type Output struct {
