@@ -3,7 +3,7 @@
 //
 //	go run ./test/bench                      every figure
 //	go run ./test/bench -only throughput     one group: see -list
-//	go run ./test/bench -summary             the figures of docs/benchmarks.md, within five minutes
+//	go run ./test/bench -summary             the figures of docs/benchmarks.md, in about five minutes
 //	go run ./test/bench -quick               short windows and small sizes
 package main
 
@@ -59,7 +59,7 @@ var groups = []group{
 	{"soak", "three nodes with an exporter at half their capacity: memory, disk and latency over time", measureSoak},
 }
 
-// summary sets the flags that -summary stands for. Its groups fit into five minutes on two cores.
+// summary sets the flags that -summary stands for. Its groups take about five minutes on two cores.
 var summary = map[string]string{"only": "production,one-node,scaling", "window": "3s", "runs": "2", "alone": "true"}
 
 func main() {
