@@ -222,7 +222,7 @@ operations:
   retention: 0s
   # common names of operators under mtls
   operators: []
-  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, delete-backup, pause-exporter, correct-payroll, accept-statement, withdraw-statement; any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, and engine too where roles are configured
+  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, delete-backup, pause-exporter, correct-payroll, accept-statement, withdraw-statement; any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, and engine too where roles are configured
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s

@@ -91,6 +91,15 @@ func (c Calendar) EndOfBankingDay(t time.Time, later int) time.Time {
 	return time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, day.Location())
 }
 
+// Deadline returns the end of a wait. The wait begins at the next cut-off, or on the next banking day, and ends on a banking day.
+func (c Calendar) Deadline(since time.Time, wait time.Duration) time.Time {
+	start, hasCutOff := c.NextCutOff(since)
+	if !hasCutOff {
+		start = c.firstBankingDay(since.In(c.location()))
+	}
+	return c.firstBankingDay(start.Add(wait))
+}
+
 func (c Calendar) executionDay(t time.Time) time.Time {
 	if cutOff, found := c.NextCutOff(t); found {
 		return c.noon(cutOff)

@@ -115,6 +115,8 @@ type ActionTarget struct {
 	Booking *Booking `json:"booking,omitempty"` // book: what becomes of Break
 
 	Statement *StatementTarget `json:"statement,omitempty"` // accept-statement, withdraw-statement: of Tenant and Day
+
+	Submission *SubmissionTarget `json:"submission,omitempty"` // of Tenant and Rail
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.

@@ -12,4 +12,7 @@ const (
 // ActionConfirmMove lets open payments continue at the new address of an account system or a rail.
 const ActionConfirmMove ActionKind = "confirm-move"
 
-var railActions = []ActionKind{ActionPauseRail, ActionResumeRail, ActionRegisterRail, ActionConfirmMove, ActionAssign, ActionReturn}
+var railActions = []ActionKind{
+	ActionPauseRail, ActionResumeRail, ActionRegisterRail, ActionConfirmMove, ActionAssign, ActionReturn,
+	ActionSealSubmission, ActionDecideSubmission, ActionUploadResponse,
+}

@@ -61,10 +61,10 @@ func WhyNotSend(ctx context.Context, engine Engine, tenant, id, transactionID st
 	case err != nil, found == outcomeVoid:
 		return "", err
 	case found == outcomeUnconfirmed:
-		return "", errUnconfirmed
+		return "", ErrUnconfirmed
 	}
 	return "an earlier attempt at the row has succeeded late, or may have", nil
 }
 
-// errUnconfirmed makes a row wait while its provider is queried about an earlier attempt, as after a callback.
-var errUnconfirmed = errors.New("the rejection of an earlier attempt at the row is not confirmed")
+// ErrUnconfirmed makes a row wait while its provider is queried about an earlier attempt, as after a callback.
+var ErrUnconfirmed = errors.New("the rejection of an earlier attempt at the row is not confirmed")

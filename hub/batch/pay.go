@@ -229,7 +229,7 @@ func (p payer) awaitScheme(ctx context.Context, key sdk.OnceKey) (seen rowPaymen
 type rowPayment struct {
 	ended, stuck bool
 	atScheme     bool // it waits for a scheme's response
-	pending      bool // its rail has accepted the payout
+	pending      bool // its rail has accepted the payout, or it waits for a submission
 	state        contract.State
 	amount       money.Amount
 	view         sdk.InstanceView
@@ -257,7 +257,8 @@ func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 		return rowPayment{
 			ended: p.History.First != "", stuck: now == contract.InDoubt, state: cmp.Or(p.History.First, now), amount: v.Amount, view: view,
 			atScheme: now == contract.Received && overScheme && !p.Draft.LookedUp,
-			pending:  !overScheme && payment.PendingPayout(p) != nil, // a scheme's transfers expire within seconds, so it must set the pace
+			// A scheme's transfers expire within seconds, so it must set the pace.
+			pending: !overScheme && payment.PendingPayout(p) != nil || payment.IsGathering(p),
 		}, nil
 	}
 	return rowWithoutLegs(view, v.Amount), nil

@@ -3,8 +3,11 @@ package batch
 import (
 	"context"
 	"encoding/binary"
+	"encoding/json"
+	"errors"
 	"slices"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -30,6 +33,19 @@ func listsPending(ctx context.Context, engine Engine) (bool, error) {
 		return false, nil
 	}
 	return formats.WritesFormat(ctx, pendingFormat)
+}
+
+// IsFed reports whether each row of a batch has ended or is pending, so that no further one will join a submission.
+func IsFed(ctx context.Context, engine Engine, tenant, id string) (bool, error) {
+	view, err := engine.Lookup(ctx, batchKey(tenant, id))
+	if errors.Is(err, sdk.ErrNotFound) || view.Ended {
+		return true, nil
+	}
+	var b start
+	if err == nil {
+		err = json.Unmarshal(view.Variables, &b)
+	}
+	return b.Progress.Started == b.Batch.Payments && len(b.Progress.Open) == 0, err
 }
 
 // checkPending counts the pending rows that it finds ended, and keeps the others pending.

@@ -39,8 +39,8 @@ type Canceller interface {
 	Cancel(ctx context.Context, processInstanceKey int64) error
 }
 
-// StopRows cancels the [WaitingRows] of a cancelled batch, and records a cancellation in each pending row whose rail can cancel.
-// It is idempotent, and does nothing if the instance is no batch.
+// StopRows cancels the [WaitingRows] of a cancelled batch, and records a cancellation in each pending row that waits for a
+// submission, or whose rail can cancel. It is idempotent, and does nothing if the instance is no batch.
 func StopRows(ctx context.Context, engine Canceller, instance sdk.InstanceView) error {
 	waiting, err := WaitingRows(ctx, engine, instance)
 	if err != nil {
@@ -59,7 +59,7 @@ func cancelAtRails(ctx context.Context, engine Engine, instance sdk.InstanceView
 		return nil
 	}
 	cancel := func(ctx context.Context, row rowPayment) error {
-		if p := journal.WithLegs(row.view); p == nil || !payment.MayCancelAtRail(p) {
+		if p := journal.WithLegs(row.view); p == nil || !mayStopPending(p) {
 			return nil
 		}
 		signal := sdk.Append{Instance: row.view.Key, Name: payment.SignalCancellation, Variables: payment.Signal{}, Signal: true}
@@ -81,6 +81,10 @@ func cancelAtRails(ctx context.Context, engine Engine, instance sdk.InstanceView
 		}
 	}
 	return nil
+}
+
+func mayStopPending(p *payment.Payment) bool {
+	return payment.MayCancelAtRail(p) || payment.IsGathering(p) && payment.MayCancel(p)
 }
 
 func cancelAll(ctx context.Context, engine Canceller, instances ...int64) error {

@@ -106,6 +106,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return s.places.confirmMove(ctx, action, t)
 	case contract.ActionPauseRail, contract.ActionResumeRail, contract.ActionRegisterRail:
 		return s.rails.changeRail(ctx, action, t)
+	case contract.ActionSealSubmission, contract.ActionDecideSubmission, contract.ActionUploadResponse:
+		return s.rails.submissions.act(ctx, action, t)
 	case contract.ActionDisableWebhook, contract.ActionStopKey:
 		return s.clients.stop(ctx, action, t)
 	case contract.ActionReturn:

@@ -20,6 +20,8 @@ func permissionFor(kind contract.ActionKind) Permission {
 		return Money
 	case contract.ActionSignDay, contract.ActionApproveNewRows, contract.ActionRecover, contract.ActionSkipRecovery:
 		return Money
+	case contract.ActionDecideSubmission, contract.ActionUploadResponse:
+		return Money
 	case contract.ActionApplySettings:
 		return Administer
 	}

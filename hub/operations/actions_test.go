@@ -249,6 +249,12 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/rails/{tenant}/{rail}/register": operations.Repair,
 		"POST /api/v1/transfers/{id}/assign":          operations.Money,
 		"POST /api/v1/transfers/{id}/return":          operations.Money,
+
+		"POST /api/v1/submissions/{tenant}/{rail}/{id}/seal":     operations.Repair,
+		"POST /api/v1/submissions/{tenant}/{rail}/{id}/decide":   operations.Money,
+		"POST /api/v1/submissions/{tenant}/{rail}/{id}/download": operations.Money,
+		"POST /api/v1/rails/{tenant}/{rail}/responses":           operations.Money,
+		"GET /api/v1/rails/{tenant}/{rail}/responses/{id}":       operations.Money,
 	}
 	var asked []operations.Permission
 	d := newDesk(t, operations.Authorize(func(_ *http.Request, needs operations.Permission) (string, error) {

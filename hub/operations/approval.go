@@ -18,7 +18,7 @@ type makerChecker struct {
 var optionalApproval = []contract.ActionKind{
 	contract.ActionRetry, contract.ActionCancel, contract.ActionDecide, contract.ActionRefund, contract.ActionSettle,
 	contract.ActionApproveBatch, contract.ActionOpenAccount, contract.ActionBlockAccount, contract.ActionUnblockAccount,
-	contract.ActionPauseRail, contract.ActionResumeRail, contract.ActionRegisterRail,
+	contract.ActionPauseRail, contract.ActionResumeRail, contract.ActionRegisterRail, contract.ActionSealSubmission,
 	contract.ActionAssignBreak, contract.ActionNoteBreak, contract.ActionAcceptStatement, contract.ActionWithdrawStatement,
 }
 

@@ -1677,6 +1677,151 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/submissions:
+    get:
+      operationId: listSubmissions
+      tags: [actions]
+      summary: "List the rails' submissions, newest first"
+      parameters:
+        - {name: open, in: query, description: "true: only those that have not ended", schema: {type: boolean}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/After"}
+      responses:
+        "200":
+          description: The submissions.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/Submission"}}, next: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/submissions/{tenant}/{rail}/{id}:
+    get:
+      operationId: showSubmission
+      tags: [actions]
+      summary: "Show a submission with its history and a page of its members"
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/After"}
+      responses:
+        "200":
+          description: The submission.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Submission"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/submissions/{tenant}/{rail}/{id}/seal:
+    post:
+      operationId: sealSubmission
+      tags: [actions]
+      summary: "Seal a submission before its cut-off"
+      description: "Its payouts can no longer be cancelled."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: the bank closes early}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/submissions/{tenant}/{rail}/{id}/decide:
+    post:
+      operationId: decideSubmission
+      tags: [actions]
+      summary: "Decide all members of a submission that have no outcome"
+      description: "The submission lists the decisions that it allows."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason, decision], properties: {reason: {type: string}, decision: {type: string, enum: [received, resend, done, rejected]}}}
+            example: {reason: the portal lists it, decision: received}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/submissions/{tenant}/{rail}/{id}/download:
+    post:
+      operationId: downloadSubmission
+      tags: [actions]
+      summary: "Download the file of a submission"
+      description: "This counts as sending a copy."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object}
+            example: {}
+      responses:
+        "200":
+          description: The file.
+          content:
+            application/json:
+              schema: {type: object, required: [name, content], properties: {name: {type: string}, mediaType: {type: string}, content: {type: string, format: byte}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/rails/{tenant}/{rail}/responses:
+    post:
+      operationId: uploadResponse
+      tags: [actions]
+      summary: "Apply a provider's response, statement or return"
+      description: "The preview and the action say what the file does. It may have 32 MiB."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason, name, content], properties: {reason: {type: string}, name: {type: string}, content: {type: string, format: byte}}}
+            example: {reason: from the portal, name: status.xml, content: PERvY3VtZW50Lz4=}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/rails/{tenant}/{rail}/responses/{id}:
+    get:
+      operationId: showResponse
+      tags: [actions]
+      summary: "Download a response by the fileId of its action or its message in the inbox"
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The file.
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/suspense:
     get:
       operationId: listSuspense
@@ -2621,7 +2766,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
     Target:
       type: object
       additionalProperties: false
@@ -2642,8 +2787,34 @@ components:
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
         statement: {$ref: "#/components/schemas/StatementTarget"}
+        submission: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
         day: {type: string, format: date}
         rail: {type: string}
+    Submission:
+      type: object
+      additionalProperties: false
+      required: [tenantId, rail, id, state, count, openedAt, copies, hasFile, manual, decisions]
+      properties:
+        tenantId: {type: string}
+        rail: {type: string}
+        id: {type: string}
+        state: {type: string, enum: [GATHERING, SEALED, SENT, RECEIVED, IN_DOUBT, COMPLETED, REFUSED, DECIDED, WITHDRAWN]}
+        reason: {type: string}
+        batchId: {type: string}
+        formerId: {type: string, description: "the id under which the members may have been sent before a restore"}
+        count: {type: integer}
+        total: {type: object, properties: {amount: {type: string}, currency: {type: string}}}
+        openedAt: {type: string, format: date-time}
+        sealedAt: {type: string, format: date-time}
+        executionDate: {type: string, format: date}
+        deadline: {type: string, format: date-time, description: "the cut-off, or when it is withdrawn or in doubt"}
+        copies: {type: integer, description: "the requests and downloads that may have reached the provider"}
+        hasFile: {type: boolean}
+        manual: {type: boolean, description: "operators carry the rail's files"}
+        decisions: {type: array, items: {type: string}}
+        history: {type: array, items: {type: object, required: [at, event]}}
+        members: {type: array, items: {type: object, required: [transactionId, reference]}}
+        next: {type: integer, description: "the value of after for the next members"}
     Webhook:
       type: object
       additionalProperties: false

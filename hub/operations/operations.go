@@ -200,7 +200,7 @@ func (a *API) actions(s subjects) []route {
 
 // recorded are the endpoints about actions that the engine alone has the answer to.
 func (a *API) recorded(s subjects) []route {
-	return a.engineFor([]route{
+	return a.engineFor(append([]route{
 		{"GET", "/api/v1/actions/{id}", Read, a.showAction},
 		{"POST", "/api/v1/actions/{id}/approve", Approve, a.approveAction},
 		{"POST", "/api/v1/actions/{id}/refuse", Approve, a.refuseAction},
@@ -229,7 +229,7 @@ func (a *API) recorded(s subjects) []route {
 		{"POST", "/api/v1/rails/{tenant}/{rail}/pause", Repair, s.rails.railAction(contract.ActionPauseRail)},
 		{"POST", "/api/v1/rails/{tenant}/{rail}/resume", Repair, s.rails.railAction(contract.ActionResumeRail)},
 		{"POST", "/api/v1/rails/{tenant}/{rail}/register", Repair, s.rails.railAction(contract.ActionRegisterRail)},
-	})
+	}, s.rails.submissions.routes()...))
 }
 
 // engineFor has endpoints that need an engine say so where there is none.

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -23,6 +24,7 @@ func Places(directory *places.Directory) Option { return func(a *API) { a.direct
 type placeSetup struct {
 	directory   places.Directory
 	rails       places.Set
+	submissions *submission.Service
 	bookExpired bookReturn
 	ledgers     map[string]*ledger.Ledger
 	settings    SettingsService

@@ -26,6 +26,8 @@ type railAPI struct {
 	store   *ops.Store
 	rails   places.Set
 	perform performFunc
+
+	submissions *submissionAPI
 }
 
 // listRails serves GET /api/v1/rails.

@@ -45,6 +45,7 @@ func (a *API) subjects() (s subjects) {
 	s.settings = &settingsAPI{service: a.settings, perform: a.perform}
 	s.ledgers = &ledgerAPI{ledgers: a.ledgers, perform: a.perform}
 	s.rails = &railAPI{store: a.store, rails: a.rails, perform: a.perform}
+	s.rails.submissions = &submissionAPI{service: a.submissions, perform: a.perform, action: a.action}
 	s.clients = &clientAPI{clientSetup: a.clients, store: a.store, tenants: a.tenants, perform: a.perform}
 	s.places = &placeAPI{store: a.store, directory: &a.directory, log: a.log, perform: a.perform, now: a.now}
 	s.payroll = &payrollAPI{

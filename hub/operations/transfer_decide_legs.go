@@ -87,6 +87,9 @@ var effectsWithoutQuery = map[contract.Decision]string{
 }
 
 func nothingToDecide(p *payment.Payment, named contract.Operation) error {
+	if o := p.Undecided(); o != nil && !payment.Decidable(p, o) {
+		return refuse(http.StatusConflict, "see payhub submission decide", "the payout is decided with its submission %s", o.Member.Submission)
+	}
 	if o := p.Undecided(); o != nil {
 		return refuse(http.StatusConflict, "omit operation", "the operation in doubt is %s, not %s", operationName(p, o), named)
 	}
@@ -114,7 +117,10 @@ func operationName(p *payment.Payment, o *payment.Operation) contract.Operation 
 // A pending operation must be named, because its provider is still working on it.
 func undecided(p *payment.Payment, name contract.Operation) *payment.Operation {
 	if name == "" {
-		return p.Undecided()
+		if o := p.Undecided(); o != nil && payment.Decidable(p, o) {
+			return o
+		}
+		return nil
 	}
 	if o := p.Operation(contract.Key(p.Terms.TransactionID, name)); o != nil && payment.Decidable(p, o) {
 		return o

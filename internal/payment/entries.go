@@ -89,6 +89,8 @@ type LookedUpLeg struct {
 	Institution string       `json:"institution,omitempty"`
 	Markup      money.Amount `json:"markup,omitzero"`
 	Deferred    bool         `json:"deferred,omitempty"`
+	// Submits is true if the payee's rail takes submissions.
+	Submits bool `json:"submits,omitempty"`
 	// Cost prices a [Conversion].
 	Cost money.Amount `json:"cost,omitzero"`
 }
@@ -102,12 +104,14 @@ type Result struct {
 	Return *Return `json:"return,omitempty"`
 	// Busy goes with FoundParked, if the place works and has no capacity.
 	Busy bool `json:"busy,omitempty"`
-	// Rechecked goes with FoundResumed, if the parties were looked up again.
+	// Rechecked goes with FoundResumed or FoundJoined, if the parties were looked up again.
 	Rechecked bool `json:"rechecked,omitempty"`
 	// Step goes with FoundWithdrawn, and is that of the payment's [Rejection].
 	Step string `json:"step,omitempty"`
 	// Receipt goes with FoundPending in a notice. It becomes the provider's reference once the operation is done.
 	Receipt string `json:"receipt,omitempty"`
+	// Submission goes with FoundJoined and FoundSuspect.
+	Submission string `json:"submission,omitempty"`
 }
 
 // Finding is the kind of news about an operation.
@@ -131,6 +135,10 @@ const (
 	FoundOverdue Finding = "overdue"
 	// FoundMissing means that an operator has decided done, and that the place has no trace of the operation.
 	FoundMissing Finding = "missing"
+	// FoundJoined means that a waiting payout is offered to a submission. FoundSuspect is the finding of an audit that it may have
+	// gone out in one. See [Membership].
+	FoundJoined  Finding = "joined"
+	FoundSuspect Finding = "suspect"
 	// FoundUnchanged means that the place does not contradict a resolved operation.
 	FoundUnchanged Finding = "unchanged"
 )
@@ -161,6 +169,8 @@ type Signal struct {
 	// Returns are reports of what a rail has undone. Requery has the settlement query a done operation, which may have been returned.
 	Returns []Return `json:"returns,omitempty"`
 	Requery bool     `json:"requery,omitempty"`
+	// Submission is news from the submission of a payout.
+	Submission *SubmissionUpdate `json:"submissionUpdate,omitempty"`
 	// Recovered is the payment as it was last seen before a restore.
 	Recovered *Payment `json:"recovered,omitempty"`
 	// Memos are what a callback has said to a rail that interprets it in its next call.

@@ -57,8 +57,9 @@ func (p *Payment) apply(e Entry) error {
 		return p.applySignal(e)
 	case record.JournalRestored:
 		return p.applyRestore(e)
-	case record.JournalClient: // adapters and operators keep records here, and none of them moves money
+	case record.JournalClient: // adapters and operators keep records here, and only a seal concerns an operation
 		p.Remainder.note(e)
+		applySeal(p, e)
 	default:
 		return p.Flow.apply(e)
 	}
@@ -195,6 +196,10 @@ func (p *Payment) claim(o *Operation, e Entry) {
 	}
 	if o.State == "" {
 		o = p.admit(o, e.At)
+		if waitsForSubmission(p, o) {
+			o.wait(Result{}, e.At)
+			return
+		}
 	}
 	o.State, o.SentAt, o.Deliveries = Open, e.At, []int32{e.Sequence}
 }
@@ -241,23 +246,29 @@ func (p *Payment) applySignal(e Entry) error {
 	if s.Confirmation != nil {
 		p.confirm(*s.Confirmation, e.At)
 	}
-	o := p.Operation(s.Reference)
-	if o == nil {
-		return nil
+	switch o := p.Operation(s.Reference); {
+	case o == nil:
+	case s.Submission != nil:
+		applySubmission(p, o, *s.Submission, e.At)
+	case s.Decision != nil:
+		applyDecision(p, o, s, e.At)
+	case !distrustRejection(p, o, s.Notice):
+		applyCallback(p, o, s, e.At)
 	}
-	if s.Decision != nil && s.Decision.Decision == contract.DecideResend {
-		resend(o, e.At)
-		return nil
+	return nil
+}
+
+func applyDecision(p *Payment, o *Operation, s Signal, now int64) {
+	switch {
+	case s.Decision.Decision == contract.DecideResend:
+		resend(o, now)
+	case p.decideClaim(o, *s.Decision):
+	case Decidable(p, o) && (o.Overdue || s.WhilePending):
+		o.Decision = s.Decision
 	}
-	if s.Decision != nil {
-		if p.decideClaim(o, *s.Decision) {
-			return nil
-		}
-		if o.Overdue || s.WhilePending && Decidable(p, o) {
-			o.Decision = s.Decision
-		}
-		return nil
-	}
+}
+
+func applyCallback(p *Payment, o *Operation, s Signal, now int64) {
 	if s.Notice != nil && s.Notice.Return != nil {
 		noteReturns(p, []Return{*s.Notice.Return})
 	}
@@ -269,14 +280,13 @@ func (p *Payment) applySignal(e Entry) error {
 		o.adoptCharge()
 	}
 	if o.done() && !o.ByOperator && !s.Requery {
-		reopenMismatch(o, e.At)
-		return nil
+		reopenMismatch(o, now)
+		return
 	}
 	o.Unverified = true
 	if !o.Unresolved() {
-		o.Since, o.Deliveries = e.At, nil // a query that began before the callback confirms nothing
+		o.Since, o.Deliveries = now, nil // a query that began before the callback confirms nothing
 	}
-	return nil
 }
 
 // noteOutcome records when the payment becomes final, and when it is reopened.

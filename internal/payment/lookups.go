@@ -11,6 +11,8 @@ type Lookups struct {
 	Identities map[string]string `json:"identities,omitempty"`
 	// ByParty lists the legs whose account was found by their party, and not given.
 	ByParty []string `json:"byParty,omitempty"`
+	// Submitter is the rail that has found the payee, if it takes submissions.
+	Submitter string `json:"submitter,omitempty"`
 	// At is the time of the oldest result in use, in ms since the epoch. FlowWaited is true if the flow has stopped since, as for a review.
 	At         int64 `json:"at,omitempty"`
 	FlowWaited bool  `json:"flowWaited,omitempty"`

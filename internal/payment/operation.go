@@ -115,6 +115,9 @@ const ScopeOperation = "operation"
 
 // Decidable reports whether an operator may decide an operation.
 func Decidable(p *Payment, o *Operation) bool {
+	if IsMember(o) { // its submission must never be sent after the decision
+		return o.Overdue && !o.Member.Repeatable
+	}
 	return o.Overdue || o.State == Pending && p.Terms.Ruleset().Queues
 }
 

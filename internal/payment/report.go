@@ -82,6 +82,9 @@ func (p *Payment) applyLookup(found *Lookup) {
 			l.RailCharge = leg.RailCharge
 			l.Institution = cmp.Or(leg.Institution, l.Institution)
 			l.Route, l.Rail = leg.Route, cmp.Or(leg.Rail, l.Rail)
+			if leg.Submits {
+				p.Lookups.Submitter = l.Rail
+			}
 		}
 	}
 	if payee, ok := found.Legs[PayeeLeg]; ok && !payee.Rejected {
@@ -135,6 +138,11 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 		if !p.PlaceOf(o).OnRail() || !p.withstands(o, now) {
 			dispute(o, now)
 		}
+	case FoundJoined: // it has stopped waiting since
+	case FoundSuspect:
+		if auditing && o.Unresolved() {
+			o.Overdue, o.Reason, o.Member = true, r.Reason, Membership{Submission: r.Submission, Restored: true}
+		}
 	case FoundUnchanged:
 		if !o.Unresolved() {
 			o.Unverified, o.Deliveries = false, nil
@@ -175,7 +183,7 @@ func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 		o.ExpectedBy, o.Cancellable = r.ExpectedBy, r.Cancellable
 		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference)
 	case FoundOverdue:
-		o.Overdue, o.Reason, o.Resendable = true, r.Reason, r.Resendable
+		o.Overdue, o.Reason, o.Resendable, o.Member.Repeatable = true, r.Reason, r.Resendable, false
 		o.RequestID = cmp.Or(r.RequestID, o.RequestID)
 		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference) // the receipt of a mismatch
 	case FoundNotSent:

@@ -146,6 +146,7 @@ func (p *Payment) requireAudit(e Entry, restoredAt int64) {
 		}
 		if o.Unresolved() {
 			o.Since, o.SentAt, o.Deliveries = e.At, e.At, []int32{e.Sequence}
+			o.Member.Restored = IsMember(o)
 		}
 		if o.State == Rejected && p.PlaceOf(o).OnRail() { // the callback of a late success may be lost
 			o.Since, o.Unverified = e.At, true

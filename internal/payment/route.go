@@ -84,6 +84,9 @@ func (p *Payment) mayPayAgain(o *Operation) bool {
 	return attemptAfter(p, o) != nil
 }
 
+// MayPayAgain reports whether a failed payout would get a further attempt, if nothing had stopped the payment.
+func MayPayAgain(p *Payment, o *Operation) bool { return p.mayPayAgain(o) }
+
 // NextAttempt returns the payout that will follow a failed one; nil if the payment is not between two attempts.
 func NextAttempt(p *Payment) *Operation {
 	last := p.last(isPayout)

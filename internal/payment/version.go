@@ -53,7 +53,7 @@ type Ruleset struct {
 	StopsAfterRestore bool
 	// StableEvents keeps the id of an outcome's event across a restore, and lets the versions after it exceed the lost ones.
 	StableEvents bool
-	// SlowRails records [Outcome.ExpectedBy] and [Outcome.Cancellable].
+	// SlowRails records [Outcome.ExpectedBy] and [Outcome.Cancellable], and lets a submission seal a payout.
 	SlowRails bool
 }
 

@@ -23,6 +23,8 @@ type Parking struct {
 	// RetryAt is the end of the backoff after a request that the place did not take. Busy is true if a rate limit was the cause.
 	RetryAt int64 `json:"retryAt,omitempty"`
 	Busy    bool  `json:"busy,omitempty"`
+	// Member is set for a payout that waits for a submission, and stays once that is sealed.
+	Member Membership `json:"member,omitzero"`
 }
 
 // Waiting reports whether the operation waits for its place. The deadline of its request does not run meanwhile.
@@ -33,12 +35,14 @@ func MayPark(p *Payment, o *Operation) bool { return p.Terms.Ruleset().Queues ||
 
 // applyWait applies a result about a waiting operation. It counts from any delivery, because none can have sent the operation.
 func applyWait(p *Payment, o *Operation, r Result, now int64) {
+	if r.Rechecked {
+		p.Lookups.At, p.Lookups.FlowWaited = now, false
+	}
 	switch {
 	case r.Finding == FoundResumed:
-		o.Parked, o.Since = false, now
-		if r.Rechecked {
-			p.Lookups.At, p.Lookups.FlowWaited = now, false
-		}
+		o.Parked, o.Since, o.Member = false, now, Membership{}
+	case r.Finding == FoundJoined:
+		o.Member.Gathering = r.Submission
 	case r.Finding == FoundPending && o.Losses > 0 && p.Terms.Ruleset().Queues:
 		o.State, o.Parked, o.ProviderReference, o.Action = Pending, false, r.ProviderReference, r.Action
 		o.RequestID = r.RequestID

@@ -90,14 +90,15 @@ func (h *hub) actionRoutes() (routes []string) {
 
 func TestEveryChangeIsRecordedWithItsEffect(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		tenants := `[{id: greenbank, duplicateBatches: hold}, bluebank, {id: redbank, rails: [{id: acme, kind: http, url: "` +
+		tenants := `[{id: greenbank, duplicateBatches: hold, rails: [{id: bank, kind: simulated-bank}]}, bluebank,
+			{id: redbank, rails: [{id: acme, kind: http, url: "` +
 			hubtest.NewServer(t, http.HandlerFunc(wantsPassword)).URL + `"}], flows: {transaction-request: waits,
 			party-registration: waits, party-bulk-registration: waits, party-removal: waits, party-holder: waits}}]`
 		h, dir := startAudited(t, "--hub.tenants", tenants, "--operations.fourEyes", "[cancel, retry, decide]")
 		_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(), sdk.Resource{Name: "w.bpmn", Content: []byte(waitsForPassword)})
 		h.must(err)
 		e := &effects{hub: h, tenant: "greenbank"}
-		for _, send := range []func(){e.webhooks, e.payments, e.batches, e.staff, e.schemes} {
+		for _, send := range []func(){e.webhooks, e.payments, e.batches, e.staff, e.submissions, e.schemes} {
 			send()
 		}
 		h.wantExported(dir, e.records...)
@@ -181,6 +182,15 @@ func (e *effects) staff() {
 	e.expect("POST /api/v1/actions/{id}/refuse", `{"reason":"test"}`, action+" .*approve=false", action)
 	e.expect("POST /api/v1/rails/{tenant}/{rail}/pause", `{"reason":"test"}`, "is requested: pause-rail", "redbank", "acme")
 	e.expect("POST /api/v1/rails/{tenant}/{rail}/resume", `{"reason":"test"}`, "is requested: resume-rail", "redbank", "acme")
+}
+
+func (e *effects) submissions() {
+	e.request("POST /v1/payments", `{"from":{"type":"MSISDN","id":"`+greenPhone+`"},
+		"to":{"type":"MSISDN","id":"254700000009","institution":"bank"},"amount":"1","currency":"USD"}`)
+	id := e.request("GET /api/v1/submissions", "").values("id")[0]
+	const one = "POST /api/v1/submissions/{tenant}/{rail}/{id}"
+	e.expect(one+"/seal", `{"reason":"test"}`, "is requested: seal-submission", "greenbank", "bank", id)
+	e.expect(one+"/download", "{}", id+" is downloaded", "greenbank", "bank", id)
 }
 
 func (e *effects) schemes() {

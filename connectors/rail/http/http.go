@@ -58,6 +58,8 @@ type Rail struct {
 	capabilities cached.Value[capabilities]
 	// noQuery is set once the capabilities say so. A query does not wait for them.
 	noQuery atomic.Bool
+	// resendFor goes with noQuery, and becomes [rail.Result.ResendFor].
+	resendFor atomic.Int64
 }
 
 // New returns the rail. It sends no request.
@@ -85,6 +87,7 @@ func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	return rail.Capabilities{
 		Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer, Requires: can.Requires,
 		NoQuery: can.NoQuery, NeverNone: can.NoQuery, QuotesCharge: can.ChargeQuote, BankCodes: can.BankCodes, Cancels: can.Cancel,
+		Submissions: can.submissions,
 	}, err
 }
 
@@ -102,6 +105,11 @@ func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
 	if can.Operations == nil { // the response of a catch-all route must not be cached
 		return capabilities{}, errors.New("GET /capabilities returned no list of operations")
 	}
+	var err error
+	if can.submissions, err = can.Submissions.parse(); err != nil {
+		return capabilities{}, fmt.Errorf("GET /capabilities returned invalid submissions: %w", err)
+	}
+	r.resendFor.Store(int64(time.Duration(can.ResendWithinSeconds) * time.Second))
 	r.noQuery.Store(can.NoQuery)
 	return can, nil
 }
@@ -119,7 +127,8 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 // Query implements rail.Rail.
 func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 	if r.noQuery.Load() {
-		return rail.Result{Reason: "the provider has no status query, and the adapter has pushed no result"}
+		const reason = "the provider has no status query, and the adapter has pushed no result"
+		return rail.Result{Reason: reason, ResendFor: time.Duration(r.resendFor.Load())}
 	}
 	return r.followUp(ctx, "GET /operations", wire.Request{Method: http.MethodGet, URL: pathOf(op)}, op)
 }

@@ -29,6 +29,11 @@ type capabilities struct {
 
 	Requires map[rail.Kind][]rail.Field `json:"requires"`
 	Rules    rail.Rules                 `json:"rules"`
+
+	ResendWithinSeconds int32            `json:"resendWithinSeconds"`
+	Submissions         *submissionRules `json:"submissions"`
+	// submissions is the valid form of Submissions.
+	submissions *rail.SubmissionRules
 }
 
 // order is the contract's Operation.
@@ -129,15 +134,22 @@ func (o outcome) push() rail.Push {
 	return push
 }
 
+// pushMessage is the contract's Push.
+type pushMessage struct {
+	Reference string `json:"reference"`
+	outcome
+}
+
 // ReadPush decodes and validates the contract's Push.
 func ReadPush(body []byte) (rail.Push, error) {
-	var message struct {
-		Reference string `json:"reference"`
-		outcome
-	}
+	var message pushMessage
 	if err := json.Unmarshal(body, &message); err != nil {
 		return rail.Push{}, fmt.Errorf("the body is not a result in JSON: %w", err)
 	}
+	return message.parse()
+}
+
+func (message pushMessage) parse() (rail.Push, error) {
 	push := rail.Push{Result: rail.Result{ProviderReference: string(message.ProviderReference)}}
 	if message.State != "" {
 		push = message.push()

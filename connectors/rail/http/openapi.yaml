@@ -97,6 +97,33 @@ paths:
             application/json:
               schema: {type: object}
         default: {description: payhub repeats the request.}
+  /submissions/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9]{1,35}$"}}
+    put:
+      operationId: submit
+      summary: Send a set of payouts
+      description: payhub calls this, and not PUT /operations, if the capabilities have submissions. Every copy has the same id and body.
+      parameters:
+        - name: Payhub-Deadline
+          in: header
+          description: The adapter must send nothing to its provider after this time.
+          schema: {type: string, format: date-time}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Submission"}
+      responses:
+        "200": {$ref: "#/components/responses/SubmissionResult"}
+        default: {description: The outcome is unknown.}
+    get:
+      operationId: querySubmission
+      summary: Query a submission
+      description: It moves no money, and may name a submission that was never sent.
+      responses:
+        "200": {$ref: "#/components/responses/SubmissionResult"}
+        default: {description: The outcome is unknown.}
   /quotes:
     post:
       operationId: quoteCharge
@@ -239,7 +266,50 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Result"}
           example: {state: done, providerReference: RKTQDM7W6S, amount: {amount: "10.50", currency: USD}}
+    SubmissionResult:
+      description: What the provider has said about the submission and its members.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/SubmissionResult"}
+          example: {state: done, members: [{reference: b0a19ee0658a50dca2486862c6c20576p00, state: rejected, code: ACCOUNT_CLOSED}]}
   schemas:
+    SubmissionRules:
+      type: object
+      properties:
+        maxSize: {type: integer, minimum: 0, maximum: 20000}
+        dropsDuplicates: {type: boolean, description: "The provider executes an id at most once, however often and however late it is sent."}
+        timeZone: {type: string, description: "An IANA name, such as Africa/Nairobi. The default is UTC."}
+        cutOffs: {type: array, items: {type: string}, description: "The times at which payhub seals what has gathered, such as 15:00."}
+        weekend: {type: array, items: {type: string, enum: [monday, tuesday, wednesday, thursday, friday, saturday, sunday]}}
+        holidays: {type: array, items: {type: string, format: date}}
+    Submission:
+      type: object
+      required: [sealedAt, executionDate, count, total, members]
+      properties:
+        sealedAt: {type: string, format: date-time}
+        executionDate: {type: string, format: date}
+        count: {type: integer}
+        total: {$ref: "#/components/schemas/Amount"}
+        members:
+          type: array
+          items:
+            allOf:
+              - {$ref: "#/components/schemas/QuoteRequest"}
+              - type: object
+                required: [reference, shortReference]
+                properties:
+                  reference: {type: string}
+                  shortReference: {$ref: "#/components/schemas/ShortReference"}
+    SubmissionResult:
+      description: >-
+        The state concerns the whole. pending: the provider has it. done: each member that is not listed is paid. rejected: the provider
+        has refused this copy, and pays none of its members.
+      allOf:
+        - {$ref: "#/components/schemas/Result"}
+        - type: object
+          properties:
+            duplicate: {type: boolean, description: "The provider already had this id. payhub takes that as pending."}
+            members: {type: array, items: {$ref: "#/components/schemas/Push"}}
     Kind: {type: string, enum: [payout, collect]}
     ShortReference:
       type: string
@@ -278,6 +348,10 @@ components:
         chargeQuote: {type: boolean, description: The adapter serves POST /quotes.}
         cancel: {type: boolean, description: "The adapter serves POST /operations/{reference}/cancel."}
         noQuery: {type: boolean, description: "The provider has no status query, so the adapter pushes each outcome."}
+        resendWithinSeconds:
+          type: integer
+          description: "With noQuery: for how long the provider surely drops a copy of a request. payhub repeats a lost one in that time."
+        submissions: {$ref: "#/components/schemas/SubmissionRules"}
         bankCodes: {type: string, description: "The list that the provider's bank codes come from, such as BIC."}
         requires:
           type: object

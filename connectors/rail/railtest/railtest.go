@@ -90,7 +90,7 @@ type Check struct {
 // Checks lists the checks. Those of operations occur once for each kind.
 func Checks() []Check {
 	var checks []Check
-	for _, r := range slices.Concat(generalRules, incomingRules) {
+	for _, r := range slices.Concat(generalRules, incomingRules, submissionRules) {
 		checks = append(checks, Check{Name: r.name, rule: r})
 	}
 	for _, kind := range []rail.Kind{rail.Payout, rail.Collect} {
@@ -112,6 +112,9 @@ func (c Check) Run(ctx context.Context, s Subject) Result {
 	}
 	if c.kind != "" && !can.Supports(c.kind) {
 		return Result{Check: c.Name, State: Skipped, Found: "the rail does not list this operation"}
+	}
+	if c.kind == rail.Payout && can.Submissions != nil {
+		return Result{Check: c.Name, State: Skipped, Found: "the rail takes its payouts in submissions"}
 	}
 	if s.Hub != nil {
 		s.Hub.connect(s.Rail)

@@ -106,7 +106,7 @@ func (a *app) root() *cobra.Command {
 		exporterCommand(a),
 		operationsCommand(a), reconcileCommand(a), statementCommand(a), breakCommand(a), dayCommand(a),
 	)
-	root.AddCommand(loginCommand(a), logoutCommand(a), apiKeyCommand(a), webhookCommand(a))
+	root.AddCommand(loginCommand(a), logoutCommand(a), apiKeyCommand(a), webhookCommand(a), submissionCommand(a))
 	root.AddCommand(healthCommand(a), manCommand())
 	root.AddCommand(amsCommand(a), railCommand(a), placeCommand(a), accountCommand(a), batchCommand(a), flowCommand(a))
 	root.AddCommand(signalCommand(a), mojaloopCommand(a))

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/hub/operations"
@@ -36,6 +37,7 @@ type Host struct {
 	wallets        func() (pheegsma.Providers, error)
 	businesses     func() (pheempesa.Providers, error)
 	rails          func() (places.Set, error)
+	submissions    func() *submission.Service
 	places         func() (*places.Directory, error)
 	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
 
@@ -56,6 +58,7 @@ func newHost(p process, client *sdk.Client) *Host {
 	h.accountSystems = sync.OnceValues(func() (systemsByTenant, error) { return openAccountSystems(h) })
 	h.furtherSystems = sync.OnceValues(func() (map[payment.Place]ams.System, error) { return openFurtherSystems(h) })
 	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
+	h.submissions = sync.OnceValue(func() *submission.Service { return openSubmissions(h) })
 	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
 	h.wallets = sync.OnceValues(func() (pheegsma.Providers, error) { return openWallets(h) })
 	h.businesses = sync.OnceValues(func() (pheempesa.Providers, error) { return openBusinesses(h) })

@@ -61,6 +61,7 @@ func startInbox(h *Host, payments *api.API, store *ops.Store) (*inbox.Inbox, err
 		}))
 	callbacks.Receive, callbacks.Archive, callbacks.BookExpired = box.Receive, archiveOf(h, store), expiredReturns(h, store, box)
 	callbacks.Register(h.listeners.routes)
+	runSubmissions(h, callbacks)
 	box.Register(h.listeners.routes)
 	denied := guard.RecordMessages()            // the inbox publishes with the hub's own role
 	if h.Gateway.Security.PaymentStarts != "" { // a consent or a decision starts a payment too

@@ -43,7 +43,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 		options = append(options, operations.Drafts(api.Batches{API: payments.api}, systems))
 		options = append(options, operations.ExpiredReturns(expiredReturns(h, store, payments.inbox)))
 		options = append(options, operations.Rails(all), operations.Places(directory), operations.Settings(h.generations.follower))
-		options = append(options, operations.Actions(operator{h.Client}, h.intake))
+		options = append(options, operations.Actions(operator{h.Client}, h.intake), operations.Submissions(h.submissions()))
 		options = append(options, operations.Inbox(payments.inbox), operations.Reconciles(reconciler))
 		options = append(options, operations.Intake(h.intake), h.clients, operations.Tenants(tenantIDs(h.Hub.Tenants)...))
 	}

@@ -91,6 +91,9 @@ func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, err
 	if e.node.dev && kind == simulatedKind { // it reports payouts as done and pays nobody, so only dev has it
 		return &devrail.Rail{}, nil
 	}
+	if e.node.dev && kind == simulatedKind+"-bank" {
+		return devrail.Bank{}, nil
+	}
 	open, known := railKinds[kind]
 	if !known {
 		return nil, fmt.Errorf("the kind %q is unknown (this binary has %q)", kind, railKinds.names())
@@ -113,7 +116,7 @@ func connectRails(h *Host, e *executor.Executor) error {
 		return err
 	}
 	e.Limits, e.BookReturn = limits.claim, limits.freeing(e.BookReturn)
-	e.Due = dueSettings(h)
+	e.Due, e.Submissions = dueSettings(h), h.submissions()
 	requireLease(e, &h.lease)
 	e.Rails = func(at payment.Place) (rail.Rail, bool) {
 		if r := opened.Find(at.Tenant, at.Rail); r != nil {

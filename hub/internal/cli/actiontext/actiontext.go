@@ -33,13 +33,8 @@ func Request(a contract.OperatorAction) []string {
 		add("token", key(t.Token))
 		add("at element", t.Element)
 		addStatement(add, t.Statement)
-		if b := t.Booking; b != nil {
-			add(string(b.Kind), strings.Join(strings.Fields(fmt.Sprintln(b.Place, b.Amount.Value, b.Amount.Currency, b.Reference, b.Text)), " "))
-			add("reverses", string(b.Reverses))
-			if b.Rule != nil {
-				add("rule", fmt.Sprintf("rows with %q, up to %s each", b.Rule.Text, b.Rule.Limit))
-			}
-		}
+		addSubmission(add, t.Submission)
+		addBooking(add, t.Booking)
 	}
 	if a.Amount != nil {
 		add("amount", a.Amount.Value+" "+a.Amount.Currency)
@@ -178,5 +173,26 @@ func addHeld(add func(name, value string), h *contract.HeldStatement) {
 	}
 	for _, account := range h.NewAccounts {
 		add("NEW ACCOUNT", account)
+	}
+}
+
+func addSubmission(add func(name, value string), s *contract.SubmissionTarget) {
+	if s == nil {
+		return
+	}
+	add("submission", s.ID)
+	add("decision", string(s.Decision))
+	add("file", strings.TrimSpace(s.File+" "+s.FileID))
+	add("effect", s.Effect)
+}
+
+func addBooking(add func(name, value string), b *contract.Booking) {
+	if b == nil {
+		return
+	}
+	add(string(b.Kind), strings.Join(strings.Fields(fmt.Sprintln(b.Place, b.Amount.Value, b.Amount.Currency, b.Reference, b.Text)), " "))
+	add("reverses", string(b.Reverses))
+	if b.Rule != nil {
+		add("rule", fmt.Sprintf("rows with %q, up to %s each", b.Rule.Text, b.Rule.Limit))
 	}
 }

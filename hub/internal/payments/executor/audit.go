@@ -21,21 +21,26 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 	for {
 		candidates := p.Candidates()
 		i := slices.IndexFunc(candidates, func(o *payment.Operation) bool { return !queried[o.Reference] })
+		var found *payment.Result
+		var obstacle string
 		if i < 0 {
-			return endAudit(ctx, d, report), nil
+			found, obstacle = suspectNextAttempt(ctx, d)
+		} else {
+			queried[candidates[i].Reference] = true
+			found, obstacle = d.audit(ctx, candidates[i])
 		}
-		o := candidates[i]
-		queried[o.Reference] = true
-		found, obstacle := d.audit(ctx, o)
 		if obstacle != "" && report.ConfirmedVersion != nil { // The legs are not confirmed until every finding is.
 			report = payment.Report{}
 		}
-		if obstacle != "" {
+		switch {
+		case obstacle != "":
 			return d.awaitAudit(report, obstacle), nil
-		}
-		if found == nil || alreadyKnown(o, *found) {
+		case i < 0 && found == nil:
+			return endAudit(ctx, d, report), nil
+		case found == nil, i >= 0 && alreadyKnown(candidates[i], *found):
 			continue
 		}
+		queried[found.Reference] = true
 		if payment.NeedsRecordedLegs(p, *found) {
 			if !payment.MayConfirmLegs(p, d.step) || d.safeguards.Recovered(ctx, time.Time{}) != nil {
 				return awaitRecovery(d), nil
@@ -108,6 +113,9 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 	if at.creditOnly() {
 		return auditCreditOnly(ctx, d, o)
 	}
+	if found, obstacle, handled := auditMember(ctx, d, o); handled {
+		return found, obstacle
+	}
 	answer := at.query(ctx, o)
 	if answer.Busy {
 		return nil, "the query for " + o.Reference + " waits for " + p.PlaceOf(o).String()
@@ -129,6 +137,9 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 			return nil, ""
 		}
 		return nil, "a request for " + o.Reference + " may still be on its way"
+	}
+	if o.Kind == payment.Payout && at.traits(ctx).NeverNone && hasOpenMember(p) { // the rejection of that member will be in doubt
+		return nil, ""
 	}
 	if o.Kind == payment.Payout && at.traits(ctx).NeverNone && d.expired(p.Restore.At) && !p.AwaitsPlace() {
 		if o.State == "" && p.Undecided() != nil { // an earlier attempt is in doubt, and the operator looks for any payout

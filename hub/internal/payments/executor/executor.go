@@ -48,6 +48,8 @@ type Executor struct {
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
 	Limits     func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
 	BookReturn BookReturn
+	// Submissions is required for rails that take them.
+	Submissions Submissions
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.
 	Retention time.Duration
 	// Clock ends a request at its deadline; nil is time.Now.

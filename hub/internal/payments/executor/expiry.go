@@ -15,6 +15,9 @@ const never = math.MaxInt64
 // queuedDeadlines is how many of its deadlines a payment may spend in the queue of a place that works. The hub sheds load well before.
 const queuedDeadlines = 4
 
+// sealingTime keeps a payout from expiring at the cut-off that seals it.
+const sealingTime = 15 * time.Minute
+
 // expiresAt returns when work that has waited since a time is given up unsent, in ms since the epoch.
 func expiresAt(ctx context.Context, d *delivery, since int64, queued bool) int64 {
 	p := d.payment
@@ -23,7 +26,11 @@ func expiresAt(ctx context.Context, d *delivery, since int64, queued bool) int64
 	case p.Terms.ExpiresAt != 0:
 		return p.Terms.ExpiresAt
 	case canWait(p, since):
-		limit = d.placeAt(p.Leg(payment.PayeeLeg).Place).traits(ctx).MaxPending
+		traits := d.placeAt(p.Leg(payment.PayeeLeg).Place).traits(ctx)
+		limit = traits.MaxPending
+		if rules := traits.Submissions; rules != nil {
+			return rules.Calendar.Deadline(time.UnixMilli(since), limit).Add(sealingTime).UnixMilli()
+		}
 	case queued:
 		limit *= queuedDeadlines
 	}

@@ -188,6 +188,9 @@ func (g gated) query(ctx context.Context, o *payment.Operation) rail.Result {
 	if answer, proved := noticed(o); proved && !isConfirmed(o) {
 		return answer
 	}
+	if payment.IsMember(o) {
+		return memberOutcome(o)
+	}
 	call := g.read(laneQuery, o.Reference)
 	call.Kind = "query of " + string(o.Kind)
 	call.Invited = o.Decision != nil // a decision counts only after a real query

@@ -87,7 +87,11 @@ func (d *delivery) divertRejected(report *payment.Report) error {
 func (d *delivery) backoff(ctx context.Context, operations []*payment.Operation) (shortest time.Duration, waitsFor string) {
 	for i, o := range operations {
 		pause := d.payment.Backoff(o, d.Now)
-		if o.State == payment.Pending {
+		_, hasDelay := d.delays.of(o.Reference)
+		switch {
+		case payment.IsMember(o) && o.Unresolved(), o.Waiting() && o.Member.Gathering != "" && !hasDelay:
+			pause = submissionPause(ctx, d, o)
+		case o.State == payment.Pending:
 			pause = pendingPause(ctx, d, o)
 		}
 		reason := "waiting for " + o.Reference + " at " + d.payment.PlaceOf(o).String()
@@ -111,6 +115,8 @@ func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Resu
 		return verifyCollection(ctx, d, o, at.query(ctx, o))
 	case !o.Unresolved():
 		return d.verify(o, at.query(ctx, o))
+	case payment.IsMember(o):
+		return followMember(ctx, d, o)
 	case o.Waiting():
 		return unsent{d, at, o}.poll(ctx)
 	case o.FirstSentBy(d.Step):
@@ -132,6 +138,9 @@ func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *
 	}
 	traits := at.traits(ctx)
 	absent := answer.State == rail.None
+	if o.Kind == payment.Payout && traits.Submissions != nil { // a lost one waits for a submission
+		traits.Idempotent = false
+	}
 	d.queryFailed.Store(answer.State == rail.Unknown && !traits.NoQuery)
 	switch {
 	case o.Decision != nil || o.Disputed:

@@ -59,7 +59,12 @@ func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) l
 	if quoter, quotes := r.rail.(rail.Quoter); quotes && can.Quotes {
 		return r.quote(ctx, quoter, l, stage)
 	}
+	submits := can.Submissions != nil && railKind(l) == rail.Payout
+	if submits && !r.payment.Terms.Ruleset().SlowRails {
+		return lookedUp{Result: rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: needsFormat}}
+	}
 	found := r.findParty(call, l)
+	found.Submits = submits
 	if found.State != rail.Done || !can.QuotesCharge || stage != rail.StageQuoting {
 		return found
 	}

@@ -23,7 +23,7 @@ type unsent struct {
 // send sends an operation that no other delivery can have sent.
 func (u unsent) send(ctx context.Context) *payment.Result {
 	o := u.o
-	if u.mustPollFirst() || u.mayBeCancelled(ctx) {
+	if rules, _ := submissionRules(ctx, u.at, o); rules != nil || u.mustPollFirst() || u.mayBeCancelled(ctx) {
 		u.delays.add(u.at.at, u.at.sending(o), gate.Wait{Reason: "it is checked before it is sent"})
 		return result(o, payment.FoundParked, rail.Result{})
 	}
@@ -83,6 +83,11 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 			return result(o, payment.FoundPending, answer)
 		}
 	}
+	rules, known := submissionRules(ctx, u.at, o)
+	submits := rules != nil || !known && o.Rail == u.payment.Lookups.Submitter
+	if answer, proved := noticed(o); proved && submits { // a submission has released it, and has reached the provider after all
+		return u.takeLateOutcome(answer)
+	}
 	if u.Now >= u.expiresAt(ctx, true) {
 		return u.expire("it has expired")
 	}
@@ -94,6 +99,9 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	}
 	if wait := u.obstacle(ctx); wait != nil {
 		return u.waitForPlace(ctx, *wait)
+	}
+	if submits {
+		return u.gather(ctx)
 	}
 	slot, wait := u.at.enter(ctx, u.at.sending(o))
 	if wait != nil {

@@ -37,7 +37,7 @@ func serve(t *testing.T, handler http.Handler) string {
 // passesKit runs each check in parallel on a rail of its own. skips are parts of the names of the checks that cannot apply.
 func passesKit(t *testing.T, open func(*testing.T, *railtest.Subject) (rail.Rail, error), skips ...string) {
 	// No simulator has these.
-	skips = append(skips, "bank code", "quoted charge", "pushed result", "a return is", "payer's action", "a cancellation")
+	skips = append(skips, "bank code", "quoted charge", "pushed result", "a return is", "payer's action", "a cancellation", "a submission")
 	var checks sync.WaitGroup // they mostly wait, so t.Parallel would run too few at once
 	defer checks.Wait()
 	for _, check := range railtest.Checks() {

@@ -64,8 +64,24 @@ func (c pushes) accept(ctx context.Context, on *Configured, push rail.Push) (mat
 	return false, c.store(ctx, on, push)
 }
 
+// Filter reports whether an operation is to take a push that names it.
+type Filter func(*payment.Payment, *payment.Operation) bool
+
+// Apply gives a push to its operation, unless a filter declines that. It does not store a push that fits no operation.
+func (c Callbacks) Apply(ctx context.Context, on *Configured, push rail.Push, takes Filter) (matched bool, err error) {
+	_, err = pushes{c}.applyIf(ctx, on, push, takes)
+	if errors.Is(err, errNoOperation) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // apply returns the key of the payment that has taken a push, or errNoOperation.
 func (c pushes) apply(ctx context.Context, on *Configured, push rail.Push) (instance int64, err error) {
+	return c.applyIf(ctx, on, push, func(*payment.Payment, *payment.Operation) bool { return true })
+}
+
+func (c pushes) applyIf(ctx context.Context, on *Configured, push rail.Push, takes Filter) (instance int64, err error) {
 	if push.Reference == "" {
 		if push.Reference, err = c.referenceOf(ctx, on, push); err != nil {
 			return 0, err
@@ -75,6 +91,9 @@ func (c pushes) apply(ctx context.Context, on *Configured, push rail.Push) (inst
 	view, err := c.lookUp(ctx, on.Place.Tenant, transactionOf(reference))
 	if errors.Is(err, sdk.ErrNotFound) {
 		return c.applyExpired(ctx, on.Place, reference, func(p *payment.Payment, o *payment.Operation) rail.Result {
+			if !takes(p, o) {
+				return rail.Result{State: rail.Done} // as it was
+			}
 			return push.ResultFor(executor.RailOperation(0, p, o))
 		})
 	}
@@ -88,6 +107,9 @@ func (c pushes) apply(ctx context.Context, on *Configured, push rail.Push) (inst
 	o := p.Operation(reference)
 	if o == nil || p.PlaceOf(o) != on.Place {
 		return 0, errNoOperation
+	}
+	if !takes(p, o) {
+		return view.Key, nil
 	}
 	op := executor.RailOperation(view.Key, p, o)
 	return view.Key, c.signal(ctx, view.Key, p, o, on.observe(ctx, op, push.ResultFor(op)))

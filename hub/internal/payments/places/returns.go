@@ -63,7 +63,7 @@ func (c Callbacks) queryDone(ctx context.Context, owner int64, p *payment.Paymen
 func provesOutcomes(ctx context.Context, on *Configured) bool {
 	_, reads := on.Rail.(rail.CallbackReader)
 	can, _ := on.Capabilities(ctx) // without them, a query is tried
-	return reads || can.NoQuery
+	return reads || can.NoQuery || can.Submissions != nil
 }
 
 var errNoResponse = errors.New("the rail has not responded to the query that the callback needs")

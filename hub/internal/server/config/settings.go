@@ -138,7 +138,8 @@ var settings = []Setting{
 	{
 		"operations.fourEyes",
 		"actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, " +
-			"pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, " +
+			"pause-rail, resume-rail, register-rail, seal-submission, " +
+			"cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, " +
 			"delete-backup, pause-exporter, correct-payroll, accept-statement, withdraw-statement; " +
 			"any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, " +
 			"and engine too where roles are configured",

@@ -1,0 +1,163 @@
+package railtest
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+var submissionRules = []rule{
+	{"a submission gives each member its outcome", "list each member that is not paid, by its reference or short reference", membersEnd},
+	{"a submission that was never sent is not known", "return none or an error, and never a refusal", submissionNeverSent},
+	{"a submission's copy is dropped", "return duplicate or the first copy's result, or do not declare dropsDuplicates", copyDropped},
+	{"a submission has one file", "write the same bytes for the same submission, and reject a file that is no response", sameFile},
+}
+
+// submitter returns the rail, or why a check of submissions does not apply or has failed.
+func submitter(t trial) (rail.Submitter, error) {
+	s, isSubmitter := t.Rail.(rail.Submitter)
+	switch {
+	case t.can.Submissions == nil:
+		return nil, skip("the rail takes no submissions")
+	case !isSubmitter:
+		return nil, errors.New("the rail declares submissions, and is no rail.Submitter")
+	case t.Paid.ID == "":
+		return nil, noParty
+	}
+	return s, t.can.Submissions.Validate()
+}
+
+// sender is submitter for the checks that send and query.
+func sender(t trial) (rail.Submitter, error) {
+	s, err := submitter(t)
+	if err == nil && (t.can.Submissions.Manual || t.can.NoQuery) {
+		return nil, skip("the outcomes of a submission come only in files or pushes")
+	}
+	return s, err
+}
+
+func newSubmission(t trial, parties ...contract.Party) rail.Submission {
+	now := time.Now().UTC().Truncate(time.Second)
+	s := rail.Submission{ID: "T" + rand.Text()[:20], SealedAt: now, ExecutionDate: t.can.Submissions.Calendar.ExecutionDate(now)}
+	t.kind, t.Hub = rail.Payout, nil
+	for _, party := range parties {
+		if party.ID != "" {
+			s.Members = append(s.Members, t.operation(party))
+		}
+	}
+	return s
+}
+
+// outcomeOf returns what a result says about one member.
+func outcomeOf(r rail.SubmissionResult, op rail.Operation) rail.Result {
+	if r.Duplicate {
+		return rail.Result{State: rail.Pending}
+	}
+	if i := slices.IndexFunc(r.Members, func(p rail.Push) bool { return p.Names(op) }); i >= 0 {
+		return r.Members[i].ResultFor(op)
+	}
+	return r.Result
+}
+
+// settleSubmission queries a submission until each member has an outcome. last is the result of Submit.
+func settleSubmission(ctx context.Context, to rail.Submitter, s rail.Submission, last rail.SubmissionResult) ([]rail.Result, error) {
+	outcomes := make([]rail.Result, len(s.Members))
+	for {
+		if state := last.Result.State; state == rail.NotSent || state == rail.None {
+			return nil, fmt.Errorf("the submission is %s", describe(last.Result))
+		}
+		for i, op := range s.Members {
+			if !isFinal(outcomes[i]) {
+				outcomes[i] = outcomeOf(last, op)
+			}
+		}
+		if !slices.ContainsFunc(outcomes, func(r rail.Result) bool { return !isFinal(r) }) {
+			return outcomes, nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil, fmt.Errorf("a member has no outcome at the timeout, and the submission is %s", describe(last.Result))
+		case <-time.After(pollEvery):
+		}
+		last = to.QuerySubmission(ctx, s)
+	}
+}
+
+func membersEnd(ctx context.Context, t trial) error {
+	to, err := sender(t)
+	if err != nil {
+		return err
+	}
+	s := newSubmission(t, t.Paid, t.Rejected)
+	outcomes, err := settleSubmission(ctx, to, s, to.Submit(ctx, s))
+	for i, got := range outcomes {
+		err = cmp.Or(err, expect("the member for "+s.Members[i].Party.ID, got, []rail.State{rail.Done, rail.Rejected}[i]))
+	}
+	return err
+}
+
+func submissionNeverSent(ctx context.Context, t trial) error {
+	to, err := sender(t)
+	if err != nil {
+		return err
+	}
+	result := to.QuerySubmission(ctx, newSubmission(t, t.Paid)).Result
+	if result.State == rail.Unknown {
+		return nil
+	}
+	return expect("the query", result, rail.None)
+}
+
+func copyDropped(ctx context.Context, t trial) error {
+	to, err := sender(t)
+	if err != nil {
+		return err
+	}
+	if !t.can.Submissions.DropsDuplicates {
+		return skip("the provider does not drop duplicates, so payhub repeats no submission")
+	}
+	s := newSubmission(t, t.Paid)
+	first, err := settleSubmission(ctx, to, s, to.Submit(ctx, s))
+	if err != nil {
+		return err
+	}
+	second, err := settleSubmission(ctx, to, s, to.Submit(ctx, s))
+	if err == nil && first[0].ProviderReference != second[0].ProviderReference {
+		return fmt.Errorf("one member has the two receipts %s and %s", first[0].ProviderReference, second[0].ProviderReference)
+	}
+	if err != nil {
+		return err
+	}
+	return expect("the member of the copy", second[0], rail.Done)
+}
+
+func sameFile(_ context.Context, t trial) error {
+	if _, err := submitter(t); err != nil {
+		return err
+	}
+	exchanger, exchanges := t.Rail.(rail.FileExchanger)
+	if !exchanges {
+		return skip("the rail exchanges no files")
+	}
+	s := newSubmission(t, t.Paid, t.Rejected)
+	first, failed := exchanger.WriteFile(s)
+	second, failedAgain := exchanger.WriteFile(s)
+	if err := cmp.Or(failed, failedAgain); err != nil {
+		return err
+	}
+	if first.Name != second.Name || !bytes.Equal(first.Content, second.Content) {
+		return errors.New("two files of one submission differ")
+	}
+	if _, err := exchanger.ReadFile(rail.File{Name: "noise", Content: []byte("this is no response")}); err == nil {
+		return errors.New("a file that is no response gives no error")
+	}
+	return nil
+}

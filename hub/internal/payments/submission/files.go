@@ -1,0 +1,218 @@
+package submission
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/internal/platform/retry"
+)
+
+// MessageResponse is the name in the inbox of a response that is unreadable, or that has parts which fit nothing.
+const MessageResponse = "rail.response"
+
+// ErrNoFiles means that a rail's submissions are requests, and not files.
+var ErrNoFiles = errors.New("the rail exchanges no files")
+
+// readFile handles the responses of a file.
+func (q *Queue) readFile(ctx context.Context, file rail.File, h *handling) error {
+	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
+	if !exchanges {
+		return ErrNoFiles
+	}
+	responses, err := parse(exchanger, file)
+	if err != nil {
+		h.complain("it cannot be read: %s", shorten(err.Error()))
+		return nil
+	}
+	for _, r := range responses {
+		if err := q.handle(ctx, r, h); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func parse(exchanger rail.FileExchanger, file rail.File) (responses []rail.Response, err error) {
+	defer func() {
+		if recover() != nil {
+			err = errors.New("the adapter panicked")
+		}
+	}()
+	if len(file.Content) > rail.MaxFileSize {
+		return nil, fmt.Errorf("it has more than %d bytes", rail.MaxFileSize)
+	}
+	return exchanger.ReadFile(file)
+}
+
+// keep stores a file, and puts it before an operator.
+func (q *Queue) keep(ctx context.Context, file rail.File, problem string) (err error) {
+	const shownBytes = 16 << 10
+	about := map[string]string{"file": shorten(file.Name), "reason": problem}
+	if len(file.Content) > 0 {
+		if about["fileId"], err = q.putBlob(ctx, file.Content[:min(len(file.Content), rail.MaxFileSize)]); err != nil {
+			return err
+		}
+	}
+	variables, _ := json.Marshal(about) // strings
+	id := cmp.Or(about["fileId"], digest(variables))
+	beginning := strings.ReplaceAll(string(file.Content[:min(len(file.Content), shownBytes)]), "\x00", "")
+	_, err = q.callbacks.Receive(ctx, contract.Inbound{
+		Tenant: q.on.Place.Tenant, Channel: "rail", Source: q.on.Place.Rail, Name: MessageResponse, Key: id, ID: id, Variables: variables,
+		Raw: contract.RawMessage{Body: strings.ToValidUTF8(beginning, "\uFFFD")}, Facts: contract.Facts{State: "needs an operator"},
+	})
+	return err
+}
+
+// File returns a file that was uploaded, or kept for an operator.
+func (q *Queue) File(ctx context.Context, id string) ([]byte, error) { return q.getBlob(ctx, id) }
+
+// Preview returns what a response would do, in sentences for its approver. With store, it also keeps the file for [Queue.Upload].
+func (q *Queue) Preview(ctx context.Context, file rail.File, store bool) (id, effect string, err error) {
+	h := handling{preview: true}
+	if err := q.readFile(ctx, file, &h); err != nil {
+		return "", "", err
+	}
+	if id = digest(file.Content); store {
+		_, err = q.putBlob(ctx, file.Content)
+	}
+	return id, h.effect(), err
+}
+
+// Upload applies a response that [Queue.Preview] has stored, and returns what it has done.
+func (q *Queue) Upload(ctx context.Context, name, id string) (effect string, err error) {
+	if err := restored.Check(ctx, q.on.Engine, time.Time{}); err != nil {
+		return "", err
+	}
+	file := rail.File{Name: name}
+	if file.Content, err = q.getBlob(ctx, id); err != nil {
+		return "", err
+	}
+	h := handling{effects: []string{"the response is applied"}}
+	if err = q.readFile(ctx, file, &h); err == nil && len(h.problems) > 0 {
+		err = q.keep(ctx, file, h.problem())
+	}
+	return h.effect(), err
+}
+
+var outcomeTexts = map[string]string{
+	"done": "paid", "rejected": "rejected", "returned": "returned", "mismatch": "in doubt, because the provider reports something else",
+}
+
+func (h *handling) effect() string {
+	const shown = 20
+	sentences := slices.Clone(h.effects[:min(len(h.effects), shown)])
+	if len(h.effects) > shown {
+		sentences = append(sentences, fmt.Sprintf("it changes %d more submissions", len(h.effects)-shown))
+	}
+	for _, key := range slices.Sorted(maps.Keys(h.outcomes)) {
+		var total money.Amount
+		for _, amount := range h.outcomes[key] {
+			total.Currency, total.Minor = amount.Currency, total.Minor+amount.Minor
+		}
+		state, _, _ := strings.Cut(key, " ")
+		sentences = append(sentences, fmt.Sprintf("%s count as %s", payouts(len(h.outcomes[key]), total), outcomeTexts[state]))
+	}
+	if len(h.problems) > 0 {
+		sentences = append(sentences, "the file goes to the inbox: "+h.problem())
+	}
+	return cmp.Or(strings.Join(sentences, "; "), "it changes nothing")
+}
+
+func payouts(count int, total money.Amount) string {
+	return fmt.Sprintf("payouts of %s (%d)", total, count)
+}
+
+func effectOf(s *state, e event) string {
+	all := payouts(s.sealed.Count, s.sealed.Total)
+	switch {
+	case e.Kind == received:
+		return "the submission " + s.id + " counts as received"
+	case e.Kind == doubted:
+		return "the submission " + s.id + " is in doubt: " + shorten(e.Reason)
+	case e.Refusal.Halted:
+		return "the submission " + s.id + " is refused, and its " + all + " are sent again later"
+	}
+	return "the submission " + s.id + " is refused, and its " + all + " count as rejected"
+}
+
+// auditTime is how long the payments of a restored hub get to find the payouts that their journals lack.
+const auditTime = 3 * time.Minute
+
+// mailbox polls a rail's files.
+type mailbox struct {
+	*Queue
+	rail.Mailbox
+	handled map[string]bool
+	// retryAt has the files that did not fit at first after a restore.
+	retryAt map[string]time.Time
+}
+
+func (q *Queue) pollMailbox(ctx context.Context, box rail.Mailbox, every time.Duration) {
+	m := mailbox{Queue: q, Mailbox: box, handled: map[string]bool{}, retryAt: map[string]time.Time{}}
+	for {
+		if err := contain(func() error { return m.poll(ctx) }); err != nil && ctx.Err() == nil {
+			q.on.Gate.NoteError("its responses cannot be fetched: " + shorten(err.Error()))
+			q.on.Log.Warn("a rail's responses cannot be fetched", "error", err)
+		}
+		if !retry.Sleep(ctx, every) {
+			return
+		}
+	}
+}
+
+func (m mailbox) poll(ctx context.Context) error {
+	restore, err := restored.Last(ctx, m.on.Engine)
+	if err != nil || restore.AwaitsRecovery { // the recovery may replace what a response would add to a journal
+		return err
+	}
+	listing, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	names, err := m.ListFiles(listing)
+	for _, name := range names {
+		if !m.handled[name] && !m.on.Now().Before(m.retryAt[name]) && ctx.Err() == nil {
+			err = cmp.Or(err, m.fetch(ctx, name, !restore.At.IsZero())) // one bad file must not hold up the others
+		}
+	}
+	return err
+}
+
+func (m mailbox) fetch(ctx context.Context, name string, wasRestored bool) error {
+	marker := m.register(apiFetched, digest([]byte(name)))
+	entries, err := marker.Read(ctx)
+	if m.handled[name] = len(entries) > 0; m.handled[name] || err != nil {
+		return err
+	}
+	request, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	file, err := m.FetchFile(request, name)
+	if err != nil {
+		return fmt.Errorf("%.100q: %w", name, err)
+	}
+	file.Name = cmp.Or(file.Name, name)
+	var h handling
+	if err := m.readFile(ctx, file, &h); err != nil {
+		return err
+	}
+	if len(h.problems) > 0 {
+		if wasRestored && m.retryAt[name].IsZero() {
+			m.retryAt[name] = m.on.Now().Add(auditTime)
+			return nil
+		}
+		if err := m.keep(ctx, file, h.problem()); err != nil {
+			return err
+		}
+	}
+	return marker.Append(ctx, register.Pin())
+}

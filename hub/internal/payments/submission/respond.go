@@ -1,0 +1,235 @@
+package submission
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// handling is what has come of some responses, or with preview what would.
+type handling struct {
+	preview bool
+
+	mu sync.Mutex
+	// effects concern whole submissions, and outcomes has the amounts of the members by what is said of them.
+	effects  []string
+	outcomes map[string][]money.Amount
+	// problems are what an operator has to look at.
+	problems []string
+}
+
+func (h *handling) complain(format string, args ...any) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.problems = append(h.problems, fmt.Sprintf(format, args...))
+}
+
+// problem names the first problems, in a stable order.
+func (h *handling) problem() string {
+	const shown = 10
+	slices.Sort(h.problems)
+	text := strings.Join(h.problems[:min(len(h.problems), shown)], "; ")
+	if len(h.problems) > shown {
+		text += fmt.Sprintf("; and %d more", len(h.problems)-shown)
+	}
+	return text
+}
+
+func (h *handling) count(result rail.Result, amount money.Amount) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if result.State == rail.Returned && result.Return != nil {
+		amount = result.Return.Amount
+	}
+	if h.outcomes == nil {
+		h.outcomes = map[string][]money.Amount{}
+	}
+	key := result.State.String() + " " + string(amount.Currency)
+	h.outcomes[key] = append(h.outcomes[key], amount)
+}
+
+// handle applies a response. It is idempotent.
+func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error {
+	whole := r.Result.State
+	if r.Submission == "" {
+		return q.push(ctx, r, r.Members, h)
+	}
+	isPaid := func(p rail.Push) bool { return p.Result.State != rail.Rejected && hasOutcome(p) }
+	saysNothing := whole != rail.Pending && whole != rail.Done && whole != rail.Rejected && !slices.ContainsFunc(r.Members, hasOutcome)
+	if saysNothing && !r.Duplicate {
+		return nil
+	}
+	s, err := q.record(ctx, r, slices.ContainsFunc(r.Members, isPaid), h)
+	switch {
+	case errors.Is(err, ErrNotFound), err == nil && s.sealed == nil:
+		h.complain("it is about the submission %.40q, whose members the hub does not know", r.Submission)
+		s = nil
+	case err != nil:
+		return err
+	case s.isGivenUp() && whole != rail.Rejected && (s.verdict.Kind != refused || whole == rail.Done):
+		h.complain("the provider has the submission %s, whose members were given up or sent again", s.id)
+	case whole == rail.Rejected && !r.Duplicate && !s.isOpen() && !s.isGivenUp():
+		h.complain("the provider has refused the submission %s, whose members have their outcomes", s.id)
+	}
+	pushes := r.Members
+	isSoleRefusal := s != nil && s.verdict != nil && s.verdict.Kind == refused && whole == rail.Rejected
+	switch {
+	case r.Duplicate:
+		return nil
+	case whole == rail.Rejected && (!isSoleRefusal || r.Result.Halted): // the members' own rejections may be those of a copy
+		pushes = slices.DeleteFunc(slices.Clone(pushes), func(p rail.Push) bool { return !isPaid(p) })
+	}
+	if err := q.push(ctx, r, pushes, h); err != nil || whole != rail.Done || s == nil {
+		return err
+	}
+	return q.payUnlisted(ctx, s, r, h)
+}
+
+func hasOutcome(p rail.Push) bool {
+	return slices.Contains([]rail.State{rail.Done, rail.Rejected, rail.Mismatch, rail.Returned}, p.Result.State)
+}
+
+// record stores what a response says about a submission as a whole.
+func (q *Queue) record(ctx context.Context, r rail.Response, hasPaid bool, h *handling) (*state, error) {
+	can, err := q.capabilities(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(r.Submission) > 35 {
+		return nil, ErrNotFound
+	}
+	return q.update(ctx, r.Submission, func(s *state) (*event, error) {
+		if !s.isOpen() {
+			return nil, nil
+		}
+		e := receiptOf(s, r, can, q.on.Now())
+		if r.Result.State == rail.Rejected && !r.Duplicate {
+			e = refusalOf(s, r.Result, hasPaid)
+		}
+		if e != nil && h.preview {
+			h.effects = append(h.effects, effectOf(s, *e))
+			s.apply(*e, s.length+1)
+			return nil, nil
+		}
+		return e, nil
+	})
+}
+
+// minPostponement bounds the register of a submission whose provider names a later time in each response.
+const minPostponement = time.Hour
+
+// receiptOf returns nil if a response that shows the receipt of a submission is no news.
+func receiptOf(s *state, r rail.Response, can rail.Capabilities, now time.Time) *event {
+	e := &event{Kind: received, Duplicate: r.Duplicate}
+	if expected := r.Result.ExpectedBy; expected.After(now) && !r.Duplicate {
+		e.ExpectedBy = earliest(expected, s.sealed.At.Add(rail.MaxExpectation))
+	}
+	switch {
+	case !s.received, e.ExpectedBy.After(now) && e.ExpectedBy.Sub(s.expectedBy) >= minPostponement:
+		e.Until = deadline(can, latest(now, e.ExpectedBy))
+	case !r.Duplicate || s.copies > 1:
+		return nil
+	}
+	return e
+}
+
+// refusalOf rejects the members only if the provider can have had no other copy.
+func refusalOf(s *state, r rail.Result, hasPaid bool) *event {
+	e := &event{Kind: doubted, Final: true}
+	switch {
+	case hasPaid:
+		e.Reason = "its provider has refused it, and also reports members as paid: " + r.Reason
+	case s.restored || s.group.Suspect:
+		e.Reason = "its provider has refused it, and a restore may have lost another copy or a later submission: " + r.Reason
+	case s.copies > 1:
+		e.Reason = "its provider has refused a copy, and may have executed another one: " + r.Reason
+	default:
+		return &event{Kind: refused, Reason: r.Reason, Refusal: &refusal{Code: r.Code, Halted: r.Halted, Scope: string(r.Scope)}}
+	}
+	if s.final && s.doubt != "" && strings.HasPrefix(s.doubt, "its provider has refused") {
+		return nil
+	}
+	return e
+}
+
+// push gives members their outcomes. Returns come last, because one file may have both a payment and its return.
+func (q *Queue) push(ctx context.Context, r rail.Response, pushes []rail.Push, h *handling) error {
+	for _, returns := range []bool{false, true} {
+		err := each(ctx, pushes, func(ctx context.Context, _ int, push rail.Push) error {
+			if !hasOutcome(push) || returns != (push.Result.State == rail.Returned) {
+				return nil
+			}
+			return q.pushOne(ctx, push, h, func(_ *payment.Payment, o *payment.Operation) bool {
+				// A released payout keeps its reference, and the rejection of its old submission says nothing about the new one.
+				isOwn := r.Submission == "" || o.Member.Submission == r.Submission || o.Member.Restored
+				return isOwn || push.Result.State != rail.Rejected
+			})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	q.wakeAll()
+	return nil
+}
+
+func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes places.Filter) error {
+	if err := push.Validate(); err != nil {
+		h.complain("a result is invalid: %v", err)
+		return nil
+	}
+	matched, err := q.callbacks.Apply(ctx, q.on, push, func(p *payment.Payment, o *payment.Operation) bool {
+		if !takes(p, o) {
+			return false
+		}
+		op := executor.RailOperation(0, p, o)
+		h.count(push.ResultFor(op), op.Amount)
+		return !h.preview
+	})
+	if err == nil && !matched {
+		h.complain("%s %q fits no payout", push.Result.State, push.Reference+push.Result.ProviderReference)
+	}
+	return err
+}
+
+// payUnlisted follows a response that calls a whole submission done.
+func (q *Queue) payUnlisted(ctx context.Context, s *state, r rail.Response, h *handling) error {
+	members, err := q.members(ctx, s)
+	if err != nil {
+		return err
+	}
+	unlisted := map[string]bool{}
+	for _, m := range members {
+		unlisted[m.Reference] = true
+	}
+	for _, push := range r.Members {
+		if _, isMember := unlisted[rail.ExpandReference(push.Reference)]; !isMember && push.Result.State != rail.Done {
+			h.complain("the submission %s is done with exceptions that name no member, so no other member counts as paid", s.id)
+			return nil
+		}
+		unlisted[rail.ExpandReference(push.Reference)] = false
+	}
+	wasRefused := s.verdict != nil && s.verdict.Kind == refused
+	err = each(ctx, members, func(ctx context.Context, _ int, m member) error {
+		if !unlisted[m.Reference] {
+			return nil
+		}
+		push := rail.Push{Reference: m.Reference, Result: rail.Result{State: rail.Done}}
+		return q.pushOne(ctx, push, h, func(_ *payment.Payment, o *payment.Operation) bool {
+			hasOwnOutcome := o.Notice != nil && o.Notice.Finding != payment.FoundPending // an earlier response has listed it
+			return wasRefused || !hasOwnOutcome
+		})
+	})
+	q.wake(s.id)
+	return err
+}

@@ -1,0 +1,77 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
+	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+func openSubmissions(h *Host) *submission.Service {
+	rails, _ := h.rails() // each caller has opened them
+	return submission.New(rails, submittedBatches{h.Client})
+}
+
+// runSubmissions seals, sends and follows the submissions of all rails.
+func runSubmissions(h *Host, callbacks *places.Callbacks) {
+	service := h.submissions()
+	service.Connect(callbacks)
+	for _, q := range service.All() {
+		h.background(q.Run)
+	}
+}
+
+// submittedBatches implements submission.Batches.
+type submittedBatches struct{ engine *sdk.Client }
+
+func (b submittedBatches) IsFed(ctx context.Context, tenant, id string) (bool, error) {
+	return batch.IsFed(ctx, b.engine, tenant, id)
+}
+
+func (b submittedBatches) MaySend(ctx context.Context, row payment.Terms) (bool, error) {
+	reason, err := batch.WhyNotSend(ctx, b.engine, row.Tenant, row.BatchID, row.TransactionID, row.RetryOf)
+	if errors.Is(err, batch.ErrUnconfirmed) {
+		return false, nil
+	}
+	return reason == "", err
+}
+
+// unsentFor is how long a sealed submission may wait before the doctor reports it.
+const unsentFor = 15 * time.Minute
+
+// troubledSubmissions reports the submissions that are in doubt, or that have not left the hub.
+func (x examiner) troubledSubmissions(ctx context.Context) (findings []doctor.Finding) {
+	if x.bindings == nil { // only a node that serves payments follows them
+		return nil
+	}
+	for _, q := range x.submissions().All() {
+		open, err := q.List(ctx, 1000, "", true)
+		if err != nil {
+			problem := fmt.Sprintf("The submissions of %s could not be checked: %v.", q.Place(), err)
+			findings = append(findings, doctor.Finding{Check: "submissions", Level: doctor.Error, Problem: problem, Fix: "Fix the cause."})
+		}
+		for _, s := range open {
+			about := fmt.Sprintf("The submission %s of %s, with %d payouts,", s.ID, q.Place(), s.Count)
+			f := doctor.Finding{Check: "submissions", Level: doctor.Error}
+			switch {
+			case s.State == submission.InDoubt:
+				f.Problem, f.Fix = about+" is in doubt: "+s.Reason+".", "Ask the provider, and run payhub submission decide or upload."
+			case s.State != submission.Sealed || time.Since(s.SealedAt) < unsentFor:
+				continue
+			case s.Manual:
+				f.Level, f.Problem, f.Fix = doctor.Warning, about+" waits to be downloaded.", "Run payhub submission download."
+			default:
+				f.Problem, f.Fix = about+" has not been sent.", "See payhub submission show and payhub rail list for the cause."
+			}
+			findings = append(findings, f)
+		}
+	}
+	return findings
+}
