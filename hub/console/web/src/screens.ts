@@ -56,6 +56,7 @@ export const pages: Page[] = [
   { path: '/reconciliations/:id', title: 'reconciliations', loads: later('Reconciliation') },
   { path: '/breaks/:id', title: 'break', loads: later('Break') },
   { path: '/days/:tenant/:date', title: 'days', loads: later('Day') },
+  { path: '/submissions/:tenant/:rail/:id', title: 'submission', loads: later('Submission') },
   { path: '/instances/:id', title: 'instance', loads: later('Instance') },
   { path: '/inbox/:id', title: 'message', shows: Message },
   { path: '/processes/:id', title: 'process', loads: later('Process') },

@@ -43,6 +43,7 @@ export function holderOf({ holder, accountCode }: Target): string {
 
 /** It is empty for an action whose own fields say it all, and while its payment or batch is not known. */
 export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPreview): string {
+  if (action.targets[0]?.submission) return action.targets[0].submission.effect;
   if (batch?.status === 'HELD') {
     const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
     const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');

@@ -282,7 +282,7 @@ export interface Inbound {
 
 export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'book' | 'accept-statement' | 'withdraw-statement' | 'sign-day' | 'migrate' | 'engine'
   | 'pause-rail' | 'resume-rail' | 'register-rail' | 'assign' | 'confirm-move' | 'apply-settings' | 'return'
-  | 'disable-webhook' | 'stop-key';
+  | 'disable-webhook' | 'stop-key' | 'seal-submission' | 'decide-submission' | 'upload-response';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED' | 'SUSPENDED' | 'CANCELLED';
 
 type Money = { amount: string; currency: string };
@@ -297,7 +297,7 @@ export interface StatementTarget {
   breaks?: { breakId: string; kind: string; amount: { amount: string; currency: string } }[];
 }
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; holder?: string; accountCode?: string; batchId?: string; breakId?: string; booking?: Booking; statement?: StatementTarget; day?: string; rail?: string; webhookId?: string }
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; holder?: string; accountCode?: string; batchId?: string; breakId?: string; booking?: Booking; statement?: StatementTarget; submission?: { effect: string }; day?: string; rail?: string; webhookId?: string }
 
 export interface Action {
   processInstanceKey: string;

@@ -3,7 +3,7 @@
   import { named } from '../texts/index.svelte';
   import { toneOf } from '../tone';
 
-  let { kind, value }: { kind: 'payment' | 'request' | 'instance' | 'action' | 'inbox' | 'outcome' | 'leg' | 'progress' | 'rail' | 'incident' | 'batch' | 'task' | 'run' | 'refund' | 'return' | 'callback' | 'evaluation' | 'case' | 'day' | 'standing'; value: string } = $props();
+  let { kind, value }: { kind: 'payment' | 'request' | 'instance' | 'action' | 'inbox' | 'outcome' | 'leg' | 'progress' | 'rail' | 'incident' | 'batch' | 'task' | 'run' | 'refund' | 'return' | 'callback' | 'evaluation' | 'case' | 'day' | 'standing' | 'submission'; value: string } = $props();
   const tone = $derived(toneOf(kind, value));
 </script>
 

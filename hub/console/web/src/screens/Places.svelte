@@ -8,6 +8,7 @@
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
   import PlaceRows from '../parts/PlaceRows.svelte';
+  import Submissions from '../parts/Submissions.svelte';
   import Time from '../parts/Time.svelte';
   import { t } from '../texts/index.svelte';
 
@@ -69,6 +70,7 @@
     {/snippet}
   </Answer>
 </section>
+<Submissions />
 
 <style>
   .fold { display: none; margin-right: .35rem; color: var(--soft); font-size: var(--s); }

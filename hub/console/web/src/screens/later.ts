@@ -17,5 +17,6 @@ export { default as Process } from './Process.svelte';
 export { default as Processes } from './Processes.svelte';
 export { default as Reconciliation } from './Reconciliation.svelte';
 export { default as Reconciliations } from './Reconciliations.svelte';
+export { default as Submission } from './Submission.svelte';
 export { default as Suspense } from './Suspense.svelte';
 export { default as Workers } from './Workers.svelte';
