@@ -232,6 +232,18 @@ func (a *API) recorded(s subjects) []route {
 	}, s.rails.submissions.routes()...))
 }
 
+func (a *submissionAPI) routes() []route {
+	return []route{
+		{"GET", "/api/v1/submissions", Read, a.list},
+		{"GET", "/api/v1/submissions/{tenant}/{rail}/{id}", Read, a.show},
+		{"POST", "/api/v1/submissions/{tenant}/{rail}/{id}/seal", Repair, a.seal},
+		{"POST", "/api/v1/submissions/{tenant}/{rail}/{id}/decide", Money, slowly(a.decide)},
+		{"POST", "/api/v1/submissions/{tenant}/{rail}/{id}/download", Money, slowly(a.download)},
+		{"POST", "/api/v1/rails/{tenant}/{rail}/responses", Money, slowly(a.upload)},
+		{"GET", "/api/v1/rails/{tenant}/{rail}/responses/{id}", Money, a.showResponse},
+	}
+}
+
 // engineFor has endpoints that need an engine say so where there is none.
 func (a *API) engineFor(routes []route) []route {
 	if a.engine == nil {

@@ -34,19 +34,6 @@ type submissionAPI struct {
 	action  func(ctx context.Context, id string) (ops.Action, error)
 }
 
-func (a *submissionAPI) routes() []route {
-	const one = "/api/v1/submissions/{tenant}/{rail}/{id}"
-	return []route{
-		{"GET", "/api/v1/submissions", Read, a.list},
-		{"GET", one, Read, a.show},
-		{"POST", one + "/seal", Repair, a.seal},
-		{"POST", one + "/decide", Money, slowly(a.decide)},
-		{"POST", one + "/download", Money, slowly(a.download)},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/responses", Money, slowly(a.upload)},
-		{"GET", "/api/v1/rails/{tenant}/{rail}/responses/{id}", Money, a.showResponse},
-	}
-}
-
 // list serves GET /api/v1/submissions.
 func (a *submissionAPI) list(r *request) (any, error) {
 	q, err := r.query("limit", "after", "open")
