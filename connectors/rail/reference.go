@@ -41,3 +41,6 @@ func ExpandReference(text string) string {
 	}
 	return id + ":payee-" + strings.TrimPrefix(s[33:], "0") + ":payout"
 }
+
+// ReturnReference names the return of an operation if the provider gives it no [Return.ID]. It is the [Movement.Reference] of that return.
+func ReturnReference(reference string) string { return reference + ":return" }

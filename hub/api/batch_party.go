@@ -7,14 +7,12 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/internal/platform/isoxml"
 )
 
-var (
-	// writtenPhone matches a phone number with the spaces, hyphens and brackets that people type. An apostrophe in front
-	// is how spreadsheets mark text.
-	writtenPhone = regexp.MustCompile(`^'?\(?\+?[0-9()\p{Pd}\p{Zs}]+$`)
-	ibanForm     = regexp.MustCompile(`^[A-Z]{2}[0-9]{2}[A-Z0-9]{11,30}$`)
-)
+// writtenPhone matches a phone number with the spaces, hyphens and brackets that people type. An apostrophe in front
+// is how spreadsheets mark text.
+var writtenPhone = regexp.MustCompile(`^'?\(?\+?[0-9()\p{Pd}\p{Zs}]+$`)
 
 // batchParty returns the party of a row without the formatting that people add, and validates it.
 func batchParty(v *violations, typeField, kind, idField, id string) contract.Party {
@@ -23,7 +21,7 @@ func batchParty(v *violations, typeField, kind, idField, id string) contract.Par
 	case party.Type == "MSISDN" && writtenPhone.MatchString(id):
 		party.ID = phoneDigits(id)
 	case party.Type == "IBAN" && id != "":
-		if party.ID = strings.ToUpper(strings.Join(strings.Fields(id), "")); !validIBAN(party.ID) {
+		if party.ID = strings.ToUpper(strings.Join(strings.Fields(id), "")); !isoxml.ValidIBAN(party.ID) {
 			v.add(codeFormat, idField, "is not an IBAN, or its check digits do not match: look for a typing error")
 			return party
 		}
@@ -56,21 +54,4 @@ func (b *batchRows) nationalPhone(v *violations, field, kind, id string) string 
 		v.add(codeFormat, field, "%s", err)
 	}
 	return number
-}
-
-// validIBAN applies the check of ISO 13616: with the first four characters moved to the end and letters as 10 to 35, the
-// number leaves 1 when divided by 97.
-func validIBAN(iban string) bool {
-	if !ibanForm.MatchString(iban) {
-		return false
-	}
-	rest := 0
-	for _, c := range iban[4:] + iban[:4] {
-		if c >= 'A' {
-			rest = (rest*100 + int(c-'A') + 10) % 97
-		} else {
-			rest = (rest*10 + int(c-'0')) % 97
-		}
-	}
-	return rest == 1
 }

@@ -100,6 +100,7 @@ func (s tortureSteps) addSuites() {
 	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
 	s.add("long", "submissions in doubt, restored and large",
 		verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain|LargePayrollIsOneSubmission' ./test/rails")
+	s.add("long", "mock-bank", verboseTest+"-run='^TestMockBankPaysAFile$' ./connectors/rail")
 	s.add("long", "a month's closes", verboseTest+"-run='^TestAMonthEndsWithEachFloatAtItsProvidersBalance$' ./test/rails")
 	s.add("long", "loops of 100,000", verboseTest+"-run='^TestLargeLoopsComplete$' ./engine/core")
 	s.add("histories", "25 histories", verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25}")

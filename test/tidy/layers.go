@@ -76,6 +76,7 @@ var layers = []layer{
 		"internal/platform/retry",
 	}},
 	{"internal/platform", nil},
+	{"internal/platform/isoxml", []string{"flows/contract/money"}},
 	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
 	{"flows", nil},
 	{"flows/contract", nil},

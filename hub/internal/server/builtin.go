@@ -20,6 +20,7 @@ func init() {
 		WithRail("mpesa", openMPESARail),
 		WithRail("mtn", openMTNRail),
 		WithRail("gsma", openGSMARail),
+		WithRail("iso20022", openISO20022Rail),
 
 		WithConnector("http", at("connectors.http", func(c *config.Config) config.REST { return c.Connectors.HTTP }), openHTTP),
 		WithConnector("notify", at("connectors.mail and connectors.webhook", func(c *config.Config) config.Connectors { return c.Connectors }), openNotify),

@@ -52,7 +52,8 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)
 	f.Reported = append(f.Reported, settingsFindings(x.node)...)
 	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
-	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.flowsWithoutLegs, drift)
+	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes,
+		x.flowsWithoutLegs, drift)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -49,6 +50,28 @@ func blindPulls(x examiner) (findings []doctor.Finding) {
 			Check: "rails", Level: doctor.Error, Problem: fmt.Sprintf(problem, c.Place.Rail, c.Place.Tenant, missed),
 			Fix: "Have the provider enable pulls, and run payhub rail register. Reconcile the days since then with a statement.",
 		})
+	}
+	return findings
+}
+
+// unreachableMailboxes lists the files of each rail that fetches them, which tests its address, its host key and its credentials.
+func (x examiner) unreachableMailboxes(ctx context.Context) (findings []doctor.Finding) {
+	if x.bindings == nil {
+		return nil
+	}
+	configured, _ := x.rails()
+	for _, c := range configured {
+		mailbox, fetches := c.Rail.(rail.Mailbox)
+		if !fetches {
+			continue
+		}
+		if _, err := mailbox.ListFiles(ctx); err != nil {
+			findings = append(findings, doctor.Finding{
+				Check: "rails", Level: doctor.Error,
+				Problem: fmt.Sprintf("The files of rail %s of tenant %s cannot be listed: %v.", c.Place.Rail, c.Place.Tenant, err),
+				Fix:     "Compare the rail's address, host keys, credentials and folders with those that the bank has given you.",
+			})
+		}
 	}
 	return findings
 }

@@ -9,40 +9,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/platform/xmltext"
+	"github.com/payhub/payhub/internal/platform/isoxml"
 )
-
-// The types below have what all versions of camt.052, camt.053 and camt.054 share. Banks often send files that their schema rejects,
-// so namespaces and the order of elements are ignored.
-
-type camtAmount struct {
-	Value    string `xml:",chardata"`
-	Currency string `xml:"Ccy,attr"`
-}
-
-// signed applies a credit or debit indicator.
-func (a camtAmount) signed(indicator string) (money.Amount, error) {
-	amount, err := parseDecimal(a.Value, a.Currency)
-	switch strings.TrimSpace(indicator) {
-	case "CRDT":
-		return amount, err
-	case "DBIT":
-		return amount.Neg(), err
-	}
-	return amount, fmt.Errorf("CdtDbtInd is %.20q, and must be CRDT or DBIT", indicator)
-}
 
 // balanceTypes has ISO's codes. Available and interim balances have no label, because they need not follow from the entries.
 var balanceTypes = map[string]label{
 	"OPBD": openingLabel, "PRCD": openingLabel, "CLBD": closingLabel,
 	"OPAV": noLabel, "CLAV": noLabel, "FWAV": noLabel, "ITAV": noLabel, "ITBD": noLabel, "INFO": noLabel, "XPCD": noLabel,
-}
-
-type camtBalance struct {
-	Type      string     `xml:"Tp>CdOrPrtry>Cd"`
-	Amount    camtAmount `xml:"Amt"`
-	Indicator string     `xml:"CdtDbtInd"`
 }
 
 type camtTotals struct {
@@ -51,81 +26,8 @@ type camtTotals struct {
 	Debits  string `xml:"TtlDbtNtries>Sum"`
 }
 
-type camtCharges struct {
-	Amounts []camtAmount `xml:"Amt"` // before version 3
-	Records []struct {
-		Amount   camtAmount `xml:"Amt"`
-		Included *bool      `xml:"ChrgInclInd"`
-	} `xml:"Rcrd"`
-}
-
-// includedFee adds up the charges in a currency, without those that the bank books as entries of their own.
-func includedFee(all []camtCharges, currency money.Currency) (minor int64, err error) {
-	for _, charges := range all {
-		amounts := slices.Clone(charges.Amounts)
-		for _, record := range charges.Records {
-			if record.Included == nil || *record.Included {
-				amounts = append(amounts, record.Amount)
-			}
-		}
-		for _, charge := range amounts {
-			fee, err := parseDecimal(charge.Value, charge.Currency)
-			if err != nil {
-				return 0, err
-			}
-			if fee.Currency == currency {
-				minor += fee.Minor
-			}
-		}
-	}
-	return minor, nil
-}
-
-type camtAccount struct {
-	IBAN  string `xml:"Id>IBAN"`
-	Other string `xml:"Id>Othr>Id"`
-}
-
-type camtEntry struct {
-	Reference         string     `xml:"NtryRef"`
-	ServicerReference string     `xml:"AcctSvcrRef"`
-	Amount            camtAmount `xml:"Amt"`
-	Indicator         string     `xml:"CdtDbtInd"`
-	Reversal          bool       `xml:"RvslInd"`
-	Status            struct {
-		Text string `xml:",chardata"` // before version 7
-		Code string `xml:"Cd"`
-	} `xml:"Sts"`
-	Date      string            `xml:"BookgDt>Dt"`
-	Time      string            `xml:"BookgDt>DtTm"`
-	SubFamily string            `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
-	Charges   []camtCharges     `xml:"Chrgs"`
-	Details   []camtTransaction `xml:"NtryDtls>TxDtls"`
-	Text      string            `xml:"AddtlNtryInf"`
-}
-
-type camtTransaction struct {
-	References struct {
-		EndToEnd    string `xml:"EndToEndId"`
-		UETR        string `xml:"UETR"`
-		Instruction string `xml:"InstrId"`
-		Transaction string `xml:"TxId"`
-		Servicer    string `xml:"AcctSvcrRef"`
-		Clearing    string `xml:"ClrSysRef"`
-	} `xml:"Refs"`
-	Amount     camtAmount    `xml:"Amt"`
-	OldAmount  camtAmount    `xml:"AmtDtls>TxAmt>Amt"` // before version 3
-	Indicator  string        `xml:"CdtDbtInd"`
-	Charges    []camtCharges `xml:"Chrgs"`
-	Structured []string      `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
-	Texts      []string      `xml:"RmtInf>Ustrd"`
-	Return     *struct{}     `xml:"RtrInf"`
-}
-
-// camtKinds are the sub-families of ISO 20022's bank transaction codes that are no payments.
-var camtKinds = map[string]Kind{
-	"CHRG": Charge, "FEES": Charge, "COMM": Charge, "COMT": Charge, "TAXE": Charge, "INTR": Interest,
-	"SWEP": Sweep, "TOPG": Sweep, "ZABA": Sweep, "RRTN": Reversal,
+var camtKinds = map[isoxml.Kind]Kind{
+	isoxml.Payment: Payment, isoxml.Reversal: Reversal, isoxml.Charge: Charge, isoxml.Interest: Interest, isoxml.Sweep: Sweep,
 }
 
 // camtReader reads one entry at a time.
@@ -143,14 +45,11 @@ type camtReader struct {
 const maxWarnings = 100
 
 func readCamt(content []byte, visit func(Row) error) (Summary, error) {
-	text, _, err := xmltext.ToUTF8(content)
+	decoder, err := isoxml.NewDecoder(content)
 	if err != nil {
 		return Summary{}, err
 	}
-	if err := checkXMLLimits(text); err != nil {
-		return Summary{}, err
-	}
-	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: newXMLDecoder(text)}
+	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: decoder}
 	c.summary.FeesIncluded, c.interim = true, map[money.Currency][]figure{}
 	reports := 0
 	for {
@@ -184,12 +83,12 @@ func readCamt(content []byte, visit func(Row) error) (Summary, error) {
 func (c *camtReader) readElement(start xml.StartElement, line int) error {
 	switch start.Name.Local {
 	case "Acct":
-		var a camtAccount
+		var a isoxml.Account
 		err := c.decoder.DecodeElement(&a, &start)
 		c.name = accountName(cmp.Or(a.IBAN, a.Other))
 		return err
 	case "Bal":
-		var b camtBalance
+		var b isoxml.Balance
 		if err := c.decoder.DecodeElement(&b, &start); err != nil {
 			return err
 		}
@@ -203,7 +102,7 @@ func (c *camtReader) readElement(start xml.StartElement, line int) error {
 		if l == noLabel && code != "ITBD" {
 			return nil
 		}
-		amount, err := b.Amount.signed(b.Indicator)
+		amount, err := b.Amount.Signed(b.Indicator)
 		if err != nil {
 			return err
 		}
@@ -216,7 +115,7 @@ func (c *camtReader) readElement(start xml.StartElement, line int) error {
 		c.totalsAt = line
 		return c.decoder.DecodeElement(&c.totals, &start)
 	case "Ntry":
-		var e camtEntry
+		var e isoxml.Entry
 		if err := c.decoder.DecodeElement(&e, &start); err != nil {
 			return err
 		}
@@ -230,7 +129,7 @@ func (c *camtReader) endReport(isPage bool) error {
 		if total[1] == "" || len(c.accounts) != 1 { // a sum has no currency
 			continue
 		}
-		stated, err := parseDecimal(strings.TrimPrefix(total[1], "-"), string(c.accounts[0].currency))
+		stated, err := isoxml.ParseDecimal(strings.TrimPrefix(total[1], "-"), string(c.accounts[0].currency))
 		if err != nil {
 			return err
 		}
@@ -260,104 +159,46 @@ func (c *camtReader) useInterimBalances() {
 }
 
 // readEntry passes on an entry, or each transaction of a batch entry.
-func (c *camtReader) readEntry(e camtEntry, line int) error {
-	amount, err := e.Amount.signed(e.Indicator)
+func (c *camtReader) readEntry(e isoxml.Entry, line int) error {
+	booking, err := e.Read()
 	if err != nil {
 		return err
 	}
-	entry := Row{Line: line, Amount: amount, Directed: true, Date: cmp.Or(e.Date, e.Time), Kind: camtKinds[strings.TrimSpace(e.SubFamily)]}
-	entry.Account = c.name
-	switch status := strings.TrimSpace(e.Status.Text + e.Status.Code); status {
-	case "BOOK":
-	case "PDNG", "INFO", "FUTR":
+	entry := Row{Line: line, Account: c.name, Amount: booking.Amount, Directed: true, Date: cmp.Or(e.Date, e.Time)}
+	if !booking.Booked {
 		entry.Status = Pending
-	default:
-		return fmt.Errorf("the status %.20q of the entry is unknown", status)
-	}
-	if e.Reversal && entry.Kind == Payment {
-		entry.Kind = Reversal
 	}
 	if err := c.count(entry); err != nil {
 		return err
 	}
-	// A batch can be split only if each of its transactions has an amount in the entry's currency.
-	split := len(e.Details) > 1 && !slices.ContainsFunc(e.Details, func(d camtTransaction) bool {
-		return cmp.Or(d.Amount, d.OldAmount).Currency != e.Amount.Currency
-	})
-	if !split {
-		var only camtTransaction
-		if len(e.Details) == 1 {
-			only = e.Details[0]
-		}
-		if len(only.Charges) == 0 {
-			only.Charges = e.Charges
-		}
-		entry.EntryID = firstReference(e.ServicerReference, only.References.Servicer)
-		if err := only.describe(&entry, e); err != nil {
-			return err
-		}
-		return c.visit(entry)
-	}
-	return c.readBatch(entry, e)
-}
-
-// readBatch passes on the transactions of an entry. Their amounts may lack the charges that the entry's amount includes.
-func (c *camtReader) readBatch(entry Row, e camtEntry) (err error) {
-	parts := make([]Row, len(e.Details))
-	sum, fees := money.Amount{Currency: entry.Amount.Currency}, int64(0)
-	for i, d := range e.Details {
-		part := entry
-		part.EntryID = firstReference(d.References.Servicer)
-		if part.Amount, err = cmp.Or(d.Amount, d.OldAmount).signed(cmp.Or(d.Indicator, e.Indicator)); err != nil {
-			return err
-		}
-		if sum, err = sum.Add(part.Amount); err != nil {
-			return err
-		}
-		if err := d.describe(&part, e); err != nil {
-			return err
-		}
-		parts[i], fees = part, fees+part.Fee
-	}
-	shared, err := includedFee(e.Charges, sum.Currency)
-	if err != nil {
-		return err
-	}
-	switch sum.Minor - entry.Amount.Minor {
-	case 0:
-	case fees:
-		for i := range parts {
-			parts[i].Amount.Minor -= parts[i].Fee
-		}
-	case shared:
-		entry.Amount.Minor, entry.Kind = -shared, Charge
-		entry.addReferences(e.ServicerReference, e.Reference)
-		parts = append(parts, entry)
-	default:
-		c.summary.check(entry.Line, "amount of the batch entry", entry.Amount, sum)
-	}
-	for _, part := range parts {
-		if err := c.visit(part); err != nil {
+	c.summary.check(line, "amount of the batch entry", booking.Amount, booking.Sum)
+	for _, part := range booking.Parts {
+		if err := c.visit(camtRow(entry, e, part)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// describe adds the references, the text and the fee of a transaction to its row.
-func (d camtTransaction) describe(r *Row, e camtEntry) (err error) {
-	refs := d.References
+// camtRow gives the row of an entry the amount, the references and the text of one of its parts.
+func camtRow(r Row, e isoxml.Entry, part isoxml.Part) Row {
+	r.Amount, r.Kind, r.EntryID = part.Amount, camtKinds[part.Kind], firstReference(part.IDs...)
+	if part.SharedCharge {
+		r.addReferences(e.ServicerReference, e.Reference)
+		return r
+	}
+	d, refs := part.Details, part.Details.References
 	r.addReferences(refs.EndToEnd, refs.UETR, refs.Instruction, refs.Transaction, refs.Servicer, refs.Clearing)
 	r.addReferences(d.Structured...)
 	r.addReferences(e.ServicerReference, e.Reference)
 	r.Receipt = cmp.Or(r.EntryID, firstReference(r.References...))
-	r.addText(strings.TrimSpace(strings.Join(append(d.Texts, e.Text), " ")))
-	if d.Return != nil {
-		r.Kind = Reversal
+	if own := rail.ExpandReference(strings.TrimSpace(refs.EndToEnd)); r.Kind == Reversal && own != strings.TrimSpace(refs.EndToEnd) {
+		r.addReferences(rail.ReturnReference(own))
 	}
+	r.addText(strings.TrimSpace(strings.Join(append(d.Texts, e.Text), " ")))
 	r.suggest(kindOf(Camt, e.Text, r.Amount))
 	if r.Kind == Payment {
-		r.Fee, err = includedFee(d.Charges, r.Amount.Currency)
+		r.Fee = part.Fee
 	}
-	return err
+	return r
 }

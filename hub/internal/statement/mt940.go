@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/payhub/payhub/internal/platform/isoxml"
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
@@ -141,7 +142,7 @@ func (m *mt940Reader) readBalance(f mt940Field, l label) error {
 	if parts == nil {
 		return fmt.Errorf("the field :%s: is not a balance such as C260531USD1000,00", f.tag)
 	}
-	amount, err := parseDecimal(strings.Replace(parts[3], ",", ".", 1), parts[2])
+	amount, err := isoxml.ParseDecimal(strings.Replace(parts[3], ",", ".", 1), parts[2])
 	if err != nil {
 		return err
 	}
@@ -161,7 +162,7 @@ func (m *mt940Reader) readEntry(f mt940Field) error {
 	if m.accounts == nil {
 		return errors.New("the entry is not between an opening balance (:60F:) and a closing balance (:62F:)")
 	}
-	amount, err := parseDecimal(strings.Replace(parts[4], ",", ".", 1), string(m.accounts[0].currency))
+	amount, err := isoxml.ParseDecimal(strings.Replace(parts[4], ",", ".", 1), string(m.accounts[0].currency))
 	if err != nil {
 		return err
 	}

@@ -276,16 +276,3 @@ func fold(text string) string {
 		return -1
 	}, text)
 }
-
-// parseDecimal reads an unsigned amount of a bank format, which may have leading zeros, padding and a bare decimal point.
-func parseDecimal(text, currency string) (money.Amount, error) {
-	whole, fraction, _ := strings.Cut(strings.TrimSpace(text), ".")
-	if whole+fraction == "" || strings.Trim(whole+fraction, "0123456789") != "" {
-		return money.Amount{}, fmt.Errorf("the amount %.40q is not a number", text)
-	}
-	whole = strings.TrimLeft(whole, "0")
-	if whole == "" {
-		whole = "0"
-	}
-	return money.ParseSigned(strings.TrimSuffix(whole+"."+strings.TrimRight(fraction, "0"), "."), strings.TrimSpace(currency))
-}

@@ -13,7 +13,7 @@ import (
 type Rail struct {
 	// ID is what callers name the rail by. It must not be the id of a tenant.
 	ID string `koanf:"id" setting:"public"`
-	// Kind is http (an adapter of the rail contract), mpesa, mtn, gsma, or one that a custom binary registers.
+	// Kind is http (an adapter of the rail contract), mpesa, mtn, gsma, iso20022, or one that a custom binary registers.
 	// All but http define their own keys.
 	Kind string `koanf:"kind" setting:"public"`
 	// PollEvery is the time between the first queries of a pending operation; the default is 5 s.
@@ -130,7 +130,8 @@ func (l *Loaded) validateRails(refuse func(key, format string, args ...any)) {
 	for _, t := range l.Hub.Tenants {
 		for _, r := range t.Rails {
 			if r.Kind == "" {
-				refuse("hub.tenants", "has a tenant %q whose rail %q has no kind: use http, mpesa, mtn, gsma or a kind of your own binary", t.ID, r.ID)
+				refuse("hub.tenants", "has a tenant %q whose rail %q has no kind: use http, mpesa, mtn, gsma, iso20022 or a kind of your own binary",
+					t.ID, r.ID)
 			}
 			if r.PollEvery != 0 && r.PollEvery < time.Millisecond || r.MaxPending != 0 && r.MaxPending < time.Millisecond {
 				refuse("hub.tenants", "has a tenant %q whose rail %q has an invalid pollEvery or maxPending: write it as 5s", t.ID, r.ID)

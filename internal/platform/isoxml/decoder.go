@@ -1,10 +1,15 @@
-package statement
+// Package isoxml reads what the messages of ISO 20022 share, and the entries of camt.052, camt.053 and camt.054.
+//
+// Banks often send files that their schema rejects, so namespaces, versions and the order of elements are ignored.
+package isoxml
 
 import (
 	"bytes"
 	"encoding/xml"
 	"fmt"
 	"io"
+
+	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
 const (
@@ -13,6 +18,18 @@ const (
 	// maxXMLChildren is more than the entries that fit into the largest statement.
 	maxXMLChildren = 300_000
 )
+
+// NewDecoder returns a decoder for a document in any encoding, or an error if the document is beyond the limits.
+func NewDecoder(document []byte) (*xml.Decoder, error) {
+	text, _, err := xmltext.ToUTF8(document)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkXMLLimits(text); err != nil {
+		return nil, err
+	}
+	return newXMLDecoder(text), nil
+}
 
 // newXMLDecoder reads text that has been converted to UTF-8, whatever it declares.
 func newXMLDecoder(text []byte) *xml.Decoder {
