@@ -131,9 +131,12 @@ func (w *world) giveBack(it *item, s step) {
 
 // report calls the hub back or pushes an outcome. A deposit has no operation, so its return is always pushed.
 func (w *world) report(o *operation, outcome object, by string) {
+	if outcome == nil {
+		w.rail.with(func() { outcome = w.rail.outcome(o) })
+	}
 	switch {
 	case by == "":
-	case by == "callback" && o != nil:
+	case by == "callback" && o != nil && o.submission == "":
 		r, err := http.NewRequestWithContext(w.hub.t.Context(), http.MethodPost, o.CallbackURL, strings.NewReader("{}"))
 		must(err)
 		got := send(r)

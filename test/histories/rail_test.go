@@ -27,6 +27,8 @@ type operation struct {
 	Refunds                  struct{ ProviderReference string }
 
 	reference, state string
+	// submission is the id of the one that had it, if any.
+	submission string
 	// paid is nil until the money has moved.
 	paid *movement
 	// bounced means that an operator has seen the money come back, so the rail can only reject the operation.
@@ -54,6 +56,8 @@ type provider struct {
 	mu sync.Mutex
 	// id is the name that the hub has for it now.
 	id string
+	// submits is true if it takes payouts in submissions.
+	submits bool
 	// next has the state that a new operation gets, by wallet. The default is done.
 	next       map[string]string
 	operations []*operation
@@ -139,7 +143,15 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if r.URL.Path == "/capabilities" {
-		respond(w, http.StatusOK, object{"operations": []string{"payout", "collect"}, "idempotent": true, "issuer": "acme"})
+		can := object{"operations": []string{"payout", "collect"}, "idempotent": true, "issuer": "acme"}
+		if p.submits {
+			can["submissions"] = object{"dropsDuplicates": true}
+		}
+		respond(w, http.StatusOK, can)
+		return
+	}
+	if id, isSubmission := strings.CutPrefix(r.URL.Path, "/submissions/"); isSubmission {
+		p.serveSubmission(w, r, id)
 		return
 	}
 	reference := strings.TrimPrefix(r.URL.Path, "/operations/")

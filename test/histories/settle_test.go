@@ -57,6 +57,10 @@ func (w *world) finishPayments() {
 	retried := map[string]bool{}
 	within(scheduleAhead+15*time.Second, func() bool {
 		isBusy := slices.ContainsFunc(w.items, func(it *item) bool { return it.status == "NOT_STARTED" && !it.batch.cancelled })
+		if w.seal() || w.decideSubmissions() {
+			w.observe()
+			return false
+		}
 		for _, p := range w.payments {
 			switch {
 			case p.final(), retried[p.ID]:

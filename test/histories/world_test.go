@@ -178,6 +178,7 @@ func newWorld(t *testing.T, settings step) *world {
 	for customer, phone := range firstPhones {
 		w.phones[customer] = phone
 	}
+	w.rail.submits = settings.options["payouts"] == "submitted"
 	w.hub = newHub(t, w.flags)
 	return w
 }
