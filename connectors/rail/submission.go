@@ -53,7 +53,7 @@ type Submission struct {
 	// ExecutionDate is the banking day at the sealing, such as "2026-12-31". See [Calendar.ExecutionDate].
 	ExecutionDate string
 	// Members are at least one payout, all in one currency. Each has its Reference, Kind, Party, Amount, Name, BankCode, Description
-	// and Instruction.
+	// and Instruction, and a refund has Refunds.
 	Members []Operation
 }
 

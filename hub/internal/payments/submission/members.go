@@ -24,6 +24,7 @@ type member struct {
 	BankCode    string                `json:"bankCode,omitempty"`
 	Description string                `json:"description,omitempty"`
 	Instruction *contract.Instruction `json:"instruction,omitempty"`
+	Refunds     *rail.Original        `json:"refunds,omitempty"`
 }
 
 func (q *Queue) members(ctx context.Context, s *state) (all []member, err error) {
@@ -40,7 +41,7 @@ func describe(s *state, members []member) rail.Submission {
 	for _, m := range members {
 		described.Members = append(described.Members, rail.Operation{
 			Reference: m.Reference, Kind: rail.Payout, Party: m.Party, Amount: m.Amount, SentAt: s.sealed.At,
-			Name: m.Name, BankCode: m.BankCode, Description: m.Description, Instruction: m.Instruction,
+			Name: m.Name, BankCode: m.BankCode, Description: m.Description, Instruction: m.Instruction, Refunds: m.Refunds,
 		})
 	}
 	return described

@@ -198,7 +198,7 @@ func hasSeal(view sdk.InstanceView, id string, c candidate) bool {
 func memberOf(c candidate, op rail.Operation) member {
 	return member{
 		candidate: c, Party: op.Party, Amount: op.Amount,
-		Name: op.Name, BankCode: op.BankCode, Description: op.Description, Instruction: op.Instruction,
+		Name: op.Name, BankCode: op.BankCode, Description: op.Description, Instruction: op.Instruction, Refunds: op.Refunds,
 	}
 }
 
