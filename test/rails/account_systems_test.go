@@ -263,6 +263,21 @@ func TestPaymentsBetweenAFurtherSystemAndTheDefaultOne(t *testing.T) {
 		expectSavings("50.00")
 		h.expectBooks("green-1 1000.00")
 
+		if report := h.Reconcile("greenbank", ""); len(report.Breaks) > 0 || strings.Contains(fmt.Sprint(report.Result), "not compared") {
+			t.Errorf("the reconciliation has %+v and %+v", report.Result, report.Breaks)
+		}
+		again := `{"reference":"` + paid + `:payee-1:credit","operation":"credit","account":"green-1","amount":"7.00","currency":"USD",` +
+			`"direction":"CREDIT"}`
+		posted, err := http.Post(url+"/postings", "application/json", strings.NewReader(again))
+		if err != nil {
+			t.Fatal(err)
+		}
+		posted.Body.Close()
+		expectSavings("57.00")
+		if report := h.Reconcile("greenbank", ""); len(report.Breaks) != 1 || !strings.Contains(fmt.Sprint(report.Breaks), "savings:green-1") {
+			t.Errorf("after a stray posting at the further system, the breaks are %+v", report.Breaks)
+		}
+
 		// No flow without legs can reach the system, so none takes the payer's money.
 		body := `{"payer":[{"key":"MSISDN","value":"` + wallet + `"},{"key":"ACCOUNTID","value":"savings:green-1"}],` +
 			`"amount":{"amount":"5","currency":"USD"}}`

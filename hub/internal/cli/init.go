@@ -47,6 +47,8 @@ func initCommand(a *app) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&o.Target, "target", install.Local, "where the nodes run: "+strings.Join(install.Targets(), ", "))
 	f.StringSliceVar(&o.Tenants, "tenants", nil, "ids of the institutions that the hub serves")
+	f.StringToStringVar(&o.AccountSystems.URLs, "account-systems", nil, "HTTP adapters of further account systems, each as TENANT/ID=URL")
+	f.StringSliceVar(&o.AccountSystems.CreditOnly, "credit-only", nil, "those of --account-systems that take only credits, each as TENANT/ID")
 	f.IntVar(&o.Nodes, "nodes", 3, "number of nodes")
 	f.StringSliceVar(&o.Hosts, "hosts", nil, "machine of each node, for systemd")
 	f.StringVar(&o.Postgres, "postgres", "",

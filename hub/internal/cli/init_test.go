@@ -109,18 +109,32 @@ func TestInitAsksForWhatIsMissing(t *testing.T) {
 	}
 }
 
+func TestInitWritesFurtherAccountSystems(t *testing.T) {
+	dir := initInto(t, "--nodes 1 --account-systems a/loans=https://loans.invalid,a/savings=https://savings.invalid --credit-only a/loans")
+	text := readInitFile(t, dir, "node-0/payhub.yaml")
+	checkInitConfig(t, text)
+	for _, want := range []string{`"https://loans.invalid", creditOnly: true}`, `id: "savings", kind: http, url: "https://savings.invalid"}`} {
+		if strings.Count(text, want) != 1 {
+			t.Errorf("want %s once in\n%s", want, text)
+		}
+	}
+}
+
 func TestInitNamesWhatIsWrongAndWritesNothing(t *testing.T) {
 	for flags, want := range map[string]string{
-		"--tenants a":                                     "--postgres is missing",
-		"--tenants a --target docker":                     "must be local, systemd, compose, helm",
-		"--tenants a --target systemd":                    "--hosts",
-		"--tenants a --target compose":                    "--image",
-		"--tenants a --target helm " + initDatabase:       "s3://",
-		"--tenants a --postgres mysql://a:canary@db":      "must be a URL",
-		"--tenants a-b,a.b " + initDatabase:               "would share the schema",
-		"--tenants ../a --nodes 1":                        `the tenant "../a"`,
-		"--tenants a --nodes 1 --approvers operator":      `the user "operator" occurs twice`,
-		"--tenants a --nodes 1 --backups relative/folder": "an absolute path",
+		"--tenants a":                                                   "--postgres is missing",
+		"--tenants a --target docker":                                   "must be local, systemd, compose, helm",
+		"--tenants a --target systemd":                                  "--hosts",
+		"--tenants a --target compose":                                  "--image",
+		"--tenants a --target helm " + initDatabase:                     "s3://",
+		"--tenants a --postgres mysql://a:canary@db":                    "must be a URL",
+		"--tenants a-b,a.b " + initDatabase:                             "would share the schema",
+		"--tenants a --nodes 1 --credit-only a/x":                       "which --account-systems lacks",
+		"--tenants a --nodes 1 --account-systems b/x=http://x":          "write one of --tenants",
+		"--tenants a --nodes 1 --account-systems a/x=http://u:canary@x": "without a password",
+		"--tenants ../a --nodes 1":                                      `the tenant "../a"`,
+		"--tenants a --nodes 1 --approvers operator":                    `the user "operator" occurs twice`,
+		"--tenants a --nodes 1 --backups relative/folder":               "an absolute path",
 	} {
 		dir := filepath.Join(t.TempDir(), "hub")
 		r := payhub(nil, append([]string{"init", dir}, strings.Fields(flags)...)...)

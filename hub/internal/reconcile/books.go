@@ -20,41 +20,47 @@ const statementPage = 1000
 
 // loadPostings copies the postings of a period: all of them, or only those of the payments and open breaks that the run has.
 func (r *run) loadPostings(ctx context.Context, when period, knownOnly bool) error {
-	if r.unlisted || r.creditOnly || !when.from.Before(when.to) {
+	return r.eachSystem(func(s *accountSystem) error { return r.loadPostingsOf(ctx, s, when, knownOnly) })
+}
+
+func (r *run) loadPostingsOf(ctx context.Context, s *accountSystem, when period, knownOnly bool) error {
+	if s.unlisted || !when.from.Before(when.to) {
 		return nil
 	}
 	visit := func(p ams.Posting) error {
 		r.progress(phaseBooks)
+		p.ID, p.Account = s.qualified(p.ID), ams.Account(s.qualified(string(p.Account)))
 		if key, _ := splitReference(string(p.Reference)); !knownOnly || r.scratch.has(key) {
 			r.scratch.add(key, postingItem, p.ID, r.day.has(p.At), r.postingOf(p))
 		}
 		return errors.Join(r.scratch.err, ctx.Err())
 	}
-	first := !r.byAccount
-	err := ams.Postings(ctx, r.system, when.from, when.to, visit)
-	if r.byAccount = errors.Is(err, errors.ErrUnsupported); r.byAccount {
-		err = r.statementPostings(ctx, when, visit)
+	first := !s.byAccount
+	err := ams.Postings(ctx, s.System, when.from, when.to, visit)
+	if s.byAccount = errors.Is(err, errors.ErrUnsupported); s.byAccount {
+		err = r.statementPostings(ctx, s, when, visit)
 	}
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
-		r.byAccount, r.unlisted = false, true
-		r.warn("the account system cannot list its postings: each payment was queried by its references, and duplicates and postings without a payment cannot be found")
+		s.byAccount, s.unlisted = false, true
+		r.warn(s.name() + " cannot list its postings: each payment was queried by its references, " +
+			"and duplicates and postings without a payment cannot be found")
 		return nil
-	case r.byAccount && first:
-		r.warn("the account system cannot list all its postings: only the statements of accounts with a payment on this day were read")
+	case s.byAccount && first:
+		r.warn(s.name() + " cannot list all its postings: only the statements of accounts with a payment on this day were read")
 	}
 	if err != nil {
-		return fmt.Errorf("list the postings of the account system: %w", err)
+		return fmt.Errorf("list the postings of %s: %w", s.name(), err)
 	}
 	return nil
 }
 
 // statementPostings lists the postings of a period from the statements of the payments' accounts. A query by reference would not
 // do: the guard responds from its own notes, so it still reports a posting that the books have lost.
-func (r *run) statementPostings(ctx context.Context, when period, visit func(ams.Posting) error) error {
-	for _, account := range slices.Sorted(maps.Keys(r.accounts)) {
+func (r *run) statementPostings(ctx context.Context, s *accountSystem, when period, visit func(ams.Posting) error) error {
+	for _, account := range slices.Sorted(maps.Keys(s.accounts)) {
 		for request, more := (ams.StatementRequest{Account: account, Limit: statementPage}), true; more; {
-			read := r.system.Statement(ctx, request)
+			read := s.Statement(ctx, request)
 			switch no, _ := read.Rejection(); no.Code {
 			case ams.CodeUnsupported:
 				return errors.ErrUnsupported
@@ -83,11 +89,6 @@ func (r *run) statementPostings(ctx context.Context, when period, visit func(ams
 	return nil
 }
 
-// unread reports whether the postings of an account are in no list that the run has read.
-func (r *run) unread(account ams.Account) bool {
-	return isLoan(account) || r.byAccount && !r.accounts[account]
-}
-
 func (r *run) postingOf(p ams.Posting) posting {
 	made := posting{
 		ID: p.ID, Reference: string(p.Reference), Account: string(p.Account), Amount: amount(p.Amount), Today: r.day.has(p.At),
@@ -106,34 +107,33 @@ func (r *run) postingOf(p ams.Posting) posting {
 
 // loadHolds copies the holds that are open now and were placed by the end of the day.
 func (r *run) loadHolds(ctx context.Context) error {
-	for _, id := range r.furtherSystems {
-		r.warn("the account system " + id + " was not compared: only the default account system is")
-	}
-	if r.creditOnly {
-		r.warn("the account system was not compared: it takes only credits, and has no statements")
-		return nil
-	}
+	r.allHolds = true
+	return r.eachSystem(func(s *accountSystem) error { return r.loadHoldsOf(ctx, s) })
+}
+
+func (r *run) loadHoldsOf(ctx context.Context, s *accountSystem) error {
 	listed := ams.Rejected[[]ams.HeldAmount](ams.CodeUnsupported, "")
-	if lister, ok := r.system.(ams.HoldLister); ok {
+	if lister, ok := s.System.(ams.HoldLister); ok {
 		listed = lister.HeldBefore(ctx, r.day.to, mostHolds)
 	}
+	holds, err := ams.FoundHolds(listed)
+	r.allHolds = r.allHolds && err == nil && len(holds) < mostHolds
 	if no, rejected := listed.Rejection(); rejected && no.Code == ams.CodeUnsupported {
-		r.warn("the account system cannot list its holds: stale holds cannot be found")
+		r.warn(s.name() + " cannot list its holds: stale holds cannot be found")
 		return nil
 	}
-	holds, err := ams.FoundHolds(listed)
-	r.allHolds = err == nil && len(holds) < mostHolds
 	if _, incomplete := err.(*ams.IncompleteHolds); incomplete {
 		r.warn(err.Error())
 	} else if err != nil {
-		return fmt.Errorf("list the holds of the account system: %w", err)
+		return fmt.Errorf("list the holds of %s: %w", s.name(), err)
 	}
 	if len(holds) >= mostHolds {
 		r.warn(fmt.Sprintf("only the oldest %d open holds were checked", mostHolds))
 	}
 	for _, h := range holds {
 		key, _ := splitReference(string(h.Reference))
-		r.scratch.add(key, holdItem, string(h.Reference), true, hold{string(h.Reference), string(h.Account), amount(h.Amount), h.Placed})
+		held := hold{string(h.Reference), s.qualified(string(h.Account)), amount(h.Amount), h.Placed}
+		r.scratch.add(key, holdItem, s.qualified(held.Reference), true, held)
 	}
 	return r.scratch.err
 }
@@ -141,21 +141,23 @@ func (r *run) loadHolds(ctx context.Context) error {
 // feeCredit ends the reference under which the fee of a hook is credited.
 const feeCredit ams.Operation = "fee:credit"
 
-// queryPostings adds the postings that the account system reports under the standard references of a payment, on the wanted accounts.
-func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Account) bool) error {
+// queryPostings adds the postings that an account system reports under the standard references of a payment, on the wanted accounts.
+func (r *run) queryPostings(ctx context.Context, s *accountSystem, g *group, wanted func(ams.Account) bool) error {
 	released := false
 	for i := range g.payments {
 		released = released || !g.payments[i].HasLegs
-		if err := r.queryLegs(ctx, g, &g.payments[i], wanted); err != nil {
+		if err := r.queryLegs(ctx, s, g, &g.payments[i], wanted); err != nil {
 			return err
 		}
 	}
-	if !released {
+	if !released || s.id != "" { // A flow without legs reaches only the default system.
 		return nil
 	}
 	operations := []ams.Operation{ams.OperationBook, "late-book", ams.OperationCredit}
 	for i := range g.payments {
-		if p := &g.payments[i]; (r.unlisted || r.byAccount && p.Credit.Account == "") && p.OwnKeys && p.Credit.Tenant == r.tenant { // these credits cannot be queried
+		p := &g.payments[i]
+		unread := s.unlisted || s.byAccount && p.Credit.Account == ""
+		if unread && p.OwnKeys && p.Credit.Tenant == r.tenant { // these credits cannot be queried
 			operations, p.Credit.Required = operations[:2], false
 		}
 	}
@@ -164,7 +166,7 @@ func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Accou
 			continue
 		}
 		reference := ams.ReferenceOf(g.key, operation)
-		queried := r.system.Status(ctx, reference)
+		queried := s.Status(ctx, reference)
 		status, ok := queried.Value()
 		if !ok {
 			return fmt.Errorf("query %s at the account system: %w", reference, queried.Err())

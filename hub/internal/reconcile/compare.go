@@ -90,9 +90,8 @@ type rules struct {
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
 
-	// furtherSystems are not compared, and with creditOnly neither is the default account system.
-	furtherSystems []string
-	creditOnly     bool
+	// systems are the account systems that are compared, by id.
+	systems map[string]*accountSystem
 }
 
 func (r *rules) judge(g *group) (v verdict) {

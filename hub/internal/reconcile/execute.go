@@ -139,7 +139,7 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		system: tenant.System, catchUp: e.CatchUp,
 	}
 	r.limits, r.dayLimits, r.suspense = tenant.MaxExplained, tenant.MaxExplainedPerDay, tenant.SuspenseAccounts
-	r.furtherSystems, r.creditOnly = tenant.FurtherSystems, tenant.System.Capabilities().CreditOnly
+	r.furtherSystems = tenant.FurtherSystems
 	r.removal = removal{
 		withdraws: request.WithdrawnRuns(), approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun,
 		by: request.By, checksUploads: e.UploadsNeedApproval,

@@ -25,8 +25,8 @@ type accountLeg struct {
 	Done bool `json:",omitempty"`
 	// Charge reports that the account system took it by itself, and may or may not list it under the payment's references.
 	Charge bool `json:",omitempty"`
-	// Further reports that the leg is at another account system than its tenant's default one.
-	Further bool `json:",omitempty"`
+	// System is empty for the tenant's default account system.
+	System string `json:",omitempty"`
 }
 
 // addLegs derives what the books and a rail's statement should have from the legs.
@@ -42,7 +42,7 @@ func (p *payment) addLegs(source *model.Payment) {
 		}
 		l := accountLeg{
 			ID: line.ID, Tenant: line.Tenant, Account: line.Account, Side: sideCredit, Amount: parseAmount(line.Amount.Value, line.Amount.Currency),
-			Done: line.State == model.LegDone, Charge: charge, Further: line.System != "",
+			Done: line.State == model.LegDone, Charge: charge, System: line.System,
 		}
 		if line.Side == model.Debit {
 			l.Side, l.Amount.Minor = sideDebit, -l.Amount.Minor
@@ -145,7 +145,7 @@ func (p *payment) hasAccount(tenant, account string) bool {
 func (r *rules) matchLegs(g *group, p *payment, left *[]posting, v *verdict) {
 	var missing []accountLeg
 	for _, l := range p.Legs {
-		if l.Tenant != r.tenant || !l.Done || l.Further || r.creditOnly {
+		if l.Tenant != r.tenant || !l.Done || r.systems[l.System] == nil {
 			continue
 		}
 		v.countLeg(p, l.Side, l.Amount, false)
@@ -239,23 +239,25 @@ func (v *verdict) countLeg(p *payment, side string, a amount, inBooks bool) {
 
 func (a amount) abs() amount { return amount{max(a.Minor, -a.Minor), a.Currency} }
 
-// queryLegs adds the postings that the account system reports under the references of a payment's legs, on the wanted accounts.
-func (r *run) queryLegs(ctx context.Context, g *group, p *payment, wanted func(ams.Account) bool) error {
+// queryLegs adds the postings that an account system reports under the references of a payment's legs, on the wanted accounts.
+func (r *run) queryLegs(ctx context.Context, s *accountSystem, g *group, p *payment, wanted func(ams.Account) bool) error {
 	for _, l := range p.Legs {
-		if l.Tenant != r.tenant || l.Further || l.Reference == "" || !wanted(ams.Account(l.Account)) {
+		local, _ := model.LocalAccount(s.id, l.Account)
+		if l.Tenant != r.tenant || l.System != s.id || l.Reference == "" || !wanted(ams.Account(local)) {
 			continue
 		}
-		queried := r.system.Status(ctx, ams.Reference(l.Reference))
+		queried := s.Status(ctx, ams.Reference(l.Reference))
 		status, ok := queried.Value()
 		if !ok {
-			return fmt.Errorf("query %s at the account system: %w", l.Reference, queried.Err())
+			return fmt.Errorf("query %s at %s: %w", l.Reference, s.name(), queried.Err())
 		}
 		if status.State != ams.StateBooked && status.State != ams.StateReversed {
 			continue
 		}
 		posted := posting{ID: l.Reference, Reference: l.Reference, Account: l.Account, Side: l.Side, Amount: l.Amount.abs()}
 		if !l.Atomic { // the receipt of a transfer does not list its entries
-			posted.Account, posted.Amount = cmp.Or(string(status.Receipt.Account), l.Account), cmp.Or(amount(status.Receipt.Amount), posted.Amount)
+			posted.Account = s.qualified(cmp.Or(string(status.Receipt.Account), local))
+			posted.Amount = cmp.Or(amount(status.Receipt.Amount), posted.Amount)
 		}
 		if l.Side == sideFee {
 			posted.Side = sideCredit

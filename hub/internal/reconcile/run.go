@@ -68,7 +68,9 @@ type run struct {
 	rail     StatementRail
 	payments Payments
 	history  history
-	system   ams.System
+	// system is the default account system, and furtherSystems are the others, by id.
+	system         ams.System
+	furtherSystems map[string]ams.System
 	// catchUp returns when the payments include everything that the log held when it was called.
 	catchUp func(context.Context) error
 	// expired is the time before which the store may have deleted payments.
@@ -77,14 +79,10 @@ type run struct {
 	scratch *scratch
 	// lifetimes covers the lives of the final payments in the scratch file, and the days of the open breaks.
 	lifetimes period
-	// accounts are the tenant's accounts that the payments name, up to the first listing of postings.
-	accounts map[ams.Account]bool
 	// currencies are those of the day's payments.
 	currencies []money.Currency
-	// byAccount reports that the postings come from the statements of these accounts, because the system cannot list them all.
-	byAccount bool
-	// unlisted reports that it has no statements either, and allHolds that it has listed every hold.
-	unlisted, allHolds bool
+	// allHolds reports that every hold was listed.
+	allHolds bool
 
 	result  ops.ReconciliationResult
 	outcome outcome
@@ -113,7 +111,8 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	}
 	defer func() { err = errors.Join(err, rows.stage.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
-	r.accounts, r.outcome.changedDays = map[ams.Account]bool{}, map[string]int64{}
+	r.outcome.changedDays = map[string]int64{}
+	r.openSystems()
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
 	for _, step := range []func(context.Context) error{
 		r.catchUp,
@@ -198,12 +197,6 @@ func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 	}
 }
 
-func (r *run) addAccount(account ams.Account) {
-	if !r.byAccount && account != "" && !isLoan(account) {
-		r.accounts[account] = true
-	}
-}
-
 // lookUp visits the payments, of any day and tenant, that have one of some names as their key or as a reference.
 func (r *run) lookUp(ctx context.Context, names []string, visit func(*ops.PaymentRecord, payment)) error {
 	for batch := range slices.Chunk(names, batchSize) {
@@ -259,10 +252,14 @@ func (r *run) loadUnmatched(ctx context.Context) error {
 
 // verdictOf judges a group. A break counts only if it remains after a second look, with the facts that are too costly to read for all.
 func (r *run) verdictOf(ctx context.Context, g *group) (verdict, error) {
-	if r.unlisted {
-		if err := r.queryPostings(ctx, g, func(ams.Account) bool { return true }); err != nil {
-			return verdict{}, err
+	err := r.eachSystem(func(s *accountSystem) error {
+		if !s.unlisted {
+			return nil
 		}
+		return r.queryPostings(ctx, s, g, func(ams.Account) bool { return true })
+	})
+	if err != nil {
+		return verdict{}, err
 	}
 	v := r.judge(g)
 	doubtful := func(f finding) bool {
@@ -274,18 +271,19 @@ func (r *run) verdictOf(ctx context.Context, g *group) (verdict, error) {
 	if err := r.refresh(ctx, g); err != nil {
 		return v, err
 	}
-	unread := slices.ContainsFunc(v.findings, func(f finding) bool {
-		mayBeLoan := f.Side == sideCredit && r.system.Capabilities().Loans // repayments of loans are in no list
-		mayHaveFee := f.Kind == ops.BreakDifferentAmount && f.Side == sideDebit
-		mayBeUnlisted := f.Kind == ops.BreakMissingInBooks && (r.byAccount || mayBeLoan)
-		return mayBeUnlisted || r.byAccount && mayHaveFee
-	})
-	if unread && !r.unlisted {
-		if err := r.queryPostings(ctx, g, r.unread); err != nil {
-			return v, err
+	err = r.eachSystem(func(s *accountSystem) error {
+		unread := slices.ContainsFunc(v.findings, func(f finding) bool {
+			mayBeLoan := f.Side == sideCredit && s.Capabilities().Loans // repayments of loans are in no list
+			mayHaveFee := f.Kind == ops.BreakDifferentAmount && f.Side == sideDebit
+			mayBeUnlisted := f.Kind == ops.BreakMissingInBooks && (s.byAccount || mayBeLoan)
+			return mayBeUnlisted || s.byAccount && mayHaveFee
+		})
+		if !unread || s.unlisted {
+			return nil
 		}
-	}
-	return r.judge(g), nil
+		return r.queryPostings(ctx, s, g, s.unread)
+	})
+	return r.judge(g), err
 }
 
 // refresh reads the payments of a group again: one may have begun or changed while the books were read.

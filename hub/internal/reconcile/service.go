@@ -22,8 +22,8 @@ import (
 // Tenant is a tenant whose books this node can read.
 type Tenant struct {
 	System ams.System
-	// FurtherSystems are the ids of its other account systems, which are not compared.
-	FurtherSystems []string
+	// FurtherSystems are its other account systems, by id.
+	FurtherSystems map[string]ams.System
 	// Zone is the time zone of its days.
 	Zone *time.Location
 	// Daily is the time of day, such as 02:00, at which the previous day is reconciled. Empty turns the schedule off.

@@ -56,11 +56,7 @@ func readableSystems(h *Host) (systemsByTenant, error) {
 		if len(t.AccountSystems) == 0 || isLedger && books == nil {
 			return system, nil
 		}
-		reads := amscall.Reads{System: system, Further: map[string]ams.System{}, SystemOf: tenant.Tenant{Systems: systemsOf(t)}.SystemOf}
-		for _, s := range t.AccountSystems {
-			reads.Further[s.ID] = further[payment.Place{Tenant: t.ID, System: s.ID}]
-		}
-		return reads, nil
+		return amscall.Reads{System: system, Further: furtherOf(t, further), SystemOf: tenant.Tenant{Systems: systemsOf(t)}.SystemOf}, nil
 	})
 }
 
@@ -72,11 +68,13 @@ func systemsOf(t config.Tenant) (systems []tenant.System) {
 	return systems
 }
 
-func furtherIDs(t config.Tenant) (ids []string) {
+// furtherOf selects a tenant's further systems, by id.
+func furtherOf(t config.Tenant, all map[payment.Place]ams.System) map[string]ams.System {
+	byID := map[string]ams.System{}
 	for _, s := range t.AccountSystems {
-		ids = append(ids, s.ID)
+		byID[s.ID] = all[payment.Place{Tenant: t.ID, System: s.ID}]
 	}
-	return ids
+	return byID
 }
 
 func furtherPlace(h *Host, tenantID string, s config.FurtherSystem) *places.Place {

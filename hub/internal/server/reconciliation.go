@@ -28,6 +28,10 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 	if err != nil {
 		return nil, err
 	}
+	further, err := h.furtherSystems()
+	if err != nil {
+		return nil, err
+	}
 	for _, t := range n.Hub.Tenants {
 		// Only nodes with the role connectors open payhub's own ledgers.
 		if store == nil || cmp.Or(t.AccountSystem.Kind, "ledger") == "ledger" && h.ledgers[t.ID] == nil {
@@ -45,7 +49,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		tenants[t.ID] = operations.ReconciledTenant{
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
 			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
-			FurtherSystems: furtherIDs(t), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
+			FurtherSystems: furtherOf(t, further), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
 		}
 		rails[t.ID] = railIDs(t)
 		if t.Scheme == tenant.SchemeMojaloop {

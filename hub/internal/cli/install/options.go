@@ -33,8 +33,9 @@ type Options struct {
 	Dir   string
 	Nodes int
 	// Hosts are the machines of the nodes, for Systemd.
-	Hosts   []string
-	Tenants []string
+	Hosts          []string
+	Tenants        []string
+	AccountSystems AccountSystems
 	// Postgres is the URL of a database, in which the operations store and each ledger get a schema.
 	Postgres string
 	// Backups is a folder or an s3:// address. The audit streams go to the brokers of Kafka, or else to the folder Streams.
@@ -122,6 +123,7 @@ func (o Options) validate() error {
 	return errors.Join(
 		checkNames("folder", folders, pathForm.MatchString, "an absolute path without spaces, quotes or other special characters"),
 		checkNames("tenant", o.Tenants, tenantForm.MatchString, "1 to 31 letters, digits, '_', '.' or '-'"),
+		o.AccountSystems.validate(o.Tenants),
 		checkNames("user", append(o.Users.all(), gatewayName), userForm.MatchString, "1 to 64 letters, digits, '_', '.', '@' or '-'"),
 		checkNames("host", o.Hosts, isHost, "a host name or an IP address, without a port"),
 	)

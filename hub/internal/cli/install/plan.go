@@ -42,7 +42,10 @@ type Installation struct {
 }
 
 // tenant is a tenant's entry in the configuration.
-type tenant struct{ ID, DefaultPayee, Ledger string }
+type tenant struct {
+	ID, DefaultPayee, Ledger string
+	Systems                  []accountSystem
+}
 
 // plan is what the templates read.
 type plan struct {
@@ -99,7 +102,7 @@ func (p *plan) addTenants() (err error) {
 	}
 	for i, id := range p.Tenants {
 		// The default payee is written out, so that adding a tenant changes nothing for the others.
-		t := tenant{ID: id, DefaultPayee: id}
+		t := tenant{ID: id, DefaultPayee: id, Systems: p.AccountSystems.of(id)}
 		if len(p.Tenants) == 2 {
 			t.DefaultPayee = p.Tenants[1-i]
 		}

@@ -79,6 +79,12 @@ var (
 	keyName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,32}$`)
 )
 
+// reservedIDs are no ids of further account systems. The last two begin the ids of Fineract's accounts.
+var reservedIDs = []string{DefaultSystem, "mojaloop", "loan", "gl"}
+
+// IsSystemID reports whether a further account system may have an id.
+func IsSystemID(id string) bool { return systemID.MatchString(id) && !slices.Contains(reservedIDs, id) }
+
 // validateAccountSystems checks the default account system, the further ones, and the settings that name them.
 func (t Tenant) validateAccountSystems(refuse func(key, format string, args ...any)) {
 	reject := func(format string, args ...any) {
@@ -88,7 +94,7 @@ func (t Tenant) validateAccountSystems(refuse func(key, format string, args ...a
 	if t.AccountSystem.CreditOnly && len(t.SuspenseAccounts) > 0 {
 		reject("with suspenseAccounts at a credit-only accountSystem, which cannot pay that money out: move the system to accountSystems")
 	}
-	taken := []string{DefaultSystem, "mojaloop", "loan", "gl"} // The last two begin the ids of Fineract's accounts.
+	taken := slices.Clone(reservedIDs)
 	for _, r := range t.Rails {
 		taken = append(taken, r.ID)
 	}
