@@ -106,9 +106,18 @@ type Capabilities struct {
 	// HoldSurvivesFreeze: a hold can be booked and released although its account has been frozen since. A system without it
 	// refuses both with CodeAccountFrozen until the account is open again, and takes them then under the same reference.
 	HoldSurvivesFreeze bool
-	// Loans: a Credit to a LoanAccount is a repayment, which Validate, Quote, Status and Reverse know as any other credit. Nothing is
-	// paid from a loan, and it has neither Balance nor Statement here: CodeUnsupported. The adapter's own tests assert it.
+	// Loans: a Credit to a LoanAccount is a repayment, which Validate, Quote, Status and Reverse know as any other credit. Without
+	// Disburses, nothing is paid from a loan, and it has neither Balance nor Statement: CodeUnsupported. The adapter's own tests assert it.
 	Loans bool
+	// Disburses is true if an approved LoanAccount can be the payer of a payment with legs:
+	//
+	//   - Balance has its net amount, which is what the borrower gets. Validate, Quote and Hold reject any other amount.
+	//   - Hold disburses the loan, and rejects one that is already disbursed. Book changes nothing, and is rejected with
+	//     CodeHoldNotFound if the disbursement has been undone.
+	//   - Release and Reverse undo the disbursement. They are rejected with CodeNotReversible while anything is repaid.
+	//
+	// The hub releases such a hold only once no place can still pay the payee, and never credits a returned payout to the loan.
+	Disburses bool
 	// Transfers: the system is a [Transferer].
 	Transfers bool
 	// SerialWrites is true if the writes to one account wait for each other. The hub then lets few batch rows of an account run at once.

@@ -91,6 +91,8 @@ type LookedUpLeg struct {
 	Deferred    bool         `json:"deferred,omitempty"`
 	// Submits is true if the payee's rail takes submissions.
 	Submits bool `json:"submits,omitempty"`
+	// Disbursement is as in [Leg].
+	Disbursement bool `json:"disbursement,omitempty"`
 	// Cost prices a [Conversion].
 	Cost money.Amount `json:"cost,omitzero"`
 }

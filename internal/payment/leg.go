@@ -40,6 +40,8 @@ type Leg struct {
 	Screened string `json:"screened,omitempty"`
 	// DivertedFrom is the further account system that the leg was at before it went to suspense, which is at the default one.
 	DivertedFrom string `json:"divertedFrom,omitempty"`
+	// Disbursement is true for a payer that is a loan, and for the credit that would give a returned payout back to that loan.
+	Disbursement bool `json:"disbursement,omitempty"`
 	Provenance
 	// Returns is set in a refund to a payer on a rail.
 	Returns Receipt `json:"returns,omitzero"`

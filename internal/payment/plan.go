@@ -219,7 +219,7 @@ func (p *Payment) planRelease() Plan {
 	if open := p.allUnresolved(); len(open) > 0 {
 		return Plan{Operations: open}
 	}
-	return p.withoutRetries(p.unwinding())
+	return p.withoutRetries(admittedUnwinding(p))
 }
 
 // mayUnwind reports whether the journal proves that the payee is not paid, and that no operation on its way can change that.

@@ -72,6 +72,9 @@ func Refundable(p *Payment) *Rejection {
 		return refundRejection(contract.CodeNotReversible,
 			"the payment is a payout, and the hub cannot take money back from the rail %s: refund it where it was paid out", payee.Rail)
 	}
+	if p.Leg(PayerLeg).Disbursement {
+		return refundRejection(contract.CodeNotReversible, "the payment has disbursed a loan: make a repayment instead")
+	}
 	if p.Terms.ReturnOf != "" && p.Leg(PayeeLeg).Role != RoleSuspense {
 		return refundRejection(contract.CodeNotReversible, "the payment is a return: make a new payout instead")
 	}

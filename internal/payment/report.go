@@ -79,7 +79,7 @@ func (p *Payment) applyLookup(found *Lookup) {
 			}
 			l.Account, l.Name = cmp.Or(l.Account, leg.Account), cmp.Or(leg.Name, l.Name)
 			l.Quoted, l.Checked = leg.Quoted, !leg.Rejected && !leg.Deferred
-			l.RailCharge = leg.RailCharge
+			l.RailCharge, l.Disbursement = leg.RailCharge, l.Disbursement || leg.Disbursement
 			l.Institution = cmp.Or(leg.Institution, l.Institution)
 			l.Route, l.Rail = leg.Route, cmp.Or(leg.Rail, l.Rail)
 			if leg.Submits {

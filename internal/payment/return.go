@@ -183,6 +183,7 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
 	payer, payee := p.Leg(PayerLeg), p.Leg(PayeeLeg)
 	from := Leg{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: r.Amount, Place: at, Party: payee.Party, Name: payee.Name}
 	to := Leg{ID: PayeeLeg, Side: Credit, Role: RolePayee, Amount: r.Amount, Place: payer.Place, Party: payer.Party, Account: payer.Account}
+	to.Disbursement = payer.Disbursement
 	if payer.Role == RoleSuspense {
 		to.Role = RoleSuspense
 	}

@@ -20,7 +20,7 @@ func (p *Payment) planSettle() Plan {
 		}
 		operations = p.completion()
 	} else if len(operations) == 0 {
-		operations = p.unwinding()
+		operations = admittedUnwinding(p)
 	}
 	for _, o := range p.Operations {
 		if o.Unverified && !slices.Contains(operations, o) {

@@ -101,6 +101,9 @@ func (p *Payment) doubt() (step, reason string) {
 	if o := p.stuck(); o != nil {
 		return string(o.Kind), p.describe(o) + " was rejected and is tried again: " + cmp.Or(o.Reason, string(o.Code))
 	}
+	if o := undoBlocker(p); o != nil && o.ByOperator && !p.MustComplete() {
+		return string(o.Kind), "an operator has rejected " + p.describe(o) + ", and the loan stays disbursed until that is confirmed there"
+	}
 	switch {
 	case p.Blocked != "":
 		return "", p.Blocked

@@ -62,6 +62,9 @@ func (c *core) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.
 	if id.Type == "ACCOUNT_ID" && id.SubID == "LOAN" {
 		return c.borrower(ctx, id.Identifier)
 	}
+	if number, is := ams.Account(id.Identifier).Loan(); is && id.Type == "ACCOUNT_ID" && id.SubID == "" {
+		return c.borrower(ctx, number)
+	}
 	found := c.registered(ctx, id)
 	if no, _ := found.Rejection(); no.Code == ams.CodePartyNotFound && id.Type == "ACCOUNT_ID" && id.SubID == "" && planned.PaymentType != 0 {
 		found = c.numberedAccount(ctx, id.Identifier)
@@ -125,7 +128,7 @@ func (c *core) PartyFor(ctx context.Context, request ams.ValidateRequest) ams.Ou
 	id, planned := request.Account, c.plannedRoute(ctx)
 	keepRoute(ctx, planned)
 	if number, is := id.Loan(); is {
-		return then(c.loan(ctx, number), func(l loan) ams.Outcome[ams.Party] { return ams.Done(l.party("")) })
+		return then(c.loan(ctx, number), func(l loan) ams.Outcome[ams.Party] { return c.loanParty(ctx, l, request) })
 	}
 	if _, is := ledgerID(id); is {
 		return then(c.ledgerAccount(ctx, id, planned), func(glAccount) ams.Outcome[ams.Party] {
@@ -148,6 +151,9 @@ func withoutExternalID[T any](id ams.Account) ams.Outcome[T] {
 
 // Balance counts as held whatever cannot be withdrawn, a minimum balance included. An overdraft counts as available.
 func (c *core) Balance(ctx context.Context, id ams.Account) ams.Outcome[ams.Balance] {
+	if number, is := id.Loan(); is && c.options.Disburses {
+		return then(c.loan(ctx, number), func(l loan) ams.Outcome[ams.Balance] { return c.loanBalance(ctx, l) })
+	}
 	return then(c.savings(ctx, id), func(s savings) ams.Outcome[ams.Balance] {
 		ledger, err := s.amount(s.Summary.Balance)
 		available, err2 := s.withdrawable()

@@ -93,9 +93,10 @@ func (c *core) entryCommands(ctx context.Context, m guard.Move, n int, e ams.Tra
 	}
 	return then(id, func(id int64) ams.Outcome[[]batchCommand] {
 		*template = loanTemplate(id)
-		return ams.Done([]batchCommand{{path: loan{ID: id}.transactions() + "?command=repayment", key: c.batchKey(m, n), body: map[string]any{
+		body := withProviderReceipt(map[string]any{
 			"transactionAmount": json.Number(e.Amount.Decimal()), "paymentTypeId": r.PaymentType, "externalId": entryCode(m, n), "note": remark(m),
-		}}})
+		}, m)
+		return ams.Done([]batchCommand{{path: loan{ID: id}.transactions() + "?command=repayment", key: c.batchKey(m, n), body: body}})
 	})
 }
 
@@ -138,7 +139,7 @@ func (c *core) traceAll(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 func (c *core) traceEntry(ctx context.Context, m guard.Move, e ams.TransferEntry) ams.Outcome[bool] {
 	if number, is := e.Account.Loan(); is {
 		return then(c.loan(ctx, number), func(l loan) ams.Outcome[bool] {
-			return then(c.repayment(ctx, l, entryCode(m, 0)), func(r repayment) ams.Outcome[bool] { return ams.Done(r.ID != 0) })
+			return then(c.loanTransaction(ctx, l, entryCode(m, 0)), func(r loanTransaction) ams.Outcome[bool] { return ams.Done(r.ID != 0) })
 		})
 	}
 	amount := e.Amount

@@ -13,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // The savings API has no transfer code, so only the idempotency key keeps a posting from being made twice, and the key never changes.
@@ -104,7 +105,7 @@ func (c *core) batch(ctx context.Context, template string, commands []batchComma
 		if failure.Status == http.StatusUnauthorized || forbidden(failure) {
 			return ams.NotSent[[]wire.Reply](fmt.Errorf("%w (payhub ams check lists the permissions that the user lacks)", last))
 		}
-		if _, rejected := refusal(failure); rejected {
+		if no, rejected := refusal(failure); rejected {
 			fresh, err := c.refreshBusinessDate(ctx, template)
 			if err != nil {
 				return ams.Unknown[[]wire.Reply](errors.Join(last, err))
@@ -112,6 +113,9 @@ func (c *core) batch(ctx context.Context, template string, commands []batchComma
 			if !fresh.Equal(today) {
 				today = fresh
 				continue
+			}
+			if _, canWait := admitted.CallOf(ctx); canWait && onNonWorkingDay(no) { // A batch that fails stores no key.
+				return ams.NotSent[[]wire.Reply](ams.ErrNonWorkingDay)
 			}
 		}
 		return c.seal(ctx, commands, failure, last)

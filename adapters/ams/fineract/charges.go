@@ -99,7 +99,8 @@ func (c *core) find(ctx context.Context, s savings, kind int, m guard.Move) ams.
 func (c *core) Charged(ctx context.Context, booking guard.Move) ams.Outcome[money.Amount] {
 	call, _ := admitted.CallOf(ctx)
 	charge, measured := call.Cache[chargeOf(booking.Reference)].(money.Amount)
-	if _, isLedger := ledgerID(booking.Account); measured || isLedger {
+	_, isLoan := booking.Account.Loan()
+	if _, isLedger := ledgerID(booking.Account); measured || isLedger || isLoan {
 		return ams.Done(charge)
 	}
 	return then(c.charges(ctx, booking), func(fees []posted) ams.Outcome[money.Amount] {

@@ -51,10 +51,25 @@ func Check(ctx context.Context, options Options) ([]Finding, error) {
 	k.paymentTypes(ctx)
 	k.clearingAccounts(ctx)
 	k.products(ctx, "savings product", "/savingsproducts", "READ_SAVINGSPRODUCT")
-	if u.may("REPAYMENT_LOAN") {
+	if u.may("REPAYMENT_LOAN") || k.options.Disburses {
 		k.products(ctx, "loan product", "/loanproducts", "READ_LOANPRODUCT")
 	}
+	if k.options.Disburses {
+		k.disbursementCharges(ctx)
+	}
 	return k.findings, nil
+}
+
+func (k *checker) disbursementCharges(ctx context.Context) {
+	const subject, name = "disbursement charges", "paymenttype-applicable-for-disbursement-charges"
+	switch setting, ok := checked[struct{ Enabled bool }](ctx, k, subject, "/configurations/name/"+name, "READ_CONFIGURATION"); {
+	case !ok:
+	case setting.Enabled:
+		k.report(subject, OK, "", "they get the payment type of their disbursement")
+	default:
+		k.report(subject, Warning, "enable "+name+" in Fineract's global configuration",
+			"they go through Cash, so a rail's clearing account gets the principal, and the rail pays the net amount")
+	}
 }
 
 type checker struct {
@@ -100,6 +115,9 @@ func (k *checker) needs() []need {
 			"DEPOSIT_SAVINGSACCOUNT WITHDRAWAL_SAVINGSACCOUNT HOLDAMOUNT_SAVINGSACCOUNT RELEASEAMOUNT_SAVINGSACCOUNT", Failed,
 			"payments with payment types",
 		})
+	}
+	if k.options.Disburses {
+		needs = append(needs, need{"READ_LOAN DISBURSE_LOAN DISBURSALUNDO_LOAN", Failed, "paying loans out"})
 	}
 	if len(k.options.ClearingAccounts) > 0 {
 		needs = append(needs, need{"READ_OFFICE READ_GLACCOUNT READ_JOURNALENTRY CREATE_JOURNALENTRY", Failed, "legs in the general ledger"})

@@ -27,6 +27,9 @@ const codeMissing = "error.msg.interop.onhold.transfer.missing"
 // The misspelling is Fineract's.
 const codeTermDeposit = "error.msg.fixeddepositaccount.account.trasaction."
 
+// codeRepaymentDate begins the codes for a repayment that the calendar forbids.
+const codeRepaymentDate = "error.msg.loan.application.repayment.date.on."
+
 // meanings is the allow-list of rejections: Fineract's codes by prefix. The first match counts. Any other code says nothing about
 // the money: error.msg.data.integrity.issue, for one, is the response to a copy of a command whose other copy is executed.
 var meanings = []struct {
@@ -54,6 +57,7 @@ var meanings = []struct {
 	{"error.msg.savingsaccount.transaction.account.is.not.active", ams.CodeAccountClosed},
 	{"error.msg.savings.account.closed", ams.CodeAccountClosed},
 	{"error.msg.loan.repayment.or.waiver.account.is.not.active", ams.CodeAccountClosed},
+	{"error.msg.loan.disbursal.account.is.not.approve.not.disbursed.state", ams.CodeUnsupported},
 	{"error.msg.savingsaccount.transaction.withdrawals.blocked.during.lockin", ams.CodeAccountFrozen},
 	{"error.msg.client.not.active", ams.CodeAccountFrozen},
 	{"error.msg.glaccount.id.invalid", ams.CodeAccountNotFound},

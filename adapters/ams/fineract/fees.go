@@ -15,7 +15,7 @@ func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[
 	free, id := money.Amount{Currency: request.Amount.Currency}, request.Account
 	quote := ams.Quote{Reference: request.Reference, Amount: request.Amount, Fee: free, Commission: free, Total: request.Amount}
 	if number, is := id.Loan(); is {
-		if request.Direction == ams.DirectionDebit {
+		if request.Direction == ams.DirectionDebit && !c.options.Disburses { // Otherwise PartyFor has validated it.
 			return notOfALoan[ams.Quote](id)
 		}
 		return then(c.loan(ctx, number), func(l loan) ams.Outcome[ams.Quote] {

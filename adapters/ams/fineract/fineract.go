@@ -19,6 +19,7 @@
 //
 // An ams.LoanAccount is the account number of a loan, and so is the party ACCOUNT_ID with the sub-id LOAN. A credit to it is a
 // repayment by the loans API, with the transfer code as its external id, which Fineract takes once; a reversal adjusts it to nothing.
+// With Options.Disburses, a hold on it is its disbursement (disbursement.go).
 //
 // What Fineract lacks is added by package guard, on notes that are kept outside of Fineract: a status by reference, fences, and
 // that a released hold is never booked (Fineract itself books it). What cannot be promised: a hold does not survive that its
@@ -75,6 +76,8 @@ type Options struct {
 	Now func() time.Time
 	// NeedsReceipt is [ams.Capabilities.NeedsReceipt].
 	NeedsReceipt bool
+	// Disburses is [ams.Capabilities.Disburses].
+	Disburses bool
 }
 
 // New makes the account system. It sends nothing. The error says which option is missing.
@@ -167,7 +170,7 @@ var (
 func (c *core) Can() ams.Capabilities {
 	return ams.Capabilities{
 		NativeHold: true, Reverse: true, Fees: true, Loans: true, Transfers: len(c.options.PaymentTypes) > 0, RequestTimeout: c.options.Timeout,
-		SerialWrites: true, NeedsReceipt: c.options.NeedsReceipt,
+		SerialWrites: true, NeedsReceipt: c.options.NeedsReceipt, Disburses: c.options.Disburses,
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -18,8 +19,10 @@ import (
 
 // The actions on loans, as Fineract's permissions name them.
 const (
-	actionRepay  = "REPAYMENT"
-	actionAdjust = "ADJUST"
+	actionRepay    = "REPAYMENT"
+	actionAdjust   = "ADJUST"
+	actionDisburse = "DISBURSE"
+	actionUndo     = "DISBURSALUNDO"
 )
 
 // loan is a loan in the loans API.
@@ -28,7 +31,8 @@ type loan struct {
 	Number string `json:"accountNo"`
 	Client string `json:"clientName"`
 	Status struct {
-		Active bool `json:"active"`
+		Active   bool `json:"active"`
+		Approved bool `json:"waitingForDisbursal"`
 	} `json:"status"`
 	Currency struct {
 		Code money.Currency `json:"code"`
@@ -45,20 +49,34 @@ func (l loan) party(name string) ams.Party {
 
 func (l loan) transactions() string { return fmt.Sprintf("/loans/%d/transactions", l.ID) }
 
-// repayment is a transaction of a loan; its ID is zero where there is none.
-type repayment struct {
+// loanTransaction is a transaction of a loan; its ID is zero where there is none.
+type loanTransaction struct {
 	ID       int64       `json:"id"`
+	Type     enumeration `json:"type"`
+	External string      `json:"externalId"`
 	Amount   json.Number `json:"amount"`
-	Date     [3]int      `json:"date"`
-	Reversed bool        `json:"manuallyReversed"`
-	Currency struct {
+	// Net is the loan's net amount.
+	Net  json.Number `json:"netDisbursalAmount"`
+	Date [3]int      `json:"date"`
+	// An adjustment sets both of these, and the undoing of a disbursement only the date.
+	Adjusted   bool `json:"manuallyReversed"`
+	ReversedOn day  `json:"reversedOnDate"`
+	Currency   struct {
 		Code string `json:"code"`
 	} `json:"currency"`
 }
 
-// shows tells whether the repayment is the effect of a move.
-func (r repayment) shows(m guard.Move) bool {
-	return r.ID != 0 && (m.Operation == ams.OperationCredit || m.Operation == ams.OperationReverse && r.Reversed)
+func (t loanTransaction) reversed() bool { return t.Adjusted || !t.ReversedOn.IsZero() }
+
+// shows reports whether the transaction proves a move.
+func (t loanTransaction) shows(m guard.Move) bool {
+	switch m.Operation {
+	case ams.OperationRelease, ams.OperationReverse:
+		return t.reversed()
+	case ams.OperationBook:
+		return t.ID != 0 && !t.reversed()
+	}
+	return t.ID != 0
 }
 
 func notOfALoan[T any](id ams.Account) ams.Outcome[T] {
@@ -86,7 +104,13 @@ func (c *core) borrower(ctx context.Context, number string) ams.Outcome[ams.Part
 	if missing(found) {
 		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "no loan has this account number")
 	}
-	return then(found, func(l loan) ams.Outcome[ams.Party] { return ams.Done(l.party(l.Client)) })
+	return then(found, func(l loan) ams.Outcome[ams.Party] {
+		party := l.party(l.Client)
+		if l.Status.Approved && c.options.Disburses {
+			party.Standing = ams.StandingOpen
+		}
+		return ams.Done(party)
+	})
 }
 
 // missing tells whether Fineract has said that what was asked for is not there.
@@ -95,36 +119,50 @@ func missing[T any](read ams.Outcome[T]) bool {
 	return refused && no.Code == ams.CodeAccountNotFound
 }
 
-// externalID names the repayment that a move makes or undoes.
-func externalID(m guard.Move) string {
-	if m.Operation == ams.OperationReverse {
-		return transferCode(m.Target)
-	}
-	return transferCode(m.Reference)
-}
+// externalID names the repayment or the disbursement that a move makes, books or undoes.
+func externalID(m guard.Move) string { return transferCode(cmp.Or(m.Hold, m.Target, m.Reference)) }
 
-// repayment reads the repayment with an external id. It is never Rejected: a read that is refused says nothing about money.
-func (c *core) repayment(ctx context.Context, l loan, id string) ams.Outcome[repayment] {
-	found := ask[repayment](ctx, c, l.transactions()+"/external-id/"+url.PathEscape(id))
+// loanTransaction reads the transaction with an external id. It is never Rejected: a read that is refused says nothing about money.
+func (c *core) loanTransaction(ctx context.Context, l loan, id string) ams.Outcome[loanTransaction] {
+	if strings.Contains(id, "/") { // An entry of a transfer has such an id, which Fineract's web server rejects in a path.
+		return c.listedTransaction(ctx, l, id)
+	}
+	found := ask[loanTransaction](ctx, c, l.transactions()+"/external-id/"+url.PathEscape(id))
 	switch {
 	case missing(found):
-		return ams.Done(repayment{})
+		return ams.Done(loanTransaction{})
 	case found.Kind() != ams.KindDone:
-		return ams.NotSent[repayment](found.Err())
+		return ams.NotSent[loanTransaction](found.Err())
 	}
 	return found
+}
+
+// listedTransaction is loanTransaction by the loan's list, which omits what was undone with a disbursement.
+func (c *core) listedTransaction(ctx context.Context, l loan, id string) ams.Outcome[loanTransaction] {
+	read := c.loanDetails(ctx, l)
+	details, ok := read.Value()
+	if !ok && !missing(read) {
+		return ams.NotSent[loanTransaction](read.Err())
+	}
+	for _, t := range details.Transactions {
+		if t.External == id {
+			return ams.Done(t)
+		}
+	}
+	return ams.Done(loanTransaction{})
 }
 
 // traceLoan is Trace for a loan.
 func (c *core) traceLoan(ctx context.Context, number string, m guard.Move) ams.Outcome[bool] {
 	return then(c.loan(ctx, number), func(l loan) ams.Outcome[bool] {
-		return then(c.repayment(ctx, l, externalID(m)), func(r repayment) ams.Outcome[bool] { return ams.Done(r.shows(m)) })
+		return then(c.loanTransaction(ctx, l, externalID(m)), func(t loanTransaction) ams.Outcome[bool] { return ams.Done(t.shows(m)) })
 	})
 }
 
 // moveLoan is Do for a loan.
 func (c *core) moveLoan(ctx context.Context, number string, m guard.Move) ams.Outcome[time.Time] {
-	if m.Operation != ams.OperationCredit && m.Operation != ams.OperationReverse {
+	repays := m.Operation == ams.OperationCredit || m.TargetOperation == ams.OperationCredit
+	if !repays && !m.Admitted { // Only a payment with legs knows when a disbursement may be undone.
 		return notOfALoan[time.Time](m.Account)
 	}
 	found := c.loan(ctx, number)
@@ -132,14 +170,18 @@ func (c *core) moveLoan(ctx context.Context, number string, m guard.Move) ams.Ou
 		return ams.NotSent[time.Time](found.Err())
 	}
 	return then(found, func(l loan) ams.Outcome[time.Time] {
-		switch {
-		case l.Currency.Code != m.Amount.Currency: // the command names none, and would be taken
+		if l.Currency.Code != m.Amount.Currency { // the command names none, and would be taken
 			return wrongCurrency[time.Time](m.Account, string(l.Currency.Code), m.Amount)
-		case m.Operation == ams.OperationCredit:
-			return then(c.repayable(ctx, l, m.Account, externalID(m)), func(quoted) ams.Outcome[time.Time] { return c.repay(ctx, l, m) })
-		default:
-			return c.undoRepayment(ctx, l, m)
 		}
+		return c.locked(ctx, []ams.Account{m.Account}, func() ams.Outcome[time.Time] {
+			switch {
+			case !repays:
+				return c.moveDisbursement(ctx, l, m)
+			case m.Operation == ams.OperationReverse:
+				return c.undoRepayment(ctx, l, m)
+			}
+			return then(c.repayable(ctx, l, m.Account, externalID(m)), func(quoted) ams.Outcome[time.Time] { return c.repay(ctx, l, m) })
+		})
 	})
 }
 
@@ -160,21 +202,43 @@ func (c *core) repay(ctx context.Context, l loan, m guard.Move) ams.Outcome[time
 		return ams.NotSent[time.Time](err)
 	}
 	body := withProviderReceipt(loanBody(m, today, json.Number(m.Amount.Decimal())), m)
+	c.addPaymentDetails(ctx, body, m)
+	s, path := step{action: actionRepay, move: m}, l.transactions()+"?command=repayment"
+	outcome := c.loanCommand(ctx, l, s, path, body)
+	if !m.Admitted || !onNonWorkingDay(outcome.Err()) {
+		return outcome
+	}
+	// Fineract replays that rejection for ever, so each further day has a key of its own.
+	s.role = today.Format(time.DateOnly)
+	if outcome = c.loanCommand(ctx, l, s, path, body); onNonWorkingDay(outcome.Err()) {
+		return ams.NotSent[time.Time](ams.ErrNonWorkingDay)
+	}
+	return outcome
+}
+
+// onNonWorkingDay reports whether an error is the rejection of a repayment for its date alone.
+func onNonWorkingDay(err error) bool {
+	no, _ := errors.AsType[ams.Rejection](err)
+	code := ams.SystemCode(no.Reason)
+	return code == codeRepaymentDate+"holiday" || code == codeRepaymentDate+"non.working.day"
+}
+
+// addPaymentDetails gives a repayment or a disbursement its external id and its payment type.
+func (c *core) addPaymentDetails(ctx context.Context, body map[string]any, m guard.Move) {
 	body["externalId"] = externalID(m)
 	if paymentType := cmp.Or(c.route(ctx, m, m.Account).PaymentType, c.options.PaymentTypes[Default]); paymentType != 0 {
 		body["paymentTypeId"] = paymentType
 	}
-	return c.loanCommand(ctx, l, step{action: actionRepay, move: m}, "?command=repayment", body)
 }
 
 // undoRepayment adjusts a repayment to nothing, which is how Fineract reverses one.
 func (c *core) undoRepayment(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
-	return then(c.repayment(ctx, l, externalID(m)), func(r repayment) ams.Outcome[time.Time] {
+	return then(c.loanTransaction(ctx, l, externalID(m)), func(r loanTransaction) ams.Outcome[time.Time] {
 		if r.ID == 0 {
 			return ams.Rejected[time.Time](ams.CodeOriginalNotFound, "account %q has no repayment %s", m.Account, externalID(m))
 		}
 		day := time.Date(r.Date[0], time.Month(r.Date[1]), r.Date[2], 0, 0, 0, 0, time.UTC)
-		return c.loanCommand(ctx, l, step{action: actionAdjust, move: m}, fmt.Sprint("/", r.ID), loanBody(m, day, "0"))
+		return c.loanCommand(ctx, l, step{action: actionAdjust, move: m}, fmt.Sprint(l.transactions(), "/", r.ID), loanBody(m, day, "0"))
 	})
 }
 
@@ -187,14 +251,16 @@ func loanBody(m guard.Move, day time.Time, amount json.Number) map[string]any {
 // loanCommand sends a command and lets the books say what came of it: success is also the answer to what waits for an approval, and a
 // refusal also the answer to what was done before.
 func (c *core) loanCommand(ctx context.Context, l loan, s step, path string, body any) ams.Outcome[time.Time] {
-	return then(c.command(ctx, s, l.transactions()+path, body), func(reply wire.Reply) ams.Outcome[time.Time] {
+	return then(c.command(ctx, s, path, body), func(reply wire.Reply) ams.Outcome[time.Time] {
 		told := fmt.Errorf("fineract returned %d to %s: %s", reply.Status, s.action, reason(reply))
-		books := c.repayment(ctx, l, externalID(s.move))
+		books := c.loanTransaction(ctx, l, externalID(s.move))
 		r, read := books.Value()
 		no, refused := refusal(reply)
 		switch {
 		case !read:
 			return ams.Unknown[time.Time](errors.Join(told, books.Err()))
+		case r.shows(s.move) && (s.action == actionDisburse || s.action == actionUndo): // Its amount is the principal.
+			return ams.Done(time.Time{})
 		case r.shows(s.move):
 			there, err := wire.Amount(r.Amount, string(l.Currency.Code))
 			if err != nil || there != s.move.Amount { // money has moved under this id: that is no refusal

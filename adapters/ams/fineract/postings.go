@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -38,7 +39,10 @@ func (c *core) Postings(ctx context.Context, from, to time.Time, visit func(ams.
 	if err != nil {
 		return err
 	}
-	return l.ofLoans(ctx)
+	if err := l.ofLoans(ctx, actionDisburse); err != nil {
+		return err
+	}
+	return l.ofLoans(ctx, actionRepay)
 }
 
 // postingList is one run of Postings.
@@ -218,28 +222,34 @@ func (l postingList) visitTransaction(s savings, t transaction, note string, at 
 	return l.visit(p)
 }
 
-// ofLoans lists the repayments that have not been undone.
-func (l postingList) ofLoans(ctx context.Context) error {
+// ofLoans lists the disbursements or the repayments that have not been undone.
+func (l postingList) ofLoans(ctx context.Context, action string) error {
 	seen := map[string]bool{}
-	return l.posted(ctx, "LOAN", actionRepay, func(body sent) error {
+	return l.posted(ctx, "LOAN", action, func(body sent) error {
 		a := body.audit
 		operation, reference := remarked(body.Note)
+		if hold, disburses := strings.CutPrefix(body.Note, string(ams.OperationHold)+" "); disburses {
+			operation, reference = ams.OperationHold, ams.Reference(hold)
+		}
 		ours := transferCode(reference) == body.ExternalID || operation == ams.OperationTransfer && body.ExternalID != ""
 		if reference == "" || !ours || seen[body.ExternalID] {
 			return nil
 		}
 		seen[body.ExternalID] = true
-		read := l.repayment(ctx, loan{ID: a.LoanID}, body.ExternalID)
-		r, _ := read.Value()
-		if r.ID == 0 || r.Reversed {
+		read := l.loanTransaction(ctx, loan{ID: a.LoanID}, body.ExternalID)
+		t, _ := read.Value()
+		if t.ID == 0 || t.reversed() {
 			return read.Err()
 		}
-		amount, err := wire.Amount(r.Amount, r.Currency.Code)
+		amount, err := wire.Amount(t.Amount, t.Currency.Code)
+		if action == actionDisburse {
+			amount, err = t.netDebit()
+		}
 		if err != nil {
-			return fmt.Errorf("fineract's repayment %d: %w", r.ID, err)
+			return fmt.Errorf("fineract's loan transaction %d: %w", t.ID, err)
 		}
 		return l.visit(ams.Posting{
-			ID: fmt.Sprint("loan/", r.ID), Reference: reference, Operation: operation, Account: ams.LoanAccount(a.Loan), Amount: amount, At: a.at(),
+			ID: fmt.Sprint("loan/", t.ID), Reference: reference, Operation: operation, Account: ams.LoanAccount(a.Loan), Amount: amount, At: a.at(),
 		})
 	})
 }

@@ -45,9 +45,13 @@ func (s *Server) LedgerBalance(tenant string, id int64) (minor int64) {
 		}
 	}
 	for _, l := range b.loans {
-		for _, r := range l.repayments {
-			if r.paymentType == id && !r.reversed {
-				minor -= r.amount.Minor
+		for _, t := range l.transactions {
+			switch {
+			case t.paymentType != id, !t.reversedOn.IsZero():
+			case t.kind == typeDisbursement:
+				minor += l.net().Minor
+			default:
+				minor -= t.amount.Minor
 			}
 		}
 	}

@@ -10,21 +10,33 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// loan is a loan without interest or schedule. It is active while something is outstanding; repayments are accepted even after that.
+// loan is a loan without interest or schedule. Once it is disbursed, it is active while something is outstanding. Repayments are
+// accepted even after that.
 type loan struct {
 	id             int64
 	number, holder string
 	outstanding    money.Amount
-	repayments     []*repayment
+	transactions   []*loanTransaction
+	// application is set for a loan that was opened through the API.
+	application
 }
 
-type repayment struct {
+// The types of loan transactions.
+const (
+	typeDisbursement = 1
+	typeRepayment    = 2
+)
+
+type loanTransaction struct {
 	id          int64
+	kind        int
 	external    string // unique among those of all loans
 	amount      money.Amount
 	day         time.Time
-	reversed    bool
 	paymentType int64
+	// reversedOn is zero while it stands. adjusted is true if it was reversed by itself, and not with the disbursement.
+	reversedOn time.Time
+	adjusted   bool
 }
 
 // OpenLoan adds a loan with an account number to one of Options.Tenants.
@@ -70,32 +82,59 @@ func (s *Server) listLoans(c *call) answer {
 	number, found := strings.TrimSpace(c.URL.Query().Get("accountNo")), []any{}
 	for _, l := range c.bank.loans {
 		if number == "" || l.number == number {
-			found = append(found, map[string]any{
-				"id": l.id, "accountNo": l.number, "clientName": l.holder, "currency": shownCurrency(l.outstanding.Currency, false),
-				"status":  map[string]any{"active": l.outstanding.Minor > 0, "closed": l.outstanding.Minor == 0, "overpaid": l.outstanding.Minor < 0},
-				"summary": map[string]any{"totalOutstanding": decimal(money.Amount{Minor: max(0, l.outstanding.Minor), Currency: l.outstanding.Currency})},
-			})
+			found = append(found, l.shown())
 		}
 	}
 	return answer{200, map[string]any{"totalFilteredRecords": len(found), "pageItems": found}}
 }
 
-func (l *loan) byExternalID(id string) *repayment {
-	if at := slices.IndexFunc(l.repayments, func(r *repayment) bool { return id != "" && r.external == id }); at >= 0 {
-		return l.repayments[at]
+func (l *loan) shown() map[string]any {
+	disbursed := l.awaits == ""
+	owed := money.Amount{Minor: max(0, l.outstanding.Minor), Currency: l.outstanding.Currency}
+	return map[string]any{
+		"id": l.id, "accountNo": l.number, "clientName": l.holder, "currency": shownCurrency(l.outstanding.Currency, false),
+		"status": map[string]any{
+			"pendingApproval": l.awaits == commandApprove, "waitingForDisbursal": l.awaits == commandDisburse,
+			"active": l.outstanding.Minor > 0, "closed": disbursed && l.outstanding.Minor == 0, "overpaid": l.outstanding.Minor < 0,
+		},
+		"summary": map[string]any{"totalOutstanding": decimal(owed)},
+	}
+}
+
+func (l *loan) byExternalID(id string) *loanTransaction {
+	if at := slices.IndexFunc(l.transactions, func(t *loanTransaction) bool { return id != "" && t.external == id }); at >= 0 {
+		return l.transactions[at]
 	}
 	return nil
 }
 
-func showRepayment(c *call, l *loan) answer {
-	r := l.byExternalID(c.PathValue("external"))
-	if r == nil {
+func (b *bank) hasExternalID(id string) bool {
+	return slices.ContainsFunc(b.loans, func(l *loan) bool { return l.byExternalID(id) != nil })
+}
+
+func showLoanTransaction(c *call, l *loan) answer {
+	if strings.Contains(c.PathValue("external"), "/") { // The web server rejects an escaped slash.
+		return bare(400)
+	}
+	t := l.byExternalID(c.PathValue("external"))
+	if t == nil {
 		return failed(404, "error.msg.loan.transaction.external.id.invalid", "There is no such transaction", "")
 	}
-	return answer{200, map[string]any{
-		"id": r.id, "externalId": r.external, "amount": decimal(r.amount), "currency": shownCurrency(r.amount.Currency, false),
-		"date": date(r.day), "manuallyReversed": r.reversed,
-	}}
+	return answer{200, l.shownTransaction(t)}
+}
+
+func (l *loan) shownTransaction(t *loanTransaction) map[string]any {
+	shown := map[string]any{
+		"id": t.id, "externalId": t.external, "amount": decimal(t.amount), "currency": shownCurrency(t.amount.Currency, false),
+		"date": date(t.day), "manuallyReversed": t.adjusted, "type": map[string]any{"id": t.kind},
+	}
+	if l.principal.IsPositive() {
+		shown["netDisbursalAmount"] = decimal(l.net())
+	}
+	if !t.reversedOn.IsZero() {
+		shown["reversedOnDate"] = date(t.reversedOn)
+	}
+	return shown
 }
 
 func noRepayment() answer {
@@ -103,11 +142,12 @@ func noRepayment() answer {
 }
 
 // loanTransaction reads a command on a loan, whose amount is in the loan's currency whatever its sender meant, and at least so much.
-func (s *Server) loanTransaction(c *call, l *loan, least int64) (r repayment, no *answer) {
+func (s *Server) loanTransaction(c *call, l *loan, dateField string, least int64) (r loanTransaction, no *answer) {
+	r.kind = typeRepayment
 	var amount json.RawMessage
 	var day, format string
 	if no := c.fields(map[string]any{
-		"transactionAmount": &amount, "transactionDate": &day, "locale": nil, "dateFormat": &format, "paymentTypeId": &r.paymentType,
+		"transactionAmount": &amount, dateField: &day, "locale": nil, "dateFormat": &format, "paymentTypeId": &r.paymentType,
 		"externalId": &r.external, "note": nil, "checkNumber": nil,
 	}); no != nil {
 		return r, no
@@ -138,43 +178,40 @@ func (s *Server) commandLoan(c *call, l *loan) answer {
 }
 
 func (s *Server) repayLoan(c *call, l *loan) answer {
-	r, no := s.loanTransaction(c, l, 1)
+	r, no := s.loanTransaction(c, l, "transactionDate", 1)
 	switch {
 	case no != nil:
 		return *no
-	case slices.ContainsFunc(c.bank.loans, func(other *loan) bool { return other.byExternalID(r.external) != nil }):
+	case l.awaits != "":
+		return failed(400, "error.msg.loan.must.be.active.fully.paid.or.overpaid", "The loan is not disbursed", "")
+	case c.bank.holidays[r.day.Format(time.DateOnly)]:
+		return failed(403, "error.msg.loan.application.repayment.date.on.holiday", "Repayment date cannot be on a holiday", "")
+	case c.bank.hasExternalID(r.external):
 		return failed(400, "validation.msg.loan.transaction.externalId.value.must.be.unique", "The external id is used", "externalId")
 	}
-	l.repayments = append(l.repayments, &r)
+	l.transactions = append(l.transactions, &r)
 	l.outstanding.Minor -= r.amount.Minor
-	return l.processed(r.id)
-}
-
-func (s *Server) disburseLoan(c *call, l *loan) answer {
-	r, no := s.loanTransaction(c, l, 1)
-	if no != nil {
-		return *no
-	}
-	l.outstanding.Minor += r.amount.Minor
 	return l.processed(r.id)
 }
 
 // adjustRepayment reverses a repayment, and makes another one in its place unless the amount is zero.
 func (s *Server) adjustRepayment(c *call, l *loan) answer {
-	instead, no := s.loanTransaction(c, l, 0)
-	at := slices.IndexFunc(l.repayments, func(r *repayment) bool { return strconv.FormatInt(r.id, 10) == c.PathValue("transaction") })
+	instead, no := s.loanTransaction(c, l, "transactionDate", 0)
+	at := slices.IndexFunc(l.transactions, func(t *loanTransaction) bool {
+		return strconv.FormatInt(t.id, 10) == c.PathValue("transaction")
+	})
 	switch {
 	case no != nil:
 		return *no
 	case at < 0:
 		return noRepayment()
-	case l.repayments[at].reversed:
+	case !l.transactions[at].reversedOn.IsZero():
 		return failed(403, "error.msg.loan.transaction.update.not.allowed", "The transaction is reversed", "")
 	}
-	l.repayments[at].reversed = true
-	l.outstanding.Minor += l.repayments[at].amount.Minor - instead.amount.Minor
+	l.transactions[at].reversedOn, l.transactions[at].adjusted = s.today(c.bank), true
+	l.outstanding.Minor += l.transactions[at].amount.Minor - instead.amount.Minor
 	if instead.amount.Minor > 0 {
-		l.repayments = append(l.repayments, &instead)
+		l.transactions = append(l.transactions, &instead)
 	}
-	return l.processed(l.repayments[at].id)
+	return l.processed(l.transactions[at].id)
 }

@@ -76,6 +76,7 @@ type bank struct {
 	purged       int // how many commands the audit trail has lost
 	journal      []journalLine
 	businessDate time.Time
+	holidays     map[string]bool
 	closed       bool // the accounting period
 }
 
@@ -89,7 +90,7 @@ func New(options Options) *Server {
 		banks: make(map[string]*bank), results: make(map[string]*result),
 	}
 	for _, tenant := range options.Tenants {
-		s.banks[tenant] = &bank{identifiers: make(map[ams.PartyID]*account)}
+		s.banks[tenant] = &bank{identifiers: make(map[ams.PartyID]*account), holidays: map[string]bool{}}
 	}
 	s.routes()
 	return s
@@ -123,6 +124,7 @@ func (s *Server) routes() {
 		"POST " + Root + "/authentication":                                    showUser,
 		"GET " + Root + "/userdetails":                                        showUser,
 		"GET " + Root + "/configurations/name/maker-checker":                  showMakerChecker,
+		"GET " + Root + "/configurations/name/" + chargesSetting:              showChargesSetting,
 		"GET " + Root + "/savingsproducts":                                    listProducts,
 		"GET " + Root + "/savingsproducts/1":                                  showProduct,
 		"GET " + Root + "/loanproducts":                                       listProducts,
@@ -130,12 +132,18 @@ func (s *Server) routes() {
 		"GET " + Root + "/charges/{id}":                                       showCharge,
 		"GET " + Root + "/audits":                                             listAudits,
 		"GET " + Root + "/loans":                                              s.listLoans,
-		"GET " + Root + "/loans/{id}/transactions/external-id/{external}":     onLoan(showRepayment),
+		"GET " + Root + "/loans/{id}/transactions/external-id/{external}":     onLoan(showLoanTransaction),
+		"GET " + Root + "/loans/{id}":                                         onLoan(showLoan),
 		"GET " + Root + "/clients/{id}":                                       s.showClient,
 		"GET " + Root + "/paymenttypes":                                       s.listPaymentTypes,
 	} {
 		s.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { s.read(w, r, handle) })
 	}
+	s.commandRoutes()
+}
+
+func (s *Server) commandRoutes() {
+	interop := Root + "/interoperation"
 	for pattern, c := range map[string]command{
 		"POST " + interop + "/parties/{type}/{value}":                       {"CREATE", "INTERID", s.addParty},
 		"POST " + interop + "/parties/{type}/{value}/{sub}":                 {"CREATE", "INTERID", s.addParty},
@@ -148,6 +156,8 @@ func (s *Server) routes() {
 		"POST " + interop + "/transactions/{loan}/disburse":                 {"DISBURSE", "LOAN", onLoan(s.disburseLoan)},
 		"POST " + Root + "/loans/{id}/transactions":                         {"", "LOAN", onLoan(s.commandLoan)},
 		"POST " + Root + "/loans/{id}/transactions/{transaction}":           {"ADJUST", "LOAN", onLoan(s.adjustRepayment)},
+		"POST " + Root + "/loans":                                           {"CREATE", "LOAN", s.addLoan},
+		"POST " + Root + "/loans/{id}":                                      {"", "LOAN", onLoan(s.commandApplication)},
 		"POST " + Root + "/journalentries":                                  {"CREATE", "JOURNALENTRY", s.addJournalEntry},
 		"POST " + Root + "/clients":                                         {"CREATE", "CLIENT", s.addClient},
 		"POST " + Root + "/savingsaccounts":                                 {"CREATE", "SAVINGSACCOUNT", s.addSavings},

@@ -10,6 +10,13 @@ func showMakerChecker(*call) answer {
 	return answer{200, map[string]any{"name": "maker-checker", "enabled": false}}
 }
 
+// chargesSetting gives the charges at a disbursement its payment type. It is off in a new Fineract.
+const chargesSetting = "paymenttype-applicable-for-disbursement-charges"
+
+func showChargesSetting(*call) answer {
+	return answer{200, map[string]any{"name": chargesSetting, "enabled": true}}
+}
+
 func listProducts(*call) answer { return answer{200, []any{map[string]any{"id": 1}}} }
 
 func showProduct(*call) answer {

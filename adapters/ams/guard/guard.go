@@ -70,8 +70,8 @@ type Core interface {
 	Health(ctx context.Context) error
 	// Party is who an account belongs to, by the account.
 	Party(ctx context.Context, account ams.Account) ams.Outcome[ams.Party]
-	// Can says what the system and its core can do: PartialBook, Reverse, Fees, Loans, Transfers, NativeHold, HoldSurvivesFreeze,
-	// SerialWrites, NeedsReceipt and RequestTimeout are taken from it, the rest is the guard's.
+	// Can says what the system and its core can do: PartialBook, Reverse, Fees, Loans, Disburses, Transfers, NativeHold,
+	// HoldSurvivesFreeze, SerialWrites, NeedsReceipt and RequestTimeout are taken from it, the rest is the guard's.
 	Can() ams.Capabilities
 }
 

@@ -13,7 +13,7 @@ import (
 
 func simFineractCommand(a *app) *cobra.Command {
 	return simSystemCommand(a, fineractSystem(),
-		"Serves the part of Apache Fineract that payhub uses as an account system: interoperation, savings and clients.")
+		"Serves the part of Apache Fineract that payhub uses as an account system: interoperation, savings, loans and clients.")
 }
 
 // The tenant and the user that a new Fineract has.

@@ -48,11 +48,24 @@ var reasons = map[contract.Code]string{
 	contract.CodeUnknownTenant:     "no account system is configured for this tenant",
 }
 
+// loanReasons are by system code.
+var loanReasons = map[string]string{
+	ams.LoanNotApproved: "the loan is not approved, or is already disbursed",
+	ams.LoanTopUp:       "the loan is a top-up, which cannot be undone if its payout fails: disburse it in the account system",
+	ams.LoanInTranches:  "the loan is paid in tranches: disburse it in the account system",
+	ams.LoanOtherAmount: "the amount, with the payer's fees, is not the loan's net amount, which the loan's balance shows",
+	ams.LoanNetUnknown:  "the loan's net amount is not its principal less the charges that the disbursement pays",
+	ams.LoanRepaid:      "the loan has a repayment or another transaction, which undoing its disbursement would reverse",
+}
+
 // Reason explains a rejection from its codes. A system's own text may have names, numbers and balances of its customers, and the
 // reason travels to the caller and into the audit stream.
 func Reason(r ams.Rejection) string {
 	if contract.Code(r.Code) == contract.CodeNotAdmitted { // the hub's own
 		return r.Reason
+	}
+	if reason, listed := loanReasons[ams.SystemCode(r.Reason)]; listed {
+		return WithCodeOf(r.Reason, reason)
 	}
 	reason, listed := reasons[contract.Code(r.Code)]
 	if !listed {

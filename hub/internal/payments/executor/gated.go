@@ -120,7 +120,7 @@ func ResponseOf(r rail.Result, undeclared gate.Response) gate.Response {
 	switch {
 	case r.Scope == rail.ScopePlace:
 		return gate.Unavailable
-	case r.Scope != "", r.State != rail.Unknown && r.State != rail.NotSent:
+	case r.Scope != "", r.State != rail.Unknown && r.State != rail.NotSent, r == nonWorkingDay:
 		return gate.Responded
 	case r.Halted, r == tooLate:
 		return gate.NoEvidence

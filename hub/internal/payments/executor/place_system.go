@@ -62,7 +62,7 @@ func (s systemPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
 	defer cancel()
 	found := s.findAndQuote(ctx, l)
 	call, _ := admitted.CallOf(ctx)
-	found.Route = call.Route
+	found.Route, found.Disbursement = call.Route, s.disburses(l, found.Account)
 	return found
 }
 
@@ -197,6 +197,9 @@ func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
 func (s systemPlace) send(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Result {
 	if s.system.Capabilities().CreditOnly && !s.now().Before(deadline) { // an operator may be deciding it by now
 		return tooLate
+	}
+	if reason := s.whyNotOnLoan(o); reason != "" {
+		return rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
 	}
 	if o.Kind == payment.Post || o.Kind == payment.Transfer {
 		ctx = ams.WithProviderReceipt(ctx, payment.ProviderReceiptOf(s.payment))
@@ -338,6 +341,9 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	}
 	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), amscall.ErrAccountBusy) {
 		return accountBusy
+	}
+	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), ams.ErrNonWorkingDay) {
+		return nonWorkingDay
 	}
 	throttled := sdk.IsBusy(outcome.Err()) && !errors.Is(outcome.Err(), limit.ErrOpen)
 	if throttled && outcome.Kind() == ams.KindNotSent {

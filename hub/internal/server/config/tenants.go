@@ -218,6 +218,8 @@ type AccountSystem struct {
 	PaymentTypes map[string]int64 `koanf:"paymentTypes" setting:"public"`
 	// ClearingAccounts are the ids of the ledger accounts that those payment types are mapped to. A fee account gl:ID needs them.
 	ClearingAccounts map[string]int64 `koanf:"clearingAccounts" setting:"public"`
+	// DisburseLoans is for the kind fineract: an approved loan can be the payer of a payment, which then disburses it.
+	DisburseLoans bool `koanf:"disburseLoans"`
 	// Timeout bounds one request to the kinds fineract, blnk and http; 8 s.
 	Timeout time.Duration `koanf:"timeout"`
 	// Precision is for the kind blnk: that of all its balances, such as 10000. 0 is each currency's minor unit.

@@ -1,0 +1,35 @@
+package executor
+
+import (
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// nonWorkingDay is the result of an operation that waits for the next working day. Its place is healthy.
+var nonWorkingDay = rail.Result{State: rail.NotSent, Reason: ams.ErrNonWorkingDay.Error()}
+
+// disburses reports whether the debit of a leg on an account is the disbursement of a loan. A refund or a reversal never is one.
+func (s systemPlace) disburses(l *payment.Leg, account string) bool {
+	t := s.payment.Terms
+	_, isLoan := s.local(account).Loan()
+	ordered := l.ID == payment.PayerLeg && t.Refund == nil && t.Rules >= payment.CurrentRules
+	return isLoan && ordered && s.system.Capabilities().Disburses
+}
+
+// whyNotOnLoan returns why an operation must not be sent to a loan, or "".
+func (s systemPlace) whyNotOnLoan(o *payment.Operation) string {
+	switch _, isLoan := s.local(o.Account).Loan(); {
+	case !isLoan:
+	case o.Kind == payment.Post && payment.LegOf(s.payment, o).Disbursement:
+		return "the money is a loan's payout that has come back, and no repayment"
+	case o.Kind == payment.Hold && !payment.LegOf(s.payment, o).Disbursement && s.system.Capabilities().Disburses:
+		return "the account is a loan, which pays only its own disbursement"
+	}
+	return ""
+}
+
+// hasDisbursement reports whether the payer is a loan, by the journal or by a lookup that it does not have yet.
+func hasDisbursement(p *payment.Payment, lookup *payment.Lookup) bool {
+	return p.Leg(payment.PayerLeg).Disbursement || lookup.Legs[payment.PayerLeg].Disbursement
+}
