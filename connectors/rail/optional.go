@@ -95,6 +95,9 @@ type Incoming struct {
 	// Account is what the customer typed. If it is the [Operation.Alias] of a collection, the money is that collection's.
 	Account string
 	Amount  money.Amount
+	// PaidAt is the provider's own time of the payment, and never that of the report. After a restore, payhub needs it to tell new money
+	// from a credit that an account system without a query may already have. It is zero if the provider gives none.
+	PaidAt time.Time
 }
 
 // Recoverer is a [Listener] that can list incoming payments, so that payhub finds those whose notification was lost.

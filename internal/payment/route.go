@@ -26,8 +26,8 @@ type Controls struct {
 	Evidence Evidence `json:"evidence,omitzero"`
 	// AssignedReceipt is that of the payment whose money an assignment takes out of suspense.
 	AssignedReceipt contract.ProviderReceipt `json:"assignedReceipt,omitzero"`
-	// Pulled is true if the money was found in the provider's list, and so may be much older than the payment.
-	Pulled bool `json:"pulled,omitempty"`
+	// PaidAt is the provider's time of the money in [Terms.Received], in ms since the epoch; 0 if its report had none.
+	PaidAt int64 `json:"paidAt,omitempty"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
 	Details json.RawMessage `json:"details,omitempty"`
 }

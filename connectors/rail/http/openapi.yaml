@@ -541,4 +541,5 @@ components:
         payee: {$ref: "#/components/schemas/Party"}
         account: {type: string, maxLength: 128, description: "What the customer typed. The rail's rules map it to an account."}
         amount: {$ref: "#/components/schemas/Amount"}
+        paidAt: {type: string, format: date-time, description: "The provider's own time of the payment, and never that of the report."}
         note: {type: string, maxLength: 256}

@@ -60,11 +60,12 @@ func incoming(receipt, phone, account, amount scalar.Text) (rail.Incoming, error
 }
 
 func readIncoming(request *http.Request) (rail.Incoming, error) {
-	var m struct{ TransID, MSISDN, BillRefNumber, TransAmount, FirstName, MiddleName, LastName scalar.Text }
+	var m struct{ TransID, MSISDN, BillRefNumber, TransAmount, TransTime, FirstName, MiddleName, LastName scalar.Text }
 	if err := json.NewDecoder(request.Body).Decode(&m); err != nil {
 		return rail.Incoming{}, errors.New("the body is not a payment in JSON")
 	}
 	payment, err := incoming(m.TransID, m.MSISDN, m.BillRefNumber, m.TransAmount)
+	payment.PaidAt = inNairobi("20060102150405", string(m.TransTime))
 	payment.PayerName = strings.Join(strings.Fields(string(m.FirstName+" "+m.MiddleName+" "+m.LastName)), " ")
 	return payment, err
 }
@@ -138,6 +139,12 @@ func (r *Rail) Register(ctx context.Context) error {
 
 var nairobi = time.FixedZone("EAT", 3*60*60)
 
+// inNairobi returns the zero time if it cannot read a text.
+func inNairobi(layout, text string) time.Time {
+	at, _ := time.ParseInLocation(layout, text, nairobi)
+	return at
+}
+
 // Received implements rail.Recoverer. A row that cannot be read is an error, and the other rows are returned with it.
 func (r *Rail) Received(ctx context.Context, from, to time.Time) ([]rail.Incoming, error) {
 	if r.pullFrom.IsZero() || !to.After(r.pullFrom) {
@@ -159,6 +166,8 @@ func (r *Rail) Received(ctx context.Context, from, to time.Time) ([]rail.Incomin
 			seen[row.TransactionID] = true
 			payment, err := incoming(row.TransactionID, row.MSISDN, row.BillReference, row.Amount)
 			if err == nil {
+				// The time ends with Z, although the periods of pulls are local. If it is UTC after all, the money only looks older.
+				payment.PaidAt = inNairobi("2006-01-02T15:04:05", strings.TrimSuffix(string(row.TrxDate), "Z"))
 				payments = append(payments, payment)
 			}
 			errs = append(errs, err)
@@ -170,7 +179,7 @@ func (r *Rail) Received(ctx context.Context, from, to time.Time) ([]rail.Incomin
 	}
 }
 
-type pulledRow struct{ TransactionID, MSISDN, BillReference, Amount scalar.Text }
+type pulledRow struct{ TransactionID, MSISDN, BillReference, Amount, TrxDate scalar.Text }
 
 func (r *Rail) pull(ctx context.Context, from, to time.Time, offset int) (rows []pulledRow, err error) {
 	var page struct {

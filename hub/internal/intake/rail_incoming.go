@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -28,6 +29,8 @@ type Report struct {
 	Account           *string         `json:"account"`
 	Amount            contract.Amount `json:"amount"`
 	Note              string          `json:"note"`
+	// PaidAt counts only as a time in RFC 3339. The money has moved, so another value is no reason to reject the report.
+	PaidAt any `json:"paidAt"`
 	// unverified is [rail.Incoming.Unverified].
 	unverified bool
 	evidence   payment.Evidence
@@ -46,6 +49,7 @@ func (s *Service) receiveIncoming(ctx context.Context, on *places.Configured, in
 	report := Report{
 		ProviderReference: in.ProviderReference, Payer: in.Payer, PayerName: in.PayerName, PayerBankCode: in.PayerBankCode,
 		Account: &in.Account, Amount: payment.Wire(in.Amount), unverified: in.Unverified, evidence: evidence,
+		PaidAt: in.PaidAt.Format(time.RFC3339Nano),
 	}
 	err := report.validate()
 	if err == nil {
@@ -139,7 +143,6 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 	// The hash has only the amount, because a confirmation and a statement may spell the same parties differently.
 	once := sdk.Once{OnceKey: key, BodyHash: Hash([]byte(amount.String())), ProcessID: flow, Variables: map[string]string{"note": report.Note}}
 	terms := report.terms(on, key.Key, amount)
-	terms.Pulled = places.IsPulled(ctx)
 	return s.startIncoming(ctx, receipt, Request{Once: once, Terms: terms})
 }
 
@@ -178,6 +181,10 @@ func (in Report) terms(on *places.Configured, id string, amount money.Amount) pa
 		},
 	}
 	t.Unverified, t.Evidence = in.unverified, in.evidence
+	text, _ := in.PaidAt.(string)
+	if paidAt, err := time.Parse(time.RFC3339, text); err == nil {
+		t.PaidAt = max(paidAt.UnixMilli(), 0)
+	}
 	t.Evidence.HoldIfLikeRow = on.HoldReportsLikeRows && !in.evidence.Row
 	if in.Payee != nil {
 		t.Payee = reportedParty(*in.Payee)

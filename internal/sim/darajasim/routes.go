@@ -156,7 +156,10 @@ func (s *Simulator) register(f fields) (int, any) {
 }
 
 func (t *Transaction) confirmation() object {
-	return object{"TransID": t.Receipt, "TransAmount": fmt.Sprint(t.Shillings, ".00"), "BillRefNumber": t.Account, "MSISDN": "2547 ***** 149"}
+	return object{
+		"TransID": t.Receipt, "TransAmount": fmt.Sprint(t.Shillings, ".00"), "BillRefNumber": t.Account, "MSISDN": "2547 ***** 149",
+		"TransTime": t.at.In(nairobi).Format("20060102150405"),
+	}
 }
 
 // PayBill lets a customer pay, and returns the receipt; empty if the validation, which is optional, rejects the payment. The
@@ -198,7 +201,10 @@ func (s *Simulator) pull(f fields) (int, any) {
 			continue
 		}
 		if t.Code == "0" && (t.Kind == "paybill" || t.Kind == "prompt") {
-			rows = append(rows, object{"transactionId": t.Receipt, "msisdn": 722000000, "billreference": t.Account, "amount": t.Shillings})
+			rows = append(rows, object{
+				"transactionId": t.Receipt, "msisdn": 722000000, "billreference": t.Account, "amount": t.Shillings,
+				"trxDate": t.at.In(nairobi).Format("2006-01-02T15:04:05") + "Z",
+			})
 		}
 	}
 	offset, err := strconv.Atoi(f.text("OffSetValue"))

@@ -111,7 +111,7 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 		return nil, ""
 	}
 	if at.creditOnly() {
-		return auditCreditOnly(ctx, d, o)
+		return auditCreditOnly(d, o)
 	}
 	if found, obstacle, handled := auditMember(ctx, d, o); handled {
 		return found, obstacle

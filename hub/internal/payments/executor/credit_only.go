@@ -1,7 +1,6 @@
 package executor
 
 import (
-	"context"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -41,8 +40,8 @@ func offerResend(d *delivery, r *payment.Result) {
 }
 
 // auditCreditOnly puts a credit in doubt that may have been sent before a restore.
-func auditCreditOnly(ctx context.Context, d *delivery, o *payment.Operation) (found *payment.Result, obstacle string) {
-	if o.Kind != payment.Post || o.State == "" && !mayRepeatLostPayment(ctx, d) {
+func auditCreditOnly(d *delivery, o *payment.Operation) (found *payment.Result, obstacle string) {
+	if o.Kind != payment.Post || o.State == "" && !mayRepeatLostPayment(d.payment) {
 		return nil, ""
 	}
 	if !d.expired(d.payment.Restore.At) {
@@ -53,20 +52,23 @@ func auditCreditOnly(ctx context.Context, d *delivery, o *payment.Operation) (fo
 	return found, ""
 }
 
-// replayWindow is how long after a restore a provider's notification may repeat one from before it.
-const replayWindow = time.Hour
+// providerSkew is how far the clock of a rail's provider may be ahead of the hub's.
+const providerSkew = time.Minute
 
-// mayRepeatLostPayment reports false only for money that a provider has just reported to a hub which has recovered. Any other payment
-// is older than the restore, or has reached its credit because a place has confirmed a debit that the journal lacked.
-func mayRepeatLostPayment(ctx context.Context, d *delivery) bool {
-	p := d.payment
-	switch {
-	case p.Terms.Received == "", p.Terms.Pulled, p.Terms.Evidence.Row, p.Terms.ReturnOf != "":
-		return true
-	case p.Signals > 0: // A recovery may have brought it back.
-		return true
-	case payment.Age(p.Restore.At, p.History.AcceptedAt) < replayWindow:
-		return true
+// mayRepeatLostPayment reports false only if the provider dates the money after the restore. A report can be repeated at any time, so
+// its own arrival proves nothing. Neither does a date in the future, which comes from a wrong clock or time zone.
+func mayRepeatLostPayment(p *payment.Payment) bool {
+	paidAt := p.Terms.PaidAt
+	return payment.Age(p.Restore.At, paidAt) <= providerSkew || payment.Age(p.History.AcceptedAt, paidAt) > providerSkew
+}
+
+const reasonTooOld = "the money is older than the hub's idempotency keys, and the account system cannot tell whether it has the credit"
+
+// predatesRetention reports whether a credit-only system must not get a credit, because the hub no longer audits a restore of that time.
+func predatesRetention(s systemPlace, l *payment.Leg) bool {
+	p := s.payment
+	if l.ID != payment.PayeeLeg || p.Terms.PaidAt == 0 || s.Retention == 0 {
+		return false
 	}
-	return d.safeguards.Recovered(ctx, time.Time{}) != nil
+	return s.system.Capabilities().CreditOnly && payment.Age(p.Terms.PaidAt, p.History.AcceptedAt) > s.Retention
 }

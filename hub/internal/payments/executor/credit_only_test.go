@@ -113,24 +113,47 @@ func TestOnlyAnOperatorRepeatsACreditAtACreditOnlySystem(t *testing.T) {
 }
 
 func TestAfterARestoreOnlyMoneyThatMayBeOldIsInDoubt(t *testing.T) {
+	const undated, day = time.Duration(0), 24 * time.Hour
 	for _, c := range []struct {
-		after   time.Duration
-		pulled  bool
-		credits int
-		state   contract.State
-	}{{time.Minute, false, 0, contract.InDoubt}, {2 * time.Hour, true, 0, contract.InDoubt}, {2 * time.Hour, false, 1, contract.Committed}} {
+		// Both count from the restore.
+		paid, reported time.Duration
+		credits        int
+		state          contract.State
+	}{
+		{-time.Second, time.Minute, 0, contract.InDoubt},
+		{-time.Second, 3 * day, 0, contract.InDoubt},
+		{30 * time.Second, 3 * day, 0, contract.InDoubt}, // The provider's clock may be ahead.
+		{3 * time.Hour, 2 * time.Hour, 0, contract.InDoubt},
+		{undated, 3 * day, 0, contract.InDoubt},
+		{2 * time.Minute, 2 * time.Minute, 1, contract.Committed},
+		{2 * time.Minute, 3 * day, 1, contract.Committed},
+	} {
 		h, system := startCreditOnly(t, contract.PaymentCollection, terms())
 		system.responds = true
 		h.cancel(h.owner)
 		h.run(time.Hour)
 		h.restore(h.rows)
-		h.advance(c.after)
 		incoming := terms()
 		incoming.TransactionID, incoming.Tenant, incoming.PayerRail, incoming.Received = "in", "", "acme", "R-1"
-		incoming.Rules, incoming.Pulled = payment.CurrentRules, c.pulled
+		incoming.Rules = payment.CurrentRules
+		if c.paid != undated {
+			incoming.PaidAt = h.clock + c.paid.Milliseconds()
+		}
+		h.advance(c.reported)
 		h.start(contract.PaymentCollection, incoming)
 		h.run(time.Hour)
 		expectCredits(h, system, c.credits, c.state)
+	}
+}
+
+func TestMoneyFromBeforeTheRetentionGoesToSuspense(t *testing.T) {
+	incoming := terms()
+	incoming.Tenant, incoming.PayerRail, incoming.Received, incoming.PaidAt = "", "acme", "R-1", 1
+	h, _ := startCreditOnly(t, contract.PaymentCollection, incoming)
+	h.executor.Retention = time.Hour
+	h.run(time.Hour)
+	if p := h.payment(); p.Leg(payment.PayeeLeg).Role != payment.RoleSuspense {
+		t.Fatalf("the money is not in suspense:\n%s", h.describe())
 	}
 }
 

@@ -89,6 +89,10 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: "the account system takes only credits"}
 		return found
 	}
+	if predatesRetention(s, l) {
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: reasonTooOld}
+		return found
+	}
 	if s.spendsSuspense(l, found.Account) {
 		const reason = "the payer is a suspense account, whose money leaves only by an assignment or a refund"
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: reason}

@@ -158,7 +158,7 @@ func (c *Configured) Recover(ctx context.Context, intake Intake) {
 		if ctx.Err() != nil {
 			return
 		}
-		err := hub{c, intake}.store(context.WithValue(ctx, pulledKey{}, true), in)
+		err := hub{c, intake}.store(ctx, in)
 		complete = complete && (err == nil || errors.Is(err, ErrConflict))
 	}
 	if complete {
@@ -194,8 +194,3 @@ func (c *Configured) Register(ctx context.Context) error {
 	}
 	return registrar.Register(ctx)
 }
-
-type pulledKey struct{}
-
-// IsPulled reports whether an incoming payment comes from the provider's list, and not from its notification.
-func IsPulled(ctx context.Context) bool { return ctx.Value(pulledKey{}) != nil }
