@@ -28,7 +28,7 @@ type action struct {
 	fitsWorld func(w *world) bool
 }
 
-var actions = slices.Concat(callerActions, batchActions, operatorActions, railActions, machineActions, submissionActions)
+var actions = slices.Concat(callerActions, batchActions, operatorActions, railActions, machineActions, submissionActions, systemActions)
 
 // railResponses decides how the rail responds to the operations that a step causes.
 const railResponses = " rail=||pending|pending|silent|rejected"

@@ -58,6 +58,9 @@ var callerActions = []action{
 // party returns a customer as /v1 names it. The tenant's routes find the rail of a wallet that is paid.
 func (w *world) party(customer string) object {
 	p := object{"type": "MSISDN", "id": w.phones[customer]}
+	if isFurther(customer) {
+		p = object{"type": "ACCOUNT_ID", "id": customer}
+	}
 	if !isWallet(customer) {
 		p["institution"] = tenantOf(customer)
 	}

@@ -43,7 +43,7 @@ func (w *world) entries() (all []entry) {
 	for _, tenant := range []string{green, blue} {
 		w.cores[tenant].with(func() { all = append(all, w.cores[tenant].entries...) })
 	}
-	return all
+	return append(all, w.further.entries()...)
 }
 
 // balances returns what a money has added to each account and wallet, by the places' books.
@@ -237,12 +237,13 @@ func (w *world) judgeJournal() {
 		return slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() && strings.HasPrefix(reference, p.transfer()) })
 	}
 	accounts := map[string]string{"ann": "customers", "bob": "customers", "shop": "customers", suspense: "suspense", feeAccount: "fee-income"}
+	accounts[dan], accounts[eve] = "customers", "customers"
 	for _, e := range w.entries() {
 		if !isOpen(e.Reference) {
 			ledger[accounts[e.Account]] += e.change()
 		}
 	}
-	for _, c := range w.cores {
+	for _, c := range append(slices.Collect(maps.Values(w.cores)), w.further.savings) {
 		var holds map[string]entry
 		c.with(func() { holds = maps.Clone(c.holds) })
 		for _, hold := range holds {

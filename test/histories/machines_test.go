@@ -109,7 +109,7 @@ func (w *world) backUp(step) {
 }
 
 // restore follows the guide. With the archive that init turns on, the option lose names what else is gone:
-// the archive's end, or the operations store.
+// the archive's end, the operations store, or both. Both lose acknowledged payments, so only scripts use that.
 func (w *world) restore(s step) {
 	if w.isInit() {
 		w.restart(func() { w.replayArchive(s.options["lose"]) })
@@ -124,18 +124,27 @@ func (w *world) restore(s step) {
 	time.Sleep(5 * time.Second) // the recreated payments settle
 }
 
+func (w *world) archiveSegments() []string {
+	segments, err := filepath.Glob(w.hub.path("backups/archive/1/*/*/*"))
+	must(err)
+	return segments
+}
+
 func (w *world) replayArchive(lose string) {
 	h := w.hub
-	if lose == "store" {
+	if lose == "store" || lose == "both" {
 		for _, file := range []string{"operations.db", "operations.db-wal", "operations.db-shm"} {
 			must(os.RemoveAll(filepath.Join(h.data, file)))
 		}
 	}
 	replay := []string{"backup", "replay", "--from", h.path("backups"), "--public-key", h.run("", "audit", "key", "--data", h.data)}
-	if lose == "end" {
-		segments, err := filepath.Glob(h.path("backups/archive/1/*/*/*"))
-		must(err)
-		for _, segment := range segments[max(len(segments)-4, 0):] {
+	if lose == "end" || lose == "both" {
+		segments := w.archiveSegments()
+		kept := max(len(segments)-4, 0)
+		if lose == "both" {
+			kept = w.further.archived
+		}
+		for _, segment := range segments[kept:] {
 			must(os.Remove(segment))
 		}
 		replay = append(replay, "--accept-loss")

@@ -99,7 +99,7 @@ func (w *world) notify(it *item, s step) {
 		account = m.operation.Alias
 	}
 	w.hub.post(adapter, "/rails/incoming/greenbank/"+w.rail.id, object{
-		"providerReference": m.receipt, "account": account, "amount": usd(m.amount),
+		"providerReference": m.receipt, "account": account, "amount": usd(m.amount), "paidAt": m.at,
 		"payer": object{"partyIdType": "MSISDN", "partyIdentifier": w.phones[m.wallet]},
 	})
 }

@@ -49,6 +49,7 @@ type movement struct {
 	money     *money
 	undoes    *movement
 	notified  bool
+	at        time.Time
 }
 
 // provider is the rail. It keeps the rail contract and its own books, and the history decides its responses.
@@ -74,7 +75,7 @@ func today() string { return time.Now().UTC().Format(time.DateOnly) }
 
 func (p *provider) move(prefix string, m movement) *movement {
 	m.receipt = fmt.Sprintf("%s%05d", prefix, len(p.movements)+1)
-	m.reference, m.day, m.rail = m.receipt, today(), p.id
+	m.reference, m.day, m.rail, m.at = m.receipt, today(), p.id, time.Now()
 	p.movements = append(p.movements, &m)
 	return &m
 }

@@ -102,6 +102,7 @@ func random(t *testing.T, seed int) result {
 		settings := step{verb: "hub", subject: choose(roll, []string{"defaults", "init"}), options: map[string]string{
 			"refunds": choose(roll, []string{"", "partial"}), "rows": choose(roll, []string{"", "opaque"}),
 			"payouts": payoutsOf(seed),
+			"systems": systemsOfSeed(seed),
 		}}
 		return run(t, settings, nil, func(w *world) {
 			for range stepsPerHistory {

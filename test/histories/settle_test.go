@@ -63,6 +63,8 @@ func (w *world) finishPayments() {
 		}
 		for _, p := range w.payments {
 			switch {
+			case w.decideAtLoans(p, ""):
+				isBusy = true
 			case p.final(), retried[p.ID]:
 			case p.State == inDoubt && strings.Contains(p.Failure.Message, "Decide rejected if it is the same money"):
 				retried[p.ID], isBusy = true, true

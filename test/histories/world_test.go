@@ -132,6 +132,7 @@ type world struct {
 	hub      *hub
 	settings step
 	cores    map[string]*core // by tenant
+	further  *furtherSystems
 	rail     *provider
 	urls     map[string]string // of the places
 	phones   map[string]string // the customers' present numbers
@@ -179,6 +180,7 @@ func newWorld(t *testing.T, settings step) *world {
 		w.phones[customer] = phone
 	}
 	w.rail.submits = settings.options["payouts"] == "submitted"
+	w.further = newFurtherSystems(t)
 	w.hub = newHub(t, w.flags)
 	return w
 }
@@ -217,6 +219,9 @@ func (w *world) flags() []string {
 		rail["holdReportsLikeRows"] = true
 	}
 	tenants[green]["rails"] = []object{rail}
+	if hasSystems(w) {
+		tenants[green]["accountSystems"] = w.further.settings
+	}
 	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": []string{w.rail.id}}}
 	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
 	tenants[green]["hooks"] = object{"payer": object{"fees": object{"decision": "tariff"}, "feeAccount": feeAccount}}
