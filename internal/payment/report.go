@@ -48,6 +48,9 @@ func (p *Payment) applyReport(r Report, now int64) error {
 		if err := p.applyResult(o, result, r.Step, auditing, now); err != nil {
 			return err
 		}
+		if auditing && result.Resendable && o.Overdue { // Receivers may have the lost outcome, and would drop the next one as its copy.
+			p.History.Repeating = true
+		}
 	}
 	if r.Expiry.Code != "" && auditing {
 		p.Failure = cmp.Or(p.Failure, new(r.Expiry))
