@@ -2,11 +2,11 @@ package ops
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
-	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // eventsPerBlock trades the gain of compression against the work of reading a single event.
@@ -17,7 +17,7 @@ func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payme
 	if kind == public.Unchanged || i >= len(change.Positions) {
 		return
 	}
-	snapshot, err := fastjson.Encode(p)
+	snapshot, err := json.Marshal(p)
 	t.fail(err)
 	t.events = append(t.events, PaymentEvent{
 		Progress:    Progress{Position: change.Positions[i], Timestamp: change.Journal[i].At.UnixMilli()},

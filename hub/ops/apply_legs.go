@@ -13,7 +13,6 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
-	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // legFacts are the facts of a payment with legs. Its variables contribute only labels.
@@ -70,7 +69,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 		variables, _ := json.Marshal(change.Facts) // they are JSON
 		readLenient(variables, &f.Labels)
 	}
-	text, err := fastjson.Encode(&legFacts{p, f.Labels})
+	text, err := json.Marshal(legFacts{p, f.Labels})
 	if err != nil {
 		t.fail(err)
 		return

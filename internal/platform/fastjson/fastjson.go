@@ -1,4 +1,4 @@
-// Package fastjson decodes and encodes JSON with the results and errors of encoding/json, in about half the time.
+// Package fastjson decodes JSON with the results and errors of encoding/json, in about half the time.
 //
 // It is for payhub's own types on the path of every payment. A user's types stay with encoding/json, because the faster decoder also
 // obeys struct tags that encoding/json ignores.

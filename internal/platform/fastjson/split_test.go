@@ -1,0 +1,37 @@
+package fastjson_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+
+	"github.com/payhub/payhub/internal/platform/fastjson"
+)
+
+func FuzzMembersAndElementsAgreeWithEncodingJSON(f *testing.F) {
+	for _, text := range []string{
+		encodedTerms, encodedReport, ``, `{}`, `[]`, `null`, `"{"`, ` { "a" : [ 1 , {"b":"]}"} ] , "c\"" : "\\" , "" : null } `,
+		`[1,"a,\\\"",[[]],{},-1e3 ]`, `{"a":1,"a":2}`, `{"a`, `{"a":"\`, `{"`, `[,`, `{:}`,
+	} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		members, wantMembers := map[string]json.RawMessage{}, map[string]json.RawMessage{}
+		for name, value := range fastjson.Members([]byte(text)) {
+			unescaped, _ := fastjson.Decode[string]([]byte(`"` + string(name) + `"`))
+			members[unescaped] = value
+		}
+		var elements, wantElements []json.RawMessage
+		for value := range fastjson.Elements([]byte(text)) {
+			elements = append(elements, value)
+		}
+		if !json.Valid([]byte(text)) {
+			return // It must only not panic.
+		}
+		_ = json.Unmarshal([]byte(text), &wantMembers) // Another kind of value has none.
+		_ = json.Unmarshal([]byte(text), &wantElements)
+		if fmt.Sprintf("%q %q", members, elements) != fmt.Sprintf("%q %q", wantMembers, wantElements) {
+			t.Errorf("%s: got %q and %q", text, members, elements)
+		}
+	})
+}
