@@ -136,6 +136,8 @@ func (n *Node) tryToForm(ctx context.Context) string {
 		case theirs.Configuration != nil:
 			n.heard(1<<63, theirs.Configuration)
 			return "the configuration that other nodes have"
+		case (theirs.Settings.Restored == "") != (n.settings().Restored == ""):
+			return fmt.Sprintf("node %d: only one of it and this node was restored (stop the other, and run payhub backup restore there)", m.Node)
 		case theirs.Settings != n.settings():
 			return fmt.Sprintf("node %d, whose settings differ: it has %s, this node has %s (make them equal)", m.Node, theirs.Settings, n.settings())
 		}

@@ -125,7 +125,7 @@ func (a *recoveryAPI) resultOf(report recovery.Report) contract.ActionItem {
 	for i, item := range report.Stopped {
 		a.log.Warn("a payment was lost in the restore before it paid", "id", item.TransactionID)
 		if i < maxListed {
-			lines = append(lines, item.TransactionID+" was not recorded as paid: unless a place shows that it was, it ends with LOST_IN_RESTORE")
+			lines = append(lines, item.StoppedLine())
 		}
 	}
 	if len(report.Stopped) > maxListed {

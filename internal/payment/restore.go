@@ -23,7 +23,8 @@ const SignalRecoveredOutcome = "recovered outcome "
 // CodeLostInRestore is the code of a payment whose flow a restore has lost before it paid.
 const CodeLostInRestore contract.Code = "LOST_IN_RESTORE"
 
-const reasonLost = "the hub was restored from a backup that lacks this payment, which had not paid yet. Send it again under a new key"
+const reasonLost = "the hub was restored from a backup that lacks this payment, which had not paid yet. " +
+	"Send it again under a new key, or retry its row if it is part of a batch"
 
 // versionsPerRestore is more than a restore can lose of a journal. It serves a payment that ends before the recovery has its record.
 const versionsPerRestore = 1000

@@ -129,7 +129,7 @@ func printRecovery(w io.Writer, r recovery.Report) {
 		rows = append(rows, []string{i.TransactionID, i.Tenant, i.CorrelationID, i.Amount + " " + i.Currency, i.State, i.Error})
 	}
 	for _, i := range r.Stopped {
-		fmt.Fprintln(w, i.TransactionID, "was not recorded as paid: unless a place shows that it was, it ends with LOST_IN_RESTORE")
+		fmt.Fprintln(w, i.StoppedLine())
 	}
 	if len(rows) > 0 {
 		table(w, []string{"NOT RECOVERED", "TENANT", "KEY", "AMOUNT", "LAST STATE", "BECAUSE"}, rows)

@@ -82,12 +82,23 @@ type Item struct {
 	Currency      string `json:"currency"`
 	State         string `json:"state"`
 	Error         string `json:"error,omitempty"`
+	// Batch is set if the payment is a row of one.
+	Batch string `json:"batchId,omitempty"`
+}
+
+// StoppedLine describes an item of [Report.Stopped] to an operator.
+func (i Item) StoppedLine() string {
+	line := i.TransactionID + " was not recorded as paid: unless a place shows that it was, it ends with LOST_IN_RESTORE"
+	if i.Batch != "" {
+		line += ", and payhub batch retry " + i.Batch + " pays it"
+	}
+	return line
 }
 
 func itemOf(t ops.Transfer, err error) Item {
 	item := Item{
 		TransactionID: t.TransactionID, Tenant: payment.Terms{Tenant: t.Tenant, PayeeTenant: t.PayeeTenant}.Owner(),
-		CorrelationID: t.CorrelationID, Amount: t.Amount, Currency: t.Currency, State: t.State,
+		CorrelationID: t.CorrelationID, Amount: t.Amount, Currency: t.Currency, State: t.State, Batch: t.Details.BatchID,
 	}
 	if err != nil {
 		item.Error = err.Error()
