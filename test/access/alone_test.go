@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -36,11 +37,11 @@ func TestAClientCannotRedirectARowOfAnApprovedPayroll(t *testing.T) {
 	for fourEyes, want := range map[string]int{"[correct-payroll]": http.StatusConflict, "[refund]": http.StatusAccepted} {
 		hubtest.Test(t, func(t *testing.T) {
 			h := start(t, newProvider(t), "--operations.fourEyes", fourEyes)
-			approve := func(batch string) {
-				h.approve(h.as("operator", "POST /api/v1/batches/"+batch+"/approve", `{"reason":"test"}`).field("action", "id"))
+			approve := func(id string) {
+				h.approve(h.as("operator", "POST /api/v1/batches/"+id+"/approve", `{"reason":"test"}`).field("action", "id"))
 			}
-			retry := func(batch, key, body string) response {
-				return h.as("green-client", "POST /batchtransactions/"+batch+"/retry", body, "Platform-TenantId", "greenbank", "X-CorrelationID", key)
+			retry := func(id, key, body string) response {
+				return h.as("green-client", "POST /batchtransactions/"+id+"/retry", body, "Platform-TenantId", "greenbank", "X-CorrelationID", key)
 			}
 			const redirect = `{"rows":[{"row":1,"payeeId":"` + bluePhone + `"}]}`
 			first := h.want(http.StatusOK, h.as("operator", "POST /api/v1/batches", payroll(unknownPhone, "5"))).field("batchId")
@@ -49,6 +50,11 @@ func TestAClientCannotRedirectARowOfAnApprovedPayroll(t *testing.T) {
 			}
 			approve(first)
 			h.awaitBatch(first, `"failed":1`)
+			row := "POST /v1/payments/" + batch.PaymentKey("greenbank", first, 1).Key + "/cancel"
+			got := h.as("green-client", row, "{}", "Platform-TenantId", "greenbank")
+			if isDenied := strings.Contains(got.body, "only an operator can cancel"); isDenied != (want == http.StatusConflict) {
+				t.Errorf("under %s, the cancellation of a row gets %s", fourEyes, got.body)
+			}
 			if h.want(want, retry(first, "redirect", redirect)); want != http.StatusConflict {
 				return
 			}

@@ -100,6 +100,11 @@ func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
 			t.Fatalf("the assignment gets %s", got.Body)
 		}
 		h.expectBooks("green-1 1000.00, green-shop 20.00")
+		into := strings.NewReplacer(`"from"`, `"to"`, `"to"`, `"from"`, partner+`"`, partner+`","institution":"greenbank"`).Replace(order)
+		got = h.Ask(http.MethodPost, "/v1/payments", into, asJSON, asGreenbank, "Idempotency-Key: into", "Prefer: wait=10")
+		if !strings.Contains(got.Body, "the account is a suspense account") {
+			t.Errorf("the order to pay into it gets %s", got.Body)
+		}
 	})
 }
 
@@ -111,6 +116,7 @@ func TestOnlyAnOperatorRefundsMoneyInSuspense(t *testing.T) {
 		h.expectAt("/api/v1/suspense", arrived)
 		named := h.accepted(h.report("IN-2", `"account":"waiting"`, "5"))
 		h.await(named, "COMMITTED")
+		h.expectAt("/api/v1/suspense", named)
 		for _, route := range []string{
 			"/v1/payments/" + arrived + "/refunds", "/channel/transfer/" + arrived + "/refund", "/v1/payments/" + named + "/refunds",
 		} {

@@ -200,6 +200,9 @@ func (o RefundOrder) checkSuspense(original *payment.Payment) error {
 	if state := original.Status().State; !state.Final() {
 		return &ConflictError{Field: "transactionId", Reason: fmt.Sprintf("the payment is %s, and only a COMMITTED one can be refunded", state)}
 	}
+	if original.Terms.Kind == payment.KindAssignment {
+		return &ConflictError{Field: "transactionId", Reason: "the payment is an assignment from suspense, so only an operator can refund it"}
+	}
 	// A payer may also have named the suspense account itself.
 	isReserved := func(l payment.Leg) bool {
 		return l.Side == payment.Credit && (l.Role == payment.RoleSuspense || l.Tenant == o.Tenant.ID && slices.Contains(reserved, l.Account))

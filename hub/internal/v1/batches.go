@@ -90,6 +90,18 @@ func (h batches) get(r *rest.Request) (rest.Response, error) {
 	return rest.OK(b), err
 }
 
+// checkMayCancelIn keeps a caller from cancelling a batch that another user has prepared, or any of its rows. id may be empty.
+func (a *API) checkMayCancelIn(r *rest.Request, id string) error {
+	if !a.GuardsPayrolls || id == "" {
+		return nil
+	}
+	order, _, err := batch.Submitted(r.Context(), a.Engine, r.Tenant.ID, id)
+	if err == nil && order.Draft && order.CreatedBy != auth.Origin(r.Context()) {
+		return rest.Errorf(rest.Forbidden, "another user has prepared the batch, so only an operator can cancel it or its rows")
+	}
+	return err
+}
+
 func (h batches) cancel(r *rest.Request) (rest.Response, error) {
 	if err := r.Decode("Empty", &struct{}{}); err != nil {
 		return rest.Response{}, err
@@ -98,12 +110,8 @@ func (h batches) cancel(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	order, _, err := batch.Submitted(r.Context(), h.Engine, r.Tenant.ID, b.ID)
-	if err != nil {
+	if err := h.checkMayCancelIn(r, b.ID); err != nil {
 		return rest.Response{}, err
-	}
-	if h.GuardsPayrolls && order.Draft && order.CreatedBy != auth.Origin(r.Context()) {
-		return rest.Response{}, rest.Errorf(rest.Forbidden, "another user has prepared this batch, so only an operator can cancel it")
 	}
 	if err := batch.Withdraw(r.Context(), h.Engine, r.Tenant.ID, b.ID, auth.Origin(r.Context())); err != nil {
 		return rest.Response{}, err

@@ -140,6 +140,9 @@ func (h payments) cancel(r *rest.Request) (rest.Response, error) {
 	if !declines && !r.Viewer.Ordered(p.Payment) {
 		return rest.Response{}, rest.Errorf(rest.Forbidden, "only the side that has ordered a payment can cancel it")
 	}
+	if err := h.checkMayCancelIn(r, p.Terms.BatchID); err != nil {
+		return rest.Response{}, err
+	}
 	if p, err = h.stop(r.Context(), r.Viewer, p, ""); err != nil {
 		return rest.Response{}, err
 	}

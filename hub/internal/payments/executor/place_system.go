@@ -98,6 +98,11 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: reason}
 		return found
 	}
+	if s.fillsSuspense(l, found.Account) {
+		const reason = "the account is a suspense account, which takes only money that cannot be delivered"
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
+		return found
+	}
 	found.State = rail.Done
 	if payment.Unpriced(s.payment) { // there is no amount to quote yet
 		return found
@@ -140,6 +145,15 @@ func (s systemPlace) spendsSuspense(l *payment.Leg, account string) bool {
 		return false
 	}
 	return s.Reserved(s.at.Tenant, account)
+}
+
+// fillsSuspense reports whether an order would put money into a suspense account, where no open item would have it.
+func (s systemPlace) fillsSuspense(l *payment.Leg, account string) bool {
+	t := s.payment.Terms
+	if s.Reserved == nil || l.Side != payment.Credit || l.Role == payment.RoleSuspense {
+		return false
+	}
+	return t.Refund == nil && t.ReturnOf == "" && s.Reserved(s.at.Tenant, account)
 }
 
 // recheck rejects only an account that can take no part. Funds and limits are for the operation itself, which may hold them already.
