@@ -112,6 +112,8 @@ type ActionTarget struct {
 	Holder      string `json:"holder,omitempty"`
 	AccountCode Code   `json:"accountCode,omitempty"`
 
+	Despite *RefundRisk `json:"despite,omitempty"` // refund: of TransactionID
+
 	Booking *Booking `json:"booking,omitempty"` // book: what becomes of Break
 
 	Statement *StatementTarget `json:"statement,omitempty"` // accept-statement, withdraw-statement: of Tenant and Day
@@ -136,8 +138,6 @@ type ActionDetails struct {
 
 	Pending  bool   `json:"pending,omitempty"`  // decide: the operation is pending at its provider, and not in doubt
 	Identity string `json:"identity,omitempty"` // confirm-move: the digest that names the new system
-
-	Despite *RefundRisk `json:"despite,omitempty"` // refund
 
 	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
 

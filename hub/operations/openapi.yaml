@@ -2736,12 +2736,6 @@ components:
         settle: {type: string, description: "settle: attach, compensate, refund or dismiss"}
         attach: {$ref: "#/components/schemas/Attachment"}
         pending: {type: boolean, description: "decide: the operation was pending, and not in doubt"}
-        despite:
-          type: object
-          description: "refund: the earlier refund that its place may still pay"
-          properties:
-            refundId: {type: string}
-            risk: {type: string}
         identity: {type: string, description: "confirm-move: the digest that names the new system"}
         assignee: {type: string, description: "assign-break: the new owner"}
         since: {type: string, description: "recover: when the backup was taken"}
@@ -2786,6 +2780,12 @@ components:
         webhookId: {type: string}
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
+        despite:
+          type: object
+          description: "refund: the earlier refund that its place may still pay"
+          properties:
+            refundId: {type: string}
+            risk: {type: string}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
         day: {type: string, format: date}

@@ -67,7 +67,7 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 	}
 	if body.Despite != "" {
 		p.approval, p.check = true, a.checkWaiver(t, body.Despite)
-		p.details.Despite = &contract.RefundRisk{RefundID: body.Despite, Risk: riskOfUnconfirmedRefund}
+		p.targets[0].Despite = &contract.RefundRisk{RefundID: body.Despite, Risk: riskOfUnconfirmedRefund}
 		p.effect += ", despite the refund " + body.Despite + ": " + riskOfUnconfirmedRefund
 	}
 	return a.perform(r, p)
@@ -146,8 +146,8 @@ func (a *transferActions) refund(
 	if a.refunds == nil {
 		return failed("this hub has no tenants, so it cannot refund"), nil
 	}
-	if action.Despite != nil {
-		if problem, err := a.waive(ctx, t, action.Despite.RefundID); problem != "" || err != nil {
+	if t.Despite != nil {
+		if problem, err := a.waive(ctx, t, t.Despite.RefundID); problem != "" || err != nil {
 			return failed("%s", problem), err
 		}
 	}

@@ -171,7 +171,7 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 		h.SkippedVersions = max(h.SkippedVersions, lost.SkippedVersions+lost.Length)
 		h.SkippedOutcomes = max(h.SkippedOutcomes, lost.SkippedOutcomes+lost.Reopened-h.Reopened)
 		h.Repeating = lost.Final != ""
-		if o := p.Undecided(); h.Repeating && o != nil && o.Member.Restored { // Receivers have learned of that doubt.
+		if h.Repeating && p.Undecided() != nil { // Receivers have learned of that doubt.
 			h.Repeating = false
 			h.SkippedOutcomes++
 		}

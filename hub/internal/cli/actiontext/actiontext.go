@@ -35,15 +35,15 @@ func Request(a contract.OperatorAction) []string {
 		addStatement(add, t.Statement)
 		addSubmission(add, t.Submission)
 		addBooking(add, t.Booking)
+		if t.Despite != nil {
+			add("despite the refund", t.Despite.RefundID)
+			add("risk", t.Despite.Risk)
+		}
 	}
 	if a.Amount != nil {
 		add("amount", a.Amount.Value+" "+a.Amount.Currency)
 	} else if a.Kind == contract.ActionRefund {
 		add("amount", "all of the payment")
-	}
-	if a.Despite != nil {
-		add("despite the refund", a.Despite.RefundID)
-		add("risk", a.Despite.Risk)
 	}
 	add("reference", a.Reference)
 	if account := a.NewAccount; account != nil {
