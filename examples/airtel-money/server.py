@@ -13,6 +13,14 @@ from urllib.parse import parse_qs, unquote, urlsplit
 import adapter
 
 OPERATIONS = "/operations/"
+SUBMISSIONS = "/submissions/"
+
+# This is not a rejection, because an earlier copy may have been executed.
+TOO_LATE = {"state": "notSent", "reason": "the deadline has passed"}
+
+
+def has_passed(deadline: str) -> bool:
+    return datetime.now(timezone.utc) >= datetime.fromisoformat(deadline.replace("Z", "+00:00"))
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -27,12 +35,16 @@ class Handler(BaseHTTPRequestHandler):
             self.serve(lambda: adapter.find_party(party["type"][0], party["id"][0]))
         elif url.path.startswith(OPERATIONS):
             self.serve(lambda: adapter.query(self.reference(), self.headers["Payhub-Operation-Kind"]))
+        elif url.path.startswith(SUBMISSIONS):
+            self.serve(lambda: adapter.query_submission(self.reference()))
         else:
             self.respond(404, {"error": "there is no such route"})
 
     def do_PUT(self) -> None:
         if self.path.startswith(OPERATIONS):
             self.serve(self.send_operation)
+        elif self.path.startswith(SUBMISSIONS):
+            self.serve(self.send_submission)
         else:
             self.respond(404, {"error": "there is no such route"})
 
@@ -40,6 +52,8 @@ class Handler(BaseHTTPRequestHandler):
         secret = os.environ.get("PROVIDER_SECRET")
         if secret and hmac.compare_digest(self.path.encode(), f"/provider/payments/{secret}".encode()):
             self.serve(self.report_incoming)
+        elif self.path.startswith(OPERATIONS) and urlsplit(self.path).path.endswith("/cancel"):
+            self.serve(lambda: adapter.cancel(self.reference()))
         else:
             self.respond(404, {"error": "there is no such route"})
 
@@ -55,13 +69,15 @@ class Handler(BaseHTTPRequestHandler):
 
     def send_operation(self) -> adapter.Json:
         operation = self.body()
-        deadline = datetime.fromisoformat(operation["deadline"].replace("Z", "+00:00"))
-        if datetime.now(timezone.utc) >= deadline:  # not a rejection: an earlier copy may have been executed
-            return {"state": "notSent", "reason": "the deadline has passed"}
-        return adapter.send(self.reference(), operation)
+        return TOO_LATE if has_passed(operation["deadline"]) else adapter.send(self.reference(), operation)
+
+    def send_submission(self) -> adapter.Json:
+        submission, deadline = self.body(), self.headers["Payhub-Deadline"]
+        return TOO_LATE if deadline and has_passed(deadline) else adapter.submit(self.reference(), submission)
 
     def reference(self) -> str:
-        return unquote(urlsplit(self.path).path.removeprefix(OPERATIONS))
+        """Returns the reference of an operation, or the id of a submission."""
+        return unquote(urlsplit(self.path).path.split("/")[2])
 
     def serve(self, call: Callable[[], adapter.Json]) -> None:
         try:
