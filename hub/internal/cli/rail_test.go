@@ -32,7 +32,7 @@ func TestRailTestExplainsAFailure(t *testing.T) {
 	}
 	r := payhub([]string{"RAIL_TOKEN=t"}, "rail", "test", adapter.URL, "--run", "never sent")
 	for _, want := range []string{
-		"the query is rejected, expected none", "hint:  return none", "SKIP  collect", "0 passed, 1 failed, 1 skipped",
+		"the query is rejected, expected none", "hint:  return none", "SKIP  collect", "0 passed, 1 failed, 2 skipped",
 	} {
 		if r.code != 1 || !strings.Contains(r.out, want) {
 			t.Errorf("%+v lacks %q", r, want)

@@ -7,12 +7,13 @@ import (
 
 func transferListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Transfer]{
-		what: "transfer list", short: "list payments, newest first", example: "  payhub transfer list --state IN_DOUBT --tenant greenbank -o json",
-		path: "/api/v1/transfers",
+		what: "transfer list", short: "list payments, newest first",
+		example: "  payhub transfer list --state IN_DOUBT --any-tenant greenbank -o json", path: "/api/v1/transfers",
 		filters: map[string]filter{
 			"state":      {"state", "RECEIVED, RESERVED, COMMITTED, ABORTED or IN_DOUBT"},
 			"requests":   {"requests", "true: requests to pay and refunds instead, in the states RECEIVED, PENDING, ACCEPTED and REJECTED"},
-			"tenant":     {"tenant", "the payer's tenant"},
+			"tenant":     {"tenant", "the payer's tenant; money from a rail has none"},
+			"any-tenant": {"anyTenant", "the payer's or the payee's tenant"},
 			"client-ref": {"clientRefId", "the caller's own reference"},
 			"error":      {"error", "error code, or part of the reason"},
 		},
