@@ -43,14 +43,18 @@ func identifyRequest(row contract.BatchRow) identity {
 type rowIndex struct {
 	count     tally
 	byRequest map[identity]identity
+	byNumber  map[int]identity
+	// uncorrected leads from what the earlier attempts at a retry's row have paid to that row.
+	uncorrected map[identity]identity
 }
 
 func (x *rowIndex) add(row contract.BatchRow) {
 	if x.count == nil {
-		x.count, x.byRequest = tally{}, map[identity]identity{}
+		x.count, x.byRequest, x.byNumber = tally{}, map[identity]identity{}, map[int]identity{}
 	}
 	id := identify(row)
 	x.count[id]++
+	x.byNumber[row.Row] = id
 	if row.RequestID != DefaultRequestID(row.Row) {
 		x.byRequest[identifyRequest(row)] = id
 	}
@@ -88,6 +92,17 @@ type duplicateSearch struct {
 
 // compareAll returns the result of compare for each batch.
 func (s duplicateSearch) compareAll(ctx context.Context, others recentBatches) ([][]sharedRow, error) {
+	if s.retry != nil && len(others) > 0 {
+		s.rows.uncorrected = map[identity]identity{}
+		err := s.visitEarlierAttempts(ctx, s.retry, func(row contract.BatchRow) {
+			if own, isRetried := s.rows.byNumber[row.Row]; isRetried {
+				s.rows.uncorrected[identify(row)] = own
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
 	shared := make([][]sharedRow, len(others))
 	return shared, each(ctx, batchesAtOnce, len(others), func(ctx context.Context, i int) (err error) {
 		shared[i], err = s.compare(ctx, others[i])
@@ -227,13 +242,27 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	if s.retry != nil && s.retry.Of[0] == fileOf(order) { // the attempts at one file are told apart by their row numbers
 		return nil, nil
 	}
+	// A corrected row still pays the debt of its earlier attempts, whether or not its caller has given it an id.
+	formerly := map[int]identity{}
+	err := s.visitEarlierAttempts(ctx, order.Retry, func(row contract.BatchRow) {
+		if id := identify(row); s.rows.count[id] > 0 {
+			formerly[row.Row] = id
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
 	corrected := s.retry != nil || order.Retry != nil
 	match := func(row contract.BatchRow) identity {
 		if s.anyAmount {
 			return identifyParties(row)
 		}
-		if id := identify(row); s.rows.count[id] > 0 || !corrected || row.RequestID == DefaultRequestID(row.Row) {
+		id := identify(row)
+		if s.rows.count[id] > 0 || !corrected {
 			return id
+		}
+		if earlier := cmp.Or(formerly[row.Row], s.rows.uncorrected[id]); earlier != (identity{}) || row.RequestID == DefaultRequestID(row.Row) {
+			return earlier
 		}
 		return s.rows.byRequest[identifyRequest(row)]
 	}
@@ -246,4 +275,25 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 		shared[i] = sharedRow{row.Row, match(row), amountOf(row)}
 	}
 	return shared, err
+}
+
+// visitEarlierAttempts visits the rows of the batches that a retry repeats. retry may be nil.
+func (s duplicateSearch) visitEarlierAttempts(ctx context.Context, retry *contract.BatchRetry, visit func(contract.BatchRow)) error {
+	if retry == nil || s.anyAmount {
+		return nil
+	}
+	for _, id := range retry.Of {
+		var b start
+		found, err := read(ctx, s.engine, batchKey(s.tenant, id), &b)
+		if found && err == nil {
+			_, err = selectRows(ctx, s.engine, s.tenant, b.Batch, func(row contract.BatchRow) bool {
+				visit(row)
+				return false
+			})
+		}
+		if err != nil && !errors.Is(err, sdk.ErrNotFound) { // One that has expired is outside the window too.
+			return err
+		}
+	}
+	return nil
 }

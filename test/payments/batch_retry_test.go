@@ -93,6 +93,28 @@ func TestARetryAndACorrectedFilePayARowOnce(t *testing.T) {
 	})
 }
 
+func TestACorrectedRowWithoutAnIDIsPaidOnce(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "", "--hub.tenants", holdingTenants)
+		withoutIDs := func(file string) string { return strings.Replace(file, "r0,", "#1,", 1) } // as payhub numbers such rows
+		first := sendBatch(t, p, "first", withoutIDs(mistyped(payroll(1))))
+		expectBatch(t, p, first, `"failed":1,`)
+		batchCommand(t, p, "retry", path.Base(first), "--row", "1="+dev.Payee, "--watch")
+		expectBatch(t, p, sendBatch(t, p, "the same sheet", withoutIDs(mistyped(payroll(1, 2)))), "HELD")
+
+		// The account is opened after its row has failed, and a later file pays it before the correction does.
+		first = sendBatch(t, p, "second", withoutIDs(mistyped(payroll(10))))
+		expectBatch(t, p, first, `"failed":1,`)
+		open := strings.Fields("account open late --tenant bluebank --holder Late --currency USD --alias MSISDN:27700000404 --reason test")
+		if code, out, errs := p.Command(open...); code != 0 {
+			t.Fatal(out, errs)
+		}
+		expectBatch(t, p, sendBatch(t, p, "later file", withoutIDs(mistyped(payroll(10)))), `"successful":1,`)
+		_, retry := retryRows(t, p, first, "retry", correctFirstRow)
+		expectBatch(t, p, retry, `"skipped":1,`)
+	})
+}
+
 func TestADraftNeedsASecondUserAndWaitsForItsTime(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.Start(t, "", "--engine.idempotency.retention", "240h")
