@@ -1782,7 +1782,7 @@ paths:
           description: The file.
           content:
             application/json:
-              schema: {type: object, required: [name, content], properties: {name: {type: string}, mediaType: {type: string}, content: {type: string, format: byte}}}
+              schema: {type: object, required: [name, content], properties: {name: {type: string}, mediaType: {type: string}, content: {type: string, format: byte}, warning: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/rails/{tenant}/{rail}/responses:
     post:

@@ -26,6 +26,8 @@ type SubmissionFile struct {
 	Name      string `json:"name"`
 	MediaType string `json:"mediaType"`
 	Content   []byte `json:"content"`
+	// Warning is set if the provider may already have the file.
+	Warning string `json:"warning,omitempty"`
 }
 
 type submissionAPI struct {
@@ -167,12 +169,16 @@ func (a *submissionAPI) download(r *request) (any, error) {
 	if err := cmp.Or(err, r.read(&struct{}{}), r.plain()); err != nil {
 		return nil, err
 	}
-	file, err := queue.Download(r.Context(), id, r.actor)
+	file, mayHave, err := queue.Download(r.Context(), id, r.actor)
 	if err != nil {
 		return nil, submissionProblem(err)
 	}
 	auth.NoteEffect(r.Context(), "submission %s is downloaded, which counts as a copy", id)
-	return document{"application/json", func(w io.Writer) error { return json.NewEncoder(w).Encode(SubmissionFile(file)) }}, nil
+	shown := SubmissionFile{Name: file.Name, MediaType: file.MediaType, Content: file.Content}
+	if mayHave {
+		shown.Warning = "this file was sent or downloaded before: if the provider has it, a second copy may pay everyone twice"
+	}
+	return document{"application/json", func(w io.Writer) error { return json.NewEncoder(w).Encode(shown) }}, nil
 }
 
 // upload serves POST /api/v1/rails/{tenant}/{rail}/responses.

@@ -60,6 +60,12 @@ func cancelAt(t *testing.T, p *dev.Process, listed string) {
 		p.Ask(http.MethodGet, "/api/v1/"+listed, "").JSON(t, &shown)
 		return shown.ProcessInstanceKey != ""
 	})
+	if id, isBatch := strings.CutPrefix(listed, "batches/"); isBatch {
+		if code, out, errs := p.Command("batch", "cancel", id, "--reason", "a mistake", "--by", "ada"); code != 0 {
+			t.Fatalf("batch cancel: %s%s", out, errs)
+		}
+		return
+	}
 	act(t, p, "instances/"+shown.ProcessInstanceKey+"/cancel", `{"reason":"a mistake"}`, "ada")
 }
 

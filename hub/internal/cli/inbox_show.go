@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -30,7 +31,12 @@ func printInbound(w io.Writer, i ops.Inbound) {
 	if i.Open {
 		fmt.Fprint(w, "  (an operator must decide)")
 	}
-	fmt.Fprintf(w, "\n%s\n\n", i.Status.Reason)
+	fmt.Fprintf(w, "\n%s\n", i.Status.Reason)
+	var about struct{ Reason string }
+	if i.Message != nil && json.Unmarshal(i.Message.Variables, &about) == nil && about.Reason != "" {
+		fmt.Fprintf(w, "the message says: %q\n", about.Reason)
+	}
+	fmt.Fprintln(w)
 	table(w, []string{"TENANT", "CHANNEL", "FROM", "MESSAGE", "INSTANCE", "RECEIVED"}, [][]string{
 		{i.Tenant, i.Channel, i.Source, i.Name, fmt.Sprint(i.Status.Instance), timeText(i.Since)},
 	})

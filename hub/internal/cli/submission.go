@@ -149,7 +149,15 @@ func submissionDownloadCommand(a *app) *cobra.Command {
 				return failed(what, err.Error(), "")
 			}
 			saved := map[string]string{"file": target.Name(), "name": file.Name}
-			return a.print(saved, func(w io.Writer) { fmt.Fprintf(w, "%s is saved as %s\n", file.Name, target.Name()) })
+			if file.Warning != "" {
+				saved["warning"] = file.Warning
+			}
+			return a.print(saved, func(w io.Writer) {
+				fmt.Fprintf(w, "%s is saved as %s\n", file.Name, target.Name())
+				if file.Warning != "" {
+					fmt.Fprintln(w, "WARNING:", file.Warning)
+				}
+			})
 		},
 	}
 	c.Flags().String("by", "", "operator name, in payhub dev")

@@ -99,7 +99,7 @@ func (q *Queue) Upload(ctx context.Context, name, id string) (effect string, err
 	if file.Content, err = q.getBlob(ctx, id); err != nil {
 		return "", err
 	}
-	h := handling{effects: []string{"the response is applied"}}
+	var h handling
 	if err = q.readFile(ctx, file, &h); err == nil && len(h.problems) > 0 {
 		err = q.keep(ctx, file, h.problem())
 	}

@@ -22,15 +22,16 @@ func (q *Queue) Seal(ctx context.Context, id, by, action string) error {
 	return q.close(ctx, id, by, action)
 }
 
-// Download returns the file of a submission. That counts as a copy, because the operator can hand it to the provider.
-func (q *Queue) Download(ctx context.Context, id, by string) (file rail.File, err error) {
+// Download returns the file of a submission. That counts as a copy, because the operator can hand it to the provider. mayHave
+// reports whether the provider may have a copy already.
+func (q *Queue) Download(ctx context.Context, id, by string) (file rail.File, mayHave bool, err error) {
 	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
 	if !exchanges {
-		return file, ErrNoFiles
+		return file, false, ErrNoFiles
 	}
 	can, err := q.capabilities(ctx)
 	if err != nil {
-		return file, err
+		return file, false, err
 	}
 	_, err = q.update(ctx, id, func(s *state) (*event, error) {
 		switch {
@@ -48,9 +49,10 @@ func (q *Queue) Download(ctx context.Context, id, by string) (file rail.File, er
 		if file, err = exchanger.WriteFile(describe(s, members)); err != nil {
 			return nil, Conflict("the file cannot be written: " + err.Error())
 		}
+		mayHave = s.copies > 0 || s.received
 		return &event{Kind: sending, By: by, Until: deadline(can, q.on.Now())}, nil
 	})
-	return file, err
+	return file, mayHave, err
 }
 
 // Decision is an operator's word about all members of a submission that have no outcome.
