@@ -39,7 +39,7 @@ func payOvernight(t *testing.T, rows int) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{rail: ", maxPending: 10s"})
 		green, _ := v1Clients(h)
-		const night = 30 * time.Second
+		const night = 61 * time.Second // idle workers poll once a minute
 		idle := commandsIn(h, night)
 		morning := time.Now().Add(night + 15*time.Second)
 		h.adapter.respond(pendingUntil(morning), pending)
