@@ -90,7 +90,7 @@ func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
 		openCustomer(h, "greenbank", "waiting", partner)
 		arrived := h.accepted(h.report("IN-1", `"account":"typo"`, "20"))
 		h.expectAt("/api/v1/suspense", arrived)
-		const order = `{"from":{"type":"MSISDN","id":"` + partner + `"},"to":{"type":"MSISDN","id":"27713803912"},"amount":"5","currency":"USD"}`
+		const order = `{"from":{"type":"MSISDN","id":"` + partner + `"},"to":{"type":"MSISDN","id":"27710101999"},"amount":"5","currency":"USD"}`
 		got := h.Ask(http.MethodPost, "/v1/payments", order, asJSON, asGreenbank, "Idempotency-Key: k", "Prefer: wait=10")
 		if !strings.Contains(got.Body, "the payer is a suspense account") {
 			t.Errorf("the order gets %s", got.Body)
