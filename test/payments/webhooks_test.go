@@ -204,6 +204,7 @@ func TestWebhooksOutliveTheCompactionOfTheirRegister(t *testing.T) {
 		m.call("POST /v1/webhooks", "deleted", m.request, http.StatusCreated, &deleted)
 		m.call("POST /v1/webhooks", "busy", strings.Replace(m.request, "committed", "aborted", 1), http.StatusCreated, &busy)
 		d.backUp(m.Process)
+		time.Sleep(time.Second) // the recovery orders changes by time, and the fake clock stands still between requests
 		m.call("DELETE /v1/webhooks/"+deleted.ID, "", "", http.StatusNoContent, nil)
 		rotate, rotations := "POST /v1/webhooks/"+busy.ID+"/rotate", testkit.Scale(250, 2100)
 		for n := range rotations {
