@@ -13,6 +13,7 @@ var downloads = []string{
 	"GET /api/v1/reconciliations/{id}/report.csv",
 	"GET /api/v1/day-closes/{tenant}/{date}/positions.csv",
 	"GET /api/v1/day-closes/{tenant}/{date}/journal.csv",
+	"GET /api/v1/rails/{tenant}/{rail}/responses/{id}",
 	"GET /api/v1/day-closes/{tenant}/{date}/close.xlsx",
 }
 
