@@ -12,8 +12,10 @@ const sepaSigns = "/-?:().,'+"
 
 // sepaSpellings are for the characters that are not a letter of the SEPA set with an accent.
 var sepaSpellings = map[rune]string{
-	'ß': "ss", 'Æ': "AE", 'æ': "ae", 'Œ': "OE", 'œ': "oe", 'Ø': "O", 'ø': "o", 'Ł': "L", 'ł': "l", 'Đ': "D", 'đ': "d", 'Ð': "D", 'ð': "d",
-	'Þ': "TH", 'þ': "th", 'ı': "i", 'Ħ': "H", 'ħ': "h", '&': "+", '’': "'", '‘': "'", '"': "'", '–': "-", '—': "-", '_': "-", '€': "EUR",
+	'ß': "ss", 'Æ': "AE", 'æ': "ae", 'Œ': "OE", 'œ': "oe", 'Ø': "O", 'ø': "o",
+	'Ł': "L", 'ł': "l", 'Đ': "D", 'đ': "d", 'Ð': "D", 'ð': "d",
+	'Þ': "TH", 'þ': "th", 'ı': "i", 'Ħ': "H", 'ħ': "h",
+	'&': "+", '’': "'", '‘': "'", '"': "'", '–': "-", '—': "-", '_': "-", '€': "EUR",
 }
 
 // text returns at most limit characters on one line, all of which XML and the character set allow.
