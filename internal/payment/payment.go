@@ -102,6 +102,8 @@ type Restore struct {
 	// LegsOpen is true if the legs may have changed after the backup. A reference does not say what amount it was sent with, so an
 	// operation that an audit finds may then belong to other legs.
 	LegsOpen bool `json:"legsOpen,omitempty"`
+	// DifferenceAccepted is true once an operator has let operations count that ran with other amounts than their legs have.
+	DifferenceAccepted bool `json:"differenceAccepted,omitempty"`
 	// FirstAcceptedAt is when the old cluster accepted a payment whose operations were recovered.
 	FirstAcceptedAt int64 `json:"firstAcceptedAt,omitempty"`
 }

@@ -9,12 +9,16 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // BlockedByOpenLegs is why a payment waits whose audit has found an operation while [Restore.LegsOpen] is set.
 const BlockedByOpenLegs = "the hub was restored from a backup, and money moved before the restore with fees or splits that the backup " +
 	"may lack. Run payhub backup recover. If that does not have the payment, compare its legs with the books, and decide retry if they agree"
+
+// BlockedByOtherAmounts begins the reason why a payment waits whose audit has found an operation that differs from its leg.
+const BlockedByOtherAmounts = "the hub was restored from a backup, and a lost payment under this key ran with other amounts or accounts. " +
+	"Decide retry to keep what has run: the payment commits if its payee was paid, and otherwise aborts. " +
+	"Then reconcile the day, and book the difference"
 
 // SignalRecoveredOutcome, followed by the length of the recorded journal, is a [SignalRecovered] that also brings back why the payment
 // was stopped. Stored journals with the older name fold as they did.
@@ -115,24 +119,22 @@ func NeedsRecordedLegs(p *Payment, found Result) bool {
 }
 
 // MayConfirmLegs reports whether the places can stand in for a record of the legs. A flow that asks for money to move has computed its
-// fees and splits again, and a place confirms an operation only for the amount that it has executed. Any other step may lack legs.
+// fees and splits again, and a place confirms only the request that it has executed. Any other step may lack legs.
 func MayConfirmLegs(p *Payment, step contract.Step) bool {
 	movesMoney := step == contract.StepTransfer || step == contract.StepReserve || step == contract.StepDeliver
-	if !movesMoney || !p.Terms.Ruleset().StopsAfterRestore || !p.Prepared() || p.AwaitsHooks() {
-		return false
-	}
-	if !p.Draft.Atomic {
-		return true
-	}
-	// The receipt of a transfer has only its debit, so it does not show what was deducted from the payee.
-	amount, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
-	return err == nil && p.Leg(PayeeLeg).Amount == amount
+	return movesMoney && p.Terms.Ruleset().StopsAfterRestore && p.Prepared() && !p.AwaitsHooks()
 }
 
-// acceptLegs takes an operator's word that the journal has the legs of the operations which ran before the restore.
+// acceptLegs takes an operator's word that the operations which ran before the restore count for the journal's legs.
 func acceptLegs(p *Payment) {
-	if p.Restore != nil && p.Blocked == BlockedByOpenLegs {
+	switch {
+	case p.Restore == nil:
+	case p.Blocked == BlockedByOpenLegs:
 		p.Restore.LegsOpen = false
+	case strings.HasPrefix(p.Blocked, BlockedByOtherAmounts):
+		p.Restore.LegsOpen, p.Restore.DifferenceAccepted = false, true
+		// A hold of another amount cannot cover a new payout.
+		p.Failure = cmp.Or(p.Failure, &Rejection{Code: CodeLostInRestore, Reason: reasonLost, Step: StepFlow})
 	}
 }
 

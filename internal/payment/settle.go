@@ -1,6 +1,10 @@
 package payment
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+)
 
 // planSettle resolves the open operations. Then it completes the payment if the payee was paid, and unwinds it otherwise.
 func (p *Payment) planSettle() Plan {
@@ -78,13 +82,22 @@ func (p *Payment) completion() []*Operation {
 		l := &p.Legs[i]
 		state, hold := p.standing(l)
 		if state == LegHeld {
-			operations = append(operations, p.ending(l, hold, Book))
+			operations = append(operations, p.ending(l, hold, endOfHold(p, hold)))
 		}
 		if state == LegIdle && p.mayRepeat(l) {
 			operations = append(operations, p.propose(l, l.firstKind(), nil))
 		}
 	}
 	return operations
+}
+
+// endOfHold returns Book, or Release for a hold that is too small, as that of a lost payment with a lower fee. The leg then gets a new one.
+func endOfHold(p *Payment, hold *Operation) Kind {
+	isTooSmall := func(o *Operation) bool { return o.Target == hold.Reference && o.Code == contract.CodeAmountOverHold }
+	if p.Terms.Ruleset().StopsAfterRestore && slices.ContainsFunc(p.Operations, isTooSmall) {
+		return Release
+	}
+	return Book
 }
 
 // mayRepeat reports whether a leg can get a further attempt. A failure that is not verified may still turn into a success.

@@ -1,6 +1,7 @@
 package payments_test
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"net/http"
@@ -17,43 +18,117 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// The payments are in neither the archive nor the store, so only the books know that they were made with a fee.
+// loseWithFees restores a hub whose archive and store lack the payments that pay makes, so only the books know of their fees.
+func loseWithFees(t *testing.T, hooks string, pay func(a *archived)) (*archived, hookHub) {
+	a := launchArchived(t, "--hub.tenants", "[{id: greenbank, "+hooks+"}, {id: bluebank}]")
+	h := hookHub{}
+	h.t, h.Process = t, a.Process
+	h.run(strings.Fields("account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test")...)
+	h.run(strings.Fields("account open shop --tenant greenbank --holder Shop --currency USD --alias MSISDN:27710009999 --reason test")...)
+	h.run("deploy", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
+	a.backUp()
+	time.Sleep(5 * time.Second)
+	segments := filepath.Join(a.backups, "archive/[1-3]/*/*/*")
+	kept, _ := filepath.Glob(segments)
+	pay(a)
+	a.stop()
+
+	lost, _ := filepath.Glob(segments)
+	stores, _ := filepath.Glob(filepath.Join(a.Data, "operations.db*"))
+	for _, file := range append(lost, stores...) {
+		if slices.Contains(kept, file) {
+			continue
+		}
+		if err := os.Remove(file); err != nil {
+			t.Fatal(err)
+		}
+	}
+	a.run(a.replay("--accept-loss")...)
+	a.restoreAndRecover("payments: 0 recreated, 0 updated")
+	h.Process = a.Process
+	return a, h
+}
+
+// payAndHold leaves one payment paid, and one with its money held.
+func payAndHold(a *archived) {
+	payWithLegs(a.t, a.Process, "paid", "50.00")
+	setFaults(a.t, a.Process, dev.Fault{Kind: "error-5xx", Target: "bluebank/credit", Share: 1})
+	a.Begin("held", dev.TransferBody("50.00", "USD"))
+}
+
+// setFeeRate replaces the 1.5 % of the example's tariff.
+func (h hookHub) setFeeRate(rate string) {
+	tariff, err := os.ReadFile(filepath.Join(dev.Root(), "examples", "fees-and-limits", "fees-and-limits.dmn"))
+	file := filepath.Join(h.t.TempDir(), "fees-and-limits.dmn")
+	if err == nil {
+		err = os.WriteFile(file, bytes.Replace(tariff, []byte("0.015"), []byte(rate), 1), 0o600)
+	}
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.run("deploy", file)
+}
+
+// repeatWithOtherFees repeats a lost request, expects an operator to be told of the difference, and lets the payment go on.
+func (a *archived) repeatWithOtherFees(key, body, wantEnd string) {
+	a.t.Helper()
+	id := a.Begin(key, body)
+	testkit.Contains(a.t, "ran with other amounts", func() string { return a.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").Body })
+	operate(a.t, a.Process, id, "decide", `{"decision":"retry","reason":"the tariff has changed"}`)
+	a.Await(id, func(got dev.Transfer) bool { return got.TransferState == wantEnd })
+}
+
 func TestALostPaymentWithAFeeIsRepeatedWithoutAnOperator(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		a := launchArchived(t, "--hub.tenants", "[{id: greenbank, "+feeHook+"}, {id: bluebank}]")
-		h := hookHub{}
-		h.t, h.Process = t, a.Process
-		h.run(strings.Fields("account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test")...)
-		h.run("deploy", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
-		a.backUp()
-		time.Sleep(5 * time.Second)
-		segments := filepath.Join(a.backups, "archive/[1-3]/*/*/*")
-		kept, _ := filepath.Glob(segments)
-		payWithLegs(t, a.Process, "paid", "50.00")
-		setFaults(t, a.Process, dev.Fault{Kind: "error-5xx", Target: "bluebank/credit", Share: 1})
-		a.Begin("held", dev.TransferBody("50.00", "USD"))
-		a.stop()
-
-		lost, _ := filepath.Glob(segments)
-		stores, _ := filepath.Glob(filepath.Join(a.Data, "operations.db*"))
-		for _, file := range append(lost, stores...) {
-			if slices.Contains(kept, file) {
-				continue
-			}
-			if err := os.Remove(file); err != nil {
-				t.Fatal(err)
-			}
-		}
-		a.run(a.replay("--accept-loss")...)
-		a.restoreAndRecover("payments: 0 recreated, 0 updated")
+		a, h := loseWithFees(t, feeHook, payAndHold)
 		for _, key := range []string{"paid", "held"} {
-			end, states := a.AwaitEnd(a.Begin(key, dev.TransferBody("50.00", "USD")))
-			if end.TransferState != "COMMITTED" || slices.Contains(states, "IN_DOUBT") {
-				t.Errorf("the repeat of %q went through %v: %+v", key, states, end)
-			}
+			payWithLegs(t, a.Process, key, "50.00")
 		}
-		h.Process = a.Process
 		h.expectBalances("898.50", "100.00", "1.50")
+	})
+}
+
+func TestOneDecisionEndsALostPaymentWhoseFeeHasChanged(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		a, h := loseWithFees(t, feeHook, payAndHold)
+		h.setFeeRate("0.02")
+		a.repeatWithOtherFees("paid", dev.TransferBody("50.00", "USD"), "COMMITTED")
+		a.repeatWithOtherFees("held", dev.TransferBody("50.00", "USD"), "ABORTED")
+		h.expectBalances("949.25", "50.00", "0.75")
+	})
+}
+
+// The old fee was credited, so the difference stays in the clearing account until an operator books it.
+func TestALostPaymentIsBookedAlthoughItsNewFeeExceedsItsHold(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		a, h := loseWithFees(t, feeHook, func(a *archived) {
+			setFaults(t, a.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1})
+			a.Begin("unbooked", dev.TransferBody("50.00", "USD"))
+			testkit.Contains(t, "blue 50.00", a.Money)
+		})
+		h.setFeeRate("0.02")
+		a.repeatWithOtherFees("unbooked", dev.TransferBody("50.00", "USD"), "COMMITTED")
+		testkit.Contains(t, "green 949.00 (held 0.00), blue 50.00", a.Money)
+	})
+}
+
+// The payee bears the fee of one atomic transfer, so its receipt is the same for any fee.
+func TestAChangedFeeIsNoticedAlthoughThePayersTotalIsTheSame(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		const payeeFees = "hooks: {payee: {fees: {decision: fees-and-limits}}}, fees: {accounts: {USD: fees}}"
+		const toShop = `{"payer": {"partyIdInfo": {"partyIdType": "MSISDN", "partyIdentifier": "27710101999"}},
+			"payee": {"partyIdInfo": {"partyIdType": "MSISDN", "partyIdentifier": "27710009999", "fspId": "greenbank"}},
+			"amount": {"amount": "50.00", "currency": "USD"}}`
+		a, h := loseWithFees(t, payeeFees, func(a *archived) {
+			a.AwaitEnd(a.Begin("before", toShop))
+			a.AwaitEnd(a.Begin("after", toShop))
+		})
+		if end, _ := a.AwaitEnd(a.Begin("before", toShop)); end.TransferState != "COMMITTED" {
+			t.Errorf("with the same fee, the repeat is %+v", end)
+		}
+		h.setFeeRate("0.02")
+		a.repeatWithOtherFees("after", toShop, "COMMITTED")
+		h.expectBalances("900.00", "0.00", "1.50")
 	})
 }
 

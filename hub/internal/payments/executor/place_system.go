@@ -314,7 +314,8 @@ func (s systemPlace) accept(op admitted.Operation, r ams.Receipt) rail.Result {
 	case begins && s.predates(r.At):
 		return rejected(ams.Rejection{Code: ams.CodeReferenceConflict})
 	case begins && r.Amount.IsPositive() && r.Amount != op.Amount:
-		return rail.Result{Reason: fmt.Sprintf("the account system has executed it for %s, and the leg is %s", r.Amount, op.Amount)}
+		reason := fmt.Sprintf("the account system has executed it for %s, and the leg is %s", r.Amount, op.Amount)
+		return rail.Result{State: rail.Mismatch, Reason: reason}
 	}
 	return rail.Result{State: rail.Done, Charge: r.Charge}
 }
