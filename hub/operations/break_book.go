@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -352,8 +353,10 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 	if err != nil {
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
 	}
+	day, _ := time.Parse(time.DateOnly, b.Day) // An undated row has the zero time.
 	err = a.intake.CreditRow(ctx, on, rail.Incoming{
 		ProviderReference: b.Reference, Payer: contract.Party{Type: "ALIAS"}, Description: b.Text, Account: t.Account, Amount: amount,
+		PaidAt: day,
 	}, references)
 	switch {
 	case errors.Is(err, places.ErrConflict):

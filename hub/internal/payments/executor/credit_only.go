@@ -58,6 +58,9 @@ const providerSkew = time.Minute
 // mayRepeatLostPayment reports false only if the provider dates the money after the restore. A report can be repeated at any time, so
 // its own arrival proves nothing. Neither does a date in the future, which comes from a wrong clock or time zone.
 func mayRepeatLostPayment(p *payment.Payment) bool {
+	if p.Terms.Evidence.Row { // A statement may book the money days after the provider has reported it.
+		return true
+	}
 	paidAt := p.Terms.PaidAt
 	return payment.Age(p.Restore.At, paidAt) <= providerSkew || payment.Age(p.History.AcceptedAt, paidAt) > providerSkew
 }

@@ -119,14 +119,16 @@ func TestAfterARestoreOnlyMoneyThatMayBeOldIsInDoubt(t *testing.T) {
 		paid, reported time.Duration
 		credits        int
 		state          contract.State
+		isRow          bool
 	}{
-		{-time.Second, time.Minute, 0, contract.InDoubt},
-		{-time.Second, 3 * day, 0, contract.InDoubt},
-		{30 * time.Second, 3 * day, 0, contract.InDoubt}, // The provider's clock may be ahead.
-		{3 * time.Hour, 2 * time.Hour, 0, contract.InDoubt},
-		{undated, 3 * day, 0, contract.InDoubt},
-		{2 * time.Minute, 2 * time.Minute, 1, contract.Committed},
-		{2 * time.Minute, 3 * day, 1, contract.Committed},
+		{-time.Second, time.Minute, 0, contract.InDoubt, false},
+		{-time.Second, 3 * day, 0, contract.InDoubt, false},
+		{30 * time.Second, 3 * day, 0, contract.InDoubt, false}, // The provider's clock may be ahead.
+		{3 * time.Hour, 2 * time.Hour, 0, contract.InDoubt, false},
+		{undated, 3 * day, 0, contract.InDoubt, false},
+		{2 * time.Minute, 2 * time.Minute, 1, contract.Committed, false},
+		{2 * time.Minute, 3 * day, 1, contract.Committed, false},
+		{2 * time.Minute, 3 * day, 0, contract.InDoubt, true},
 	} {
 		h, system := startCreditOnly(t, contract.PaymentCollection, terms())
 		system.responds = true
@@ -135,7 +137,7 @@ func TestAfterARestoreOnlyMoneyThatMayBeOldIsInDoubt(t *testing.T) {
 		h.restore(h.rows)
 		incoming := terms()
 		incoming.TransactionID, incoming.Tenant, incoming.PayerRail, incoming.Received = "in", "", "acme", "R-1"
-		incoming.Rules = payment.CurrentRules
+		incoming.Rules, incoming.Evidence.Row = payment.CurrentRules, c.isRow
 		if c.paid != undated {
 			incoming.PaidAt = h.clock + c.paid.Milliseconds()
 		}
