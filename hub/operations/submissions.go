@@ -232,7 +232,6 @@ func (a *submissionAPI) act(ctx context.Context, action contract.OperatorAction,
 		return failed("tenant %s has no rail %q that takes submissions any more", t.Tenant, t.Rail), nil
 	}
 	var err error
-	effect := s.Effect
 	switch action.Kind {
 	case contract.ActionSealSubmission:
 		err = queue.Seal(ctx, s.ID, action.By, action.ID)
@@ -240,10 +239,13 @@ func (a *submissionAPI) act(ctx context.Context, action contract.OperatorAction,
 		d := submission.Decision{Decision: s.Decision, By: action.By, Action: action.ID, Reason: action.Reason, Version: s.Version}
 		err = queue.Decide(ctx, s.ID, d)
 	default:
-		effect, err = queue.Upload(ctx, s.File, s.FileID)
+		err = queue.Upload(ctx, action.ID, *s)
+	}
+	if changed, ok := errors.AsType[*submission.EffectChangedError](err); ok {
+		return failed("%v", changed), nil
 	}
 	if err != nil {
 		return contract.ActionItem{}, err
 	}
-	return succeeded("%s", effect), nil
+	return succeeded("%s", s.Effect), nil
 }

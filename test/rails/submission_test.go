@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -253,7 +254,7 @@ func TestAnUploadedResponseNeedsAnApproverWhoSeesItsEffect(t *testing.T) {
 		tenants := "[{id: greenbank, rails: [{id: acme, kind: simulated-bank}]}, bluebank]"
 		green, _ := v1Clients(startDev(t, "--hub.tenants", tenants, "--operations.fourEyes", "refund"))
 		b, dir := bankHub{v1Client: green}, t.TempDir()
-		b.payment(createPayment, v1Order(greenParty, strings.Replace(walletParty, wallet, "254708990005", 1), "7", ""))
+		first := b.payment(createPayment, v1Order(greenParty, strings.Replace(walletParty, wallet, "254708990005", 1), "7", ""))
 		id, file := b.sealNow(), filepath.Join(dir, "file")
 		b.awaitSubmission("SENT")
 		b.run(onAcme("download", id, "--file", file)...)
@@ -280,6 +281,20 @@ func TestAnUploadedResponseNeedsAnApproverWhoSeesItsEffect(t *testing.T) {
 		upload("noise", "it cannot be read: line 1")
 		b.expectAt("/api/v1/inbox", "rail.response")
 		b.expectAt("/api/v1/submissions/greenbank/acme/"+id, "COMPLETED", `"copies":2`)
+
+		// A file that fits nothing when it is uploaded must not pay what is submitted before its approval.
+		due := `"executeAt":"` + time.Now().Add(time.Minute).Format(time.RFC3339) + `"`
+		later := b.payment(createPayment, v1Order(greenParty, strings.Replace(walletParty, wallet, "254708990005", 1), "8", ","+due))
+		reference = strings.Replace(rail.ExpandReference(reference), first.ID, later.ID, 1)
+		if err := os.WriteFile(file, []byte(reference+",done\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		early := b.request(onAcme("upload", file)...)
+		b.sealNow()
+		b.awaitSubmission("SENT")
+		b.approveAction(early, "FAILED")
+		b.expectAt("/api/v1/actions/"+early, "effect has changed", "payouts of 8.00 USD (1) count as paid")
+		b.expectAt("/api/v1/transfers/"+later.ID, `"state":"RESERVED"`)
 	})
 }
 

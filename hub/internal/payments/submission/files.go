@@ -90,20 +90,47 @@ func (q *Queue) Preview(ctx context.Context, file rail.File, store bool) (id, ef
 	return id, h.effect(), err
 }
 
-// Upload applies a response that [Queue.Preview] has stored, and returns what it has done.
-func (q *Queue) Upload(ctx context.Context, name, id string) (effect string, err error) {
+// EffectChangedError is the present effect of a response whose approver was shown another one.
+type EffectChangedError struct{ Effect string }
+
+// Error implements error.
+func (e *EffectChangedError) Error() string {
+	return "nothing is applied, because the file's effect has changed since its upload. Upload it again if this is right: " + e.Effect
+}
+
+// Upload applies the response of an action, which [Queue.Preview] has stored, unless its effect has changed since. It may be repeated.
+func (q *Queue) Upload(ctx context.Context, action string, approved contract.SubmissionTarget) (err error) {
 	if err := restored.Check(ctx, q.on.Engine, time.Time{}); err != nil {
-		return "", err
+		return err
 	}
-	file := rail.File{Name: name}
-	if file.Content, err = q.getBlob(ctx, id); err != nil {
-		return "", err
+	file := rail.File{Name: approved.File}
+	if file.Content, err = q.getBlob(ctx, approved.FileID); err != nil {
+		return err
+	}
+	if err := q.checkEffect(ctx, action, file, approved.Effect); err != nil {
+		return err
 	}
 	var h handling
 	if err = q.readFile(ctx, file, &h); err == nil && len(h.problems) > 0 {
 		err = q.keep(ctx, file, h.problem())
 	}
-	return h.effect(), err
+	return err
+}
+
+// checkEffect compares once for each action, because an attempt that was interrupted has changed the effect itself.
+func (q *Queue) checkEffect(ctx context.Context, action string, file rail.File, approved string) error {
+	marker := q.register(apiFetched, "action "+action)
+	if entries, err := marker.Read(ctx); len(entries) > 0 || err != nil {
+		return err
+	}
+	_, effect, err := q.Preview(ctx, file, false)
+	if err != nil {
+		return err
+	}
+	if effect != approved {
+		return &EffectChangedError{effect}
+	}
+	return marker.Append(ctx, register.Pin())
 }
 
 var outcomeTexts = map[string]string{
