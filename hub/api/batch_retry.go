@@ -109,7 +109,7 @@ func (b Batches) HoldRetry(ctx context.Context, r batch.Retry) (id string, creat
 	r.Order.TakenAt, r.Order.Checksum = a.now().UnixMilli(), hex.EncodeToString(intake.Hash(corrections, r.Order.CallbackURL))
 	r.Unclaimed = b.unclaimed(ctx, r.Tenant, original.TakenAt)
 	correct := func(failed []contract.BatchRow, corrections map[int]batch.Correction) ([]contract.BatchRow, []money.Amount, error) {
-		if err := b.checkCorrections(ctx, r, original); err != nil {
+		if err := b.checkOwnBatch(ctx, r, original); err != nil {
 			return nil, nil, err
 		}
 		rows := newBatchRows(a.tenants, owner, "")
