@@ -68,6 +68,7 @@ type sharedRow struct {
 	number  int
 	matches identity
 	amount  money.Amount
+	paid    bool
 }
 
 // duplicates are the rows of a file that other batches have paid or may still pay.
@@ -75,6 +76,8 @@ type duplicates struct {
 	rows  tally
 	count int
 	first repeats // in the first such batch
+	// unpaid has, for the rows whose equal is not paid yet, the batch of that equal.
+	unpaid map[identity]string
 }
 
 // duplicateSearch compares a file with other batches.
@@ -112,12 +115,15 @@ func (s duplicateSearch) compareAll(ctx context.Context, others recentBatches) (
 
 func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplicates, error) {
 	shared, err := s.compareAll(ctx, others)
-	found := duplicates{rows: tally{}}
+	found := duplicates{rows: tally{}, unpaid: map[identity]string{}}
 	for i, rows := range shared {
 		for _, row := range rows {
 			if id := row.matches; found.rows[id] < s.rows.count[id] {
 				found.rows[id]++
 				found.count++
+				if !row.paid {
+					found.unpaid[id] = others[i].Batch
+				}
 			}
 			found.first.batch = cmp.Or(found.first.batch, others[i].Batch)
 			if found.first.batch == others[i].Batch {
@@ -164,11 +170,13 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sha
 		ended := row <= last && !open.has(row)
 		paid := ended && listsUnpaid(b.Progress) && !slices.Contains(b.Progress.Unpaid, row)
 		if paid && !slices.Contains(changed, row) {
+			rows[i].paid = true
 			return nil
 		}
 		p, err := load(ctx, s.engine, PaymentKey(s.tenant, b.Batch.ID, row))
 		cancelled := p == nil && row > last && view.Ended
 		void[i] = outcomeOf(p).freesRow() || cancelled
+		rows[i].paid = p != nil && p.Status().State == contract.Committed
 		return err
 	})
 	var standing []sharedRow
@@ -272,7 +280,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	}
 	shared := make([]sharedRow, len(rows))
 	for i, row := range rows {
-		shared[i] = sharedRow{row.Row, match(row), amountOf(row)}
+		shared[i] = sharedRow{number: row.Row, matches: match(row), amount: amountOf(row)}
 	}
 	return shared, err
 }

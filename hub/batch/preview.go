@@ -14,6 +14,8 @@ type HeldRow struct {
 	contract.BatchRow
 	// Duplicate is true if another batch has paid the row, or may still pay it.
 	Duplicate bool `json:"duplicate,omitempty"`
+	// UnpaidIn is the batch whose equal row is not paid yet. If that is cancelled or fails, and this row was skipped, neither pays it.
+	UnpaidIn string `json:"unpaidIn,omitempty"`
 	// SucceededLate is true for a duplicate whose own earlier attempt is no longer ABORTED. No decision pays it.
 	SucceededLate bool `json:"succeededLate,omitempty"`
 	// Risk says how the payee could get more than is owed. The approver accepts that.
@@ -66,6 +68,9 @@ func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others r
 	for i, row := range all {
 		id := identify(row)
 		marked[i] = HeldRow{BatchRow: row, Duplicate: found.rows[id] > 0}
+		if marked[i].Duplicate {
+			marked[i].UnpaidIn = found.unpaid[id]
+		}
 		found.rows[id]--
 	}
 	if s.Batch.Retry == nil {

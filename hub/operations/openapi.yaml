@@ -2367,7 +2367,7 @@ paths:
       tags: [actions]
       summary: "The warnings, totals and rows of a held batch"
       parameters:
-        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, paidBefore, payeeTwice, changed, corrected, rejected, rulesUnchecked, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
+        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, duplicateUnpaid, paidBefore, payeeTwice, changed, corrected, rejected, rulesUnchecked, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: "of 100 rows; default 1"}
       responses:
@@ -3142,6 +3142,7 @@ components:
             rulesUnchecked: {type: boolean}
             newPayee: {type: boolean, description: "the payer's last payroll lacks the payee"}
             lastAmount: {type: object, description: "what the payee had in the last payroll, if that differs"}
+        unpaidIn: {type: string, description: "preview: the batch whose equal row is not paid yet, and may be cancelled or fail"}
         succeededLate: {type: boolean, description: "preview: an earlier attempt is no longer ABORTED, so no decision pays it"}
         risk: {type: string, description: "preview: how the payee of a retried row could get more than is owed"}
         outcome: {type: string, enum: [void, returned, unconfirmed, returnedInPart], description: "of a failed row; unless it is void, a retry must name the row"}

@@ -58,15 +58,33 @@ func TestAClientCannotRedirectARowOfAnApprovedPayroll(t *testing.T) {
 			if h.want(want, retry(first, "redirect", redirect)); want != http.StatusConflict {
 				return
 			}
-			unchanged := h.want(http.StatusAccepted, retry(first, "unchanged", `{"rows":[{"row":1}]}`))
-			second := strings.TrimPrefix(unchanged.field("PollingPath"), "/batch/Summary/")
-			h.awaitBatch(second, `"failed":1`)
-			h.want(http.StatusConflict, retry(second, "redirect", redirect))
-			third := h.want(http.StatusOK, h.as("operator", "POST /api/v1/batches/"+second+"/retry", redirect)).field("batchId")
-			approve(third)
-			h.awaitBatch(third, `"successful":1`)
+			h.want(http.StatusConflict, retry(first, "unchanged", `{}`))
+			second := h.want(http.StatusOK, h.as("operator", "POST /api/v1/batches/"+first+"/retry", redirect)).field("batchId")
+			approve(second)
+			h.awaitBatch(second, `"successful":1`)
 		})
 	}
+}
+
+// A client could otherwise have a wage skipped as a duplicate, and then cancel its own batch.
+func TestAnApproverIsShownThatADuplicateIsNotPaidYet(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t))
+		const payer, payee = `{"type":"MSISDN","id":"` + greenPhone + `"}`, `{"type":"MSISDN","id":"` + bluePhone + `","institution":"bluebank"}`
+		for amount, executeAt := range map[string]string{"5": "", "6": `"executeAt":"` + time.Now().Add(time.Hour).Format(time.RFC3339) + `",`} {
+			body := fmt.Sprintf(`{%s"payments":[{"from":%s,"to":%s,"amount":%q,"currency":"USD"}]}`, executeAt, payer, payee, amount)
+			sent := h.as("green-client", "POST /v1/batches", body, "Platform-TenantId", "greenbank", "Idempotency-Key", amount)
+			if own := h.want(http.StatusCreated, sent).field("id"); executeAt == "" {
+				h.awaitBatch(own, `"successful":1`)
+			}
+			draft := h.want(http.StatusOK, h.as("operator", "POST /api/v1/batches", payroll(bluePhone, amount))).field("batchId")
+			h.awaitBatch(draft, "HELD")
+			preview := h.want(http.StatusOK, h.as("approver", "GET /api/v1/batches/"+draft+"/preview", "")).body
+			if !strings.Contains(preview, `"duplicate":1`) || strings.Contains(preview, `"duplicateUnpaid":1`) != (executeAt != "") {
+				t.Errorf("the preview for %s USD is %s", amount, preview)
+			}
+		}
+	})
 }
 
 func TestAPauseIsVisibleWhileItLasts(t *testing.T) {

@@ -70,6 +70,7 @@ func describeMarks(r operations.PreviewRow) string {
 	}
 	m := r.Marks
 	add(r.Risk != "", "%s", r.Risk)
+	add(r.UnpaidIn != "", "batch %s has not paid it yet, and may be cancelled", r.UnpaidIn)
 	add(m.PaidBefore.Batch != "", "was paid %s in batch %s", m.PaidBefore.Amount, m.PaidBefore.Batch)
 	add(m.SamePayeeAs != 0, "same payee as row %d", m.SamePayeeAs)
 	add(m.ChangedFrom != payroll.Payee{}, "the file had %s", payee(m.ChangedFrom))

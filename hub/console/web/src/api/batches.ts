@@ -22,13 +22,16 @@ export interface FailedRow extends Row {
 }
 export interface Correction { row: number; payeeId?: string; payeeName?: string; bankCode?: string }
 
-export const warningKinds = ['rejected', 'duplicate', 'paidBefore', 'payeeTwice', 'changed', 'corrected', 'rulesUnchecked'] as const;
+export const warningKinds = [
+  'rejected', 'duplicate', 'duplicateUnpaid', 'paidBefore', 'payeeTwice', 'changed', 'corrected', 'rulesUnchecked',
+] as const;
 
 export interface Destination { payee: { partyIdentifier: string }; payeeTenant?: string; bankCode?: string }
 export interface HeldRow extends Row {
   holder?: string;
   duplicate?: boolean;
   risk?: string;
+  unpaidIn?: string;
   marks?: {
     samePayeeAs?: number;
     paidBefore?: { batchId: string; amount: Amount };

@@ -12,6 +12,9 @@
 </script>
 
 {#if m.rejection}<p class="bad">{t('mark.rejected', { why: m.rejection })}</p>{/if}
+{#if row.unpaidIn}
+  <p class="wait">{t('mark.duplicateUnpaid')} (<a href={to('/batches/' + part(row.unpaidIn))}>{t('batch.duplicates.of')}</a>)</p>
+{/if}
 {#if m.paidBefore}
   <p class="wait">
     {t('mark.paidBefore', { amount: money(m.paidBefore.amount.amount, m.paidBefore.amount.currency) })}
