@@ -25,6 +25,8 @@ type lender struct {
 	loans    int
 	// losesResponses closes the connection after each command on a loan.
 	losesResponses atomic.Bool
+	// beforeUndo runs once, when the undo of a disbursement has arrived and Fineract has not executed it yet.
+	beforeUndo atomic.Pointer[func()]
 }
 
 const acmePaymentType = 2
@@ -50,6 +52,11 @@ func withLender(t *testing.T, test func(l *lender)) {
 }
 
 func (l *lender) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Query().Get("command") == "undodisbursal" {
+		if interfere := l.beforeUndo.Swap(nil); interfere != nil {
+			(*interfere)()
+		}
+	}
 	l.fineract.ServeHTTP(w, r)
 	if r.Method == http.MethodPost && strings.Contains(r.URL.Path, "/loans/") && l.losesResponses.Load() {
 		panic(http.ErrAbortHandler)
@@ -176,6 +183,35 @@ func TestADisbursementIsUndoneOnlyWhenItsPayoutCannotBePaid(t *testing.T) {
 		l.await(l.pay(loan, walletParty, "98"), "COMMITTED")
 		l.expect(loan, 100, 98)
 	})
+}
+
+func TestAnUndoThatReversesARepaymentIsInDoubt(t *testing.T) {
+	for name, lost := range map[string]bool{"with a response": false, "without a response": true} {
+		t.Run(name, func(t *testing.T) {
+			withLender(t, func(l *lender) {
+				loan := l.approve("")
+				body := `{"transactionAmount":%d,"dateFormat":"yyyy-MM-dd","transactionDate":"` + time.Now().Format(time.DateOnly) + `"}`
+				l.beforeUndo.Store(new(func() {
+					for i := 1; i <= 200; i++ { // These fill a page, and do not count. Each command takes an id.
+						l.staff("/loans/1/transactions?command=repayment", fmt.Sprintf(body, 1))
+						l.staff(fmt.Sprint("/loans/1/transactions/", 2*i), fmt.Sprintf(body, 0))
+					}
+					l.staff("/loans/1/transactions?command=repayment", fmt.Sprintf(body, 10))
+					l.losesResponses.Store(lost)
+				}))
+				l.adapter.respond(rejected, rejected)
+				id := l.pay(loan, walletParty, "98")
+				l.Await(id, inDoubt("(loan.undo.reversed.repayment.402)"))
+				l.expect(loan, 0, 0)
+				l.run("transfer", "decide", id, "done", "--reason", "the cash is in the borrower's savings account")
+				l.await(id, "ABORTED")
+
+				// That repayment does not concern the loan's next payment.
+				l.await(l.pay(loan, walletParty, "98"), "ABORTED")
+				l.expect(loan, 0, 0)
+			})
+		})
+	}
 }
 
 func TestAReturnedLoanPayoutIsNoRepayment(t *testing.T) {

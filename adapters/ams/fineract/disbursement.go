@@ -111,7 +111,7 @@ func (c *core) loanBalance(ctx context.Context, l loan) ams.Outcome[ams.Balance]
 // moveDisbursement is Do for a loan as the payer. It reads the payment's own disbursement first, because Fineract's commands name
 // only the loan, which another payment may have disbursed since.
 func (c *core) moveDisbursement(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
-	return then(c.loanTransaction(ctx, l, externalID(m)), func(own loanTransaction) ams.Outcome[time.Time] {
+	return then(c.transactionOf(ctx, l, m), func(own loanTransaction) ams.Outcome[time.Time] {
 		switch {
 		case own.shows(m):
 			return ams.Done(time.Time{})
@@ -139,7 +139,8 @@ func (c *core) disburse(ctx context.Context, l loan, m guard.Move) ams.Outcome[t
 	})
 }
 
-// undoDisbursement makes a loan approved again. Fineract would silently reverse its repayments too.
+// undoDisbursement makes a loan approved again. Fineract would silently reverse its repayments too. checkUndo finds one
+// that arrives after this check.
 func (c *core) undoDisbursement(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
 	return then(c.loanDetails(ctx, l), func(d loanDetails) ams.Outcome[time.Time] {
 		wouldBeLost := func(t loanTransaction) bool { return !t.reversed() && !slices.Contains(undoable, t.Type.ID) }

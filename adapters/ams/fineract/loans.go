@@ -152,10 +152,24 @@ func (c *core) listedTransaction(ctx context.Context, l loan, id string) ams.Out
 	return ams.Done(loanTransaction{})
 }
 
+// transactionOf reads the transaction that a move makes, books or undoes. An undo that has reversed a repayment is Unknown in every
+// attempt and query, so only an operator can settle it.
+func (c *core) transactionOf(ctx context.Context, l loan, m guard.Move) ams.Outcome[loanTransaction] {
+	return then(c.loanTransaction(ctx, l, externalID(m)), func(t loanTransaction) ams.Outcome[loanTransaction] {
+		undoes := m.Operation == ams.OperationRelease || m.Operation == ams.OperationReverse
+		if undoes && t.Type.ID == typeDisbursement && t.reversed() {
+			if err := c.checkUndo(ctx, l, t.ID); err != nil {
+				return ams.Unknown[loanTransaction](err)
+			}
+		}
+		return ams.Done(t)
+	})
+}
+
 // traceLoan is Trace for a loan.
 func (c *core) traceLoan(ctx context.Context, number string, m guard.Move) ams.Outcome[bool] {
 	return then(c.loan(ctx, number), func(l loan) ams.Outcome[bool] {
-		return then(c.loanTransaction(ctx, l, externalID(m)), func(t loanTransaction) ams.Outcome[bool] { return ams.Done(t.shows(m)) })
+		return then(c.transactionOf(ctx, l, m), func(t loanTransaction) ams.Outcome[bool] { return ams.Done(t.shows(m)) })
 	})
 }
 
@@ -233,7 +247,7 @@ func (c *core) addPaymentDetails(ctx context.Context, body map[string]any, m gua
 
 // undoRepayment adjusts a repayment to nothing, which is how Fineract reverses one.
 func (c *core) undoRepayment(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
-	return then(c.loanTransaction(ctx, l, externalID(m)), func(r loanTransaction) ams.Outcome[time.Time] {
+	return then(c.transactionOf(ctx, l, m), func(r loanTransaction) ams.Outcome[time.Time] {
 		if r.ID == 0 {
 			return ams.Rejected[time.Time](ams.CodeOriginalNotFound, "account %q has no repayment %s", m.Account, externalID(m))
 		}
@@ -253,7 +267,7 @@ func loanBody(m guard.Move, day time.Time, amount json.Number) map[string]any {
 func (c *core) loanCommand(ctx context.Context, l loan, s step, path string, body any) ams.Outcome[time.Time] {
 	return then(c.command(ctx, s, path, body), func(reply wire.Reply) ams.Outcome[time.Time] {
 		told := fmt.Errorf("fineract returned %d to %s: %s", reply.Status, s.action, reason(reply))
-		books := c.loanTransaction(ctx, l, externalID(s.move))
+		books := c.transactionOf(ctx, l, s.move)
 		r, read := books.Value()
 		no, refused := refusal(reply)
 		switch {

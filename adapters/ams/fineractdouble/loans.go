@@ -123,6 +123,17 @@ func showLoanTransaction(c *call, l *loan) answer {
 	return answer{200, l.shownTransaction(t)}
 }
 
+// listLoanTransactions lists a page of all transactions by id, also those that were undone with a disbursement.
+func listLoanTransactions(c *call, l *loan) answer {
+	size := number(c.URL.Query(), "size", 50)
+	from := number(c.URL.Query(), "page", 0) * size
+	content := []any{}
+	for _, t := range window(l.transactions, from, size) {
+		content = append(content, l.shownTransaction(t))
+	}
+	return answer{200, map[string]any{"content": content, "last": from+size >= len(l.transactions)}}
+}
+
 func (l *loan) shownTransaction(t *loanTransaction) map[string]any {
 	shown := map[string]any{
 		"id": t.id, "externalId": t.external, "amount": decimal(t.amount), "currency": shownCurrency(t.amount.Currency, false),
