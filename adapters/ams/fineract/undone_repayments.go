@@ -2,13 +2,13 @@ package fineract
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // Fineract has no conditional undo of a disbursement, and a batch can undo only a loan that has an external id. So a repayment can
@@ -96,5 +96,5 @@ func (c *core) checkUndo(ctx context.Context, l loan, disbursement int64) error 
 		cause += ".and.more"
 	}
 	text := fmt.Sprintf("undoing the disbursement of loan %s has reversed its transactions %s", l.Number, strings.Join(ids, ", "))
-	return errors.New(ams.WithSystemCode(text, cause))
+	return fmt.Errorf("%w: %s", amscall.ErrSideEffect, ams.WithSystemCode(text, cause))
 }

@@ -7,6 +7,9 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 )
 
+// ErrSideEffect is why an adapter reports an executed operation as unknown, so that an operator looks at the books.
+var ErrSideEffect = errors.New("the account system has executed it, and has also changed something else")
+
 // ErrAccountBusy is why an adapter did not send a write within its timeout, although the account system works.
 var ErrAccountBusy = errors.New("other postings to the account are queued")
 

@@ -190,6 +190,7 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 	age := payment.Age(max(o.Since, expected), d.Now)
 	decidedWhilePending := o.Decision != nil && !o.Overdue
 	newReceipt := answer.ProviderReference != "" && shorten(answer.ProviderReference) != o.ProviderReference
+	newCause := !d.payment.PlaceOf(o).OnRail() && shorten(answer.Reason) != o.Reason // The first one may have been an outage.
 	switch {
 	case lacksReceipt(d, o, answer):
 		return awaitReceipt(d, o, answer)
@@ -205,7 +206,7 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 	case o.Decision != nil:
 		decided := payment.DecisionResult(o)
 		return &decided
-	case answer.State == rail.Mismatch && (!o.Overdue || newReceipt):
+	case answer.State == rail.Mismatch && (!o.Overdue || newReceipt || newCause):
 		return result(o, payment.FoundOverdue, answer)
 	case o.Overdue && answer == cannotQuery && !o.Resendable: // a node that lacked the place has put it in doubt
 		return result(o, payment.FoundOverdue, answer)
