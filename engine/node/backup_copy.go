@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
 
@@ -32,6 +33,7 @@ func (b *Backups) taken(h *Hosted, id int64) error {
 	m := backup.Manifest{
 		ID: id, Partition: h.ID, Node: b.n.config.ID, Version: b.n.config.Program.Zeebe, Position: position(h), Created: time.Now().UnixMilli(),
 	}
+	needed := highestPartition(h)
 	var err error
 	if m.Index, err = h.Replica.Checkpoint(dir); err == nil {
 		var info raftlog.CheckpointInfo
@@ -40,7 +42,7 @@ func (b *Backups) taken(h *Hosted, id int64) error {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if !b.spawn(func() { b.deliver(c, m, dir, err) }) {
+	if !b.spawn(func() { b.deliver(c, m, needed, dir, err) }) {
 		delete(b.copies, c)
 		return errors.Join(err, errors.New("the node is ending"))
 	}
@@ -55,6 +57,23 @@ func position(h *Hosted) int64 {
 	return state.NewView(h.Replica.Store(), state.NewDefinitions()).Meta().NextPosition - 1
 }
 
+// highestPartition returns the highest partition that a partition's state has added, or still has commands for. Acknowledged commands
+// do not count: an added partition gets the checkpoint's number with its deployments, and its acknowledgement forces the checkpoint.
+func highestPartition(h *Hosted) (highest int32) {
+	lock := h.Replica.Store().RLocker()
+	lock.Lock()
+	defer lock.Unlock()
+	view := state.NewView(h.Replica.Store(), state.NewDefinitions())
+	if routing := view.Routing(); routing != nil {
+		highest = routing.Partitions
+	}
+	view.Outbox(func(send *record.Send) bool {
+		highest = max(highest, send.Partition)
+		return true
+	})
+	return highest
+}
+
 func (b *Backups) set(c copying, working bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -66,11 +85,11 @@ func (b *Backups) set(c copying, working bool) {
 }
 
 // deliver brings a copy into the store, or notes why it is not there.
-func (b *Backups) deliver(c copying, m backup.Manifest, dir string, err error) {
+func (b *Backups) deliver(c copying, m backup.Manifest, needed int32, dir string, err error) {
 	defer b.set(c, false)
 	defer os.RemoveAll(dir)
 	if err == nil {
-		err = b.upload(m, dir)
+		err = b.upload(m, needed, dir)
 	}
 	if err != nil {
 		b.fail(c.ID, c.Partition, err.Error())
@@ -80,14 +99,17 @@ func (b *Backups) deliver(c copying, m backup.Manifest, dir string, err error) {
 		"took", time.Duration(time.Now().UnixMilli()-m.Created)*time.Millisecond)
 }
 
-// upload copies the files of a partition into the store.
-func (b *Backups) upload(m backup.Manifest, dir string) error {
+// upload copies the files of a partition into the store, unless its state needs a partition that the backup lacks.
+func (b *Backups) upload(m backup.Manifest, needed int32, dir string) error {
 	c, err := backup.ReadCluster(b.end, b.config.Store, m.ID)
 	if err != nil {
 		return fmt.Errorf("read what backup %d is of: %w", m.ID, err)
 	}
 	if c.ClusterID != b.n.config.Cluster.ID {
 		return fmt.Errorf("backup %d in %s is of the cluster %q", m.ID, b.config.Store, c.ClusterID)
+	}
+	if needed > c.Partitions {
+		return fmt.Errorf("partition %d was added after backup %d had begun (take another backup)", needed, m.ID)
 	}
 	m.Attempt = c.Attempt
 	return backup.Upload(b.end, b.config.Store, m, dir, func() int64 { return time.Now().UnixMilli() })
