@@ -16,7 +16,7 @@ const BlockedByOpenLegs = "the hub was restored from a backup, and money moved b
 	"may lack. Run payhub backup recover. If that does not have the payment, compare its legs with the books, and decide retry if they agree"
 
 // BlockedByOtherAmounts begins the reason why a payment waits whose audit has found an operation that differs from its leg.
-const BlockedByOtherAmounts = "the hub was restored from a backup, and a lost payment under this key ran with other amounts or accounts. " +
+const BlockedByOtherAmounts = "the hub was restored from a backup, and a lost payment under this key ran with other amounts. " +
 	"Decide retry to keep what has run: the payment commits if its payee was paid, and otherwise aborts. " +
 	"Then reconcile the day, and book the difference"
 
@@ -119,10 +119,13 @@ func NeedsRecordedLegs(p *Payment, found Result) bool {
 }
 
 // MayConfirmLegs reports whether the places can stand in for a record of the legs. A flow that asks for money to move has computed its
-// fees and splits again, and a place confirms only the request that it has executed. Any other step may lack legs.
+// fees and splits again, and a place confirms an operation only for the amount that it has executed. Any other step may lack legs.
 func MayConfirmLegs(p *Payment, step contract.Step) bool {
 	movesMoney := step == contract.StepTransfer || step == contract.StepReserve || step == contract.StepDeliver
-	return movesMoney && p.Terms.Ruleset().StopsAfterRestore && p.Prepared() && !p.AwaitsHooks()
+	if !movesMoney || !p.Terms.Ruleset().StopsAfterRestore || !p.Prepared() || p.AwaitsHooks() {
+		return false
+	}
+	return !p.Draft.Atomic // The receipt of a transfer has only its debit, so it does not show how that was divided.
 }
 
 // acceptLegs takes an operator's word that the operations which ran before the restore count for the journal's legs.

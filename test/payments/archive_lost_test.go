@@ -69,11 +69,13 @@ func (h hookHub) setFeeRate(rate string) {
 	h.run("deploy", file)
 }
 
-// repeatWithOtherFees repeats a lost request, expects an operator to be told of the difference, and lets the payment go on.
-func (a *archived) repeatWithOtherFees(key, body, wantEnd string) {
+const otherAmounts = "ran with other amounts"
+
+// repeatInDoubt repeats a lost request, expects an operator to be told why it waits, and lets the payment go on.
+func (a *archived) repeatInDoubt(key, body, wantReason, wantEnd string) {
 	a.t.Helper()
 	id := a.Begin(key, body)
-	testkit.Contains(a.t, "ran with other amounts", func() string { return a.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").Body })
+	testkit.Contains(a.t, wantReason, func() string { return a.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").Body })
 	operate(a.t, a.Process, id, "decide", `{"decision":"retry","reason":"the tariff has changed"}`)
 	a.Await(id, func(got dev.Transfer) bool { return got.TransferState == wantEnd })
 }
@@ -92,8 +94,8 @@ func TestOneDecisionEndsALostPaymentWhoseFeeHasChanged(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		a, h := loseWithFees(t, feeHook, payAndHold)
 		h.setFeeRate("0.02")
-		a.repeatWithOtherFees("paid", dev.TransferBody("50.00", "USD"), "COMMITTED")
-		a.repeatWithOtherFees("held", dev.TransferBody("50.00", "USD"), "ABORTED")
+		a.repeatInDoubt("paid", dev.TransferBody("50.00", "USD"), otherAmounts, "COMMITTED")
+		a.repeatInDoubt("held", dev.TransferBody("50.00", "USD"), otherAmounts, "ABORTED")
 		h.expectBalances("949.25", "50.00", "0.75")
 	})
 }
@@ -107,28 +109,22 @@ func TestALostPaymentIsBookedAlthoughItsNewFeeExceedsItsHold(t *testing.T) {
 			testkit.Contains(t, "blue 50.00", a.Money)
 		})
 		h.setFeeRate("0.02")
-		a.repeatWithOtherFees("unbooked", dev.TransferBody("50.00", "USD"), "COMMITTED")
+		a.repeatInDoubt("unbooked", dev.TransferBody("50.00", "USD"), otherAmounts, "COMMITTED")
 		testkit.Contains(t, "green 949.00 (held 0.00), blue 50.00", a.Money)
 	})
 }
 
 // The payee bears the fee of one atomic transfer, so its receipt is the same for any fee.
-func TestAChangedFeeIsNoticedAlthoughThePayersTotalIsTheSame(t *testing.T) {
+func TestAnOperatorComparesTheFeeOfALostAtomicTransfer(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		const payeeFees = "hooks: {payee: {fees: {decision: fees-and-limits}}}, fees: {accounts: {USD: fees}}"
 		const toShop = `{"payer": {"partyIdInfo": {"partyIdType": "MSISDN", "partyIdentifier": "27710101999"}},
 			"payee": {"partyIdInfo": {"partyIdType": "MSISDN", "partyIdentifier": "27710009999", "fspId": "greenbank"}},
 			"amount": {"amount": "50.00", "currency": "USD"}}`
-		a, h := loseWithFees(t, payeeFees, func(a *archived) {
-			a.AwaitEnd(a.Begin("before", toShop))
-			a.AwaitEnd(a.Begin("after", toShop))
-		})
-		if end, _ := a.AwaitEnd(a.Begin("before", toShop)); end.TransferState != "COMMITTED" {
-			t.Errorf("with the same fee, the repeat is %+v", end)
-		}
+		a, h := loseWithFees(t, payeeFees, func(a *archived) { a.AwaitEnd(a.Begin("sale", toShop)) })
 		h.setFeeRate("0.02")
-		a.repeatWithOtherFees("after", toShop, "COMMITTED")
-		h.expectBalances("900.00", "0.00", "1.50")
+		a.repeatInDoubt("sale", toShop, "compare its legs with the books", "COMMITTED")
+		h.expectBalances("950.00", "0.00", "0.75")
 	})
 }
 

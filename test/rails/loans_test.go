@@ -201,7 +201,7 @@ func TestAnUndoThatReversesARepaymentIsInDoubt(t *testing.T) {
 				}))
 				l.adapter.respond(rejected, rejected)
 				id := l.pay(loan, walletParty, "98")
-				l.Await(id, inDoubt("has also changed something else (loan.undo.reversed.repayment.402)"))
+				l.Await(id, inDoubt("another effect than was requested (loan.undo.reversed.repayment.402)"))
 				l.expect(loan, 0, 0)
 				l.run("transfer", "decide", id, "done", "--reason", "the cash is in the borrower's savings account")
 				l.await(id, "ABORTED")

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // The statuses of transactions. A hold stays INFLIGHT for ever: its children say what became of it.
@@ -263,7 +264,7 @@ func (c *core) Trace(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 		return ams.Done(false)
 	case own:
 		if amount, err := c.amount(t); m.Admitted && (err != nil || amount != m.Amount) { // a restore may have lost the first request
-			return ams.NotSent[bool](fmt.Errorf("blnk has %s for another amount than %s", m.Reference, m.Amount))
+			return ams.NotSent[bool](fmt.Errorf("%w: blnk has %s for another amount than %s", amscall.ErrOtherEffect, m.Reference, m.Amount))
 		}
 		return ams.Done(true)
 	}

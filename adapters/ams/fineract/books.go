@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // The ids of the types of savings transactions.
@@ -255,7 +256,7 @@ func (c *core) traceTransfer(ctx context.Context, m guard.Move, r route) ams.Out
 	return then(c.rows(ctx, m.Account, last.code, m.Amount, r.earliest()), func(found rows) ams.Outcome[bool] {
 		// An older Fineract cannot search by amount, and a restore may have lost the first request.
 		if o, _ := admitted.From(ctx); o.Restored && found != (rows{}) && found.debit != m.Amount && found.credit != m.Amount {
-			return ams.NotSent[bool](fmt.Errorf("fineract has %s for another amount than %s", m.Reference, m.Amount))
+			return ams.NotSent[bool](fmt.Errorf("%w: fineract has %s for another amount than %s", amscall.ErrOtherEffect, m.Reference, m.Amount))
 		}
 		if last.role == rolePayer {
 			return ams.Done(found.debit.Minor > 0)

@@ -96,5 +96,5 @@ func (c *core) checkUndo(ctx context.Context, l loan, disbursement int64) error 
 		cause += ".and.more"
 	}
 	text := fmt.Sprintf("undoing the disbursement of loan %s has reversed its transactions %s", l.Number, strings.Join(ids, ", "))
-	return fmt.Errorf("%w: %s", amscall.ErrSideEffect, ams.WithSystemCode(text, cause))
+	return fmt.Errorf("%w: %s", amscall.ErrOtherEffect, ams.WithSystemCode(text, cause))
 }

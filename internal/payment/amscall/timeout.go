@@ -7,8 +7,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 )
 
-// ErrSideEffect is why an adapter reports an executed operation as unknown, so that an operator looks at the books.
-var ErrSideEffect = errors.New("the account system has executed it, and has also changed something else")
+// ErrOtherEffect is why an adapter does not confirm an operation that is in the books, so that an operator looks at them.
+var ErrOtherEffect = errors.New("the account system has executed it with another effect than was requested")
 
 // ErrAccountBusy is why an adapter did not send a write within its timeout, although the account system works.
 var ErrAccountBusy = errors.New("other postings to the account are queued")

@@ -7,13 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// foundDifferent is an operation that ran for another request than its leg describes. No report has it.
+// foundDifferent is an operation that ran for another amount than its leg has. No report has it.
 const foundDifferent payment.Finding = "different"
 
 // runAudit finds the operations that ran before a restore and that the backup lacks. It queries one candidate at a time, because each
@@ -51,11 +50,6 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 			}
 			report.ConfirmedVersion = new(p.Draft.Version) // The recovery has ended without a record of the legs.
 		}
-		if report.ConfirmedVersion != nil && i >= 0 && found.Finding == payment.FoundDone {
-			if found, obstacle = compareRequest(ctx, d, candidates[i], found); obstacle != "" {
-				return d.awaitAudit(payment.Report{}, obstacle), nil
-			}
-		}
 		if found.Finding == foundDifferent {
 			return d.block(payment.Report{}, time.Hour, payment.BlockedByOtherAmounts+". For "+found.Reference+", "+found.Reason), nil
 		}
@@ -65,22 +59,6 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		}
 		report.Results = append(report.Results, *found)
 	}
-}
-
-// compareRequest repeats an operation that an account system has executed. That moves nothing, and the system compares the whole request,
-// while its receipt shows only one amount.
-func compareRequest(ctx context.Context, d *delivery, o *payment.Operation, done *payment.Result) (found *payment.Result, obstacle string) {
-	if o.State != "" || o.Target != "" || d.payment.PlaceOf(o).OnRail() {
-		return done, ""
-	}
-	answer := d.placeOf(o).send(ctx, o, d.deadline(d.Now))
-	switch {
-	case answer.State == rail.Mismatch, answer.Code == contract.Code(ams.CodeReferenceConflict):
-		return result(o, foundDifferent, rail.Result{Reason: "the account system has executed another request"}), ""
-	case answer.State == rail.Done, answer.State == rail.Rejected: // The hold may have been released since.
-		return done, ""
-	}
-	return nil, o.Reference + " cannot be compared with the books: " + shorten(answer.Reason)
 }
 
 // expiryDuringAudit fails a payment that is newer than a restore once an ordinary one would have expired. Its lookup and its audit go on,

@@ -280,7 +280,7 @@ func (s systemPlace) query(ctx context.Context, o *payment.Operation) rail.Resul
 		return rail.Result{State: rail.None, Reason: noStatusQuery} // without a status, repeating the request is the query
 	}
 	switch {
-	case !ok && errors.Is(outcome.Err(), amscall.ErrSideEffect):
+	case !ok && errors.Is(outcome.Err(), amscall.ErrOtherEffect):
 		return failure(s, outcome)
 	case !ok: // that a query is rejected says nothing about the operation
 		return rail.Unanswered(failure(s, outcome))
@@ -366,8 +366,8 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), ams.ErrNonWorkingDay) {
 		return nonWorkingDay
 	}
-	if errors.Is(outcome.Err(), amscall.ErrSideEffect) {
-		return rail.Result{State: rail.Mismatch, Reason: amscall.WithCauseOf(outcome.Err(), amscall.ErrSideEffect.Error())}
+	if errors.Is(outcome.Err(), amscall.ErrOtherEffect) {
+		return rail.Result{State: rail.Mismatch, Reason: amscall.WithCauseOf(outcome.Err(), amscall.ErrOtherEffect.Error())}
 	}
 	throttled := sdk.IsBusy(outcome.Err()) && !errors.Is(outcome.Err(), limit.ErrOpen)
 	if throttled && outcome.Kind() == ams.KindNotSent {

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // world is everything outside the hub. A restore does not touch it.
@@ -186,7 +187,7 @@ func (b *bank) Trace(_ context.Context, m guard.Move) ams.Outcome[bool] {
 	}
 	before, ran := b.executed[m.Reference]
 	if before.Amount.IsPositive() && before.Amount != m.Amount {
-		return ams.NotSent[bool](errors.New("it was executed for another amount"))
+		return ams.NotSent[bool](amscall.ErrOtherEffect)
 	}
 	return ams.Done(ran)
 }

@@ -101,7 +101,7 @@ func TestARepeatOfALostPaymentNeedsNoOperatorOnceTheRecoveryHasEnded(t *testing.
 func TestARepeatOfALostPaymentStaysInDoubtIfItsLegsAreNotConfirmed(t *testing.T) {
 	atomic := terms()
 	atomic.PayeeTenant = atomic.Tenant
-	for reason, lost := range map[string]payment.Terms{"is not known": terms(), "decide retry": atomic} {
+	for reason, lost := range map[string]payment.Terms{"ran with other amounts": terms(), "decide retry": atomic} {
 		lost.Rules = payment.CurrentRules
 		h := newHub(t, 1, splitFlow)
 		restoreAfterJobs(h, lost, 20)
