@@ -17,16 +17,18 @@ import (
 	"time"
 )
 
-// A part of `make torture` runs its steps in order until its share of the budget is used up.
+// A part of `make torture` runs all its steps once, unless it is a sample. Its share of the budget limits what it does beyond that.
 type part struct {
 	name string
-	// weight is its minutes in a budget of 75. Time that a part leaves unused goes to the later ones.
+	// weight is its share of the time that is left. Time that a part leaves unused goes to the later ones.
 	weight int
-	// least is the shortest share in which a step can finish. With less, the part does not start.
-	least time.Duration
-	steps []step
-	// repeats runs the steps again with new seeds while there is time.
+	steps  []step
+	// sample is true if the steps would take hours. The part then runs those that its share holds, and the seed decides their order.
+	sample bool
+	// repeats runs the steps again with new seeds while the share lasts.
 	repeats bool
+	// onRequest is true for a part that needs a whole budget, and so runs only if it is named.
+	onRequest bool
 }
 
 // A step is a shell command. It gets $SEED, and in $SLICE the seconds that are left for each remaining step of the part.
@@ -58,7 +60,7 @@ func torture(budgetText string, only []string) error {
 			return fmt.Errorf("there is no part %q: see test/gate/torture_parts.go", name)
 		}
 	}
-	parts = slices.DeleteFunc(parts, func(p part) bool { return len(only) > 0 && !slices.Contains(only, p.name) })
+	parts = slices.DeleteFunc(parts, func(p part) bool { return (len(only) > 0 || p.onRequest) && !slices.Contains(only, p.name) })
 	logs, err := os.MkdirTemp("", "payhub-torture-")
 	if err != nil {
 		return err
@@ -75,8 +77,10 @@ type torturer struct {
 	seed int64
 }
 
-// run shares the time until end among the parts, and prints what each has run.
+// run shares the time until end among the parts, and prints what each has run. It fails if a part that is no sample does not fit.
 func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
+	ctx, cancel := context.WithDeadline(ctx, end)
+	defer cancel()
 	weights, ran := 0, 0
 	for _, p := range parts {
 		weights += p.weight
@@ -87,11 +91,7 @@ func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
 		start := time.Now()
 		share := end.Sub(start) / time.Duration(weights) * time.Duration(p.weight)
 		weights -= p.weight
-		if share < p.least {
-			fmt.Fprintf(&summary, "%s: DID NOT FIT: its share is %v, and it needs %v\n", p.name, share.Round(time.Second), p.least)
-			continue
-		}
-		fmt.Fprintf(t.out, "== %s, for at most %v\n", p.name, share.Round(time.Second))
+		fmt.Fprintf(t.out, "== %s, with a share of %v\n", p.name, share.Round(time.Second))
 		o := t.runPart(ctx, p, start.Add(share))
 		failed, ran = append(failed, o.failed...), ran+len(o.passed)+o.tests
 		fmt.Fprintf(&summary, "%s: %d steps and %d tests passed in %v\n", p.name, len(o.passed), o.tests, time.Since(start).Round(time.Second))
@@ -102,8 +102,13 @@ func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
 		}
 		list("passed", o.passed)
 		list("FAILED", o.failed)
-		list("DID NOT FIT, stopped while running", o.stopped)
-		list("DID NOT FIT, not started", o.notStarted)
+		title := "outside this sample"
+		if !p.sample {
+			title = "DID NOT FIT"
+			failed = slices.Concat(failed, o.stopped, o.notStarted)
+		}
+		list(title+", stopped while running", o.stopped)
+		list(title+", not started", o.notStarted)
 		list("skipped tests", o.skippedTests)
 	}
 	fmt.Fprintf(t.out, "\n%s", &summary)
@@ -123,8 +128,11 @@ var testResult = regexp.MustCompile(`(?m)^--- (PASS|FAIL|SKIP): (\S+)`)
 var fuzzTimeIsUp = regexp.MustCompile(`(?m)^--- FAIL: Fuzz\w+ \(\S+\)\n +context deadline exceeded\nFAIL$`)
 
 func (t torturer) runPart(ctx context.Context, p part, end time.Time) (o outcome) {
-	ctx, cancel := context.WithDeadline(ctx, end)
-	defer cancel()
+	if p.sample {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, end)
+		defer cancel()
+	}
 	for round := 0; ; round++ {
 		start := time.Now()
 		for i, s := range p.steps {
@@ -145,7 +153,7 @@ func (t torturer) runPart(ctx context.Context, p part, end time.Time) (o outcome
 				fmt.Fprintf(t.out, "%s\n%v\n", output[max(0, len(output)-4000):], err)
 			}
 		}
-		anotherFits := time.Until(end) > time.Since(start)
+		anotherFits := time.Until(end) > time.Since(start)*3/2 // another seed may take longer
 		if !p.repeats || !anotherFits || len(o.failed) > 0 || ctx.Err() != nil {
 			return o
 		}

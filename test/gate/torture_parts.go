@@ -107,7 +107,7 @@ func (s tortureSteps) addSuites() {
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 }
 
-// tortureParts returns the parts in their order. The seed shuffles the steps, so that runs differ in what does not fit.
+// tortureParts returns the parts in their order. The seed shuffles the steps, so that runs take different samples.
 func tortureParts(seed int64) ([]part, error) {
 	packages, err := testedPackages()
 	if err != nil {
@@ -123,27 +123,27 @@ func tortureParts(seed int64) ([]part, error) {
 	}
 	s.addSuites()
 	parts := []part{
-		{name: "badday-large", weight: 1, least: 50 * time.Minute}, // it needs a run of its own
-		{name: "console", weight: 1, least: 30 * time.Second},
-		{name: "planted-legs", weight: 3},
-		{name: "kafka", weight: 3, least: 150 * time.Second},
-		{name: "oracle", weight: 2, least: time.Minute},
-		{name: "long", weight: 6},
-		{name: "planted", weight: 10},
-		{name: "marks", weight: 8},
-		{name: "properties", weight: 4},
-		{name: "race", weight: 5},
-		{name: "binary", weight: 2},
-		{name: "chaos", weight: 11},
-		{name: "fuzz", weight: 4},
-		{name: "badday-nodes", weight: 6, least: 5 * time.Minute},
-		{name: "badday", weight: 4, least: 2 * time.Minute, repeats: true},
-		{name: "histories", weight: 6, least: 2 * time.Minute, repeats: true},
-		{name: "crash", weight: 2, least: time.Minute, repeats: true},
-		{name: "mojaloop", weight: 3, least: time.Minute, repeats: true},
-		{name: "payments", weight: 3, least: time.Minute, repeats: true},
+		{name: "badday-large", weight: 1, onRequest: true},
+		{name: "console", weight: 1},
+		{name: "planted-legs", weight: 1},
+		{name: "kafka", weight: 1},
+		{name: "long", weight: 1},
+		{name: "binary", weight: 1},
+		{name: "badday-nodes", weight: 1},
+		{name: "badday", weight: 4, repeats: true},
+		{name: "histories", weight: 6, repeats: true},
+		{name: "crash", weight: 2, repeats: true},
+		{name: "mojaloop", weight: 3, repeats: true},
+		{name: "payments", weight: 3, repeats: true},
 		{name: "legs", weight: 2, repeats: true},
 		{name: "sim", weight: 2, repeats: true},
+		{name: "oracle", weight: 3, sample: true},
+		{name: "planted", weight: 10, sample: true},
+		{name: "marks", weight: 8, sample: true},
+		{name: "properties", weight: 4, sample: true},
+		{name: "race", weight: 5, sample: true},
+		{name: "chaos", weight: 11, sample: true},
+		{name: "fuzz", weight: 4, sample: true},
 	}
 	// The script of a new suite runs without being listed here.
 	scripts, _ := filepath.Glob("test/*/torture")

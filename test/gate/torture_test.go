@@ -7,10 +7,9 @@ import (
 	"time"
 )
 
-func TestTortureReportsWhatRanAndWhatDidNotFit(t *testing.T) {
+func TestTortureReportsWhatRan(t *testing.T) {
 	var out strings.Builder
 	parts := []part{
-		{name: "large", weight: 1, least: 2 * time.Hour, steps: []step{{"never", "false"}}},
 		{name: "quick", weight: 1, steps: []step{{"one", "echo '--- PASS: TestA'; echo '--- SKIP: TestB'"}}},
 		{name: "rounds", weight: 1, repeats: true, steps: []step{{"draw", `[ "$SEED" -lt 2000 ]`}}},
 	}
@@ -19,7 +18,7 @@ func TestTortureReportsWhatRanAndWhatDidNotFit(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 	for _, want := range []string{
-		"large: DID NOT FIT", "quick: 1 steps and 1 tests passed", "skipped tests: TestB", "passed: draw (seed 7), draw (seed 1007)",
+		"quick: 1 steps and 1 tests passed", "skipped tests: TestB", "passed: draw (seed 7), draw (seed 1007)",
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the output lacks %q:\n%s", want, &out)
@@ -27,9 +26,18 @@ func TestTortureReportsWhatRanAndWhatDidNotFit(t *testing.T) {
 	}
 }
 
-func TestAPartEndsWithItsShare(t *testing.T) {
+func TestAPartThatDoesNotFitFailsTheRun(t *testing.T) {
 	var out strings.Builder
-	endless := part{name: "endless", steps: []step{{"first", "sleep 3600; true"}, {"second", "true"}}}
+	parts := []part{{name: "large", weight: 1, steps: []step{{"endless", "sleep 3600; true"}}}}
+	err := torturer{out: &out, logs: t.TempDir()}.run(t.Context(), parts, time.Now().Add(200*time.Millisecond))
+	if err == nil || !strings.Contains(err.Error(), "endless") || !strings.Contains(out.String(), "DID NOT FIT") {
+		t.Errorf("the error is %v, and the output:\n%s", err, &out)
+	}
+}
+
+func TestASampleEndsWithItsShare(t *testing.T) {
+	var out strings.Builder
+	endless := part{name: "endless", sample: true, steps: []step{{"first", "sleep 3600; true"}, {"second", "true"}}}
 	o := torturer{out: &out, logs: t.TempDir()}.runPart(t.Context(), endless, time.Now().Add(200*time.Millisecond))
 	if len(o.passed)+len(o.failed) > 0 || len(o.stopped)+len(o.notStarted) != 2 {
 		t.Errorf("the outcome is %+v", o)
