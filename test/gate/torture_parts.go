@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 )
 
 const verboseTest = "go test -v -count=1 -vet=off -timeout=0 "
