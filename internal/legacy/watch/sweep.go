@@ -22,6 +22,8 @@ const (
 	sweepEvery = 5 * time.Second
 	// holdCheckDelay is how long after a flow's end its open hold is checked. A response that is on its way settles most of them.
 	holdCheckDelay = time.Minute
+	// pausePerOpenPayment spaces the visits out, so that a payroll which is pending overnight does not keep a core busy.
+	pausePerOpenPayment = 20 * time.Millisecond
 	// lateWindow is how far back a hub that starts looks for late changes that are not in their journals yet.
 	lateWindow = 7 * 24 * time.Hour
 )
@@ -34,6 +36,7 @@ type paymentSweep struct {
 	stall    time.Duration   // 0 raises no incidents
 	recorded map[int64]int64 // the late changes that this node has recorded
 	visited  time.Time       // when the open payments were visited last
+	open     int             // how many there were
 }
 
 // Sweep runs until the context ends. stall is how long a payment may make no progress; 0 is any time.
@@ -76,16 +79,17 @@ func (s *paymentSweep) visitOpen(ctx context.Context) (err error) {
 	if s.stall > 0 {
 		every = min(every, s.stall)
 	}
-	if now.Sub(s.visited) < every {
+	if now.Sub(s.visited) < max(every, time.Duration(s.open)*pausePerOpenPayment) {
 		return nil
 	}
-	s.visited = now
+	s.visited, s.open = now, 0
 	filter := ops.TransferFilter{
 		States:  []string{string(contract.Received), string(contract.Reserved), string(contract.InDoubt)},
 		Started: ops.Period{To: now.Add(-every).UnixMilli()},
 	}
 	for page := (ops.Page{Limit: 1000}); ; {
 		list, listErr := s.store.Transfers(ctx, filter, page)
+		s.open += len(list.Items)
 		for i := range list.Items {
 			if failure := s.visit(ctx, &list.Items[i], now); failure != nil && !errors.Is(failure, sdk.ErrNotFound) && !errors.Is(failure, sdk.ErrJournalMoved) {
 				err = failure
