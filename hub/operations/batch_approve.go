@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -62,6 +63,9 @@ func (a *payrollAPI) approve(kind contract.ActionKind) func(*request) (any, erro
 			duplicates = "except those"
 		}
 		effect := fmt.Sprintf("the rows (%d, for %s) are paid, %s that another batch has paid", s.Total, strings.Join(totals, ", "), duplicates)
+		if s.ExecuteAt != 0 {
+			effect += "; they start at " + time.UnixMilli(s.ExecuteAt).UTC().Format(time.RFC3339)
+		}
 		if s.RowsAtRisk > 0 {
 			effect += fmt.Sprintf("; %d of them may be paid twice, because the provider has not confirmed the rejection of the earlier "+
 				"attempt or has returned only a part of it", s.RowsAtRisk)

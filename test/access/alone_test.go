@@ -167,3 +167,34 @@ func TestAConnectorCannotWriteTheHubsOwnRecords(t *testing.T) {
 		}
 	})
 }
+
+func TestAnApproverSeesWhenABatchStartsAndWhichDecisionIsReplaced(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t), "--operations.fourEyes", "[approve-batch, engine]")
+		expectShown := func(action, want string) {
+			t.Helper()
+			testkit.Contains(t, want, func() string {
+				shown, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("approver")}, "action", "show", action)
+				return shown
+			})
+		}
+		later := time.Now().Add(72 * time.Hour).UTC().Format(time.RFC3339)
+		upload := strings.Replace(payroll(bluePhone, "5"), "{", `{"executeAt":"`+later+`",`, 1)
+		draft := h.want(http.StatusOK, h.as("operator", "POST /api/v1/batches", upload)).field("batchId")
+		h.awaitBatch(draft, "HELD")
+		expectShown(h.as("operator", "POST /api/v1/batches/"+draft+"/approve", `{"reason":"test"}`).field("action", "id"), later)
+
+		file := filepath.Join(t.TempDir(), "tariff.dmn")
+		deploy := func(definitions string) string {
+			const tariff = `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="%s" name="Fees" namespace="test">
+<decision id="tariff" name="Tariff"><literalExpression><text>1</text></literalExpression></decision></definitions>`
+			h.must(os.WriteFile(file, fmt.Appendf(nil, tariff, definitions), 0o600))
+			out, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("dan", "deployer", "viewer")}, "deploy", file)
+			return out
+		}
+		h.approve(h.held(deploy("fees")))
+		deploy("fees")
+		time.Sleep(5 * time.Second) // The operations store learns of the deployment.
+		expectShown(h.held(deploy("other")), "decision tariff REPLACES version 1")
+	})
+}

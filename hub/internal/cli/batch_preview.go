@@ -85,6 +85,9 @@ func describeMarks(r operations.PreviewRow) string {
 // printBatchTotals prints the summary of a preview.
 func printBatchTotals(w io.Writer, p operations.BatchPreview) {
 	fmt.Fprintf(w, "batch %s: %s, %d rows, %d duplicates\n", p.BatchID, p.Status, p.Total, p.DuplicateRows)
+	if p.ExecuteAt != 0 {
+		fmt.Fprintf(w, "  scheduled for %s\n", time.UnixMilli(p.ExecuteAt).UTC().Format(time.RFC3339))
+	}
 	for _, t := range p.Totals {
 		fmt.Fprintf(w, "  %s: %s, of which %s is new\n", t.PayeeFSP, t.All, t.New)
 		switch {

@@ -83,7 +83,32 @@ func (m *Models) decisionChanges(ctx context.Context, name string, next *documen
 			return nil, err
 		}
 	}
-	return compare(name+": decisions "+next.id, latest.Version, latest.XML, next, "")
+	replaced, err := replacedDecisions(ctx, finder, name, next)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := compare(name+": decisions "+next.id, latest.Version, latest.XML, next, "")
+	return append(replaced, lines...), err
+}
+
+// replacedDecisions names the decisions whose latest version is from another file, because a hook calls a decision by its own id.
+func replacedDecisions(ctx context.Context, finder ops.Finder, name string, next *document) (lines []string, err error) {
+	for _, e := range next.elements {
+		if e.kind != "decision" {
+			continue
+		}
+		byID := ops.Terms{All: []ops.Term{{Field: "decisionDefinitionId", Operator: ops.Equal, Values: []any{e.id}}}}
+		found, err := finder.Decisions(ctx, byID, ops.Page{Limit: 1}) // the newest comes first
+		if err != nil {
+			return nil, err
+		}
+		if len(found.Items) > 0 && found.Items[0].RequirementsID != next.id {
+			latest := found.Items[0]
+			lines = append(lines, fmt.Sprintf("%s: decision %s REPLACES version %d, which is part of the decisions %s",
+				name, e.id, latest.Version, latest.RequirementsID))
+		}
+	}
+	return lines, nil
 }
 
 // compare lists the differences under a heading. Version 0 means that nothing is deployed.
