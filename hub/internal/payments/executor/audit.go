@@ -51,7 +51,8 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 			report.ConfirmedVersion = new(p.Draft.Version) // The recovery has ended without a record of the legs.
 		}
 		if found.Finding == foundDifferent {
-			return d.block(payment.Report{}, time.Hour, payment.BlockedByOtherAmounts+". For "+found.Reference+", "+found.Reason), nil
+			reason := payment.BlockedByOtherAmounts + ". For " + found.Reference + ", " + found.Reason
+			return d.block(payment.Report{}, payment.PollBackoff(max(p.Restore.At, p.History.AcceptedAt), d.Now), reason), nil
 		}
 		assumed := payment.Report{Results: []payment.Result{*found}, ConfirmedVersion: report.ConfirmedVersion, Blocked: p.Blocked}
 		if err := d.assume(assumed); err != nil {
