@@ -1,6 +1,7 @@
 package production
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -36,6 +37,15 @@ func (s *site) install(binary string) {
 	must(s.t, os.Symlink(binary, link))
 }
 
+// awaitExit accepts one failure: the release exits with 1 if a call to a slow place outlasts its drain timeout.
+func (s *site) awaitExit(id int) {
+	err := s.nodes[id].Wait()
+	log, _ := os.ReadFile(s.log(id)) // Without the log, any failure counts.
+	if !bytes.Contains(log, []byte("handlers were still running at the end of the drain timeout")) {
+		must(s.t, err)
+	}
+}
+
 // Both versions serve the same payments for a while, and the data format is raised with payments open.
 func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 	testkit.Torture(t)
@@ -50,7 +60,7 @@ func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 		day.Disruption("a node is upgraded", func() {
 			b.down[id].Store(true)
 			must(t, node.Process.Signal(syscall.SIGTERM))
-			must(t, node.Wait())
+			s.awaitExit(id)
 			s.nodes[id] = nil
 			s.start()
 			b.down[id].Store(false)
