@@ -14,6 +14,9 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
@@ -53,15 +56,46 @@ func recordNamedLookup(ctx context.Context, p *Participant, engine Keys, party c
 	if party.FSP == "" {
 		return nil
 	}
-	p.mixedLookups.Store(true)
+	return recordLookup(p, party, func(key sdk.OnceKey) error { return bindIfFree(ctx, engine, key, instance) })
+}
+
+// RecordLookup must succeed before a flow's GET /parties is sent, so that [Participant.ConfirmHolder] knows of it. The record is an
+// instance of its own, because the engine forgets a called instance when it ends.
+func (p *Participant) RecordLookup(ctx context.Context, engine Keys, party contract.Party, instance int64) error {
+	return recordLookup(p, party, func(key sdk.OnceKey) error {
+		starts, able := engine.(JobEngine)
+		if !able {
+			return bindIfFree(ctx, engine, key, instance)
+		}
+		_, _, err := starts.CreateOnce(ctx, sdk.Once{OnceKey: key, BodyHash: []byte{1}, ProcessID: flows.PaymentRecord})
+		switch {
+		case errors.Is(err, sdk.ErrKeyReused), errors.Is(err, sdk.ErrNotSupported):
+			return nil
+		case status.Code(err) == codes.NotFound: // A program that only uses this adapter may lack the flow.
+			return bindIfFree(ctx, engine, key, instance)
+		}
+		return err
+	})
+}
+
+func recordLookup(p *Participant, party contract.Party, record func(sdk.OnceKey) error) error {
+	if party.FSP != "" {
+		p.mixedLookups.Store(true)
+	}
 	now := p.Now()
 	keys := []sdk.OnceKey{namedLookupKey(p, party, now.Add(-maxClockSkew)), namedLookupKey(p, party, now.Add(namedLookupTTL))}
 	for _, key := range slices.Compact(keys) {
-		if err := bindIfFree(ctx, engine, key, instance); err != nil {
+		if err := record(key); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// ConfirmHolder returns the DFSP that holds a party. found has the DFSP that has just responded to a lookup that named none. If that
+// response may be another lookup's, the oracle is queried, once for each instance. The result has no outcome until it has responded.
+func (p *Participant) ConfirmHolder(ctx context.Context, engine Keys, found contract.Party, instance int64) (contract.SchemeAnswer, error) {
+	return confirmHolder(ctx, p, engine, found, p.Now(), instance)
 }
 
 // confirmHolder returns the DFSP to which the oracle points. found has the DFSP that has responded, at a time, to a lookup that named
@@ -120,15 +154,24 @@ func holderIn(variables []byte) contract.SchemeAnswer {
 
 const reasonUnconfirmed = "the scheme's oracle has not confirmed the DFSP that responded to the lookup"
 
-// stopsAtWrongDFSP checks the DFSP that a built-in flow has got from mojaloop-party-lookup. Such a flow cannot repeat the lookup.
-// Any other flow may have chosen the DFSP itself.
+// stopsAtWrongDFSP checks the DFSP that a flow has got from a lookup. The flow cannot repeat that lookup. If no flow has recently
+// looked the party up without naming a DFSP, this one has chosen the DFSP itself.
 func stopsAtWrongDFSP[In any](ctx context.Context, t task[In], engine Keys, party contract.Party, fsp string) (sdk.Outcome[answer], bool) {
-	looksUp := t.job.ProcessID == flows.MojaloopRequestToPay || t.job.ProcessID == flows.MojaloopTransfer
-	if !looksUp || party.FSP != "" {
+	if party.FSP != "" {
 		return nil, false
 	}
+	isBuiltIn := t.job.ProcessID == flows.MojaloopRequestToPay || t.job.ProcessID == flows.MojaloopTransfer
+	if !isBuiltIn {
+		_, err := engine.Lookup(ctx, namedLookupKey(t.Participant, party, t.Now()))
+		if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+			return nil, false
+		}
+		if err != nil {
+			return sdk.NotSent[answer](err), true
+		}
+	}
 	party.FSP = fsp
-	holder, err := confirmHolder(ctx, t.Participant, engine, party, t.Now(), t.job.ProcessInstanceKey)
+	holder, err := t.ConfirmHolder(ctx, engine, party, t.job.ProcessInstanceKey)
 	switch {
 	case err != nil:
 		return sdk.NotSent[answer](err), true

@@ -18,7 +18,7 @@ func partyRequest(all Participants, engine Keys) sdk.Handler {
 	return serve(all, contract.JobPartyRequest, func(r contract.PartyRequest) string { return r.Tenant },
 		func(ctx context.Context, t task[contract.PartyRequest]) sdk.Outcome[answer] {
 			awaitStaleResponses(ctx, engine, t.Participant, t.request.Party)
-			if err := recordNamedLookup(ctx, t.Participant, engine, t.request.Party, t.job.ProcessInstanceKey); err != nil {
+			if err := t.RecordLookup(ctx, engine, t.request.Party, t.job.ProcessInstanceKey); err != nil {
 				return sdk.NotSent[answer](err)
 			}
 			return t.deliver(ctx, message{

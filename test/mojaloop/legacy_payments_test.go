@@ -3,6 +3,7 @@ package mojaloop
 import (
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -66,6 +68,26 @@ func TestConcurrentLookupsWithoutLegsPayNoOtherDFSP(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestACopyOfTheFlowWithoutLegsPaysNoOtherDFSP(t *testing.T) {
+	model, err := os.ReadFile("testdata/transfer-release-1.bpmn")
+	if err != nil {
+		t.Fatal(err)
+	}
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, map[string]any{"flows": map[string]string{"payment-transfer": "own-transfer"}}, "--hub.defaultFlows", "released")
+		renamed := strings.ReplaceAll(string(model), `"mojaloop-transfer"`, `"own-transfer"`)
+		if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "own.bpmn", Content: []byte(renamed)}); err != nil {
+			t.Fatal(err)
+		}
+		for id, want := range beginConcurrentLookups(t, s, dev.TransferBody("10.50", "USD")) {
+			s.AwaitEnd(id)
+			if transfer, sent := s.hub.Transfer(id); sent && transfer.Payee != want {
+				t.Errorf("the payment to %s went to %s", want, transfer.Payee)
+			}
+		}
+	})
 }
 
 // One wrong fulfilment is corrected by a query of the scheme. While every response has one, the payment is in doubt and its money held.

@@ -75,6 +75,23 @@ func TestAPaymentDoesNotTakeTheResponseToACallersLookup(t *testing.T) {
 	})
 }
 
+func TestACallersLookupDoesNotShowANamesake(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, nil)
+		addNamesake(t, s)
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodGet, Resource: "parties", To: dev.PayeeBank, Delay: "3s"})
+		const path, tenant = "/v1/parties/MSISDN/" + dev.Payee, "Platform-TenantId: " + dev.PayerBank
+		named := make(chan string)
+		time.AfterFunc(200*time.Millisecond, func() { named <- s.Ask(http.MethodGet, path+"?institution=pinkbank", "", tenant).Body })
+		if got := s.Ask(http.MethodGet, path, "", tenant); !strings.Contains(got.Body, `"institution":"`+dev.PayeeBank) {
+			t.Errorf("the lookup that relies on the oracle gives %d %s", got.Status, got.Body)
+		}
+		if got := <-named; strings.Contains(got, dev.PayeeBank) {
+			t.Errorf("the named lookup gives %s", got)
+		}
+	})
+}
+
 func TestAPaymentDoesNotTakeTheResponseToALookupFromBeforeARestart(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil)

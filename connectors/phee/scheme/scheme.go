@@ -75,6 +75,11 @@ func (s *Scheme) RequestParty(ctx context.Context, r mojaloop.PartyRequest) erro
 	if _, err := s.engine.BindShared(ctx, waitKey(r.Tenant, partyName(r.Party), s.now()), r.InstanceKey); err != nil {
 		return err
 	}
+	if keys, able := s.engine.(adapter.Keys); able && r.Party.FSP != "" {
+		if err := p.RecordLookup(ctx, keys, r.Party, r.InstanceKey); err != nil {
+			return err
+		}
+	}
 	return refusal(p.SayPartyRequest(ctx, r.Party))
 }
 
@@ -117,6 +122,9 @@ func settled(err error) error {
 func (s *Scheme) RequestQuote(ctx context.Context, r mojaloop.QuoteRequest) error {
 	p, err := s.participant(r.Tenant)
 	if err != nil {
+		return err
+	}
+	if err := s.checkPayeeDFSP(ctx, p, r); err != nil {
 		return err
 	}
 	if _, err := s.engine.BindShared(ctx, sdk.OnceKey{Tenant: r.Tenant, API: contract.APISchemeQuotesSent, Key: r.QuoteID}, r.InstanceKey); err != nil {

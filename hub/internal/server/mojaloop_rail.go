@@ -1,11 +1,14 @@
 package server
 
 import (
+	"context"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -41,4 +44,14 @@ func serveSchemeRail(h *Host, t config.Tenant, server *mojaloop.Server) error {
 		}
 	}
 	return err
+}
+
+func confirmHolder(h *Host) v1.ConfirmHolder {
+	return func(ctx context.Context, tenantID string, found contract.Party, query int64) (contract.SchemeAnswer, error) {
+		participant, err := h.participants[tenantID]()
+		if err != nil {
+			return contract.SchemeAnswer{}, err
+		}
+		return participant.ConfirmHolder(ctx, h.Client, found, query)
+	}
 }

@@ -72,6 +72,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		Orders: h.intake, Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, archiveOf(h, store), time.Now), Now: time.Now, Draining: l.draining,
 		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },
+		ConfirmHolder: confirmHolder(h),
 	}
 	routes.Add(orders.Routes()...)
 

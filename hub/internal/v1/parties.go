@@ -3,7 +3,10 @@ package v1
 import (
 	"cmp"
 	"context"
+	"math/rand/v2"
+	"strings"
 	"sync"
+	"time"
 
 	"golang.org/x/time/rate"
 
@@ -16,6 +19,7 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/public"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // lookupsPerSecond slows down a caller that harvests names.
@@ -77,15 +81,43 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 		return lookup.Result{}, rest.Invalid("bankCode", "needs a rail: name one as institution")
 	}
 	if caller.Scheme == tenant.SchemeMojaloop && at != caller.ID {
-		return lookup.ByFlow(ctx, h.Engine, caller.ID, flows.MojaloopPartyLookup, map[string]any{
-			"tenant": caller.ID, "party": party.Identifier(), "partyTimeout": lookup.Timeout.Seconds(),
-		})
+		return h.atScheme(ctx, caller.ID, party.Identifier())
 	}
 	holder, err := h.Tenants.Payee(caller, at)
 	if err != nil {
 		return lookup.Result{}, rest.Invalid("institution", "must be a tenant of this hub, or one of the rails %v", caller.Rails)
 	}
 	return lookup.AtTenant(ctx, h.Engine, caller.ID, holder.ID, id, currency)
+}
+
+// ConfirmHolder returns the DFSP that holds a party, as a tenant's participant in a Mojaloop scheme confirms it. Calls with the same
+// query share one request to the oracle.
+type ConfirmHolder func(ctx context.Context, tenant string, found contract.Party, query int64) (contract.SchemeAnswer, error)
+
+// atScheme looks a party up over Mojaloop. A lookup that names no DFSP may get the response to one that does, and its caller would then
+// pay a namesake. In that case it is repeated at the DFSP to which the oracle points.
+func (h parties) atScheme(ctx context.Context, tenantID string, party contract.Party) (lookup.Result, error) {
+	result, err := lookup.ByFlow(ctx, h.Engine, tenantID, flows.MojaloopPartyLookup, map[string]any{
+		"tenant": tenantID, "party": party, "partyTimeout": lookup.Timeout.Seconds(),
+	})
+	if err != nil || party.FSP != "" || result.Outcome != contract.Done {
+		return result, err
+	}
+	party.FSP = result.Institution
+	query := rand.Int64()
+	for range (retry.Backoff{First: 100 * time.Millisecond, StopAt: lookup.Timeout}).Polls(ctx) {
+		holder, err := h.ConfirmHolder(ctx, tenantID, party, query)
+		switch {
+		case err != nil, holder.Outcome == contract.Rejected:
+			return lookup.Result{}, err
+		case strings.EqualFold(holder.FSP, party.FSP):
+			return result, nil
+		case holder.Outcome == contract.Done:
+			party.FSP = holder.FSP
+			return h.atScheme(ctx, tenantID, party)
+		}
+	}
+	return lookup.Result{}, nil
 }
 
 func (h parties) onRail(ctx context.Context, tenantID, railID string, party contract.Party) (lookup.Result, error) {

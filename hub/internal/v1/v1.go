@@ -44,6 +44,7 @@ type API struct {
 	Rails   func() (places.Set, error)
 	// AccountSystem returns that of a tenant, and nil if this node cannot reach it.
 	AccountSystem func(tenant string) (ams.System, error)
+	ConfirmHolder ConfirmHolder
 	Refunds       *refund.Service
 	Store         *ops.Store
 	BatchTotals   batch.Now

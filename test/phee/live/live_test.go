@@ -5,11 +5,13 @@ package live
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -147,5 +149,26 @@ func testMojaloopFlowsThroughAScheme(t *testing.T) {
 	check{"fee", body("RECEIVE", "100.00"), "COMMITTED", "", "green 788.50 (held 0.00), blue 10.50"}.run(t, p)
 	if got, _ := p.AwaitEnd(p.Begin("high fee", body("RECEIVE", "5.00"))); got.TransferState != "ABORTED" {
 		t.Errorf("with a fee above the limit the payment is %s", got.TransferState)
+	}
+	expectNoNamesakeIsPaid(t, p, hub)
+}
+
+// expectNoNamesakeIsPaid lets a payment's lookup get the response to a caller's, which names another DFSP with the same identifier.
+func expectNoNamesakeIsPaid(t *testing.T, p *dev.Process, hub *simhub.Hub) {
+	namesake := simhub.PeerAccount{PartyIDType: "MSISDN", PartyIdentifier: dev.Payee, Balance: money.Amount{Currency: "USD"}}
+	if _, err := hub.AddPeer(simhub.PeerOptions{FSPID: "greybank", Accounts: []simhub.PeerAccount{namesake}}); err != nil {
+		t.Fatal(err)
+	}
+	hub.RegisterParty("MSISDN", dev.Payee, "", dev.PayeeBank)
+	slow := simhub.Fault{Kind: simhub.Late, Method: http.MethodGet, Resource: "parties", To: dev.PayeeBank, Delay: "3s", Count: 1}
+	if _, err := hub.Faults().Add(slow); err != nil {
+		t.Fatal(err)
+	}
+	id := p.Begin("namesake", dev.TransferBody("1.00", "USD"))
+	time.Sleep(200 * time.Millisecond) // The payment's lookup is on its way.
+	p.Ask(http.MethodGet, "/v1/parties/MSISDN/"+dev.Payee+"?institution=greybank", "", "Platform-TenantId: "+dev.PayerBank)
+	end, _ := p.AwaitEnd(id)
+	if transfer, sent := hub.Transfer(id); sent || end.TransferState != "ABORTED" {
+		t.Errorf("the payment is %s, and went to %q", end.TransferState, transfer.Payee)
 	}
 }
