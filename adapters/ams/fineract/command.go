@@ -135,6 +135,9 @@ func (c *core) command(ctx context.Context, s step, path string, body any) ams.O
 		if spent {
 			key++
 		} else if reply.Status != http.StatusTooEarly && reply.Status != http.StatusConflict {
+			if stored(reply) {
+				noteReplay(ctx)
+			}
 			return ams.Done(reply)
 		}
 	}

@@ -87,9 +87,11 @@ func (c *core) postBatch(ctx context.Context, m guard.Move, template string, com
 		case found:
 			return ams.Done(time.Time{})
 		case m.Operation == ams.OperationHold:
-			return ams.Rejected[time.Time](ams.CodeHoldReleased, "hold %s was placed, and is no longer open", m.Reference)
+			return then(c.resolve(ctx, c.route(ctx, m, m.Account), m.Account, m.Amount), func(r route) ams.Outcome[time.Time] {
+				return c.endedHold(ctx, m, r)
+			})
 		}
-		return ams.Unknown[time.Time](fmt.Errorf("fineract has executed %s before, and its books do not show it", m.Reference))
+		return otherAmount(m)
 	})
 }
 

@@ -163,16 +163,16 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	switch m.Operation { // validation reads only, so it does not wait for the account
 	case ams.OperationCredit:
 		return then(c.resolve(ctx, r, m.Account, m.Amount), func(route) ams.Outcome[time.Time] {
-			return c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.transfer(ctx, m) })
+			return c.confirmReplay(ctx, m, c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.transfer(ctx, m) }))
 		})
 	case ams.OperationHold:
 		return then(c.fee(ctx, steps(m)[0]), func(q quoted) ams.Outcome[time.Time] {
-			return c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.hold(ctx, m, q) })
+			return c.confirmReplay(ctx, m, c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.hold(ctx, m, q) }))
 		})
 	case ams.OperationReverse:
 		return c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.reverse(ctx, m, r) })
 	}
-	return c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.transfer(ctx, m) })
+	return c.confirmReplay(ctx, m, c.locked(ctx, accounts, func() ams.Outcome[time.Time] { return c.transfer(ctx, m) }))
 }
 
 // transfer takes the steps of a move with the fee that was noted for it.

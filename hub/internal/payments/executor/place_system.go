@@ -367,7 +367,11 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 		return nonWorkingDay
 	}
 	if errors.Is(outcome.Err(), amscall.ErrOtherEffect) {
-		return rail.Result{State: rail.Mismatch, Reason: amscall.WithCauseOf(outcome.Err(), amscall.ErrOtherEffect.Error())}
+		reason := amscall.WithCauseOf(outcome.Err(), amscall.ErrOtherEffect.Error())
+		if s.payment.Restore == nil && s.payment.History.AuditedUntil > 0 {
+			reason += ". A restore may have lost this payment after it was paid with other fees, so look for that before you decide"
+		}
+		return rail.Result{State: rail.Mismatch, Reason: reason}
 	}
 	throttled := sdk.IsBusy(outcome.Err()) && !errors.Is(outcome.Err(), limit.ErrOpen)
 	if throttled && outcome.Kind() == ams.KindNotSent {
