@@ -24,6 +24,9 @@ func Lookup(systems Systems) sdk.Handler {
 				return sdk.Done(answer{Result: lookupResult{LookupResult: recorded}})
 			}
 			return reportRead(call(ctx, systems, request.Tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Party] {
+				if job.Variables.AnyStanding {
+					return amscall.FindParty(ctx, system, request.Party)
+				}
 				return lookUp(ctx, system, request)
 			}), func(party ams.Party) answer {
 				found := lookupResult{LookupResult: contract.LookupResult{Account: string(party.Account), Name: party.Name}}
@@ -53,6 +56,8 @@ type lookupResult struct {
 type lookupInput struct {
 	Request  contract.LookupRequest `json:"request" required:"handler"`
 	Accounts json.RawMessage        `json:"refundAccounts,omitempty"`
+	// AnyStanding finds an account that is frozen or closed too.
+	AnyStanding bool `json:"lookupAnyStanding,omitempty"`
 }
 
 // recorded is the account that the requested party had in the payment that is being refunded.

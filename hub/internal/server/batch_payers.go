@@ -18,15 +18,15 @@ type batchPayments struct {
 
 // FindPayer returns nil if the account system has the party and does not name its account, for example because that is blocked.
 func (b batchPayments) FindPayer(ctx context.Context, tenant string, party contract.Party) (*contract.BatchPayer, error) {
-	found, err := lookup.AtTenant(ctx, b.client, tenant, tenant, party, "")
+	found, err := lookup.AccountOf(ctx, b.client, tenant, party)
 	switch {
 	case err != nil:
 		return nil, err
 	case found.Account != "":
 		return &contract.BatchPayer{Account: found.Account, Name: found.Name}, nil
-	case found.Code == contract.CodePartyNotFound:
+	case found.IsRejected():
 		return &contract.BatchPayer{}, nil
-	case found.IsRejected(), found.Outcome == contract.Done:
+	case found.Outcome == contract.Done:
 		return nil, nil
 	}
 	return nil, errors.New("the account system of " + tenant + " has not responded")

@@ -46,6 +46,13 @@ func AtTenant(ctx context.Context, engine *sdk.Client, caller, holder string, pa
 	return result, err
 }
 
+// AccountOf finds the account of a tenant's customer, even if that cannot be used today.
+func AccountOf(ctx context.Context, engine *sdk.Client, tenant string, party contract.Party) (Result, error) {
+	return ByFlow(ctx, engine, tenant, flows.AccountValidation, map[string]any{
+		contract.VarTenant: tenant, contract.VarPayee: party, contract.VarAmount: contract.Amount{}, "lookupAnyStanding": true,
+	})
+}
+
 // ByFlow runs a flow that looks a party up, and cancels it after the [Timeout].
 func ByFlow(ctx context.Context, engine *sdk.Client, tenant, flow string, variables map[string]any) (Result, error) {
 	key := sdk.OnceKey{Tenant: tenant, API: apiLookup, Key: rand.Text()}
