@@ -1,16 +1,17 @@
 package ops
 
 import (
+	"context"
 	"encoding/json"
 
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
-// factOpenRequest is the folded journal of a request to pay or a refund, until its flow ends.
-const factOpenRequest = "$openRequest"
+// factRequest is the folded journal of a request to pay or a refund. Earlier releases deleted it at the end of the flow.
+const factRequest = "$openRequest"
 
-// factRequestedBy outlasts the folded journal, because a request that is rejected has no transfer to name its creator.
+// factRequestedBy names the creator of a request, because one that is rejected has no transfer to do so.
 const factRequestedBy = "$requestedBy"
 
 // noteRequestEvents records the changes of a request that has no transfer yet, and keeps its journal among its facts.
@@ -20,8 +21,10 @@ func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessa
 	}
 	var request journal.Request
 	var changes public.Tracker
-	if folded := known[factOpenRequest]; folded != nil {
-		readLenient(folded, &request)
+	if folded := known[factRequest]; folded != nil {
+		if readLenient(folded, &request); request.Ended {
+			return
+		}
 		if p := request.Payment(); p != nil {
 			changes.Observe(p)
 		}
@@ -34,12 +37,21 @@ func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessa
 			noteEvent(t, key, change, i, p, changes.Observe(p))
 		}
 		if request.Ended {
-			delete(known, factOpenRequest)
 			known[factRequestedBy], _ = json.Marshal(request.Terms.CreatedBy) // a string always has a JSON form
-			return
+			break
 		}
 	}
 	folded, err := json.Marshal(request)
 	t.fail(err)
-	known[factOpenRequest] = folded
+	known[factRequest] = folded
+}
+
+// ReadRequest returns the folded journal of the request that an instance ran. It has no terms if the store lacks the journal.
+func ReadRequest(ctx context.Context, s *Store, instance int64) (request journal.Request, err error) {
+	var text string
+	err = s.one(ctx, "SELECT facts FROM payments WHERE instance_key = ?", []any{instance}, func(r row) error { return r.Scan(&text) })
+	var known map[string]json.RawMessage
+	readLenient([]byte(text), &known)
+	readLenient(known[factRequest], &request)
+	return request, err
 }

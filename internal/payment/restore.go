@@ -171,6 +171,10 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 			return errors.New("a recovered operation has no leg")
 		}
 	}
+	if IsLateSuccess(p, recorded) {
+		p.History.Reopened = max(p.History.Reopened, 1)
+		return nil
+	}
 	if p.Terms.Ruleset().StableEvents {
 		h, lost := &p.History, recorded.History
 		h.SkippedVersions = max(h.SkippedVersions, lost.SkippedVersions+lost.Length)
@@ -208,6 +212,22 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	p.requireAudit(e, e.At)
 	p.Restore.FirstAcceptedAt = recorded.History.AcceptedAt
 	return nil
+}
+
+// IsLateSuccess reports whether a restored payment has found its payout done, which the rail had rejected before the restore. A refund
+// does not count, because another one may have used its amount.
+func IsLateSuccess(p, recorded *Payment) bool {
+	if !p.Terms.Ruleset().StopsAfterRestore || p.Terms.Refund != nil {
+		return false
+	}
+	if p.History.Final != contract.Committed || recorded.History.First != contract.Aborted || !IsVoid(recorded) {
+		return false
+	}
+	wasRejected := func(o *Operation) bool {
+		own := p.Operation(o.Reference)
+		return o.State == Rejected && own.done() && p.PlaceOf(own).OnRail()
+	}
+	return slices.ContainsFunc(recorded.Operations, wasRejected)
 }
 
 // divertedSince reports whether money went to suspense after a restore, under the reference of a recorded credit that never reached

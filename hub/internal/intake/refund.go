@@ -107,14 +107,15 @@ func (s *Service) submitRefund(ctx context.Context, o RefundOrder) (Accepted, er
 		return Accepted{}, err
 	}
 	o.Instruction.CreatedBy = o.CreatedBy
-	accepted, err := s.start(ctx, o.withCallback(Request{Once: sdk.Once{
+	once := sdk.Once{
 		OnceKey: sdk.OnceKey{Tenant: o.Tenant.ID, API: journal.APIRefund, Key: slot.id}, BodyHash: o.Hash(o.Of, o.Key), ProcessID: flow,
-		Journal: journal.OpenRequest(o.terms(slot, original)),
 		Variables: refundVariables{
 			TransactionID: slot.id, Tenant: o.Tenant.ID, Original: original, Amount: o.Amount, Reason: o.Reason, CallerID: o.Key,
 			Further: slot.further, ReturnFees: o.ReturnFees, Ordered: o.Instruction, Reference: o.Instruction.Labels.Reference,
 		},
-	}}))
+	}
+	once.Journal = journal.OpenRequest(once, o.terms(slot, original))
+	accepted, err := s.start(ctx, o.withCallback(Request{Once: once}))
 	if errors.Is(err, sdk.ErrKeyReused) && slot.nextNumber && o.Tenant.PartialRefunds {
 		return s.submitRefund(ctx, o) // a concurrent refund has taken this number
 	}

@@ -184,7 +184,7 @@ func (s *Service) routeRequest(o Order, r Request) (Request, error) {
 		variables.Details = &o.Details
 	}
 	r.Terms.Kind, r.Terms.CorrelationID, r.Terms.ConfirmMillis = payment.KindRequest, "", time.Duration(consentTime).Milliseconds()
-	r.Once.Variables, r.Once.Journal = variables, journal.OpenRequest(r.Terms)
+	r.Once.Variables, r.Once.Journal = variables, journal.OpenRequest(r.Once, r.Terms)
 	r.Once.ProcessID, err = FlowFor(o.Tenant, tenant.PurposeTransactionRequest)
 	return Request{Once: r.Once, Counterparty: r.Counterparty}, err
 }

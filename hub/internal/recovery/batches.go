@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -60,4 +61,34 @@ func (r *run) recoverBatches(ctx context.Context) error {
 		}
 		return r.cancel(ctx, view)
 	})
+}
+
+// noteRows keeps the rows that have changed after their end, and the payments that were refunded, which may be rows.
+func (r *run) noteRows(page []ops.Transfer) {
+	for _, t := range page {
+		p := t.Payment
+		hasChanged := len(p.Returns) > 0 || p.History.Reopened > 0
+		if p.Terms.BatchID != "" && hasChanged {
+			r.changedRows = append(r.changedRows, contract.EndedPayment{Tenant: p.Terms.Tenant, TransactionID: t.TransactionID})
+		}
+		if p.Terms.Refund != nil {
+			r.refunded = append(r.refunded, contract.EndedPayment{Tenant: p.Terms.Refund.Tenant, TransactionID: p.Terms.RefundOf})
+		}
+	}
+}
+
+// recoverRowMarks marks those rows in their batches again. A batch reads no other row after it has ended, so it would show a returned
+// wage as paid.
+func (r *run) recoverRowMarks(ctx context.Context) error {
+	for _, row := range r.changedRows {
+		if err := batch.RecordChange(ctx, r.engine, row); err != nil {
+			return err
+		}
+	}
+	for _, row := range r.refunded {
+		if err := batch.RecordRefund(ctx, r.engine, row); err != nil {
+			return err
+		}
+	}
+	return nil
 }

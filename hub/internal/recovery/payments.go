@@ -23,9 +23,9 @@ import (
 
 var errPaidSince = errors.New("it was ABORTED before the restore, and has been paid since")
 
-// recoverPayments recovers the payments that changed after the backup, and then the reservations of their refunds.
+// recoverPayments recovers the payments that changed after the backup, then the reservations of their refunds, and then the requests.
 func (r *run) recoverPayments(ctx context.Context) error {
-	var refunds []ops.Transfer
+	var refunds, requests []ops.Transfer
 	last := ops.Transfer{ChangedAt: r.period().From}
 	for {
 		page, err := ops.TransfersChangedAfter(ctx, r.old, last.ChangedAt, last.InstanceKey, pageSize)
@@ -38,22 +38,30 @@ func (r *run) recoverPayments(ctx context.Context) error {
 		last = page[len(page)-1]
 		for _, t := range page {
 			switch {
-			case t.Request && t.State == string(contract.Aborted):
-				if err := r.cancelRestored(ctx, t.InstanceKey, t.StartedAt); err != nil {
-					return err
-				}
-			case t.Payment == nil && !t.Request:
+			case t.Request:
+				requests = append(requests, t)
+			case t.Payment == nil:
 				legacyRun{r}.recoverPayment(ctx, t)
-			case t.Payment != nil && t.Payment.Terms.Refund != nil && !payment.IsVoid(t.Payment):
+			case t.Payment.Terms.Refund != nil && !payment.IsVoid(t.Payment):
 				refunds = append(refunds, t)
 			}
 		}
-		r.recoverAll(ctx, slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment == nil }))
+		page = slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment == nil })
+		r.recoverAll(ctx, page)
+		r.noteRows(page)
 	}
 	// Reservations come last, because their originals must be back. An original that is still missing then has expired.
 	service := refund.New(r.engine, nil, archive.New(r.old, 0, time.Now), time.Now)
 	for _, t := range refunds {
 		r.reserve(ctx, service, t)
+	}
+	if len(r.Failed) > 0 { // a refund's flow must not find more to refund than is left
+		return ctx.Err()
+	}
+	for _, t := range requests {
+		if err := r.recoverRequest(ctx, t); err != nil {
+			r.Failed = append(r.Failed, itemOf(t, err))
+		}
 	}
 	return ctx.Err()
 }
@@ -66,6 +74,8 @@ const (
 	recreated
 	// stopped is recreated, for a payment that will not be paid.
 	stopped
+	// paidLate is a payment whose rail has paid it after all, as the restored cluster has found.
+	paidLate
 )
 
 func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
@@ -84,6 +94,8 @@ func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
 			r.Stopped = append(r.Stopped, itemOf(t, nil))
 		case outcomes[i] == recreated:
 			r.Recreated++
+		case outcomes[i] == paidLate:
+			r.paidLate = append(r.paidLate, t)
 		case outcomes[i] == updated:
 			r.Updated++
 		default:
@@ -136,6 +148,9 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 		// A record that was COMMITTED at first has overturned the success that the backup still has.
 		wasOverturned := recorded.History.First == contract.Committed
 		if current.History.Final == contract.Committed && payment.IsVoid(recorded) && !wasOverturned {
+			if payment.IsLateSuccess(current, recorded) {
+				return paidLate, nil
+			}
 			return unchanged, errPaidSince
 		}
 	}
@@ -145,11 +160,7 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 	if err != nil {
 		return unchanged, err
 	}
-	// The name has the record's length, so that a longer record from another source still counts.
-	name := fmt.Sprint(payment.SignalRecoveredOutcome, recorded.History.Length)
-	_, appended, err := r.engine.AppendJournal(ctx, sdk.Append{
-		Instance: view.Key, Name: name, Variables: payment.Signal{Recovered: recorded}, Signal: true, Unique: true,
-	})
+	appended, err := r.appendRecord(ctx, view.Key, recorded)
 	if err == nil && result == updated && payment.WasStopped(recorded) {
 		err = r.cancel(ctx, view)
 	}
@@ -159,6 +170,31 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 	return result, err
 }
 
+func (r *run) appendRecord(ctx context.Context, instance int64, recorded *payment.Payment) (appended bool, err error) {
+	// The name has the record's length, so that a longer record from another source still counts.
+	name := fmt.Sprint(payment.SignalRecoveredOutcome, recorded.History.Length)
+	_, appended, err = r.engine.AppendJournal(ctx, sdk.Append{
+		Instance: instance, Name: name, Variables: payment.Signal{Recovered: recorded}, Signal: true, Unique: true,
+	})
+	return appended, err
+}
+
+// recoverLateSuccesses tells payments that they had failed before they were paid. They then look for the retries that the failure has
+// led to, so the batches must be back.
+func (r *run) recoverLateSuccesses(ctx context.Context) error {
+	for _, t := range r.paidLate {
+		view, err := r.engine.Lookup(ctx, journal.KeyOf(t.Payment.Terms))
+		if err != nil {
+			return err
+		}
+		if _, err := r.appendRecord(ctx, view.Key, t.Payment); err != nil {
+			return err
+		}
+		r.Updated++
+	}
+	return nil
+}
+
 // isUpToDate reports whether a payment has ended as it was recorded or has overtaken its record, and has all its returns.
 func isUpToDate(current, recorded *payment.Payment) bool {
 	lacks := func(r payment.Return) bool {
@@ -166,6 +202,13 @@ func isUpToDate(current, recorded *payment.Payment) bool {
 		return known == nil || r.State == payment.ReturnBooked && known.State != r.State
 	}
 	sameEnd := current.History.Final != "" && current.History.Final == recorded.History.Final
+	// A late success must not use the reference of a credit again that was made and reversed.
+	isForgotten := func(o *payment.Operation) bool {
+		return o.State == payment.Done && current.Operation(o.Reference) == nil
+	}
+	if current.History.Final == contract.Aborted && slices.ContainsFunc(recorded.Operations, isForgotten) {
+		return false
+	}
 	return (sameEnd || hasOvertaken(current, recorded)) && !slices.ContainsFunc(recorded.Returns, lacks)
 }
 

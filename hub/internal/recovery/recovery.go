@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -38,7 +39,7 @@ type Report struct {
 	Unchanged int `json:"unchanged"`
 	// Reservations counts the refunds that were reserved again.
 	Reservations int `json:"reservations"`
-	// Released are the payments of released flows, which have no recorded legs.
+	// Released are the payments of released flows, which have no recorded legs, and the requests that cannot be recreated.
 	Released []Item `json:"released"`
 	// Failed are the payments with legs that could not be recovered.
 	Failed []Item `json:"failed"`
@@ -157,6 +158,10 @@ type run struct {
 	restore   restored.Restore
 	since     time.Time
 	cancelled atomic.Int64
+
+	// These payments wait for their batches to be back.
+	paidLate              []ops.Transfer
+	changedRows, refunded []contract.EndedPayment
 }
 
 // Run recovers what changed in an old store after a backup was taken. The restored work continues unless a payment has failed, because
@@ -173,7 +178,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	steps := []func(context.Context) error{
 		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
-		r.recoverCallbacks,
+		r.recoverRowMarks, r.recoverLateSuccesses, r.recoverCallbacks,
 	}
 	for _, step := range steps {
 		if err = step(ctx); err != nil {
@@ -211,10 +216,10 @@ func (r *run) checkStore(ctx context.Context) error {
 // period is the time whose records the backup may lack.
 func (r *run) period() ops.Period { return ops.Period{From: r.since.Add(-margin).UnixMilli()} }
 
-// variablesOf returns the variables that an instance had in the old cluster.
+// variablesOf returns the root variables that an instance had in the old cluster.
 func (r *run) variablesOf(ctx context.Context, i ops.Instance) (map[string]json.RawMessage, error) {
 	variables := map[string]json.RawMessage{}
-	return variables, eachItem(ctx, r.old.Variables, ops.VariableFilter{InstanceKey: i.Key}, func(v ops.Variable) error {
+	return variables, eachItem(ctx, r.old.Variables, ops.VariableFilter{InstanceKey: i.Key, ScopeKey: i.Key}, func(v ops.Variable) error {
 		variables[v.Name] = v.Value
 		return nil
 	})

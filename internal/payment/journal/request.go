@@ -18,15 +18,36 @@ const EntryWithdrawn = "withdrawn"
 // entryOrder opens the journal of a request. That of an earlier release has another name, and no terms.
 const entryOrder = "order"
 
-// OpenRequest returns the journal of a request to pay or a refund. It protects the terms of the transfer that follows, and records the
-// outcome of a request that leads to none.
-func OpenRequest(terms payment.Terms) *sdk.Journal {
-	j := releasedRequestJournal()
-	j.Name, j.Variables = entryOrder, struct{ payment.Terms }{terms} // package start takes bare terms for a payment
-	j.Rules.Watched = []string{
+// RequestResults are the variables in which the flow of a request keeps its results.
+func RequestResults() []string {
+	return []string{
 		contract.VarPayerLookup, contract.VarConsent, contract.VarRefundCheck, contract.VarTransfer,
 		contract.VarHold, contract.VarCredit, contract.VarBook, contract.VarRelease, // a tenant's flow may move the money itself
 	}
+}
+
+// OpenRequest returns the journal with which a request to pay or a refund starts. It protects the terms of the transfer that follows,
+// and records the outcome of a request that leads to none.
+func OpenRequest(once sdk.Once, terms payment.Terms) *sdk.Journal {
+	terms.Key = RecordKey(once, terms)
+	return openRequest(order{Terms: terms})
+}
+
+// ReopenRequest returns the journal of a request that had its outcome before a restore lost it.
+func ReopenRequest(recorded Request) *sdk.Journal {
+	return openRequest(order{Terms: recorded.Terms, Outcome: recorded.Outcome})
+}
+
+// order is the first entry of a request. Bare terms would be taken for a payment.
+type order struct {
+	payment.Terms
+	Outcome `json:"recordedOutcome,omitzero"`
+}
+
+func openRequest(first order) *sdk.Journal {
+	j := releasedRequestJournal()
+	j.Name, j.Variables = entryOrder, first
+	j.Rules.Watched = RequestResults()
 	return j
 }
 
@@ -41,12 +62,17 @@ func OpensRequest(e sdk.JournalEntry) bool {
 
 // Request is the fold of the journal of a request to pay or a refund. It can be stored as JSON between two entries.
 type Request struct {
-	Terms   payment.Terms                           `json:"terms"`
-	Results map[string]contract.TransferStartResult `json:"results,omitempty"` // by variable
+	Terms payment.Terms `json:"terms"`
+	Outcome
 	// History has the length of the journal, and the times of its first entry and its latest result.
-	History   payment.History `json:"history"`
-	Withdrawn bool            `json:"withdrawn,omitempty"`
-	Ended     bool            `json:"ended,omitempty"`
+	History payment.History `json:"history"`
+	Ended   bool            `json:"ended,omitempty"`
+}
+
+// Outcome is what has become of a request so far.
+type Outcome struct {
+	Results   map[string]contract.TransferStartResult `json:"results,omitempty"` // by variable
+	Withdrawn bool                                    `json:"withdrawn,omitempty"`
 	// WithdrawnBy is the operator who has withdrawn it in the payee's place.
 	WithdrawnBy string `json:"withdrawnBy,omitempty"`
 }
@@ -80,7 +106,9 @@ func (r *Request) Apply(e sdk.JournalEntry) {
 	r.History.Length = e.Sequence
 	switch {
 	case OpensRequest(e):
-		_ = json.Unmarshal(e.Variables, &r.Terms) // OpenRequest has written them
+		var first order
+		_ = json.Unmarshal(e.Variables, &first) // openRequest has written it
+		r.Terms, r.Outcome = first.Terms, first.Outcome
 		r.History.AcceptedAt = e.At.UnixMilli()
 	case e.Kind == record.JournalSet:
 		r.set(e.Variables)
