@@ -82,7 +82,7 @@ func providerReferences(p *payment.Payment) []string {
 	if p == nil {
 		return nil
 	}
-	references := shortReferences(p)
+	references := append(shortReferences(p), p.Terms.Evidence.Mentions...)
 	for _, o := range p.Operations {
 		references = append(references, o.ProviderReference)
 		if o.Notice != nil {

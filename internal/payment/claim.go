@@ -15,6 +15,8 @@ type Evidence struct {
 	// Mentions are further references of the money, such as the words of a statement row. One of them may be an account number, so
 	// their key is one that exports mask.
 	Mentions []string `json:"mentionsWithAccountNumber,omitempty"`
+	// MentionedBy is a payment of the same amount that mentions this one's receipt. It may have left the engine, and its claim with it.
+	MentionedBy string `json:"mentionedBy,omitempty"`
 	// Row is true if an operator has credited the money from a statement row.
 	Row bool `json:"row,omitempty"`
 	// HoldIfLikeRow is true if the rail's reports and its statements may have no reference in common.
@@ -58,10 +60,15 @@ func (p *Payment) Collection() *Operation {
 // Unclaimed returns the collection whose receipt must be claimed now; nil if there is none. A collection may learn a better receipt
 // after it was credited, and then claims that one too.
 func (p *Payment) Unclaimed() *Operation {
-	if !p.Terms.Ruleset().Claims {
+	if p.Restore != nil { // The audit comes first, because it may find that the money is credited.
 		return nil
 	}
-	if p.Restore != nil { // The audit comes first, because it may find that the money is credited.
+	return WithoutClaim(p)
+}
+
+// WithoutClaim is [Payment.Unclaimed] for an audit that cannot find the credit.
+func WithoutClaim(p *Payment) *Operation {
+	if !p.Terms.Ruleset().Claims {
 		return nil
 	}
 	o := p.Collection()

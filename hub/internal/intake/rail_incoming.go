@@ -147,8 +147,10 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 }
 
 func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r Request) (Accepted, error) {
-	switch first := s.recordedCredit(ctx, receipt, r.Terms); {
+	record := s.recordOf(ctx, receipt, r.Terms)
+	switch first := record.Credit; {
 	case first == nil:
+		r.Terms.Evidence.MentionedBy = record.MentionedBy
 	case first.Terms.TransactionID == r.Terms.TransactionID:
 		return Accepted{Key: r.Once.OnceKey, Repeated: true}, s.checkRepeat(first.Terms, r.Terms)
 	case r.Terms.Evidence.Row:

@@ -9,24 +9,22 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// recordedCredit returns the payment that has credited a report's money, if the report's own key would not lead to it: another payment,
-// or one that has left the engine. Unlike a caller's key, a rail's reference never names new money.
+// recordOf reads a receipt's record. Its credit is set only if the report's own key would not lead to it: it is another payment, or one
+// that has left the engine. Unlike a caller's key, a rail's reference never names new money.
 //
 // A report does not wait for the store. Without it, the claim stops another payment's money, and the account system replays the credit
 // of an expired report by its reference.
-func (s *Service) recordedCredit(ctx context.Context, receipt receipts.Receipt, report payment.Terms) *payment.Payment {
+func (s *Service) recordOf(ctx context.Context, receipt receipts.Receipt, report payment.Terms) receipts.Record {
 	ctx, cancel := context.WithTimeout(ctx, archive.OptionalTimeout)
 	defer cancel()
-	first, err := receipt.Recorded(ctx, s.Archive)
-	if err != nil || first == nil {
-		return nil
+	record, err := receipt.Recorded(ctx, s.Archive)
+	if err != nil {
+		return receipts.Record{}
 	}
-	id := report.TransactionID
-	if first.Terms.TransactionID != id {
-		return first
+	if id := report.TransactionID; record.Credit != nil && record.Credit.Terms.TransactionID == id {
+		record.Credit, _, _ = s.Archive.ExpiredPayment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Received == report.Received })
 	}
-	expired, _, _ := s.Archive.ExpiredPayment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Received == report.Received })
-	return expired
+	return record
 }
 
 // checkRepeat returns a [*ConflictError] unless a report repeats the earlier one with its issuer and reference.

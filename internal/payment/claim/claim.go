@@ -60,6 +60,9 @@ func Acquire(ctx context.Context, engine Engine, c Claimant) (payment.Claim, err
 			result = worse(result, judge(c.Payment, holder, reference))
 		}
 	}
+	if holder := c.Terms.Evidence.MentionedBy; holder != "" {
+		result = worse(result, verdict{state: payment.ClaimDoubtful, holder: holder, reason: "the payment " + holder + " " + sharesReference})
+	}
 	if result.State != payment.ClaimWon {
 		return result, nil
 	}

@@ -60,8 +60,10 @@ func judgeMention(claimant, holder *payment.Payment, reference string) verdict {
 	if bothMention && claimant.Terms.Evidence.Row == holder.Terms.Evidence.Row {
 		return verdict{}
 	}
-	return objection(payment.ClaimDoubtful, holder, "has the same amount and shares a reference")
+	return objection(payment.ClaimDoubtful, holder, sharesReference)
 }
+
+const sharesReference = "has the same amount and shares a reference"
 
 // hasMoney reports whether a payment has credited the money of its receipt, or may still do so.
 func hasMoney(p *payment.Payment) bool {

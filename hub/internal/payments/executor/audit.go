@@ -24,6 +24,12 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 	for {
 		candidates := p.Candidates()
 		i := slices.IndexFunc(candidates, func(o *payment.Operation) bool { return !queried[o.Reference] })
+		if i >= 0 && claimsFirst(d, candidates[i]) {
+			if err := makeClaim(ctx, d); err != nil {
+				return awaitClaim(d, err), nil
+			}
+			return d.again(report), nil
+		}
 		var found *payment.Result
 		var obstacle string
 		if i < 0 {

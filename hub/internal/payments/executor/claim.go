@@ -24,6 +24,10 @@ func (d *delivery) claimReceipt(ctx context.Context) error {
 	if d.payment.Unclaimed() == nil {
 		return nil
 	}
+	return makeClaim(ctx, d)
+}
+
+func makeClaim(ctx context.Context, d *delivery) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	result, err := d.acquire(ctx)
@@ -38,6 +42,10 @@ func (d *delivery) claimReceipt(ctx context.Context) error {
 	}
 	d.claims = append(d.claims, result)
 	return d.assume(payment.Report{Claims: d.claims})
+}
+
+func awaitClaim(d *delivery, err error) Verdict {
+	return d.wait(nil, payment.PollBackoff(d.payment.Collection().Since, d.Now), waitsForClaim+err.Error())
 }
 
 func (d *delivery) acquire(ctx context.Context) (payment.Claim, error) {

@@ -39,6 +39,15 @@ func offerResend(d *delivery, r *payment.Result) {
 	r.Resendable = r.Finding == payment.FoundOverdue && o.Kind == payment.Post && d.placeOf(o).creditOnly()
 }
 
+// claimsFirst reports whether a candidate must wait for the claim of its money. The audit can only put it in doubt, and an operator who
+// finds no such credit in the books would have it sent, although another payment has credited the money.
+func claimsFirst(d *delivery, candidate *payment.Operation) bool {
+	if payment.WithoutClaim(d.payment) == nil || d.payment.CreditBegun() {
+		return false
+	}
+	return candidate.Kind == payment.Post && d.placeOf(candidate).creditOnly()
+}
+
 // auditCreditOnly puts a credit in doubt that may have been sent before a restore.
 func auditCreditOnly(d *delivery, o *payment.Operation) (found *payment.Result, obstacle string) {
 	if o.Kind != payment.Post || o.State == "" && !mayRepeatLostPayment(d.payment) {

@@ -114,7 +114,11 @@ func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Resu
 	case o.Kind == payment.Collect && o.State == payment.Rejected && !d.payment.Terms.Ruleset().Claims:
 		return verifyCollection(ctx, d, o, at.query(ctx, o))
 	case !o.Unresolved():
-		return d.verify(o, at.query(ctx, o))
+		news := d.verify(o, at.query(ctx, o))
+		if overturnsSuccess(o, news) && d.safeguards.Recovered(ctx, time.Time{}) != nil {
+			return nil
+		}
+		return news
 	case payment.IsMember(o):
 		return followMember(ctx, d, o)
 	case o.Waiting():
@@ -245,6 +249,15 @@ func (d *delivery) verify(o *payment.Operation, answer rail.Result) *payment.Res
 		return result(o, payment.FoundUnchanged, rail.Result{})
 	}
 	return nil
+}
+
+// overturnsSuccess reports whether news may unwind a payment. That waits for the recovery after a restore, which may have lost a refund
+// or a return of the same money.
+func overturnsSuccess(o *payment.Operation, news *payment.Result) bool {
+	if news == nil || o.State != payment.Done {
+		return false
+	}
+	return news.Finding == payment.FoundRejected || news.Finding == payment.FoundMissing
 }
 
 // denies reports whether a place says that it never got an operation, and no operator has overruled that.

@@ -32,7 +32,7 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return d.again(payment.Report{}), nil
 	}
 	if err := d.claimReceipt(ctx); err != nil {
-		return d.wait(nil, payment.PollBackoff(p.Collection().Since, d.Now), waitsForClaim+err.Error()), nil
+		return awaitClaim(d, err), nil
 	}
 	plan := p.Plan(d.step)
 	if expiry := expiryDuringAudit(ctx, d, plan); expiry.Code != "" {

@@ -9,38 +9,50 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Recorded returns the payment that the operations store has for the receipt: its own incoming payment, or else a collection or a
-// return that has credited it. The store outlives the engine's retention, and has the payments that made no claim. The result is nil
-// if there is none.
-func (r Receipt) Recorded(ctx context.Context, store *archive.Archive) (found *payment.Payment, err error) {
+// Record is what the operations store has for a receipt. The store outlives the engine's retention, and has the payments that made no
+// claim.
+type Record struct {
+	// Credit is the receipt's own incoming payment, or else a collection or a return that has credited it. It is nil if there is none.
+	Credit *payment.Payment
+	// MentionedBy is the id of a payment that has credited the same amount under another receipt, and mentions this one.
+	MentionedBy string
+}
+
+// Recorded reads the receipt's record.
+func (r Receipt) Recorded(ctx context.Context, store *archive.Archive) (found Record, err error) {
 	can, err := r.On.Capabilities(ctx)
 	if err != nil || can.Issuer == "" {
-		return nil, err
+		return found, err
 	}
 	key, err := r.Key(ctx)
 	if err != nil {
-		return nil, err
+		return found, err
 	}
 	named, err := store.Named(ctx, r.Reference)
 	for _, p := range named {
 		switch {
 		case p.Terms.Owner() != key.Tenant:
 		case p.Terms.TransactionID == key.Key:
-			return p, nil
-		case r.wasCreditedBy(p, can.Issuer):
-			found = p
+			return Record{Credit: p}, nil
+		case !r.hasAmount(p, can.Issuer):
+		case r.isReceiptOf(p.Collection()):
+			found.Credit = p
+		case slices.Contains(p.Terms.Evidence.Mentions, r.Reference):
+			found.MentionedBy = p.Terms.TransactionID
 		}
 	}
 	return found, err
 }
 
-// wasCreditedBy reports whether the rail itself has given a COMMITTED payment this receipt and amount.
-func (r Receipt) wasCreditedBy(p *payment.Payment, issuer string) bool {
+// isReceiptOf reports whether the rail itself has given a collection this receipt.
+func (r Receipt) isReceiptOf(o *payment.Operation) bool {
+	return !o.ByOperator && o.ProviderReference == r.Reference
+}
+
+// hasAmount reports whether a COMMITTED payment has got this amount from the same provider.
+func (r Receipt) hasAmount(p *payment.Payment, issuer string) bool {
 	o := p.Collection()
-	if o == nil || o.ByOperator || o.ProviderReference != r.Reference {
-		return false
-	}
-	if p.Status().State != contract.Committed || p.Leg(payment.PayerLeg).Amount != r.Amount {
+	if o == nil || p.Status().State != contract.Committed || p.Leg(payment.PayerLeg).Amount != r.Amount {
 		return false
 	}
 	sameIssuer := slices.ContainsFunc(p.Claims, func(c payment.Claim) bool { return c.Issuer == issuer })

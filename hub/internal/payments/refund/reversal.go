@@ -2,20 +2,30 @@ package refund
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
+
+// Reversal is a reservation for a rail's reversal of a collection.
+type Reversal struct {
+	payment.Refund
+	// From is the payment that has the money: the collection, or the return by which one of its refunds came back to suspense.
+	From *payment.Payment
+}
 
 // ReserveReversal reserves a rail's reversal of a collection, from the same amount as the payment's refunds and assignments. If the
 // reversal must move no money, it returns a booking with a state instead.
 func (s *Service) ReserveReversal(
 	ctx context.Context, original *payment.Payment, r payment.Return, id string,
-) (reserved payment.Refund, booking payment.Booking, err error) {
+) (reserved Reversal, booking payment.Booking, err error) {
 	b, err := s.OfRecorded(ctx, original)
 	if err != nil {
 		return reserved, booking, err
@@ -23,11 +33,48 @@ func (s *Service) ReserveReversal(
 	if err := restored.Check(ctx, s.engine, b.madeAt); err != nil { // it may be a refund of our own that the backup lacks
 		return reserved, booking, err
 	}
+	reserved.From = original
 	err = b.update(ctx, func() error {
-		reserved, booking, err = reserveReversal(ctx, b, r, id)
+		reserved.Refund, booking, err = reserveReversal(ctx, b, r, id)
 		return err
 	})
+	// Until an operator has confirmed the reversal, it may be one of those refunds.
+	if err != nil || booking.State != payment.ReturnOpen || !r.Confirmed || !b.inSuspense() {
+		return reserved, booking, err
+	}
+	items, err := b.returnedToSuspense(ctx)
+	for _, item := range items {
+		if other, obstacle, err := s.ReserveReversal(ctx, item, r, id); err != nil || obstacle.State == "" {
+			return other, obstacle, err
+		}
+	}
 	return reserved, booking, err
+}
+
+// returnedToSuspense returns the payments by which the rail has given back refunds of money that is in suspense.
+func (b *Book) returnedToSuspense(ctx context.Context) (items []*payment.Payment, err error) {
+	refunds, err := b.states(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, refund := range refunds {
+		if refund.transfer == nil {
+			continue
+		}
+		for _, back := range refund.transfer.Returns {
+			if back.State != payment.ReturnBooked {
+				continue
+			}
+			view, err := b.service.engine.Lookup(ctx, sdk.OnceKey{Tenant: b.tenant(), API: journal.APICollection, Key: back.TransactionID})
+			if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+				return nil, err
+			}
+			if item := journal.WithLegs(view); item != nil && b.service.Of(item, view).inSuspense() {
+				items = append(items, item)
+			}
+		}
+	}
+	return items, nil
 }
 
 func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) (payment.Refund, payment.Booking, error) {

@@ -67,7 +67,11 @@ func (b *Book) state(ctx context.Context, r reservation) (State, error) {
 	if err != nil {
 		return State{}, err
 	}
-	return b.transferState(ctx, r.Refund, old.Payment)
+	transfer, err := WithLateReturns(ctx, s.engine, old.Payment)
+	if err != nil {
+		return State{}, err
+	}
+	return b.transferState(ctx, r.Refund, transfer)
 }
 
 func (b *Book) transferState(ctx context.Context, r payment.Refund, transfer *payment.Payment) (state State, err error) {

@@ -2,20 +2,14 @@ package returns
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/internal/payment"
-)
-
-// A pinned register takes the place of an expired journal. Each of its entries is a report or a booking.
-const (
-	apiExpired  = "return.journal"
-	entryReturn = "return"
 )
 
 // ErrNotExpired means that the engine lacks a payment which is too young to have expired. A recovery gives it its journal back, and two
@@ -28,13 +22,13 @@ func (s Service) BookExpired(ctx context.Context, p *payment.Payment, r payment.
 	if err := intake.CheckReturns(ctx, s.Engine); err != nil {
 		return payment.Booking{}, err
 	}
-	log := register.Register{Engine: s.Engine, Key: sdk.OnceKey{Tenant: p.Terms.Owner(), API: apiExpired, Key: p.Terms.TransactionID}}
+	log := register.Register{Engine: s.Engine, Key: refund.LateReturnsKey(p)}
 	recorded, err := s.reopen(ctx, log)
 	if err != nil {
 		return payment.Booking{}, err
 	}
 	for reported := false; ; reported = true {
-		current, err := withLateReturns(ctx, log, recorded)
+		current, err := refund.WithLateReturns(ctx, s.Engine, recorded)
 		if err != nil {
 			return payment.Booking{}, err
 		}
@@ -51,7 +45,7 @@ func (s Service) BookExpired(ctx context.Context, p *payment.Payment, r payment.
 				return payment.Booking{}, err
 			}
 		}
-		if err := log.Append(ctx, sdk.Append{Name: entryReturn, Variables: entry}); err != nil {
+		if err := log.Append(ctx, sdk.Append{Name: refund.EntryLateReturn, Variables: entry}); err != nil {
 			return payment.Booking{}, err
 		}
 	}
@@ -74,23 +68,4 @@ func (s Service) reopen(ctx context.Context, log register.Register) (*payment.Pa
 		return nil, ErrNotExpired
 	}
 	return record.Payment, err
-}
-
-func withLateReturns(ctx context.Context, log register.Register, p *payment.Payment) (*payment.Payment, error) {
-	entries, err := log.Read(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var reports []payment.Return
-	for _, e := range entries {
-		if e.Name != entryReturn {
-			continue
-		}
-		var r payment.Return
-		if err := json.Unmarshal(e.Variables, &r); err != nil {
-			return nil, err
-		}
-		reports = append(reports, r)
-	}
-	return payment.WithReturns(p, reports), nil
 }

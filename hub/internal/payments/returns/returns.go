@@ -76,7 +76,9 @@ func (s Service) findCredit(ctx context.Context, p *payment.Payment, r payment.R
 	receipt := receipts.Receipt{On: on, Reference: r.ID, Amount: r.Amount}
 	holder, err := receipt.CreditedBy(ctx)
 	if err == nil && holder == nil {
-		holder, err = receipt.Recorded(ctx, s.Archive)
+		var recorded receipts.Record
+		recorded, err = receipt.Recorded(ctx, s.Archive)
+		holder = recorded.Credit
 	}
 	if err != nil || holder == nil {
 		return payment.Booking{}, err
@@ -106,7 +108,8 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 		if err != nil || booking.State != "" {
 			return booking, err
 		}
-		key.API, terms = journal.APITransfer, payment.ReversedCollectionTerms(p, r, reserved)
+		key.API, terms = journal.APITransfer, payment.ReversedCollectionTerms(reserved.From, r, reserved.Refund)
+		terms.ReturnOf = p.Terms.TransactionID
 	}
 	if original := public.ID(p.Terms); original != p.Terms.TransactionID {
 		terms.Original = original
