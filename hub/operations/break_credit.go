@@ -20,8 +20,10 @@ const (
 // warnOfReturn returns a warning if a row that is credited may be the return of the account's own payout. It is no refusal, because a
 // customer may deposit just what it has withdrawn.
 func (a *bookingAPI) warnOfReturn(ctx context.Context, credit contract.ActionTarget, amount money.Amount) (string, error) {
+	// A payout can be paid while its payer's debit is still open.
+	mayBePaid := []string{string(contract.Committed), string(contract.Reserved), string(contract.InDoubt)}
 	filter := ops.TransferFilter{
-		Tenant: credit.Tenant, States: []string{string(contract.Committed)}, Amount: amount.Decimal(), Currency: string(amount.Currency),
+		Tenant: credit.Tenant, States: mayBePaid, Amount: amount.Decimal(), Currency: string(amount.Currency),
 		Started: ops.Period{From: a.now().Add(-returnWindow).UnixMilli()},
 	}
 	found, err := a.store.Transfers(ctx, filter, ops.Page{Limit: maxLikePayouts})

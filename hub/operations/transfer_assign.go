@@ -99,9 +99,9 @@ func (a *transferActions) amountToAssign(ctx context.Context, t ops.Transfer, he
 	if named == "" {
 		err := ops.AddSuspense(ctx, a.store, &t)
 		for _, s := range t.Details.Suspense {
-			isPart := s.Remaining.IsPositive() && s.Remaining != s.Amount
+			isPart := s.Free.IsPositive() && s.Free != s.Amount
 			if isPart && s.Account == held.Account {
-				return money.Amount{Minor: min(s.Remaining.Minor, held.Amount.Minor), Currency: held.Amount.Currency}, err
+				return money.Amount{Minor: min(s.Free.Minor, held.Amount.Minor), Currency: held.Amount.Currency}, err
 			}
 		}
 		return held.Amount, err

@@ -201,7 +201,7 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer, returned int64) {
 	left.Minor -= returned
 	for _, held := range t.Details.Suspense {
 		if held.Account == t.Payment.Leg(payment.PayeeLeg).Account {
-			left, allowed = held.Remaining, held.Assignable
+			left, allowed = held.Free, held.Assignable
 		}
 	}
 	if allowed && left.IsPositive() {

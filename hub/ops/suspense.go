@@ -16,8 +16,10 @@ type Suspense struct {
 	Tenant  string       `json:"tenantId"`
 	Account string       `json:"account"`
 	Amount  money.Amount `json:"amount"`
-	// Remaining is what no COMMITTED exit has taken, or what has come back since.
+	// Remaining is what no exit has taken from the account, or what has come back since.
 	Remaining money.Amount `json:"remaining"`
+	// Free is Remaining without the exits that are under way.
+	Free money.Amount `json:"-"`
 	// Assignable is true if it is the payee's own money, and no exit that is under way has taken all of it.
 	Assignable bool           `json:"assignable"`
 	Exits      []SuspenseExit `json:"exits"`
@@ -62,6 +64,7 @@ func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
 	}
 	for i := range all {
 		all[i].subtract(exits)
+		all[i].Assignable = all[i].Assignable && t.State == string(contract.Committed)
 	}
 	if t.Details.Suspense = all; len(all) > 0 && !inSuspense(t) {
 		t.Reason = strings.Replace(t.Reason, suspenseReason, "has since left the suspense account", 1)
@@ -132,14 +135,15 @@ func (s *Suspense) subtract(exits []Transfer) {
 				taken = taken.Neg()
 			}
 			s.Exits = append(s.Exits, SuspenseExit{exit.TransactionID, exit.InstanceKey, exit.State, taken, exit.Details.Payee.Account})
-			if exit.State == string(contract.Committed) {
+			if exit.State == string(contract.Committed) || exit.Payment.State(&l) == payment.LegDone {
 				s.Remaining.Minor -= taken.Minor
 			} else {
 				leaving += max(taken.Minor, 0)
 			}
 		}
 	}
-	s.Assignable = s.Assignable && s.Remaining.Minor > leaving
+	s.Free = money.Amount{Minor: s.Remaining.Minor - leaving, Currency: s.Remaining.Currency}
+	s.Assignable = s.Assignable && s.Free.IsPositive()
 }
 
 // OpenSuspense lists the payments of a period that still have money in suspense, oldest first. A page may be short before the last one.

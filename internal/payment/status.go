@@ -29,6 +29,9 @@ func (p *Payment) Status() contract.Status {
 		return p.aborted()
 	}
 	if step, reason := p.doubt(); reason != "" {
+		if held := inSuspenseReason(p); held != "" && p.Contradiction() != nil { // Its postings stand, so it stays an item of suspense.
+			reason += "; " + held
+		}
 		return contract.Status{State: contract.InDoubt, Step: step, Reason: reason}
 	}
 	if p.reserved() {
@@ -57,11 +60,16 @@ func (p *Payment) reserved() bool {
 	return slices.ContainsFunc(p.Operations, func(o *Operation) bool { return o.done() })
 }
 
-func (p *Payment) committed() contract.Status {
-	s := contract.Status{State: contract.Committed, Step: contract.VarBook}
+// inSuspenseReason is empty unless a credit goes to a suspense account.
+func inSuspenseReason(p *Payment) string {
 	if i := slices.IndexFunc(p.Legs, func(l Leg) bool { return l.Role == RoleSuspense && l.Side == Credit }); i >= 0 {
-		s.Reason = "leg " + p.Legs[i].ID + " could not be credited, and its money is in the suspense account"
+		return "leg " + p.Legs[i].ID + " could not be credited, and its money is in the suspense account"
 	}
+	return ""
+}
+
+func (p *Payment) committed() contract.Status {
+	s := contract.Status{State: contract.Committed, Step: contract.VarBook, Reason: inSuspenseReason(p)}
 	if returned := Returned(p); returned.IsPositive() {
 		s.Reason = strings.TrimPrefix(s.Reason+"; the rail has returned "+returned.String()+" of it", "; ")
 	}
