@@ -299,12 +299,24 @@ func (w *world) sendBatch(name, wages string, s step) {
 	}
 	for _, m := range debts {
 		// A tenant that does not hold duplicates has declared each file an order of its own. The others compare two days.
-		if !w.isInit() || m.sentOn < time.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly) || m.sentFrom != w.phones["ann"] {
+		if !w.isInit() || w.lastOrdered(m) < time.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly) || m.sentFrom != w.phones["ann"] {
 			m.orders++
 		}
-		m.sentOn, m.sentFrom = today(), w.phones["ann"]
+		m.sentFrom = w.phones["ann"]
 	}
-	w.addBatch(name, id).order = o
+	b := w.addBatch(name, id)
+	b.order, b.debts, b.day = o, debts, today()
+}
+
+// lastOrdered returns the day of the last file that had a wage, unless the hub has skipped that row.
+func (w *world) lastOrdered(m *money) (day string) {
+	for _, b := range w.batches {
+		isSkipped := func(row *item) bool { return row.money == m && row.status == "SKIPPED" }
+		if slices.Contains(b.debts, m) && !slices.ContainsFunc(b.rows, isSkipped) {
+			day = b.day
+		}
+	}
+	return day
 }
 
 // retry pays one row again. It returns "" or why the hub has refused.

@@ -103,7 +103,7 @@ func (w *world) exceptions() string {
 }
 
 // isNamed reports whether the exceptions name two of the payments that have moved some of a money, or the only one. A batch stands for
-// its row.
+// its row. After the retention the hub has no batch that relates payments, so it must name the one that its rail has contradicted.
 func (w *world) isNamed(m *money, exceptions string) bool {
 	payments := filter(w.paymentsOf(m), func(p *payment) bool {
 		return p.State != aborted || slices.ContainsFunc(w.rail.movements, func(moved *movement) bool { return w.standsFor(p, moved) })
@@ -112,7 +112,10 @@ func (w *world) isNamed(m *money, exceptions string) bool {
 		isInBatch := p.Links.Batch != "" && strings.Contains(exceptions, p.Links.Batch)
 		return isInBatch || strings.Contains(exceptions, p.ID) || strings.Contains(exceptions, p.transfer())
 	})
-	return len(named) > 0 && len(named) >= min(2, len(payments))
+	isContradicted := func(old *payment) bool {
+		return slices.ContainsFunc(named, func(p *payment) bool { return p.ID == old.ID && p.State == aborted })
+	}
+	return slices.ContainsFunc(w.expired, isContradicted) || len(named) > 0 && len(named) >= min(2, len(payments))
 }
 
 // failUnless reports a wrong result, unless it has an excuse and an open exception names the payments.
@@ -162,6 +165,10 @@ func (w *world) judgeRetry(retry *batch, m *money) {
 	mayPay := func(row *item) bool {
 		hasFailed := w.paymentOf(row).State == aborted && !w.operationOf(row).isOpen()
 		return row.money == m && row.status != "SKIPPED" && !hasFailed
+	}
+	isScheduled := func(b *batch) bool { return len(b.rows) == 0 && !b.cancelled && slices.Contains(b.debts, m) }
+	if slices.ContainsFunc(w.batches, isScheduled) {
+		return
 	}
 	isSkipped := len(retry.rows) == 1 && retry.rows[0].status == "SKIPPED"
 	// After an operator's decision the hub may not have the rail's own outcome yet.

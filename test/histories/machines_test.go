@@ -44,7 +44,10 @@ var machineActions = []action{
 		verb: "restore", weight: 2, options: "lose=||end|store", onWorld: (*world).restore,
 		fitsWorld: func(w *world) bool { return w.canRestore },
 	},
-	{verb: "rename-rail", weight: 1, fitsWorld: func(w *world) bool { return w.rail.id == "acme" && w.isQuiet() }, onWorld: (*world).rename},
+	{
+		verb: "rename-rail", weight: 1, onWorld: (*world).rename,
+		fitsWorld: func(w *world) bool { return w.rail.id == firstRail && w.isQuiet() },
+	},
 }
 
 // isYoung bounds the days of a history, because the judge reconciles each of them.
@@ -97,7 +100,7 @@ func (w *world) passDays(days int) {
 
 func (w *world) passRetention(step) {
 	w.passDays(91)
-	w.era++
+	w.era, w.expired = w.era+1, w.payments
 	w.canRestore = false    // the store keeps a savepoint for 14 days
 	time.Sleep(time.Minute) // the engine deletes what has expired
 }
@@ -105,7 +108,14 @@ func (w *world) passRetention(step) {
 func (w *world) backUp(step) {
 	w.backups++
 	w.hub.run(admin, "backup", "create", "--backup", strconv.Itoa(w.backups), "--management-address", w.hub.addresses.Management)
-	w.canRestore = true
+	w.canRestore, w.archive.atBackup = true, len(w.archiveSegments())
+}
+
+// archiveState tracks the loss of segments that a backup covers. The engine needs none of them, but a rebuild of the store does.
+type archiveState struct {
+	// atBackup counts the segments at the latest backup.
+	atBackup int
+	hasGap   bool
 }
 
 // restore follows the guide. With the archive that init turns on, the option lose names what else is gone:
@@ -119,7 +129,7 @@ func (w *world) restore(s step) {
 	if problem := w.hub.act("/recovery", object{}); problem != "" {
 		stop("the recovery fails: %s", problem)
 	}
-	w.canRestore = false
+	w.canRestore, w.restoredAt = false, time.Now()
 	clear(w.uploaded)
 	time.Sleep(5 * time.Second) // the recreated payments settle
 }
@@ -132,6 +142,9 @@ func (w *world) archiveSegments() []string {
 
 func (w *world) replayArchive(lose string) {
 	h := w.hub
+	if lose == "store" && w.archive.hasGap { // No store can be rebuilt from it.
+		lose = ""
+	}
 	if lose == "store" || lose == "both" {
 		for _, file := range []string{"operations.db", "operations.db-wal", "operations.db-shm"} {
 			must(os.RemoveAll(filepath.Join(h.data, file)))
@@ -144,6 +157,7 @@ func (w *world) replayArchive(lose string) {
 		if lose == "both" {
 			kept = w.further.archived
 		}
+		w.archive.hasGap = w.archive.hasGap || kept <= w.archive.atBackup
 		for _, segment := range segments[kept:] {
 			must(os.Remove(segment))
 		}

@@ -41,7 +41,7 @@ var operatorActions = []action{
 	{
 		verb: "refund-anyway", weight: 8, names: "r", options: railResponses, onItem: (*world).refundAnyway,
 		fitsItem: func(w *world, it *item) bool {
-			return it.kind == "refund" && w.paymentOf(it).State == aborted && w.operationOf(it).isOpen()
+			return it.kind == "refund" && !it.repeated && w.paymentOf(it).State == aborted && w.operationOf(it).isOpen()
 		},
 	},
 	{
@@ -122,12 +122,16 @@ func (w *world) refundAnyway(earlier *item, s step) {
 		w.fail(owed, "an approver cannot repeat a rejected refund", earlier.money, "%s", p.ID)
 		return
 	}
+	earlier.repeated = true
 	w.adopt(w.newItem(s.options["as"], "refund", earlier.money), func() { w.hub.act(path, body) })
 }
 
+// bounce begins the id that an operator makes up for a return.
+const bounce = "BOUNCED-"
+
 // bookReturn reports the rail's latest return. For a payout that is done only by a decision, the operator has seen the money bounce.
 func (w *world) bookReturn(it *item, _ step) {
-	body := object{"returnId": "BOUNCED-" + it.name}
+	body := object{"returnId": bounce + it.name}
 	if o := w.operationOf(it); o.isOpen() {
 		o.bounced = true
 	} else {

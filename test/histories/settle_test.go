@@ -21,15 +21,56 @@ func (w *world) settle() {
 			w.report(o, nil, "callback")
 		}
 	}
+	w.addFormerRail()
 	w.finishPayments()
+	w.awaitFurtherAttempts()
 	w.workStatements()
 	if w.notifyLate() {
 		w.workStatements() // the reversal of a deposit can be booked only after the deposit
 	}
 	w.finishPayments() // a booking may have started one that the lists did not show yet
 	w.emptySuspense()
+	w.confirmOpenReturns()
 	w.payWages()
 }
+
+// addFormerRail works on the exceptions about a renamed rail's late successes. The operator adds the old id again, has the provider
+// repeat its reports, and removes that id once they are booked, because a statement belongs to one rail.
+func (w *world) addFormerRail() {
+	isUnbooked := func(o *operation) bool { return o.paid != nil && w.bookingOf(o.paid) == nil }
+	late, present := filter(w.rail.operations, isUnbooked), w.rail.id
+	if present == firstRail || len(late) == 0 {
+		return
+	}
+	within(40*time.Second, func() bool { return strings.Contains(w.exceptions(), w.transferOf(last(late))) })
+	exceptions := w.exceptions()
+	late = filter(late, func(o *operation) bool { return strings.Contains(exceptions, w.transferOf(o)) })
+	w.restart(func() { w.hasFormerRail = true })
+	w.rail.with(func() { w.rail.id = firstRail })
+	for _, o := range late {
+		w.report(o, nil, "callback")
+	}
+	w.rail.with(func() { w.rail.id = present })
+	within(time.Minute, func() bool {
+		w.finishPayments()
+		return !slices.ContainsFunc(late, isUnbooked)
+	})
+	w.restart(func() { w.hasFormerRail = false })
+}
+
+// awaitFurtherAttempts waits for the debits that a reopened account can take. After a lost response, the hub first waits until no
+// request of the rejected attempt can still arrive.
+func (w *world) awaitFurtherAttempts() {
+	isTriedAgain := func(p *payment) bool { return p.State == inDoubt && strings.Contains(p.Failure.Message, triedAgain) }
+	for range 4 {
+		if slices.ContainsFunc(w.payments, isTriedAgain) {
+			time.Sleep(30 * time.Second)
+			w.finishPayments()
+		}
+	}
+}
+
+const triedAgain = "was rejected and is tried again"
 
 // notifyLate delivers the notifications that are still missing, after their rows have been credited by the receipts that they show.
 func (w *world) notifyLate() (delivered bool) {
@@ -66,10 +107,10 @@ func (w *world) finishPayments() {
 			case w.decideAtLoans(p, ""):
 				isBusy = true
 			case p.final(), retried[p.ID]:
-			case p.State == inDoubt && strings.Contains(p.Failure.Message, "Decide rejected if it is the same money"):
+			case isHeld(p):
 				retried[p.ID], isBusy = true, true
 				w.decideHeld(p)
-			case p.State == inDoubt && w.isExcused(p) && !strings.Contains(p.Failure.Message, "was rejected and is tried again"):
+			case p.State == inDoubt && w.isExcused(p) && !strings.Contains(p.Failure.Message, triedAgain):
 				// A retry could be the operator's consent to a loss, so the payment stays in doubt.
 			case p.State == inDoubt:
 				retried[p.ID], isBusy = true, true
@@ -111,12 +152,20 @@ func (w *world) workStatements() {
 	w.bookRows(breaks, others)
 }
 
+// auditTime is how long a failed refund may keep its amount after a restore, until no lost request of it can still arrive.
+const auditTime = 3 * time.Minute
+
 // bookRows goes through movements in order, so that a deposit is credited before its reversal. It reports whether any had a break.
 func (w *world) bookRows(breaks []*difference, movements []*movement) (found bool) {
 	for _, m := range movements {
 		d := first(breaks, func(d *difference) bool { return d.Break.Item.Row != "" && d.Break.Item.Reference == m.reference })
 		if owner := w.moneyOf(m); d != nil && owner != nil {
-			if problem := w.bookCarefully(d, m, owner); problem != "" {
+			problem := w.bookCarefully(d, m, owner)
+			if wait := time.Until(w.restoredAt.Add(auditTime)); problem != "" && wait > 0 {
+				time.Sleep(wait)
+				problem = w.bookCarefully(d, m, owner)
+			}
+			if problem != "" {
 				owner.refusals = append(owner.refusals, problem)
 			}
 			w.finishPayments()
@@ -126,11 +175,15 @@ func (w *world) bookRows(breaks []*difference, movements []*movement) (found boo
 	return found
 }
 
+func isHeld(p *payment) bool {
+	return p.State == inDoubt && strings.Contains(p.Failure.Message, "Decide rejected if it is the same money")
+}
+
 // decideHeld settles a credit that the hub holds because another payment may have credited the same money.
 func (w *world) decideHeld(p *payment) {
 	decision := done
 	for _, m := range w.rail.movements {
-		hasCredited := func(other *payment) bool { return other.State == committed && w.standsFor(other, m) }
+		hasCredited := func(other *payment) bool { return other.State != aborted && !isHeld(other) && w.standsFor(other, m) }
 		if w.standsFor(p, m) && slices.ContainsFunc(w.payments, hasCredited) {
 			decision = rejected
 		}
@@ -178,6 +231,9 @@ func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem
 	case m.undoes != nil && w.bookingOf(m.undoes) != nil:
 		original := w.bookingOf(m.undoes)
 		w.takeBack(original)
+		for _, returned := range filter(w.paymentsOf(owner), func(p *payment) bool { return p.Kind == "return" }) {
+			w.takeBack(returned)
+		}
 		body["as"], body["transactionId"], body["reference"] = "return", original.transfer(), m.receipt
 		if problem = w.hub.act("/breaks/book", body); problem == "" {
 			return ""
@@ -186,8 +242,26 @@ func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem
 		return problem + w.hub.act("/transfers/"+original.ID+"/return", object{"returnId": m.receipt, "amount": abs(m.amount)})
 	case m.undoes == nil && m.amount > 0:
 		body["as"], body["account"] = "credit", owner.payee
+		return w.creditRow(body)
 	default:
 		return "no booking fits the row " + m.reference
+	}
+	return w.hub.act("/breaks/book", body)
+}
+
+// creditRow follows the advice about a payment that the row resembles. No statement will have the return that an operator has booked
+// for a bounce, so its break is written off.
+func (w *world) creditRow(body object) (problem string) {
+	problem = w.hub.act("/breaks/book", body)
+	if !strings.Contains(problem, "book that payment's own break first") {
+		return problem
+	}
+	isBounce := func(l leg) bool { return strings.HasPrefix(l.ProviderReference, bounce) }
+	for _, d := range w.openBreaks() {
+		p := first(w.payments, func(p *payment) bool { return p.ID == d.Break.TransactionID })
+		if p != nil && slices.ContainsFunc(p.Legs, isBounce) {
+			w.hub.act("/breaks/book", object{"ids": []string{d.ID}, "as": "write-off"})
+		}
 	}
 	return w.hub.act("/breaks/book", body)
 }
@@ -247,7 +321,21 @@ func (w *world) emptySuspense() {
 		}
 	}
 	if len(items) > 0 {
-		w.observe()
+		w.finishPayments()
+	}
+}
+
+// confirmOpenReturns reports the returns of payouts again that are open because their rows went to suspense, which is empty by now.
+func (w *world) confirmOpenReturns() {
+	for _, m := range slices.Clone(w.rail.movements) {
+		if m.undoes == nil || m.amount < 0 {
+			continue
+		}
+		payout := w.bookingOf(m.undoes)
+		if payout != nil && slices.ContainsFunc(payout.Returns, func(r paymentReturn) bool { return r.State == "open" }) {
+			w.hub.act("/transfers/"+payout.transfer()+"/return", object{"returnId": m.receipt, "amount": m.amount})
+			w.observe()
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -59,8 +60,8 @@ type money struct {
 	doubleExcuse string
 	// creditedAsNew reports that an approver was warned of a return, and has credited its row as new money.
 	creditedAsNew bool
-	// sentOn and sentFrom are the day and the payer's number of the last file that had this wage.
-	sentOn, sentFrom string
+	// sentFrom is the payer's number in the last file that had this wage.
+	sentFrom string
 	// refusals has what the hub responded when the careful operator tried to put it right.
 	refusals []string
 	// steps are those that have touched it.
@@ -69,6 +70,9 @@ type money struct {
 
 // item is something that a script can name: an order, a row, a deposit, a refund or an assignment.
 type item struct {
+	// repeated is true once an approver has allowed another refund despite this one.
+	repeated bool
+
 	name, kind string
 	money      *money
 	// id is that of its payment, once it has one.
@@ -98,6 +102,9 @@ type batch struct {
 	rows     []*item
 	order    *order
 	era      int
+	// debts and day are those of a file. A retry has none.
+	debts []*money
+	day   string
 	// cancelled means that its rows are no longer owed unless they are sent again.
 	cancelled bool
 }
@@ -112,7 +119,7 @@ type payment struct {
 	Failure                    struct{ Code, Message string }
 	Links                      struct{ Batch, Original, Transfer string }
 	Legs                       []leg
-	Returns                    []struct{ State, Payment string }
+	Returns                    []paymentReturn
 	// onlyBlue means that greenbank does not see it.
 	onlyBlue bool
 }
@@ -126,6 +133,9 @@ func (p *payment) final() bool { return p.State == committed || p.State == abort
 
 // transfer is the id that begins the references at the places.
 func (p *payment) transfer() string { return cmp.Or(p.Links.Transfer, p.ID) }
+
+// firstRail is the id of the rail until it is renamed.
+const firstRail = "acme"
 
 // world has the places, the hub, and the record of what the history has done.
 type world struct {
@@ -149,11 +159,16 @@ type world struct {
 	days []string
 	// era counts the retentions that have passed.
 	era int
+	// expired has the payments from before the last of them.
+	expired []*payment
 	// backups counts them, and canRestore is true while the latest one has not been restored.
 	backups       int
 	canRestore    bool
+	restoredAt    time.Time
 	previousStore string
+	archive       archiveState
 	revoked       bool
+	hasFormerRail bool
 
 	// uploaded has the statement that the hub last got for each day.
 	uploaded map[string]string
@@ -167,7 +182,7 @@ type world struct {
 func newWorld(t *testing.T, settings step) *world {
 	time.Sleep(9 * time.Hour) // a payment at midnight may be on either day's statement
 	w := &world{
-		settings: settings, rail: &provider{id: "acme"}, owners: map[string]*money{}, phones: map[string]string{}, days: []string{today()},
+		settings: settings, rail: &provider{id: firstRail}, owners: map[string]*money{}, phones: map[string]string{}, days: []string{today()},
 		cores:    map[string]*core{green: newCore("ann", "bob", "shop", suspense, feeAccount), blue: newCore("cat")},
 		receiver: &receiver{latest: map[string]payment{}, seen: map[string]bool{}}, played: history{settings},
 		uploaded: map[string]string{},
@@ -219,6 +234,11 @@ func (w *world) flags() []string {
 		rail["holdReportsLikeRows"] = true
 	}
 	tenants[green]["rails"] = []object{rail}
+	if w.hasFormerRail {
+		former := maps.Clone(rail)
+		former["id"] = firstRail
+		tenants[green]["rails"] = []object{rail, former}
+	}
 	if hasSystems(w) {
 		tenants[green]["accountSystems"] = w.further.settings
 	}
@@ -426,3 +446,5 @@ func (r *receiver) payment(id string) *payment {
 	defer r.mu.Unlock()
 	return new(r.latest[id])
 }
+
+type paymentReturn struct{ State, Payment string }
