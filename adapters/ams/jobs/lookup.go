@@ -56,8 +56,8 @@ type lookupResult struct {
 type lookupInput struct {
 	Request  contract.LookupRequest `json:"request" required:"handler"`
 	Accounts json.RawMessage        `json:"refundAccounts,omitempty"`
-	// AnyStanding finds an account that is frozen or closed too.
-	AnyStanding bool `json:"lookupAnyStanding,omitempty"`
+
+	AnyStanding bool `json:"lookupAnyStanding,omitempty" doc:"also find an account that is frozen or closed"`
 }
 
 // recorded is the account that the requested party had in the payment that is being refunded.
