@@ -62,6 +62,9 @@ func recordNamedLookup(ctx context.Context, p *Participant, engine Keys, party c
 // RecordLookup must succeed before a flow's GET /parties is sent, so that [Participant.ConfirmHolder] knows of it. The record is an
 // instance of its own, because the engine forgets a called instance when it ends.
 func (p *Participant) RecordLookup(ctx context.Context, engine Keys, party contract.Party, instance int64) error {
+	if party.FSP == "" && !p.HasOwnFlows {
+		return nil
+	}
 	return recordLookup(p, party, func(key sdk.OnceKey) error {
 		starts, able := engine.(JobEngine)
 		if !able {

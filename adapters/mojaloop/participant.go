@@ -88,6 +88,9 @@ type Participant struct {
 	Paused func(context.Context) bool
 	// NeverReserve makes payments with legs respond COMMITTED. Set it before the participant is used.
 	NeverReserve bool
+	// HasOwnFlows records the lookups that name no DFSP too, so that a flow which is not built in is checked against named ones. Set it
+	// before the participant is used.
+	HasOwnFlows bool
 	rejections
 
 	legs   *railServer // nil unless payments with legs are served

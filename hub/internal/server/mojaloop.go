@@ -151,7 +151,7 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 		return nil, err
 	}
 	n.onClose(p.Close)
-	p.NeverReserve = m.Reserve != nil && !*m.Reserve
+	p.NeverReserve, p.HasOwnFlows = m.Reserve != nil && !*m.Reserve, len(t.Flows) > 0
 	if n.telemetry != nil { // a check of the configuration has none
 		p.DebitCapReached = n.telemetry.DebitCapRejections(t.ID)
 	}
