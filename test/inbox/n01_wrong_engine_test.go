@@ -35,6 +35,7 @@ func TestN1_WrongEngine(t *testing.T) {
 		blue, green := two(t)
 		p := blue.pay("PT5M", "release").credited()
 		p.has(`"sent"`) // before, its worker would go down with the job
+		blue.leave()    // A worker that lacks the response to its last report would repeat it for a whole lease.
 		blue.End(syscall.SIGKILL)
 		r := green.deliver(p.callback("COMMITTED"))
 		green.eventually("green keeps it", func() (string, bool) {
