@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/sim"
 )
 
-// correctedPayroll sends a payroll with two bad rows, and later the whole file again with those corrected. The approver pays only the
+// correctedPayroll sends a payroll with two bad rows, and later the whole file again with those corrected. An operator pays only the
 // new rows. A row that is paid again shows as a payment for which no caller asked.
 func correctedPayroll(d *Day, from, length time.Duration) {
 	const bad = 2
@@ -22,10 +22,7 @@ func correctedPayroll(d *Day, from, length time.Duration) {
 			return
 		}
 		batch := d.payBatch(rows[:len(corrected)+len(good)])
-		d.insist(func() error {
-			header := map[string]string{"Platform-TenantId": Cobalt}
-			return d.do(Approver, http.MethodPost, "/batchtransactions/"+batch+"/approve-new-rows", "", header).decode(&struct{}{})
-		})
+		d.insist(func() error { return d.act("/batches/"+batch+"/approve-new-rows", "") })
 	})
 }
 
