@@ -74,7 +74,7 @@ const (
 	recreated
 	// stopped is recreated, for a payment that will not be paid.
 	stopped
-	// paidLate is a payment whose rail has paid it after all, as the restored cluster has found.
+	// paidLate is a payment that was recorded as ABORTED, and for which the restored cluster has found a late success.
 	paidLate
 )
 
