@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -198,9 +199,9 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 		}
 	}
 	text := "SELECT " + l.columns + ", " + strings.Join(columns, ", ") + " FROM " + l.table + c.sql() +
-		" ORDER BY " + strings.Join(orders, ", ") + " LIMIT ? OFFSET ?"
+		" ORDER BY " + strings.Join(orders, ", ") + limitClause(p.limit()+1) + " OFFSET ?"
 	var cursors []string
-	err = s.each(ctx, text, append(c.args, p.limit()+1, p.Offset), func(r row) error {
+	err = s.each(ctx, text, append(c.args, p.Offset), func(r row) error {
 		var item T
 		at := place{row: r, values: make([]any, len(by))}
 		if err := l.scan(&at, &item); err != nil {
@@ -244,6 +245,9 @@ func (s *Store) count(ctx context.Context, table string, c condition) (n int64, 
 
 // countUpTo counts the rows of a query, and stops at a limit.
 func (s *Store) countUpTo(ctx context.Context, query string, args []any, limit int) (n int64, err error) {
-	err = s.one(ctx, "SELECT count(*) FROM ("+query+" LIMIT ?) AS counted", append(slices.Clone(args), limit), func(r row) error { return r.Scan(&n) })
+	err = s.one(ctx, "SELECT count(*) FROM ("+query+limitClause(limit)+") AS counted", args, func(r row) error { return r.Scan(&n) })
 	return n, err
 }
+
+// limitClause has its number in the text, because SQLite plans a query again whenever a parameter of LIMIT is bound.
+func limitClause(rows int) string { return " LIMIT " + strconv.Itoa(rows) }

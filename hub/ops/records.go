@@ -37,13 +37,12 @@ func lacksNames(ctx context.Context, s *Store, names []string) (bool, error) {
 		return false, nil
 	}
 	list, _ := json.Marshal(names) // strings only
-	var found bool
+	query, found := anyNamed, false
 	if s.server {
-		err := s.one(ctx, anyNamedOnServer, []any{string(list)}, func(r row) error { return r.Scan(&found) })
-		return !found, err
+		query = anyNamedOnServer
 	}
-	err := s.anyNamed.QueryRowContext(ctx, string(list)).Scan(&found)
-	return err == nil && !found, nil // after an error, the whole query reports the cause
+	err := s.one(ctx, query, []any{string(list)}, func(r row) error { return r.Scan(&found) })
+	return !found, err
 }
 
 // RefundsOf returns the payments with legs that refund a payment, oldest first and without their steps.

@@ -44,7 +44,7 @@ type Store struct {
 
 	outlines outlineCache
 	blocks   blockCodec
-	anyNamed *sql.Stmt // see lacksNames; nil at a server
+	queries  preparedQueries
 
 	migrating singleflight.Group
 	life      context.Context // ends when the store is closed
@@ -83,9 +83,6 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 	} else {
 		if s.database, err = openSQLite(ctx, address); err != nil {
 			return nil, fmt.Errorf("operations store %s: %w", address, err)
-		}
-		if s.anyNamed, err = s.read.PrepareContext(ctx, anyNamed); err != nil {
-			return nil, errors.Join(fmt.Errorf("operations store %s: %w", address, err), s.read.Close(), s.write.Close())
 		}
 		s.migrated.Store(true)
 	}
@@ -167,7 +164,7 @@ func (s *Store) each(ctx context.Context, text string, args []any, visit func(ro
 		return s.reason(ctx, asking, err)
 	}
 	text, args = s.limit(ctx, text, args)
-	rows, err := s.read.QueryContext(asking, s.sql(text), storableArgs(args)...)
+	rows, err := s.queries.query(asking, s.database, text, storableArgs(args))
 	if err != nil {
 		return s.reason(ctx, asking, err)
 	}

@@ -2,7 +2,7 @@ package hubtest
 
 import (
 	"os"
-	"runtime"
+	"sync"
 	"syscall"
 	"testing"
 )
@@ -15,11 +15,13 @@ const (
 	leastRoom = 2 << 30
 )
 
+// ballast is allocated once, because memory that is allocated again must be cleared.
+var ballast = sync.OnceValue(func() []byte { return make([]byte, ballastBytes) })
+
 // saveCPU removes two costs that prove nothing on a fake clock: collecting the small heap of a new hub many times a second, and
 // syncing its files to a disk. test/crash tests durability, with real processes.
 func saveCPU(t *testing.T) {
-	ballast := make([]byte, ballastBytes)
-	t.Cleanup(func() { runtime.KeepAlive(ballast) })
+	ballast()
 
 	const variable = "GOTMPDIR" // t.TempDir reads it
 	if os.Getenv(variable) != "" || !hasRoom(memoryFolder) {
