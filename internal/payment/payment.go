@@ -93,6 +93,8 @@ type History struct {
 	SkippedOutcomes int   `json:"skippedOutcomes,omitempty"`
 	// Repeating is true while a recovered payment is on its way back to an outcome that it had before the restore.
 	Repeating bool `json:"repeating,omitempty"`
+	// RecordedAborted is true if the payment was ABORTED in the time that a restore has lost, and had moved nothing at a rail.
+	RecordedAborted bool `json:"recordedAborted,omitempty"`
 }
 
 // Restore is a restore from a backup: its journal entry, and its time in ms since the epoch.

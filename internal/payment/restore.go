@@ -171,6 +171,9 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 			return errors.New("a recovered operation has no leg")
 		}
 	}
+	if p.Terms.Ruleset().StopsAfterRestore && recorded.History.Final == contract.Aborted && Returnable(recorded) == nil {
+		p.History.RecordedAborted = true
+	}
 	if IsLateSuccess(p, recorded) {
 		p.History.Reopened = max(p.History.Reopened, 1)
 		return nil
@@ -214,10 +217,9 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	return nil
 }
 
-// IsLateSuccess reports whether a restored payment has found its payout done, which the rail had rejected before the restore. A refund
-// does not count, because another one may have used its amount.
+// IsLateSuccess reports whether a restored payment has found its payout done, which the rail had rejected before the restore.
 func IsLateSuccess(p, recorded *Payment) bool {
-	if !p.Terms.Ruleset().StopsAfterRestore || p.Terms.Refund != nil {
+	if !p.Terms.Ruleset().StopsAfterRestore {
 		return false
 	}
 	if p.History.Final != contract.Committed || recorded.History.First != contract.Aborted || !IsVoid(recorded) {

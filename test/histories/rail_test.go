@@ -82,7 +82,8 @@ func (p *provider) move(prefix string, m movement) *movement {
 
 // resolve gives an operation a state, and moves its money if that is done.
 func (p *provider) resolve(o *operation, state string) {
-	if original := p.byReceipt(o.Refunds.ProviderReference); original != nil && p.left(original) < o.Amount.Amount {
+	original := p.byReceipt(o.Refunds.ProviderReference)
+	if len(p.returnsOf(original)) > 0 && p.left(original) < o.Amount.Amount {
 		state = rejected // it refunds no money that it has reversed
 	}
 	if o.state = state; state != done {
@@ -112,7 +113,10 @@ func (p *provider) left(original *movement) cents {
 			sum += m.amount
 		}
 	}
-	return abs(sum)
+	if original.amount > 0 {
+		return max(sum, 0)
+	}
+	return -sum
 }
 
 func (p *provider) giveBack(original *movement, amount cents) *movement {

@@ -74,8 +74,6 @@ const (
 	recreated
 	// stopped is recreated, for a payment that will not be paid.
 	stopped
-	// paidLate is a payment that was recorded as ABORTED, and for which the restored cluster has found a late success.
-	paidLate
 )
 
 func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
@@ -94,8 +92,6 @@ func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
 			r.Stopped = append(r.Stopped, itemOf(t, nil))
 		case outcomes[i] == recreated:
 			r.Recreated++
-		case outcomes[i] == paidLate:
-			r.paidLate = append(r.paidLate, t)
 		case outcomes[i] == updated:
 			r.Updated++
 		default:
@@ -148,10 +144,11 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 		// A record that was COMMITTED at first has overturned the success that the backup still has.
 		wasOverturned := recorded.History.First == contract.Committed
 		if current.History.Final == contract.Committed && payment.IsVoid(recorded) && !wasOverturned {
-			if payment.IsLateSuccess(current, recorded) {
-				return paidLate, nil
+			if !payment.IsLateSuccess(current, recorded) {
+				return unchanged, errPaidSince
 			}
-			return unchanged, errPaidSince
+			_, err := r.appendRecord(ctx, view.Key, recorded)
+			return updated, err
 		}
 	}
 	if err == nil {
@@ -177,22 +174,6 @@ func (r *run) appendRecord(ctx context.Context, instance int64, recorded *paymen
 		Instance: instance, Name: name, Variables: payment.Signal{Recovered: recorded}, Signal: true, Unique: true,
 	})
 	return appended, err
-}
-
-// recoverLateSuccesses tells payments that they had failed before they were paid. They then look for the retries that the failure has
-// led to, so the batches must be back.
-func (r *run) recoverLateSuccesses(ctx context.Context) error {
-	for _, t := range r.paidLate {
-		view, err := r.engine.Lookup(ctx, journal.KeyOf(t.Payment.Terms))
-		if err != nil {
-			return err
-		}
-		if _, err := r.appendRecord(ctx, view.Key, t.Payment); err != nil {
-			return err
-		}
-		r.Updated++
-	}
-	return nil
 }
 
 // isUpToDate reports whether a payment has ended as it was recorded or has overtaken its record, and has all its returns.

@@ -160,7 +160,6 @@ type run struct {
 	cancelled atomic.Int64
 
 	// These payments wait for their batches to be back.
-	paidLate              []ops.Transfer
 	changedRows, refunded []contract.EndedPayment
 }
 
@@ -178,7 +177,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	steps := []func(context.Context) error{
 		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
-		r.recoverRowMarks, r.recoverLateSuccesses, r.recoverCallbacks,
+		r.recoverRowMarks, r.recoverCallbacks,
 	}
 	for _, step := range steps {
 		if err = step(ctx); err != nil {

@@ -14,6 +14,7 @@ import (
 const (
 	messageCreditedTwice = "rail.credited-twice"
 	messageContradicted  = "payment.contradicted"
+	messageRefundExcess  = "refund.excess"
 )
 
 const waitsForClaim = "the receipt cannot be claimed yet: "
@@ -83,15 +84,6 @@ func (d *delivery) withoutIssuer(at payment.Place) (payment.Claim, error) {
 	}
 	reason := "another payment may have the receipt: that cannot be checked, because the rail " + at.String() + " is not configured"
 	return payment.Claim{Receipt: collection.ProviderReference, State: payment.ClaimDoubtful, Reason: reason}, nil
-}
-
-// announceContradiction opens an exception for a payment that a place has denied after others drew on it.
-func (d *delivery) announceContradiction(ctx context.Context) error {
-	o := d.payment.Contradiction()
-	if o == nil {
-		return nil
-	}
-	return d.safeguards.OpenException(ctx, d.payment, messageContradicted, o.Reason)
 }
 
 // awaitDecision is the work on a contradicted operation. Its place has had its say, so it is neither queried nor sent.

@@ -130,7 +130,7 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	d := &delivery{Executor: e, Journal: journal, step: step, payment: p, memos: newMemos(e.Journals, journal), began: e.now()}
 	reopened := p.History.Reopened
 	if reopened > 0 {
-		if err := errors.Join(e.safeguards.Reopened(ctx, p), d.announceContradiction(ctx)); err != nil {
+		if err := d.announceReopening(ctx); err != nil {
 			return d.wait(nil, time.Second, "the change of the payment's status cannot be announced: "+err.Error()), nil
 		}
 	}
