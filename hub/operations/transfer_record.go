@@ -84,11 +84,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		}
 		tenants, ok := a.refunds.(interface{ AllowsPartialRefunds(tenant string) bool })
 		record.PartialRefunds = ok && tenants.AllowsPartialRefunds(t.PayeeTenant)
-		returned, err := returnedOf(r.Context(), a.store, t)
-		if err != nil {
-			return nil, err
-		}
-		record.sumRefunds(t, returned)
+		record.sumRefunds(t)
 	}
 	// The engine applies no tenant scope, so it is read only if the store shows the payment's instance to this caller.
 	if record.Incomplete = a.engine == nil || len(detail.Instances) == 0; record.Incomplete {
@@ -153,25 +149,11 @@ func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recorde
 	return refunds, nil
 }
 
-// returnedOf sums what a rail has taken back of a payment. A journal lacks the returns that came after it had left the engine.
-func returnedOf(ctx context.Context, store *ops.Store, t ops.Transfer) (minor int64, err error) {
-	if t.Payment == nil {
-		return 0, nil
-	}
-	related, err := ops.RefundsOf(ctx, store, t.TransactionID)
-	for _, r := range related {
-		if r.Payment.Terms.ReturnOf == t.TransactionID && !payment.IsVoid(r.Payment) {
-			amount, _ := money.Parse(r.Amount, r.Currency) // the hub has written it
-			minor += amount.Minor
-		}
-	}
-	return max(minor, payment.Returned(t.Payment).Minor), err
-}
-
 // sumRefunds sets Refunded and Refundable. A refund that is not ABORTED reserves its amount, as it does in the journal.
-func (r *paymentRecord) sumRefunds(t ops.Transfer, returned int64) {
+func (r *paymentRecord) sumRefunds(t ops.Transfer) {
+	var returned int64
 	if t.Payment != nil && t.Payment.Inferred == nil {
-		t.Amount = payment.RefundableAmount(t.Payment, false).Value
+		t.Amount, returned = payment.RefundableAmount(t.Payment, false).Value, payment.Returned(t.Payment).Minor
 	}
 	left, err := money.Parse(t.Amount, t.Currency)
 	if err != nil {

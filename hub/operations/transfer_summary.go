@@ -9,9 +9,12 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// addSequels adds what a payment's own journal does not know: what has left suspense, and what was refunded. Every response with
-// payments passes here, so that all screens show the same status.
+// addSequels adds what a payment's own journal does not know: what has left suspense, and what was refunded or returned. Every
+// response with payments passes here, so that all screens show the same status.
 func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfer) error {
+	if err := ops.AddLateReturns(ctx, store, transfers...); err != nil {
+		return err
+	}
 	var committed []string
 	for _, t := range transfers {
 		if err := ops.AddSuspense(ctx, store, t); err != nil {
@@ -33,7 +36,7 @@ func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfe
 		if record.Refunds, err = refundsOf(ctx, store, *t); err != nil {
 			return err
 		}
-		record.sumRefunds(*t, 0) // only Refunded is used
+		record.sumRefunds(*t)
 		noteRefunded(t, record.Refunded)
 	}
 	return nil

@@ -73,13 +73,19 @@ func summaryOf(t *Transfer, f *facts) *TransferSummary {
 			s.DuplicateOf = c.Holder
 		}
 	}
-	if returned := payment.Returned(p); returned.IsPositive() {
-		s.Undone = PartlyReturned
-		if o := payment.Returnable(p); o != nil && returned == p.Leg(o.Leg).Amount {
-			s.Undone = Returned
-		}
-	}
+	s.noteReturned(p)
 	return s
+}
+
+func (s *TransferSummary) noteReturned(p *payment.Payment) {
+	returned := payment.Returned(p)
+	if !returned.IsPositive() {
+		return
+	}
+	s.Undone = PartlyReturned
+	if o := payment.Returnable(p); o != nil && returned == p.Leg(o.Leg).Amount {
+		s.Undone = Returned
+	}
 }
 
 func receiptOf(legs []payment.Line) string {

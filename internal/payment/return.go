@@ -86,8 +86,28 @@ func noteReturns(p *Payment, reports []Return) {
 func WithReturns(p *Payment, reports []Return) *Payment {
 	later := *p
 	later.Returns = slices.Clone(p.Returns)
+	later.History.SkippedVersions += int32(len(reports))
 	noteReturns(&later, reports)
 	return &later
+}
+
+// WithReturnPayments returns a copy of a payment with the returns that some payments have booked, unless it has a record of them.
+func WithReturnPayments(p *Payment, bookings []*Payment) *Payment {
+	var reports []Return
+	for _, b := range bookings {
+		t := b.Terms
+		r := Return{ID: cmp.Or(t.PaidOut, t.Received), Operation: Returnable(p).Reference}
+		isKnown := func(known Return) bool { return known.TransactionID == t.TransactionID || known.name() == r.ID }
+		if IsVoid(b) || slices.ContainsFunc(p.Returns, isKnown) {
+			continue
+		}
+		r.Booking, r.Amount = Booking{State: ReturnBooked, TransactionID: t.TransactionID}, b.Leg(PayerLeg).Amount
+		if t.Refund != nil {
+			r.Amount = t.Refund.Amount
+		}
+		reports = append(reports, r)
+	}
+	return WithReturns(p, reports)
 }
 
 // nextReturn returns the oldest return that waits for its booking, once the payment is booked itself; nil if there is none.

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -42,6 +43,8 @@ func (w *world) judgeViews() {
 			w.fail(views, "/api/v1 differs from the payment", m, "the %s %s is %s, and is shown as %q", p.Kind, p.ID, p.State, state)
 		}
 		w.judgeRefundable(p)
+		w.judgeSequels(p)
+		w.judgeSequels(listed)
 	}
 	for _, it := range w.items {
 		w.judgeItem(it)
@@ -99,6 +102,27 @@ func (w *world) judgeRefundable(p *payment) {
 	w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").into(&record)
 	if record.Refundable > max(left, 0) {
 		w.fail(views, "more is shown as refundable than is left", w.owners[p.ID], "%s of %s, with %s left", record.Refundable, p.ID, left)
+	}
+}
+
+// judgeSequels checks that a payment shows the returns and refunds that have undone it.
+func (w *world) judgeSequels(p *payment) {
+	for _, later := range w.payments {
+		if p.State != committed || later.State != committed || later.Links.Original != p.ID {
+			continue
+		}
+		if later.Kind == "refund" && p.Refunded.Amount == 0 {
+			w.fail(views, "a payment hides its refund", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
+		}
+		if later.Kind != "return" {
+			continue
+		}
+		if !slices.ContainsFunc(p.Returns, func(r paymentReturn) bool { return r.Payment == later.ID }) {
+			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
+		}
+		if shown := w.hub.get(operator, "/api/v1/transfers/"+p.transfer()); !strings.Contains(shown.body, later.ID) {
+			w.fail(views, "/api/v1 hides a return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
+		}
 	}
 }
 

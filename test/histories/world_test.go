@@ -114,6 +114,7 @@ type payment struct {
 	ID, Kind, State, CreatedBy string
 	Version                    int
 	Amount                     cents
+	Refunded                   struct{ Amount cents }
 	InSuspense                 bool
 	NextAction                 struct{ Type string }
 	Failure                    struct{ Code, Message string }

@@ -141,11 +141,15 @@ func (h payments) showAfter(r *rest.Request, p found, wait time.Duration) (rest.
 	return rest.OK(shown), err
 }
 
-// Show is [public.Of] with what other payments have refunded, or have taken out of suspense.
+// Show is [public.Of] with what other payments have refunded or returned, or have taken out of suspense.
 func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error) {
+	p, isOld, err := a.Refunds.Latest(ctx, p)
+	if err != nil {
+		return public.Payment{}, err
+	}
 	shown := public.Of(p, viewer)
-	drawnOn := len(p.Remainder.Draws) > 0 && viewer.IsParty(p)
-	if !shown.InSuspense && !drawnOn {
+	mayBeDrawnOn := (isOld || len(p.Remainder.Draws) > 0) && viewer.IsParty(p)
+	if !shown.InSuspense && !mayBeDrawnOn {
 		return shown, nil
 	}
 	balance, err := a.Refunds.BalanceOf(ctx, p)

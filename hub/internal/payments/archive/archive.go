@@ -54,6 +54,14 @@ func (a *Archive) Expired(r Record) bool {
 	return final(r) && a.now().Sub(time.UnixMilli(r.EndedAt)) >= a.retention
 }
 
+// IsOld reports whether a payment with legs was COMMITTED so long ago that it may have left the engine.
+func (a *Archive) IsOld(p *payment.Payment) bool {
+	if a == nil || p.Inferred != nil || p.History.Final != contract.Committed {
+		return false
+	}
+	return a.now().Sub(time.UnixMilli(p.History.ChangedAt)) >= a.retention
+}
+
 // Payment returns a final payment that has an id and satisfies a condition, or sdk.ErrNotFound. An id has several records if its key was
 // used again while the store was down. A COMMITTED one counts then, because their operations have the same references.
 func (a *Archive) Payment(ctx context.Context, id string, matches func(*payment.Payment) bool) (Record, error) {

@@ -17,6 +17,15 @@ func LateReturnsKey(p *payment.Payment) sdk.OnceKey {
 	return sdk.OnceKey{Tenant: p.Terms.Owner(), API: "return.journal", Key: p.Terms.TransactionID}
 }
 
+// Latest completes a payment that may have left the engine with its late returns. Its own journal may then lack refunds too.
+func (s *Service) Latest(ctx context.Context, p *payment.Payment) (latest *payment.Payment, isOld bool, err error) {
+	if !s.archive.IsOld(p) {
+		return p, false, nil
+	}
+	latest, err = WithLateReturns(ctx, s.engine, p)
+	return latest, true, err
+}
+
 // WithLateReturns adds the returns of that register to a payment from the operations store.
 func WithLateReturns(ctx context.Context, engine Engine, p *payment.Payment) (*payment.Payment, error) {
 	log, err := engine.Lookup(ctx, LateReturnsKey(p))

@@ -1,0 +1,57 @@
+package ops
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// AddLateReturns completes payments with the returns that were booked after they had left the engine. Their own journals lack those.
+func AddLateReturns(ctx context.Context, s *Store, transfers ...*Transfer) error {
+	var ids []string
+	for _, t := range transfers {
+		if mayBeReturned(t) {
+			ids = append(ids, t.TransactionID)
+		}
+	}
+	returns, err := returnsOf(ctx, s, ids)
+	if err != nil {
+		return err
+	}
+	for _, t := range transfers {
+		if !mayBeReturned(t) || len(returns[t.TransactionID]) == 0 {
+			continue
+		}
+		t.Payment = payment.WithReturnPayments(t.Payment, returns[t.TransactionID])
+		t.Details.Returns = payment.ReturnLines(t.Payment)
+		t.Details.Summary.noteReturned(t.Payment)
+	}
+	return nil
+}
+
+func mayBeReturned(t *Transfer) bool {
+	return t.State == string(contract.Committed) && t.Payment != nil && payment.Returnable(t.Payment) != nil
+}
+
+// returnsOf finds the payments that book returns, oldest first, by the id of what was returned.
+func returnsOf(ctx context.Context, s *Store, ids []string) (map[string][]*payment.Payment, error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	var names condition
+	names.among("name", ids)
+	names.where("transaction_id <> name")
+	query := "SELECT facts FROM payment_names JOIN payments ON payments.instance_key = payment_names.instance_key" + names.sql() +
+		" ORDER BY started_at"
+	found := map[string][]*payment.Payment{}
+	err := s.each(ctx, query, names.args, func(r row) error {
+		var known string
+		err := r.Scan(&known)
+		if p := readFacts([]byte(known)).Payment; p != nil && p.Terms.ReturnOf != "" {
+			found[p.Terms.ReturnOf] = append(found[p.Terms.ReturnOf], p)
+		}
+		return err
+	})
+	return found, err
+}
