@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// A credit is compared with the newest payouts of its amount.
+// A credit is compared with the newest payments of its amount, and then with those of its account.
 const (
 	returnWindow   = 30 * 24 * time.Hour
 	maxLikePayouts = 500
@@ -22,26 +22,33 @@ const (
 func (a *bookingAPI) warnOfReturn(ctx context.Context, credit contract.ActionTarget, amount money.Amount) (string, error) {
 	// A payout can be paid while its payer's debit is still open.
 	mayBePaid := []string{string(contract.Committed), string(contract.Reserved), string(contract.InDoubt)}
-	filter := ops.TransferFilter{
-		Tenant: credit.Tenant, States: mayBePaid, Amount: amount.Decimal(), Currency: string(amount.Currency),
+	ofAmount := ops.TransferFilter{
+		Tenant: credit.Tenant, States: mayBePaid, Currency: string(amount.Currency),
 		Started: ops.Period{From: a.now().Add(-returnWindow).UnixMilli()},
 	}
-	found, err := a.store.Transfers(ctx, filter, ops.Page{Limit: maxLikePayouts})
-	if err != nil {
-		return "", err
-	}
-	for _, t := range found.Items {
-		if t.Payment != nil && mayReturn(credit, t.Payment) {
-			const warning = "; the row may be the return of this account's payout %s, which a credit leaves as paid"
-			return fmt.Sprintf(warning, t.TransactionID), nil
+	ofAccount := ofAmount
+	ofAmount.Amount, ofAccount.Reference = amount.Decimal(), credit.Account
+	for _, filter := range []ops.TransferFilter{ofAmount, ofAccount} {
+		found, err := a.store.Transfers(ctx, filter, ops.Page{Limit: maxLikePayouts})
+		if err != nil {
+			return "", err
+		}
+		for _, t := range found.Items {
+			if t.Payment != nil && mayReturn(credit, amount, t.Payment) {
+				const warning = "; the row may be the return of this account's payout %s, which a credit leaves as paid"
+				return fmt.Sprintf(warning, t.TransactionID), nil
+			}
 		}
 	}
 	return "", nil
 }
 
-func mayReturn(credit contract.ActionTarget, p *payment.Payment) bool {
+func mayReturn(credit contract.ActionTarget, amount money.Amount, p *payment.Payment) bool {
 	o := payment.Returnable(p)
-	if o == nil || o.Kind != payment.Payout || len(p.Returns) > 0 {
+	if o == nil || o.Kind != payment.Payout {
+		return false
+	}
+	if left := p.Leg(o.Leg).Amount.Minor - payment.Returned(p).Minor; amount.Minor > left { // A rail may return a part.
 		return false
 	}
 	payer := p.Leg(payment.PayerLeg)
