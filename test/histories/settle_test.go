@@ -106,6 +106,8 @@ func (w *world) finishPayments() {
 			switch {
 			case w.decideAtLoans(p, ""):
 				isBusy = true
+			case slices.ContainsFunc(p.Returns, func(r paymentReturn) bool { return r.State == "reported" }) && p.final():
+				isBusy = true
 			case p.final(), retried[p.ID]:
 			case isHeld(p):
 				retried[p.ID], isBusy = true, true

@@ -268,7 +268,12 @@ func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Ref
 		reason := "tenant " + keeper + " has charged a fee, and has not set fees.refundable: refund without returnFees"
 		return wanted, &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
 	}
-	return payment.PlanRefund(b.Original, wanted, others)
+	planned, rejection := payment.PlanRefund(b.Original, wanted, others)
+	if rejection == nil && displacesReversal(b.Original, append(slices.Clone(others), planned)) {
+		reason := "the rail has reported a reversal of the payment, which is not booked yet and needs that money"
+		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
+	}
+	return planned, rejection
 }
 
 // keeperOfFees returns another tenant that has a fee of the payment and does not let others return it; empty if there is none.

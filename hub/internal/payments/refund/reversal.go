@@ -113,6 +113,17 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	return planned, payment.Booking{}, b.put(ctx, entryReserved, planned)
 }
 
+// displacesReversal reports whether draws would leave too little for a reversal that waits for the outcome of a refund.
+func displacesReversal(original *payment.Payment, draws []payment.Refund) bool {
+	var waiting []payment.Refund
+	for _, r := range original.Returns {
+		if r.State == "" {
+			waiting = append(waiting, payment.Refund{Amount: r.Amount})
+		}
+	}
+	return len(waiting) > 0 && payment.Exceeds(original, append(waiting, draws...))
+}
+
 // lessReturned counts what the rail has returned of each refund as back with the payee. Money that came back to suspense is an item of
 // its own, and a refund from several accounts is not divided again, so those count whole.
 func (b *Book) lessReturned(refunds []State) []State {
