@@ -237,7 +237,8 @@ var batchActions = []action{
 			return row.batch != nil && row.batch.era == w.era && (p.State == aborted || len(p.Returns) > 0)
 		},
 		onItem: func(w *world, row *item, s step) {
-			if w.retry(row, s.options["as"]) == "" {
+			wasUnderWay := w.paymentOf(row).State == aborted && w.mayBePaid(row.money) // That attempt may fail just after the retry.
+			if w.retry(row, s.options["as"]) == "" && !wasUnderWay {
 				w.judgeRetry(last(w.batches), row.money)
 			}
 		},

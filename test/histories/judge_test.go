@@ -159,20 +159,22 @@ func (w *world) judgeMoney(m *money) {
 	}
 }
 
-// judgeRetry checks at once that a retry skips no wage whose attempts have all failed, because a later file could hide that.
-func (w *world) judgeRetry(retry *batch, m *money) {
-	w.observe()
+// mayBePaid reports whether a row that has not failed, or a scheduled batch, has a wage.
+func (w *world) mayBePaid(m *money) bool {
 	mayPay := func(row *item) bool {
 		hasFailed := w.paymentOf(row).State == aborted && !w.operationOf(row).isOpen()
 		return row.money == m && row.status != "SKIPPED" && !hasFailed
 	}
 	isScheduled := func(b *batch) bool { return len(b.rows) == 0 && !b.cancelled && slices.Contains(b.debts, m) }
-	if slices.ContainsFunc(w.batches, isScheduled) {
-		return
-	}
+	return slices.ContainsFunc(w.batches, isScheduled) || slices.ContainsFunc(w.items, mayPay)
+}
+
+// judgeRetry checks at once that a retry has skipped no wage whose attempts had all failed, because a later file could hide that.
+func (w *world) judgeRetry(retry *batch, m *money) {
+	w.observe()
 	isSkipped := len(retry.rows) == 1 && retry.rows[0].status == "SKIPPED"
 	// After an operator's decision the hub may not have the rail's own outcome yet.
-	if isSkipped && m.excuse == "" && !slices.ContainsFunc(w.items, mayPay) {
+	if isSkipped && m.excuse == "" && !w.mayBePaid(m) {
 		w.fail(owed, "a retry skips a wage that no other row pays", m, "%s", retry.name)
 	}
 }
