@@ -96,6 +96,8 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 		notified := t.Payment != nil && t.Payment.Terms.Received != ""
 		switch {
 		case problem != "", !sameMoney, !p.concerns(tenant):
+		case isReportedLate(t, day) && p.State != contract.Aborted && t.Payment.Terms.Received != b.Reference:
+			problem, err = c.checkCommitted(ctx, t, p, booked)
 		case notified && (!missing[p.ID] || t.Payment.Terms.Received == b.Reference):
 		case !p.State.Final():
 			problem = "the row may be the unfinished collection " + p.ID + ": match it to that, or decide that first"
@@ -113,8 +115,27 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 		}
 	}
 	recent := ops.Period{From: day.from.AddDate(0, 0, -1).UnixMilli(), To: day.to.UnixMilli()}
-	err = errors.Join(records.Unfinished(ctx, tenant, recent.To, visit), records.OfAmount(ctx, tenant, b.Amount.Value, recent, visit))
+	visitLate := func(t *ops.PaymentRecord) error {
+		if !isReportedLate(t, day) {
+			return nil
+		}
+		return visit(t)
+	}
+	err = errors.Join(
+		records.Unfinished(ctx, tenant, recent.To, visit),
+		records.OfAmount(ctx, tenant, b.Amount.Value, recent, visit),
+		records.OfAmount(ctx, tenant, b.Amount.Value, ops.Period{From: recent.To}, visitLate),
+	)
 	return problem, err
+}
+
+// isReportedLate reports whether the money of a day was notified only after it. No reconciliation may have missed its row yet.
+func isReportedLate(t *ops.PaymentRecord, day period) bool {
+	if t.Payment == nil || t.StartedAt < day.to.UnixMilli() {
+		return false
+	}
+	paidAt := t.Payment.Terms.PaidAt
+	return paidAt >= day.from.UnixMilli() && paidAt < day.to.UnixMilli()
 }
 
 // checkRejected covers a collection for the same account that only an operator has called failed. A late success would credit it.

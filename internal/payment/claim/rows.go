@@ -1,6 +1,7 @@
 package claim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -17,7 +18,7 @@ const (
 	apiRowReports = "claim.row.report"
 )
 
-// rowWindow is how long after the credit of a row its lost report may still arrive.
+// rowWindow is how long after the credit of a row its lost report may still arrive, unless that report says when it was paid.
 const rowWindow = 3 * 24 * time.Hour
 
 // anyAccount stands for all accounts in the key of rows. No party has an empty id.
@@ -63,8 +64,9 @@ func (c Claimant) takeRow(ctx context.Context, engine Engine, account, reason st
 	if err != nil {
 		return verdict{}, err
 	}
+	movedAt := min(cmp.Or(c.Terms.PaidAt, c.History.AcceptedAt), c.History.AcceptedAt)
 	for _, row := range rows {
-		if !hasMoney(row) || payment.Age(row.History.AcceptedAt, c.History.AcceptedAt) > rowWindow {
+		if !hasMoney(row) || payment.Age(row.History.AcceptedAt, movedAt) > rowWindow {
 			continue
 		}
 		_, err := engine.Claim(ctx, keyOf(apiRowReports, c.Terms.Owner(), row.Terms.TransactionID), c.Instance)
