@@ -96,15 +96,16 @@ func TestANotificationThatARowMentionsIsHeldForAnOperator(t *testing.T) {
 	}
 }
 
-func TestARowHoldsOneNotificationThatResemblesItOnARailThatOptsIn(t *testing.T) {
+func TestARowHoldsTheReportsThatResembleItUntilOneIsItsOwn(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{rail: ", holdReportsLikeRows: true"})
 		h.approveAction(h.request(creditShop(h.lostPaybill("RCP0001", "Paybill"))...), "DONE")
 		h.expectBooks("green-1 1000.00, green-shop 7.00")
 		h.await(h.accepted(h.report("OTHER-1", `"account":"green-shop"`, "8.00")), "COMMITTED")
+		h.settle(h.accepted(h.report("OTHER-4", `"account":"green-shop"`, "7.00")), "done", "COMMITTED")
 		h.settle(h.accepted(h.report("OTHER-2", `"account":"green-shop"`, "7.00")), "rejected", "ABORTED")
 		h.await(h.accepted(h.report("OTHER-3", `"account":"green-shop"`, "7.00")), "COMMITTED")
-		h.expectBooks("green-1 1000.00, green-shop 22.00")
+		h.expectBooks("green-1 1000.00, green-shop 29.00")
 	})
 }
 

@@ -185,11 +185,7 @@ func TestWhoCreditsAReceipt(t *testing.T) {
 		{"a row that names the payout", []arrival{row("B", "FT"), returned("RT", "FT")}, "[won doubtful]"},
 		{"two returns of one payout", []arrival{returned("RT1", "FT"), returned("RT2", "FT")}, "[won won]"},
 		{"a rail that does not opt in", []arrival{row("A"), report("B")}, "[won won]"},
-		{
-			"each row holds one report",
-			[]arrival{row("A"), row("B"), optedIn("C"), optedIn("D"), optedIn("E")},
-			"[won won doubtful doubtful won]",
-		},
+		{"a row holds each report that may be its own", []arrival{row("A"), optedIn("B"), optedIn("C")}, "[won doubtful doubtful]"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := newEngine()

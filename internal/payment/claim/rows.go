@@ -3,7 +3,7 @@ package claim
 import (
 	"cmp"
 	"context"
-	"errors"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -14,7 +14,7 @@ import (
 const (
 	// apiRows leads from an account and an amount to the statement rows that were credited with them.
 	apiRows = "claim.row"
-	// apiRowReports leads from a credited row to the one report that it has held.
+	// apiRowReports leads from a credited row to the reports that it has held.
 	apiRowReports = "claim.row.report"
 )
 
@@ -54,13 +54,10 @@ func (c Claimant) compareWithRows(ctx context.Context, engine Engine) (verdict, 
 	return c.takeRow(ctx, engine, anyAccount, "has credited a statement row with the same amount, and this report names no known account")
 }
 
-// takeRow finds a row that has held no report yet. Each row holds one, because it was one movement.
+// takeRow finds a row whose own report may still be missing. A row was one movement, so it holds no more reports once an operator has
+// rejected one of them. One that was decided to be new money says nothing about the row.
 func (c Claimant) takeRow(ctx context.Context, engine Engine, account, reason string) (verdict, error) {
-	instances, err := list(ctx, engine, c.rowsKey(account))
-	if err != nil {
-		return verdict{}, err
-	}
-	rows, err := read(ctx, engine, instances)
+	rows, err := readAll(ctx, engine, c.rowsKey(account))
 	if err != nil {
 		return verdict{}, err
 	}
@@ -69,10 +66,23 @@ func (c Claimant) takeRow(ctx context.Context, engine Engine, account, reason st
 		if !hasMoney(row) || payment.Age(row.History.AcceptedAt, movedAt) > rowWindow {
 			continue
 		}
-		_, err := engine.Claim(ctx, keyOf(apiRowReports, c.Terms.Owner(), row.Terms.TransactionID), c.Instance)
-		if !errors.Is(err, sdk.ErrKeyReused) {
+		key := keyOf(apiRowReports, c.Terms.Owner(), row.Terms.TransactionID)
+		held, err := readAll(ctx, engine, key)
+		if err != nil {
+			return verdict{}, err
+		}
+		if !slices.ContainsFunc(held, func(report *payment.Payment) bool { return !hasMoney(report) }) {
+			_, err := engine.BindShared(ctx, key, c.Instance)
 			return objection(payment.ClaimDoubtful, row, "%s", reason), err
 		}
 	}
 	return verdict{}, nil
+}
+
+func readAll(ctx context.Context, engine Engine, key sdk.OnceKey) ([]*payment.Payment, error) {
+	instances, err := list(ctx, engine, key)
+	if err != nil {
+		return nil, err
+	}
+	return read(ctx, engine, instances)
 }
