@@ -36,15 +36,24 @@ func markRow(ctx context.Context, engine rowFinder, p contract.EndedPayment, mar
 	var row rowName
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID})
 	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
+		name := mark + strconv.Itoa(row.Number) + repetition(view)
 		view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiBatch, Key: row.Batch})
 		if journals, ok := engine.(journalAppender); ok && err == nil && len(view.Journal) > 0 {
-			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: mark + strconv.Itoa(row.Number), Unique: true})
+			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Unique: true})
 		}
 	}
 	if errors.Is(err, sdk.ErrNotFound) {
 		return nil
 	}
 	return err
+}
+
+// repetition tells the marks of a payment apart that is reopened more than once, because the time of the last one counts.
+func repetition(row sdk.InstanceView) string {
+	if p := journal.WithLegs(row); p != nil && p.History.Reopened > 1 {
+		return "." + strconv.Itoa(p.History.Reopened)
+	}
+	return ""
 }
 
 // changedRows returns the rows that a batch's journal marks.
@@ -60,11 +69,13 @@ func markedRows(batch sdk.InstanceView, mark string, since time.Time) (rows []in
 			continue
 		}
 		number, marked := strings.CutPrefix(e.Name, mark)
+		number, _, _ = strings.Cut(number, ".")
 		if row, err := strconv.Atoi(number); marked && err == nil {
 			rows = append(rows, row)
 		}
 	}
-	return rows
+	slices.Sort(rows)
+	return slices.Compact(rows)
 }
 
 // withChanges moves the payments that a batch's journal marks from the state in which they ended to the one that they have now.

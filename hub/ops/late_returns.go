@@ -15,7 +15,7 @@ func AddLateReturns(ctx context.Context, s *Store, transfers ...*Transfer) error
 			ids = append(ids, t.TransactionID)
 		}
 	}
-	returns, err := returnsOf(ctx, s, ids)
+	returns, err := ReturnsOf(ctx, s, ids...)
 	if err != nil {
 		return err
 	}
@@ -34,8 +34,8 @@ func mayBeReturned(t *Transfer) bool {
 	return t.State == string(contract.Committed) && t.Payment != nil && payment.Returnable(t.Payment) != nil
 }
 
-// returnsOf finds the payments that book returns, oldest first, by the id of what was returned.
-func returnsOf(ctx context.Context, s *Store, ids []string) (map[string][]*payment.Payment, error) {
+// ReturnsOf finds the payments that book returns, oldest first, by the id of what was returned.
+func ReturnsOf(ctx context.Context, s *Store, ids ...string) (map[string][]*payment.Payment, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}

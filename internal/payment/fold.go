@@ -301,8 +301,9 @@ func (p *Payment) noteOutcome(now int64) {
 		h.Repeating = false
 		h.SkippedOutcomes++
 	}
-	if h.RecordedAborted && h.First == "" && Returnable(p) != nil { // It has succeeded late, before it could end as it was recorded.
-		h.First, h.Reopened = contract.Aborted, 1
+	// It has succeeded late, before it could end as it was recorded.
+	if h.RecordedAborted && h.First != contract.Aborted && Returnable(p) != nil {
+		h.First, h.Reopened = cmp.Or(h.First, contract.Aborted), max(h.Reopened, 1)
 	}
 	if final == h.Final {
 		return

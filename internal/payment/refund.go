@@ -5,7 +5,6 @@ import (
 	"math/big"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -31,9 +30,7 @@ type Refund struct {
 
 // BlockedByExcess begins the reason why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
 const BlockedByExcess = "the rail rejected this refund and executed it later. With the payment's other refunds, the payer has got back " +
-	"more than was paid. " + excessAdvice
-
-const excessAdvice = "Recover or write off the excess, then decide retry to debit the account that refunds"
+	"more than was paid. Recover or write off the excess, then decide retry to debit the account that refunds"
 
 // ExcessReason is [BlockedByExcess] with the payments that the operator has to compare.
 func ExcessReason(original string, others []string) string {
@@ -42,17 +39,6 @@ func ExcessReason(original string, others []string) string {
 		return reason
 	}
 	return reason + ", on which these have drawn too: " + listOfIDs(others)
-}
-
-// DebitedExcessReason is an [ExcessReason] for a refund that has debited its account already.
-func DebitedExcessReason(excess string) string {
-	const advice = "The account that refunds is debited: get the excess back from the payer or cover it, and credit that account"
-	return strings.Replace(excess, excessAdvice, advice, 1)
-}
-
-// IsRestoredLateRefund reports whether a refund has paid from the funds that its backup had reserved, although it was ABORTED since.
-func IsRestoredLateRefund(p *Payment) bool {
-	return p.Terms.Refund != nil && p.History.RecordedAborted && Returnable(p) != nil && p.covered()
 }
 
 // IsLateRefund reports whether a refund that was ABORTED has paid its payee, and has yet to debit its payer.

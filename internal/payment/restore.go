@@ -171,11 +171,10 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 			return errors.New("a recovered operation has no leg")
 		}
 	}
-	if p.Terms.Ruleset().StopsAfterRestore && recorded.History.Final == contract.Aborted && Returnable(recorded) == nil {
-		p.History.RecordedAborted = true
+	if p.Terms.Ruleset().StopsAfterRestore {
+		p.History.adoptOutcomes(recorded)
 	}
 	if IsLateSuccess(p, recorded) {
-		p.History.Reopened = max(p.History.Reopened, 1)
 		return nil
 	}
 	if p.Terms.Ruleset().StableEvents {
@@ -215,6 +214,17 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	p.requireAudit(e, e.At)
 	p.Restore.FirstAcceptedAt = recorded.History.AcceptedAt
 	return nil
+}
+
+// adoptOutcomes remembers that a payment has failed or was reopened in the time that a restore has lost. Others may have acted on that.
+func (h *History) adoptOutcomes(recorded *Payment) {
+	lost := recorded.History
+	if lost.Final == contract.Aborted && Returnable(recorded) == nil {
+		h.RecordedAborted = true
+	}
+	if h.Final == "" && lost.Reopened > h.Reopened {
+		h.First, h.Reopened = lost.First, lost.Reopened
+	}
 }
 
 // IsLateSuccess reports whether a restored payment has found its payout done, which the rail had rejected before the restore.

@@ -101,6 +101,9 @@ func WithReturnPayments(p *Payment, bookings []*Payment) *Payment {
 		if IsVoid(b) || slices.ContainsFunc(p.Returns, isKnown) {
 			continue
 		}
+		if r.ID == (Return{Operation: r.Operation}).name() { // The provider has given it no id.
+			r.ID = ""
+		}
 		r.Booking, r.Amount = Booking{State: ReturnBooked, TransactionID: t.TransactionID}, b.Leg(PayerLeg).Amount
 		if t.Refund != nil {
 			r.Amount = t.Refund.Amount

@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
@@ -40,6 +41,8 @@ type Claimant struct {
 	Issuer string
 	// PayeeUnknown is true if the account system lacks the payee, so that the money would go to suspense.
 	PayeeUnknown bool
+	// Retention is how long the engine keeps a credited row. Zero means for ever.
+	Retention time.Duration
 }
 
 // Acquire claims the claimant's receipt and the references that it mentions. It may be repeated.

@@ -47,6 +47,10 @@ func (c Claimant) compareWithRows(ctx context.Context, engine Engine) (verdict, 
 	if c.Terms.Evidence.Row || !c.Terms.Evidence.HoldIfLikeRow {
 		return verdict{}, c.announceRow(ctx, engine)
 	}
+	if paidAt := c.Terms.PaidAt; paidAt != 0 && c.Retention > 0 && payment.Age(paidAt, c.History.AcceptedAt) > c.Retention {
+		const reason = "its statement row may have been credited, because the money is older than the hub's idempotency keys"
+		return verdict{state: payment.ClaimDoubtful, reason: reason}, nil
+	}
 	found, err := c.takeRow(ctx, engine, c.Terms.Payee.ID, "has credited a statement row with the same amount to the same account")
 	if err != nil || found != (verdict{}) || !c.PayeeUnknown {
 		return found, err

@@ -137,6 +137,18 @@ func (a *Archive) Refunds(ctx context.Context, id string) ([]payment.Refund, err
 	return refunds, nil
 }
 
+// Returns returns the payments that book the returns of a payment, oldest first.
+func (a *Archive) Returns(ctx context.Context, id string) ([]*payment.Payment, error) {
+	if a == nil {
+		return nil, nil
+	}
+	returns, err := ops.ReturnsOf(ctx, a.store, id)
+	if err != nil {
+		return nil, unavailable(err)
+	}
+	return returns[id], nil
+}
+
 // The store is usually some hundred milliseconds behind the engine.
 const (
 	catchUpTimeout = 5 * time.Second

@@ -100,7 +100,9 @@ func alreadyKnown(o *payment.Operation, found payment.Result) bool {
 func endAudit(ctx context.Context, d *delivery, report payment.Report) Verdict {
 	p := d.payment
 	var err error
-	if p.History.AcceptedAt <= p.Restore.At && payment.MayBeginMovement(p) {
+	// A refund that its rail has paid may have been rejected first, and so have made room for another.
+	isRefund := p.Terms.Refund != nil && p.Terms.ReturnOf == "" && p.Terms.PayeeRail != ""
+	if p.History.AcceptedAt <= p.Restore.At && (payment.MayBeginMovement(p) || isRefund) {
 		err = d.safeguards.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt))
 	}
 	if err == nil {

@@ -14,7 +14,6 @@ import (
 const (
 	messageCreditedTwice = "rail.credited-twice"
 	messageContradicted  = "payment.contradicted"
-	messageRefundExcess  = "refund.excess"
 )
 
 const waitsForClaim = "the receipt cannot be claimed yet: "
@@ -63,7 +62,7 @@ func (d *delivery) acquire(ctx context.Context) (payment.Claim, error) {
 			return payment.Claim{}, err
 		}
 	}
-	claimant := claim.Claimant{Payment: p, Instance: d.Owner, Issuer: can.Issuer}
+	claimant := claim.Claimant{Payment: p, Instance: d.Owner, Issuer: can.Issuer, Retention: d.Retention}
 	if evidence := p.Terms.Evidence; evidence.HoldIfLikeRow && !evidence.Row && can.Issuer != "" {
 		payee := p.Leg(payment.PayeeLeg)
 		at := d.placeAt(payee.Place)

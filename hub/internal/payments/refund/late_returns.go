@@ -22,13 +22,17 @@ func (s *Service) Latest(ctx context.Context, p *payment.Payment) (latest *payme
 	if !s.archive.IsOld(p) {
 		return p, false, nil
 	}
-	latest, err = WithLateReturns(ctx, s.engine, p)
+	latest, err = s.WithLateReturns(ctx, p)
 	return latest, true, err
 }
 
-// WithLateReturns adds the returns of that register to a payment from the operations store.
-func WithLateReturns(ctx context.Context, engine Engine, p *payment.Payment) (*payment.Payment, error) {
-	log, err := engine.Lookup(ctx, LateReturnsKey(p))
+// WithLateReturns adds the returns of [LateReturnsKey] to a payment from the operations store. A restore may have lost some of them,
+// and the recovery brings back only their payments, so those count too.
+func (s *Service) WithLateReturns(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
+	if payment.Returnable(p) == nil {
+		return p, nil
+	}
+	log, err := s.engine.Lookup(ctx, LateReturnsKey(p))
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return nil, err
 	}
@@ -43,5 +47,6 @@ func WithLateReturns(ctx context.Context, engine Engine, p *payment.Payment) (*p
 		}
 		reports = append(reports, r)
 	}
-	return payment.WithReturns(p, reports), nil
+	bookings, err := s.archive.Returns(ctx, p.Terms.TransactionID)
+	return payment.WithReturnPayments(payment.WithReturns(p, reports), bookings), err
 }

@@ -67,7 +67,7 @@ func (b *Book) state(ctx context.Context, r reservation) (State, error) {
 	if err != nil {
 		return State{}, err
 	}
-	transfer, err := WithLateReturns(ctx, s.engine, old.Payment)
+	transfer, err := s.WithLateReturns(ctx, old.Payment)
 	if err != nil {
 		return State{}, err
 	}

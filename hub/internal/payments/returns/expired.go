@@ -28,7 +28,7 @@ func (s Service) BookExpired(ctx context.Context, p *payment.Payment, r payment.
 		return payment.Booking{}, err
 	}
 	for reported := false; ; reported = true {
-		current, err := refund.WithLateReturns(ctx, s.Engine, recorded)
+		current, err := s.Refunds.WithLateReturns(ctx, recorded)
 		if err != nil {
 			return payment.Booking{}, err
 		}

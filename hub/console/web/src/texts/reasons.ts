@@ -61,7 +61,6 @@ export const reasonsEn = {
   'exception.rail.not-configured': 'A rail that is no longer set up has reported on a payment.',
   'exception.rail.return': 'The provider reports a return that could not be booked.',
   'exception.payment.contradicted': 'An operator marked a payment as paid, and the provider or the account system denies that.',
-  'exception.refund.excess': 'The provider has paid a refund that it had rejected, so the payer has got back too much.',
   'exception.batch.row-paid-twice': 'A row of a batch may have been paid twice.',
 };
 
@@ -127,6 +126,5 @@ export const reasonsFr: Record<keyof typeof reasonsEn, string> = {
   'exception.rail.not-configured': 'Un rail qui n’est plus configuré a envoyé un message sur un paiement.',
   'exception.rail.return': 'Le fournisseur signale un retour qui n’a pas pu être comptabilisé.',
   'exception.payment.contradicted': 'Un opérateur a déclaré un paiement payé, ce que le fournisseur ou le système de comptes dément.',
-  'exception.refund.excess': 'Le fournisseur a payé un remboursement qu’il avait rejeté : le payeur a trop reçu.',
   'exception.batch.row-paid-twice': 'Une ligne d’un lot a peut-être été payée deux fois.',
 };
