@@ -177,7 +177,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	steps := []func(context.Context) error{
 		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
-		r.recoverRowMarks, r.recoverCallbacks,
+		r.recoverRowMarks, r.recoverExceptions, r.recoverCallbacks,
 	}
 	for _, step := range steps {
 		if err = step(ctx); err != nil {
