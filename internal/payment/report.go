@@ -48,7 +48,8 @@ func (p *Payment) applyReport(r Report, now int64) error {
 		if err := p.applyResult(o, result, r.Step, auditing, now); err != nil {
 			return err
 		}
-		if auditing && result.Resendable && o.Overdue { // Receivers may have the lost outcome, and would drop the next one as its copy.
+		mayHaveEnded := result.Resendable && o.Overdue || result.Finding == FoundDone && p.Terms.Ruleset().StableEvents
+		if auditing && mayHaveEnded { // Receivers may have the lost outcome, and would drop the next one as its copy.
 			p.History.Repeating = true
 		}
 	}

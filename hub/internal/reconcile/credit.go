@@ -96,7 +96,7 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 		notified := t.Payment != nil && t.Payment.Terms.Received != ""
 		switch {
 		case problem != "", !sameMoney, !p.concerns(tenant):
-		case isReportedLate(t, day) && p.State != contract.Aborted && t.Payment.Terms.Received != b.Reference:
+		case mayLackItsRow(t, day) && p.State != contract.Aborted && t.Payment.Terms.Received != b.Reference:
 			problem, err = c.checkCommitted(ctx, t, p, booked)
 		case notified && (!missing[p.ID] || t.Payment.Terms.Received == b.Reference):
 		case !p.State.Final():
@@ -116,7 +116,7 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 	}
 	recent := ops.Period{From: day.from.AddDate(0, 0, -1).UnixMilli(), To: day.to.UnixMilli()}
 	visitLate := func(t *ops.PaymentRecord) error {
-		if !isReportedLate(t, day) {
+		if !mayLackItsRow(t, day) {
 			return nil
 		}
 		return visit(t)
@@ -129,9 +129,13 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 	return problem, err
 }
 
-// isReportedLate reports whether the money of a day was notified only after it. No reconciliation may have missed its row yet.
-func isReportedLate(t *ops.PaymentRecord, day period) bool {
-	if t.Payment == nil || t.StartedAt < day.to.UnixMilli() {
+// mayLackItsRow reports whether money of a day was notified too late for a reconciliation to have missed its row: on a later
+// day, or at any time on a rail whose rows may have no reference in common with its reports.
+func mayLackItsRow(t *ops.PaymentRecord, day period) bool {
+	if t.Payment == nil {
+		return false
+	}
+	if t.StartedAt < day.to.UnixMilli() && !t.Payment.Terms.Evidence.HoldIfLikeRow {
 		return false
 	}
 	paidAt := t.Payment.Terms.PaidAt
