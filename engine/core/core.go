@@ -94,7 +94,9 @@ type Input struct {
 	Format int
 	// RestoredAt is when this node restored the partition from a backup, in ms since the epoch; 0 if it did not.
 	RestoredAt int64
-	Commands   []Command
+	// RestoredFrom is the first position after that backup, or [RestoredElsewhere]. With 0, any later time counts as another restore.
+	RestoredFrom int64
+	Commands     []Command
 	// Streams are the workers that have jobs pushed to them; nil if there are none.
 	Streams Streams
 	// LeavePutOff leaves what earlier decisions put off where it is: because going on with it
@@ -130,7 +132,7 @@ func (c *Core) Decide(in Input) Output {
 	}
 	c.step.Begin(in.Now, in.Seed, raised, in.Streams)
 	if in.RestoredAt != 0 && c.decided.format >= 3 {
-		step.NoteRestore(c.step, in.RestoredAt)
+		noteRestore(c.step, &in)
 	}
 	due := c.collectDue(&c.decided)
 	if c.leaving = in.LeavePutOff; !c.leaving {

@@ -102,6 +102,7 @@ func (c enlarged) restore() enlarged {
 	again.format, again.now = c.format, c.now+time.Hour.Milliseconds()
 	for _, m := range again.members {
 		m.restoredAt = again.now + int64(m.id) // each node has its own time
+		m.restoredFrom = again.now             // it grows with each backup, as a position does
 	}
 	again.pass(time.Minute)
 	return again

@@ -46,7 +46,7 @@ type member struct {
 	term    int
 	kept    map[string]string // the state at the checkpoint, nil before
 
-	restoredAt int64
+	restoredAt, restoredFrom int64
 }
 
 // letter is a parcel on its way, or the answer to one.
@@ -95,6 +95,7 @@ func (w *world) chance(percent int) bool { return percent > 0 && w.random.IntN(1
 func (w *world) decide(m *member, commands ...core.Command) (core.Output, error) {
 	out := m.core.Decide(core.Input{
 		Format: max(2, w.format), Now: w.now, Seed: uint64(len(m.log)) + 1, Commands: commands, RestoredAt: m.restoredAt,
+		RestoredFrom: m.restoredFrom,
 	})
 	if out.Batch == nil {
 		return out, nil

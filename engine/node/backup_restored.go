@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/cluster/placement"
+	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/raftlog"
 )
@@ -68,6 +69,14 @@ func (n *Node) restoredAs(partition int32) *export.Restored {
 		}
 	}
 	return nil
+}
+
+// positionAfterBackup returns the first position after the backup of a partition.
+func (n *Node) positionAfterBackup(partition int32) int64 {
+	if restored := n.restoredAs(partition); restored != nil {
+		return max(restored.Position, 0) + 1
+	}
+	return core.RestoredElsewhere
 }
 
 // restoreNote says what the data folder was restored from. It is zero if the folder was not restored.

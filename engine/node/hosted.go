@@ -78,6 +78,7 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 		Now:           n.now,
 		Format:        func() int { return n.configuration().Format },
 		RestoredAt:    n.restoreNote().At,
+		RestoredFrom:  n.positionAfterBackup(id),
 		BackupAt:      n.restoreNote().BackupAt,
 		JobsAvailable: n.router.JobsAvailable, Confirm: h.Replica.Confirm,
 		Send:       func(sends []record.Send) { n.router.Sent(id, sends) },

@@ -264,7 +264,7 @@ func (o *owner) decide(commands []core.Command) (out core.Output, cause any) {
 	o.p.config.Reading.Lock()
 	defer o.p.config.Reading.Unlock()
 	in := core.Input{Now: o.at, Seed: o.p.config.Seed(), Format: o.p.config.Format(), Commands: commands, LeavePutOff: o.leaves}
-	in.RestoredAt = o.p.config.RestoredAt
+	in.RestoredAt, in.RestoredFrom = o.p.config.RestoredAt, o.p.config.RestoredFrom
 	in.Yield = o.pacer.yields(clock())
 	if !o.p.Paused() {
 		in.Streams = &o.p.streams

@@ -54,6 +54,8 @@ type Config struct {
 	Format func() int
 	// RestoredAt is when this node restored the partition from a backup, in ms since the epoch; 0 if it did not.
 	RestoredAt int64
+	// RestoredFrom is [core.Input.RestoredFrom].
+	RestoredFrom int64
 	// BackupAt is when that backup was taken; 0 if an earlier release has restored it.
 	BackupAt int64
 	// JobsAvailable is told the type of jobs that became available and that no stream took. It must

@@ -62,7 +62,7 @@ func createdOnceStart(s *step.Step, command *record.Record) {
 		return
 	}
 	// A partition that was added after a restore does not know of it, and this payment may repeat one that the restore has lost.
-	step.NoteRestore(s, v.Move.RestoredAt)
+	step.LearnOfRestore(s, v.Move.RestoredAt)
 	var definition *state.Definition
 	if v.CreatedAt <= s.View.RestoredAt() {
 		s.Reject(command, record.InvalidState, "Expected to start an instance that was accepted after the last restore, but it is older")

@@ -62,6 +62,19 @@ func (v *View) RestoredAt() int64 {
 	return at
 }
 
+// RestoredFrom is the first position that was written after the last restore; 0 if that is not known.
+func (v *View) RestoredFrom() int64 {
+	value, _ := v.reader.Get([]byte(restoredKey))
+	_, length := binary.Varint(value)
+	position, _ := binary.Varint(value[max(length, 0):])
+	return position
+}
+
+// PutRestore writes the time of a restore, and the first position after its backup. Earlier releases read only the time.
+func (t *Tables) PutRestore(at, position int64) {
+	t.overlay.put([]byte(restoredKey), binary.AppendVarint(binary.AppendVarint(nil, at), position))
+}
+
 // PutRestoredAt writes the time of a restore.
 func (t *Tables) PutRestoredAt(at int64) {
 	t.overlay.put([]byte(restoredKey), binary.AppendVarint(nil, at))

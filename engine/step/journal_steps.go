@@ -243,6 +243,21 @@ func (j *Journal) MarkRestore() {
 	j.Append(record.JournalRestored, name, 0, possibleSteps(j))
 }
 
+// NoteOwnRestore stores a restore whose backup has ended before a position. Each node restores at a time of its own, and only the first
+// that leads counts: a later time would look like another restore, which puts every unsent operation in doubt.
+func NoteOwnRestore(s *Step, at, position int64) {
+	if at > s.View.RestoredAt() && position != s.View.RestoredFrom() {
+		s.tables.PutRestore(at, position)
+	}
+}
+
+// LearnOfRestore stores the time of another partition's restore, if this one knows of none.
+func LearnOfRestore(s *Step, at int64) {
+	if s.View.RestoredAt() == 0 {
+		NoteRestore(s, at)
+	}
+}
+
 // NoteRestore stores the time at which the partition was restored from a backup, unless it knows of a later restore.
 func NoteRestore(s *Step, at int64) {
 	if at > s.View.RestoredAt() {
