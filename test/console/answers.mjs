@@ -113,7 +113,10 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
     held: list([{ ...batch, status: 'HELD' }]), preview: { ...batch, totals: [], rows: [], pages: 0 }, suspense: list(transfers),
     'failed-rows': {
       pages: 1,
-      rows: [{ row: 1, transactionId: 'x', payee: { partyIdentifier: text('payee', '1') }, amount: { amount: '1', currency: 'USD' }, reason: text('reason', 'closed') }],
+      rows: [{
+        row: 1, transactionId: 'x', payee: { partyIdentifier: text('payee', '1') }, amount: { amount: '1', currency: 'USD' },
+        outcome: 'void', reason: text('reason', 'closed'),
+      }],
     },
     search: { transfers, transactionRequests: [transfer(8, 'RECEIVED')], instances: [instance], incidents: [incident], inbound: [inbound], messages: [] },
   };

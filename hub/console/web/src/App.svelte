@@ -87,7 +87,7 @@
       {#if found}
         {@const Page = found.page.shows}
         {@const code = found.page.loads}
-        <svelte:boundary>
+        <svelte:boundary onerror={thrown => console.error(thrown)}>
           {#if code}<Lazy {code} given={{ ...found.parts, work }} />{:else}<Page {...found.parts} {work} />{/if}
           {#snippet failed(thrown, reset)}<h1 tabindex="-1">{t('broken')}</h1><Trouble problem={problemOf(thrown)} again={reset} />{/snippet}
         </svelte:boundary>
