@@ -94,7 +94,7 @@ func TestLoadSheddingIsFairAndKeepsTheCapacity(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := &modelHub{began: time.Now()}
-				h.admission = &Admission{router: h, behind: new(behind), windows: newWindows(func() bool { return c.shortOfCPU })}
+				h.admission = &Admission{router: h, behind: new(behind), windows: newWindows(func() bool { return c.shortOfCPU }, oneNode)}
 				busy, others := h.call("greenbank", c.busy), h.call("bluebank", c.others)
 				h.callers.Wait()
 				if busy.rejected.Load() == 0 || (others.rejected.Load() > 0) != c.othersShed {

@@ -85,7 +85,8 @@ func New(config Config) (*Server, error) {
 	}
 	config.applyDefaults()
 	s := &Server{config: config, router: config.Router, health: health.NewServer(), stopped: make(chan struct{})}
-	s.Admission = &Admission{router: s.router, behind: &s.behind, windows: newWindows(new(starvation).since)}
+	nodes := func() int { return len(s.router.Topology().Brokers) }
+	s.Admission = &Admission{router: s.router, behind: &s.behind, windows: newWindows(new(starvation).since, nodes)}
 	s.grpc = grpc.NewServer(append([]grpc.ServerOption{
 		// Go, Java and Python clients ping every 45 s, Node clients every 360 s also without a
 		// call. grpc-go's own default (5 min, with calls only) would cut them off.

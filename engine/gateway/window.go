@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -18,8 +19,13 @@ import (
 // request on a slow node, and reject many only after their wait.
 type windows struct {
 	starved func() bool // whether goroutines have waited for processors since it was last called
+	nodes   func() int  // how many nodes the cluster has
+
+	// unpaced counts the creations under way that met no window.
+	unpaced atomic.Int32
 
 	mu     sync.Mutex
+	least  int // this node's share of leastUnderWay
 	of     map[int32]*window
 	looked time.Time // when starved was last called,
 	easy   int       // and how often in a row it has said no
@@ -40,9 +46,11 @@ const (
 	windowCalm = 3 * time.Second
 	// widenAfter is for how many steps in a row processors must have had time: what a wider window costs shows only some steps later.
 	widenAfter = 5
-	// leastUnderWay is what all windows together allow at least: with fewer, processors rest while the disk is written, and few
-	// commands share a commit. With more, the windows of three small nodes together admit more than they can process.
+	// leastUnderWay is what the windows of all nodes together allow at least: with fewer, processors rest while the disk is written, and
+	// few commands share a commit. With more, small nodes admit so much that their rejections wait for a processor.
 	leastUnderWay = 8
+	// onrush is how many unpaced creations must be under way for a late response to mean overload, rather than a slow disk or an election.
+	onrush = 128
 	// maxQueued is how many creations of one tenant may wait before all windows together.
 	maxQueued = 128
 	// queueMargin is how many times the expected wait in the queue must fit into MaxJobWait, because the pace varies.
@@ -51,11 +59,11 @@ const (
 	widestWindow = 4096
 )
 
-func newWindows(starved func() bool) *windows {
-	return &windows{starved: starved, of: map[int32]*window{}}
+func newWindows(starved func() bool, nodes func() int) *windows {
+	return &windows{starved: starved, nodes: nodes, of: map[int32]*window{}}
 }
 
-// overloaded notes that a creation was refused because the partition's work waits too long.
+// overloaded notes that the partition's work waits too long.
 func (ws *windows) overloaded(partition int32, now time.Time) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
@@ -63,6 +71,7 @@ func (ws *windows) overloaded(partition int32, now time.Time) {
 	if w := ws.of[partition]; w != nil {
 		w.refused = now
 	} else if ws.easy == 0 {
+		ws.least = leastUnderWay / max(1, ws.nodes())
 		ws.of[partition] = &window{limit: 1, refused: now, took: windowStep}
 	}
 }
@@ -73,7 +82,7 @@ func (ws *windows) enter(c Creation) (leave func()) {
 	w, served := ws.join(c)
 	switch {
 	case w == nil:
-		return func() {}
+		return ws.watch(c)
 	case served == nil:
 		return nil
 	}
@@ -94,6 +103,21 @@ func (ws *windows) enter(c Creation) (leave func()) {
 		w.took += (time.Since(entered) - w.took) / 8
 		w.underWay--
 		ws.fill(w)
+	}
+}
+
+// watch closes the window if a creation's response is late during an onrush. The partition reports its wait only about a second later,
+// and a sudden flood would have all of that second admitted.
+func (ws *windows) watch(c Creation) (leave func()) {
+	ws.unpaced.Add(1)
+	late := time.AfterFunc(c.MaxJobWait/2, func() {
+		if ws.unpaced.Load() >= onrush {
+			ws.overloaded(c.Partition, time.Now())
+		}
+	})
+	return func() {
+		late.Stop()
+		ws.unpaced.Add(-1)
 	}
 }
 
@@ -139,7 +163,7 @@ func (ws *windows) canQueue(w *window, c Creation) bool {
 	return wait <= c.MaxJobWait/queueMargin
 }
 
-func (ws *windows) slots(w *window) int { return max(w.limit, leastUnderWay/max(1, len(ws.of))) }
+func (ws *windows) slots(w *window) int { return max(w.limit, ws.least/max(1, len(ws.of))) }
 
 // fill gives the free slots to waiting creations.
 func (ws *windows) fill(w *window) {

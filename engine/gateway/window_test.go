@@ -15,9 +15,11 @@ type flooded struct {
 	starved bool
 }
 
+func oneNode() int { return 1 }
+
 func newFlooded(starved bool, partitions ...int32) *flooded {
 	f := &flooded{starved: starved}
-	f.windows = newWindows(func() bool { return f.starved })
+	f.windows = newWindows(func() bool { return f.starved }, oneNode)
 	for _, partition := range partitions {
 		f.overloaded(partition, time.Now())
 	}
@@ -32,7 +34,7 @@ func (f *flooded) takes(partition int32, during time.Duration) (taken int) {
 	for end := time.Now().Add(during); time.Now().Before(end); time.Sleep(windowStep) {
 		var entered []func()
 		for range crowd {
-			leave := f.enter(Creation{Partition: partition})
+			leave := f.enter(Creation{Partition: partition, MaxJobWait: time.Microsecond})
 			if leave == nil {
 				break
 			}
@@ -84,6 +86,47 @@ func testAWindowFollowsTheProcessorsAndEndsWithTheFlood(t *testing.T) {
 	time.Sleep(windowCalm)
 	if got := f.takes(1, windowStep); got != crowd {
 		t.Errorf("after the flood %d are taken at once", got)
+	}
+}
+
+func TestTheNodesShareTheSmallestWindow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFlooded(true)
+		f.nodes = func() int { return 4 }
+		f.overloaded(1, time.Now())
+		if got := f.takes(1, 2*windowStep); got != leastUnderWay/4 {
+			t.Errorf("one of four nodes takes %d at once", got)
+		}
+	})
+}
+
+func TestAnOnrushClosesTheWindowBeforeThePartitionReportsItsWait(t *testing.T) {
+	for name, c := range map[string]struct {
+		starved  bool
+		underWay int
+		took     time.Duration
+		want     int
+	}{
+		"many late responses":       {true, onrush, time.Second, leastUnderWay},
+		"many prompt responses":     {true, onrush, 400 * time.Millisecond, crowd},
+		"a few late responses":      {true, onrush - 1, time.Second, crowd},
+		"processors that have time": {false, onrush, time.Second, crowd},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFlooded(c.starved)
+			var entered []func()
+			for range c.underWay {
+				entered = append(entered, f.enter(Creation{Partition: 1, MaxJobWait: time.Second}))
+			}
+			time.Sleep(c.took)
+			for _, leave := range entered {
+				leave()
+			}
+			time.Sleep(time.Second)
+			if got := f.takes(1, windowStep); got != c.want {
+				t.Errorf("%s: %d are taken at once, not %d", name, got, c.want)
+			}
+		})
 	}
 }
 
