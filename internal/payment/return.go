@@ -97,7 +97,9 @@ func WithReturnPayments(p *Payment, bookings []*Payment) *Payment {
 	for _, b := range bookings {
 		t := b.Terms
 		r := Return{ID: cmp.Or(t.PaidOut, t.Received), Operation: Returnable(p).Reference}
-		isKnown := func(known Return) bool { return known.TransactionID == t.TransactionID || known.name() == r.ID }
+		isKnown := func(known Return) bool { // An operator may have confirmed an open return since.
+			return known.TransactionID == t.TransactionID || known.name() == r.ID && known.State != ReturnOpen
+		}
 		if IsVoid(b) || slices.ContainsFunc(p.Returns, isKnown) {
 			continue
 		}
