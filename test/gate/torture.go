@@ -77,11 +77,12 @@ type torturer struct {
 	seed int64
 }
 
-// run shares the time until end among the parts, and prints what each has run. It fails if a part that is no sample does not fit.
+// run shares the time until end among the parts, and prints what each has run. It fails if a part that is no sample does not fit,
+// or if a sample has finished nothing.
 func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
 	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
-	weights, ran := 0, 0
+	weights := 0
 	for _, p := range parts {
 		weights += p.weight
 	}
@@ -93,7 +94,7 @@ func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
 		weights -= p.weight
 		fmt.Fprintf(t.out, "== %s, with a share of %v\n", p.name, share.Round(time.Second))
 		o := t.runPart(ctx, p, start.Add(share))
-		failed, ran = append(failed, o.failed...), ran+len(o.passed)+o.tests
+		failed = append(failed, o.failed...)
 		fmt.Fprintf(&summary, "%s: %d steps and %d tests passed in %v\n", p.name, len(o.passed), o.tests, time.Since(start).Round(time.Second))
 		list := func(title string, names []string) {
 			if len(names) > 0 {
@@ -103,7 +104,7 @@ func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
 		list("passed", o.passed)
 		list("FAILED", o.failed)
 		title := "outside this sample"
-		if !p.sample {
+		if isEmpty := len(o.passed)+o.tests == 0; !p.sample || isEmpty {
 			title = "DID NOT FIT"
 			failed = slices.Concat(failed, o.stopped, o.notStarted)
 		}
@@ -112,11 +113,8 @@ func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
 		list("skipped tests", o.skippedTests)
 	}
 	fmt.Fprintf(t.out, "\n%s", &summary)
-	switch {
-	case len(failed) > 0:
+	if len(failed) > 0 {
 		return fmt.Errorf("failed with TORTURE_SEED=%d: %s", t.seed, strings.Join(failed, ", "))
-	case ran == 0:
-		return errors.New("nothing finished within the budget")
 	}
 	return nil
 }

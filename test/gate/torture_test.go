@@ -27,11 +27,13 @@ func TestTortureReportsWhatRan(t *testing.T) {
 }
 
 func TestAPartThatDoesNotFitFailsTheRun(t *testing.T) {
-	var out strings.Builder
-	parts := []part{{name: "large", weight: 1, steps: []step{{"endless", "sleep 3600; true"}}}}
-	err := torturer{out: &out, logs: t.TempDir()}.run(t.Context(), parts, time.Now().Add(200*time.Millisecond))
-	if err == nil || !strings.Contains(err.Error(), "endless") || !strings.Contains(out.String(), "DID NOT FIT") {
-		t.Errorf("the error is %v, and the output:\n%s", err, &out)
+	for _, isSample := range []bool{false, true} {
+		var out strings.Builder
+		parts := []part{{name: "large", weight: 1, sample: isSample, steps: []step{{"endless", "sleep 3600; true"}}}}
+		err := torturer{out: &out, logs: t.TempDir()}.run(t.Context(), parts, time.Now().Add(200*time.Millisecond))
+		if err == nil || !strings.Contains(err.Error(), "endless") || !strings.Contains(out.String(), "DID NOT FIT") {
+			t.Errorf("the error is %v, and the output:\n%s", err, &out)
+		}
 	}
 }
 
