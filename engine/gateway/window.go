@@ -49,8 +49,8 @@ const (
 	// leastUnderWay is what the windows of all nodes together allow at least: with fewer, processors rest while the disk is written, and
 	// few commands share a commit. With more, small nodes admit so much that their rejections wait for a processor.
 	leastUnderWay = 8
-	// onrush is how many unpaced creations must be under way for a late response to mean overload, rather than a slow disk or an election.
-	onrush = 128
+	// minBurst is how many unpaced creations must be under way for a late response to mean overload, and not a slow disk or an election.
+	minBurst = 128
 	// maxQueued is how many creations of one tenant may wait before all windows together.
 	maxQueued = 128
 	// queueMargin is how many times the expected wait in the queue must fit into MaxJobWait, because the pace varies.
@@ -106,12 +106,12 @@ func (ws *windows) enter(c Creation) (leave func()) {
 	}
 }
 
-// watch closes the window if a creation's response is late during an onrush. The partition reports its wait only about a second later,
-// and a sudden flood would have all of that second admitted.
+// watch closes the window if a creation's response is late during a burst. The partition reports its wait only about a second later,
+// and a sudden overload would have all of that second admitted.
 func (ws *windows) watch(c Creation) (leave func()) {
 	ws.unpaced.Add(1)
 	late := time.AfterFunc(c.MaxJobWait/2, func() {
-		if ws.unpaced.Load() >= onrush {
+		if ws.unpaced.Load() >= minBurst {
 			ws.overloaded(c.Partition, time.Now())
 		}
 	})

@@ -100,17 +100,17 @@ func TestTheNodesShareTheSmallestWindow(t *testing.T) {
 	})
 }
 
-func TestAnOnrushClosesTheWindowBeforeThePartitionReportsItsWait(t *testing.T) {
+func TestABurstClosesTheWindowBeforeThePartitionReportsItsWait(t *testing.T) {
 	for name, c := range map[string]struct {
 		starved  bool
 		underWay int
 		took     time.Duration
 		want     int
 	}{
-		"many late responses":       {true, onrush, time.Second, leastUnderWay},
-		"many prompt responses":     {true, onrush, 400 * time.Millisecond, crowd},
-		"a few late responses":      {true, onrush - 1, time.Second, crowd},
-		"processors that have time": {false, onrush, time.Second, crowd},
+		"many late responses":       {true, minBurst, time.Second, leastUnderWay},
+		"many prompt responses":     {true, minBurst, 400 * time.Millisecond, crowd},
+		"a few late responses":      {true, minBurst - 1, time.Second, crowd},
+		"processors that have time": {false, minBurst, time.Second, crowd},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			f := newFlooded(c.starved)
