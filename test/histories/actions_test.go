@@ -2,7 +2,6 @@ package histories
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -55,6 +54,12 @@ func (w *world) touches(s step) (monies []*money) {
 	if s.subject == "" {
 		return w.monies
 	}
+	if s.verb == "batch" && w.batch(s.subject) == nil {
+		wages := strings.Split(s.options["rows"], ",")
+		return filter(w.monies, func(m *money) bool {
+			return slices.ContainsFunc(wages, func(wage string) bool { return m.name == debtName(parseWage(wage)) })
+		})
+	}
 	for _, it := range w.items {
 		if it.name == s.subject || strings.HasPrefix(it.name, s.subject+".") {
 			monies = append(monies, it.money)
@@ -63,13 +68,17 @@ func (w *world) touches(s step) (monies []*money) {
 	return monies
 }
 
+func actionOf(verb string) action {
+	i := slices.IndexFunc(actions, func(a action) bool { return a.verb == verb })
+	if i < 0 {
+		stop("there is no action %s", verb)
+	}
+	return actions[i]
+}
+
 // play carries a step out, and reports whether it could happen.
 func (w *world) play(s step) bool {
-	i := slices.IndexFunc(actions, func(a action) bool { return a.verb == s.verb })
-	if i < 0 {
-		stop("there is no action %s", s.verb)
-	}
-	a := actions[i]
+	a := actionOf(s.verb)
 	if a.create == nil && !slices.Contains(a.subjects(w), s.subject) {
 		return false
 	}
@@ -94,47 +103,4 @@ func (w *world) play(s step) bool {
 		m.steps = append(m.steps, s)
 	}
 	return true
-}
-
-// dice returns a number below n.
-type dice func(n int) int
-
-func choose[T any](roll dice, from []T) T { return from[roll(len(from))] }
-
-// draw returns a step that can happen now. It prefers the money that the last steps have touched.
-func (w *world) draw(roll dice) step {
-	var urn []action
-	for _, a := range actions {
-		weight := a.weight
-		if a.create != nil && len(w.monies) < 3 {
-			weight *= 4
-		}
-		if a.onWorld != nil && len(w.monies) == 0 {
-			continue
-		}
-		if len(a.subjects(w)) > 0 {
-			urn = append(urn, slices.Repeat([]action{a}, weight)...)
-		}
-	}
-	a := choose(roll, urn)
-	subjects := a.subjects(w)
-	for _, earlier := range w.played[max(1, len(w.played)-3):] {
-		for _, name := range a.subjects(w) {
-			if earlier.subject != "" && name != "" && slices.Contains(w.touches(earlier), last(w.touches(step{subject: name}))) {
-				subjects = append(subjects, name, name)
-			}
-		}
-	}
-	s := step{verb: a.verb, subject: choose(roll, subjects), options: map[string]string{}}
-	for _, option := range strings.Fields(a.options) {
-		name, values, _ := strings.Cut(option, "=")
-		s.options[name] = choose(roll, strings.Split(values, "|"))
-	}
-	switch name := fmt.Sprint(a.names, len(w.played)); {
-	case a.create != nil:
-		s.subject = name
-	case a.names != "":
-		s.options["as"] = name
-	}
-	return s
 }

@@ -264,6 +264,11 @@ func rowsOf(rows []*item) string {
 	return strings.Join(texts, ",")
 }
 
+func parseWage(wage string) (payee string, amount cents) {
+	payee, text, _ := strings.Cut(wage, ":")
+	return payee, parseCents(text)
+}
+
 func batchID(got response) string {
 	var created struct{ ID, PollingPath string }
 	got.into(&created)
@@ -275,8 +280,8 @@ func (w *world) sendBatch(name, wages string, s step) {
 	var payments, file []object
 	var debts []*money
 	for wage := range strings.SplitSeq(wages, ",") {
-		payee, amount, _ := strings.Cut(wage, ":")
-		m := w.debt(payee, parseCents(amount))
+		payee, amount := parseWage(wage)
+		m := w.debt(payee, amount)
 		debts = append(debts, m)
 		payments = append(payments, object{"from": w.party("ann"), "to": w.party(payee), "amount": m.amount, "currency": "USD"})
 		file = append(file, object{

@@ -23,6 +23,9 @@ var (
 	trace     = flag.Bool("trace", false, "log each request that changes something, and the payments at the end")
 )
 
+// progressEvery is the number of histories between two lines of progress.
+const progressEvery = 50
+
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(400) // each history leaves a whole hub as garbage
 	dev.Main(m)
@@ -53,24 +56,39 @@ func TestKeptHistories(t *testing.T) {
 // TestRandomHistories plays all its seeds, and then reports each kind of failure once.
 func TestRandomHistories(t *testing.T) {
 	firstSeed := int(testkit.Seed(t))
-	seeds, examples, met := map[string][]int{}, map[string]result{}, map[[2]string]bool{}
-	for seed := firstSeed; seed < firstSeed+*count; seed++ {
-		r := random(t, seed)
-		maps.Copy(met, r.pairs)
+	seeds, examples, pairs := map[string][]int{}, map[string]result{}, newCoverage()
+	played, failed := 0, 0
+	play := func(goal *pair) {
+		seed := firstSeed + played
+		r := random(t, seed, pairs, goal)
+		played++
+		if len(r.findings) > 0 {
+			failed++
+			t.Logf("seed %d fails:\n%s", seed, r)
+		}
 		for _, f := range r.findings {
 			if !slices.Contains(seeds[f.kind], seed) {
 				seeds[f.kind] = append(seeds[f.kind], seed)
-				t.Logf("seed %d: %.500s\n%s", seed, f, strings.ReplaceAll(f.about.String(), "\n", "; "))
 			}
 			if known, isKnown := examples[f.kind]; !isKnown || len(r.findings) < len(known.findings) {
 				examples[f.kind] = r
 			}
 		}
+		if played%progressEvery == 0 {
+			t.Logf("%d histories, %d failed, %d pairs", played, failed, len(pairs.met))
+		}
 	}
-	reportPairs(t, met, *count)
+	for range *count {
+		play(nil)
+	}
+	if *allPairs || *count >= longRun {
+		pairs.complete(t, play)
+	}
+	pairs.report(t)
+	t.Logf("%d histories were played, and %d failed", played, failed)
 	byFrequency := func(a, b string) int { return cmp.Or(len(seeds[b])-len(seeds[a]), strings.Compare(a, b)) }
 	for _, kind := range slices.SortedFunc(maps.Keys(seeds), byFrequency) {
-		t.Errorf("%s\nin %d of %d histories, with the seeds %v\n%s", kind, len(seeds[kind]), *count, seeds[kind][:min(len(seeds[kind]), 10)],
+		t.Errorf("%s\nin %d of %d histories, with the seeds %v\n%s", kind, len(seeds[kind]), played, seeds[kind][:min(len(seeds[kind]), 10)],
 			shrink(t, examples[kind], kind, *shrinkFor))
 	}
 }

@@ -131,6 +131,12 @@ func (h *hub) stop() {
 	}
 }
 
+// crash restarts the hub without anything that a graceful stop writes to its data folder.
+func (h *hub) crash() {
+	must(h.running.Kill(h.data, h.addresses.GRPC, h.addresses.HTTP, h.addresses.Management))
+	h.start()
+}
+
 // within reports whether a condition comes to hold on the fake clock.
 func within(limit time.Duration, holds func() bool) bool {
 	end := time.Now().Add(limit)

@@ -39,9 +39,10 @@ var machineActions = []action{
 		fitsWorld: func(w *world) bool { return isYoung(w) && w.isQuiet() },
 	},
 	{verb: "restart", weight: 1, onWorld: func(w *world, _ step) { w.restart(func() {}) }},
-	{verb: "backup", weight: 1, fitsWorld: func(w *world) bool { return !w.canRestore }, onWorld: (*world).backUp},
+	{verb: "crash", weight: 1, onWorld: func(w *world, _ step) { w.hub.crash() }},
+	{verb: "backup", weight: 2, fitsWorld: func(w *world) bool { return !w.canRestore }, onWorld: (*world).backUp},
 	{
-		verb: "restore", weight: 2, options: "lose=||end|store", onWorld: (*world).restore,
+		verb: "restore", weight: 3, options: "lose=||end|store", onWorld: (*world).restore,
 		fitsWorld: func(w *world) bool { return w.canRestore },
 	},
 	{
@@ -97,6 +98,9 @@ func (w *world) passDays(days int) {
 	w.restart(func() { time.Sleep(time.Duration(days) * 24 * time.Hour) })
 	w.days = append(w.days, today())
 }
+
+// retention is the default of engine.idempotency.retention.
+const retention = 90 * 24 * time.Hour
 
 func (w *world) passRetention(step) {
 	w.passDays(91)
@@ -187,5 +191,5 @@ func (w *world) restoreBackup() {
 func (w *world) rename(step) {
 	w.workStatements()
 	w.restart(func() { w.rail.id = "apex" })
-	w.canRestore = false // the backup has the old id
+	w.canRestore, w.statements = false, nil // they have the old id
 }

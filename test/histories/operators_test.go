@@ -53,6 +53,7 @@ var operatorActions = []action{
 		fitsWorld: func(w *world) bool { return w.rail.statement(today(), false) != "" },
 		onWorld:   func(w *world, s step) { w.upload(today(), s.options["file"]) },
 	},
+	{verb: "withdraw", weight: 2, fitsWorld: func(w *world) bool { return len(w.statements) > 0 }, onWorld: (*world).withdraw},
 	{verb: "credit-row", weight: 8, fitsItem: hasRow(+1), onItem: bookRow("credit")},
 	{verb: "return-row", weight: 3, fitsItem: hasReturnRow, onItem: bookRow("return")},
 	{verb: "write-off", weight: 2, fitsItem: hasRow(0), onItem: bookRow("write-off")},
@@ -164,6 +165,9 @@ func (w *world) upload(day, file string) {
 		w.hub.read(operator, "/api/v1/reconciliations/"+run.ID, &run)
 		return run.State != "RUNNING"
 	})
+	if body["statement"] != nil {
+		w.statements = append(w.statements, statementFile{run.ID, day})
+	}
 	if run.Held != nil { // it replaces a statement with open breaks
 		if run.Error = w.hub.act("/reconciliations/"+run.ID+"/accept", object{}); run.Error == "" {
 			return
@@ -172,6 +176,17 @@ func (w *world) upload(day, file string) {
 	if run.State == "RUNNING" || run.State == "FAILED" {
 		w.fail(books, "a day cannot be reconciled", nil, "%s is %s: %s", day, run.State, run.Error)
 	}
+}
+
+// statementFile names an uploaded statement by the run that has read it.
+type statementFile struct{ run, day string }
+
+// withdraw takes the latest statement out by mistake. The next upload of its day sends it again.
+func (w *world) withdraw(step) {
+	latest := w.statements[len(w.statements)-1]
+	w.statements = w.statements[:len(w.statements)-1]
+	w.hub.act("/reconciliations/"+latest.run+"/withdraw", object{})
+	delete(w.uploaded, latest.day)
 }
 
 // difference is a break of a reconciliation.

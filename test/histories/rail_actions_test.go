@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"strings"
+	"time"
 )
 
 // reports is how the rail tells the hub. Without a report the hub learns it from its next query, or from a statement.
@@ -98,10 +99,14 @@ func (w *world) notify(it *item, s step) {
 	case s.options["account"] == "alias" && m.operation != nil:
 		account = m.operation.Alias
 	}
-	w.hub.post(adapter, "/rails/incoming/greenbank/"+w.rail.id, object{
-		"providerReference": m.receipt, "account": account, "amount": usd(m.amount), "paidAt": m.at,
+	report := object{
+		"providerReference": m.receipt, "account": account, "amount": usd(m.amount),
 		"payer": object{"partyIdType": "MSISDN", "partyIdentifier": w.phones[m.wallet]},
-	})
+	}
+	if w.settings.options["reports"] != "undated" || time.Since(m.at) > retention { // The contract requires the date of old money.
+		report["paidAt"] = m.at
+	}
+	w.hub.post(adapter, "/rails/incoming/greenbank/"+w.rail.id, report)
 }
 
 func (w *world) resolve(o *operation, state, by string) {

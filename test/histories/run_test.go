@@ -7,19 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
-
-const stepsPerHistory = 30
 
 // result is what a history came to.
 type result struct {
 	played   history
 	findings []finding
-	// pairs has the ordered pairs of verbs that have met on the same money.
-	pairs map[[2]string]bool
 }
 
 func (r result) has(kind string) bool {
@@ -47,7 +41,7 @@ func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) 
 			default:
 				panic(p)
 			}
-			r = result{played: w.played, findings: w.findings, pairs: w.pairs()}
+			r = result{played: w.played, findings: w.findings}
 		}()
 		if *trace {
 			w.hub.trace = t.Logf
@@ -66,18 +60,6 @@ func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) 
 	return r
 }
 
-func (w *world) pairs() map[[2]string]bool {
-	met := map[[2]string]bool{}
-	for _, m := range w.monies {
-		for i, earlier := range m.steps {
-			for _, later := range m.steps[i+1:] {
-				met[[2]string{earlier.verb, later.verb}] = true
-			}
-		}
-	}
-	return met
-}
-
 // replay plays a script. prepare may plant a bug.
 func replay(t *testing.T, h history, prepare func(w *world)) result {
 	return run(t, h[0], prepare, func(w *world) {
@@ -85,31 +67,6 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 			w.play(s)
 		}
 	})
-}
-
-// random plays the history of a seed. Each step is drawn from those that can happen after the earlier ones.
-func random(t *testing.T, seed int) result {
-	return rapid.Custom(func(source *rapid.T) result {
-		roll := func(n int) (number int) {
-			for range 16 { // rapid's integers favour small values, which would override the weights
-				number *= 2
-				if rapid.Bool().Draw(source, "bit") {
-					number++
-				}
-			}
-			return number % n
-		}
-		settings := step{verb: "hub", subject: choose(roll, []string{"defaults", "init"}), options: map[string]string{
-			"refunds": choose(roll, []string{"", "partial"}), "rows": choose(roll, []string{"", "opaque"}),
-			"payouts": payoutsOf(seed),
-			"systems": systemsOfSeed(seed),
-		}}
-		return run(t, settings, nil, func(w *world) {
-			for range stepsPerHistory {
-				w.play(w.draw(roll))
-			}
-		})
-	}).Example(seed)
 }
 
 // shrink deletes steps and then options for as long as a kind of finding stays. It works on the script, because rapid would need
@@ -138,7 +95,7 @@ func shrink(t *testing.T, failed result, kind string, budget time.Duration) resu
 		}
 	}
 	for i := 0; i < len(failed.played); i++ {
-		for _, name := range []string{"refunds", "via", "wait", "only", "start", "rail", "row", "fees"} {
+		for _, name := range []string{"refunds", "systems", "reports", "payouts", "via", "wait", "only", "start", "rail", "row", "fees"} {
 			if i < len(failed.played) && failed.played[i].options[name] != "" {
 				simpler := slices.Clone(failed.played)
 				simpler[i].options = maps.Clone(simpler[i].options)

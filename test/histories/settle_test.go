@@ -22,6 +22,7 @@ func (w *world) settle() {
 		}
 	}
 	w.addFormerRail()
+	w.awaitLateOutcomes()
 	w.finishPayments()
 	w.awaitFurtherAttempts()
 	w.workStatements()
@@ -56,6 +57,26 @@ func (w *world) addFormerRail() {
 		return !slices.ContainsFunc(late, isUnbooked)
 	})
 	w.restart(func() { w.hasFormerRail = false })
+}
+
+// awaitLateOutcomes waits for the queries that overturn ended payments. A rail that was silent gets them only once its circuit breaker
+// has closed.
+func (w *world) awaitLateOutcomes() {
+	isOutdated := func(o *operation) bool {
+		isOwn := func(p *payment) bool { return p.transfer() == w.transferOf(o) }
+		p := first(w.payments, isOwn)
+		if p == nil || !p.final() || slices.ContainsFunc(w.expired, isOwn) {
+			return false
+		}
+		if o.paid == nil {
+			return p.State == committed
+		}
+		return w.bookingOf(o.paid) == nil
+	}
+	within(time.Minute, func() bool {
+		w.observe()
+		return !slices.ContainsFunc(w.rail.operations, isOutdated)
+	})
 }
 
 // awaitFurtherAttempts waits for the debits that a reopened account can take. After a lost response, the hub first waits until no
@@ -336,7 +357,7 @@ func (w *world) confirmOpenReturns() {
 		payout := w.bookingOf(m.undoes)
 		if payout != nil && slices.ContainsFunc(payout.Returns, func(r paymentReturn) bool { return r.State == "open" }) {
 			w.hub.act("/transfers/"+payout.transfer()+"/return", object{"returnId": m.receipt, "amount": m.amount})
-			w.observe()
+			w.finishPayments()
 		}
 	}
 }

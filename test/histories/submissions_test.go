@@ -8,14 +8,6 @@ import (
 	"time"
 )
 
-// payoutsOf chooses the rail of a seed without a draw, so that the other seeds keep their histories.
-func payoutsOf(seed int) string {
-	if seed%1000 >= 500 {
-		return "submitted"
-	}
-	return ""
-}
-
 var submissionActions = []action{
 	{
 		verb: "seal", weight: 25, options: railResponses, onWorld: func(w *world, _ step) { w.seal() },

@@ -44,21 +44,6 @@ var systemActions = []action{
 		verb: "settle-credit", weight: 6, options: "missing=|rejected", onItem: (*world).settleLostCredit,
 		fitsItem: func(w *world, it *item) bool { return creditsLoan(w.paymentOf(it)) && !w.paymentOf(it).final() },
 	},
-	{
-		verb: "restore-further", weight: 3, options: "lose=||end|store", onWorld: (*world).restore,
-		fitsWorld: func(w *world) bool { return hasSystems(w) && w.canRestore },
-	},
-	{verb: "backup-further", weight: 2, fitsWorld: func(w *world) bool { return hasSystems(w) && !w.canRestore }, onWorld: (*world).backUp},
-}
-
-// firstSeedWithSystems keeps the histories of the lower seeds as they were recorded. From it on, every second seed has the systems.
-const firstSeedWithSystems = 100_000
-
-func systemsOfSeed(seed int) string {
-	if seed >= firstSeedWithSystems && seed%2 == 0 {
-		return "several"
-	}
-	return ""
 }
 
 func hasSystems(w *world) bool { return w.settings.options["systems"] == "several" }

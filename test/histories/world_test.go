@@ -66,6 +66,8 @@ type money struct {
 	refusals []string
 	// steps are those that have touched it.
 	steps history
+	// offers has the latest step of each verb that could have touched it.
+	offers map[string]offer
 }
 
 // item is something that a script can name: an order, a row, a deposit, a refund or an assignment.
@@ -173,6 +175,8 @@ type world struct {
 
 	// uploaded has the statement that the hub last got for each day.
 	uploaded map[string]string
+	// statements has the files that can be withdrawn and sent again, oldest first.
+	statements []statementFile
 	// writeOffs has the breaks that operators have written off.
 	writeOffs []string
 
@@ -263,7 +267,7 @@ func (w *world) flags() []string {
 }
 
 func (w *world) newMoney(name, payer, payee string, amount cents) *money {
-	m := &money{name: name, payer: payer, payee: payee, amount: amount}
+	m := &money{name: name, payer: payer, payee: payee, amount: amount, offers: map[string]offer{}}
 	m.mayDebit = map[string]bool{suspense: true}
 	m.mayCredit = map[string]bool{payer: true, payee: true, suspense: true, feeAccount: true}
 	w.monies = append(w.monies, m)
@@ -400,9 +404,13 @@ func (w *world) readResult(b *batch) {
 	}
 }
 
+func debtName(payee string, amount cents) string {
+	return fmt.Sprintf("the wage of %s for %s", amount, payee)
+}
+
 // debt returns the wage that Ann owes. Equal rows of different batches are the same debt.
 func (w *world) debt(payee string, amount cents) *money {
-	name := fmt.Sprintf("the wage of %s for %s", amount, payee)
+	name := debtName(payee, amount)
 	if m := first(w.monies, func(m *money) bool { return m.name == name }); m != nil {
 		return m
 	}
