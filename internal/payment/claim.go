@@ -21,6 +21,8 @@ type Evidence struct {
 	Row bool `json:"row,omitempty"`
 	// HoldIfLikeRow is true if the rail's reports and its statements may have no reference in common.
 	HoldIfLikeRow bool `json:"holdIfLikeRow,omitempty"`
+	// BeforeRecords is true if no operations store keeps the payments of the time at which the money was paid.
+	BeforeRecords bool `json:"beforeRecords,omitempty"`
 }
 
 // Claim is the result of claiming the receipt of money that a rail has delivered. No credit is admitted before there is one.

@@ -147,10 +147,14 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 }
 
 func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r Request) (Accepted, error) {
-	record := s.recordOf(ctx, receipt, r.Terms)
+	record, err := s.recordOf(ctx, receipt, r.Terms)
+	if err != nil {
+		return Accepted{}, err
+	}
 	switch first := record.Credit; {
 	case first == nil:
 		r.Terms.Evidence.MentionedBy = record.MentionedBy
+		r.Terms.Evidence.BeforeRecords = r.Terms.PaidAt != 0 && !s.Archive.Keeps(time.UnixMilli(r.Terms.PaidAt))
 	case first.Terms.TransactionID == r.Terms.TransactionID:
 		return Accepted{Key: r.Once.OnceKey, Repeated: true}, s.checkRepeat(first.Terms, r.Terms)
 	case r.Terms.Evidence.Row:

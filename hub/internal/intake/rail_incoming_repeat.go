@@ -2,7 +2,10 @@ package intake
 
 import (
 	"context"
+	"errors"
+	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/receipts"
@@ -12,19 +15,31 @@ import (
 // recordOf reads a receipt's record. Its credit is set only if the report's own key would not lead to it: it is another payment, or one
 // that has left the engine. Unlike a caller's key, a rail's reference never names new money.
 //
-// A report does not wait for the store. Without it, the claim stops another payment's money, and the account system replays the credit
-// of an expired report by its reference.
-func (s *Service) recordOf(ctx context.Context, receipt receipts.Receipt, report payment.Terms) receipts.Record {
+// Only a report of old money waits for the store, because the claims in the engine stop any other.
+func (s *Service) recordOf(ctx context.Context, receipt receipts.Receipt, report payment.Terms) (receipts.Record, error) {
+	if report.PaidAt != 0 && s.Archive.IsOnlyRecord(time.UnixMilli(report.PaidAt)) {
+		return s.readRecord(ctx, receipt, report)
+	}
 	ctx, cancel := context.WithTimeout(ctx, archive.OptionalTimeout)
 	defer cancel()
-	record, err := receipt.Recorded(ctx, s.Archive)
+	record, err := s.readRecord(ctx, receipt, report)
 	if err != nil {
-		return receipts.Record{}
+		return receipts.Record{}, nil
 	}
-	if id := report.TransactionID; record.Credit != nil && record.Credit.Terms.TransactionID == id {
-		record.Credit, _, _ = s.Archive.ExpiredPayment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Received == report.Received })
+	return record, nil
+}
+
+func (s *Service) readRecord(ctx context.Context, receipt receipts.Receipt, report payment.Terms) (receipts.Record, error) {
+	record, err := receipt.Recorded(ctx, s.Archive)
+	if err != nil || record.Credit == nil || record.Credit.Terms.TransactionID != report.TransactionID {
+		return record, err
 	}
-	return record
+	hasReceipt := func(p *payment.Payment) bool { return p.Terms.Received == report.Received }
+	record.Credit, _, err = s.Archive.ExpiredPayment(ctx, report.TransactionID, hasReceipt)
+	if errors.Is(err, sdk.ErrNotFound) {
+		return record, nil
+	}
+	return record, err
 }
 
 // checkRepeat returns a [*ConflictError] unless a report repeats the earlier one with its issuer and reference.

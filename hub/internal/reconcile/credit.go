@@ -139,6 +139,9 @@ func mayLackItsRow(t *ops.PaymentRecord, day period) bool {
 		return false
 	}
 	paidAt := t.Payment.Terms.PaidAt
+	if paidAt == 0 { // An undated report may be of any earlier day.
+		return t.Payment.Terms.Evidence.HoldIfLikeRow && t.StartedAt >= day.from.UnixMilli()
+	}
 	return paidAt >= day.from.UnixMilli() && paidAt < day.to.UnixMilli()
 }
 

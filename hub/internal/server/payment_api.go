@@ -98,7 +98,11 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 
 // archiveOf returns the record of the payments that have left the engine; nil without a store.
 func archiveOf(h *Host, store *ops.Store) *archive.Archive {
-	return archive.New(store, h.Engine.Idempotency.Retention, time.Now)
+	old := archive.New(store, h.Engine.Idempotency.Retention, time.Now)
+	if old != nil {
+		old.StoreRetention = h.Operations.Retention
+	}
+	return old
 }
 
 // paymentChanged reports a late change of an ended payment to its batch, its notification hook and its client.

@@ -41,7 +41,7 @@ type Claimant struct {
 	Issuer string
 	// PayeeUnknown is true if the account system lacks the payee, so that the money would go to suspense.
 	PayeeUnknown bool
-	// Retention is how long the engine keeps a credited row. Zero means for ever.
+	// Retention is how long the engine keeps a claim. Zero means for ever.
 	Retention time.Duration
 }
 
@@ -70,7 +70,21 @@ func Acquire(ctx context.Context, engine Engine, c Claimant) (payment.Claim, err
 		return result, nil
 	}
 	likeness, err := c.compareWithRows(ctx, engine)
-	return worse(result, likeness), err
+	return worse(worse(result, likeness), c.checkAge()), err
+}
+
+// checkAge holds money whose earlier claims have expired, unless the operations store has ruled out an earlier credit. The store finds
+// a credit only by a reference, which a row and its report may not share.
+func (c Claimant) checkAge() verdict {
+	paidAt, evidence := c.Terms.PaidAt, c.Terms.Evidence
+	if paidAt == 0 || c.Retention == 0 || payment.Age(paidAt, c.History.AcceptedAt) <= c.Retention {
+		return verdict{}
+	}
+	if !evidence.BeforeRecords && !evidence.HoldIfLikeRow {
+		return verdict{}
+	}
+	const reason = "another payment may have credited the money, which is older than the hub's idempotency keys"
+	return verdict{state: payment.ClaimDoubtful, reason: reason}
 }
 
 // Restore binds the references of a recorded payment to its instance again, after a restore has lost them.

@@ -76,6 +76,7 @@ type arrival struct {
 	evidence        payment.Evidence
 	collection      bool
 	typed           bool
+	paidAt          int64
 }
 
 func report(receipt string) arrival { return arrival{receipt: receipt, amount: "7.00"} }
@@ -115,7 +116,7 @@ func (e *engine) start(a arrival) (instance int64) {
 		Payer: contract.Party{ID: "wallet"}, Payee: contract.Party{ID: "shop"}, Amount: contract.Amount{Value: a.amount, Currency: "USD"},
 	}
 	if !a.collection {
-		terms.Received, terms.Evidence = a.receipt, a.evidence
+		terms.Received, terms.Evidence, terms.PaidAt = a.receipt, a.evidence, a.paidAt
 		e.append(instance, record.JournalClient, payment.EntryTerms, terms)
 		return instance
 	}
@@ -200,12 +201,17 @@ func TestWhoCreditsAReceipt(t *testing.T) {
 	}
 }
 
-func TestARowHoldsNoReportAfterThreeDays(t *testing.T) {
+func TestAfterThreeDaysARowHoldsOnlyReportsThatMayBeLate(t *testing.T) {
 	e := newEngine()
 	e.arrive(t, row("A"))
 	e.now = e.now.Add(73 * time.Hour)
-	if state := e.arrive(t, optedIn("B")); state != payment.ClaimWon {
-		t.Errorf("the claim is %s", state)
+	dated := optedIn("B")
+	dated.paidAt = e.now.UnixMilli()
+	if state := e.arrive(t, dated); state != payment.ClaimWon {
+		t.Errorf("the claim of new money is %s", state)
+	}
+	if state := e.arrive(t, optedIn("C")); state != payment.ClaimDoubtful {
+		t.Errorf("the claim of undated money is %s", state)
 	}
 }
 

@@ -1,7 +1,6 @@
 package claim
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -18,7 +17,7 @@ const (
 	apiRowReports = "claim.row.report"
 )
 
-// rowWindow is how long after the credit of a row its lost report may still arrive, unless that report says when it was paid.
+// rowWindow is how long after the credit of a row its provider may date the same money.
 const rowWindow = 3 * 24 * time.Hour
 
 // anyAccount stands for all accounts in the key of rows. No party has an empty id.
@@ -47,10 +46,6 @@ func (c Claimant) compareWithRows(ctx context.Context, engine Engine) (verdict, 
 	if c.Terms.Evidence.Row || !c.Terms.Evidence.HoldIfLikeRow {
 		return verdict{}, c.announceRow(ctx, engine)
 	}
-	if paidAt := c.Terms.PaidAt; paidAt != 0 && c.Retention > 0 && payment.Age(paidAt, c.History.AcceptedAt) > c.Retention {
-		const reason = "its statement row may have been credited, because the money is older than the hub's idempotency keys"
-		return verdict{state: payment.ClaimDoubtful, reason: reason}, nil
-	}
 	found, err := c.takeRow(ctx, engine, c.Terms.Payee.ID, "has credited a statement row with the same amount to the same account")
 	if err != nil || found != (verdict{}) || !c.PayeeUnknown {
 		return found, err
@@ -65,7 +60,7 @@ func (c Claimant) takeRow(ctx context.Context, engine Engine, account, reason st
 	if err != nil {
 		return verdict{}, err
 	}
-	movedAt := min(cmp.Or(c.Terms.PaidAt, c.History.AcceptedAt), c.History.AcceptedAt)
+	movedAt := min(c.Terms.PaidAt, c.History.AcceptedAt) // An undated report may be of any age.
 	for _, row := range rows {
 		if !hasMoney(row) || payment.Age(row.History.AcceptedAt, movedAt) > rowWindow {
 			continue

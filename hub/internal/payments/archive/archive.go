@@ -24,6 +24,9 @@ var ErrUnavailable = errors.New("the operations store, which has the payments th
 
 // Archive is an operations store, read as the record of old payments. It is safe for concurrent use.
 type Archive struct {
+	// StoreRetention is how long the store keeps a payment. Zero means for ever.
+	StoreRetention time.Duration
+
 	store     *ops.Store
 	retention time.Duration
 	now       func() time.Time
@@ -51,7 +54,20 @@ func final(r Record) bool {
 
 // Expired reports whether a record is old enough to have left the engine. A younger one that the engine lacks was lost in a restore.
 func (a *Archive) Expired(r Record) bool {
-	return final(r) && a.now().Sub(time.UnixMilli(r.EndedAt)) >= a.retention
+	return final(r) && a.IsOnlyRecord(time.UnixMilli(r.EndedAt))
+}
+
+// IsOnlyRecord reports whether a payment of some time may have left the engine, so that only the store can have it.
+func (a *Archive) IsOnlyRecord(of time.Time) bool {
+	return a != nil && a.now().Sub(of) >= a.retention
+}
+
+// Keeps reports whether the store still has the payments from some time on.
+func (a *Archive) Keeps(from time.Time) bool {
+	if a == nil {
+		return false
+	}
+	return a.StoreRetention == 0 || a.now().Sub(from) < a.StoreRetention
 }
 
 // IsOld reports whether a payment with legs was COMMITTED so long ago that it may have left the engine.
@@ -59,7 +75,7 @@ func (a *Archive) IsOld(p *payment.Payment) bool {
 	if a == nil || p.Inferred != nil || p.History.Final != contract.Committed {
 		return false
 	}
-	return a.now().Sub(time.UnixMilli(p.History.ChangedAt)) >= a.retention
+	return a.IsOnlyRecord(time.UnixMilli(p.History.ChangedAt))
 }
 
 // Payment returns a final payment that has an id and satisfies a condition, or sdk.ErrNotFound. An id has several records if its key was
