@@ -100,7 +100,7 @@ func (a *API) createBatch(r *http.Request) reply {
 	if !dependsOnConfiguration(today.problem) {
 		return today
 	}
-	return repeatedBatch{order, file, rows}.or(r.Context(), a.engine, today)
+	return repeatedBatch{order, file, rows}.or(r.Context(), a, today)
 }
 
 // acceptBatch validates and routes the rows of a file, and stores the batch.
@@ -146,7 +146,7 @@ func batchStartTime(v *violations, written string) int64 {
 // beginBatch puts the rows into the log, and then the batch.
 func (a *API) beginBatch(r *http.Request, in posted, order contract.BatchOrder, rows *batchRows) reply {
 	order.File = rows.rows.Hash()
-	receipt, err := batch.Submit(r.Context(), a.engine, batch.Submission{
+	receipt, err := submitBatch(r.Context(), a, batch.Submission{
 		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), HoldDuplicate: in.caller.HoldDuplicateBatches,
 		Unclaimed: Batches{a}.unclaimed(r.Context(), in.caller.ID, order.TakenAt),
 	})

@@ -68,7 +68,7 @@ func (b Batches) DraftUpload(ctx context.Context, upload payroll.Upload) (id str
 		return "", nil, invalidBatch(p)
 	}
 	order.File, order.Amounts = rows.rows.Hash(), rows.amounts()
-	_, err = batch.Submit(ctx, a.engine, batch.Submission{
+	_, err = submitBatch(ctx, a, batch.Submission{
 		Tenant: owner.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), Unclaimed: b.unclaimed(ctx, owner.ID, order.TakenAt),
 		Notes: rows.notes(),
 	})

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -18,6 +19,17 @@ func dependsOnConfiguration(p *Problem) bool {
 	return p != nil && slices.Contains([]int{http.StatusBadRequest, http.StatusConflict, http.StatusNotImplemented}, p.status)
 }
 
+// submitBatch accepts no new batch between a restore and its recovery. It may be a lost one, whose payers' accounts were fixed at its
+// first acceptance, or have the rows of one.
+func submitBatch(ctx context.Context, a *API, s batch.Submission) (batch.Receipt, error) {
+	if obstacle := a.intake().CheckRecovered(ctx); obstacle != nil {
+		if _, _, err := batch.Submitted(ctx, a.engine, s.Tenant, s.Order.ID); err != nil {
+			return batch.Receipt{}, obstacle
+		}
+	}
+	return batch.Submit(ctx, a.engine, s)
+}
+
 // repeatedBatch recognizes a file that was accepted before, whatever today's settings say of it.
 type repeatedBatch struct {
 	order contract.BatchOrder
@@ -25,11 +37,13 @@ type repeatedBatch struct {
 	rows  *batchRows
 }
 
-func (r repeatedBatch) or(ctx context.Context, engine Engine, today reply) reply {
-	first, receipt, err := batch.Submitted(ctx, engine, r.rows.caller.ID, r.order.ID)
+func (r repeatedBatch) or(ctx context.Context, a *API, today reply) reply {
+	first, receipt, err := batch.Submitted(ctx, a.engine, r.rows.caller.ID, r.order.ID)
 	repeated := false
 	if err == nil {
-		repeated, err = r.repeats(ctx, engine, first)
+		repeated, err = r.repeats(ctx, a.engine, first)
+	} else {
+		err = cmp.Or(a.intake().CheckRecovered(ctx), err)
 	}
 	switch {
 	case errors.Is(err, sdk.ErrNotFound), errors.Is(err, sdk.ErrNotSupported):

@@ -52,7 +52,7 @@ func (i v1Intake) Batch(r *rest.Request, request v1.BatchRequest) (v1.Started, e
 	rows.required = rowRequirements(r.Context(), a.intake(), in.caller, order)
 	answer := acceptBatch(a, r.Request, in, order, file, rows)
 	if dependsOnConfiguration(answer.problem) {
-		answer = repeatedBatch{order, file, rows}.or(r.Context(), a.engine, answer)
+		answer = repeatedBatch{order, file, rows}.or(r.Context(), a, answer)
 	}
 	started := v1.Started{Accepted: intake.Accepted{Key: sdk.OnceKey{Key: order.ID}, Repeated: answer.header.Get(headerReplayed) != ""}}
 	if len(r.Viewer.Accounts) == 0 { // they may name the tenant's float

@@ -8,12 +8,21 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // numberedRefund finds the id for a refund of a payment without legs. Such refunds are numbered, so two that race get the same id.
 // owner is the refund that the caller's key belongs to, if any.
 func (s *Service) numberedRefund(ctx context.Context, e Envelope, original, owner string) (refundSlot, error) {
+	// A payment that a restore has lost may have had legs, and its refunds then had other ids. The check of a numbered refund waits
+	// for the recovery even where the settings expect none.
+	if starter, isHub := s.Engine.(*Starter); isHub {
+		if err := checkRecovered(ctx, restored.NewBarrier(starter), payment.Terms{}); err != nil {
+			return refundSlot{}, err
+		}
+	}
 	given, err := s.numberedRefunds(ctx, e.Tenant.ID, original)
 	if err != nil && !errors.Is(err, sdk.ErrNotSupported) { // a plain Zeebe cannot be queried
 		return refundSlot{}, err

@@ -30,6 +30,16 @@ func checkRecovered(ctx context.Context, barrier *restored.Barrier, t payment.Te
 	return err
 }
 
+// CheckRecovered returns an [*UnavailableError] while a restore awaits its recovery. Until then an order that the engine lacks may be
+// the repeat of an accepted one, so it can be neither started nor rejected.
+func (s *Service) CheckRecovered(ctx context.Context) error {
+	starter, hasBarrier := s.Engine.(*Starter)
+	if !hasBarrier {
+		return nil
+	}
+	return checkRecovered(ctx, starter.Recovery, payment.Terms{})
+}
+
 // checkSettings rejects a payment while the node's fees, hooks and routes may be outdated. It exempts money that a rail has already
 // moved, because the provider may not repeat its report.
 func (s *Starter) checkSettings(ctx context.Context, t payment.Terms) error {

@@ -62,7 +62,7 @@ type refundVariables struct {
 // SubmitRefund starts a refund, once for its key. A payment has one refund, unless the earlier ones failed or its tenant allows more.
 func (s *Service) SubmitRefund(ctx context.Context, o RefundOrder) (Accepted, error) {
 	accepted, rejection := s.submitRefund(ctx, o)
-	if !isRejection(o.Envelope, rejection) {
+	if !sparesRepeats(o.Envelope, rejection) {
 		return accepted, rejection
 	}
 	id, err := refund.ByKey(ctx, s.Engine, o.Tenant.ID, o.Key)
@@ -80,7 +80,7 @@ func (s *Service) SubmitRefund(ctx context.Context, o RefundOrder) (Accepted, er
 }
 
 func (s *Service) submitRefund(ctx context.Context, o RefundOrder) (Accepted, error) {
-	err := o.Rejection
+	err := cmp.Or(s.CheckRecovered(ctx), o.Rejection)
 	if err == nil && o.Amount != nil {
 		err = CheckMoney(FieldAmount, FieldCurrency, *o.Amount).Err()
 	}

@@ -1,20 +1,25 @@
 package intake
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
-// isRejection reports whether an error is final for a new request. After any other, the caller repeats the request.
-func isRejection(e Envelope, err error) bool {
+// sparesRepeats reports whether an error holds only for a new request. After any other, the caller repeats the request.
+func sparesRepeats(e Envelope, err error) bool {
 	if err == nil || e.Key == "" {
 		return false
+	}
+	if errors.Is(err, restored.ErrAwaitsRecovery) {
+		return true
 	}
 	return e.Rejection != nil || errors.Is(err, sdk.ErrKeyReused) || is[*ConflictError](err) ||
 		is[*InvalidError](err) || is[*ForbiddenError](err) || is[*UnsupportedError](err) || is[*hooks.BindingError](err)
@@ -45,7 +50,7 @@ func (s *Service) unlessRepeated(ctx context.Context, o Order, rejection error) 
 			return Accepted{}, err
 		}
 	}
-	return Accepted{}, rejection
+	return Accepted{}, cmp.Or(s.CheckRecovered(ctx), rejection)
 }
 
 func isNoRepeat(err error) bool {

@@ -20,7 +20,7 @@ import (
 // Submit starts an order, once for its key. A request that was accepted before gets its payment, whatever today's rules and settings say.
 func (s *Service) Submit(ctx context.Context, o Order) (Accepted, error) {
 	accepted, err := s.submit(ctx, o)
-	if !isRejection(o.Envelope, err) {
+	if !sparesRepeats(o.Envelope, err) {
 		return accepted, err
 	}
 	return s.unlessRepeated(ctx, o, err)
@@ -35,6 +35,9 @@ func (s *Service) submit(ctx context.Context, o Order) (Accepted, error) {
 		return Accepted{}, err
 	}
 	r, err := s.route(o, id)
+	if err == nil && !r.isPayment() { // The start of a payment checks this itself.
+		err = s.CheckRecovered(ctx)
+	}
 	if err != nil {
 		return Accepted{}, err
 	}

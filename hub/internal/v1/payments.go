@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -69,8 +70,8 @@ func (h payments) refund(r *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	original, err := h.find.named(r)
-	if err != nil {
-		return rest.Response{}, err
+	if err != nil { // A restore may have lost the payment, and this refund with it.
+		return rest.Response{}, cmp.Or(problemOf(h.Orders.CheckRecovered(r.Context())), err)
 	}
 	envelope.Rejection = checkRefundable(r.Viewer, original.Payment, order)
 	labels := payment.Labels{Reference: order.Reference, Metadata: order.Metadata}
