@@ -139,6 +139,26 @@ func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
 	})
 }
 
+func TestARejectedRefundThatIsRepeatedBeforeTheRecoveryStaysRejected(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		d := &disaster{t: t, backups: t.TempDir()}
+		p := dev.Start(t, "", "--backup.store", d.backups)
+		id := payWithLegs(t, p, "original", "10.00")
+		d.backUp(p)
+		expectRefund(t, p, id, "too much", "11.00", "ABORTED")
+
+		p = d.restore(p)
+		repeat := p.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", `{"amount":{"amount":"11.00","currency":"USD"}}`,
+			"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: too much", "Content-Type: application/json")
+		if repeat.Status != http.StatusOK {
+			t.Fatalf("the repeat gives %d %s", repeat.Status, repeat.Body)
+		}
+		d.recover(p, 0)
+		expectRefund(t, p, id, "too much", "11.00", "ABORTED")
+		expectRefund(t, p, id, "all", "10.00", "COMMITTED")
+	})
+}
+
 func TestRestoredWorkContinuesWithoutAStore(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {

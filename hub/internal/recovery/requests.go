@@ -86,9 +86,12 @@ const consentTTL = 24 * time.Hour
 func (r *run) keepOutcome(ctx context.Context, t ops.Transfer, recorded journal.Request, view sdk.InstanceView) error {
 	accepted, rejected := t.State == string(contract.RequestAccepted), t.State == string(contract.RequestRejected)
 	isRefund := recorded.Terms.Kind == payment.KindRefund
-	switch {
+	switch check := recorded.Results[contract.VarRefundCheck]; {
 	case view.Ended, !accepted && !rejected:
 		return nil
+	case check.Outcome == contract.Rejected: // A cancelled flow would have no outcome, and stay in doubt.
+		r.Updated++
+		return refund.KeepRejection(ctx, r.engine, view.Key, payment.Rejection{Code: check.Code, Reason: check.Reason})
 	case isRefund && rejected:
 		return r.cancel(ctx, view)
 	case isRefund, t.Details.Code == string(contract.CodeTimeout):

@@ -214,6 +214,9 @@ func (b *Book) Reserve(ctx context.Context, wanted payment.Refund) (r payment.Re
 	if err := restored.Check(ctx, b.service.engine, b.madeAt); err != nil { // a backup lacks the refunds that came after it
 		return wanted, nil, err
 	}
+	if rejection, err = KeptRejection(ctx, b.service.engine, b.tenant(), wanted.TransactionID); rejection != nil || err != nil {
+		return wanted, rejection, err
+	}
 	if rejection := payment.Refundable(b.Original); rejection != nil {
 		return wanted, rejection, nil
 	}
