@@ -28,6 +28,15 @@ func IsVoid(p *Payment) bool {
 	return p.Status().State == contract.Aborted && p.Inferred == nil && p.Closed()
 }
 
+// HasUnconfirmedRejection reports whether a payment is ABORTED by an operator's decision that its place may still contradict.
+func HasUnconfirmedRejection(p *Payment) bool {
+	if p.Status().State != contract.Aborted || IsVoid(p) {
+		return false
+	}
+	mayStillPay := func(o *Operation) bool { return o.State == Rejected && o.ByOperator && o.Kind != Hold }
+	return slices.ContainsFunc(p.Operations, mayStillPay)
+}
+
 // ReturnedInFull reports whether the rail has given all of a payout back.
 func ReturnedInFull(p *Payment) bool {
 	o := Returnable(p)

@@ -177,6 +177,8 @@ func (h payments) stop(ctx context.Context, viewer public.Viewer, p found, opera
 			"backup, and is checking whether the payment ran before that; repeat the request to learn the result")
 	case payment.CancelsAtRail(p.Payment):
 		return p, invalidState(p, "may still be paid: the cancellation is passed on to its rail, which has not confirmed it")
+	case payment.HasUnconfirmedRejection(p.Payment):
+		return p, invalidState(p, "may still be paid: an operator has rejected it, and its provider has not confirmed that")
 	case payment.CancelledInTime(p.Payment), p.Status().State == contract.Aborted:
 		return p, nil
 	case payment.StageOf(p.Payment) != 0 && p.Terms.PayerRail == "" && consentOf(p) == contract.Rejected:
