@@ -294,11 +294,11 @@ func (p *Payment) noteOutcome(now int64) {
 	final := p.finalState()
 	h := &p.History
 	switch {
-	case !h.Repeating:
+	case !h.Repeating && !h.MayHaveEnded:
 	case final != "":
-		h.Repeating = false
+		h.Repeating, h.MayHaveEnded = false, false
 	case p.Status().State == contract.InDoubt: // Receivers learn of the doubt, so the outcome is news again.
-		h.Repeating = false
+		h.Repeating, h.MayHaveEnded = false, false
 		h.SkippedOutcomes++
 	}
 	// It has succeeded late, before it could end as it was recorded.

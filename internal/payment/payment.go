@@ -91,6 +91,8 @@ type History struct {
 	// SkippedVersions and SkippedOutcomes are what a restore may have lost of Length and of Reopened. Only events count them.
 	SkippedVersions int32 `json:"skippedVersions,omitempty"`
 	SkippedOutcomes int   `json:"skippedOutcomes,omitempty"`
+	// MayHaveEnded is true from a restore until the next outcome or doubt. Receivers may have an outcome that the restore has lost.
+	MayHaveEnded bool `json:"mayHaveEnded,omitempty"`
 	// Repeating is true while a recovered payment is on its way back to an outcome that it had before the restore.
 	Repeating bool `json:"repeating,omitempty"`
 	// RecordedAborted is true if the payment was ABORTED in the time that a restore has lost, and had moved nothing at a rail.

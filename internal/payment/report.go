@@ -48,8 +48,8 @@ func (p *Payment) applyReport(r Report, now int64) error {
 		if err := p.applyResult(o, result, r.Step, auditing, now); err != nil {
 			return err
 		}
-		mayHaveEnded := result.Resendable && o.Overdue || result.Finding == FoundDone && p.Terms.Ruleset().StableEvents
-		if auditing && mayHaveEnded { // Receivers may have the lost outcome, and would drop the next one as its copy.
+		// Receivers may have the lost outcome, and would drop the next one as its copy.
+		if auditing && result.Finding == FoundDone && p.Terms.Ruleset().StableEvents {
 			p.History.Repeating = true
 		}
 	}
