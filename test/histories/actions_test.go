@@ -32,6 +32,11 @@ var actions = slices.Concat(callerActions, batchActions, operatorActions, railAc
 // railResponses decides how the rail responds to the operations that a step causes.
 const railResponses = " rail=||pending|pending|silent|rejected"
 
+// hurry lets the next step follow at once, while the hub still works on this one and its lists are behind.
+const hurry = " next=|||at-once"
+
+func (s step) isHurried() bool { return s.options["next"] != "" }
+
 // subjects returns the names of what an action can act on now.
 func (a action) subjects(w *world) (names []string) {
 	switch {
@@ -97,8 +102,10 @@ func (w *world) play(s step) bool {
 	default:
 		a.onWorld(w, s)
 	}
-	w.observe()
-	w.rail.with(func() { w.rail.next = nil })
+	if !s.isHurried() {
+		w.observe()
+		w.rail.with(func() { w.rail.next = nil })
+	}
 	for _, m := range w.touches(s) {
 		m.steps = append(m.steps, s)
 	}

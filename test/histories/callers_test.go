@@ -3,6 +3,7 @@ package histories
 import (
 	"cmp"
 	"encoding/json"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -31,7 +32,7 @@ var callerActions = []action{
 	},
 	{
 		verb: "cancel", weight: 2, onItem: (*world).cancel,
-		fitsItem: func(w *world, it *item) bool { return it.order != nil && it.id != "" && !w.paymentOf(it).final() },
+		fitsItem: func(w *world, it *item) bool { return it.order != nil && it.id != "" && w.mayBeCancelled(it) },
 	},
 	{
 		verb: "refund", weight: 6, names: "r", onItem: (*world).refund,
@@ -112,12 +113,16 @@ func (w *world) send(o *order) response {
 // submit sends an item's order, for the first time or again.
 func (w *world) submit(it *item) {
 	var created struct{ ID, TransactionID string }
-	if !w.send(it.order).into(&created) {
+	isNew := it.id == "" || it.order.era != w.era
+	isRevoked := it.order.caller == shopKey && w.revoked
+	if got := w.send(it.order); !got.into(&created) {
+		if !isNew && !isRevoked && got.status != http.StatusServiceUnavailable {
+			w.fail(views, "the repeat of an accepted request is rejected", it.money, "%s: %s", it.name, got)
+		}
 		return
 	}
 	id := cmp.Or(created.ID, created.TransactionID)
-	isNew := it.id == "" || it.order.era != w.era
-	if it.order.caller == shopKey && w.revoked {
+	if isRevoked {
 		w.fail(authority, "a revoked key is accepted", it.money, "%s", it.name)
 	}
 	if !isNew && id != it.id {
@@ -140,8 +145,15 @@ func (w *world) reuseKey(it *item, _ step) {
 	}
 }
 
+// mayBeCancelled includes a payment that an operator has ended while its rail may still pay.
+func (w *world) mayBeCancelled(it *item) bool {
+	return !w.paymentOf(it).final() || w.operationOf(it).isOpen()
+}
+
 func (w *world) cancel(it *item, _ step) {
-	if w.hub.post(it.order.caller, "/v1/payments/"+it.id+"/cancel", object{}).ok() && it.kind == "order" {
+	isAccepted := w.hub.post(it.order.caller, "/v1/payments/"+it.id+"/cancel", object{}).ok()
+	if isAccepted && it.kind == "order" && it.cancelled != it.id {
+		it.cancelled = it.id
 		it.money.orders--
 	}
 }
@@ -222,14 +234,7 @@ var batchActions = []action{
 			w.sendBatch(s.options["as"], strings.TrimSuffix("zoe:10,"+rowsOf(kept), ","), s)
 		},
 	},
-	{
-		verb: "repeat-batch", weight: 1, fitsBatch: func(_ *world, b *batch) bool { return b.order != nil },
-		onBatch: func(w *world, b *batch, _ step) {
-			if id := batchID(w.send(b.order)); id != "" && id != b.id {
-				w.fail(once, "a repeated request makes another batch", nil, "%s", b.name)
-			}
-		},
-	},
+	{verb: "repeat-batch", weight: 1, fitsBatch: func(_ *world, b *batch) bool { return b.order != nil }, onBatch: (*world).repeatBatch},
 	{
 		verb: "retry", weight: 8, names: "b", options: railResponses,
 		fitsItem: func(w *world, row *item) bool {
@@ -252,6 +257,12 @@ var batchActions = []action{
 			b.cancelled = w.hub.post(green, "/v1/batches/"+b.id+"/cancel", object{}).ok() || b.cancelled
 		},
 	},
+}
+
+func (w *world) repeatBatch(b *batch, _ step) {
+	if id := batchID(w.send(b.order)); id != "" && id != b.id {
+		w.fail(once, "a repeated request makes another batch", nil, "%s", b.name)
+	}
 }
 
 func anyBatch(_ *world, b *batch) bool { return len(b.rows) > 0 }

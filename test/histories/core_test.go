@@ -46,6 +46,8 @@ type core struct {
 	rejected  map[string]string // codes by reference
 	// losesResponse makes it execute the next write without responding.
 	losesResponse bool
+	// stalls makes it fail each write, without executing it.
+	stalls bool
 	// tamper lets a planted bug replace an entry.
 	tamper func(entry) []entry
 }
@@ -148,6 +150,10 @@ func (c *core) write(w http.ResponseWriter, r *http.Request) {
 	var e entry
 	if err := json.NewDecoder(r.Body).Decode(&e); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	if c.stalls {
+		w.WriteHeader(http.StatusBadGateway)
 		return
 	}
 	code := c.execute(e)

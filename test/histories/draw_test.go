@@ -118,6 +118,9 @@ func (g *generator) pick(candidates []candidate) step {
 
 func (g *generator) candidate(w *world, a action, subject string) candidate {
 	s := step{verb: a.verb, subject: subject, options: g.options(a.options)}
+	if a.onItem != nil {
+		maps.Copy(s.options, g.options(hurry))
+	}
 	return candidate{a.named(s, w.played), g.weight(w, a)}
 }
 

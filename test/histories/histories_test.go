@@ -31,6 +31,14 @@ func TestMain(m *testing.M) {
 	dev.Main(m)
 }
 
+// shrinkTime is zero for a traced script, whose log is to show one run.
+func shrinkTime() time.Duration {
+	if *trace {
+		return 0
+	}
+	return *shrinkFor
+}
+
 func TestKeptHistories(t *testing.T) {
 	files, err := filepath.Glob(*scripts)
 	if err != nil || len(files) == 0 {
@@ -45,7 +53,7 @@ func TestKeptHistories(t *testing.T) {
 			h := parse(string(script))
 			r := replay(t, h, nil)
 			if len(r.findings) > 0 {
-				t.Errorf("\n%s", r)
+				t.Errorf("\n%s", shrink(t, r, r.findings[0].kind, shrinkTime()))
 			} else if len(r.played) < len(h) {
 				t.Errorf("some steps could not happen, so only these were played:\n%s", r)
 			}

@@ -74,6 +74,8 @@ type hub struct {
 	running *hubtest.Hub
 	// The addresses stay the same over restarts, because the rail keeps its callback URLs.
 	addresses struct{ GRPC, HTTP, Management string }
+	// awaitsRecovery means that a repeat of a request would get 503 too.
+	awaitsRecovery bool
 	// intercept lets a planted bug respond in place of the hub.
 	intercept func(request string) *response
 	trace     func(format string, args ...any)
@@ -235,6 +237,9 @@ func (h *hub) call(caller, method, path string, body any, headers ...string) (go
 			r.Header.Set(headers[i], headers[i+1])
 		}
 		got = send(r)
+		if h.awaitsRecovery && got.status == http.StatusServiceUnavailable {
+			return true
+		}
 		return got.status != 0 && got.status != http.StatusTooManyRequests && got.status != http.StatusServiceUnavailable
 	})
 	if method != http.MethodGet {

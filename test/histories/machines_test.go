@@ -11,13 +11,17 @@ import (
 	"time"
 )
 
+const restoreOptions = "lose=||end|store meanwhile=|reports|repeats|all"
+
 var machineActions = []action{
 	{verb: "freeze", weight: 1, options: "account=ann|shop", onWorld: setStanding(frozen)},
 	{verb: "close", weight: 1, options: "account=shop|bob|cat", onWorld: setStanding(closed)},
+	{verb: "stall", weight: 1, onWorld: func(w *world, _ step) { w.cores[green].with(func() { w.cores[green].stalls = true }) }},
 	{
 		verb: "reopen", weight: 4, onWorld: func(w *world, _ step) { w.reopenAccounts() },
 		fitsWorld: func(w *world) bool {
-			return w.cores[green].standings["ann"] != open || w.cores[green].standings["shop"] != open
+			c := w.cores[green]
+			return c.stalls || c.standings["ann"] != open || c.standings["shop"] != open
 		},
 	},
 	{
@@ -42,7 +46,7 @@ var machineActions = []action{
 	{verb: "crash", weight: 1, onWorld: func(w *world, _ step) { w.hub.crash() }},
 	{verb: "backup", weight: 2, fitsWorld: func(w *world) bool { return !w.canRestore }, onWorld: (*world).backUp},
 	{
-		verb: "restore", weight: 3, options: "lose=||end|store", onWorld: (*world).restore,
+		verb: "restore", weight: 3, options: restoreOptions, onWorld: (*world).restore,
 		fitsWorld: func(w *world) bool { return w.canRestore },
 	},
 	{
@@ -56,6 +60,9 @@ func isYoung(w *world) bool { return len(w.days) < 3 }
 
 // isQuiet reports whether nothing is under way. The guide forbids renaming a rail that has open payments.
 func (w *world) isQuiet() bool {
+	if w.played[len(w.played)-1].isHurried() {
+		return false
+	}
 	isWaiting := func(it *item) bool { return it.status == "NOT_STARTED" && !it.batch.cancelled }
 	return !slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() }) &&
 		!slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.isOpen() || o.unreported }) &&
@@ -72,6 +79,7 @@ func setStanding(standing string) func(*world, step) {
 func (w *world) reopenAccounts() {
 	for _, c := range w.cores {
 		c.with(func() {
+			c.stalls = false
 			for account := range c.standings {
 				c.standings[account] = open
 			}
@@ -124,11 +132,23 @@ type archiveState struct {
 
 // restore follows the guide. With the archive that init turns on, the option lose names what else is gone:
 // the archive's end, the operations store, or both. Both lose acknowledged payments, so only scripts use that.
+// The option meanwhile names what arrives before the recovery.
 func (w *world) restore(s step) {
+	w.observe() // The last two seconds may reach neither the archive nor the store.
 	if w.isInit() {
 		w.restart(func() { w.replayArchive(s.options["lose"]) })
 	} else {
 		w.restart(w.restoreBackup)
+	}
+	switch s.options["meanwhile"] {
+	case "reports":
+		w.repeatReports()
+	case "repeats":
+		w.repeatOrders()
+	case "all": // and the recovery comes only after the deadlines of the restored work
+		w.repeatOrders()
+		w.repeatReports()
+		time.Sleep(2 * time.Minute)
 	}
 	if problem := w.hub.act("/recovery", object{}); problem != "" {
 		stop("the recovery fails: %s", problem)
@@ -136,6 +156,43 @@ func (w *world) restore(s step) {
 	w.canRestore, w.restoredAt = false, time.Now()
 	clear(w.uploaded)
 	time.Sleep(5 * time.Second) // the recreated payments settle
+}
+
+// repeatReports has the rail send all its notifications, outcomes and returns again.
+func (w *world) repeatReports() {
+	for _, it := range w.items {
+		m := w.movementOf(it)
+		if m == nil {
+			continue
+		}
+		if m.operation != nil {
+			w.report(m.operation, m.report(), "push")
+		}
+		if m.notified || m.operation == nil {
+			w.notify(it, step{})
+		}
+		for _, back := range w.rail.returnsOf(m) {
+			w.report(m.operation, back.report(), "push")
+		}
+	}
+	time.Sleep(2 * time.Second)
+}
+
+// repeatOrders has the callers send their accepted orders again, under the same keys.
+func (w *world) repeatOrders() {
+	w.hub.awaitsRecovery = true
+	defer func() { w.hub.awaitsRecovery = false }()
+	for _, it := range w.items {
+		if it.order != nil && it.id != "" && it.order.era == w.era {
+			w.submit(it)
+		}
+	}
+	for _, b := range w.batches {
+		if b.order != nil && b.era == w.era {
+			w.repeatBatch(b, step{})
+		}
+	}
+	time.Sleep(2 * time.Second)
 }
 
 func (w *world) archiveSegments() []string {

@@ -69,6 +69,9 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 	})
 }
 
+// optionalOptions are those without which a step is simpler.
+var optionalOptions = strings.Fields("refunds systems reports payouts via wait only start rail row fees next meanwhile lose")
+
 // shrink deletes steps and then options for as long as a kind of finding stays. It works on the script, because rapid would need
 // hundreds of runs to shrink its draws.
 func shrink(t *testing.T, failed result, kind string, budget time.Duration) result {
@@ -95,7 +98,7 @@ func shrink(t *testing.T, failed result, kind string, budget time.Duration) resu
 		}
 	}
 	for i := 0; i < len(failed.played); i++ {
-		for _, name := range []string{"refunds", "systems", "reports", "payouts", "via", "wait", "only", "start", "rail", "row", "fees"} {
+		for _, name := range optionalOptions {
 			if i < len(failed.played) && failed.played[i].options[name] != "" {
 				simpler := slices.Clone(failed.played)
 				simpler[i].options = maps.Clone(simpler[i].options)

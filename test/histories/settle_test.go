@@ -10,6 +10,8 @@ import (
 // settle lets the places finish their work, and then works the queues as a careful operator would.
 func (w *world) settle() {
 	w.hub.trace("everything settles")
+	w.observe()
+	w.rail.with(func() { w.rail.next = nil })
 	w.reopenAccounts()
 	for _, o := range slices.Clone(w.rail.operations) {
 		switch {
@@ -82,7 +84,6 @@ func (w *world) awaitLateOutcomes() {
 // awaitFurtherAttempts waits for the debits that a reopened account can take. After a lost response, the hub first waits until no
 // request of the rejected attempt can still arrive.
 func (w *world) awaitFurtherAttempts() {
-	isTriedAgain := func(p *payment) bool { return p.State == inDoubt && strings.Contains(p.Failure.Message, triedAgain) }
 	for range 4 {
 		if slices.ContainsFunc(w.payments, isTriedAgain) {
 			time.Sleep(30 * time.Second)
@@ -91,7 +92,11 @@ func (w *world) awaitFurtherAttempts() {
 	}
 }
 
-const triedAgain = "was rejected and is tried again"
+func isTriedAgain(p *payment) bool {
+	wasRejected := strings.Contains(p.Failure.Message, "was rejected and is tried again")
+	wasStalled := strings.Contains(p.Failure.Message, "the account system gave no valid response")
+	return p.State == inDoubt && (wasRejected || wasStalled)
+}
 
 // notifyLate delivers the notifications that are still missing, after their rows have been credited by the receipts that they show.
 func (w *world) notifyLate() (delivered bool) {
@@ -133,7 +138,7 @@ func (w *world) finishPayments() {
 			case isHeld(p):
 				retried[p.ID], isBusy = true, true
 				w.decideHeld(p)
-			case p.State == inDoubt && w.isExcused(p) && !strings.Contains(p.Failure.Message, triedAgain):
+			case p.State == inDoubt && w.isExcused(p) && !isTriedAgain(p):
 				// A retry could be the operator's consent to a loss, so the payment stays in doubt.
 			case p.State == inDoubt:
 				retried[p.ID], isBusy = true, true

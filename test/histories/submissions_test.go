@@ -28,7 +28,7 @@ var submissionActions = []action{
 		},
 	},
 	{
-		verb: "seal-and-restore", weight: 6, options: "lose=||end|store" + railResponses,
+		verb: "seal-and-restore", weight: 6, options: restoreOptions + railResponses,
 		fitsWorld: func(w *world) bool { return len(w.submissions("GATHERING")) > 0 },
 		onWorld: func(w *world, s step) {
 			if !w.canRestore {

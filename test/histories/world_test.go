@@ -79,6 +79,8 @@ type item struct {
 	money      *money
 	// id is that of its payment, once it has one.
 	id string
+	// cancelled is the id of the payment whose cancellation the hub has accepted.
+	cancelled string
 	// order is a caller's request, which can be repeated.
 	order   *order
 	deposit *movement
