@@ -133,9 +133,9 @@ func (h *hub) stop() {
 	}
 }
 
-// crash restarts the hub without anything that a graceful stop writes to its data folder.
+// crash restarts the hub without anything that a graceful stop writes, also to the archive and the audit stream.
 func (h *hub) crash() {
-	must(h.running.Kill(h.data, h.addresses.GRPC, h.addresses.HTTP, h.addresses.Management))
+	must(h.running.Kill(h.dir, h.addresses.GRPC, h.addresses.HTTP, h.addresses.Management))
 	h.start()
 }
 

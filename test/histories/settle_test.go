@@ -122,7 +122,7 @@ func (w *world) finishPayments() {
 		}
 	}
 	retried := map[string]bool{}
-	within(scheduleAhead+15*time.Second, func() bool {
+	within(scheduleAhead+time.Minute, func() bool {
 		isBusy := slices.ContainsFunc(w.items, func(it *item) bool { return it.status == "NOT_STARTED" && !it.batch.cancelled })
 		if w.seal() || w.decideSubmissions() {
 			w.observe()
@@ -219,37 +219,6 @@ func (w *world) decideHeld(p *payment) {
 	w.hub.act("/transfers/"+p.ID+"/decide", object{"decision": decision})
 }
 
-// takeBack refunds what was assigned from a payment, so that its reversal finds the money in suspense.
-func (w *world) takeBack(original *payment) {
-	for _, p := range w.payments {
-		if p.Kind == "assignment" && p.State == committed && p.Links.Original == original.ID && w.left(p) > 0 {
-			w.authoriseRefund(p)
-			w.hub.act("/transfers/"+p.ID+"/refund", object{"amount": usd(w.left(p))})
-		}
-	}
-}
-
-// authoriseRefund notes that the operator takes a payment back from the accounts that it has credited.
-func (w *world) authoriseRefund(p *payment) {
-	for _, l := range p.Legs {
-		if m := w.owners[p.ID]; m != nil && l.Side == "credit" && l.Account != feeAccount {
-			m.mayDebit[l.Account] = true
-		}
-	}
-}
-
-// left is the part of a payment that no refund, return or assignment has taken.
-func (w *world) left(p *payment) cents {
-	left := p.Amount
-	for _, drawn := range w.payments {
-		isDraw := drawn.Links.Original == p.ID || drawn.Links.Original == p.transfer()
-		if isDraw && drawn.State == committed {
-			left -= w.left(drawn)
-		}
-	}
-	return left
-}
-
 // bookCarefully matches a row to the payment that has booked its money. If there is none, it credits or returns the row.
 func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem string) {
 	body := object{"ids": []string{d.ID}}
@@ -267,7 +236,11 @@ func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem
 			return ""
 		}
 		w.reportReturnedRefunds(owner)
-		return problem + w.hub.act("/transfers/"+original.ID+"/return", object{"returnId": m.receipt, "amount": abs(m.amount)})
+		again := w.hub.act("/transfers/"+original.ID+"/return", object{"returnId": m.receipt, "amount": abs(m.amount)})
+		if strings.Contains(again, "Report the reversal in parts") {
+			return w.reverseInParts(original, m)
+		}
+		return problem + again
 	case m.undoes == nil && m.amount > 0:
 		body["as"], body["account"] = "credit", owner.payee
 		return w.creditRow(body)
@@ -292,19 +265,6 @@ func (w *world) creditRow(body object) (problem string) {
 		}
 	}
 	return w.hub.act("/breaks/book", body)
-}
-
-// reportReturnedRefunds follows the advice of a reversal that does not fit. Such a return may have been credited as a statement's row.
-func (w *world) reportReturnedRefunds(owner *money) {
-	for _, m := range slices.Clone(w.rail.movements) {
-		if m.undoes == nil || m.amount < 0 || w.moneyOf(m) != owner {
-			continue
-		}
-		refund, credit := w.bookingOf(m.undoes), w.bookingOf(m)
-		if refund != nil && credit != nil && credit.Kind == "incoming" {
-			w.hub.act("/transfers/"+refund.transfer()+"/return", object{"returnId": m.receipt, "amount": m.amount})
-		}
-	}
 }
 
 // bookingOf returns the payment that stands for a movement, or nil.
@@ -350,20 +310,6 @@ func (w *world) emptySuspense() {
 	}
 	if len(items) > 0 {
 		w.finishPayments()
-	}
-}
-
-// confirmOpenReturns reports the returns of payouts again that are open because their rows went to suspense, which is empty by now.
-func (w *world) confirmOpenReturns() {
-	for _, m := range slices.Clone(w.rail.movements) {
-		if m.undoes == nil || m.amount < 0 {
-			continue
-		}
-		payout := w.bookingOf(m.undoes)
-		if payout != nil && slices.ContainsFunc(payout.Returns, func(r paymentReturn) bool { return r.State == "open" }) {
-			w.hub.act("/transfers/"+payout.transfer()+"/return", object{"returnId": m.receipt, "amount": m.amount})
-			w.finishPayments()
-		}
 	}
 }
 

@@ -6,18 +6,16 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Reversal is a reservation for a rail's reversal of a collection.
 type Reversal struct {
 	payment.Refund
-	// From is the payment that has the money: the collection, or the return by which one of its refunds came back to suspense.
+	// From is the payment that has the money: the collection, or the one by which a refund from suspense came back.
 	From *payment.Payment
 }
 
@@ -42,17 +40,23 @@ func (s *Service) ReserveReversal(
 	if err != nil || booking.State != payment.ReturnOpen || !r.Confirmed || !b.inSuspense() {
 		return reserved, booking, err
 	}
-	items, err := b.returnedToSuspense(ctx)
+	items, err := b.returnedRefunds(ctx)
 	for _, item := range items {
 		if other, obstacle, err := s.ReserveReversal(ctx, item, r, id); err != nil || obstacle.State == "" {
 			return other, obstacle, err
 		}
+		booking.Problem += ". A refund has come back as the payment " + item.Terms.TransactionID
+	}
+	if len(items) > 0 {
+		booking.Problem += ". Report the reversal in parts that each fit one payment: " +
+			"the largest first, under its own id, then the rest under new ids"
 	}
 	return reserved, booking, err
 }
 
-// returnedToSuspense returns the payments by which the rail has given back refunds of money that is in suspense.
-func (b *Book) returnedToSuspense(ctx context.Context) (items []*payment.Payment, err error) {
+// returnedRefunds returns the payments by which the rail has given back refunds of money that is in suspense. An operator may
+// have credited one to a customer, as a statement's row.
+func (b *Book) returnedRefunds(ctx context.Context) (items []*payment.Payment, err error) {
 	refunds, err := b.states(ctx)
 	if err != nil {
 		return nil, err
@@ -65,12 +69,15 @@ func (b *Book) returnedToSuspense(ctx context.Context) (items []*payment.Payment
 			if back.State != payment.ReturnBooked {
 				continue
 			}
-			view, err := b.service.engine.Lookup(ctx, sdk.OnceKey{Tenant: b.tenant(), API: journal.APICollection, Key: back.TransactionID})
-			if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+			item, err := b.service.find(ctx, b.tenant(), back.TransactionID, []string{b.tenant()})
+			if errors.Is(err, ErrNoLegs) {
+				continue
+			}
+			if err != nil {
 				return nil, err
 			}
-			if item := journal.WithLegs(view); item != nil && b.service.Of(item, view).inSuspense() {
-				items = append(items, item)
+			if item.inSuspense() || item.Original.Terms.KindOrDefault() == payment.KindIncoming {
+				items = append(items, item.Original)
 			}
 		}
 	}
@@ -102,7 +109,8 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(b.lessReturned(refunds)))
 	if rejection != nil {
 		const advice = "If the rail has returned one of the refunds, report that return first"
-		if rejection.Code == contract.CodeLimitExceeded && !b.inSuspense() {
+		wentOverRail := func(s State) bool { return s.transfer != nil && s.transfer.Terms.PayeeRail != "" }
+		if rejection.Code == contract.CodeLimitExceeded && slices.ContainsFunc(refunds, wentOverRail) {
 			rejection.Reason += ". " + advice
 		}
 		return wanted, payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason), nil

@@ -88,7 +88,10 @@ func (s Service) findCredit(ctx context.Context, p *payment.Payment, r payment.R
 		return payment.Booking{}, nil
 	}
 	id := holder.Terms.TransactionID
-	if !r.Confirmed && holder.Leg(payment.PayeeLeg).Account != p.Leg(payment.PayerLeg).Account {
+	// Money from suspense has no owner to go back to, so its credit to a customer stands as an assignment would.
+	payer := p.Leg(payment.PayerLeg)
+	isMisplaced := payer.Role != payment.RoleSuspense && holder.Leg(payment.PayeeLeg).Account != payer.Account
+	if isMisplaced && !r.Confirmed {
 		return payment.OpenReturn("the payment %s has credited it to another account than the payer's: move the money there, "+
 			"and report the return again to record it", id), nil
 	}
