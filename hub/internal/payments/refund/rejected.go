@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -31,4 +32,17 @@ func KeptRejection(ctx context.Context, engine Engine, tenant, id string) (*paym
 		}
 	}
 	return nil, err
+}
+
+// checkRestore makes a refund wait for the recovery, because a backup lacks the refunds that came after it, and then returns its kept
+// rejection. A hub that was never restored has none to read.
+func checkRestore(ctx context.Context, b *Book, id string) (*payment.Rejection, error) {
+	last, err := restored.Last(ctx, b.service.engine)
+	if err != nil || last == (restored.Restore{}) {
+		return nil, err
+	}
+	if err := last.Check(b.madeAt); err != nil {
+		return nil, err
+	}
+	return KeptRejection(ctx, b.service.engine, b.tenant(), id)
 }

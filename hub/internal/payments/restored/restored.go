@@ -97,12 +97,18 @@ func (b *Barrier) Check(ctx context.Context, accepted time.Time) error {
 		return nil
 	}
 	last, err := Last(ctx, b.engine)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case !last.AwaitsRecovery:
+	}
+	if !last.AwaitsRecovery {
 		b.lifted.Store(true)
-	case !accepted.After(last.At):
+	}
+	return last.Check(accepted)
+}
+
+// Check is the function [Check] for a restore that has been read.
+func (r Restore) Check(accepted time.Time) error {
+	if r.AwaitsRecovery && !accepted.After(r.At) {
 		return &sdk.Busy{After: pollInterval, Cause: ErrAwaitsRecovery}
 	}
 	return nil
