@@ -18,10 +18,7 @@ func (c *Core) Knows(definitionKey int64) bool { return c.view.KnowsDefinition(d
 
 // LatestProcess returns the latest version of a process, or nil if it is not deployed. The caller must not change it.
 func (c *Core) LatestProcess(id string) *record.Process {
-	if d := c.view.LatestDefinition(record.DefaultTenant, id); d != nil {
-		return &d.Process
-	}
-	return nil
+	return state.LatestProcess(c.view, record.DefaultTenant, id)
 }
 
 // Leased reports whether a worker holds the lease of a job.

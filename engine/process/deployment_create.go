@@ -21,7 +21,6 @@ type incoming struct {
 	metadata record.ProcessMetadata
 	graph    *bpmn.Process
 	resource []byte
-	before   *state.Definition // latest version so far, nil if the process is new
 	starts   map[string]bpmn.Schedule
 	legacy   bool // see state.Definition
 }
@@ -100,12 +99,12 @@ func read(s *step.Step, v, created *record.Deployment) (processes []incoming, pr
 				continue
 			}
 			seen[graph.ID] = r.ResourceName
-			p := incoming{graph: graph, resource: r.Resource, before: s.View.LatestDefinition(v.TenantID, graph.ID)}
+			p := incoming{graph: graph, resource: r.Resource}
 			p.metadata = record.ProcessMetadata{
 				BpmnProcessID: graph.ID, Version: 1, ResourceName: r.ResourceName, Checksum: checksum[:], TenantID: v.TenantID,
 			}
-			if p.before != nil {
-				p.compare()
+			if before := state.LatestProcess(s.View, v.TenantID, graph.ID); before != nil {
+				p.compare(before)
 			}
 			if p.starts, err = startTimers(s, graph); err != nil {
 				problems = append(problems, fmt.Errorf("'%s':\n- Element: %w", r.ResourceName, err))
@@ -164,13 +163,13 @@ func bind(processes []incoming, models []*bpmn.Resource, d *record.Deployment) (
 }
 
 // compare gives the process its version: the latest one if nothing has changed, else the next.
-func (p *incoming) compare() {
-	if bytes.Equal(p.before.Checksum, p.metadata.Checksum) && p.before.ResourceName == p.metadata.ResourceName {
+func (p *incoming) compare(before *record.Process) {
+	if bytes.Equal(before.Checksum, p.metadata.Checksum) && before.ResourceName == p.metadata.ResourceName {
 		p.metadata.IsDuplicate = true
-		p.metadata.Version, p.metadata.ProcessDefinitionKey = p.before.Version, p.before.Key
+		p.metadata.Version, p.metadata.ProcessDefinitionKey = before.Version, before.ProcessDefinitionKey
 		return
 	}
-	p.metadata.Version = p.before.Version + 1
+	p.metadata.Version = before.Version + 1
 }
 
 // startTimers evaluates the timers of the start events; there are no variables yet.
@@ -199,20 +198,21 @@ func startTimers(s *step.Step, graph *bpmn.Process) (map[string]bpmn.Schedule, e
 // bring records a new version of a process. From now on its start events are those that count:
 // messages start it at the partitions they are routed to, timers at partition 1 alone.
 func bring(s *step.Step, p *incoming, deployment int64) {
+	before := s.View.LatestDefinition(p.metadata.TenantID, p.metadata.BpmnProcessID)
 	key := p.metadata.ProcessDefinitionKey
 	s.Emit(key, record.ProcessCreated, &record.Process{
 		BpmnProcessID: p.metadata.BpmnProcessID, Version: p.metadata.Version, VersionTag: p.graph.VersionTag,
 		ProcessDefinitionKey: key, ResourceName: p.metadata.ResourceName, Checksum: p.metadata.Checksum,
 		Resource: p.resource, DeploymentKey: deployment, TenantID: p.metadata.TenantID, Legacy: p.legacy,
 	})
-	if p.before != nil && p.before.Version > p.metadata.Version {
+	if before != nil && before.Version > p.metadata.Version {
 		return // an older version that comes late, to a partition that is new
 	}
-	if p.before != nil && p.starts != nil {
-		maps.Copy(p.starts, element.InheritedCycles(s, p.before, p.graph))
+	if before != nil && p.starts != nil {
+		maps.Copy(p.starts, element.InheritedCycles(s, before, p.graph))
 	}
-	if p.before != nil {
-		closeStarts(s, p.before)
+	if before != nil {
+		closeStarts(s, before)
 	}
 	openStarts(s, p)
 }

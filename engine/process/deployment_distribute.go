@@ -49,8 +49,7 @@ func distributed(s *step.Step, v *record.Deployment, metadata *record.ProcessMet
 		}
 		for _, graph := range resource.Processes {
 			if graph.ID == metadata.BpmnProcessID {
-				before := s.View.LatestDefinition(metadata.TenantID, graph.ID)
-				return incoming{metadata: *metadata, graph: graph, resource: r.Resource, before: before, legacy: metadata.IsDuplicate}, nil
+				return incoming{metadata: *metadata, graph: graph, resource: r.Resource, legacy: metadata.IsDuplicate}, nil
 			}
 		}
 	}

@@ -157,6 +157,22 @@ func (v *View) LatestDefinition(tenant, id string) *Definition {
 	return v.Definition(key)
 }
 
+// LatestProcess is [View.LatestDefinition] without the graph, so it parses no model.
+func LatestProcess(v *View, tenant, id string) *record.Process {
+	key, found := v.number(v.key(tableProcessLatest).text(tenantKey(tenant)).text(id))
+	if !found {
+		return nil
+	}
+	if d := v.definitions.byKey[key]; d != nil {
+		return &d.Process
+	}
+	row, found := load[processRow](v, v.key(tableProcess).num(key))
+	if !found {
+		return nil
+	}
+	return &row.Process
+}
+
 // DefinitionVersion finds a version of a process; nil if there is none.
 func (v *View) DefinitionVersion(tenant, id string, version int32) *Definition {
 	key, ok := v.number(v.key(tableProcessVersion).text(tenantKey(tenant)).text(id).num(int64(version)))

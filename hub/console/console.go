@@ -49,6 +49,11 @@ type file struct {
 
 // Handler serves the console under [Root]. Every address that is no file is a page of the console, which finds its way itself.
 func Handler() http.Handler {
+	files := sync.OnceValue(readFiles) // Many nodes never show the console.
+	return http.StripPrefix(Root, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serve(w, r, files()) }))
+}
+
+func readFiles() map[string]*file {
 	files := map[string]*file{}
 	err := fs.WalkDir(dist, "dist", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
@@ -62,7 +67,7 @@ func Handler() http.Handler {
 	if err != nil || files["index.html"] == nil {
 		panic(fmt.Sprintf("console: the embedded files are not whole: %v", err)) // a program that was built wrongly; a test reads them
 	}
-	return http.StripPrefix(Root, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serve(w, r, files) }))
+	return files
 }
 
 func newFile(name string, text []byte) *file {

@@ -22,7 +22,7 @@ func random(t *testing.T, seed int, pairs *coverage, goal *pair) result {
 	g := newGenerator(rand.New(rand.NewPCG(uint64(seed), 0)).IntN, pairs, goal)
 	start := history{g.settings()}
 	if goal != nil {
-		start = pairs.leads[*goal].steps
+		start = pairs.leads[*goal].history()
 	}
 	return run(t, start[0], nil, func(w *world) {
 		for _, s := range start[1:] {

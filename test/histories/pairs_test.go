@@ -43,8 +43,16 @@ type coverage struct {
 // lead is a history after which the later step of a pair may happen.
 type lead struct {
 	steps history
-	// isGuess means that the earlier step was inserted where it could have been drawn. It may rule the later one out.
-	isGuess bool
+	// isGuess means that the earlier step is inserted where it could have been drawn. It may rule the later one out.
+	isGuess  bool
+	inserted offer
+}
+
+func (l lead) history() history {
+	if !l.isGuess {
+		return l.steps
+	}
+	return slices.Insert(slices.Clone(l.steps), l.inserted.position, actionOf(l.inserted.verb).named(l.inserted.step, l.steps))
 }
 
 // offer is a step that could have been drawn at a position of the history.
@@ -67,8 +75,7 @@ func (c *coverage) offer(w *world, next step) (gain []pair) {
 		m.offers[next.verb] = offer{next, len(w.played)}
 		for verb, earlier := range m.offers {
 			if p := (pair{verb, next.verb}); !c.met[p] {
-				steps := slices.Insert(slices.Clone(w.played), earlier.position, actionOf(verb).named(earlier.step, w.played))
-				c.addLead(p, lead{steps: steps, isGuess: true})
+				c.addLead(p, lead{steps: w.played, isGuess: true, inserted: earlier})
 			}
 		}
 	}
