@@ -86,6 +86,8 @@ type OperatorAction struct {
 	// Approval says that a second person has to agree, until Until.
 	Approval bool      `json:"approval"`
 	Until    time.Time `json:"until,omitzero"`
+	// Effect tells the approver what the action does and what it risks, as the hub saw that at the request.
+	Effect string `json:"effect,omitempty"`
 
 	ActionDetails
 }
@@ -112,7 +114,7 @@ type ActionTarget struct {
 	Holder      string `json:"holder,omitempty"`
 	AccountCode Code   `json:"accountCode,omitempty"`
 
-	Despite *RefundRisk `json:"despite,omitempty"` // refund: of TransactionID
+	Despite string `json:"despite,omitempty"` // refund: an earlier refund of TransactionID that no longer counts
 
 	Booking *Booking `json:"booking,omitempty"` // book: what becomes of Break
 
@@ -148,12 +150,6 @@ type ActionDetails struct {
 
 	Elements map[string]string `json:"elements,omitempty"`                          // migrate, move of a batch: target by source element id
 	Target   int64             `json:"targetProcessDefinitionKey,string,omitempty"` // migrate
-}
-
-// RefundRisk names an earlier refund whose rejection its place has not confirmed, and says what the approver accepts by replacing it.
-type RefundRisk struct {
-	RefundID string `json:"refundId"`
-	Risk     string `json:"risk"`
 }
 
 // ApprovalMessage is the content of MessageOperatorApproval.

@@ -108,13 +108,13 @@ func (a *bookingAPI) bookBreaks(r *request) (any, error) {
 			return nil, err
 		}
 	}
-	p.details.Amount, p.effect = new(payment.Wire(sum)), fmt.Sprintf(bookingEffects[body.As], sum)
+	p.details.Amount, p.effect = new(payment.Wire(sum)), fmt.Sprintf(bookingEffects[body.As], sum)+p.effect
 	if body.As == contract.BookCredit {
 		warning, err := a.warnOfReturn(r.Context(), p.targets[0], sum)
 		if err != nil {
 			return nil, err
 		}
-		p.effect += warning
+		p.effect += warning + a.warnOfLateReport(p.targets[0])
 	}
 	if body.RuleLimit != "" {
 		p.effect += fmt.Sprintf(", and a rule books later rows with that text, up to %s %s each", body.RuleLimit, sum.Currency)
@@ -180,6 +180,7 @@ func (a *bookingAPI) addTarget(ctx context.Context, p *plan, body *bookingReques
 			if p.details.Operation, b.Reference, err = planReturn(t, item, amount, body.Reference); err != nil {
 				return err
 			}
+			p.effect += riskOfReturn(t.Payment, b.Reference)
 		}
 	case body.RuleLimit != "":
 		rule := contract.BookingRule{Text: cmp.Or(body.RuleText, item.Text), Limit: body.RuleLimit}
@@ -246,8 +247,8 @@ func planReturn(t ops.Transfer, item *ops.BreakItem, amount money.Amount, declar
 	case back.Currency != moved.Currency, !back.IsPositive(), back.Minor > moved.Minor:
 		return "", "", wrong("a row of %s cannot undo this payment of %s: check its direction and amount", amount, moved)
 	case declared == "" && len(t.Payment.Returns) > 0:
-		return "", "", refuse(http.StatusConflict, "match the row to that return's payment, or give a further return's id as reference",
-			"the payment has a return already")
+		return "", "", refuse(http.StatusConflict,
+			"match the row to that return's payment, or give an open or further return's id as reference", "the payment has a return already")
 	}
 	// A row that has only the original's reference needs an id that finds the return alone.
 	id := cmp.Or(declared, item.Receipt)

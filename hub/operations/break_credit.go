@@ -3,6 +3,7 @@ package operations
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -53,4 +54,14 @@ func mayReturn(credit contract.ActionTarget, amount money.Amount, p *payment.Pay
 	}
 	payer := p.Leg(payment.PayerLeg)
 	return credit.Account == payer.Account || credit.Account == payer.Party.ID
+}
+
+// warnOfLateReport returns the risk of a credit on a rail that recognizes a row's money only by its references.
+func (a *bookingAPI) warnOfLateReport(credit contract.ActionTarget) string {
+	on := a.rails.Find(credit.Tenant, strings.TrimPrefix(credit.Booking.Place, ops.PlaceRailPrefix))
+	if on != nil && on.HoldReportsLikeRows {
+		return ""
+	}
+	return "; if the rail also reports this money under a reference that the row lacks, it is credited twice, " +
+		"which holdReportsLikeRows prevents"
 }

@@ -2673,7 +2673,7 @@ components:
         reason: {type: string, maxLength: 512}
         comment: {type: string, maxLength: 512, description: Payment Hub EE's name of the reason}
         amount: {$ref: "#/components/schemas/Amount"}
-        despite: {type: string, description: "an ABORTED refund whose rejection its place has not confirmed. It stops counting, and the action needs an approver"}
+        despite: {type: string, description: "an ABORTED refund whose rejection its place has not confirmed, or one whose flow has ended without a transfer. It stops counting, and the action needs an approver"}
         tenantId: {type: string, description: "the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id"}
     Amount:
       type: object
@@ -2721,6 +2721,7 @@ components:
         owner: {type: string, description: "the user who holds the API key that requested the action"}
         approval: {type: boolean, description: "the action requires approval"}
         until: {type: string, format: date-time}
+        effect: {type: string, description: "what the action does and what it risks, as of its request"}
         retries: {type: integer}
         variables: {type: object}
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -2780,12 +2781,7 @@ components:
         webhookId: {type: string}
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
-        despite:
-          type: object
-          description: "refund: the earlier refund that its place may still pay"
-          properties:
-            refundId: {type: string}
-            risk: {type: string}
+        despite: {type: string, description: "refund: the earlier refund that no longer counts"}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
         day: {type: string, format: date}

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -48,7 +49,7 @@ type Preview struct {
 type plan struct {
 	kind    contract.ActionKind
 	reason  string
-	effect  string // a sentence for the preview
+	effect  string // a sentence for the preview and the approver
 	targets []contract.ActionTarget
 	details contract.ActionDetails
 	// approval makes a second person agree, whatever the configuration says.
@@ -97,8 +98,9 @@ func (a *API) perform(r *request, p plan) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	effect, _, _ := strings.Cut(p.effect, "\n") // Further lines repeat the details, such as a change of the settings.
 	now, err := a.start(r.Context(), contract.OperatorAction{
-		ID: id, Kind: p.kind, By: r.actor, Reason: reason, Targets: p.targets, Approval: p.approval, ActionDetails: p.details,
+		ID: id, Kind: p.kind, By: r.actor, Reason: reason, Targets: p.targets, Approval: p.approval, Effect: effect, ActionDetails: p.details,
 	}, slices.Concat([]byte(r.Method+" "+r.URL.Path+"\x00"), r.body))
 	return standing(now), err
 }

@@ -52,7 +52,8 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 		}
 		planned.details.Operation, planned.details.Reference = operationName(p, o), d.Reference
 		planned.effect = fmt.Sprintf("payhub first queries %s for %s, and counts it as %s only if that gives no outcome; "+
-			"a later outcome from there overrides the decision", p.PlaceOf(o), o.Reference, d.Decision)
+			"a later outcome from there overrides the decision, and what was given back or paid again meanwhile may then be lost",
+			p.PlaceOf(o), o.Reference, d.Decision)
 		if o == p.Contradiction() && d.Decision != contract.DecideDone {
 			return plan{}, refuse(http.StatusConflict, "decide done", "the payment cannot be undone: %s", o.Reason)
 		}
@@ -65,15 +66,29 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 		if o.Resendable {
 			planned.effect = fmt.Sprintf(effectsWithoutQuery[d.Decision], o.Reference, p.PlaceOf(o))
 		}
+		if d.Decision == contract.DecideDone && d.Reference == "" && lacksReceipt(p, o) {
+			planned.effect += riskWithoutReceipt
+		}
 		planned.details.Pending = !o.Overdue
 		if planned.details.Pending {
 			planned.effect += "; the provider has accepted the operation, and may still execute or reject it"
 		}
 	}
+	if d.Decision == contract.DecideRetry && status.State == contract.InDoubt {
+		planned.effect += ". It is in doubt: " + status.Reason
+	}
 	if t.HasIncident {
 		planned.effect += "; a task that has an incident continues only after you retry the payment"
 	}
 	return planned, nil
+}
+
+const riskWithoutReceipt = "; the decision has no receipt as its reference, so the money is credited twice if the rail has reported it " +
+	"as an incoming payment, or does so later, or if its statement row was credited"
+
+// lacksReceipt reports whether an operation is a collection whose money payhub could not recognize in another payment.
+func lacksReceipt(p *payment.Payment, o *payment.Operation) bool {
+	return o.Kind == payment.Collect && p.Terms.Received == "" && len(p.Claims) == 0
 }
 
 var errNoResend = refuse(http.StatusConflict, "decide done, rejected or retry",

@@ -34,7 +34,8 @@ func (a *transferActions) checkDraw(t ops.Transfer, amount contract.Amount) func
 	}
 }
 
-const riskOfUnconfirmedRefund = "its place has not confirmed the rejection, and may still pay it. The payer would then get the money twice"
+const riskOfUnconfirmedRefund = "its place has confirmed no rejection, and may still pay it or have paid it. " +
+	"The payer would then get the money twice"
 
 // checkWaiver returns the check that a refund is one which an approver can set aside.
 func (a *transferActions) checkWaiver(t ops.Transfer, refundID string) func(context.Context) error {
@@ -53,7 +54,7 @@ func (a *transferActions) checkWaiver(t ops.Transfer, refundID string) func(cont
 	}
 }
 
-// waive stops an earlier refund from counting. It returns a problem if that refund is not ABORTED, or no longer is.
+// waive stops an earlier refund from counting. It returns a problem if that refund is paid or under way.
 func (a *transferActions) waive(ctx context.Context, t contract.ActionTarget, refundID string) (problem string, err error) {
 	if a.intake == nil {
 		return refund.ErrNotWaivable.Error(), nil

@@ -50,7 +50,7 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := a.refundable(r.Context(), t, body.Amount); err != nil {
+	if err := a.refundable(r.Context(), t, body.Amount, body.Despite); err != nil {
 		return nil, err
 	}
 	back := contract.Amount{Value: t.Amount, Currency: t.Currency}
@@ -67,7 +67,7 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 	}
 	if body.Despite != "" {
 		p.approval, p.check = true, a.checkWaiver(t, body.Despite)
-		p.targets[0].Despite = &contract.RefundRisk{RefundID: body.Despite, Risk: riskOfUnconfirmedRefund}
+		p.targets[0].Despite = body.Despite
 		p.effect += ", despite the refund " + body.Despite + ": " + riskOfUnconfirmedRefund
 	}
 	return a.perform(r, p)
@@ -91,7 +91,7 @@ func (a *transferActions) refundReceived(r *request, transferID string, body ref
 }
 
 // refundable says why a payment cannot be given back, before anything is started. The flow of the refund checks it again.
-func (a *transferActions) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount) error {
+func (a *transferActions) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount, despite string) error {
 	if a.refunds == nil {
 		return refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it cannot refund")
 	}
@@ -132,6 +132,8 @@ func (a *transferActions) refundable(ctx context.Context, t ops.Transfer, amount
 		return err
 	case state.State == contract.Aborted:
 		return nil // nothing was given back: it can be tried again
+	case state.State == contract.InDoubt && refund == despite: // The waiver has its own check.
+		return nil
 	}
 	return refuse(http.StatusConflict, "a payment has one refund unless its tenant sets partialRefunds", "the payment already has a refund: %s is %s", refund, state.State)
 }
@@ -146,8 +148,8 @@ func (a *transferActions) refund(
 	if a.refunds == nil {
 		return failed("this hub has no tenants, so it cannot refund"), nil
 	}
-	if t.Despite != nil {
-		if problem, err := a.waive(ctx, t, t.Despite.RefundID); problem != "" || err != nil {
+	if t.Despite != "" {
+		if problem, err := a.waive(ctx, t, t.Despite); problem != "" || err != nil {
 			return failed("%s", problem), err
 		}
 	}

@@ -59,11 +59,26 @@ func (a *transferActions) returnTransfer(r *request) (any, error) {
 	if o.Kind == payment.Collect {
 		effect = "the payee is debited %s that %s has taken back, as a separate payment"
 	}
+	effect = fmt.Sprintf(effect, amount, t.Payment.PlaceOf(o)) + riskOfReturn(t.Payment, body.ReturnID)
 	return a.perform(r, plan{
-		kind: contract.ActionReturn, reason: body.Reason, effect: fmt.Sprintf(effect, amount, t.Payment.PlaceOf(o)),
+		kind: contract.ActionReturn, reason: body.Reason, effect: effect,
 		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.Payment.Terms.Owner(), Instance: t.InstanceKey}},
 		details: contract.ActionDetails{Operation: operationName(t.Payment, o), Reference: body.ReturnID, Amount: new(payment.Wire(amount))},
 	})
+}
+
+// riskOfReturn continues the effect of an operator's report.
+func riskOfReturn(p *payment.Payment, id string) string {
+	risk := "; that cannot be undone, so if the return is another payment's, the wrong customer's money moves and this one reads as returned"
+	if booked := payment.Returned(p); booked.IsPositive() {
+		risk += fmt.Sprintf("; returns of %s are booked already", booked)
+	}
+	for _, known := range p.Returns {
+		if known.ID == id && known.State == payment.ReturnOpen {
+			risk += "; a return with this id is open: " + known.Problem
+		}
+	}
+	return risk
 }
 
 // reportReturn appends the report to the payment's journal, and waits for its booking.

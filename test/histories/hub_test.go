@@ -293,18 +293,28 @@ func list[T any](h *hub, caller, path string) (all []T) {
 
 // act requests an operator's action, has it approved if it needs that, and waits for its end. It returns "" or why it was not done.
 func (h *hub) act(path string, body object) (problem string) {
+	_, problem = h.actAtRisk(path, body)
+	return problem
+}
+
+// actAtRisk also returns the effect that an approver reads on the action itself.
+func (h *hub) actAtRisk(path string, body object) (shown, problem string) {
 	body["reason"] = "a history"
 	got := h.post(operator, "/api/v1"+path, body)
 	var action struct {
 		State  string
-		Action struct{ ID string }
+		Action struct{ ID, Effect string }
 		Result struct{ Items []struct{ Detail string } } `json:"actionResult"`
 	}
 	if !got.into(&action) {
-		return got.String()
+		return "", got.String()
 	}
 	address := "/api/v1/actions/" + action.Action.ID
+	shown = action.Action.Effect
 	if action.State == "WAITING" {
+		action.Action.Effect = ""
+		h.get(approver, address).into(&action)
+		shown = action.Action.Effect
 		h.post(approver, address+"/approve", object{"reason": "checked"}).into(&action)
 	}
 	within(time.Minute, func() bool {
@@ -315,15 +325,7 @@ func (h *hub) act(path string, body object) (problem string) {
 	})
 	h.trace("    the action is %s %v", action.State, action.Result.Items)
 	if action.State != "DONE" {
-		return fmt.Sprint(action.State, " ", action.Result.Items)
+		return shown, fmt.Sprint(action.State, " ", action.Result.Items)
 	}
-	return ""
-}
-
-// preview returns what an action's approver is shown.
-func (h *hub) preview(path string, body object) string {
-	body["reason"] = "a history"
-	var shown struct{ Effect string }
-	h.post(operator, "/api/v1"+path+"?dryRun=true", body).into(&shown)
-	return shown.Effect
+	return shown, ""
 }

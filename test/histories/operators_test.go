@@ -95,8 +95,11 @@ func (w *world) decide(it *item, s step) {
 		})
 		w.observe()
 	}
-	shown := w.hub.preview(path, body)
-	if w.hub.act(path, body) == "" && strings.Contains(shown, "a later outcome from there overrides the decision") {
+	shown, problem := w.hub.actAtRisk(path, body)
+	if o.Kind == "collect" && s.options["outcome"] == done && !strings.Contains(shown, "credited twice") {
+		return // It has no receipt yet, so its approver must know that a report of the same money cannot be recognized.
+	}
+	if problem == "" && strings.Contains(shown, "a later outcome from there overrides the decision") {
 		it.money.excuse = "the approver was shown that the rail may contradict the decision"
 	}
 }
@@ -118,13 +121,17 @@ func (w *world) draftRetry(row *item, s step) {
 // refundAnyway repeats a refund that an operator has rejected, and that its rail may still pay.
 func (w *world) refundAnyway(earlier *item, s step) {
 	p := w.paymentOf(earlier)
-	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(p.Amount), "despite": p.ID}
-	if !strings.Contains(w.hub.preview(path, body), "may still pay it") {
-		w.fail(owed, "an approver cannot repeat a rejected refund", earlier.money, "%s", p.ID)
+	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(p.Amount), "despite": p.ID, "reason": "a history"}
+	if got := w.hub.post(operator, "/api/v1"+path+"?dryRun=true", body); !got.ok() {
+		w.fail(owed, "an approver cannot repeat a rejected refund", earlier.money, "%s: %s", p.ID, got)
 		return
 	}
 	earlier.repeated = true
-	w.adopt(w.newItem(s.options["as"], "refund", earlier.money), func() { w.hub.act(path, body) })
+	w.adopt(w.newItem(s.options["as"], "refund", earlier.money), func() {
+		if shown, problem := w.hub.actAtRisk(path, body); !strings.Contains(shown, "may still pay it") {
+			w.fail(authority, "the approver of a repeated refund is not shown its risk", earlier.money, "%s: %s", p.ID, problem)
+		}
+	})
 }
 
 // bounce begins the id that an operator makes up for a return.
@@ -247,10 +254,11 @@ func bookRow(as string) func(*world, *item, step) {
 		case as == "credit":
 			body["account"] = it.money.payee
 		}
-		warned := as == "credit" && m.undoes != nil && strings.Contains(w.hub.preview("/breaks/book", body), "may be the return of")
-		if w.hub.act("/breaks/book", body) != "" {
+		shown, problem := w.hub.actAtRisk("/breaks/book", body)
+		if problem != "" {
 			return
 		}
+		warned := as == "credit" && m.undoes != nil && strings.Contains(shown, "may be the return of")
 		it.money.creditedAsNew = it.money.creditedAsNew || warned
 		it.booked = d.ID
 		if as == "write-off" {

@@ -22,6 +22,6 @@ func transferDecideCommand(a *app) *cobra.Command {
 	o.flags(c)
 	c.Flags().StringVar(&operation, "operation", "",
 		"such as credit, payout or fee:credit; the one in doubt when empty; a pending one must be named")
-	c.Flags().StringVar(&reference, "reference", "", "the ledger's reference")
+	c.Flags().StringVar(&reference, "reference", "", "the place's reference, such as the receipt of a collection")
 	return c
 }

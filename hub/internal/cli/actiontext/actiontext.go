@@ -35,10 +35,7 @@ func Request(a contract.OperatorAction) []string {
 		addStatement(add, t.Statement)
 		addSubmission(add, t.Submission)
 		addBooking(add, t.Booking)
-		if t.Despite != nil {
-			add("despite the refund", t.Despite.RefundID)
-			add("risk", t.Despite.Risk)
-		}
+		add("despite the refund", t.Despite)
 	}
 	if a.Amount != nil {
 		add("amount", a.Amount.Value+" "+a.Amount.Currency)
@@ -82,6 +79,7 @@ func Request(a contract.OperatorAction) []string {
 	if a.Kind != contract.ActionEngine && a.Kind != contract.ActionApplySettings {
 		add("variables", string(a.Variables))
 	}
+	add("effect", a.Effect)
 	return lines
 }
 
@@ -183,7 +181,6 @@ func addSubmission(add func(name, value string), s *contract.SubmissionTarget) {
 	add("submission", s.ID)
 	add("decision", string(s.Decision))
 	add("file", strings.TrimSpace(s.File+" "+s.FileID))
-	add("effect", s.Effect)
 }
 
 func addBooking(add func(name, value string), b *contract.Booking) {

@@ -10,7 +10,7 @@ export const titleOf = ({ action }: Action) => named('action.kind', action.targe
 // The fields that the action's page presents in its own words. It lists every other one as it is, so an approver misses no new field.
 const presented = new Set([
   'id', 'kind', 'by', 'subject', 'reason', 'at', 'targets', 'approval', 'until', 'tenantId', 'variables', 'operation', 'decision', 'pending',
-  'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements',
+  'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements', 'effect',
 ]);
 
 // The same for the fields of a target.
@@ -41,9 +41,8 @@ export function holderOf({ holder, accountCode }: Target): string {
   return holder ? t('suspense.holder', { holder }) : t('suspense.holder.unchecked');
 }
 
-/** It is empty for an action whose own fields say it all, and while its payment or batch is not known. */
+/** It is payhub's own sentence, which names the risks, unless the console can say the same in the user's language. */
 export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPreview): string {
-  if (action.targets[0]?.submission) return action.targets[0].submission.effect;
   if (batch?.status === 'HELD') {
     const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
     const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');
@@ -53,8 +52,8 @@ export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPr
   if (action.kind === 'accept-statement') return t('effect.accept-statement');
   const suspended = payment?.details?.legs?.find(l => l.id === 'payee' && l.role === 'suspense')?.amount;
   const moved = action.amount ?? suspended ?? payment;
-  const kind = (['assign', 'refund', 'return', 'fund'] as const).find(k => k === action.kind);
-  if (!moved || !kind) return '';
+  const kind = (['assign', 'refund', 'fund'] as const).find(k => k === action.kind);
+  if (!moved || !kind || action.targets[0]?.despite) return action.effect ?? '';
   const payer = payment ? party(payment.payer) : t('payment.payer').toLowerCase();
   const effect = t(`effect.${kind}`, { amount: money(moved.amount, moved.currency), account: action.targets[0]?.account ?? '', payer });
   return kind === 'assign' ? `${effect} ${holderOf(action.targets[0])}` : effect;

@@ -297,14 +297,14 @@ export interface StatementTarget {
   breaks?: { breakId: string; kind: string; amount: { amount: string; currency: string } }[];
 }
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; holder?: string; accountCode?: string; batchId?: string; breakId?: string; booking?: Booking; statement?: StatementTarget; submission?: { effect: string }; day?: string; rail?: string; webhookId?: string }
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; holder?: string; accountCode?: string; batchId?: string; breakId?: string; booking?: Booking; statement?: StatementTarget; despite?: string; day?: string; rail?: string; webhookId?: string }
 
 export interface Action {
   processInstanceKey: string;
   state: ActionState;
   changedAt: number;
   action: {
-    id: string; kind: ActionKind; by: string; reason: string; at: string; targets: Target[]; approval: boolean; until?: string; tenantId?: string;
+    id: string; kind: ActionKind; by: string; reason: string; at: string; targets: Target[]; approval: boolean; until?: string; tenantId?: string; effect?: string;
     retries?: number; variables?: unknown; operation?: string; decision?: string; pending?: boolean; reference?: string; amount?: { amount: string; currency: string }; settle?: string; attach?: { target: string; name?: string };
     targetProcessDefinitionKey?: string; elements?: Record<string, string>;
   };

@@ -46,7 +46,7 @@ export const reasonsEn = {
 
   'advice.OUTCOME_UNKNOWN': 'payhub keeps checking. To decide yourself, first look up the operation in the account system or with the provider.',
   'advice.POSSIBLE_DUPLICATE': 'Compare both with the provider’s statement. Decide “Failed” if it is the same money, and “Succeeded” if it is not.',
-  'advice.DECISION_CONTRADICTED': 'Decide “Succeeded” to keep the books as they are. Then book what is left as a return or a refund.',
+  'advice.DECISION_CONTRADICTED': 'Decide “Succeeded” to keep the books as they are. Then book what is left as a return. Refund it only if no rail was involved.',
 
   'exception.orphaned': 'It matches no payment.',
   'exception.late': 'Its payment was no longer waiting for it.',
@@ -55,7 +55,7 @@ export const reasonsEn = {
   'exception.started': 'It has started a flow.',
   'exception.forwarded': 'It belongs to another hub.',
   'exception.duplicate': 'It was received before.',
-  'exception.rail.credited-twice': 'Two payments have credited the same receipt. If it is the same money, refund one.',
+  'exception.rail.credited-twice': 'Two payments have credited the same receipt. If it is the same money, book a return of one. A refund would pay the payer.',
   'exception.rail.other-amount': 'The provider reports another amount than the payment’s.',
   'exception.rail.other-outcome': 'The provider reports another outcome than the payment’s.',
   'exception.rail.not-configured': 'A rail that is no longer set up has reported on a payment.',
@@ -111,7 +111,7 @@ export const reasonsFr: Record<keyof typeof reasonsEn, string> = {
 
   'advice.OUTCOME_UNKNOWN': 'payhub continue d’interroger. Pour statuer vous-même, recherchez d’abord l’opération dans le système de comptes ou auprès du fournisseur.',
   'advice.POSSIBLE_DUPLICATE': 'Comparez les deux au relevé du fournisseur. Déclarez l’échec s’il s’agit des mêmes fonds, et la réussite sinon.',
-  'advice.DECISION_CONTRADICTED': 'Déclarez la réussite pour conserver les écritures, puis passez le reste en retour ou en remboursement.',
+  'advice.DECISION_CONTRADICTED': 'Déclarez la réussite pour conserver les écritures, puis passez le reste en retour. Ne le remboursez que si aucun rail n’est concerné.',
 
   'exception.orphaned': 'Il ne correspond à aucun paiement.',
   'exception.late': 'Son paiement ne l’attendait plus.',
@@ -120,7 +120,7 @@ export const reasonsFr: Record<keyof typeof reasonsEn, string> = {
   'exception.started': 'Il a démarré un flux.',
   'exception.forwarded': 'Il appartient à un autre hub.',
   'exception.duplicate': 'Il a déjà été reçu.',
-  'exception.rail.credited-twice': 'Deux paiements ont crédité le même reçu. S’il s’agit des mêmes fonds, remboursez-en un.',
+  'exception.rail.credited-twice': 'Deux paiements ont crédité le même reçu. S’il s’agit des mêmes fonds, comptabilisez un retour sur l’un d’eux. Un remboursement paierait le payeur.',
   'exception.rail.other-amount': 'Le fournisseur déclare un autre montant que celui du paiement.',
   'exception.rail.other-outcome': 'Le fournisseur déclare un autre résultat que celui du paiement.',
   'exception.rail.not-configured': 'Un rail qui n’est plus configuré a envoyé un message sur un paiement.',
