@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -33,6 +34,9 @@ func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessa
 	}
 	for i, e := range change.Journal {
 		request.Apply(e)
+		if e.Name == entry.Rejected {
+			readLenient(e.Variables, &known)
+		}
 		if p := request.Payment(); p != nil {
 			noteEvent(t, key, change, i, p, changes.Observe(p))
 		}

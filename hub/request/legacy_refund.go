@@ -10,11 +10,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // received is a payment as the institution that was paid knows it.
@@ -88,18 +86,12 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 func (s starter) checkWithoutLegs(ctx context.Context, job sdk.Job[refundInput]) sdk.Outcome[refundAnswer] {
 	asked := job.Variables.Request
 	original, err := s.original(ctx, asked)
-	var kept *payment.Rejection
-	if err == nil {
-		kept, err = refund.KeptRejection(ctx, s.engine, asked.Tenant, job.Variables.TransactionID)
-	}
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
 		return rejectCheck(contract.CodeOriginalNotFound,
 			"%q did not receive this payment; only the tenant that was paid can refund it", asked.Tenant)
 	case err != nil:
 		return sdk.NotSent[refundAnswer](err)
-	case kept != nil:
-		return rejectCheck(kept.Code, "%s", kept.Reason)
 	case original.status.State != contract.Committed && original.running && job.Retries > 1:
 		// The payee may have heard of the money before the payer's side was done with it.
 		return sdk.NotSent[refundAnswer](fmt.Errorf("the payment is %s", original.status.State))

@@ -34,6 +34,6 @@ func transferRefundCommand(a *app) *cobra.Command {
 	c.Flags().StringVar(&amount, "amount", "", "amount to refund, such as 4.00; default: all")
 	c.Flags().StringVar(&currency, "currency", "", "currency of the amount")
 	c.Flags().StringVar(&tenant, "tenant", "", "the tenant that was paid, when the payment came over a scheme; the id is then the scheme's transfer id")
-	c.Flags().StringVar(&despite, "despite", "", "an ABORTED refund that its provider may still pay, to refund anyway; needs an approver")
+	c.Flags().StringVar(&despite, "despite", "", "a rejected or abandoned refund that still counts, to refund anyway; needs an approver")
 	return c
 }

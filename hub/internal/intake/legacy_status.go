@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -65,7 +66,7 @@ func (s *Service) lookWithoutLegs(ctx context.Context, key sdk.OnceKey, view sdk
 			return Seen{}, err
 		}
 		// A request that ended well goes on as the transfer that it started.
-		if ended = ended && (status.State.Final() || contract.RequestStateOf(view.Variables).State != contract.RequestAccepted); ended {
+		if ended = ended && (status.State.Final() || entry.RequestState(view).State != contract.RequestAccepted); ended {
 			status = status.Ended()
 		} else if view.Stuck {
 			status = status.Stuck()
@@ -114,7 +115,7 @@ func (s *Service) requestState(
 		contract.Due
 	}
 	_ = json.Unmarshal(view.Variables, &v) // they were read before
-	request := contract.RequestStateOf(view.Variables)
+	request := entry.RequestState(view)
 	asker, _ := s.Tenants.Get(v.Tenant)
 	overScheme := asker.Scheme != tenant.SchemeLocal && v.Original == ""
 	if overScheme {

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -135,7 +136,7 @@ func (s *Service) paymentBehind(ctx context.Context, payee tenant.Tenant, id str
 	view, err := s.Engine.Lookup(ctx, sdk.OnceKey{Tenant: payee.ID, API: journal.APIRequest, Key: id})
 	switch {
 	case err == nil:
-		return cmp.Or(contract.RequestStateOf(view.Variables).TransactionID, id), nil
+		return cmp.Or(entry.RequestState(view).TransactionID, id), nil
 	case errors.Is(err, sdk.ErrNotSupported):
 		return id, nil
 	case !errors.Is(err, sdk.ErrNotFound):

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -86,13 +87,13 @@ const consentTTL = 24 * time.Hour
 func (r *run) keepOutcome(ctx context.Context, t ops.Transfer, recorded journal.Request, view sdk.InstanceView) error {
 	accepted, rejected := t.State == string(contract.RequestAccepted), t.State == string(contract.RequestRejected)
 	isRefund := recorded.Terms.Kind == payment.KindRefund
-	switch check := recorded.Results[contract.VarRefundCheck]; {
+	switch {
 	case view.Ended, !accepted && !rejected:
 		return nil
-	case check.Outcome == contract.Rejected: // A cancelled flow would have no outcome, and stay in doubt.
-		r.Updated++
-		return refund.KeepRejection(ctx, r.engine, view.Key, payment.Rejection{Code: check.Code, Reason: check.Reason})
 	case isRefund && rejected:
+		if _, _, err := r.engine.AppendJournal(ctx, entry.Reject(view.Key, contract.Code(t.Details.Code), t.Reason)); err != nil {
+			return err
+		}
 		return r.cancel(ctx, view)
 	case isRefund, t.Details.Code == string(contract.CodeTimeout):
 		return nil

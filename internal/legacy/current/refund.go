@@ -26,7 +26,7 @@ func RefundStatus(ctx context.Context, engine Engine, r legacy.Refund) (contract
 		return contract.Status{}, err
 	}
 	view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: entry.APIRefund, Key: r.TransactionID})
-	if s := contract.RequestStateOf(view.Variables); err == nil && s.State == contract.RequestRejected {
+	if s := entry.RequestState(view); err == nil && s.State == contract.RequestRejected {
 		return contract.Status{State: contract.Aborted, Code: s.Code, Reason: s.Reason}, nil
 	}
 	return contract.Status{State: contract.Received}, err

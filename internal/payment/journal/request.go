@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // APIRequest is the namespace of the idempotency keys of requests to pay.
@@ -110,7 +111,7 @@ func (r *Request) Apply(e sdk.JournalEntry) {
 		_ = json.Unmarshal(e.Variables, &first) // openRequest has written it
 		r.Terms, r.Outcome = first.Terms, first.Outcome
 		r.History.AcceptedAt = e.At.UnixMilli()
-	case e.Kind == record.JournalSet:
+	case e.Kind == record.JournalSet, e.Name == entry.Rejected:
 		r.set(e.Variables)
 		r.History.ChangedAt = e.At.UnixMilli()
 	case e.Kind == record.JournalEnd:

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -210,8 +211,8 @@ func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 // Reserve reserves a refund, and returns it with its parts. Reserving the same refund again returns the first reservation. A refund
 // may change its reservation until its transfer starts.
 func (b *Book) Reserve(ctx context.Context, wanted payment.Refund) (r payment.Refund, rejection *payment.Rejection, err error) {
-	if rejection, err = checkRestore(ctx, b, wanted.TransactionID); rejection != nil || err != nil {
-		return wanted, rejection, err
+	if err := restored.Check(ctx, b.service.engine, b.madeAt); err != nil { // a backup lacks the refunds that came after it
+		return wanted, nil, err
 	}
 	if rejection := payment.Refundable(b.Original); rejection != nil {
 		return wanted, rejection, nil

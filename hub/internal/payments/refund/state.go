@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -88,15 +89,16 @@ func (b *Book) transferState(ctx context.Context, r payment.Refund, transfer *pa
 
 func (s *Service) requestState(r payment.Refund, view sdk.InstanceView) State {
 	state := State{Refund: r, Status: contract.Status{State: contract.Received}, known: true}
-	request := contract.RequestStateOf(view.Variables)
+	request := entry.RequestState(view)
 	over := view.Completed || view.Ended && s.now().Sub(view.EndedAt) > cancelGrace
 	switch {
 	case request.State == contract.RequestRejected:
 		state.Status = contract.Status{State: contract.Aborted, Code: request.Code, Reason: request.Reason}
 		state.void = view.Ended
-	case request.State != contract.RequestAccepted && over: // a tenant's flow may have moved the money by its own tasks
+	case request.State != contract.RequestAccepted && view.Ended: // a tenant's flow may have moved the money by its own tasks
 		state.Status = journal.StatusOfVariables(view.Variables)
-		state.void = state.Status.State == contract.Aborted
+		hasFailed := state.Status.State == contract.Aborted
+		state.void = hasFailed && over || r.Waived && state.isWaivable()
 	}
 	return state
 }

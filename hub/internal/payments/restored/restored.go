@@ -97,18 +97,12 @@ func (b *Barrier) Check(ctx context.Context, accepted time.Time) error {
 		return nil
 	}
 	last, err := Last(ctx, b.engine)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	if !last.AwaitsRecovery {
+	case !last.AwaitsRecovery:
 		b.lifted.Store(true)
-	}
-	return last.Check(accepted)
-}
-
-// Check is the function [Check] for a restore that has been read.
-func (r Restore) Check(accepted time.Time) error {
-	if r.AwaitsRecovery && !accepted.After(r.At) {
+	case !accepted.After(last.At):
 		return &sdk.Busy{After: pollInterval, Cause: ErrAwaitsRecovery}
 	}
 	return nil
