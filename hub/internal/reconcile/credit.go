@@ -96,7 +96,7 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 		notified := t.Payment != nil && t.Payment.Terms.Received != ""
 		switch {
 		case problem != "", !sameMoney, !p.concerns(tenant):
-		case mayLackItsRow(t, day) && p.State != contract.Aborted && t.Payment.Terms.Received != b.Reference:
+		case c.mayLackItsRow(t, day) && p.State != contract.Aborted && t.Payment.Terms.Received != b.Reference:
 			problem, err = c.checkCommitted(ctx, t, p, booked)
 		case notified && (!missing[p.ID] || t.Payment.Terms.Received == b.Reference):
 		case !p.State.Final():
@@ -116,7 +116,7 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 	}
 	recent := ops.Period{From: day.from.AddDate(0, 0, -1).UnixMilli(), To: day.to.UnixMilli()}
 	visitLate := func(t *ops.PaymentRecord) error {
-		if !mayLackItsRow(t, day) {
+		if !c.mayLackItsRow(t, day) {
 			return nil
 		}
 		return visit(t)
@@ -129,14 +129,15 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 	return problem, err
 }
 
-// mayLackItsRow reports whether money of a day was notified too late for a reconciliation to have missed its row: on a later
-// day, or at any time on a rail whose rows may have no reference in common with its reports.
-func mayLackItsRow(t *ops.PaymentRecord, day period) bool {
+// mayLackItsRow reports whether money of a day was notified too late for a reconciliation to have missed its row. That is on a later
+// day, or at any time if it is for the same account, or on a rail whose rows may have no reference in common with its reports.
+func (c Credit) mayLackItsRow(t *ops.PaymentRecord, day period) bool {
 	if t.Payment == nil {
 		return false
 	}
 	if t.StartedAt < day.to.UnixMilli() && !t.Payment.Terms.Evidence.HoldIfLikeRow {
-		return false
+		isReport := t.Payment.Terms.KindOrDefault() == model.KindIncoming
+		return isReport && c.isForAccount(t) && cmp.Or(t.Payment.Terms.PaidAt, t.StartedAt) >= day.from.UnixMilli()
 	}
 	paidAt := t.Payment.Terms.PaidAt
 	if paidAt == 0 { // An undated report may be of any earlier day.
@@ -151,12 +152,16 @@ func (c Credit) checkRejected(t *ops.PaymentRecord) (problem string) {
 	if t.Payment == nil || !slices.ContainsFunc(t.Payment.Operations, decided) {
 		return ""
 	}
-	payee, account := t.Details.Payee, strings.TrimSpace(c.target.Account)
-	if !strings.EqualFold(account, payee.Account) && !strings.EqualFold(account, payee.ID) {
+	if !c.isForAccount(t) {
 		return ""
 	}
 	return fmt.Sprintf("the row may be the collection %s, which an operator has rejected: credit it to the account %s, which completes that",
 		t.TransactionID, executor.Alias(t.InstanceKey))
+}
+
+func (c Credit) isForAccount(t *ops.PaymentRecord) bool {
+	payee, account := t.Details.Payee, strings.TrimSpace(c.target.Account)
+	return strings.EqualFold(account, payee.Account) || strings.EqualFold(account, payee.ID)
 }
 
 // checkCommitted covers a payment that no row accounts for, such as a collection that was decided without its receipt.
