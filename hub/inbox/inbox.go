@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/inboxkey"
 )
 
 // Engine is what the inbox needs of the engine; an [sdk.Client] has it.
@@ -32,7 +33,7 @@ var (
 
 // The namespaces of the inbox among idempotency keys.
 const (
-	apiInbox  = "inbox"        // key: of a message
+	apiInbox  = inboxkey.API   // key: of a message
 	apiAnswer = "inbox.answer" // key: of a question that was answered; leads to the message that did
 )
 

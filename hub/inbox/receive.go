@@ -3,7 +3,6 @@ package inbox
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/inboxkey"
 )
 
 // start is what an instance of inbound-message begins with, and the receipt of a message that needs no instance.
@@ -39,7 +39,7 @@ func (b *Inbox) receive(ctx context.Context, m contract.Inbound, known contract.
 		return contract.Receipt{}, err
 	}
 	now := b.now().UTC()
-	content := hashOf(string(m.Variables))
+	content := inboxkey.Hash(string(m.Variables))
 	s := start{m, contract.InboundStatus{
 		Key: known.Key, Hash: hex.EncodeToString(content), Outcome: contract.InboxBuffered, Next: contract.InboxToCheck, From: known.From,
 		Since: now, Until: now.Add(time.Duration(m.PatienceSeconds) * time.Second), Steps: []contract.InboxEvent{},
@@ -115,19 +115,10 @@ func keyOf(m contract.Inbound) string {
 	if m.ID == "" {
 		return uuid.NewString()
 	}
-	return hex.EncodeToString(hashOf(m.Channel, m.ID))
+	return inboxkey.Of(m).Key
 }
 
 // keyWithContent is the key of a message whose own key was taken by another content.
 func keyWithContent(key string, m contract.Inbound) string {
-	return hex.EncodeToString(hashOf(key, string(m.Variables)))
-}
-
-// hashOf is the SHA-256 of texts, which cannot run into each other.
-func hashOf(texts ...string) []byte {
-	h := sha256.New()
-	for _, t := range texts {
-		fmt.Fprintf(h, "%d:%s", len(t), t)
-	}
-	return h.Sum(nil)
+	return hex.EncodeToString(inboxkey.Hash(key, string(m.Variables)))
 }

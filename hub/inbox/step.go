@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/inboxkey"
 )
 
 // variables are what the jobs of an inbound message read.
@@ -189,7 +190,7 @@ func (w *work) taken(ctx context.Context, o sdk.PublishOutcome) (settled bool, e
 
 // question is the key under which the answer to the same question is remembered.
 func (w *work) question() sdk.OnceKey {
-	return sdk.OnceKey{Tenant: w.m.Tenant, API: apiAnswer, Key: hex.EncodeToString(hashOf(w.m.Channel, w.m.Name, w.key()))}
+	return sdk.OnceKey{Tenant: w.m.Tenant, API: apiAnswer, Key: hex.EncodeToString(inboxkey.Hash(w.m.Channel, w.m.Name, w.key()))}
 }
 
 // remember makes this message the answer to its question, so that a later one is known to repeat or contradict it. Answers to

@@ -2,9 +2,13 @@ package operations
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 // settling is the body of POST /api/v1/inbox/{key}/{action}.
@@ -46,20 +50,27 @@ func (a *inboxAPI) settleMessage(r *request) (any, error) {
 		}
 		p.details.Attach = &body.Attachment
 	}
-	p.targets = []contract.ActionTarget{{Message: key, Instance: a.paymentOfMessage(r.Context(), key)}}
+	m := a.storedMessage(r.Context(), key)
+	p.targets = []contract.ActionTarget{{Message: key, Instance: m.Status.Instance}} // The action shows at the payment too.
+	if m.Name != "" {
+		p.effect += strings.TrimSpace(fmt.Sprintf("; the message is %q %s %s", short(m.Name), m.Facts.Amount.Value, m.Facts.Amount.Currency))
+	}
+	if m.Name == refund.MessageOpenReturn {
+		p.effect += "; this books no return, so a real one stays missing from the account, and a refund can pay its money again"
+	}
 	return a.perform(r, p)
 }
 
-// paymentOfMessage is the instance of the payment that a message is about, so that the action shows there too; 0 if it is not known.
-func (a *inboxAPI) paymentOfMessage(ctx context.Context, key string) int64 {
+// storedMessage returns the zero value if the store is behind or away. The engine knows the message all the same.
+func (a *inboxAPI) storedMessage(ctx context.Context, key string) ops.Inbound {
 	if a.store == nil {
-		return 0
+		return ops.Inbound{}
 	}
 	m, err := a.store.InboundMessage(ctx, key)
 	if err != nil {
-		return 0 // the store may be behind, or away: the engine knows the message
+		return ops.Inbound{}
 	}
-	return m.Status.Instance
+	return m
 }
 
 // settle carries out what was decided about a message.

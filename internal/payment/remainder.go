@@ -108,7 +108,8 @@ func (p *Payment) withstands(o *Operation, now int64) bool {
 	o.State, o.Since, o.Deliveries = Pending, now, nil
 	o.Overdue, o.Unverified, o.Decision, o.ByOperator = true, false, nil, false
 	o.Reason = "an operator decided done, and the place denies it. Nothing was undone, because these payments have already drawn on it: " +
-		listOfIDs(related) + ". Decide done to keep the books as they are, and then book what is left as a return or a refund"
+		listOfIDs(related) + ". Decide done to keep the books as they are, and then book what is left as a return. " +
+		"Refund it only if no rail was involved"
 	return true
 }
 

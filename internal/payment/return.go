@@ -27,6 +27,8 @@ type Return struct {
 	By string `json:"by,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
 	Confirmed bool `json:"confirmed,omitempty"`
+	// FormerProblems are those that it had when it was confirmed. Each has an exception.
+	FormerProblems []string `json:"formerProblems,omitempty"`
 	Booking
 }
 
@@ -50,6 +52,9 @@ const (
 	ReturnMatched  ReturnState = "matched"  // it is our own refund, or undoes a surplus payout, so no customer's money moves
 	ReturnOpen     ReturnState = "open"     // it is in the exception queue, and no money has moved
 )
+
+// ConfirmAdvice ends a problem that an operator's confirmation settles.
+const ConfirmAdvice = "If it is a return of its own, report it again with the same id and amount"
 
 // OpenReturn is the booking of a return that needs an operator.
 func OpenReturn(format string, args ...any) Booking {
@@ -77,6 +82,9 @@ func noteReturns(p *Payment, reports []Return) {
 		case known.State == "" && known.Confirmed == r.Confirmed, r.State == ReturnBooked:
 			known.Booking = r.Booking
 		case known.State == ReturnOpen && r.State == "" && r.By != "":
+			if !slices.Contains(known.FormerProblems, known.Problem) {
+				known.FormerProblems = append(slices.Clip(known.FormerProblems), known.Problem)
+			}
 			known.By, known.Confirmed, known.Booking = r.By, true, Booking{}
 		}
 	}
@@ -121,7 +129,18 @@ func nextReturn(p *Payment) *Return {
 	if i < 0 || p.finalState() == "" {
 		return nil
 	}
+	// The same report may prove a late success, which comes first.
+	if o := p.Operation(p.Returns[i].Operation); p.Terms.Ruleset().Remainder && provesLateSuccess(o) {
+		return nil
+	}
 	return &p.Returns[i]
+}
+
+func provesLateSuccess(o *Operation) bool {
+	if o == nil || o.done() || !o.Unverified {
+		return false
+	}
+	return o.Notice != nil && o.Notice.Finding == FoundDone
 }
 
 // Returnable returns the operation that has moved the payment's money on a rail; nil if there is none.
@@ -163,6 +182,9 @@ func offsetsSurplus(p *Payment, r Return) bool {
 // JudgeReturn returns the booking of a return that must move no money. Its state is empty if the journal has no objection.
 func JudgeReturn(p *Payment, r Return) Booking {
 	o := p.Operation(r.Operation)
+	if o != nil && o.Code == CodeDuplicate {
+		return OpenReturn("the payment is a duplicate: %s. Report the return on the one that has the money, and dismiss this", o.Reason)
+	}
 	if !o.done() || !p.PlaceOf(o).OnRail() || p.finalState() != contract.Committed {
 		return OpenReturn("the payment has moved no money by the operation %s", r.Operation)
 	}
@@ -185,7 +207,7 @@ func JudgeReturn(p *Payment, r Return) Booking {
 			return OpenReturn("the same return was booked with %s", earlier.Amount)
 		}
 		if !r.Confirmed && mayBeSame(earlier, r) {
-			return OpenReturn("it may be the return %s, which is booked", earlier.name())
+			return OpenReturn("it may be the return %s, which is booked. %s", earlier.name(), ConfirmAdvice)
 		}
 	}
 	return Booking{}

@@ -183,6 +183,9 @@ func (w *world) refund(original *item, s step) {
 		body["amount"] = usd(amount)
 	}
 	it := w.newItem(s.options["as"], "refund", m)
+	if back := w.rail.returnsOf(w.movementOf(original)); len(back) == 1 && back[0].amount == -back[0].undoes.amount {
+		it.followsReversal = len(w.paymentOf(original).Returns) > 0
+	}
 	switch {
 	case by == "operator":
 		w.adopt(it, func() { w.hub.act("/transfers/"+original.id+"/refund", body) })

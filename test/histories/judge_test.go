@@ -73,6 +73,11 @@ func (w *world) judge() {
 	for _, m := range w.monies {
 		w.judgeMoney(m)
 	}
+	for _, it := range w.items {
+		if it.followsReversal && w.operationOf(it) != nil { // This rail rejects it, and another might pay it.
+			w.fail(once, "money is refunded that the rail has reversed", it.money, "%s", it.name)
+		}
+	}
 	w.judgeAuthority()
 	w.judgeSuspense()
 	w.judgeJournal()

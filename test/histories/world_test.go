@@ -74,6 +74,8 @@ type money struct {
 type item struct {
 	// repeated is true once an approver has allowed another refund despite this one.
 	repeated bool
+	// followsReversal is true for a refund that was ordered after the hub had shown the reversal of its whole original.
+	followsReversal bool
 
 	name, kind string
 	money      *money

@@ -141,6 +141,9 @@ func (s shownTransfer) text(w io.Writer) {
 		if d.HasIncident {
 			fmt.Fprintln(w, "its flow has an incident: see payhub incident list")
 		}
+		for _, r := range d.Details.Returns {
+			fmt.Fprintf(w, "return %q of %s %s is %s: %s\n", r.ID, r.Amount.Value, r.Amount.Currency, r.State, cmp.Or(r.Problem, r.TransactionID))
+		}
 		printLegs(w, d.Details)
 		printSteps(w, d.Steps, d.StartedAt)
 	}

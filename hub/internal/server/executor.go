@@ -2,10 +2,12 @@ package server
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
@@ -37,6 +39,12 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 func newReturns(h *Host, refunds *refund.Service, box *inbox.Inbox) returns.Service {
 	return returns.Service{
 		Engine: h.Client, Refunds: refunds, Receive: box.Receive,
+		Decide: func(ctx context.Context, key string, d contract.InboxDecision) error {
+			if _, _, err := box.Decide(ctx, key, d); !errors.Is(err, inbox.ErrNotWaiting) {
+				return err
+			}
+			return nil
+		},
 		Rail: func(at payment.Place) (*places.Configured, error) { return findRail(h, at) },
 		Changed: func(ctx context.Context, p *payment.Payment) error {
 			return batch.RecordChange(ctx, h.Client, endedPayment(p.Terms))

@@ -44,7 +44,7 @@ func judge(claimant, holder *payment.Payment, reference string) verdict {
 	case amountOf(claimant) != amountOf(holder):
 		return objection(payment.ClaimDoubtful, holder, "has the same receipt, with %s", amountOf(holder))
 	case !isProved(claimant), !isProved(holder):
-		return objection(payment.ClaimDoubtful, holder, "has the same receipt, which an operator has entered for one of the two")
+		return objection(payment.ClaimDoubtful, holder, "has the same receipt, and an operator has decided one of the two")
 	}
 	return objection(payment.ClaimLost, holder, "has the same receipt and amount")
 }

@@ -244,13 +244,17 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 	if err := b.recountLate(ctx); err != nil {
 		return wanted, nil, err
 	}
-	r, rejection := b.plan(wanted, b.others(wanted.TransactionID))
+	reversals, err := unbookedReversals(ctx, b)
+	if err != nil {
+		return wanted, nil, err
+	}
+	r, rejection := b.plan(wanted, b.others(wanted.TransactionID), reversals)
 	if rejection != nil && rejection.Code == contract.CodeLimitExceeded {
 		remaining, err := b.freeAborted(ctx, wanted.TransactionID)
 		if err != nil {
 			return wanted, nil, err
 		}
-		r, rejection = b.plan(wanted, drawsOf(remaining))
+		r, rejection = b.plan(wanted, drawsOf(remaining), reversals)
 	}
 	if rejection != nil {
 		return r, rejection, nil
@@ -258,7 +262,7 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 	return r, nil, b.put(ctx, entryReserved, r)
 }
 
-func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Refund, *payment.Rejection) {
+func (b *Book) plan(wanted payment.Refund, others, reversals []payment.Refund) (payment.Refund, *payment.Rejection) {
 	owner, _ := b.service.tenants.Get(wanted.Tenant)
 	if !owner.PartialRefunds && !payment.LeavesInParts(b.Original) && len(others) > 0 {
 		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
@@ -269,9 +273,8 @@ func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Ref
 		return wanted, &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
 	}
 	planned, rejection := payment.PlanRefund(b.Original, wanted, others)
-	if rejection == nil && displacesReversal(b.Original, append(slices.Clone(others), planned)) {
-		reason := "the rail has reported a reversal of the payment, which is not booked yet and needs that money"
-		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
+	if rejection == nil {
+		rejection = checkReversals(b.Original, reversals, append(slices.Clone(others), planned))
 	}
 	return planned, rejection
 }

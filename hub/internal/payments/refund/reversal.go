@@ -49,7 +49,7 @@ func (s *Service) ReserveReversal(
 	}
 	if len(items) > 0 {
 		booking.Problem += ". Report the reversal in parts that each fit one payment: " +
-			"the largest first, under its own id, then the rest under new ids"
+			"the largest first, under its own id, then the rest under new ids. Then dismiss this"
 	}
 	return reserved, booking, err
 }
@@ -121,17 +121,6 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	return planned, payment.Booking{}, b.put(ctx, entryReserved, planned)
 }
 
-// displacesReversal reports whether draws would leave too little for a reversal that waits for the outcome of a refund.
-func displacesReversal(original *payment.Payment, draws []payment.Refund) bool {
-	var waiting []payment.Refund
-	for _, r := range original.Returns {
-		if r.State == "" {
-			waiting = append(waiting, payment.Refund{Amount: r.Amount})
-		}
-	}
-	return len(waiting) > 0 && payment.Exceeds(original, append(waiting, draws...))
-}
-
 // lessReturned counts what the rail has returned of each refund as back with the payee. Money that came back to suspense is an item of
 // its own, and a refund from several accounts is not divided again, so those count whole.
 func (b *Book) lessReturned(refunds []State) []State {
@@ -163,7 +152,7 @@ func matchOwnRefund(r payment.Return, refunds []State) (booking payment.Booking,
 		case payee.Amount == r.Amount && own.Status.State == contract.Reserved && transfer.AwaitsPlace():
 			err = fmt.Errorf("it may be the refund %s, which is pending", own.TransactionID)
 		case !r.Confirmed: // a provider may also report the sum of several refunds
-			booking = payment.OpenReturn("it may be, or include, our own refund %s", own.TransactionID)
+			booking = payment.OpenReturn("it may be, or include, our own refund %s. %s", own.TransactionID, payment.ConfirmAdvice)
 		}
 	}
 	return booking, err

@@ -162,6 +162,10 @@ func Check(ctx context.Context, b *Book, wanted payment.Refund) (*payment.Reject
 	}
 	others := drawsOf(slices.DeleteFunc(states, func(s State) bool { return s.TransactionID == wanted.TransactionID }))
 	wanted.Tenant = b.tenant()
-	_, rejection := b.plan(wanted, others)
+	reversals, err := unbookedReversals(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	_, rejection := b.plan(wanted, others, reversals)
 	return rejection, nil
 }

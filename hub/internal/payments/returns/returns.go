@@ -6,9 +6,7 @@ package returns
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/google/uuid"
@@ -17,6 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/inboxkey"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -34,6 +33,8 @@ type Service struct {
 	Archive *archive.Archive
 	// Receive stores a message in the inbox.
 	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
+	// Decide settles a message in the inbox, unless it is settled already.
+	Decide func(ctx context.Context, key string, d contract.InboxDecision) error
 	// Rail finds a rail, and returns nil if it is not configured.
 	Rail func(at payment.Place) (*places.Configured, error)
 	// Changed tells the batch of a payment that some of it has come back. It must be idempotent.
@@ -56,8 +57,8 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 	if err == nil && booking.State == payment.ReturnBooked && p.Terms.BatchID != "" {
 		err = s.Changed(ctx, p)
 	}
-	if err == nil && booking.State == payment.ReturnOpen {
-		err = s.openException(ctx, p, r, booking.Problem)
+	if err == nil {
+		err = s.updateExceptions(ctx, p, r, booking)
 	}
 	return booking, err
 }
@@ -120,25 +121,26 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 	terms.TimeoutMillis = p.Terms.TimeoutMillis
 	err := intake.Return(ctx, s.Engine, key, terms)
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount", id), nil
+		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount. "+
+			"If it was booked on the wrong payment, move the money between the two customers, and dismiss this", id), nil
 	}
 	return payment.Booking{State: payment.ReturnBooked, TransactionID: id}, err
 }
 
-// messageOpenReturn is the name of a message that no flow waits for, so it goes to the exception queue.
-const messageOpenReturn = "rail.return"
-
-func (s Service) openException(ctx context.Context, p *payment.Payment, r payment.Return, problem string) error {
-	t := p.Terms
-	variables, err := json.Marshal(map[string]string{"reason": problem, "providerReference": r.ID, "returned": r.Amount.String()})
-	if err != nil {
+// updateExceptions opens the exception of an open return, and closes all of them once it is settled.
+func (s Service) updateExceptions(ctx context.Context, p *payment.Payment, r payment.Return, booking payment.Booking) error {
+	if booking.State == payment.ReturnOpen {
+		_, err := s.Receive(ctx, refund.ExceptionOf(p, r, booking.Problem))
 		return err
 	}
-	key := journal.KeyOf(t)
-	_, err = s.Receive(ctx, contract.Inbound{
-		Tenant: t.Owner(), Channel: "rail", Source: p.Leg(payment.PayerLeg).Rail + p.Leg(payment.PayeeLeg).Rail,
-		Name: messageOpenReturn, Key: t.TransactionID, ID: uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %s", r.Operation, variables)).String(),
-		Variables: variables, Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "returned"},
-	})
-	return err
+	for _, problem := range r.FormerProblems {
+		key := inboxkey.Of(refund.ExceptionOf(p, r, problem)).Key
+		dismissal := contract.InboxDecision{
+			Action: contract.InboxDismiss, By: r.By, Note: "the return is " + string(booking.State), ActionID: key,
+		}
+		if err := s.Decide(ctx, key, dismissal); err != nil {
+			return err
+		}
+	}
+	return nil
 }

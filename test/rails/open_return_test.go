@@ -1,0 +1,148 @@
+package rails
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
+)
+
+var withSuspense = setup{tenant: ", suspenseAccounts: {USD: green-shop}"}
+
+// pushReturn reports a return of the operation that a field of the push names.
+func pushReturn(h *hub, field, reference, id, amount string) {
+	h.t.Helper()
+	const body = `{%q:%q,"state":"returned","returnId":%q,"returnedAmount":{"amount":%q,"currency":"USD"}}`
+	push(h, fmt.Sprintf(body, field, reference, id, amount), http.StatusOK)
+}
+
+// awaitExceptions returns the keys of the open exceptions, once there are so many.
+func awaitExceptions(h *hub, count int) []struct{ Key string } {
+	h.t.Helper()
+	var open struct{ Items []struct{ Key string } }
+	testkit.Eventually(h.t, fmt.Sprint(count, " exceptions are open"), func() bool {
+		h.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(h.t, &open)
+		return len(open.Items) == count
+	})
+	return open.Items
+}
+
+// withOpenReversal has 60.00 arrive in suspense, of which 10.00 are assigned before the rail takes all of it back.
+func withOpenReversal(h *hub) (id string) {
+	h.accepted(h.report("RCP1", `"account":"typo"`, "60.00"))
+	id = h.find("RCP1")
+	h.run("transfer", "assign", id, "--account", "green-1", "--amount", "10", "--reason", "test")
+	pushReturn(h, "providerReference", "RCP1", "RT1", "60")
+	h.expectReturns(id, "[{open}]")
+	return id
+}
+
+func expectHeldForReversal(h *hub, args ...string) {
+	h.t.Helper()
+	if _, out, errs := h.Command(append(args, "--reason", "test")...); !strings.Contains(out+errs, "the rail has reported a reversal") {
+		h.t.Errorf("%v gives %s%s", args, out, errs)
+	}
+}
+
+func TestAnOpenReversalKeepsItsMoney(t *testing.T) {
+	withHub(t, "until it is dismissed", withSuspense, func(h *hub) {
+		id := withOpenReversal(h)
+		expectText(h.t, h.run("transfer", "show", id, "--tenant", "greenbank"), `return "RT1" of 60.00 USD is open`)
+		refund := []string{"transfer", "refund", id, "--amount", "50", "--currency", "USD"}
+		expectHeldForReversal(h, refund...)
+		expectHeldForReversal(h, "transfer", "assign", id, "--account", "green-1")
+		h.expectBooks("green-1 1010.00, green-shop 50.00")
+
+		dismissal := h.run("inbox", "dismiss", awaitExceptions(h, 1)[0].Key, "--reason", "test", "-o", "json")
+		expectText(h.t, dismissal, "60.00 USD", "a refund can pay its money again")
+		h.run(append(refund, "--reason", "test")...)
+		h.expectBooks("green-1 1010.00")
+	})
+	withHub(t, "also if a refund has brought it back", withSuspense, func(h *hub) {
+		h.accepted(h.report("RCP1", `"account":"typo"`, "60.00"))
+		id := h.find("RCP1")
+		h.run("transfer", "refund", id, "--reason", "test")
+		h.reportReturn(returned("BACK", "60"))
+		h.expectBooks("green-1 1000.00, green-shop 60.00")
+		pushReturn(h, "providerReference", "RCP1", "RT1", "60")
+		h.expectReturns(id, "[{open}]")
+		expectHeldForReversal(h, "transfer", "refund", h.find("BACK"))
+
+		h.run("transfer", "return", id, "--return-id", "RT1", "--reason", "test")
+		h.expectBooks("green-1 1000.00")
+		awaitExceptions(h, 0)
+	})
+}
+
+func TestAPushedReturnOfARejectedPayoutIsBooked(t *testing.T) {
+	for _, by := range []string{"its rail", "an operator"} {
+		withHub(t, by, setup{}, func(h *hub) {
+			id := pendingPayout(h, "P-1")
+			if by == "an operator" {
+				h.decidePending(id, "rejected", "ABORTED")
+			} else {
+				h.adapter.respond(rejected, rejected)
+				h.await(id, "ABORTED")
+			}
+			h.adapter.respond(lost, lost)
+			pushReturn(h, "reference", id+":payout", "RT1", "10")
+			h.expectReturns(id, "[{booked}]")
+			h.expectBooks("green-1 1000.00")
+		})
+	}
+}
+
+func TestTheReversalOfADuplicateNamesThePaymentThatHasTheMoney(t *testing.T) {
+	withHub(t, "a rejected collection", setup{}, func(h *hub) {
+		h.adapter.respond(rejected, rejected)
+		collection := h.collect("acme", "green-shop", "7.00")
+		h.await(collection, "ABORTED")
+		h.accepted(h.report("R-1", `"account":"green-shop"`, "7.00"))
+		holder := h.find("R-1")
+		h.reportReturn(done)
+		pushReturn(h, "reference", collection+":collect", "RT1", "7")
+		var exception struct {
+			Message struct{ Variables struct{ Reason string } }
+		}
+		h.Ask(http.MethodGet, "/api/v1/inbox/"+awaitExceptions(h, 1)[0].Key, "").JSON(h.t, &exception)
+		expectText(h.t, exception.Message.Variables.Reason, holder)
+	})
+}
+
+func TestAnApproverIsShownTheRisk(t *testing.T) {
+	withHub(t, "of a collection without a receipt", setup{args: makerChecker}, func(h *hub) {
+		h.adapter.respond(pending, pending)
+		id := h.collect("acme", "green-shop", "7.00")
+		h.expectAt("/api/v1/transfers/"+id, "R-1")
+		action := h.request("transfer", "decide", id, "done", "--operation", "collect")
+		expectText(h.t, h.run("action", "show", action), "no receipt", "credited twice")
+	})
+	withHub(t, "of a row's credit", setup{}, func(h *hub) {
+		action := h.request(creditShop(h.lostPaybill("BANK1", "Paybill"))...)
+		expectText(h.t, h.run("action", "show", action), "credited twice")
+	})
+	withHub(t, "of a confirmed return", setup{args: makerChecker}, func(h *hub) {
+		id := h.payOut("10")
+		h.await(id, "COMMITTED")
+		h.reportReturn(returned("", "4"))
+		h.reportReturn(returned("A", "4"))
+		h.expectReturns(id, "[{booked} {open}]")
+		action := h.request("transfer", "return", id, "--return-id", "A", "--amount", "4")
+		expectText(h.t, h.run("action", "show", action), "4.00 USD are booked already", "it may be the return")
+	})
+}
+
+func TestARowIsNotCreditedAfterALikeReportThatFollowedItsReconciliation(t *testing.T) {
+	withHub(t, "between the request and its approval", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
+		row := h.lostPaybill("BANK1", "Paybill")
+		action := h.request(creditShop(row)...)
+		notified := h.accepted(h.report("NOTE1", `"account":"green-shop"`, "7.00"))
+		h.approveAction(action, "FAILED")
+		h.expectRefusal("the row may be the payment "+notified, creditShop(row)...)
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+	})
+}
