@@ -54,27 +54,31 @@ func (a *payrollAPI) approve(kind contract.ActionKind) func(*request) (any, erro
 		if err != nil {
 			return nil, err
 		}
-		var totals []string
-		for _, sum := range s.Amounts {
-			totals = append(totals, sum.TotalAmount+" "+sum.Currency)
-		}
-		duplicates := "also those"
-		if kind == contract.ActionApproveNewRows || s.RetryOf != "" && !s.Draft {
-			duplicates = "except those"
-		}
-		effect := fmt.Sprintf("the rows (%d, for %s) are paid, %s that another batch has paid", s.Total, strings.Join(totals, ", "), duplicates)
-		if s.ExecuteAt != 0 {
-			effect += "; they start at " + time.UnixMilli(s.ExecuteAt).UTC().Format(time.RFC3339)
-		}
-		if s.RowsAtRisk > 0 {
-			effect += fmt.Sprintf("; %d of them may be paid twice, because the provider has not confirmed the rejection of the earlier "+
-				"attempt or has returned only a part of it", s.RowsAtRisk)
-		}
 		return a.perform(r, plan{
 			kind: kind, reason: body.Reason, approval: s.Draft, targets: []contract.ActionTarget{{Tenant: s.PayerFSP, Batch: s.BatchID}},
-			effect: effect,
+			effect: effectOfApproval(kind, s),
 		})
 	}
+}
+
+func effectOfApproval(kind contract.ActionKind, s batch.Summary) string {
+	var totals []string
+	for _, sum := range s.Amounts {
+		totals = append(totals, sum.TotalAmount+" "+sum.Currency)
+	}
+	duplicates := "also those"
+	if kind == contract.ActionApproveNewRows || s.RetryOf != "" && !s.Draft {
+		duplicates = "except those"
+	}
+	effect := fmt.Sprintf("the rows (%d, for %s) are paid, %s that another batch has paid", s.Total, strings.Join(totals, ", "), duplicates)
+	if s.ExecuteAt != 0 {
+		effect += "; they start at " + time.UnixMilli(s.ExecuteAt).UTC().Format(time.RFC3339)
+	}
+	if s.RowsAtRisk > 0 {
+		effect += fmt.Sprintf("; %d of them may be paid twice, because the provider has not confirmed the rejection of the earlier "+
+			"attempt or has returned only a part of it", s.RowsAtRisk)
+	}
+	return effect
 }
 
 // reject serves POST /api/v1/batches/{batchId}/reject. One operator may stop a payment, so it is no action.

@@ -8,6 +8,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Act has an action carried out that an operator asked for at the payment API: by whom and why is written down first, and where
@@ -30,6 +33,9 @@ func (a *API) Act(ctx context.Context, action contract.OperatorAction) (contract
 			action.Targets[i].Instance = incident.InstanceKey
 		}
 	}
+	if action.Effect, err = effectOf(ctx, a.engine, action); err != nil {
+		return contract.ActionRecord{}, err
+	}
 	action.ID = uuid.NewString()
 	now, err := a.start(ctx, action, nil)
 	if errors.Is(err, sdk.ErrNotSupported) && !a.needsApproval(action.Kind, action.ActionDetails) {
@@ -38,4 +44,27 @@ func (a *API) Act(ctx context.Context, action contract.OperatorAction) (contract
 		return contract.ActionRecord{Action: action, Result: &result}, err
 	}
 	return now.ActionRecord, err
+}
+
+// effectOf words those actions of the payment API that can move money twice, as this API's own routes do. It is empty for any other.
+func effectOf(ctx context.Context, engine Engine, action contract.OperatorAction) (string, error) {
+	if len(action.Targets) != 1 {
+		return "", nil
+	}
+	t := action.Targets[0]
+	if action.Kind == contract.ActionApproveBatch || action.Kind == contract.ActionApproveNewRows {
+		summary, err := batch.Find(ctx, engine, nil, t.Tenant, t.Batch)
+		return effectOfApproval(action.Kind, summary), err
+	}
+	if action.Kind != contract.ActionDecide || t.Instance == 0 {
+		return "", nil
+	}
+	view, err := engine.LookupInstance(ctx, t.Instance)
+	p := journal.WithLegs(view)
+	if p == nil {
+		return "", err
+	}
+	d := decision{Decision: action.Decision, Operation: action.Operation, Reference: action.Reference}
+	planned, _ := planDecision(ops.Transfer{}, p, d) // A decision that does not fit has no effect, and its action says why.
+	return planned.effect, nil
 }

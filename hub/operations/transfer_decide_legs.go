@@ -58,7 +58,7 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 			return plan{}, refuse(http.StatusConflict, "decide done", "the payment cannot be undone: %s", o.Reason)
 		}
 		if o == p.Contradiction() || p.DoubtfulClaim() != nil {
-			planned.effect = fmt.Sprintf("%s counts as %s, without a query. The doubt is that %s", o.Reference, d.Decision, o.Reason)
+			planned.effect = fmt.Sprintf("%s counts as %s, without a query", o.Reference, d.Decision)
 		}
 		if d.Decision == contract.DecideResend && !payment.MayResend(o) {
 			return plan{}, errNoResend
@@ -74,7 +74,7 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 			planned.effect += "; the provider has accepted the operation, and may still execute or reject it"
 		}
 	}
-	if d.Decision == contract.DecideRetry && status.State == contract.InDoubt {
+	if status.State == contract.InDoubt {
 		planned.effect += ". It is in doubt: " + status.Reason
 	}
 	if t.HasIncident {

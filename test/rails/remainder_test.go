@@ -136,6 +136,7 @@ func (h *hub) retryWithApprover(id string) {
 	}
 	h.expectAt("/api/v1/batches/"+draft.BatchID+"/preview", `"risk":"its provider has`, `"rowsAtRisk":1`)
 	h.Ask(http.MethodPost, "/batchtransactions/"+draft.BatchID+"/approve", "", asGreenbank).JSON(h.t, &acted)
+	expectText(h.t, h.run("action", "show", acted.ActionID), "1 of them may be paid twice")
 	h.approveAction(acted.ActionID, "DONE")
 	h.expectAt("/batch/Summary/"+draft.BatchID, `"successful":1,`)
 }

@@ -35,7 +35,7 @@ func TestARequestShowsWhatIsApproved(t *testing.T) {
 func TestEveryFieldOfAnActionIsShown(t *testing.T) {
 	a := contract.OperatorAction{Targets: []contract.ActionTarget{{Rail: "acme"}}}
 	bare := Request(a)
-	samples := []string{`"x"`, `7`, `true`, `"2026-01-05T00:00:00Z"`, `{"kind":"x","displayName":"x","place":"x","risk":"x","effect":"x"}`}
+	samples := []string{`"x"`, `7`, `true`, `"2026-01-05T00:00:00Z"`, `{"kind":"x","displayName":"x","place":"x","decision":"x"}`}
 	for _, fields := range []reflect.Value{reflect.ValueOf(&a.ActionDetails).Elem(), reflect.ValueOf(&a.Targets[0]).Elem()} {
 		for field, value := range fields.Fields() {
 			if field.Name == "Rail" || field.Name == "Instance" { // an instance is shown only if nothing else names the target
