@@ -227,10 +227,15 @@ func (a *bookingAPI) paymentOf(ctx context.Context, body *bookingRequest, c ops.
 	id, onRail := strings.CutPrefix(c.Break.Item.Place, ops.PlaceRailPrefix)
 	// A rail that is no longer configured has no statements of its own, and may be this one under its former id.
 	mayBeHere := func(l payment.Leg) bool { return l.Rail == id || l.Rail != "" && a.rails.Find(c.Tenant, l.Rail) == nil }
-	if onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere) {
+	if onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere) && !wasRoutedTo(t.Payment, id) {
 		return t, wrong("the payment was not made on the rail %s", id)
 	}
 	return t, nil
+}
+
+func wasRoutedTo(p *payment.Payment, rail string) bool {
+	o := payment.Returnable(p)
+	return o != nil && p.PlaceOf(o).Rail == rail
 }
 
 // planReturn returns the operation that a row undoes, and the id of that return.
@@ -238,7 +243,7 @@ func planReturn(t ops.Transfer, item *ops.BreakItem, amount money.Amount, declar
 	if t.Payment == nil || payment.Returnable(t.Payment) == nil {
 		return "", "", refuse(http.StatusConflict, "if its outcome is in doubt, decide it first", "the payment has moved no money on a rail")
 	}
-	o := payment.Returnable(t.Payment)
+	o := returnedOperation(t.Payment, declared)
 	moved, back := t.Payment.Leg(o.Leg).Amount, amount
 	if o.Kind == payment.Collect {
 		back = amount.Neg()

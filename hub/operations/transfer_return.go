@@ -49,7 +49,7 @@ func (a *transferActions) returnTransfer(r *request) (any, error) {
 	if t.Payment == nil || payment.Returnable(t.Payment) == nil {
 		return nil, refuse(http.StatusConflict, "if its outcome is in doubt, decide it first", "the payment has moved no money on a rail")
 	}
-	o := payment.Returnable(t.Payment)
+	o := returnedOperation(t.Payment, body.ReturnID)
 	moved := t.Payment.Leg(o.Leg).Amount
 	amount, err := money.Parse(cmp.Or(body.Amount, moved.Decimal()), string(moved.Currency))
 	if err != nil || !amount.IsPositive() || amount.Minor > moved.Minor {
@@ -65,6 +65,19 @@ func (a *transferActions) returnTransfer(r *request) (any, error) {
 		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.Payment.Terms.Owner(), Instance: t.InstanceKey}},
 		details: contract.ActionDetails{Operation: operationName(t.Payment, o), Reference: body.ReturnID, Amount: new(payment.Wire(amount))},
 	})
+}
+
+// returnedOperation returns the operation that an operator's report undoes. An open return names its own, since two rails may have paid.
+func returnedOperation(p *payment.Payment, id string) *payment.Operation {
+	for _, known := range p.Returns {
+		if known.ID != id || known.State != payment.ReturnOpen {
+			continue
+		}
+		if o := p.Operation(known.Operation); o != nil && o.State == payment.Done {
+			return o
+		}
+	}
+	return payment.Returnable(p)
 }
 
 // riskOfReturn continues the effect of an operator's report.

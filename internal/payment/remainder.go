@@ -40,7 +40,20 @@ func HasUnconfirmedRejection(p *Payment) bool {
 // ReturnedInFull reports whether the rail has given all of a payout back.
 func ReturnedInFull(p *Payment) bool {
 	o := Returnable(p)
-	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount
+	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount && !hasSurplusPayout(p)
+}
+
+// hasSurplusPayout reports whether rails have paid a payout more than once, apart from the copies that they have returned.
+func hasSurplusPayout(p *Payment) bool {
+	standing := 0
+	for _, o := range p.Operations {
+		reversal := p.follower(o, Reverse)
+		cameBack := reversal.done() && !reversal.ByOperator
+		if o.Kind == Payout && o.done() && !cameBack {
+			standing++
+		}
+	}
+	return standing > 1
 }
 
 // LeavesInParts reports whether a payment may have several refunds whatever its tenant's settings. Money in suspense must stay payable,

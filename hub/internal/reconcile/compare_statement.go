@@ -76,7 +76,18 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 	r.reportDiscrepancies(g, v)
 	r.reportGaps(g, v)
 	p := r.principal(g)
-	s := sortRows(r.unbookedRows(g, p, v), p)
+	own, surplus := r.splitSurplus(r.unbookedRows(g, p, v), p)
+	r.judgeRows(g, p, sortRows(own, p), v)
+	if len(surplus) > 0 { // Its attempt has failed, as far as the legs say, so a row and its opposite cancel.
+		failed := *p
+		failed.State = contract.Aborted
+		r.judgeRows(g, nil, sortRows(surplus, &failed), v)
+	}
+	r.reportFees(g, v)
+}
+
+// judgeRows accounts for the rows of a payment. If p is nil, no payment has them.
+func (r *rules) judgeRows(g *group, p *payment, s rowSet, v *verdict) {
 	fate, found := rowCarried, len(v.findings)
 	if !v.inFlight {
 		fate = rowMatched
@@ -111,7 +122,6 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 		account([]line{l}, rowReported)
 		v.findings = append(v.findings, r.aboveLimit(g, l))
 	}
-	r.reportFees(g, v)
 	v.countRows(&s)
 }
 
@@ -121,6 +131,9 @@ func (r *rules) reportStrays(g *group, s *rowSet, v *verdict) {
 		detail := "the statement has a payment that the hub does not have for this tenant"
 		if i >= len(s.paid) {
 			detail = "the statement reverses a payment that the hub does not have for this tenant"
+		}
+		if p := r.principal(g); p != nil {
+			detail = "the statement shows money for an attempt of " + p.ID + ", which the hub has booked at another rail"
 		}
 		v.findings = append(v.findings, r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail))
 	}

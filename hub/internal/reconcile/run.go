@@ -180,6 +180,9 @@ func (r *run) addRecord(t *ops.PaymentRecord) error {
 func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 	r.scratch.add(p.Key, paymentItem, strconv.FormatInt(p.Instance, 10), wanted, p)
 	if p.concerns(r.tenant) {
+		for place, names := range otherAttempts(t.Payment, p.Transit.Place) { // The first alias of a name stands.
+			r.scratch.addAliases(names, alias{Key: p.Key, transit: transit{Place: place}, Started: p.Started, Completed: p.Completed})
+		}
 		r.scratch.addAliases(namesOf(t, p.Key), alias{p.Key, p.Transit, p.Started, p.Completed, t.Details.Original != ""})
 	}
 	legs := []leg{p.Debit, p.Credit, {Tenant: t.HookFee.Tenant, Account: t.HookFee.Account}}

@@ -54,6 +54,11 @@ func surplusOutcome(p *payment.Payment) rail.Result {
 	if name, found := payment.SurplusReturn(p); found {
 		return rail.Result{State: rail.Done, ProviderReference: name}
 	}
+	if returned := payment.Returned(p); returned.IsPositive() {
+		reason := "the rail rejected a payout and executed it later. The payer has got back " + returned.String() + " of the other attempt, " +
+			"so the payee was paid twice only for any rest. Debit the payer that much in the account system, then decide done"
+		return rail.Result{State: rail.Mismatch, Reason: reason}
+	}
 	return paidTwice
 }
 

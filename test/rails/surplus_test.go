@@ -1,0 +1,57 @@
+package rails
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+const paidLate = `{"state":"done","providerReference":"LATE1"}`
+
+func TestAReturnedWageThatItsFirstRailPaysLateIsNotFreeToRetry(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h, second := startRouted(t, "")
+		h.adapter.respond(rejected, rejected)
+		second.respond(returned("BACK", "10"), none)
+		payroll := h.postBatch("/batchtransactions", "["+strings.Replace(h.wage(), `"payeeDfspId":"acme",`, "", 1)+"]")
+		h.expectAt("/api/v1/batches/"+payroll+"/failed-rows", `"outcome":"returned"`)
+		id := batch.PaymentKey("greenbank", payroll, 1).Key
+		h.reportReturn(paidLate)
+		h.expectAt("/api/v1/transfers/"+id, "Debit the payer")
+		expectText(t, h.run("transfer", "decide", id, "done", "--reason", "test"), "The payer has got back 10.00 USD")
+		h.await(id, "COMMITTED")
+		h.expectNoRetry(payroll, firstRow, "with an approver")
+	})
+}
+
+func TestASurplusPayoutIsABreakAtItsOwnRail(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
+		h, _ := startRouted(t, "")
+		h.adapter.respond(rejected, rejected)
+		id := h.payRouted("10")
+		h.await(id, "COMMITTED")
+		h.reportReturn(paidLate)
+		h.expectAt("/api/v1/transfers/"+id, "paid twice")
+		h.run("transfer", "decide", id, "done", "--reason", "test")
+		time.Sleep(2 * time.Minute)
+
+		var first, second floatAccount
+		first.post("LATE1", "Surplus", -10_00)
+		second.post("R-1", "Payout", -10_00)
+		second.post("BACK1", "Came back", 10_00)
+		h.Reconcile("greenbank", first.statement(), "--rail", "acme")
+		h.Reconcile("greenbank", second.statement(), "--rail", "second")
+		h.expectAt("/api/v1/breaks/"+h.breakOfRow("Surplus"), "an attempt of "+id, "rail:acme")
+		h.book("Surplus", "write-off")
+
+		// The hub cannot know whose money has come back, so an operator confirms that it is the payer's.
+		h.approveAction(h.request("break", "book", h.breakOfRow("Came back"), "--as", "return", "--payment", id), "FAILED")
+		h.book("Came back", "return --reference BACK1 --payment "+id)
+		h.expectBooks("green-1 1000.00")
+		h.expectAt("/api/v1/breaks?state=OPEN", `"items":[]`)
+	})
+}
