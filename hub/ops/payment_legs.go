@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
@@ -82,7 +83,7 @@ func providerReferences(p *payment.Payment) []string {
 	if p == nil {
 		return nil
 	}
-	references := append(shortReferences(p), p.Terms.Evidence.Mentions...)
+	references := slices.Concat(shortReferences(p), p.Terms.Evidence.Mentions, []string{p.Terms.Received})
 	for _, o := range p.Operations {
 		references = append(references, o.ProviderReference)
 		if o.Notice != nil {

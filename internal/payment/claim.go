@@ -170,3 +170,17 @@ func (p *Payment) enforceClaims(now int64) {
 	}
 	o.Unverified = o.Unverified && p.Claims[lost].Typed
 }
+
+// HolderOf returns the id of the payment that had credited a payment's money first, or "". This one is then ABORTED as its duplicate,
+// or has learned of it only after its own credit.
+func HolderOf(p *Payment) string {
+	for _, c := range p.Claims {
+		if c.State == ClaimWon {
+			continue
+		}
+		if o := p.Collection(); o != nil && o.Code == CodeDuplicate || p.CreditBegun() {
+			return c.Holder
+		}
+	}
+	return ""
+}

@@ -49,7 +49,7 @@ type ReturnState string
 const (
 	ReturnReported ReturnState = "reported" // shown in place of the empty state
 	ReturnBooked   ReturnState = "booked"   // a payment of its own moves the money
-	ReturnMatched  ReturnState = "matched"  // it is our own refund, or undoes a surplus payout, so no customer's money moves
+	ReturnMatched  ReturnState = "matched"  // it is our own refund, undoes a surplus payout, or was passed on by a duplicate
 	ReturnOpen     ReturnState = "open"     // it is in the exception queue, and no money has moved
 )
 
@@ -197,7 +197,7 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	case r.Amount.Minor > moved.Minor-Returned(p).Minor:
 		return OpenReturn("with the payment's other returns, %s exceeds the %s that has moved", r.Amount, moved)
 	case !r.Confirmed && p.last(func(other *Operation) bool { return isPayout(other) && other.done() && other != o }) != nil:
-		return OpenReturn("the payee was paid twice, so the money may be the tenant's own")
+		return OpenReturn("the payee was paid twice, so the money may be the tenant's own. If the payer is owed it, report it again")
 	}
 	for _, earlier := range p.Returns {
 		if earlier.State != ReturnBooked {

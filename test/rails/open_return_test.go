@@ -95,7 +95,17 @@ func TestAPushedReturnOfARejectedPayoutIsBooked(t *testing.T) {
 	}
 }
 
-func TestTheReversalOfADuplicateNamesThePaymentThatHasTheMoney(t *testing.T) {
+// expectPassedOn checks that the reversal RT1 holds the money of a payment, and books it there.
+func expectPassedOn(h *hub, holder string) {
+	h.t.Helper()
+	h.expectReturns(holder, "[{open}]")
+	expectHeldForReversal(h, "transfer", "refund", holder)
+	h.expectBooks("green-1 1000.00, green-shop 7.00")
+	h.run("transfer", "return", holder, "--return-id", "RT1", "--reason", "test")
+	h.expectBooks("green-1 1000.00")
+}
+
+func TestTheReversalOfADuplicateGoesToThePaymentThatHasTheMoney(t *testing.T) {
 	withHub(t, "a rejected collection", setup{}, func(h *hub) {
 		h.adapter.respond(rejected, rejected)
 		collection := h.collect("acme", "green-shop", "7.00")
@@ -104,11 +114,29 @@ func TestTheReversalOfADuplicateNamesThePaymentThatHasTheMoney(t *testing.T) {
 		holder := h.find("R-1")
 		h.reportReturn(done)
 		pushReturn(h, "reference", collection+":collect", "RT1", "7")
-		var exception struct {
-			Message struct{ Variables struct{ Reason string } }
-		}
-		h.Ask(http.MethodGet, "/api/v1/inbox/"+awaitExceptions(h, 1)[0].Key, "").JSON(h.t, &exception)
-		expectText(h.t, exception.Message.Variables.Reason, holder)
+		expectPassedOn(h, holder)
+		awaitExceptions(h, 0)
+	})
+	withHub(t, "the report of a credited row", setup{rail: ", holdReportsLikeRows: true"}, func(h *hub) {
+		h.approveAction(h.request(creditShop(h.lostPaybill("BANK1", "Paybill"))...), "DONE")
+		holder := h.find("BANK1")
+		h.settle(h.accepted(h.report("NOTE1", `"account":"green-shop"`, "7.00")), "rejected", "ABORTED")
+		time.Sleep(2 * time.Second) // The operations store catches up.
+		pushReturn(h, "providerReference", "NOTE1", "RT1", "7")
+		expectPassedOn(h, holder)
+	})
+	withHub(t, "a second credit that was taken back", setup{}, func(h *hub) {
+		h.adapter.respond(pending, pending)
+		collection := h.collect("acme", "green-shop", "7.00")
+		h.accepted(h.report("RCP1", `"account":"green-shop"`, "7.00"))
+		holder := h.find("RCP1")
+		h.run("transfer", "decide", collection, "done", "--operation", "collect", "--reason", "test")
+		h.expectBooks("green-1 1000.00, green-shop 14.00")
+		h.reportReturn(`{"state":"done","providerReference":"RCP1"}`)
+		h.expectAt("/api/v1/inbox?open=true", "rail.credited-twice")
+		h.run("transfer", "return", collection, "--return-id", "UNDO-1", "--reason", "test")
+		pushReturn(h, "providerReference", "RCP1", "RT1", "7")
+		expectPassedOn(h, holder)
 	})
 }
 
@@ -144,5 +172,18 @@ func TestARowIsNotCreditedAfterALikeReportThatFollowedItsReconciliation(t *testi
 		h.approveAction(action, "FAILED")
 		h.expectRefusal("the row may be the payment "+notified, creditShop(row)...)
 		h.expectBooks("green-1 1000.00, green-shop 7.00")
+	})
+}
+
+func TestTheRefundOfAnAssignmentHasNoFee(t *testing.T) {
+	const fees = ", hooks: {payer: {fees: {decision: pick}, feeAccount: green-shop}}"
+	withHub(t, "under a flat tariff", setup{tenant: fees, args: decisionFile(t, "1")}, func(h *hub) {
+		h.accepted(h.report("RCP1", `"account":"typo"`, "20.00"))
+		id := h.find("RCP1")
+		h.run("transfer", "assign", id, "--account", "green-1", "--reason", "test")
+		h.run("transfer", "refund", h.lastExit(id, 1), "--reason", "test")
+		pushReturn(h, "providerReference", "RCP1", "RT1", "20")
+		h.expectReturns(id, "[{booked}]")
+		h.expectBooks("green-1 1000.00")
 	})
 }

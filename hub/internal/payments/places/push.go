@@ -123,21 +123,50 @@ func (c pushes) referenceOf(ctx context.Context, on *Configured, push rail.Push)
 	if err != nil {
 		return "", err
 	}
-	var references []string
+	var matches []namedOperation
 	for _, p := range named {
 		if p.Terms.ReturnOf != "" { // a provider may give a return the id of what it undoes
 			continue
 		}
 		for _, o := range p.Operations {
 			if p.PlaceOf(o) == on.Place && push.Names(executor.RailOperation(0, p, o)) {
-				references = append(references, o.Reference)
+				matches = append(matches, namedOperation{p, o})
 			}
 		}
 	}
-	if len(slices.Compact(references)) != 1 {
+	matches = slices.CompactFunc(matches, func(a, b namedOperation) bool { return a.Reference == b.Reference })
+	if len(matches) != 1 && push.Result.State == rail.Returned {
+		matches = duplicatesOf(named, matches, on.Place, push.Result.ProviderReference)
+	}
+	if len(matches) != 1 {
 		return "", errNoOperation
 	}
-	return references[0], nil
+	return matches[0].Reference, nil
+}
+
+type namedOperation struct {
+	payment *payment.Payment
+	*payment.Operation
+}
+
+// duplicatesOf returns the duplicates that can take the reversal of a receipt which no one operation has: a rejected report, which has
+// given the receipt up, or the second of two credits of the same amount. Each passes on what it cannot book.
+func duplicatesOf(named []*payment.Payment, matches []namedOperation, at payment.Place, receipt string) (found []namedOperation) {
+	for _, p := range named {
+		holder, o := payment.HolderOf(p), p.Collection()
+		if holder == "" || o == nil || p.Terms.ReturnOf != "" || p.PlaceOf(o) != at {
+			continue
+		}
+		isItsHolder := func(m namedOperation) bool {
+			return m.payment.Terms.TransactionID == holder && m.payment.Terms.Amount == p.Terms.Amount
+		}
+		wasRejected := len(matches) == 0 && p.Terms.Received == receipt
+		isSecond := len(matches) == 2 && o.ProviderReference == receipt && slices.ContainsFunc(matches, isItsHolder)
+		if wasRejected || isSecond {
+			found = append(found, namedOperation{p, o})
+		}
+	}
+	return found
 }
 
 // storedPush has the variables of a [MessagePush], whose body is the push. Proof is made with the rail's key, so that a message from any

@@ -113,6 +113,11 @@ func pays(p *payment.Payment, tenantID string) bool {
 	return payee != nil && payee.Tenant == tenantID
 }
 
+// FindReceived is [Service.Find] for money that has come over a rail. It needs no directory of tenants.
+func (s *Service) FindReceived(ctx context.Context, tenantID, id string) (*Book, error) {
+	return s.find(ctx, tenantID, id, []string{tenantID})
+}
+
 // Of returns the refunds of a payment with legs that was read from the engine.
 func (s *Service) Of(p *payment.Payment, view sdk.InstanceView) *Book {
 	b := &Book{Original: p, service: s, key: journal.KeyOf(p.Terms), variables: view.Variables}

@@ -48,6 +48,9 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 		return booking, err
 	}
 	booking = payment.JudgeReturn(p, r)
+	if booking.State == payment.ReturnOpen {
+		booking, err = s.passToHolder(ctx, p, r, booking)
+	}
 	if booking.State == "" {
 		booking, err = s.findCredit(ctx, p, r)
 	}
