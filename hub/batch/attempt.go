@@ -47,12 +47,19 @@ func outcomeOf(p *payment.Payment) outcome {
 		return outcomeVoid
 	case p.Status().State == contract.Aborted:
 		return outcomeUnconfirmed
+	case payment.ReturnedInFull(p) && payment.HasUnconfirmedSuccess(p):
+		return outcomeUnconfirmed
 	case payment.ReturnedInFull(p):
 		return outcomeReturned
 	case payment.Returned(p).IsPositive():
 		return outcomeReturnedInPart
 	}
 	return outcomeStanding
+}
+
+// seemedFailed reports whether a payment's caller may have had reason to correct its row. p may be nil.
+func seemedFailed(p *payment.Payment) bool {
+	return p != nil && (p.History.First == contract.Aborted || outcomeOf(p) == outcomeUnconfirmed)
 }
 
 // load returns a payment with any late success; nil if there is none.

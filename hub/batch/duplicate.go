@@ -69,6 +69,8 @@ type sharedRow struct {
 	matches identity
 	amount  money.Amount
 	paid    bool
+	// byIDAlone marks a row of another file that has another payee. Files may reuse ids, so it counts only if it seemed to have failed.
+	byIDAlone bool
 }
 
 // duplicates are the rows of a file that other batches have paid or may still pay.
@@ -138,7 +140,8 @@ func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplica
 func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sharedRow, error) {
 	view, err := s.engine.Lookup(ctx, batchKey(s.tenant, other.Batch))
 	if errors.Is(err, sdk.ErrNotFound) {
-		return s.compareUnstarted(ctx, other)
+		rows, err := s.compareUnstarted(ctx, other)
+		return slices.DeleteFunc(rows, func(row sharedRow) bool { return row.byIDAlone }), err
 	}
 	if err != nil {
 		return nil, err
@@ -164,18 +167,18 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sha
 	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		row := rows[i].number
 		if row > reached {
-			void[i] = view.Ended
+			void[i] = view.Ended || rows[i].byIDAlone
 			return nil
 		}
 		ended := row <= last && !open.has(row)
 		paid := ended && listsUnpaid(b.Progress) && !slices.Contains(b.Progress.Unpaid, row)
 		if paid && !slices.Contains(changed, row) {
-			rows[i].paid = true
+			rows[i].paid, void[i] = true, rows[i].byIDAlone
 			return nil
 		}
 		p, err := load(ctx, s.engine, PaymentKey(s.tenant, b.Batch.ID, row))
 		cancelled := p == nil && row > last && view.Ended
-		void[i] = outcomeOf(p).freesRow() || cancelled
+		void[i] = outcomeOf(p).freesRow() || cancelled || rows[i].byIDAlone && !seemedFailed(p)
 		rows[i].paid = p != nil && p.Status().State == contract.Committed
 		return err
 	})
@@ -229,7 +232,7 @@ func (s duplicateSearch) compareUnstarted(ctx context.Context, other *recentBatc
 			return nil, nil
 		}
 		rows, err := s.sharedRows(ctx, claimed)
-		if s.approving && len(rows) > 0 {
+		if s.approving && slices.ContainsFunc(rows, func(row sharedRow) bool { return !row.byIDAlone }) {
 			return nil, &sdk.Busy{After: 5 * time.Second, Cause: errUploading}
 		}
 		return rows, err
@@ -266,7 +269,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 			return identifyParties(row)
 		}
 		id := identify(row)
-		if s.rows.count[id] > 0 || !corrected {
+		if s.rows.count[id] > 0 {
 			return id
 		}
 		if earlier := cmp.Or(formerly[row.Row], s.rows.uncorrected[id]); earlier != (identity{}) || row.RequestID == DefaultRequestID(row.Row) {
@@ -281,6 +284,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	shared := make([]sharedRow, len(rows))
 	for i, row := range rows {
 		shared[i] = sharedRow{number: row.Row, matches: match(row), amount: amountOf(row)}
+		shared[i].byIDAlone = !corrected && !s.anyAmount && shared[i].matches != identify(row)
 	}
 	return shared, err
 }

@@ -58,6 +58,9 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 	if err != nil || p == nil || isAborted(p) {
 		return row, other, err
 	}
+	if p.Contradiction() != nil { // Its rail says that it has not paid.
+		return row, other, nil
+	}
 	if first.state == contract.Committed && p.History.Reopened == 0 { // It has never failed.
 		return row, other, nil
 	}

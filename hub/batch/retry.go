@@ -90,6 +90,11 @@ func (r Retry) holdNext(ctx context.Context, engine Engine, earlier retries, cor
 	if err != nil {
 		return false, err
 	}
+	// The risk of an earlier attempt stays with its row.
+	order.Retry.Risks = slices.DeleteFunc(order.Retry.Risks, func(risk contract.BatchRisk) bool {
+		_, isChosen := slices.BinarySearchFunc(chosen, risk.Row, byRowNumber)
+		return !isChosen
+	})
 	var selected []contract.BatchRow
 	for _, row := range chosen {
 		if row.routed { // The retry takes today's route, because that rail may be gone.
@@ -132,11 +137,13 @@ func (r Retry) orderAfter(original contract.BatchOrder, id string) contract.Batc
 	return order
 }
 
+func byRowNumber(row FailedRow, number int) int { return row.Row - number }
+
 // choose returns the rows that the request is for, in the order of the file.
 func (r Retry) choose(failed []FailedRow) (rows []FailedRow, corrections map[int]Correction, err error) {
 	corrections = map[int]Correction{}
 	for _, c := range r.Rows {
-		i, found := slices.BinarySearchFunc(failed, c.Row, func(row FailedRow, number int) int { return row.Row - number })
+		i, found := slices.BinarySearchFunc(failed, c.Row, byRowNumber)
 		switch _, twice := corrections[c.Row]; {
 		case twice:
 			return nil, nil, InvalidError{fmt.Sprintf("row %d is listed twice", c.Row)}

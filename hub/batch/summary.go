@@ -122,11 +122,11 @@ func Summarize(tenant string, order contract.BatchOrder, sums []contract.BatchSu
 	}
 	if retry := order.Retry; retry != nil {
 		s.RetryOf = retry.Of[len(retry.Of)-1]
+		atRisk := map[int]bool{}
 		for _, risk := range retry.Risks {
-			if risk.Attempt == PaymentKey(tenant, s.RetryOf, risk.Row).Key {
-				s.RowsAtRisk++
-			}
+			atRisk[risk.Row] = true
 		}
+		s.RowsAtRisk = len(atRisk)
 	}
 	s.Counts = count(order.Payments, sums, status)
 	if status == Cancelled {

@@ -160,6 +160,9 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 		return
 	}
 	refunded, allowed := money.Amount{Currency: left.Currency}, t.State == string(contract.Committed)
+	if t.Payment != nil && payment.IsUndeliveredReturn(t.Payment) {
+		allowed = false
+	}
 	for _, l := range t.Details.Legs {
 		if l.ID == payment.PayeeLeg && l.OnRail() { // the hub cannot take a payout back
 			allowed = false

@@ -47,6 +47,9 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 		return a.refundReceived(r, id, body)
 	}
 	t, err := a.store.Transfer(r.Context(), id)
+	if err == nil {
+		t, err = transferOfRefund(r.Context(), a.store, t)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -83,6 +83,9 @@ func returnedOperation(p *payment.Payment, id string) *payment.Operation {
 // riskOfReturn continues the effect of an operator's report.
 func riskOfReturn(p *payment.Payment, id string) string {
 	risk := "; that cannot be undone, so if the return is another payment's, the wrong customer's money moves and this one reads as returned"
+	if payment.HasUnconfirmedSuccess(p) {
+		risk += "; only an operator has decided that the money has moved, and if the rail moves it later, this return is a loss"
+	}
 	if booked := payment.Returned(p); booked.IsPositive() {
 		risk += fmt.Sprintf("; returns of %s are booked already", booked)
 	}

@@ -43,6 +43,22 @@ func ReturnedInFull(p *Payment) bool {
 	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount && !hasSurplusPayout(p)
 }
 
+// HasUnconfirmedSuccess reports whether only an operator says that a payment's rail has moved the money, and the rail may still do so.
+func HasUnconfirmedSuccess(p *Payment) bool {
+	o := Returnable(p)
+	return o != nil && o.ByOperator && o.Unverified && p.Remainder.Contradicted != o.Reference
+}
+
+// IsUndeliveredReturn reports whether a payment is a returned payout that went to suspense instead of its payer's account. A refund
+// would pay the payee again, while the payout still reads as returned.
+func IsUndeliveredReturn(p *Payment) bool {
+	meant := findLeg(p.Terms.Legs, PayeeLeg)
+	if !p.Terms.Ruleset().Remainder || p.Terms.ReturnOf == "" || meant == nil {
+		return false
+	}
+	return meant.Role != RoleSuspense && !meant.Disbursement && p.Leg(PayeeLeg).Role == RoleSuspense
+}
+
 // hasSurplusPayout reports whether rails have paid a payout more than once, apart from the copies that they have returned.
 func hasSurplusPayout(p *Payment) bool {
 	standing := 0

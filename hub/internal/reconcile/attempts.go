@@ -33,11 +33,11 @@ func otherAttempts(source *model.Payment, final string) map[string][]string {
 
 // splitSurplus sets the rows apart by which a rail that the payment has left moved money. No leg accounts for those. p may be nil.
 func (r *rules) splitSurplus(rows []line, p *payment) (own, surplus []line) {
-	if p == nil || len(p.LeftPlaces) == 0 {
+	if p == nil || len(p.Transit.Left) == 0 {
 		return rows, nil
 	}
 	for _, l := range rows {
-		if l.moves() && slices.Contains(p.LeftPlaces, placeOf(r.statementOf(l))) {
+		if l.moves() && slices.Contains(p.Transit.Left, placeOf(r.statementOf(l))) {
 			surplus = append(surplus, l)
 		} else {
 			own = append(own, l)

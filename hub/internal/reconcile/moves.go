@@ -28,6 +28,8 @@ type move struct {
 type transit struct {
 	Place    string `json:",omitempty"`
 	Incoming bool   `json:",omitempty"`
+	// Left has the places of the other rails that a payout has tried.
+	Left []string `json:",omitempty"`
 }
 
 // signedLegs keeps the recorded roles, so that a later configuration changes no past day.
@@ -108,7 +110,7 @@ func (p *payment) addMoves(tenant string, legs []signedLeg, refund bool) {
 			continue
 		case l.OnRail():
 			rails++
-			p.Transit = transit{ops.PlaceRailPrefix + l.Rail, opposite.Minor > 0}
+			p.Transit = transit{Place: ops.PlaceRailPrefix + l.Rail, Incoming: opposite.Minor > 0}
 			p.Moves = append(p.Moves, move{p.Transit.Place, categoryOf(l.role, opposite, refund), opposite})
 		default:
 			p.Moves = append(p.Moves, move{ops.PlaceBooks, categoryOf(l.role, l.amount, refund), l.amount})
@@ -130,7 +132,7 @@ func (p *payment) addMoves(tenant string, legs []signedLeg, refund bool) {
 	case incoming == outgoing:
 		p.Transit = transit{}
 	default:
-		p.Transit = transit{cmp.Or(p.Transit.Place, ops.PlaceTenants), incoming}
+		p.Transit = transit{Place: cmp.Or(p.Transit.Place, ops.PlaceTenants), Incoming: incoming}
 	}
 }
 

@@ -46,8 +46,6 @@ type payment struct {
 	// Transit and Moves are those of the tenant that is reconciled.
 	Transit transit `json:",omitzero"`
 	Moves   []move  `json:",omitempty"`
-	// LeftPlaces are the rails that a payout has tried apart from that of Transit.
-	LeftPlaces []string `json:",omitempty"`
 	// HasLegs reports that the hub executes its legs. Legs are then those at account systems.
 	HasLegs bool         `json:",omitempty"`
 	Legs    []accountLeg `json:",omitempty"`
@@ -91,7 +89,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 	if t.Payment != nil {
 		p.addLegs(t.Payment)
 		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
-		p.LeftPlaces = slices.Sorted(maps.Keys(otherAttempts(t.Payment, p.Transit.Place)))
+		p.Transit.Left = slices.Sorted(maps.Keys(otherAttempts(t.Payment, p.Transit.Place)))
 	} else {
 		p.addResults(t)
 		p.addMoves(r.tenant, p.releasedLegs(t, releasedRail(r.rails)), t.Details.Original != "")

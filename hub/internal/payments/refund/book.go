@@ -170,8 +170,12 @@ func (b *Book) inSuspense() bool {
 	return b.Original.Leg(payment.PayeeLeg).Role == payment.RoleSuspense
 }
 
-// Unpayable returns why a refund cannot reach the payer; nil if it can.
+// Unpayable returns why a refund cannot go to the payer; nil if it can.
 func (b *Book) Unpayable() *payment.Rejection {
+	if payment.IsUndeliveredReturn(b.Original) {
+		const reason = "the payment is a returned payout, which its payer may pay again: assign it to the payer, and make a new payout"
+		return &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
+	}
 	owner, _ := b.service.tenants.Get(b.tenant())
 	payer := b.Original.Leg(payment.PayerLeg)
 	if !payer.OnRail() || owner.MayRouteTo(payer.Rail) {
