@@ -58,7 +58,7 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 			return plan{}, refuse(http.StatusConflict, "decide done", "the payment cannot be undone: %s", o.Reason)
 		}
 		if o == p.Contradiction() || p.DoubtfulClaim() != nil {
-			planned.effect = fmt.Sprintf("%s counts as %s, without a query", o.Reference, d.Decision)
+			planned.effect = fmt.Sprintf("%s counts as %s", o.Reference, d.Decision)
 		}
 		if d.Decision == contract.DecideResend && !payment.MayResend(o) {
 			return plan{}, errNoResend

@@ -86,8 +86,11 @@ func (d *delivery) withoutIssuer(at payment.Place) (payment.Claim, error) {
 	return payment.Claim{Receipt: collection.ProviderReference, State: payment.ClaimDoubtful, Reason: reason}, nil
 }
 
-// awaitDecision is the work on a contradicted operation. Its place has had its say, so it is neither queried nor sent.
-func awaitDecision(o *payment.Operation) *payment.Result {
+// awaitDecision is the work on a contradicted operation. It is never sent, and only a late success ends the doubt without an operator.
+func awaitDecision(o *payment.Operation, answer rail.Result) *payment.Result {
+	if answer.State == rail.Done {
+		return result(o, payment.FoundDone, answer)
+	}
 	if o.Decision == nil {
 		return nil
 	}

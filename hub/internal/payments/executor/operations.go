@@ -110,7 +110,7 @@ func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Resu
 	at := d.placeOf(o)
 	switch {
 	case o == d.payment.Contradiction():
-		return awaitDecision(o)
+		return awaitDecision(o, at.query(ctx, o))
 	case o.Kind == payment.Collect && o.State == payment.Rejected && !d.payment.Terms.Ruleset().Claims:
 		return verifyCollection(ctx, d, o, at.query(ctx, o))
 	case !o.Unresolved():
