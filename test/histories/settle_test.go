@@ -178,6 +178,14 @@ func (w *world) workStatements() {
 		breaks = reconcile()
 	}
 	w.bookRows(breaks, others)
+	// A reversal may need the money of a refund whose return has a later row.
+	awaitsReturn := func(m *movement) bool {
+		owner := w.moneyOf(m)
+		return owner != nil && w.bookingOf(m) == nil && strings.Contains(strings.Join(owner.refusals, ""), "report that return first")
+	}
+	if again := filter(others, awaitsReturn); len(again) > 0 {
+		w.bookRows(reconcile(), again)
+	}
 }
 
 // auditTime is how long a failed refund may keep its amount after a restore, until no lost request of it can still arrive.
