@@ -145,6 +145,7 @@ func (g gated) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
 }
 
 func (g gated) find(ctx context.Context, call gate.Call, by func(place, context.Context, *payment.Leg) lookedUp, l *payment.Leg) lookedUp {
+	call.AccountLookup = !g.at.OnRail()
 	slot, wait := g.enter(ctx, call)
 	if wait != nil {
 		return lookedUp{Result: withheld(rail.NotSent, wait)}

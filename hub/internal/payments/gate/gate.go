@@ -44,6 +44,8 @@ type Call struct {
 	NoLinger bool
 	// Payout is true if the call sends money out. Unlike a prompt, a payout without a response rarely needs an operator.
 	Payout bool
+	// AccountLookup is true for the lookup of a leg at an account system.
+	AccountLookup bool
 }
 
 func (c Call) isQuery() bool { return c.Effect == Read && c.Kind != lookups }

@@ -43,7 +43,7 @@ func (h *health) breaker(l level, kind string) *breaker {
 
 // opposing returns the open breakers that cover a call, the widest first. Only that of the place holds back more than unsent operations.
 func (h *health) opposing(call Call, now time.Time) (found []*breaker) {
-	if h.place.state == open {
+	if h.place.state == open && !h.exempts(call) {
 		found = append(found, &h.place)
 	}
 	for _, l := range []level{oneKind, shortage} {
@@ -53,6 +53,12 @@ func (h *health) opposing(call Call, now time.Time) (found []*breaker) {
 		}
 	}
 	return found
+}
+
+// exempts reports whether a call is a lookup at an account system that has failed only in other calls. It must not wait, because the
+// payer's phone number could go to another customer meanwhile.
+func (h *health) exempts(call Call) bool {
+	return call.AccountLookup && !h.failing[lookups] && !h.probesFail
 }
 
 // trialInterval stays short for a kind that has not failed at a rail, because providers serve queries, payouts and prompts separately.
@@ -160,7 +166,9 @@ func (g *Gate) observe(call Call, response Response, reason string) {
 	wasDown := h.place.state == open
 	switch response {
 	case Responded:
-		h.succeed(call, now)
+		if !wasDown || !h.exempts(call) { // Only the paced probes may end an outage.
+			h.succeed(call, now)
+		}
 	case NoEvidence:
 		if call.Kind == lookups { // the rail has none
 			delete(h.failing, lookups)

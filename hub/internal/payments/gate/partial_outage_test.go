@@ -86,3 +86,25 @@ func TestPayoutsAreTriedAgainBeforeTheReadsRecover(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAccountSystemThatFailsOnlyItsWritesGetsLookups(t *testing.T) {
+	lookup := gate.Call{Payment: "b", Ticket: "b", Lane: "lookup", AccountLookup: true}
+	withGate(t, "they do not end the outage", func(t *testing.T, g fixture) {
+		g.bringDown()
+		if !g.admits(lookup) || !g.admits(lookup) {
+			t.Error("a lookup waits")
+		}
+		time.Sleep(5 * time.Second)
+		g.call(lookup, gate.Responded)
+		if !g.Down() {
+			t.Error("the place is up")
+		}
+	})
+	withGate(t, "until one of them fails", func(t *testing.T, g fixture) {
+		g.bringDown()
+		g.call(lookup, gate.Unavailable)
+		if g.admits(lookup) {
+			t.Error("a lookup passes")
+		}
+	})
+}
