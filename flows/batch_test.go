@@ -8,7 +8,10 @@ import (
 
 // batchRequests are the request types of the jobs of batches.
 func batchRequests() map[string]reflect.Type {
-	return map[string]reflect.Type{contract.JobBatchPay: reflect.TypeFor[contract.BatchStep]()}
+	return map[string]reflect.Type{
+		contract.JobBatchPay:    reflect.TypeFor[contract.BatchStep](),
+		contract.JobBatchPayers: reflect.TypeFor[contract.BatchPayersRequest](),
+	}
 }
 
 // batchVariables are the types of the variables that their flows read fields of.

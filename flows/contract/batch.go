@@ -5,6 +5,15 @@ import "github.com/payhub/payhub/flows/contract/money"
 // JobBatchPay brings a batch of payments on by one step: BatchStep → BatchProgress. It is served by hub/batch.
 const JobBatchPay = "hub.batch.pay"
 
+// JobBatchPayers stores the accounts of a batch's payers. It takes a BatchPayersRequest and has no result. It is served by hub/batch.
+const JobBatchPayers = "hub.batch.payers"
+
+// BatchPayersRequest is the request of JobBatchPayers.
+type BatchPayersRequest struct {
+	Tenant string     `json:"tenant"`
+	Batch  BatchOrder `json:"batch"`
+}
+
 // The variables of the flow batch, beside VarTenant. It has no transactionId: its rows are payments, it is none.
 const (
 	VarBatch    = "batch"    // BatchOrder
@@ -104,7 +113,7 @@ type BatchRow struct {
 	// SupersededBy is the id of a failed payment that the row repeats, and that has succeeded late. The row's own payment must then
 	// move no money. It is set when the row starts, and is not stored.
 	SupersededBy string `json:"-"`
-	// PayerAtAcceptance is set when a row of a scheduled batch or of a retry starts, and is not stored with the row.
+	// PayerAtAcceptance is set when a row starts whose payer was found earlier, and is not stored with the row.
 	PayerAtAcceptance *BatchPayer `json:"-"`
 }
 

@@ -15,7 +15,7 @@ const (
 
 // JobTypes lists every job type of the vocabulary.
 func JobTypes() []string {
-	return slices.Concat([]string{JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart, JobRefundCheck, JobOperatorAct, JobBatchPay}, mojaloopJobTypes(), mobileJobTypes(), inboxJobTypes(), reaperJobTypes(), hookJobTypes())
+	return slices.Concat([]string{JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart, JobRefundCheck, JobOperatorAct, JobBatchPay, JobBatchPayers}, mojaloopJobTypes(), mobileJobTypes(), inboxJobTypes(), reaperJobTypes(), hookJobTypes())
 }
 
 // Operation names a money-moving job in keys and status questions.

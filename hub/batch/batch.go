@@ -212,6 +212,9 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 		}
 		r.DuplicateOf, r.DuplicateRows = found.first.batch, found.count
 		r.Held = s.Order.Draft || s.HoldDuplicate && found.count > 0
+		if err := startPayerSearch(ctx, engine, s.Tenant, s.Order); err != nil {
+			return r, err
+		}
 	}
 	first := newStart(s.Tenant, s.Order)
 	first.DuplicateOf, first.DuplicateRows = r.DuplicateOf, r.DuplicateRows

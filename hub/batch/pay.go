@@ -44,10 +44,8 @@ type Payments interface {
 type payer struct {
 	engine   Engine
 	payments Payments
-	// finder is nil if payments cannot find accounts.
-	finder  payerFinder
-	windows *sync.Map // *window by tenant
-	now     func() time.Time
+	windows  *sync.Map // *window by tenant
+	now      func() time.Time
 }
 
 type (
@@ -58,7 +56,6 @@ type (
 // Handler serves contract.JobBatchPay. Whatever a step does, it does once, however often it comes.
 func Handler(engine Engine, payments Payments) sdk.Handler {
 	p := payer{engine: engine, payments: payments, windows: &sync.Map{}, now: time.Now}
-	p.finder, _ = payments.(payerFinder)
 	handling := sdk.Handling[stepInput, stepAnswer]{Do: p.step, Calls: func(in stepInput) string { return "batches of " + in.Request.Tenant }}
 	return sdk.HandleWith(contract.JobBatchPay, handling, sdk.MaxJobs(stepsAtOnce), sdk.Lease(10*time.Second))
 }
@@ -87,9 +84,6 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 	next := s.Progress
 	if seconds := secondsUntilDue(s.Batch, p.now()); seconds > 0 {
 		next.Pause = seconds
-		if p.pinPayers(ctx, s) != nil { // The batch's date does not wait for this.
-			next.Pause = min(seconds, payerRetrySeconds)
-		}
 		return next, nil
 	}
 	raised, err := listsPending(ctx, p.engine)
@@ -146,9 +140,6 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 	}
 	part := s.Progress.Started / contract.BatchPart
 	rows, err := Part(ctx, p.engine, s.Tenant, s.Batch, part)
-	if err == nil {
-		err = p.addPayers(ctx, s, part, rows)
-	}
 	if err != nil {
 		return 0, err
 	}
@@ -158,6 +149,7 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 		return 0, err
 	}
 	defer slots.batches.Release(1)
+	accounts := payers{engine: p.engine, tenant: s.Tenant, order: s.Batch}
 	var expectsPending atomic.Bool
 	expectsPending.Store(len(found.pending) > 0)
 	return len(rows), each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
@@ -165,11 +157,15 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 			return err
 		}
 		defer slots.leave()
+		account, err := accounts.of(ctx, rows[i])
+		if err != nil {
+			return err
+		}
 		superseded, err := p.checkRunning(ctx, instance)
 		if err != nil {
 			return err
 		}
-		rows[i].SupersededBy = superseded[rows[i].Row]
+		rows[i].PayerAtAcceptance, rows[i].SupersededBy = account, superseded[rows[i].Row]
 		if err := p.startRow(ctx, s, rows[i]); err != nil {
 			return err
 		}

@@ -2,109 +2,74 @@ package batch
 
 import (
 	"context"
-	"errors"
-	"strconv"
+	"crypto/sha256"
+	"fmt"
+	"sync"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// apiPayers is the namespace of the records that have the payers' accounts for each part of a scheduled batch.
-const apiPayers = "batch.payers"
+// apiPayer is the namespace of the records that have the account of one payer of a file.
+const apiPayer = "batch.payer"
 
-// payerRetrySeconds is the pause before the payers are looked up again, if their account system has not responded.
-const payerRetrySeconds = 15
-
-// payerFinder is a [Payments] that finds the account of a payer. The account is empty if the party has none, and the
-// result is nil if its account system does not say.
-type payerFinder interface {
-	FindPayer(ctx context.Context, tenant string, party contract.Party) (*contract.BatchPayer, error)
+// payerRecord has no payer if the account system neither names an account nor denies that it has the party.
+type payerRecord struct {
+	Payer *contract.BatchPayer `json:"payerAtAcceptance"`
 }
 
-// partPayers has the payer of each row of a part, in the order of the rows.
-type partPayers struct {
-	Payers []*contract.BatchPayer `json:"payersAtAcceptance"`
+// payerKey is shared by a file, the part of it that was approved, and its retries.
+func payerKey(tenant string, order contract.BatchOrder, party contract.Party) sdk.OnceKey {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", party.Type, party.ID, party.SubID))
+	return sdk.OnceKey{Tenant: tenant, API: apiPayer, Key: fmt.Sprintf("%s/%x", fileOf(order), sum[:16])}
 }
 
-func payersKey(s contract.BatchStep, part int) sdk.OnceKey {
-	return sdk.OnceKey{Tenant: s.Tenant, API: apiPayers, Key: s.Batch.ID + "/" + strconv.Itoa(part)}
+func isAlias(party contract.Party) bool { return party.Type != "ACCOUNT_ID" }
+
+// payers reads the accounts that the payers of a batch had at its acceptance. It is safe for concurrent use.
+type payers struct {
+	engine Engine
+	tenant string
+	order  contract.BatchOrder
+	// found has the *contract.BatchPayer of each party whose record was read.
+	found sync.Map
 }
 
-// pinPayers stores the accounts that the payers of a scheduled batch have now. An alias such as a phone number may belong to another
-// customer on the batch's date. It may be repeated, and the first record of each part stands.
-func (p payer) pinPayers(ctx context.Context, s contract.BatchStep) error {
-	if p.finder == nil {
-		return nil
+// of returns nil if the row's payment must look its payer up. A retry debits the account that an earlier attempt has found.
+func (p *payers) of(ctx context.Context, row contract.BatchRow) (*contract.BatchPayer, error) {
+	if p.order.Retry == nil {
+		return p.stored(ctx, row.Payer)
 	}
-	known := map[contract.Party]*contract.BatchPayer{}
-	for part := 0; part*contract.BatchPart < s.Batch.Payments; part++ {
-		stored, err := read(ctx, p.engine, payersKey(s, part), &partPayers{})
-		if err == nil && !stored {
-			err = p.pinPart(ctx, s, part, known)
-		}
+	for _, attempt := range p.order.Retry.Of {
+		earlier, err := load(ctx, p.engine, PaymentKey(p.tenant, attempt, row.Row))
 		if err != nil {
-			return err
+			return nil, err
+		}
+		if earlier == nil {
+			continue
+		}
+		if leg := earlier.Leg(payment.PayerLeg); leg != nil && leg.Account != "" {
+			return &contract.BatchPayer{Account: leg.Account, Name: leg.Name}, nil
 		}
 	}
-	return nil
+	payer, err := p.stored(ctx, row.Payer)
+	if payer != nil && payer.Account == "" { // Such a row is retried because its payer has an account now.
+		return nil, nil
+	}
+	return payer, err
 }
 
-func (p payer) pinPart(ctx context.Context, s contract.BatchStep, part int, known map[contract.Party]*contract.BatchPayer) error {
-	rows, err := Part(ctx, p.engine, s.Tenant, s.Batch, part)
-	if err != nil {
-		return err
+func (p *payers) stored(ctx context.Context, party contract.Party) (*contract.BatchPayer, error) {
+	if cached, isCached := p.found.Load(party); isCached || !isAlias(party) {
+		payer, _ := cached.(*contract.BatchPayer)
+		return payer, nil
 	}
-	var record partPayers
-	for _, row := range rows {
-		if _, found := known[row.Payer]; !found {
-			if known[row.Payer], err = p.finder.FindPayer(ctx, s.Tenant, row.Payer); err != nil {
-				return err
-			}
-		}
-		record.Payers = append(record.Payers, known[row.Payer])
+	var record payerRecord
+	isStored, err := read(ctx, p.engine, payerKey(p.tenant, p.order, party), &record)
+	if err != nil || !isStored {
+		return nil, err
 	}
-	_, err = store(ctx, p.engine, payersKey(s, part), []byte(apiPayers), record)
-	return err
-}
-
-// addPayers gives the rows of a part the accounts that their payers had at acceptance, if those are known.
-func (p payer) addPayers(ctx context.Context, s contract.BatchStep, part int, rows []contract.BatchRow) error {
-	if s.Batch.Retry != nil {
-		return p.addEarlierPayers(ctx, s, rows)
-	}
-	if s.Batch.ExecuteAt == 0 {
-		return nil
-	}
-	var record partPayers
-	if stored, err := read(ctx, p.engine, payersKey(s, part), &record); err != nil || !stored {
-		return err
-	}
-	if len(record.Payers) != len(rows) {
-		return errors.New("the stored payers do not fit the rows of the batch")
-	}
-	for i := range rows {
-		rows[i].PayerAtAcceptance = record.Payers[i]
-	}
-	return nil
-}
-
-// addEarlierPayers lets a retry debit the account that the row's first attempt has found.
-func (p payer) addEarlierPayers(ctx context.Context, s contract.BatchStep, rows []contract.BatchRow) error {
-	return each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
-		for _, attempt := range s.Batch.Retry.Of {
-			earlier, err := load(ctx, p.engine, PaymentKey(s.Tenant, attempt, rows[i].Row))
-			if err != nil {
-				return err
-			}
-			if earlier == nil {
-				continue
-			}
-			if leg := earlier.Leg(payment.PayerLeg); leg != nil && leg.Account != "" {
-				rows[i].PayerAtAcceptance = &contract.BatchPayer{Account: leg.Account, Name: leg.Name}
-				break
-			}
-		}
-		return nil
-	})
+	p.found.Store(party, record.Payer)
+	return record.Payer, nil
 }

@@ -44,6 +44,9 @@ func Recover(ctx context.Context, engine Engine, tenant string, order contract.B
 	if err != nil && !errors.Is(err, errNoJournals) {
 		return view, false, err
 	}
+	if err := startPayerSearch(ctx, engine, tenant, order); err != nil {
+		return view, false, err
+	}
 	s := newStart(tenant, order)
 	s.Cancelled = cancelled
 	created, err := begin(ctx, engine, s, RequestHash(order))

@@ -20,7 +20,7 @@ type Controls struct {
 	ConfirmMillis int64 `json:"confirmMillis,omitempty"`
 	// Unverified is true if the rail must confirm the money that was received before anything else happens.
 	Unverified bool `json:"unverified,omitempty"`
-	// PinnedPayer is set for a row of a scheduled batch or of a retry.
+	// PinnedPayer is set for a row whose payer was found before its start.
 	PinnedPayer PinnedPayer `json:"payerAtAcceptance,omitzero"`
 	// Evidence goes with [Terms.Received].
 	Evidence Evidence `json:"evidence,omitzero"`

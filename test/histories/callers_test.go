@@ -107,7 +107,8 @@ func (w *world) pay(s step) {
 }
 
 func (w *world) send(o *order) response {
-	return w.hub.post(o.caller, o.path, o.body, "Idempotency-Key", o.key, "X-CorrelationID", o.key, "X-Payment-Scheme", w.rail.id)
+	o.scheme = cmp.Or(o.scheme, w.rail.id)
+	return w.hub.post(o.caller, o.path, o.body, "Idempotency-Key", o.key, "X-CorrelationID", o.key, "X-Payment-Scheme", o.scheme)
 }
 
 // submit sends an item's order, for the first time or again.
@@ -221,7 +222,7 @@ var batchActions = []action{
 			"only=|wes start=|||||later rail=|pending|silent|rejected|rejected",
 	},
 	{
-		verb: "resend", weight: 2, names: "b", options: "via=||channel" + railResponses, fitsBatch: anyBatch,
+		verb: "resend", weight: 2, names: "b", options: "via=||channel approval=||later" + railResponses, fitsBatch: anyBatch,
 		onBatch: func(w *world, b *batch, s step) { w.sendBatch(s.options["as"], rowsOf(b.rows), s) },
 	},
 	{
@@ -231,7 +232,7 @@ var batchActions = []action{
 		},
 	},
 	{
-		verb: "correct", weight: 1, names: "b", options: "via=||channel" + railResponses, fitsBatch: anyBatch,
+		verb: "correct", weight: 1, names: "b", options: "via=||channel approval=|later" + railResponses, fitsBatch: anyBatch,
 		onBatch: func(w *world, b *batch, s step) {
 			kept := filter(b.rows, func(row *item) bool { return row.money.amount != 10_00 })
 			w.sendBatch(s.options["as"], strings.TrimSuffix("zoe:10,"+rowsOf(kept), ","), s)
@@ -324,8 +325,11 @@ func (w *world) sendBatch(name, wages string, s step) {
 		}
 		m.sentFrom = w.phones["ann"]
 	}
-	b := w.addBatch(name, id)
-	b.order, b.debts, b.day = o, debts, today()
+	b := &batch{name: name, id: id, era: w.era, order: o, debts: debts, day: today()}
+	w.batches = append(w.batches, b)
+	if s.options["approval"] != "later" { // Otherwise a held batch waits until everything settles.
+		w.release(b)
+	}
 }
 
 // lastOrdered returns the day of the last file that had a wage, unless the hub has skipped that row.
@@ -360,11 +364,10 @@ func (it *item) selection() object {
 }
 
 // addBatch records a new batch. If it is held, an operator has its new rows paid.
-func (w *world) addBatch(name, id string) *batch {
+func (w *world) addBatch(name, id string) {
 	b := &batch{name: name, id: id, era: w.era}
 	w.batches = append(w.batches, b)
 	w.release(b)
-	return b
 }
 
 func (w *world) release(b *batch) {

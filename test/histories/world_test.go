@@ -91,14 +91,16 @@ type item struct {
 	batch *batch
 	// booked is the break of its row, if an operator has booked that.
 	booked string
-	// status is a row's status in the result file.
-	status string
+	// status and reason are those of a row in the result file.
+	status, reason string
 }
 
 // order is a request with an idempotency key.
 type order struct {
 	caller, path, key string
 	body              any
+	// scheme is the rail's id when it was first sent. With another one, a repeat would be another request.
+	scheme string
 	// era counts the retentions that had passed when it was last sent.
 	era int
 }
@@ -402,6 +404,7 @@ func (w *world) readResult(b *batch) {
 			row = w.newItem(name, "row", w.debt(wallets[cell("payee_identifier")], parseCents(cell("amount"))))
 			row.batch, b.rows = b, append(b.rows, row)
 		}
+		row.reason = cell("reason")
 		if row.id, row.status = cell("transaction_id"), cell("status"); row.id != "" {
 			w.owners[row.id] = row.money
 		}

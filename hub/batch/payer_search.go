@@ -1,0 +1,138 @@
+package batch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/lookup"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+)
+
+const (
+	// apiPayerSearch is the namespace of the instances of batch-payers.
+	apiPayerSearch = "batch.payers"
+	// payerSearchFormat is the data format from which every node has that flow.
+	payerSearchFormat = 5
+	// payerSearchPause follows a lookup without a response.
+	payerSearchPause = 15 * time.Second
+	// payersAtOnce is low, because these lookups do not share the queue of their account system.
+	payersAtOnce = 4
+)
+
+// startPayerSearch has the payers of a file looked up now. A row may wait for its date, an approver or its turn, and an alias such as a
+// phone number may belong to another customer by then. It is idempotent.
+func startPayerSearch(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) error {
+	formats, hasFormats := engine.(formatReader)
+	if !hasFormats || order.Retry != nil {
+		return nil
+	}
+	if raised, err := formats.WritesFormat(ctx, payerSearchFormat); err != nil || !raised {
+		return err
+	}
+	_, err := createOnce(ctx, engine, sdk.Once{
+		OnceKey:   sdk.OnceKey{Tenant: tenant, API: apiPayerSearch, Key: order.ID + "/" + order.File},
+		BodyHash:  []byte(apiPayerSearch),
+		ProcessID: flows.BatchPayers,
+		Variables: map[string]any{contract.VarTenant: tenant, "payersOf": order},
+	})
+	if status.Code(err) == codes.NotFound { // A program that uses this package may deploy only the flows of an earlier release.
+		return nil
+	}
+	return err
+}
+
+// PayersHandler serves contract.JobBatchPayers. A job may be repeated, and the first account that is found for a payer stands.
+func PayersHandler(client *sdk.Client) sdk.Handler {
+	type input = contract.Request[contract.BatchPayersRequest]
+	handling := sdk.Handling[input, struct{}]{
+		Calls: func(in input) string { return "payers of " + in.Request.Tenant },
+		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[struct{}] {
+			err := payerSearch{client, job.Variables.Request}.run(ctx)
+			switch {
+			case err == nil:
+				return sdk.Done(struct{}{})
+			case passing(err), ctx.Err() != nil:
+				return sdk.NotSent[struct{}](&sdk.Busy{After: time.Second, Cause: err})
+			}
+			return sdk.NotSent[struct{}](err)
+		},
+	}
+	return sdk.HandleWith(contract.JobBatchPayers, handling, sdk.MaxJobs(stepsAtOnce), sdk.Lease(10*time.Second))
+}
+
+type payerSearch struct {
+	client *sdk.Client
+	contract.BatchPayersRequest
+}
+
+func (s payerSearch) run(ctx context.Context) error {
+	if err := restored.Check(ctx, s.client, time.UnixMilli(s.Batch.TakenAt)); err != nil { // The recovery may bring earlier results.
+		return err
+	}
+	for part := 0; part*contract.BatchPart < s.Batch.Payments; part++ {
+		if ended, err := s.batchHasEnded(ctx); err != nil || ended {
+			return err
+		}
+		rows, err := Part(ctx, s.client, s.Tenant, s.Batch, part)
+		if err != nil {
+			return err
+		}
+		aliases := aliasesOf(rows)
+		err = each(ctx, payersAtOnce, len(aliases), func(ctx context.Context, i int) error { return s.storeAccount(ctx, aliases[i]) })
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// batchHasEnded also reports true for a held batch that was rejected.
+func (s payerSearch) batchHasEnded(ctx context.Context) (bool, error) {
+	view, err := s.client.Lookup(ctx, batchKey(s.Tenant, s.Batch.ID))
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return view.Ended, err
+	}
+	var decision Decision
+	decided, err := read(ctx, s.client, decisionKey(s.Tenant, s.Batch.ID), &decision)
+	return decided && !decision.Approved, err
+}
+
+func (s payerSearch) storeAccount(ctx context.Context, party contract.Party) error {
+	key := payerKey(s.Tenant, s.Batch, party)
+	var record payerRecord
+	if stored, err := read(ctx, s.client, key, &record); err != nil || stored {
+		return err
+	}
+	found, err := lookup.AccountOf(ctx, s.client, s.Tenant, party)
+	switch {
+	case err != nil:
+		return err
+	case found.Account != "":
+		record.Payer = &contract.BatchPayer{Account: found.Account, Name: found.Name}
+	case found.Code == contract.CodePartyNotFound:
+		record.Payer = &contract.BatchPayer{}
+	case found.Outcome != contract.Done && !found.IsRejected():
+		return &sdk.Busy{After: payerSearchPause, Cause: fmt.Errorf("the account system of %s has not responded", s.Tenant)}
+	}
+	_, err = store(ctx, s.client, key, []byte(apiPayer), record)
+	return err
+}
+
+// aliasesOf returns the distinct payers of some rows that are not named by their accounts.
+func aliasesOf(rows []contract.BatchRow) (aliases []contract.Party) {
+	for _, row := range rows {
+		if isAlias(row.Payer) && !slices.Contains(aliases, row.Payer) {
+			aliases = append(aliases, row.Payer)
+		}
+	}
+	return aliases
+}
