@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -62,7 +63,7 @@ func (a *batchAPI) writeResult(ctx context.Context, w io.Writer, b *ops.Batch, r
 		for i, row := range rows {
 			ids[i] = batch.PaymentKey(b.Tenant, b.Order.ID, row.Row).Key
 		}
-		payments, err := ops.NewBatches(a.store).Payments(ctx, ids)
+		payments, err := rowPayments(ctx, a.store, ids)
 		if err != nil {
 			return err
 		}
@@ -83,6 +84,22 @@ func (a *batchAPI) writeResult(ctx context.Context, w io.Writer, b *ops.Batch, r
 	}
 }
 
+// rowPayments returns the payments of some rows, by their ids.
+func rowPayments(ctx context.Context, store *ops.Store, ids []string) (map[string]ops.Transfer, error) {
+	payments, err := ops.NewBatches(store).Payments(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+	transfers := slices.Collect(maps.Values(payments))
+	if err := addSequels(ctx, store, pointersTo(transfers)...); err != nil {
+		return nil, err
+	}
+	for _, t := range transfers {
+		payments[t.TransactionID] = t
+	}
+	return payments, nil
+}
+
 func resultRow(row contract.BatchRow, t ops.Transfer) []string {
 	status := notStarted
 	if t.State != "" {
@@ -90,6 +107,6 @@ func resultRow(row contract.BatchRow, t ops.Transfer) []string {
 	}
 	return []string{
 		strconv.Itoa(row.Row), row.RequestID, row.Payer.Type, row.Payer.ID, row.Payee.Type, row.Payee.ID, row.PayeeTenant, row.Amount.Value, row.Amount.Currency, row.Note,
-		status, t.Details.Code, t.Reason, t.TransactionID, timeOf(t.CompletedAt()),
+		status, t.Details.Code, ops.ReasonOf(&t), t.TransactionID, timeOf(t.CompletedAt()),
 	}
 }

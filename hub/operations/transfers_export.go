@@ -42,7 +42,8 @@ func transferRow(t *ops.Transfer) []string {
 	return []string{
 		t.TransactionID, t.State, timeOf(t.StartedAt), timeOf(t.EndedAt), withDecimals(t.Amount, t.Currency), t.Currency,
 		t.Tenant, d.Payer.ID, t.PayeeTenant, d.Payee.ID,
-		d.Payee.Fee, d.Payee.FeeCurrency, t.ClientRef, t.CorrelationID, d.BatchID, d.Code, t.Reason, late.EndedAs, timeOf(late.ChangedAt), late.Reason,
+		d.Payee.Fee, d.Payee.FeeCurrency, t.ClientRef, t.CorrelationID, d.BatchID, d.Code, ops.ReasonOf(t),
+		late.EndedAs, timeOf(late.ChangedAt), late.Reason,
 		d.Payer.Fee, d.Payer.FeeCurrency, debited.Value, debited.Currency, d.Kind, rail, receipt,
 	}
 }

@@ -34,6 +34,14 @@ const (
 	PartlyRefunded Undone = "PARTLY_REFUNDED"
 )
 
+// ReasonOf fills the column reason of a file or a table. For a COMMITTED payment, that tells whether its money has gone back.
+func ReasonOf(t *Transfer) string {
+	if t.State != string(contract.Committed) || t.Details.Summary == nil {
+		return t.Reason
+	}
+	return cmp.Or(string(t.Details.Summary.Undone), t.Reason)
+}
+
 // The causes of a doubt. The console has a text for each.
 const (
 	doubtUnknown      = "OUTCOME_UNKNOWN"

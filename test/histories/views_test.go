@@ -150,10 +150,14 @@ func (w *world) judgeCounts(b *batch) {
 	var shown struct{ Counts map[string]int }
 	w.hub.read(green, "/v1/batches/"+b.id, &shown)
 	states, returned := map[string]int{}, 0
+	w.readResult(b)
 	for _, row := range b.rows {
 		states[w.paymentOf(row).State]++
 		if m := w.movementOf(row); m != nil && w.rail.left(m) == 0 && !row.money.creditedAsNew {
 			returned++
+			if row.status == committed && row.reason != "RETURNED" {
+				w.fail(views, "a result file hides a returned row", row.money, "%s has the reason %q", row.name, row.reason)
+			}
 		}
 	}
 	counts := shown.Counts

@@ -19,7 +19,10 @@ func transferListCommand(a *app) *cobra.Command {
 		},
 		heading: []string{"TRANSFER", "STATE", "AMOUNT", "TENANT", "PAYER", "PAYEE TENANT", "PAYEE", "STARTED", "REASON"},
 		row: func(t *ops.Transfer) []string {
-			return []string{t.TransactionID, t.State, t.Amount + " " + t.Currency, t.Tenant, t.Payer, t.PayeeTenant, t.Payee, timeText(t.StartedAt), t.Reason}
+			return []string{
+				t.TransactionID, t.State, t.Amount + " " + t.Currency, t.Tenant, t.Payer, t.PayeeTenant, t.Payee, timeText(t.StartedAt),
+				ops.ReasonOf(t),
+			}
 		},
 	})
 }
