@@ -156,6 +156,26 @@ func (s *rowSet) culprit(p *payment) (l line, found bool) {
 	return suspects[len(suspects)-1], true
 }
 
+// amounts returns what the rows show as moved. A row that gives a part of a payment back counts against the others. p may be nil.
+func (s *rowSet) amounts(p *payment) []amount {
+	var moved, back []amount
+	for i, l := range slices.Concat(s.paid, s.orphans) {
+		isReversal := i >= len(s.paid)
+		if isReversal || p != nil && p.opposes(l) {
+			back = append(back, l.size())
+		} else {
+			moved = append(moved, l.size())
+		}
+	}
+	if len(moved) == 0 {
+		return back
+	}
+	for _, a := range back {
+		moved = append(moved, amount(a.money().Neg()))
+	}
+	return moved
+}
+
 // subjectOf returns what tells the break of a row from those of other rows. Data format 3 had one break for each reference, which stays
 // that of its first row.
 func (r *rules) subjectOf(g *group, l line, p *payment) string {
@@ -207,16 +227,12 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	f := newFinding(g, p, kind, sourceStatement, "", detail)
 	rows := s.ofPayment()
 	slices.SortFunc(rows, func(a, b line) int { return cmp.Or(cmp.Compare(a.Run, b.Run), cmp.Compare(a.Number, b.Number)) })
-	var amounts []amount
-	for _, l := range slices.Concat(s.paid, s.orphans) {
-		amounts = append(amounts, l.size())
-	}
 	var names []string
 	for _, l := range rows {
 		names = append(names, r.cite(l))
 		f.Place = placeOf(r.statementOf(l))
 	}
-	f.found(amounts...)
+	f.found(s.amounts(p)...)
 	f.Evidence, f.carried = listOf(names), !slices.ContainsFunc(rows, func(l line) bool { return l.Listed > 0 })
 	l, hasRow := s.culprit(p)
 	if hasRow {

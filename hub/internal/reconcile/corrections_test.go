@@ -153,3 +153,11 @@ func TestARowIsNotCreditedIfThatMayPayItTwice(t *testing.T) {
 		})
 	}
 }
+
+func TestTheBreakOfAPartialReturnShowsWhatStaysPaid(t *testing.T) {
+	withBank(t, "under the payout's reference", false, func(t *testing.T, m *month) {
+		m.payTen()
+		m.upload(upload{day: 5, file: paidTen + "2000-01-05,RCP0000001,Unpaid,4,94\n"})
+		expect(t, m.openBreaks()[0].Break.FoundAmount, "6.00")
+	})
+}
