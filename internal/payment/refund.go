@@ -252,3 +252,10 @@ func (l Leg) reversed(id string, r Refund) Leg {
 	amount := money.Amount{Minor: r.Parts[l.ID], Currency: l.Amount.Currency}
 	return Leg{ID: id, Side: side, Role: l.Role, Amount: amount, Place: l.Place, Party: l.Party, Account: l.Account, Name: l.Name}
 }
+
+// DependsOnOthers reports whether a payment that waits may lose its reason: a row by its batch or an earlier attempt, and a refund over
+// a rail by that rail's reversal of the original.
+func DependsOnOthers(t Terms) bool {
+	refundsOverRail := t.Refund != nil && t.PayeeRail != "" && t.ReturnOf == ""
+	return t.BatchID != "" || refundsOverRail
+}

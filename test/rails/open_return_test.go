@@ -77,6 +77,33 @@ func TestAnOpenReversalKeepsItsMoney(t *testing.T) {
 	})
 }
 
+func TestAReversalStopsARefundThatWaits(t *testing.T) {
+	reverseWhilePaused := func(h *hub, refunded, reversed string) (id string) {
+		h.accepted(h.report("RCP1", `"account":"green-1"`, "60.00"))
+		id = h.find("RCP1")
+		h.onRail("pause", "acme")
+		h.accepted(h.post("/channel/transfer/"+id+"/refund", "refund", `{"amount":{"amount":"`+refunded+`","currency":"USD"}}`))
+		time.Sleep(2 * time.Second) // on the fake clock, until the payout waits
+		pushReturn(h, "providerReference", "RCP1", "RT1", reversed)
+		h.onRail("resume", "acme")
+		time.Sleep(time.Minute)
+		return id
+	}
+	withHub(t, "if it needs that money", setup{}, func(h *hub) {
+		id := reverseWhilePaused(h, "60", "60")
+		h.expectSends(0)
+		h.run("transfer", "return", id, "--return-id", "RT1", "--reason", "test")
+		h.expectReturns(id, "[{booked}]")
+		h.expectBooks("green-1 1000.00")
+		h.expectAt("/api/v1/transfers.csv", ",RETURNED,")
+		expectText(h.t, h.run("transfer", "list"), "RETURNED")
+	})
+	withHub(t, "and not if both fit", setup{}, func(h *hub) {
+		reverseWhilePaused(h, "20", "40")
+		h.expectSends(1)
+	})
+}
+
 func TestAPushedReturnOfARejectedPayoutIsBooked(t *testing.T) {
 	for _, by := range []string{"its rail", "an operator"} {
 		withHub(t, by, setup{}, func(h *hub) {

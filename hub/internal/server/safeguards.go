@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
@@ -58,8 +59,16 @@ func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, 
 	return s.refunds.Recount(ctx, refund)
 }
 
-func (s safeguards) WhyNotSend(ctx context.Context, row payment.Terms) (string, error) {
-	return batch.WhyNotSend(ctx, s.host.Client, row.Tenant, row.BatchID, row.TransactionID, row.RetryOf)
+func (s safeguards) WhyNotSend(ctx context.Context, t payment.Terms) (string, error) {
+	return whyNotSend(ctx, s.host.Client, t)
+}
+
+// whyNotSend is the last check of a payment that has waited, before it is sent or sealed.
+func whyNotSend(ctx context.Context, engine *sdk.Client, t payment.Terms) (string, error) {
+	if t.Refund != nil {
+		return refund.WhyNotSend(ctx, refund.New(engine, nil, nil, time.Now), t)
+	}
+	return batch.WhyNotSend(ctx, engine, t.Tenant, t.BatchID, t.TransactionID, t.RetryOf)
 }
 
 func (s safeguards) Reopened(ctx context.Context, p *payment.Payment) error {

@@ -35,8 +35,8 @@ func (b submittedBatches) IsFed(ctx context.Context, tenant, id string) (bool, e
 	return batch.IsFed(ctx, b.engine, tenant, id)
 }
 
-func (b submittedBatches) MaySend(ctx context.Context, row payment.Terms) (bool, error) {
-	reason, err := batch.WhyNotSend(ctx, b.engine, row.Tenant, row.BatchID, row.TransactionID, row.RetryOf)
+func (b submittedBatches) MaySend(ctx context.Context, t payment.Terms) (bool, error) {
+	reason, err := whyNotSend(ctx, b.engine, t)
 	if errors.Is(err, batch.ErrUnconfirmed) {
 		return false, nil
 	}

@@ -21,8 +21,8 @@ type Safeguards interface {
 	ClaimLateReceipt(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
 	// Recount counts a refund again that has succeeded late, and returns a reason if its original's refunds now exceed the amount paid.
 	Recount(ctx context.Context, refund payment.Terms) (excess string, err error)
-	// WhyNotSend returns why the row of a batch must no longer be sent, or "".
-	WhyNotSend(ctx context.Context, row payment.Terms) (string, error)
+	// WhyNotSend returns why a payment that [payment.DependsOnOthers] must no longer be sent, or "".
+	WhyNotSend(ctx context.Context, terms payment.Terms) (string, error)
 	// Reopened tells those who have learned a payment's final state that it has changed.
 	Reopened(ctx context.Context, p *payment.Payment) error
 	// OpenException puts a message about a payment into the exception queue.

@@ -93,7 +93,7 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	}
 	switch reason, err := u.whyNotSend(ctx); {
 	case err != nil:
-		return u.keepWaiting(ctx, gate.Wait{Reason: "its batch cannot be read", Queued: true})
+		return u.keepWaiting(ctx, gate.Wait{Reason: "its batch or its original cannot be read", Queued: true})
 	case reason != "":
 		return result(o, payment.FoundWithdrawn, rail.Result{Code: payment.CodeCancelled, Reason: reason})
 	}

@@ -103,3 +103,23 @@ func checkReversals(original *payment.Payment, reversals, draws []payment.Refund
 		"An operator must book it, or dismiss its exception"
 	return &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
 }
+
+// WhyNotSend returns a reason if a reversal that was reported after a refund's reservation needs its money, and otherwise "".
+func WhyNotSend(ctx context.Context, s *Service, transfer payment.Terms) (string, error) {
+	b, err := s.originalOf(ctx, transfer)
+	if errors.Is(err, ErrNoLegs) { // The original has expired, and a connector has no operations store.
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	reversals, err := unbookedReversals(ctx, b)
+	if err != nil || len(reversals) == 0 {
+		return "", err
+	}
+	states, err := b.states(ctx)
+	if err != nil || checkReversals(b.Original, reversals, drawsOf(states)) == nil {
+		return "", err
+	}
+	return "the rail reported a reversal of the original before this refund was sent", nil
+}

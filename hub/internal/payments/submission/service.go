@@ -41,8 +41,8 @@ var ErrNoSubmissions = errors.New("the rail takes no submissions")
 type Batches interface {
 	// IsFed reports whether each row of a batch has joined, is pending elsewhere, or has ended.
 	IsFed(ctx context.Context, tenant, id string) (bool, error)
-	// MaySend reports whether the payment of a row may be sent now.
-	MaySend(ctx context.Context, row payment.Terms) (bool, error)
+	// MaySend reports whether a row or a refund may be sent now.
+	MaySend(ctx context.Context, terms payment.Terms) (bool, error)
 }
 
 // Service has a queue for each rail that may take submissions.
