@@ -138,6 +138,10 @@ func (w *world) finishPayments() {
 			case isHeld(p):
 				retried[p.ID], isBusy = true, true
 				w.decideHeld(p)
+			case p.State == inDoubt && strings.Contains(p.Failure.Message, "It is not sent again: decide rejected"):
+				retried[p.ID], isBusy = true, true
+				w.hub.act("/transfers/"+p.ID+"/decide", object{"decision": rejected})
+				time.Sleep(auditTime) // The refund keeps its amount until no copy of it can still arrive.
 			case p.State == inDoubt && w.isExcused(p) && !isTriedAgain(p):
 				// A retry could be the operator's consent to a loss, so the payment stays in doubt.
 			case p.State == inDoubt:

@@ -92,7 +92,6 @@ func TestAReversalStopsARefundThatWaits(t *testing.T) {
 	withHub(t, "if it needs that money", setup{}, func(h *hub) {
 		id := reverseWhilePaused(h, "60", "60")
 		h.expectSends(0)
-		h.run("transfer", "return", id, "--return-id", "RT1", "--reason", "test")
 		h.expectReturns(id, "[{booked}]")
 		h.expectBooks("green-1 1000.00")
 		h.expectAt("/api/v1/transfers.csv", ",RETURNED,")
@@ -101,6 +100,24 @@ func TestAReversalStopsARefundThatWaits(t *testing.T) {
 	withHub(t, "and not if both fit", setup{}, func(h *hub) {
 		reverseWhilePaused(h, "20", "40")
 		h.expectSends(1)
+		h.expectBooks("green-1 1000.00")
+	})
+	withHub(t, "also after a request without a response", setup{}, func(h *hub) {
+		h.accepted(h.report("RCP1", `"account":"green-1"`, "60.00"))
+		id := h.find("RCP1")
+		h.adapter.respond(lost, lost)
+		refund := h.accepted(h.post("/channel/transfer/"+id+"/refund", "refund", `{}`))
+		h.awaitOrder()
+		pushReturn(h, "providerReference", "RCP1", "RT1", "60")
+		h.expectReturns(id, "[{open}]")
+		sent, _ := h.adapter.seen()
+		h.adapter.respond(done, none)
+		h.expectAt("/api/v1/transfers?state=IN_DOUBT", "It is not sent again")
+		h.run("transfer", "decide", refund, "rejected", "--reason", "test")
+		time.Sleep(5 * time.Minute) // until a query has confirmed the decision
+		h.run("transfer", "return", id, "--return-id", "RT1", "--reason", "test")
+		h.expectBooks("green-1 1000.00")
+		h.expectSends(len(sent))
 	})
 }
 

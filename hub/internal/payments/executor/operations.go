@@ -156,11 +156,11 @@ func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *
 		}
 		return nil
 	case absent && traits.Idempotent:
-		answer = at.send(ctx, o, d.deadline(d.Now))
+		answer = sendCopy(ctx, at, o)
 	case absent && o.State == payment.Open && d.expired(o.SentAt): // a rail that forgets what it has accepted never gets it again
 		return result(o, payment.FoundLost, rail.Result{})
 	case dropsCopies(d, o, answer):
-		again := at.send(ctx, o, d.deadline(d.Now))
+		again := sendCopy(ctx, at, o)
 		if again.State == rail.Pending || again.State == rail.Done { // the failure of a copy says nothing about the first request
 			answer = again
 		}

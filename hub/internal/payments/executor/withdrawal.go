@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -35,4 +36,20 @@ func (u unsent) mayBeCancelled(ctx context.Context) bool {
 	}
 	reason, err := u.whyNotSend(ctx)
 	return reason != "" || err != nil
+}
+
+// sendCopy repeats a request, unless it would refund money that has been reversed since. Such a refund needs an operator, because an
+// earlier copy may still arrive.
+func sendCopy(ctx context.Context, at gated, o *payment.Operation) rail.Result {
+	d := at.delivery
+	if o.Kind == payment.Payout && d.payment.Terms.Refund != nil {
+		reason, err := d.safeguards.WhyNotSend(ctx, d.payment.Terms)
+		if err != nil {
+			return rail.Result{State: rail.Unknown, Reason: "the refund's original cannot be read: " + err.Error()}
+		}
+		if reason != "" {
+			return rail.Result{State: rail.Mismatch, Reason: reason + ", and has no trace of this refund. It is not sent again: decide rejected"}
+		}
+	}
+	return at.send(ctx, o, d.deadline(d.Now))
 }

@@ -108,6 +108,10 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	}
 	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(b.lessReturned(refunds)))
 	if rejection != nil {
+		// Such a refund finds this reversal at its next check, and gives way. It cannot read an original that has expired.
+		if rejection.Code == contract.CodeLimitExceeded && !b.expired && slices.ContainsFunc(refunds, isUnsent) {
+			return wanted, payment.Booking{}, errors.New("a refund that waits for its rail must be cancelled first")
+		}
 		const advice = "If the rail has returned one of the refunds, report that return first"
 		wentOverRail := func(s State) bool { return s.transfer != nil && s.transfer.Terms.PayeeRail != "" }
 		if rejection.Code == contract.CodeLimitExceeded && slices.ContainsFunc(refunds, wentOverRail) {
@@ -143,6 +147,9 @@ func matchOwnRefund(r payment.Return, refunds []State) (booking payment.Booking,
 		if transfer == nil || transfer.Terms.ReturnOf != "" || transfer.Terms.PayeeRail == "" {
 			continue
 		}
+		if isUnsent(own) {
+			continue
+		}
 		payee := transfer.Leg(payment.PayeeLeg)
 		paid := payment.Returnable(transfer)
 		sameID := paid != nil && (r.ID == "" || r.ID == paid.ProviderReference || r.ID == paid.Reference)
@@ -156,4 +163,18 @@ func matchOwnRefund(r payment.Return, refunds []State) (booking payment.Booking,
 		}
 	}
 	return booking, err
+}
+
+// isUnsent reports whether a refund waits for a rail that has never got it, and can still be withdrawn.
+func isUnsent(refund State) bool {
+	p := refund.transfer
+	if p == nil || !p.Terms.Ruleset().Queues {
+		return false
+	}
+	i := slices.IndexFunc(p.Operations, func(o *payment.Operation) bool { return o.Kind == payment.Payout })
+	if i < 0 {
+		return false
+	}
+	first := p.Operations[i]
+	return first.Waiting() && first.Losses == 0 && p.MayVoid(first)
 }

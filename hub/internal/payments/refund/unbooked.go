@@ -121,5 +121,5 @@ func WhyNotSend(ctx context.Context, s *Service, transfer payment.Terms) (string
 	if err != nil || checkReversals(b.Original, reversals, drawsOf(states)) == nil {
 		return "", err
 	}
-	return "the rail reported a reversal of the original before this refund was sent", nil
+	return "the rail has reported a reversal of the original", nil
 }
