@@ -162,9 +162,17 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 		case <-time.After(500 * time.Millisecond):
 		}
 	}
+	rest := "pending"
+	if s.Cancelled > 0 {
+		rest = "cancelled"
+		if s.Ongoing+s.InDoubt > 0 {
+			rest = "pending or cancelled"
+		}
+	}
 	err := a.print(s, func(w io.Writer) {
 		for _, sum := range s.Amounts {
-			fmt.Fprintf(w, "  %s: %s of %s paid, %s failed, %s pending\n", sum.Currency, sum.SuccessfulAmount, sum.TotalAmount, sum.FailedAmount, sum.PendingAmount)
+			fmt.Fprintf(w, "  %s: %s of %s paid, %s failed, %s %s\n",
+				sum.Currency, sum.SuccessfulAmount, sum.TotalAmount, sum.FailedAmount, sum.PendingAmount, rest)
 			if sum.ReturnedAmount != "" {
 				fmt.Fprintf(w, "  %s: %s of what was paid has been returned\n", sum.Currency, sum.ReturnedAmount)
 			}
