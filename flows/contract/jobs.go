@@ -15,7 +15,11 @@ const (
 
 // JobTypes lists every job type of the vocabulary.
 func JobTypes() []string {
-	return slices.Concat([]string{JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart, JobRefundCheck, JobOperatorAct, JobBatchPay, JobBatchPayers}, mojaloopJobTypes(), mobileJobTypes(), inboxJobTypes(), reaperJobTypes(), hookJobTypes())
+	general := []string{
+		JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart,
+		JobRefundCheck, JobOperatorAct, JobBatchPay, JobBatchPayers,
+	}
+	return slices.Concat(general, mojaloopJobTypes(), mobileJobTypes(), inboxJobTypes(), reaperJobTypes(), hookJobTypes())
 }
 
 // Operation names a money-moving job in keys and status questions.

@@ -22,8 +22,8 @@ const (
 	apiPayerSearch = "batch.payers"
 	// payerSearchFormat is the data format from which every node has that flow.
 	payerSearchFormat = 5
-	// payerSearchPause follows a lookup without a response.
-	payerSearchPause = 15 * time.Second
+	// maxPayerPause bounds the pause after a lookup without a response. That is a tenth of the batch's age.
+	maxPayerPause = 5 * time.Minute
 	// payersAtOnce is low, because these lookups do not share the queue of their account system.
 	payersAtOnce = 4
 )
@@ -42,7 +42,7 @@ func startPayerSearch(ctx context.Context, engine Engine, tenant string, order c
 		OnceKey:   sdk.OnceKey{Tenant: tenant, API: apiPayerSearch, Key: order.ID + "/" + order.File},
 		BodyHash:  []byte(apiPayerSearch),
 		ProcessID: flows.BatchPayers,
-		Variables: map[string]any{contract.VarTenant: tenant, "payersOf": order},
+		Variables: map[string]any{contract.VarTenant: tenant, contract.VarBatch: order},
 	})
 	if status.Code(err) == codes.NotFound { // A program that uses this package may deploy only the flows of an earlier release.
 		return nil
@@ -51,12 +51,12 @@ func startPayerSearch(ctx context.Context, engine Engine, tenant string, order c
 }
 
 // PayersHandler serves contract.JobBatchPayers. A job may be repeated, and the first account that is found for a payer stands.
-func PayersHandler(client *sdk.Client) sdk.Handler {
+func PayersHandler(client *sdk.Client, now func() time.Time) sdk.Handler {
 	type input = contract.Request[contract.BatchPayersRequest]
 	handling := sdk.Handling[input, struct{}]{
 		Calls: func(in input) string { return "payers of " + in.Request.Tenant },
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[struct{}] {
-			err := payerSearch{client, job.Variables.Request}.run(ctx)
+			err := payerSearch{client, now, job.Variables.Request}.run(ctx)
 			switch {
 			case err == nil:
 				return sdk.Done(struct{}{})
@@ -71,6 +71,7 @@ func PayersHandler(client *sdk.Client) sdk.Handler {
 
 type payerSearch struct {
 	client *sdk.Client
+	now    func() time.Time
 	contract.BatchPayersRequest
 }
 
@@ -79,10 +80,10 @@ func (s payerSearch) run(ctx context.Context) error {
 		return err
 	}
 	for part := 0; part*contract.BatchPart < s.Batch.Payments; part++ {
-		if ended, err := s.batchHasEnded(ctx); err != nil || ended {
-			return err
-		}
 		rows, err := Part(ctx, s.client, s.Tenant, s.Batch, part)
+		if errors.Is(err, sdk.ErrNotFound) { // The rows have expired. Until then, even those of a cancelled batch can be retried.
+			return nil
+		}
 		if err != nil {
 			return err
 		}
@@ -93,17 +94,6 @@ func (s payerSearch) run(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// batchHasEnded also reports true for a held batch that was rejected.
-func (s payerSearch) batchHasEnded(ctx context.Context) (bool, error) {
-	view, err := s.client.Lookup(ctx, batchKey(s.Tenant, s.Batch.ID))
-	if !errors.Is(err, sdk.ErrNotFound) {
-		return view.Ended, err
-	}
-	var decision Decision
-	decided, err := read(ctx, s.client, decisionKey(s.Tenant, s.Batch.ID), &decision)
-	return decided && !decision.Approved, err
 }
 
 func (s payerSearch) storeAccount(ctx context.Context, party contract.Party) error {
@@ -121,7 +111,8 @@ func (s payerSearch) storeAccount(ctx context.Context, party contract.Party) err
 	case found.Code == contract.CodePartyNotFound:
 		record.Payer = &contract.BatchPayer{}
 	case found.Outcome != contract.Done && !found.IsRejected():
-		return &sdk.Busy{After: payerSearchPause, Cause: fmt.Errorf("the account system of %s has not responded", s.Tenant)}
+		pause := min(max(s.now().Sub(time.UnixMilli(s.Batch.TakenAt))/10, time.Second), maxPayerPause)
+		return &sdk.Busy{After: pause, Cause: fmt.Errorf("the account system of %s has not responded", s.Tenant)}
 	}
 	_, err = store(ctx, s.client, key, []byte(apiPayer), record)
 	return err

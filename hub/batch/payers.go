@@ -27,6 +27,13 @@ func payerKey(tenant string, order contract.BatchOrder, party contract.Party) sd
 
 func isAlias(party contract.Party) bool { return party.Type != "ACCOUNT_ID" }
 
+// PayerOf returns the account that a row will debit. That is empty if its payer had none, and the result is nil if it is not known yet.
+func PayerOf(
+	ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, row contract.BatchRow,
+) (*contract.BatchPayer, error) {
+	return (&payers{engine: engine, tenant: tenant, order: order}).of(ctx, row)
+}
+
 // payers reads the accounts that the payers of a batch had at its acceptance. It is safe for concurrent use.
 type payers struct {
 	engine Engine

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrNotRetryable means that a row has not failed, or was retried before.
-var ErrNotRetryable = errors.New("only a failed row can be retried, and only once")
+var ErrNotRetryable = errors.New("only a failed or returned row can be retried, and only once")
 
 // InvalidError lists the validation errors of a file or of corrections.
 type InvalidError []string

@@ -373,6 +373,9 @@ func (w *world) addBatch(name, id string) {
 func (w *world) release(b *batch) {
 	var shown struct{ State string }
 	if w.hub.get(green, "/v1/batches/"+b.id).into(&shown); shown.State == "HELD" {
+		if preview := w.hub.get(approver, "/api/v1/batches/"+b.id+"/preview"); strings.Contains(preview.body, `"holder":"bob"`) {
+			w.fail(views, "an approver is shown a stranger as the payer", nil, "%s", b.name)
+		}
 		w.hub.act("/batches/"+b.id+"/approve-new-rows", object{})
 	}
 }

@@ -85,7 +85,7 @@ func payersOf(rows []Row) (payers []*Payer, more int) {
 }
 
 // checkCover compares what each account has to pay with its available balance.
-func (r Reviewer) checkCover(ctx context.Context, payers []*Payer) {
+func (r Reviewer) checkCover(ctx context.Context, order contract.BatchOrder, payers []*Payer) {
 	if r.System == nil {
 		return
 	}
@@ -94,7 +94,7 @@ func (r Reviewer) checkCover(ctx context.Context, payers []*Payer) {
 	var calls errgroup.Group
 	calls.SetLimit(coverLookups)
 	for _, p := range payers {
-		calls.Go(func() error { r.readBalance(ctx, p); return nil })
+		calls.Go(func() error { r.readBalance(ctx, order, p); return nil })
 	}
 	_ = calls.Wait() // No call returns an error.
 
@@ -116,11 +116,15 @@ func (r Reviewer) checkCover(ctx context.Context, payers []*Payer) {
 	}
 }
 
-func (r Reviewer) readBalance(ctx context.Context, p *Payer) {
+func (r Reviewer) readBalance(ctx context.Context, order contract.BatchOrder, p *Payer) {
 	if ctx.Err() != nil {
 		return
 	}
-	found := amscall.FindParty(ctx, r.System, p.Party)
+	accepted, err := batch.PayerOf(ctx, r.Engine, r.Tenant, order, p.rows[0].BatchRow)
+	if err != nil { // The payer is shown as unchecked.
+		return
+	}
+	found := r.findAccount(ctx, p.Party, accepted)
 	if rejection, rejected := found.Rejection(); rejected {
 		p.Cover, p.Code = Unusable, string(rejection.Code)
 		return
@@ -137,4 +141,16 @@ func (r Reviewer) readBalance(ctx context.Context, p *Payer) {
 	if balance, done := r.System.Balance(ctx, party.Account).Value(); done && balance.Available.Currency == p.All.Currency {
 		p.account, p.Available = party.Account, balance.Available
 	}
+}
+
+// findAccount looks up the account that a payer had at acceptance, because its alias may lead to another one now. accepted may be nil.
+func (r Reviewer) findAccount(ctx context.Context, payer contract.Party, accepted *contract.BatchPayer) ams.Outcome[ams.Party] {
+	if accepted != nil && accepted.Account == "" {
+		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "the payer had no account when the batch was accepted")
+	}
+	found := amscall.FindParty(ctx, r.System, payer)
+	if today, _ := found.Value(); accepted == nil || string(today.Account) == accepted.Account {
+		return found
+	}
+	return amscall.FindParty(ctx, r.System, contract.Party{Type: "ACCOUNT_ID", ID: accepted.Account})
 }

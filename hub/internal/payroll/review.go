@@ -123,7 +123,7 @@ func (r Reviewer) Review(ctx context.Context, id string, held []batch.HeldRow) (
 
 	// Each check writes fields of its own, and has its own timeout.
 	var checks sync.WaitGroup
-	checks.Go(func() { r.checkCover(ctx, review.Payers) })
+	checks.Go(func() { r.checkCover(ctx, order, review.Payers) })
 	checks.Go(func() { r.checkRules(ctx, order, rows) })
 	if order.Retry != nil {
 		var compared bool

@@ -92,7 +92,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		return nil, err
 	}
 	h.clients = operations.Clients(webhooks, orders)
-	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), batch.PayersHandler(h.Client)})
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), batch.PayersHandler(h.Client, time.Now)})
 	return payments, nil
 }
 
