@@ -105,8 +105,10 @@ func WithReturnPayments(p *Payment, bookings []*Payment) *Payment {
 	for _, b := range bookings {
 		t := b.Terms
 		r := Return{ID: cmp.Or(t.PaidOut, t.Received), Operation: Returnable(p).Reference}
-		isKnown := func(known Return) bool { // An operator may have confirmed an open return since.
-			return known.TransactionID == t.TransactionID || known.name() == r.ID && known.State != ReturnOpen
+		isKnown := func(known Return) bool {
+			// An operator may have confirmed an open return since, and a rail may have repeated a report whose booking a restore has lost.
+			isSettled := known.State != ReturnOpen && known.State != ""
+			return known.TransactionID == t.TransactionID || known.name() == r.ID && isSettled
 		}
 		if IsVoid(b) || slices.ContainsFunc(p.Returns, isKnown) {
 			continue
