@@ -5,6 +5,14 @@ import "slices"
 // SignalCancellation is the name of the signal by which a caller cancels its payment.
 const SignalCancellation = "cancellation"
 
+// EntryUnwanted records that a cancellation was granted on the strength of a rail's rejection, which that rail could still revoke.
+const EntryUnwanted = "unwanted"
+
+// FailedAtRail reports whether an operation at a rail has failed.
+func FailedAtRail(p *Payment) bool {
+	return slices.ContainsFunc(p.Operations, func(o *Operation) bool { return o.failed() && p.PlaceOf(o).OnRail() })
+}
+
 // MayCancel reports whether nothing was sent that could pay the payee or collect from a rail. A hold does not count, because it can
 // be released. After a restore that is not known, so a cancellation stops what is unsent, and [AwaitsProof] of the rest.
 func MayCancel(p *Payment) bool {

@@ -59,6 +59,7 @@ func (p *Payment) apply(e Entry) error {
 		return p.applyRestore(e)
 	case record.JournalClient: // adapters and operators keep records here, and only a seal concerns an operation
 		p.Remainder.note(e)
+		p.History.Unwanted = p.History.Unwanted || e.Name == EntryUnwanted
 		applySeal(p, e)
 	default:
 		return p.Flow.apply(e)

@@ -97,6 +97,8 @@ type History struct {
 	Repeating bool `json:"repeating,omitempty"`
 	// RecordedAborted is true if the payment was ABORTED in the time that a restore has lost, and had moved nothing at a rail.
 	RecordedAborted bool `json:"recordedAborted,omitempty"`
+	// Unwanted is true after an [EntryUnwanted].
+	Unwanted bool `json:"unwanted,omitempty"`
 }
 
 // Restore is a restore from a backup: its journal entry, and its time in ms since the epoch.

@@ -220,6 +220,7 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 // adoptOutcomes remembers that a payment has failed or was reopened in the time that a restore has lost. Others may have acted on that.
 func (h *History) adoptOutcomes(recorded *Payment) {
 	lost := recorded.History
+	h.Unwanted = h.Unwanted || lost.Unwanted
 	if lost.Final == contract.Aborted && Returnable(recorded) == nil {
 		h.RecordedAborted = true
 	}

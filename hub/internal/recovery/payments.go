@@ -190,6 +190,9 @@ func isUpToDate(current, recorded *payment.Payment) bool {
 	if current.History.Final == contract.Aborted && slices.ContainsFunc(recorded.Operations, isForgotten) {
 		return false
 	}
+	if current.History.Final == contract.Aborted && recorded.History.Unwanted && !current.History.Unwanted {
+		return false
+	}
 	return (sameEnd || hasOvertaken(current, recorded)) && !slices.ContainsFunc(recorded.Returns, lacks)
 }
 

@@ -180,7 +180,7 @@ func (h payments) stop(ctx context.Context, viewer public.Viewer, p found, opera
 	case payment.HasUnconfirmedRejection(p.Payment):
 		return p, invalidState(p, "may still be paid: an operator has rejected it, and its provider has not confirmed that")
 	case payment.CancelledInTime(p.Payment), p.Status().State == contract.Aborted:
-		return p, nil
+		return p, noteUnwanted(ctx, h.Engine, p)
 	case payment.StageOf(p.Payment) != 0 && p.Terms.PayerRail == "" && consentOf(p) == contract.Rejected:
 		return p, nil
 	}
@@ -192,6 +192,15 @@ func (h payments) signal(ctx context.Context, p found, name string, s payment.Si
 		return p, err
 	}
 	return h.find.byKey(ctx, p.key)
+}
+
+// noteUnwanted lets a late success of a cancelled payment open an exception. That of an expired payment always does.
+func noteUnwanted(ctx context.Context, engine *sdk.Client, p found) error {
+	if p.view.Key == 0 || p.Inferred != nil || !payment.FailedAtRail(p.Payment) {
+		return nil
+	}
+	_, _, err := engine.AppendJournal(ctx, sdk.Append{Instance: p.view.Key, Name: payment.EntryUnwanted, Variables: struct{}{}, Unique: true})
+	return err
 }
 
 // cancelInstance succeeds also if the instance has ended.

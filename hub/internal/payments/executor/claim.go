@@ -14,6 +14,7 @@ import (
 const (
 	messageCreditedTwice = "rail.credited-twice"
 	messageContradicted  = "payment.contradicted"
+	messageSucceededLate = "payment.succeeded-late"
 )
 
 const waitsForClaim = "the receipt cannot be claimed yet: "

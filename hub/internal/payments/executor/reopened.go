@@ -3,7 +3,10 @@ package executor
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
+
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // announceReopening tells those whom it concerns that a payment has left a final state. It waits for the recovery after a restore,
@@ -12,7 +15,7 @@ func (d *delivery) announceReopening(ctx context.Context) error {
 	if err := d.safeguards.Recovered(ctx, time.Time{}); err != nil {
 		return err
 	}
-	return errors.Join(d.safeguards.Reopened(ctx, d.payment), d.announceContradiction(ctx))
+	return errors.Join(d.safeguards.Reopened(ctx, d.payment), d.announceContradiction(ctx), announceLateSuccess(ctx, d))
 }
 
 // announceContradiction opens an exception for a payment that a place has denied after others drew on it.
@@ -22,4 +25,16 @@ func (d *delivery) announceContradiction(ctx context.Context) error {
 		return nil
 	}
 	return d.safeguards.OpenException(ctx, d.payment, messageContradicted, o.Reason)
+}
+
+// announceLateSuccess opens an exception for a payment that a rail has executed after its cancellation.
+func announceLateSuccess(ctx context.Context, d *delivery) error {
+	p := d.payment
+	isExecuted := func(o *payment.Operation) bool { return p.PlaceOf(o).OnRail() && isConfirmed(o) }
+	if !p.History.Unwanted || !slices.ContainsFunc(p.Operations, isExecuted) {
+		return nil
+	}
+	const reason = "the rail has executed a payment that it had rejected, and that its caller has cancelled. The hub books it. " +
+		"Ask the caller whether the money must go back, and then dismiss this"
+	return d.safeguards.OpenException(ctx, p, messageSucceededLate, reason)
 }

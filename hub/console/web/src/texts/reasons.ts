@@ -60,6 +60,7 @@ export const reasonsEn = {
   'exception.rail.other-outcome': 'The provider reports another outcome than the payment’s.',
   'exception.rail.not-configured': 'A rail that is no longer set up has reported on a payment.',
   'exception.rail.return': 'The provider reports a return that could not be booked.',
+  'exception.payment.succeeded-late': 'The provider has made a payment that was cancelled. Ask its sender whether the money must go back.',
   'exception.payment.contradicted': 'An operator marked a payment as paid, and the provider or the account system denies that.',
   'exception.batch.row-paid-twice': 'A row of a batch may have been paid twice.',
 };
@@ -125,6 +126,7 @@ export const reasonsFr: Record<keyof typeof reasonsEn, string> = {
   'exception.rail.other-outcome': 'Le fournisseur déclare un autre résultat que celui du paiement.',
   'exception.rail.not-configured': 'Un rail qui n’est plus configuré a envoyé un message sur un paiement.',
   'exception.rail.return': 'Le fournisseur signale un retour qui n’a pas pu être comptabilisé.',
+  'exception.payment.succeeded-late': 'Le fournisseur a exécuté un paiement annulé. Demandez à son émetteur si l’argent doit revenir.',
   'exception.payment.contradicted': 'Un opérateur a déclaré un paiement payé, ce que le fournisseur ou le système de comptes dément.',
   'exception.batch.row-paid-twice': 'Une ligne d’un lot a peut-être été payée deux fois.',
 };
