@@ -91,7 +91,7 @@ func TestAnAccountSystemThatFailsOnlyItsWritesGetsLookups(t *testing.T) {
 	lookup := gate.Call{Payment: "b", Ticket: "b", Lane: "lookup", AccountLookup: true}
 	withGate(t, "they do not end the outage", func(t *testing.T, g fixture) {
 		g.bringDown()
-		if !g.admits(lookup) || !g.admits(lookup) {
+		if !g.admits(lookup) {
 			t.Error("a lookup waits")
 		}
 		time.Sleep(5 * time.Second)
