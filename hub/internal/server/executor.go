@@ -32,13 +32,13 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Screen = newScreener(h).Screen
 	e.Suspense = func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] }
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
-	e.BookReturn = newReturns(h, refunds, inbox.New(h.Client)).Book
+	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
 	return e
 }
 
-func newReturns(h *Host, refunds *refund.Service, box *inbox.Inbox) returns.Service {
+func newReturns(h *Host, box *inbox.Inbox) returns.Service {
 	return returns.Service{
-		Engine: h.Client, Refunds: refunds, Receive: box.Receive,
+		Engine: h.Client, Refunds: h.refunds, Receive: box.Receive,
 		Decide: func(ctx context.Context, key string, d contract.InboxDecision) error {
 			if _, _, err := box.Decide(ctx, key, d); !errors.Is(err, inbox.ErrNotWaiting) {
 				return err

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/hub/internal/settings"
@@ -30,6 +31,8 @@ type Host struct {
 	lease settings.Lease
 	// ledgers are the built-in account systems that this node keeps, by tenant.
 	ledgers map[string]*ledger.Ledger
+	// refunds also reads those that have left the engine, if this node has the operations store.
+	refunds *refund.Service
 
 	// Several parts call the same outside systems. Each client is opened on first use.
 	accountSystems func() (systemsByTenant, error)

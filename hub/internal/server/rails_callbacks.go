@@ -7,7 +7,6 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -35,8 +34,7 @@ func railCallbacks(h *Host, peers []inbox.Peer) (*places.Callbacks, error) {
 
 // expiredReturns books the returns of the payments that only the operations store still has.
 func expiredReturns(h *Host, store *ops.Store, box *inbox.Inbox) executor.BookReturn {
-	old := archiveOf(h, store)
-	service := newReturns(h, refund.New(h.Client, nil, old, time.Now), box)
-	service.Archive = old
+	service := newReturns(h, box)
+	service.Archive = archiveOf(h, store)
 	return service.BookExpired
 }

@@ -2,7 +2,9 @@ package server
 
 import (
 	"context"
+	"time"
 
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -33,6 +35,7 @@ func startRoles(ctx context.Context, p process) error {
 		return err
 	}
 	return startGenerations(ctx, p, store, func(ctx context.Context, h *Host) (err error) {
+		h.refunds = refund.New(h.Client, nil, archiveOf(h, store), time.Now)
 		h.ledgers, err = openLedgers(ctx, h.node)
 		if err == nil && h.HasRole("connectors") {
 			err = startConnectors(ctx, h)

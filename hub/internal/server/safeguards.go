@@ -6,7 +6,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
@@ -60,15 +59,15 @@ func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, 
 }
 
 func (s safeguards) WhyNotSend(ctx context.Context, t payment.Terms) (string, error) {
-	return whyNotSend(ctx, s.host.Client, t)
+	return whyNotSend(ctx, s.host, t)
 }
 
 // whyNotSend is the last check of a payment that has waited, before it is sent or sealed.
-func whyNotSend(ctx context.Context, engine *sdk.Client, t payment.Terms) (string, error) {
+func whyNotSend(ctx context.Context, h *Host, t payment.Terms) (string, error) {
 	if t.Refund != nil {
-		return refund.WhyNotSend(ctx, refund.New(engine, nil, nil, time.Now), t)
+		return refund.WhyNotSend(ctx, h.refunds, t)
 	}
-	return batch.WhyNotSend(ctx, engine, t.Tenant, t.BatchID, t.TransactionID, t.RetryOf)
+	return batch.WhyNotSend(ctx, h.Client, t.Tenant, t.BatchID, t.TransactionID, t.RetryOf)
 }
 
 func (s safeguards) Reopened(ctx context.Context, p *payment.Payment) error {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
@@ -16,7 +15,7 @@ import (
 
 func openSubmissions(h *Host) *submission.Service {
 	rails, _ := h.rails() // each caller has opened them
-	return submission.New(rails, submittedBatches{h.Client})
+	return submission.New(rails, submittedBatches{h})
 }
 
 // runSubmissions seals, sends and follows the submissions of all rails.
@@ -29,14 +28,14 @@ func runSubmissions(h *Host, callbacks *places.Callbacks) {
 }
 
 // submittedBatches implements submission.Batches.
-type submittedBatches struct{ engine *sdk.Client }
+type submittedBatches struct{ host *Host }
 
 func (b submittedBatches) IsFed(ctx context.Context, tenant, id string) (bool, error) {
-	return batch.IsFed(ctx, b.engine, tenant, id)
+	return batch.IsFed(ctx, b.host.Client, tenant, id)
 }
 
 func (b submittedBatches) MaySend(ctx context.Context, t payment.Terms) (bool, error) {
-	reason, err := whyNotSend(ctx, b.engine, t)
+	reason, err := whyNotSend(ctx, b.host, t)
 	if errors.Is(err, batch.ErrUnconfirmed) {
 		return false, nil
 	}

@@ -119,3 +119,19 @@ func TestAClaimWhoseRefundNeverStartsExpires(t *testing.T) {
 		t.Errorf("the first refund started late, and was reserved beside the second: %v", err)
 	}
 }
+
+func TestAReversalMayBeARefundThatCannotBeRead(t *testing.T) {
+	s, _ := newService(t, true)
+	book := find(t, s)
+	if _, rejection, err := book.Reserve(t.Context(), dollar("expired")); rejection != nil || err != nil {
+		t.Fatal(rejection, err)
+	}
+	reversal := payment.Return{ID: "RT1", Amount: dollar("").Amount}
+	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back"); err != nil || booking.State != payment.ReturnOpen {
+		t.Errorf("before its confirmation: %+v, %v", booking, err)
+	}
+	reversal.Confirmed = true
+	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back"); err != nil || booking.State != "" {
+		t.Errorf("after its confirmation: %+v, %v", booking, err)
+	}
+}

@@ -108,7 +108,7 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 	}
 	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(b.lessReturned(refunds)))
 	if rejection != nil {
-		// Such a refund finds this reversal at its next check, and gives way. It cannot read an original that has expired.
+		// Such a refund finds this reversal at its next check, and gives way. It may be unable to read an expired original.
 		if rejection.Code == contract.CodeLimitExceeded && !b.expired && slices.ContainsFunc(refunds, isUnsent) {
 			return wanted, payment.Booking{}, errors.New("a refund that waits for its rail must be cancelled first")
 		}
@@ -144,6 +144,9 @@ func (b *Book) lessReturned(refunds []State) []State {
 func matchOwnRefund(r payment.Return, refunds []State) (booking payment.Booking, err error) {
 	for _, own := range refunds {
 		transfer := own.transfer
+		if !own.known && own.Amount.IsPositive() && !r.Confirmed { // It has expired, and this node has no operations store.
+			booking = payment.OpenReturn("it may be our own refund %s, which cannot be read. %s", own.TransactionID, payment.ConfirmAdvice)
+		}
 		if transfer == nil || transfer.Terms.ReturnOf != "" || transfer.Terms.PayeeRail == "" {
 			continue
 		}

@@ -107,7 +107,7 @@ func checkReversals(original *payment.Payment, reversals, draws []payment.Refund
 // WhyNotSend returns a reason if a reversal that was reported after a refund's reservation needs its money, and otherwise "".
 func WhyNotSend(ctx context.Context, s *Service, transfer payment.Terms) (string, error) {
 	b, err := s.originalOf(ctx, transfer)
-	if errors.Is(err, ErrNoLegs) { // The original has expired, and a connector has no operations store.
+	if errors.Is(err, ErrNoLegs) { // The original has expired, and this node has no operations store.
 		return "", nil
 	}
 	if err != nil {
