@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 
-func TestTheHolderInALookupResultIsMasked(t *testing.T) {
+func TestTheHolderInALookupResultOrAnEffectIsMasked(t *testing.T) {
 	m, err := mask.New(mask.Options{Fields: mask.Fields, Key: make([]byte, 32)})
 	if err != nil {
 		t.Fatal(err)
@@ -15,6 +15,7 @@ func TestTheHolderInALookupResultIsMasked(t *testing.T) {
 	for _, text := range []string{
 		`{"name":"payeeLookup","variables":{"result":{"outcome":"done","account":"1","name":"Ada Obi"}}}`,
 		`{"scopeKey":1,"name":"payeeLookup","value":"{\"outcome\":\"done\",\"fspId\":\"bluebank\",\"name\":\"Ada Obi\"}"}`,
+		`{"name":"payeeLookup","action":{"approval":true,"effect":"10.00 USD goes to the account 1 of Ada Obi"}}`,
 	} {
 		if got := string(m.JSON([]byte(text))); strings.Contains(got, "Ada") || !strings.Contains(got, "payeeLookup") {
 			t.Errorf("exported as %s", got)

@@ -161,6 +161,7 @@ type siblings struct {
 	payment  bool // value is one of the objects that describe a payment
 	refund   bool // reason is the text of a refund's caller
 	event    bool // variables are those of a PROCESS_EVENT
+	action   bool // effect is that of an operator's action, and may name an account and its holder
 }
 
 func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
@@ -205,6 +206,12 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 	case "inputValue": // of a decision table, whose record does not say which variable it came from
 		if !p.masker.typed {
 			t = hide
+		}
+	case "approval":
+		seen.action = true
+	case "effect":
+		if seen.action && t != hide {
+			t = p.masker.of([]byte("holder"))
 		}
 	case "targetElementId":
 		seen.event = true
