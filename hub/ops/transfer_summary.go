@@ -34,7 +34,7 @@ const (
 	PartlyRefunded Undone = "PARTLY_REFUNDED"
 )
 
-// ReasonOf fills the column reason of a file or a table. For a COMMITTED payment, that tells whether its money has gone back.
+// ReasonOf fills the column reason of a file or a table. For a COMMITTED payment, it shows a return or a refund.
 func ReasonOf(t *Transfer) string {
 	if t.State != string(contract.Committed) || t.Details.Summary == nil {
 		return t.Reason
