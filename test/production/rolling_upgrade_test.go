@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const lastRelease = "5571df25"
+const lastRelease = "a03b6996"
 
 // releasedBinary builds the last release from the history, unless RELEASE_BIN names its binary.
 func releasedBinary(t *testing.T) string {

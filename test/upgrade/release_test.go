@@ -12,9 +12,9 @@ import (
 
 var release = flag.String("release", "", "record the data and the responses of this released binary, then test them")
 
-// releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, 3 by a10c71ce, and
-// 4 by 5571df25.
-var releasedFormats = []int{1, 2, 3, 4}
+// releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, 3 by a10c71ce,
+// 4 by 5571df25, and 5 by a03b6996.
+var releasedFormats = []int{1, 2, 3, 4, 5}
 
 func archive(format int) string { return fmt.Sprintf("testdata/format%d.tar.gz", format) }
 
@@ -26,8 +26,8 @@ var auditing = []string{"--data", "data", "--backup.store", "backups", "--export
 
 // contents names what the release left behind: transaction ids, process instance keys and the incident.
 type contents struct {
-	Payments, Instances, InFlight, Services map[string]string
-	Job, Incident                           string
+	Payments, Instances, InFlight, Services, Bank map[string]string
+	Job, Incident                                 string
 }
 
 // amounts are those of the payments. Each has its own digit, so a balance shows which were booked how often.
@@ -78,6 +78,9 @@ func writeArchive(t *testing.T, binary string) {
 	}
 	if format >= servicesFormat {
 		c.Services = h.leaveServices()
+	}
+	if format >= bankFormat {
+		c.Bank = h.leaveSubmission()
 	}
 
 	text, err := json.Marshal(c)

@@ -74,7 +74,27 @@ func testArchive(t *testing.T, binary string, format int) {
 		tests["finishes the services' work in its own format"] = func(h *hub, c contents) { h.finishServices(c.Services, func() {}) }
 		tests["finishes the services' work in the newest format"] = func(h *hub, c contents) { h.finishServices(c.Services, h.raiseFormat) }
 	}
+	if format >= bankFormat {
+		tests["finishes a submission in its own format"] = func(h *hub, c contents) { h.finishSubmission(c.Bank, func() {}) }
+		tests["finishes a submission in the newest format"] = func(h *hub, c contents) { h.finishSubmission(c.Bank, h.raiseFormat) }
+		tests["is restored from its archive"] = func(h *hub, c contents) {
+			h.restoreFromArchive()
+			h.finishSubmission(c.Bank, h.recover)
+		}
+		tests["is restored from an archive that both versions have written"] = func(h *hub, c contents) {
+			h.finishSubmission(c.Bank, func() {})
+			h.stopArchived()
+			h.loseStore() // A running hub deletes the savepoint of an old backup.
+			h.restoreFromArchive()
+			h.startWithBank()
+			h.recover()
+			h.checkSubmissionEnded(c.Bank)
+		}
+	}
 	for name, test := range tests {
+		if format == dataformat.Known().Newest && strings.HasSuffix(name, "in the newest format") {
+			continue // Its own format is the newest, so another test does the same.
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := &hub{t: t, binary: binary, dir: t.TempDir()}
@@ -114,7 +134,7 @@ func (h *hub) checkUpgradedFlows() {
 }
 
 // releasedRules has the rules version of the payments that start on each released data format.
-var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1}
+var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1, 5: 2}
 
 // checkRules makes a payment, and checks that its terms have the rules that every node of a data format knows.
 func (h *hub) checkRules(key string, format int) {
