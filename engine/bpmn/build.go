@@ -158,7 +158,7 @@ var staticEscapes = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\r`, "\r", `\t`,
 // compile compiles a text that was valid when it was deployed. If it no longer
 // compiles, the result is an expression that fails with the parser's message.
 func (b *builder) compile(text string) *feel.Expression {
-	expr, err := feel.Compile(text)
+	expr, err := b.m.compile(text)
 	if err == nil {
 		for _, call := range expr.UnknownCalls() {
 			b.process.unknownCalls = append(b.process.unknownCalls, Finding{Element: b.current, Text: call})

@@ -24,6 +24,8 @@ type model struct {
 	handlers map[*node][]*node
 	lists    map[list][]*node
 	findings []Finding
+	// expressions are those that have compiled, by their text.
+	expressions map[string]*feel.Expression
 	// format2 is Resource.NeedsFormat2.
 	format2 string
 }
@@ -42,6 +44,7 @@ func newModel(doc *node) (*model, error) {
 		byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{},
 	}
 	m.handlers = map[*node][]*node{}
+	m.expressions = map[string]*feel.Expression{}
 	var err error
 	doc.walk(func(n *node) bool {
 		m.index(n)
@@ -224,9 +227,21 @@ const (
 	unsupportedDef = "Event definition of this type is not supported"
 )
 
+// compile compiles each text once, although both the validation and the build need it, and many elements may repeat it.
+func (m *model) compile(text string) (*feel.Expression, error) {
+	if expression := m.expressions[text]; expression != nil {
+		return expression, nil
+	}
+	expression, err := feel.Compile(text)
+	if err == nil {
+		m.expressions[text] = expression
+	}
+	return expression, err
+}
+
 // parses checks that a text compiles; it may be static.
 func (m *model) parses(at *node, text string) {
-	if _, err := feel.Compile(text); err != nil {
+	if _, err := m.compile(text); err != nil {
 		m.fail(at, "%s", err)
 	}
 }

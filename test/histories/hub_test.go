@@ -84,6 +84,7 @@ type hub struct {
 func newHub(t *testing.T, flags func() []string) *hub {
 	h := &hub{t: t, dir: t.TempDir(), flags: flags, idp: authtest.NewProvider(t), keys: map[string]string{adapter: incomingKey}}
 	h.data, h.trace = h.path("data"), func(string, ...any) {}
+	must(os.Rename(hubtest.NewDataFolder(t), h.data))
 	h.intercept = func(string) *response { return nil }
 	h.addresses.HTTP = hubtest.FreeAddress(t)
 	h.idp.Issuer = hubtest.NewServer(t, h.idp).URL

@@ -36,7 +36,11 @@ type Process struct {
 // end of the test it must still run, end cleanly when asked to, and never have panicked.
 func Start(t testing.TB, data string, args ...string) *Process {
 	t.Helper()
-	if data == "" {
+	switch {
+	case data != "":
+	case hubtest.InProcess():
+		data = hubtest.NewDataFolder(t)
+	default:
 		data = t.TempDir()
 	}
 	p := StartCommand(t, data, append([]string{"dev", "--data", data}, args...)...)
