@@ -21,9 +21,7 @@ import (
 // run runs a program and gives what it printed.
 func run(t *testing.T, dir string, environ []string, program string, arguments ...string) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
-	defer cancel()
-	c := exec.CommandContext(ctx, program, arguments...)
+	c := exec.CommandContext(t.Context(), program, arguments...)
 	c.Dir = dir
 	c.Env = append(os.Environ(), environ...)
 	out, err := c.CombinedOutput()

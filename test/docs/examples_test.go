@@ -4,6 +4,7 @@ package docs_test
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,7 +14,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
@@ -21,9 +21,6 @@ import (
 )
 
 func TestMain(m *testing.M) { dev.Main(m) }
-
-// hangTimeout leaves room for tutorials that compile Go programs.
-const hangTimeout = 8 * time.Minute
 
 var (
 	shellBlock = regexp.MustCompile("(?ms)^(<!-- not run: [^\n]+ -->\n)?```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```\n)?")
@@ -99,8 +96,8 @@ func run(t *testing.T, hub *dev.Process, all []step) {
 	for i, s := range all {
 		fmt.Fprintf(&script, "{\n%s} >'%s/%d' 2>&1\n", s.commands, scratch, i)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), hangTimeout)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(t.Context())
+	defer cancel(nil)
 	shell := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", script.String())
 	shell.Dir = t.TempDir()
 	shell.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PAYHUB_") || strings.HasPrefix(v, "ZEEBE_") }),
@@ -110,7 +107,12 @@ func run(t *testing.T, hub *dev.Process, all []step) {
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}
-	failure := shell.Wait()
+	go func() {
+		if hangs(ctx, func() bool { return isBuilding(shell.Process.Pid) }) {
+			cancel(fmt.Errorf("it has run for %v, apart from its builds", hangTimeout))
+		}
+	}()
+	failure := errors.Join(shell.Wait(), context.Cause(ctx))
 	_ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // background jobs of the page, if any
 
 	var last string
