@@ -11,21 +11,27 @@ DIST ?= dist
 # Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
 SEED ?= 1
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
-LDFLAGS := -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=$(VERSION)
+LDFLAGS := -w -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=$(VERSION)
 export CGO_ENABLED := 1
+C_FLAGS := $(filter-out -g,$(shell $(GO) env CGO_CFLAGS))
 # The system's RocksDB is linked, or the one below ROCKSDB_PREFIX. From version 8 on it needs the header in engine/storage/compat.
 ifdef ROCKSDB_PREFIX
 export ROCKSDB_PREFIX
-export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat -I$(ROCKSDB_PREFIX)/include $(shell $(GO) env CGO_CFLAGS)
+export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat -I$(ROCKSDB_PREFIX)/include $(C_FLAGS)
 # A RocksDB that is built with jemalloc crashes unless the program links jemalloc too.
 JEMALLOC := $(if $(wildcard $(ROCKSDB_PREFIX)/lib/libjemalloc.so),-ljemalloc)
 export CGO_LDFLAGS := -L$(ROCKSDB_PREFIX)/lib -Wl,-rpath,$(ROCKSDB_PREFIX)/lib $(JEMALLOC) $(shell $(GO) env CGO_LDFLAGS)
-else ifeq ($(shell $(CC) $(CGO_CFLAGS) -E -include rocksdb/c.h -xc /dev/null 2>/dev/null | grep set_block_cache_compressed),)
-export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat $(or $(shell $(GO) env CGO_CFLAGS),-O2 -g)
+else
+# Each recipe evaluates these two anew, because setup may have installed RocksDB since make started.
+ROCKSDB_7 = $(shell $(CC) $(C_FLAGS) -E -include rocksdb/c.h -xc /dev/null 2>/dev/null | grep set_block_cache_compressed)
+export CGO_CFLAGS = $(if $(ROCKSDB_7),,-I$(CURDIR)/engine/storage/compat )$(C_FLAGS)
 endif
-# Without paths in the objects, every checkout shares one build cache.
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
-TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)'
+# Every build gets the same flags, also one that a test starts, because other flags compile everything again.
+# - Without paths in the objects, every checkout shares one build cache.
+# - Only a debugger needs DWARF. Stack traces and profiles work without it.
+# - The compiler and the linker collect less garbage. payhub does not inherit that setting.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=2000 GOMEMLIMIT=1500MiB'
+GATE = SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)' .ci/progress 'make $@' $(GO) run ./test/gate $@
 
 .PHONY: console help run build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench torture setup setup-test clean
 
@@ -37,7 +43,7 @@ run: build ## build, start payhub dev, make one payment, stay up (STAY=0: end af
 
 build: setup ## build bin/payhub
 	@mkdir -p bin
-	$(GO) build -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/payhub
+	$(GO) build -v -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/payhub
 
 dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian or Ubuntu)
 	$(GO) -C deploy/dist run . -out '$(DIST)' -version '$(or $(VERSION),devel)'
@@ -53,19 +59,27 @@ needs-%: setup
 	@.ci/setup $*
 
 test: needs-test build ## unit, scenario and property tests; whole hubs in process on a fake clock
-	$(TEST_ENV) $(GO) run ./test/gate test
+	@$(GATE)
 
-test-race: needs-test build ## a selection of whole-hub scenarios under the race detector
-	$(TEST_ENV) $(GO) run ./test/gate test-race
+test-race: needs-test build ## the concurrent packages and a selection of whole-hub scenarios under the race detector
+	@$(GATE)
 
 test-storage: ## the tests of the RocksDB store alone, to try another version with ROCKSDB_PREFIX
 	$(GO) test -short -count=1 ./engine/storage
 
 test-integration: needs-integration build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
-	$(TEST_ENV) $(GO) run ./test/gate test-integration
+	@$(GATE)
 	$(GO) -C deploy/dist test .
 
-check: needs-check format vet lint mod tidy generated compat shellcheck modeler-check console-check ## every static check
+check: needs-check ## every static check
+	@GOGC=400 GOMEMLIMIT=4GiB .ci/progress 'make $@' $(MAKE) --jobs=2 --output-sync --no-print-directory \
+		format vet lint mod tidy generated compat shellcheck modeler-check console-check
+
+# Two go commands share no work in flight, so the checks that run side by side would each compile the same packages.
+.PHONY: compiled
+vet lint tidy compat: compiled
+compiled:
+	@$(GO) list -export -test ./... >/dev/null
 
 format:
 	@files=$$($(TOOL) gofumpt -l $$(.ci/go-files)); \

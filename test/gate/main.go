@@ -3,7 +3,8 @@
 //	go run ./test/gate test|test-race|test-integration
 //	go run ./test/gate torture BUDGET [PART...]
 //
-// With CI=true a skip that skips.txt does not list is a failure.
+// With CI=true a skip that skips.txt does not list is a failure. With RACE_FOLLOWS=true, the tier test leaves out the packages that
+// test-race runs whole.
 package main
 
 import (
@@ -38,7 +39,8 @@ func run(tier string) error {
 	// By default each test binary sleeps for a second at exit under the race detector, and small heaps are collected constantly.
 	environment := append(os.Environ(), "GORACE=atexit_sleep_ms=0")
 	if tier == "test-integration" {
-		environment = append(environment, "INTEGRATION=1")
+		// Maven ends before the JVM's optimising compiler pays off.
+		environment = append(environment, "INTEGRATION=1", "MAVEN_OPTS=-XX:TieredStopAtLevel=1 "+os.Getenv("MAVEN_OPTS"))
 	} else {
 		environment = append(environment, "GOGC=400")
 	}
@@ -49,11 +51,8 @@ func run(tier string) error {
 			command := exec.Command(line[0], line[1:]...)
 			command.Env, command.Stdout, command.Stderr = environment, &stream{report: r}, os.Stderr
 			running.Go(func() {
-				if err := command.Run(); err != nil {
-					r.mu.Lock()
-					defer r.mu.Unlock()
-					r.failures = append(r.failures, fmt.Sprintf("%.60s: %v", command, err))
-				}
+				used, err := runMeasured(command)
+				r.commandEnded(line, used, err)
 			})
 		}
 		running.Wait()

@@ -13,7 +13,7 @@ import (
 
 const module = "github.com/payhub/payhub/"
 
-// A package that no pattern matches is a unit test: `make test` runs it, with the race detector if it is concurrent.
+// A package that no pattern matches is a unit test: `make test` runs it, and so does `make test-race` if it is concurrent.
 var (
 	// elsewhere is run by `make check` or `make torture`.
 	elsewhere = anyPackage(`test/tidy`, `test/chaos`)
@@ -41,8 +41,8 @@ var longest = []string{
 	"./hub/internal/payments/executor", "./test/histories",
 }
 
-// raceScenarios are the tests of `make test-race`, by package. They send concurrent requests through the API, the executor, a rail,
-// batches, refunds and the operations store.
+// raceScenarios are the whole hubs of `make test-race`, by package. They send concurrent requests through the API, the executor,
+// a rail, batches, refunds and the operations store.
 var raceScenarios = map[string][]string{
 	"./test/payments": {
 		"TestAHundredAtOnce", "TestOneOfConcurrentRefundsOfLegsIsAccepted", "TestTheCallerOfABatchIsCalledBack", "TestTheOperationsListsAgree",
@@ -63,7 +63,7 @@ func anyPackage(patterns ...string) *regexp.Regexp {
 }
 
 // race leaves out SQLite, which is C translated to Go and would take two thirds of the time of tests with ledgers.
-var race = []string{"-race", "-gcflags=modernc.org/sqlite/lib=-race=false"}
+var race = []string{"-race", "-gcflags=modernc.org/sqlite/lib=-race=false -dwarf=false"}
 
 // integrationTest matches a test of a unit package that begins with testkit.Integration.
 var integrationTest = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\) \{\n\ttestkit\.Integration\(t\)`)
@@ -166,12 +166,12 @@ func plan(tier string) ([]stage, error) {
 	}
 	switch tier {
 	case "test":
-		raced := withCache(append([]string{"-short", "-p=3"}, race...), units)
-		rails, err := selection(railScenarios)
-		return []stage{slices.Concat(withCache([]string{"-short", "-p=2"}, plain), raced, stage{goTest([]string{"-short"}, rails)})}, err
+		if os.Getenv("RACE_FOLLOWS") == "true" {
+			fast = plain
+		}
+		return quickTier(nil, fast, railScenarios)
 	case "test-race":
-		selected, err := selection(raceScenarios)
-		return []stage{{goTest([]string{"-short", "-p=2"}, race, selected)}}, err
+		return quickTier(race, units, raceScenarios)
 	case "test-integration":
 		mixed, err := integrationTests(fast)
 		return []stage{
@@ -181,6 +181,33 @@ func plan(tier string) ([]stage, error) {
 		}, err
 	}
 	return nil, fmt.Errorf("unknown tier %q", tier)
+}
+
+// quickTier runs whole packages and some scenarios with the same build flags. That takes several go commands, which share no work in
+// flight, so a first stage compiles what the tests import.
+func quickTier(buildFlags, packages []string, scenarios map[string][]string) ([]stage, error) {
+	selected, err := selection(scenarios)
+	if err != nil {
+		return nil, err
+	}
+	imports, err := importsOf(slices.Concat(packages, slices.Sorted(maps.Keys(scenarios))))
+	if err != nil {
+		return nil, err
+	}
+	compile := slices.Concat([]string{"go", "list", "-export", `-f={{""}}`}, buildFlags, imports)
+	flags := append([]string{"-short", "-p=3"}, buildFlags...)
+	return []stage{{compile}, append(withCache(flags, packages), goTest(flags, selected))}, nil
+}
+
+// importsOf lists what some packages and their tests import.
+func importsOf(packages []string) ([]string, error) {
+	const format = `-f={{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}`
+	list, err := exec.Command("go", append([]string{"list", format}, packages...)...).Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w", err)
+	}
+	imports := slices.Compact(slices.Sorted(strings.FieldsSeq(string(list))))
+	return slices.DeleteFunc(imports, func(path string) bool { return path == "C" }), nil
 }
 
 var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\)`)

@@ -36,6 +36,7 @@ type report struct {
 	passed, otherTier int
 	failures          []string
 	skips             map[testID]string // with the reason
+	cpu               cpuTime
 }
 
 func newReport(out io.Writer) *report {
@@ -128,6 +129,16 @@ func (r *report) packageEnded(pkg string, e event) {
 	r.failures = append(r.failures, pkg)
 }
 
+func (r *report) commandEnded(line []string, used cpuTime, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.cpu.total += used.total
+	r.cpu.building += used.building
+	if err != nil {
+		r.failures = append(r.failures, fmt.Sprintf("%.60s: %v", strings.Join(line, " "), err))
+	}
+}
+
 // summarize prints the end of the report, and returns an error if the tier has failed.
 func (r *report) summarize(strict, haveShared bool) error {
 	fmt.Fprintf(r.out, "\nSkipped (and %d tests that another tier runs):\n", r.otherTier)
@@ -139,6 +150,7 @@ func (r *report) summarize(strict, haveShared bool) error {
 	}
 	r.printSlowest("packages", r.seconds)
 	r.printSlowest("tests", r.testSeconds)
+	fmt.Fprintf(r.out, "\nCPU: %s\n", r.cpu)
 	fmt.Fprintf(r.out, "\n%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), len(r.skips))
 	switch {
 	case len(r.failures) > 0:
