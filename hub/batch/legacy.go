@@ -2,12 +2,20 @@ package batch
 
 import (
 	"encoding/json"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/legacy"
 )
+
+// PayersHandler is [PayerSearchHandler] with the default of each tenant's checks.
+//
+// Deprecated: Use [PayerSearchHandler].
+func PayersHandler(client *sdk.Client, now func() time.Time) sdk.Handler {
+	return PayerSearchHandler(client, func(string) (bool, error) { return false, nil }, now)
+}
 
 func rowWithoutLegs(view sdk.InstanceView, amount money.Amount) rowPayment {
 	p := legacy.Of(view)

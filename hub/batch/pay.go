@@ -149,7 +149,7 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 		return 0, err
 	}
 	defer slots.batches.Release(1)
-	accounts := payers{engine: p.engine, tenant: s.Tenant, order: s.Batch}
+	accounts := rowPayers{engine: p.engine, tenant: s.Tenant, order: s.Batch}
 	var expectsPending atomic.Bool
 	expectsPending.Store(len(found.pending) > 0)
 	return len(rows), each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {

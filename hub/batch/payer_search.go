@@ -3,7 +3,6 @@ package batch
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/lookup"
+	"github.com/payhub/payhub/hub/internal/payments/payers"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 )
 
@@ -50,13 +50,14 @@ func startPayerSearch(ctx context.Context, engine Engine, tenant string, order c
 	return err
 }
 
-// PayersHandler serves contract.JobBatchPayers. A job may be repeated, and the first account that is found for a payer stands.
-func PayersHandler(client *sdk.Client, now func() time.Time) sdk.Handler {
+// PayerSearchHandler serves contract.JobBatchPayers. A job may be repeated, and the first account that is found for a payer stands.
+// knownPayers returns a tenant's check of that name.
+func PayerSearchHandler(client *sdk.Client, knownPayers func(tenant string) (bool, error), now func() time.Time) sdk.Handler {
 	type input = contract.Request[contract.BatchPayersRequest]
 	handling := sdk.Handling[input, struct{}]{
 		Calls: func(in input) string { return "payers of " + in.Request.Tenant },
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[struct{}] {
-			err := payerSearch{client, now, job.Variables.Request}.run(ctx)
+			err := payerSearch{client, knownPayers, now, job.Variables.Request}.run(ctx)
 			switch {
 			case err == nil:
 				return sdk.Done(struct{}{})
@@ -70,8 +71,9 @@ func PayersHandler(client *sdk.Client, now func() time.Time) sdk.Handler {
 }
 
 type payerSearch struct {
-	client *sdk.Client
-	now    func() time.Time
+	client      *sdk.Client
+	knownPayers payers.Check
+	now         func() time.Time
 	contract.BatchPayersRequest
 }
 
@@ -97,31 +99,22 @@ func (s payerSearch) run(ctx context.Context) error {
 }
 
 func (s payerSearch) storeAccount(ctx context.Context, party contract.Party) error {
-	key := payerKey(s.Tenant, s.Batch, party)
-	var record payerRecord
-	if stored, err := read(ctx, s.client, key, &record); err != nil || stored {
-		return err
-	}
-	found, err := lookup.AccountOf(ctx, s.client, s.Tenant, party)
-	switch {
-	case err != nil:
-		return err
-	case found.Account != "":
-		record.Payer = &contract.BatchPayer{Account: found.Account, Name: found.Name}
-	case found.Code == contract.CodePartyNotFound:
-		record.Payer = &contract.BatchPayer{}
-	case found.Outcome != contract.Done && !found.IsRejected():
-		pause := min(max(s.now().Sub(time.UnixMilli(s.Batch.TakenAt))/10, time.Second), maxPayerPause)
-		return &sdk.Busy{After: pause, Cause: fmt.Errorf("the account system of %s has not responded", s.Tenant)}
-	}
-	_, err = store(ctx, s.client, key, []byte(apiPayer), record)
+	_, err := bindingsOf(s.client, s.Tenant, s.Batch).Bind(ctx, party, s.knownPayers, func() (payers.Binding, error) {
+		found, err := lookup.AccountOf(ctx, s.client, s.Tenant, party)
+		responded := found.Outcome == contract.Done || found.IsRejected()
+		if err == nil && !responded {
+			pause := min(max(s.now().Sub(time.UnixMilli(s.Batch.TakenAt))/10, time.Second), maxPayerPause)
+			err = &sdk.Busy{After: pause, Cause: payers.ErrNoResponse}
+		}
+		return payers.Binding{Account: found.Account, Name: found.Name}, err
+	})
 	return err
 }
 
 // aliasesOf returns the distinct payers of some rows that are not named by their accounts.
 func aliasesOf(rows []contract.BatchRow) (aliases []contract.Party) {
 	for _, row := range rows {
-		if isAlias(row.Payer) && !slices.Contains(aliases, row.Payer) {
+		if payers.IsAlias(row.Payer) && !slices.Contains(aliases, row.Payer) {
 			aliases = append(aliases, row.Payer)
 		}
 	}

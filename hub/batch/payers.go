@@ -2,40 +2,28 @@ package batch
 
 import (
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"sync"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/payers"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// apiPayer is the namespace of the records that have the account of one payer of a file.
-const apiPayer = "batch.payer"
-
-// payerRecord has no payer if the account system neither names an account nor denies that it has the party.
-type payerRecord struct {
-	Payer *contract.BatchPayer `json:"payerAtAcceptance"`
+// bindingsOf returns the bindings that a file, the part of it that was approved, and its retries share.
+func bindingsOf(engine Engine, tenant string, order contract.BatchOrder) payers.Order {
+	return payers.Order{Engine: engine, Tenant: tenant, ID: fileOf(order)}
 }
 
-// payerKey is shared by a file, the part of it that was approved, and its retries.
-func payerKey(tenant string, order contract.BatchOrder, party contract.Party) sdk.OnceKey {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", party.Type, party.ID, party.SubID))
-	return sdk.OnceKey{Tenant: tenant, API: apiPayer, Key: fmt.Sprintf("%s/%x", fileOf(order), sum[:16])}
-}
-
-func isAlias(party contract.Party) bool { return party.Type != "ACCOUNT_ID" }
-
-// PayerOf returns the account that a row will debit. That is empty if its payer had none, and the result is nil if it is not known yet.
+// PayerOf returns the account that a row will debit. That is empty if the row will fail for lack of one.
+// The result is nil if the account is not known yet.
 func PayerOf(
 	ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, row contract.BatchRow,
 ) (*contract.BatchPayer, error) {
-	return (&payers{engine: engine, tenant: tenant, order: order}).of(ctx, row)
+	return (&rowPayers{engine: engine, tenant: tenant, order: order}).of(ctx, row)
 }
 
-// payers reads the accounts that the payers of a batch had at its acceptance. It is safe for concurrent use.
-type payers struct {
+// rowPayers reads the accounts that the payers of a batch had at its acceptance. It is safe for concurrent use.
+type rowPayers struct {
 	engine Engine
 	tenant string
 	order  contract.BatchOrder
@@ -44,7 +32,7 @@ type payers struct {
 }
 
 // of returns nil if the row's payment must look its payer up. A retry debits the account that an earlier attempt has found.
-func (p *payers) of(ctx context.Context, row contract.BatchRow) (*contract.BatchPayer, error) {
+func (p *rowPayers) of(ctx context.Context, row contract.BatchRow) (*contract.BatchPayer, error) {
 	if p.order.Retry == nil {
 		return p.stored(ctx, row.Payer)
 	}
@@ -67,16 +55,15 @@ func (p *payers) of(ctx context.Context, row contract.BatchRow) (*contract.Batch
 	return payer, err
 }
 
-func (p *payers) stored(ctx context.Context, party contract.Party) (*contract.BatchPayer, error) {
-	if cached, isCached := p.found.Load(party); isCached || !isAlias(party) {
+func (p *rowPayers) stored(ctx context.Context, party contract.Party) (*contract.BatchPayer, error) {
+	if cached, isCached := p.found.Load(party); isCached || !payers.IsAlias(party) {
 		payer, _ := cached.(*contract.BatchPayer)
 		return payer, nil
 	}
-	var record payerRecord
-	isStored, err := read(ctx, p.engine, payerKey(p.tenant, p.order, party), &record)
+	payer, isStored, err := bindingsOf(p.engine, p.tenant, p.order).Read(ctx, party)
 	if err != nil || !isStored {
 		return nil, err
 	}
-	p.found.Store(party, record.Payer)
-	return record.Payer, nil
+	p.found.Store(party, payer)
+	return payer, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/register"
 )
 
 // recoveryMark is in the variables of a batch that a recovery starts only to cancel it again.
@@ -18,11 +19,11 @@ type recoveryMark struct {
 // RecoverRecord stores rows, a held batch or a decision again after a restore, from the variables of its instance of batch-part.
 // It skips a record of an earlier release, which does not have its key. It is idempotent.
 func RecoverRecord(ctx context.Context, engine Engine, variables map[string]json.RawMessage) error {
-	if variables[varStoredAs] == nil {
+	if variables[register.VarStoredAs] == nil {
 		return nil
 	}
-	var as storedAs
-	if err := json.Unmarshal(variables[varStoredAs], &as); err != nil {
+	var as register.StoredAs
+	if err := json.Unmarshal(variables[register.VarStoredAs], &as); err != nil {
 		return err
 	}
 	_, err := store(ctx, engine, sdk.OnceKey{Tenant: as.Tenant, API: as.API, Key: as.ID}, as.Hash, variables)

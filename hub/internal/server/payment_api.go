@@ -92,7 +92,8 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		return nil, err
 	}
 	h.clients = operations.Clients(webhooks, orders)
-	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), batch.PayersHandler(h.Client, time.Now)})
+	payerSearch := batch.PayerSearchHandler(h.Client, knownPayersOf(h), time.Now)
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), payerSearch})
 	return payments, nil
 }
 

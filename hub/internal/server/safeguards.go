@@ -4,16 +4,20 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/payers"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -29,6 +33,25 @@ type safeguards struct {
 
 func (s safeguards) Recovered(ctx context.Context, accepted time.Time) error {
 	return s.barrier.Check(ctx, accepted)
+}
+
+func (s safeguards) BindPayer(ctx context.Context, p *payment.Payment, lookUp payers.Lookup) (*payers.Binding, error) {
+	if err := s.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt)); err != nil {
+		return nil, err
+	}
+	order := payers.Order{Engine: s.host.Client, Tenant: p.Terms.Tenant, ID: p.Terms.TransactionID}
+	return order.Bind(ctx, p.Terms.Payer, knownPayersOf(s.host), lookUp)
+}
+
+// knownPayersOf reads a tenant's checks.knownPayers. A binding is final, so it waits for a node that has the latest settings.
+func knownPayersOf(h *Host) payers.Check {
+	return func(tenant string) (bool, error) {
+		i := slices.IndexFunc(h.Hub.Tenants, func(t config.Tenant) bool { return t.ID == tenant })
+		if i < 0 {
+			return false, &sdk.Busy{After: time.Second, Cause: errors.New("this node lacks the tenant " + tenant)}
+		}
+		return h.Hub.Tenants[i].Checks.KnownPayers, h.lease.Check(time.Now())
+	}
 }
 
 func (s safeguards) Claim(ctx context.Context, c claim.Claimant) (payment.Claim, error) {

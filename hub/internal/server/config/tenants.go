@@ -25,7 +25,7 @@ type Tenant struct {
 	Hooks Hooks `koanf:"hooks" setting:"public"`
 	// Fees are the rules for the fees that hooks and flows add to its payments.
 	Fees Fees `koanf:"fees" setting:"public"`
-	// Checks guard against mistakes in its flows and hooks.
+	// Checks guard against mistakes in its flows, hooks and orders.
 	Checks Checks `koanf:"checks" setting:"public"`
 	// SuspenseAccounts maps currencies to the accounts that get money which has arrived and cannot be credited, e.g. USD: suspense-usd.
 	SuspenseAccounts map[string]string `koanf:"suspenseAccounts" setting:"public"`
@@ -91,6 +91,9 @@ type Fees struct {
 type Checks struct {
 	// Strict rejects what is usually a mistake, such as a null input of a leg or an unknown output of a hook.
 	Strict bool `koanf:"strict"`
+	// KnownPayers fails a scheduled payment or a batch's row whose payer is an alias, such as a phone number, that has no account at
+	// the acceptance. By default that payer is looked up again when it is due, and may then be a stranger.
+	KnownPayers bool `koanf:"knownPayers"`
 	// ExchangeRates bound the rates of the exchanges that flows add. With strict, any other exchange is rejected.
 	ExchangeRates []RateBand `koanf:"exchangeRates"`
 }
