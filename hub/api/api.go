@@ -40,11 +40,11 @@ type API struct {
 	ending   context.Context
 	refusals *refusals
 	batchNow batch.Now
-	maxDelay time.Duration // of a batch; 0 is batch.MaxDelay
 	archive  *archive.Archive
 	rails    places.Set
 
 	guardsPayrolls bool
+	keyRetention   time.Duration // 0 if it is unknown
 
 	verifiers map[string]*signature.Verifier
 	files     chan struct{}            // as many as there are batches' files being taken

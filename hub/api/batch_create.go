@@ -36,6 +36,8 @@ type batchAccepted struct {
 	DuplicateRows       int      `json:"duplicateRows,omitempty"`
 	Held                bool     `json:"held,omitempty"`
 	Warnings            []string `json:"warnings,omitempty"`
+
+	id string
 }
 
 // acquire waits for one of a semaphore's slots; the caller frees it by receiving.
@@ -114,12 +116,12 @@ func acceptBatch(a *API, r *http.Request, in posted, order contract.BatchOrder, 
 
 // KeyRetention says how long the engine keeps idempotency keys, and so the rows of a batch. A batch must start in the first half of that.
 func KeyRetention(d time.Duration) Option {
-	return func(a *API) { a.maxDelay = min(d/2, batch.MaxDelay) }
+	return func(a *API) { a.keyRetention = d }
 }
 
 // validateBatch reads a file into rows.
 func validateBatch(a *API, order contract.BatchOrder, file batchFile, rows *batchRows) *Problem {
-	if limit := cmp.Or(a.maxDelay, batch.MaxDelay); order.ExecuteAt > order.TakenAt+limit.Milliseconds() {
+	if limit := cmp.Or(min(a.keyRetention/2, batch.MaxDelay), batch.MaxDelay); order.ExecuteAt > order.TakenAt+limit.Milliseconds() {
 		return problem(http.StatusBadRequest, codeFormat, "executeAt must be at most "+limit.String()+" ahead").at("executeAt")
 	}
 	if file.read(rows); rows.problem() != nil {
@@ -146,15 +148,15 @@ func batchStartTime(v *violations, written string) int64 {
 // beginBatch puts the rows into the log, and then the batch.
 func (a *API) beginBatch(r *http.Request, in posted, order contract.BatchOrder, rows *batchRows) reply {
 	order.File = rows.rows.Hash()
-	receipt, err := submitBatch(r.Context(), a, batch.Submission{
+	id, receipt, err := submitBatch(r.Context(), a, batch.Submission{
 		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), HoldDuplicate: in.caller.HoldDuplicateBatches,
 		Unclaimed: Batches{a}.unclaimed(r.Context(), in.caller.ID, order.TakenAt),
 	})
 	if err == nil && receipt.Created { // the float of a repeat has paid some of the rows already
-		rows.warnOfFloats(r.Context(), a.rails, a.log.With("batchId", order.ID))
+		rows.warnOfFloats(r.Context(), a.rails, a.log.With("batchId", id))
 	}
 	answer := reply{status: http.StatusAccepted, body: batchAccepted{
-		BatchCreated{"/batch/Summary/" + order.ID, "120"}, receipt.DuplicateOf, receipt.DuplicateRows, receipt.Held, rows.warnings,
+		BatchCreated{"/batch/Summary/" + id, "120"}, receipt.DuplicateOf, receipt.DuplicateRows, receipt.Held, rows.warnings, id,
 	}}
 	switch {
 	case errors.Is(err, sdk.ErrNotSupported):
@@ -168,9 +170,9 @@ func (a *API) beginBatch(r *http.Request, in posted, order contract.BatchOrder, 
 	case !receipt.Created:
 		answer.header = http.Header{headerReplayed: {"true"}}
 	}
-	a.log.Info("a batch was accepted", "batchId", order.ID, "payments", rows.rows.Count(), "new", receipt.Created)
+	a.log.Info("a batch was accepted", "batchId", id, "payments", rows.rows.Count(), "new", receipt.Created)
 	if receipt.Created && receipt.DuplicateOf != "" {
-		a.log.Warn("a batch repeats rows of a recent one", "batchId", order.ID, "duplicateOf", receipt.DuplicateOf, "held", receipt.Held)
+		a.log.Warn("a batch repeats rows of a recent one", "batchId", id, "duplicateOf", receipt.DuplicateOf, "held", receipt.Held)
 	}
 	return answer
 }

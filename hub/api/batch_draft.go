@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/batchkey"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/payroll"
 )
@@ -47,8 +48,8 @@ func (b Batches) DraftUpload(ctx context.Context, upload payroll.Upload) (id str
 	case <-ctx.Done():
 		return "", nil, ctx.Err()
 	}
-	// A client's key has no control character, so it never names a draft.
-	order.ID, order.Draft, order.TakenAt = batch.ID(owner.ID, "draft\x1f"+order.CorrelationID), true, a.now().UnixMilli()
+	order.Draft, order.TakenAt = true, a.now().UnixMilli()
+	order.ID = batch.ID(owner.ID, batchkey.Of(order))
 	order.Checksum = hex.EncodeToString(intake.Hash(upload.Content))
 	file := batchFile{kind: "csv", content: upload.Content}
 	if strings.EqualFold(path.Ext(order.FileName), ".json") {
@@ -68,16 +69,16 @@ func (b Batches) DraftUpload(ctx context.Context, upload payroll.Upload) (id str
 		return "", nil, invalidBatch(p)
 	}
 	order.File, order.Amounts = rows.rows.Hash(), rows.amounts()
-	_, err = submitBatch(ctx, a, batch.Submission{
+	id, _, err = submitBatch(ctx, a, batch.Submission{
 		Tenant: owner.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), Unclaimed: b.unclaimed(ctx, owner.ID, order.TakenAt),
 		Notes: rows.notes(),
 	})
 	if err == nil && file.own != nil {
 		if err := b.layouts(owner.ID).Remember(ctx, file.own.headings, file.own.layout); err != nil {
-			a.log.Warn("the layout of a sheet could not be stored", "batchId", order.ID, "error", err)
+			a.log.Warn("the layout of a sheet could not be stored", "batchId", id, "error", err)
 		}
 	}
-	return order.ID, rows.warnings, err
+	return id, rows.warnings, err
 }
 
 func (b Batches) layouts(tenantID string) payroll.Layouts {

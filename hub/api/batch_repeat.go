@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -21,13 +22,23 @@ func dependsOnConfiguration(p *Problem) bool {
 
 // submitBatch accepts no new batch between a restore and its recovery. It may be a lost one, whose payers' accounts were fixed at its
 // first acceptance, or have the rows of one.
-func submitBatch(ctx context.Context, a *API, s batch.Submission) (batch.Receipt, error) {
+func submitBatch(ctx context.Context, a *API, s batch.Submission) (id string, _ batch.Receipt, err error) {
+	key := batchKey(a, s.Tenant, s.Order)
 	if obstacle := a.intake().CheckRecovered(ctx); obstacle != nil {
-		if _, _, err := batch.Submitted(ctx, a.engine, s.Tenant, s.Order.ID); err != nil {
-			return batch.Receipt{}, obstacle
+		if _, _, err := key.Submitted(ctx); err != nil {
+			return "", batch.Receipt{}, obstacle
 		}
 	}
-	return batch.Submit(ctx, a.engine, s)
+	if err := key.Assign(ctx, &s); err != nil {
+		return "", batch.Receipt{}, err
+	}
+	receipt, err := batch.Submit(ctx, a.engine, s)
+	return s.Order.ID, receipt, err
+}
+
+// batchKey returns the key of an order, which has the key's first id until it is submitted.
+func batchKey(a *API, tenantID string, order contract.BatchOrder) intake.BatchKey {
+	return intake.BatchKey{Engine: a.engine, Archive: a.archive, Retention: a.keyRetention, Tenant: tenantID, FirstID: order.ID}
 }
 
 // repeatedBatch recognizes a file that was accepted before, whatever today's settings say of it.
@@ -38,7 +49,7 @@ type repeatedBatch struct {
 }
 
 func (r repeatedBatch) or(ctx context.Context, a *API, today reply) reply {
-	first, receipt, err := batch.Submitted(ctx, a.engine, r.rows.caller.ID, r.order.ID)
+	first, receipt, err := batchKey(a, r.rows.caller.ID, r.order).Submitted(ctx)
 	repeated := false
 	if err == nil {
 		repeated, err = r.repeats(ctx, a.engine, first)
@@ -55,7 +66,7 @@ func (r repeatedBatch) or(ctx context.Context, a *API, today reply) reply {
 	}
 	return reply{status: http.StatusAccepted, header: http.Header{headerReplayed: {"true"}}, body: batchAccepted{
 		BatchCreated:        BatchCreated{"/batch/Summary/" + first.ID, "120"},
-		PossibleDuplicateOf: receipt.DuplicateOf, DuplicateRows: receipt.DuplicateRows, Held: receipt.Held,
+		PossibleDuplicateOf: receipt.DuplicateOf, DuplicateRows: receipt.DuplicateRows, Held: receipt.Held, id: first.ID,
 	}}
 }
 

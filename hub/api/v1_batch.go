@@ -54,7 +54,8 @@ func (i v1Intake) Batch(r *rest.Request, request v1.BatchRequest) (v1.Started, e
 	if dependsOnConfiguration(answer.problem) {
 		answer = repeatedBatch{order, file, rows}.or(r.Context(), a, answer)
 	}
-	started := v1.Started{Accepted: intake.Accepted{Key: sdk.OnceKey{Key: order.ID}, Repeated: answer.header.Get(headerReplayed) != ""}}
+	accepted, _ := answer.body.(batchAccepted) // A problem has none.
+	started := v1.Started{Accepted: intake.Accepted{Key: sdk.OnceKey{Key: accepted.id}, Repeated: answer.header.Get(headerReplayed) != ""}}
 	if len(r.Viewer.Accounts) == 0 { // they may name the tenant's float
 		started.Warnings = rows.warnings
 	}

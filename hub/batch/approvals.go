@@ -35,7 +35,7 @@ func RecordApproval(ctx context.Context, engine Engine, tenant, id, actionID str
 		return nil
 	}
 	err := approvalsOf(actions, tenant, id).Append(ctx, sdk.Append{Name: entryAction + actionID, Unique: true})
-	if keepsNoRegisters(err) {
+	if register.IsUnsupported(err) {
 		return nil
 	}
 	if err != nil {

@@ -46,7 +46,7 @@ type Engine interface {
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 }
 
-// ID is the id of a batch. It derives from whose it is and what the caller calls it, so that a repeated request names the same one.
+// ID is the id of the first batch with a key. It derives from the tenant and that key, so that a repeated request names the same one.
 func ID(tenant, correlationID string) string { return derived(tenant, "batch", correlationID) }
 
 // PaymentKey names the payment of a row in the engine; its Key is the payment's transaction id. It derives from the batch and the
@@ -154,6 +154,10 @@ type Submission struct {
 	Unclaimed []string
 	// Notes are stored if the batch is held. They may be nil.
 	Notes *Notes
+	// FirstID is the [ID] of the key if the batch has another one, because the key was used before the retention.
+	FirstID string
+	// RepeatsExpired is the id of such an earlier batch with the same contents. Every row then counts as a duplicate.
+	RepeatsExpired string
 }
 
 // Receipt says what became of a submission. Apart from Created, a repeat gets the same one.
@@ -200,6 +204,9 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 		if err := checkFormat(ctx, engine, s.Order); err != nil {
 			return r, err
 		}
+		if err := fenceFirstID(ctx, engine, s); err != nil {
+			return r, err
+		}
 		if err := keep(ctx, engine, s.Tenant, s.Order, s.Rows); err != nil {
 			return r, err
 		}
@@ -211,7 +218,10 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 			return r, err
 		}
 		r.DuplicateOf, r.DuplicateRows = found.first.batch, found.count
-		r.Held = s.Order.Draft || s.HoldDuplicate && found.count > 0
+		if s.RepeatsExpired != "" {
+			r.DuplicateOf, r.DuplicateRows = s.RepeatsExpired, s.Order.Payments
+		}
+		r.Held = s.Order.Draft || s.HoldDuplicate && r.DuplicateRows > 0
 		if err := startPayerSearch(ctx, engine, s.Tenant, s.Order); err != nil {
 			return r, err
 		}
@@ -219,7 +229,7 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 	first := newStart(s.Tenant, s.Order)
 	first.DuplicateOf, first.DuplicateRows = r.DuplicateOf, r.DuplicateRows
 	if r.Held {
-		held := heldBatch{Start: first, Hash: s.Hash, Unclaimed: s.Unclaimed, Notes: s.Notes}
+		held := heldBatch{Start: first, Hash: s.Hash, Unclaimed: s.Unclaimed, Notes: s.Notes, RepeatsExpired: s.RepeatsExpired}
 		r.Created, err = store(ctx, engine, heldKey(s.Tenant, s.Order.ID), s.Hash, held)
 	} else {
 		r.Created, err = begin(ctx, engine, first, s.Hash)

@@ -16,9 +16,10 @@ import (
 type heldBatch struct {
 	Start start  `json:"heldBatch"`
 	Hash  []byte `json:"hash"`
-	// Unclaimed and Notes are those of its [Submission].
-	Unclaimed []string `json:"unclaimed,omitempty"`
-	Notes     *Notes   `json:"fileNotes,omitempty"`
+	// Unclaimed, Notes and RepeatsExpired are those of its [Submission].
+	Unclaimed      []string `json:"unclaimed,omitempty"`
+	Notes          *Notes   `json:"fileNotes,omitempty"`
+	RepeatsExpired string   `json:"repeatsExpired,omitempty"`
 }
 
 // Decision is an operator's decision on a held batch.

@@ -67,7 +67,7 @@ func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others r
 	marked := make([]HeldRow, len(all))
 	for i, row := range all {
 		id := identify(row)
-		marked[i] = HeldRow{BatchRow: row, Duplicate: found.rows[id] > 0}
+		marked[i] = HeldRow{BatchRow: row, Duplicate: found.rows[id] > 0 || held.RepeatsExpired != ""}
 		if marked[i].Duplicate {
 			marked[i].UnpaidIn = found.unpaid[id]
 		}

@@ -8,9 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/register"
@@ -102,7 +99,7 @@ func announce(ctx context.Context, engine Engine, tenant string, own claim, days
 		return nil, errNoJournals
 	}
 	err := claimsOf(journals, tenant, days[0]).Append(ctx, sdk.Append{Name: entryClaim, Variables: own})
-	if keepsNoRegisters(err) {
+	if register.IsUnsupported(err) {
 		return nil, errNoJournals
 	}
 	if err != nil {
@@ -114,12 +111,6 @@ func announce(ctx context.Context, engine Engine, tenant string, own claim, days
 	}
 	own.day = days[0]
 	return compareClaims(own, claims), nil
-}
-
-// keepsNoRegisters reports whether an append to a register has failed on data format 1, or on Zeebe.
-func keepsNoRegisters(err error) bool {
-	onFormat1 := errors.Is(err, sdk.ErrNotFound) || status.Code(err) == codes.NotFound
-	return onFormat1 || errors.Is(err, sdk.ErrNotSupported)
 }
 
 func readClaims(ctx context.Context, engine register.Engine, tenant string, around []int64) (claims []claim, err error) {

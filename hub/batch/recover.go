@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/batchkey"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 )
 
@@ -27,12 +28,30 @@ func RecoverRecord(ctx context.Context, engine Engine, variables map[string]json
 		return err
 	}
 	_, err := store(ctx, engine, sdk.OnceKey{Tenant: as.Tenant, API: as.API, Key: as.ID}, as.Hash, variables)
-	return err
+	if err != nil || as.API != apiHeld {
+		return err
+	}
+	held, err := readHeld(ctx, engine, as.Tenant, as.ID)
+	if err != nil {
+		return err
+	}
+	return recoverKey(ctx, engine, as.Tenant, held.Start.Batch)
+}
+
+// recoverKey has the key of a batch name it again. The key of a retry is found through the batch that it retries.
+func recoverKey(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) error {
+	if order.Retry != nil {
+		return nil
+	}
+	return batchkey.HistoryOf(engine, tenant, ID(tenant, batchkey.Of(order))).Recover(ctx, batchkey.UseOf(order))
 }
 
 // Recover starts a batch again that a restore has lost, and returns its instance. Its records and its payments must be back.
 // A cancelled batch starts no row, and the caller cancels its instance. Recover is idempotent.
 func Recover(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, cancelled bool) (sdk.InstanceView, bool, error) {
+	if err := recoverKey(ctx, engine, tenant, order); err != nil {
+		return sdk.InstanceView{}, false, err
+	}
 	view, err := engine.Lookup(ctx, batchKey(tenant, order.ID))
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return view, false, err

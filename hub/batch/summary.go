@@ -272,7 +272,8 @@ func currentSums(ctx context.Context, engine Engine, now Now, b contract.BatchSt
 	}
 	if now != nil {
 		current := now(ctx, b.Batch.ID)
-		if ended(current) >= ended(sums) && started(current) >= started(sums)+len(pending) {
+		hasOlderRows := started(current) > b.Batch.Payments // An expired batch may have had the same id.
+		if !hasOlderRows && ended(current) >= ended(sums) && started(current) >= started(sums)+len(pending) {
 			return current, nil
 		}
 	}

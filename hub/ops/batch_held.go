@@ -54,6 +54,20 @@ func (b Batches) Submitted(ctx context.Context, f SubmittedFilter, p Page) (List
 	return list(ctx, b.store, batchList, c, p)
 }
 
+// Latest returns the newest batch that has started or was held under an id, without its sums. It is zero if there is none.
+func (b Batches) Latest(ctx context.Context, id string) (latest Batch, err error) {
+	query := "SELECT " + batchList.columns + " FROM batches WHERE id = ? OR id = '' AND state = 'HELD' AND correlation_id = ?"
+	err = b.store.each(ctx, query, []any{id, id}, func(r row) error {
+		var found Batch
+		err := batchList.scan(r, &found)
+		if max(found.Order.TakenAt, found.EndedAt) >= max(latest.Order.TakenAt, latest.EndedAt) {
+			latest = found
+		}
+		return err
+	})
+	return latest, err
+}
+
 // WithoutChecksum returns the ids of a tenant's batches since a time that a release before data format 4 has accepted.
 func (b Batches) WithoutChecksum(ctx context.Context, tenant string, since int64) (ids []string, err error) {
 	const query = `SELECT id FROM batches WHERE started_at >= ? AND tenant = ? AND id <> '' AND record NOT LIKE '%"checksum":%'

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/payments/batchkey"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -15,4 +16,17 @@ func (a *Archive) EarlierBatches(ctx context.Context, tenant string, since time.
 	ctx, cancel := context.WithTimeout(ctx, 4*OptionalTimeout)
 	defer cancel()
 	return ops.NewBatches(a.store).WithoutChecksum(ctx, tenant, since.UnixMilli())
+}
+
+// TryBatchUse is [Archive.TryLatestUse] for the batches that had one id. The use is zero if the store has none.
+func (a *Archive) TryBatchUse(ctx context.Context, id string) (batchkey.Use, error) {
+	if a == nil {
+		return batchkey.Use{}, nil
+	}
+	return try(ctx, a, func(ctx context.Context) (batchkey.Use, error) {
+		latest, err := ops.NewBatches(a.store).Latest(ctx, id)
+		use := batchkey.UseOf(latest.Order)
+		use.At = max(use.At, latest.EndedAt)
+		return use, err
+	})
 }

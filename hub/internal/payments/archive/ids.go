@@ -16,7 +16,7 @@ const (
 	breakerTime = 5 * time.Second
 )
 
-// NextID is the id that a caller's key names once the payment with the previous id has expired.
+// NextID is the id that a caller's key names once the payment or batch with the previous id has expired.
 func NextID(previous string) string {
 	return uuid.NewSHA1(uuid.Nil, []byte("after\x00"+previous)).String()
 }
@@ -59,14 +59,19 @@ func (a *Archive) TryLatestUse(ctx context.Context, first string) (Use, error) {
 	if a == nil {
 		return Use{}, nil
 	}
+	return try(ctx, a, func(ctx context.Context) (Use, error) { return a.LatestUse(ctx, first) })
+}
+
+// try runs a query within the [OptionalTimeout], behind the circuit breaker.
+func try[T any](ctx context.Context, a *Archive, query func(context.Context) (T, error)) (result T, err error) {
 	if a.now().UnixMilli() < a.skipUntil.Load() {
-		return Use{}, unavailable(errors.New("its last query failed"))
+		return result, unavailable(errors.New("its last query failed"))
 	}
 	brief, cancel := context.WithTimeout(ctx, OptionalTimeout)
 	defer cancel()
-	use, err := a.LatestUse(brief, first)
+	result, err = query(brief)
 	if err != nil && ctx.Err() == nil {
 		a.skipUntil.Store(a.now().Add(breakerTime).UnixMilli())
 	}
-	return use, err
+	return result, err
 }

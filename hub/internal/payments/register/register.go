@@ -6,6 +6,9 @@ import (
 	"context"
 	"errors"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows"
@@ -48,6 +51,12 @@ func (r Register) Append(ctx context.Context, entries ...sdk.Append) error {
 		_, _, err = r.Engine.AppendJournal(ctx, entry)
 	}
 	return err
+}
+
+// IsUnsupported reports whether an append has failed on data format 1, or on Zeebe.
+func IsUnsupported(err error) bool {
+	onFormat1 := errors.Is(err, sdk.ErrNotFound) || status.Code(err) == codes.NotFound
+	return onFormat1 || errors.Is(err, sdk.ErrNotSupported)
 }
 
 // Pin is the entry that keeps a register for ever.
