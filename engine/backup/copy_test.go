@@ -333,3 +333,25 @@ func TestHowFastABackupIsRestored(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAnExpiryLeavesWhatNoBackupHasWritten(t *testing.T) {
+	s := backup.Folder(t.TempDir())
+	made(t, s, 7, 2, 100)
+	if err := backup.Fail(t.Context(), s, 7, 2, backup.Failure{}); err != nil {
+		t.Fatal(err)
+	}
+	var foreign []string
+	for _, name := range []string{"01/manifest.json", "1/000001", "1/data/notes/1", "1/manifest.json.bak", "ledger.db"} {
+		name = "00000000000000000007/" + name
+		foreign = append(foreign, name)
+		if err := s.Put(t.Context(), name, strings.NewReader(""), 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := backup.Expire(t.Context(), s, 7); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := s.List(t.Context(), ""); err != nil || !slices.Equal(left, foreign) {
+		t.Errorf("left are %q, want %q: %v", left, foreign, err)
+	}
+}

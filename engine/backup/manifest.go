@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path"
 	"strconv"
+	"strings"
 )
 
 // format is the version of what this program writes into a store; a newer one is not read.
@@ -113,6 +115,19 @@ func failureName(id int64, partition int32) string {
 // partName is where a part of a file is.
 func partName(id int64, partition int32, file string, part int) string {
 	return fmt.Sprintf("%sdata/%s/%06d", partitionFolder(id, partition), file, part)
+}
+
+// isObjectOf reports whether one of the functions above prints exactly this name for a backup.
+func isObjectOf(id int64, name string) bool {
+	var partition int32
+	if _, err := fmt.Sscanf(name, folderOf(id)+"%d/", &partition); err != nil {
+		return name == clusterName(id)
+	}
+	if part, err := strconv.Atoi(path.Base(name)); err == nil {
+		file := strings.TrimPrefix(path.Dir(name), partitionFolder(id, partition)+"data/")
+		return name == partName(id, partition, file, part)
+	}
+	return name == manifestName(id, partition) || name == failureName(id, partition)
 }
 
 // numberOf is the backup that a folder is of.

@@ -200,6 +200,19 @@ func Delete(ctx context.Context, s Store, id int64) error {
 	if len(names) == 0 {
 		return fmt.Errorf("backup %d: %w", id, ErrNotFound)
 	}
+	return deleteObjects(ctx, s, id, names)
+}
+
+// Expire is [Delete] for a job that no operator watches. It leaves each object whose name is not one that a backup has.
+func Expire(ctx context.Context, s Store, id int64) error {
+	names, err := s.List(ctx, folderOf(id))
+	if err != nil {
+		return err
+	}
+	return deleteObjects(ctx, s, id, slices.DeleteFunc(names, func(name string) bool { return !isObjectOf(id, name) }))
+}
+
+func deleteObjects(ctx context.Context, s Store, id int64, names []string) error {
 	rank := func(name string) int {
 		switch {
 		case name == clusterName(id):

@@ -102,8 +102,9 @@ func (b *Backups) expire(ctx context.Context, now time.Time, ids []int64) error 
 			return err
 		}
 		created := time.UnixMilli(c.Created)
-		if b.config.expired(created, next, now) && c.Periodic && s.State != backup.InProgress {
-			if err := backup.Delete(ctx, b.config.Store, ids[i]); err != nil {
+		mayExpire := c.Periodic && s.State != backup.InProgress && s.State != backup.Incompatible
+		if mayExpire && b.config.expired(created, next, now) {
+			if err := backup.Expire(ctx, b.config.Store, ids[i]); err != nil {
 				return unreadable(b.config.Store, err)
 			}
 			b.n.config.Logger.Info("an old backup is removed", "backup", ids[i])

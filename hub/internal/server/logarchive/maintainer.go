@@ -46,14 +46,14 @@ func (m *Maintainer) Maintain(ctx context.Context, newestBackup time.Time) (need
 
 // packRanges packs the ranges that the head has left. It begins with the oldest, so a packed range has no unpacked one before it.
 func (m *Maintainer) packRanges(ctx context.Context, head Head) error {
-	var unpacked [][]string
+	var unpacked [][]segmentName
 	empty := 0
 	for number := head.End.Position>>rangeBits - 1; number >= 0 && empty < maxEmptyRanges; number-- {
-		names, err := m.Store.List(ctx, rangeFolder(head.Partition, head.StartedAt, number))
+		names, err := listSegments(ctx, m.Store, rangeFolder(head.Partition, head.StartedAt, number))
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(names, isPack) {
+		if slices.ContainsFunc(names, func(name segmentName) bool { return name.isPack }) {
 			break
 		}
 		if empty++; len(names) > 0 {
@@ -68,24 +68,24 @@ func (m *Maintainer) packRanges(ctx context.Context, head Head) error {
 	return nil
 }
 
-func (m *Maintainer) pack(ctx context.Context, names []string) error {
+func (m *Maintainer) pack(ctx context.Context, names []segmentName) error {
 	var joined []byte
 	for _, name := range names {
-		object, err := get(ctx, m.Store, name)
+		object, err := get(ctx, m.Store, name.String())
 		if err != nil {
 			return err
 		}
 		joined = append(joined, object...)
 	}
-	if err := put(ctx, m.Store, names[len(names)-1]+packSuffix, joined); err != nil {
+	if err := put(ctx, m.Store, names[len(names)-1].String()+packSuffix, joined); err != nil {
 		return err
 	}
 	return m.delete(ctx, names)
 }
 
-func (m *Maintainer) delete(ctx context.Context, names []string) error {
+func (m *Maintainer) delete(ctx context.Context, names []segmentName) error {
 	for _, name := range names {
-		if err := m.Store.Delete(ctx, name); err != nil {
+		if err := m.Store.Delete(ctx, name.String()); err != nil {
 			return err
 		}
 	}
@@ -102,14 +102,11 @@ func (m *Maintainer) expire(ctx context.Context, newestBackup time.Time) error {
 	if err != nil {
 		return err
 	}
-	names, err := m.Store.List(ctx, "archive/")
+	names, err := listSegments(ctx, m.Store, "archive/")
 	if err != nil {
 		return err
 	}
 	m.expiredAt = now
 	before := min(now.Add(-m.Retention).UnixMilli(), base.Created-backupMargin.Milliseconds())
-	return m.delete(ctx, slices.DeleteFunc(names, func(name string) bool {
-		last, isSegment := lastOf(name)
-		return !isSegment || last.Time >= before
-	}))
+	return m.delete(ctx, slices.DeleteFunc(names, func(name segmentName) bool { return name.last.Time >= before }))
 }

@@ -76,18 +76,19 @@ func (r *reader) broken(reason string) error {
 
 func (r *reader) readTimeline(ctx context.Context, timeline Timeline) error {
 	for number := r.last.Position >> rangeBits; number <= timeline.End.Position>>rangeBits; number++ {
-		names, err := listRange(ctx, r.store, rangeFolder(r.partition, timeline.StartedAt, number))
+		segments, err := listSegments(ctx, r.store, rangeFolder(r.partition, timeline.StartedAt, number))
 		if err != nil {
 			return err
 		}
-		for _, name := range names {
+		_, needed := splitAtPack(segments)
+		for _, segment := range needed {
 			if r.last.Index >= timeline.End.Index {
 				return nil
 			}
-			if last, ok := lastOf(name); !ok || last.Position < r.from || last.Index <= r.last.Index {
+			if segment.last.Position < r.from || segment.last.Index <= r.last.Index {
 				continue
 			}
-			if err := r.readObject(ctx, name, timeline.End.Index); err != nil {
+			if err := r.readObject(ctx, segment.String(), timeline.End.Index); err != nil {
 				return err
 			}
 		}

@@ -1,13 +1,8 @@
 package logarchive
 
 import (
-	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
-	"path"
-	"slices"
-	"strings"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -23,9 +18,6 @@ const (
 
 // rangeBits makes a range of about 650 payments.
 const rangeBits = 16
-
-// packSuffix marks the object that has all segments of a range up to its own name.
-const packSuffix = ".pack"
 
 func newEncoder() (*zstd.Encoder, error) {
 	return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))
@@ -87,28 +79,4 @@ func eachEntry(store backup.Store, name string, object []byte, visit func(index 
 		}
 		return eachFrame(content, visit)
 	})
-}
-
-func rangeFolder(partition int32, timeline, number int64) string {
-	return fmt.Sprintf("archive/%d/%d/%012d/", partition, timeline, number)
-}
-
-const segmentPattern = "%020d-%020d-%013d"
-
-func segmentName(partition int32, timeline int64, last Mark) string {
-	return rangeFolder(partition, timeline, last.Position>>rangeBits) + fmt.Sprintf(segmentPattern, last.Position, last.Index, last.Time)
-}
-
-// lastOf reads the last entry of an object from its name. ok is false for any other object.
-func lastOf(name string) (last Mark, ok bool) {
-	_, err := fmt.Sscanf(path.Base(name), segmentPattern, &last.Position, &last.Index, &last.Time)
-	return last, err == nil
-}
-
-func isPack(name string) bool { return strings.HasSuffix(name, packSuffix) }
-
-// listRange returns the objects of a range in the order of their entries, without those that a pack has replaced.
-func listRange(ctx context.Context, store backup.Store, folder string) ([]string, error) {
-	names, err := store.List(ctx, folder)
-	return names[max(0, slices.IndexFunc(names, isPack)):], err
 }

@@ -134,7 +134,8 @@ func (w *Writer) write(ctx context.Context, idle bool) error {
 	if len(w.waiting) > 0 {
 		segment, err := seal(w.store, w.encoder, w.waiting)
 		if err == nil {
-			err = put(ctx, w.store, segmentName(w.partition, head.StartedAt, head.End), segment)
+			name := segmentName{partition: w.partition, timeline: head.StartedAt, last: head.End}
+			err = put(ctx, w.store, name.String(), segment)
 		}
 		if err != nil {
 			return err
