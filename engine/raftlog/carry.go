@@ -23,9 +23,9 @@ type carried struct {
 }
 
 // carryForward gives the oldest segment back when little in it is needed. It returns the partitions
-// that need too much of it: a snapshot of theirs would help.
+// that need too much of it: a snapshot of theirs may help.
 func (l *Log) carryForward() (pinned []uint16, err error) {
-	plans, pinned := l.planCarry()
+	plans, pinned := l.planCarry(nil)
 	for i := range plans {
 		if err := plans[i].read(); err != nil {
 			return nil, err
@@ -46,8 +46,9 @@ func (l *Log) carryForward() (pinned []uint16, err error) {
 }
 
 // planCarry finds what keeps the oldest segment. A partition's entries are written again from the
-// first that is needed to its last, since a log has no gaps.
-func (l *Log) planCarry() (plans []carried, pinned []uint16) {
+// first that is needed to its last, since a log has no gaps. compacted has the indexes through which
+// partitions are assumed to be compacted.
+func (l *Log) planCarry(compacted map[uint16]uint64) (plans []carried, pinned []uint16) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.segs) < carryFrom || l.usable() != nil {
@@ -56,10 +57,11 @@ func (l *Log) planCarry() (plans []carried, pinned []uint16) {
 	oldest, budget := l.segs[0], l.segs[0].size/carryShare
 	for _, id := range l.partitions() {
 		v := l.views[id]
-		if oldest.newest[id] < v.needed() {
+		needed := v.neededAfter(compacted[id])
+		if oldest.newest[id] < needed {
 			continue
 		}
-		from := max(v.needed(), v.first)
+		from := max(needed, v.first)
 		bytes := int64(0)
 		for i := from; i <= v.last() && bytes <= budget; i++ {
 			bytes += int64(pad(v.places[i-v.first].size))

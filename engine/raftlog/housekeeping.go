@@ -57,9 +57,24 @@ func (n *Node) tidyUp() {
 		r.followExporters()
 		r.considerShortening()
 	}
-	pinned, _ := n.log.carryForward()
+	if pinned, _ := n.log.carryForward(); len(pinned) > 0 {
+		n.unpin(slices.DeleteFunc(replicas, func(r *Replica) bool { return !slices.Contains(pinned, r.config.Partition) }))
+	}
+}
+
+// unpin requests snapshots of the replicas that pin the oldest segment, if that frees it. Trailing entries or an exporter can pin it
+// for a long time, and each snapshot makes RocksDB rewrite a part of the state.
+func (n *Node) unpin(replicas []*Replica) {
+	compacted := map[uint16]uint64{}
 	for _, r := range replicas {
-		if slices.Contains(pinned, r.config.Partition) && r.view.heldByRaft() {
+		last := r.view.newest()
+		compacted[r.config.Partition] = min(r.store.AppliedIndex(), last-min(last, r.config.Trailing))
+	}
+	if _, pinned := n.log.planCarry(compacted); len(pinned) > 0 {
+		return
+	}
+	for _, r := range replicas {
+		if r.view.heldByRaft() {
 			r.askToShorten()
 		}
 	}

@@ -97,8 +97,11 @@ func (v *PartitionLog) reset(index uint64) {
 }
 
 // needed is the lowest index whose entry must be kept.
-func (v *PartitionLog) needed() uint64 {
-	need := min(v.hidden, v.keep) + 1
+func (v *PartitionLog) needed() uint64 { return v.neededAfter(0) }
+
+// neededAfter is what needed would return after a compaction through an index.
+func (v *PartitionLog) neededAfter(compacted uint64) uint64 {
+	need := min(max(v.hidden, compacted), v.keep) + 1
 	for _, h := range v.holds {
 		need = min(need, h.from)
 	}
