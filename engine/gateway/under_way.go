@@ -73,7 +73,7 @@ func (u *underWay) sent(key int64, w *jobWindow) {
 	earlier := u.of[key]
 	credits := u.remove(earlier)
 	job := &sentJob{key: key, window: w, position: len(w.jobs) + 1, sent: now, until: now.Add(w.lease)}
-	job.endedBefore, job.repeated = w.pace.ended, earlier != nil
+	job.endedBefore, job.repeated = w.pace.ended, earlier != nil || w.expired[key]
 	u.of[key], w.jobs[key] = job, job
 	u.mu.Unlock()
 	if credits > 0 {

@@ -2,35 +2,25 @@ package gateway
 
 import "time"
 
-// longestSlowRun is the most jobs in a row that must be slow without queueing before the work itself counts as slower.
-const longestSlowRun = 8
-
 // workerPace estimates how long a worker needs for a job, and how many jobs it runs at once. The time of one job cannot tell slow
 // work from queueing, but the times at which jobs end can. It assumes that a worker starts its jobs in the order of their delivery.
 type workerPace struct {
-	fastest     time.Duration // the shortest time that a job took, which estimates a job that did not queue
+	jobTime     time.Duration // the time of a job that does not queue
 	concurrency int           // the most jobs that were seen to run at once
 
 	ended  int         // counts the jobs that have ended
-	recent []time.Time // the ends that are more recent than the fastest job's time, oldest first
-
-	slow        int           // the length of the current run of slow jobs
-	slowFastest time.Duration // the shortest time among them
+	recent []time.Time // the ends that are more recent than one job's time, oldest first
 }
 
 // end notes the end of a job, and returns a lower bound on the jobs that ran at once with it, including itself.
 func (p *workerPace) end(job *sentJob, now time.Time) (running int) {
-	took := now.Sub(job.sent)
-	if !job.failed && !job.repeated {
-		p.fastest = min(p.fastest, took)
-	}
-	latestStart := now.Add(-p.fastest / 4 * 3)
+	latestStart := now.Add(-p.jobTime / 4 * 3)
 	for len(p.recent) > 0 && !p.recent[0].After(latestStart) {
 		p.recent = p.recent[1:]
 	}
 	// Earlier jobs that are still unfinished started before this one, so they are running.
 	running = job.position - (p.ended - job.endedBefore)
-	if took <= p.fastest+p.fastest/8 { // it did not queue, so the jobs that have just ended also ran beside it
+	if !p.exceededBy(now.Sub(job.sent)) { // it did not queue, so the jobs that have just ended also ran beside it
 		running += len(p.recent)
 	}
 	p.recent = append(p.recent, now)
@@ -38,21 +28,14 @@ func (p *workerPace) end(job *sentJob, now time.Time) (running int) {
 	return running
 }
 
-// slowsDown raises the estimate of a job's time once a run of jobs has exceeded the target without queueing, and reports whether it did.
-func (p *workerPace) slowsDown(job *sentJob, took, target time.Duration) bool {
-	switch {
-	case took <= target:
-		p.slow = 0
-		return false
-	case job.position > p.concurrency: // it may have queued
-		return false
-	case p.slow == 0 || took < p.slowFastest:
-		p.slowFastest = took
+// exceededBy reports whether a duration is clearly longer than one job's time.
+func (p *workerPace) exceededBy(d time.Duration) bool { return d > p.jobTime+p.jobTime/8 }
+
+// ranAtLeast returns a lower bound on the running time of a job that ends now. A queued job starts when another ends, so this one
+// has been running since the last end at the latest.
+func (p *workerPace) ranAtLeast(job *sentJob, now time.Time) time.Duration {
+	if len(p.recent) == 0 {
+		return now.Sub(job.sent)
 	}
-	p.slow++
-	if p.slow < min(p.concurrency+2, longestSlowRun) { // a small window would take long to collect a long run
-		return false
-	}
-	p.fastest, p.slow = p.slowFastest, 0
-	return true
+	return min(now.Sub(job.sent), now.Sub(p.recent[len(p.recent)-1]))
 }
