@@ -19,7 +19,7 @@ const (
 const (
 	// compareInterval is how often a leader compares the chain hash of its log with those of the members.
 	compareInterval = time.Minute
-	// scanEvery is after how many comparisons all replicas read every row of their state.
+	// scanEvery is after how many comparisons all replicas read every row of their state, if the budget of scans allows.
 	scanEvery = 60
 )
 
@@ -76,7 +76,7 @@ func (n *Node) compare() {
 				continue
 			}
 			n.compareMembers(h)
-			if round%scanEvery == 0 {
+			if round%scanEvery == 0 && h.Replica.ScanAffordable() {
 				if _, err := h.Replica.Scan(); err != nil {
 					h.log.Info("this comparison of the partition's state is skipped", "error", err)
 				}

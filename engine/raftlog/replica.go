@@ -78,8 +78,7 @@ type Replica struct {
 	running    sync.WaitGroup
 	closed     atomic.Bool
 	stamp      atomic.Pointer[stamp]
-	scanning   atomic.Bool
-	sum        atomic.Pointer[StateSum]
+	scans      scans
 }
 
 // OpenReplica opens or creates a partition's replica and starts it. Errors: *DamagedError,

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -29,6 +30,38 @@ type StateSum struct {
 	Hash  [sha256.Size]byte
 }
 
+// scanShare is the part of its time, 1/n, that a node may spend on the scans of all its replicas.
+const scanShare = 100
+
+// scans is the state of a replica's scans.
+type scans struct {
+	running atomic.Bool
+	last    atomic.Pointer[scanResult]
+}
+
+// scanResult is a finished scan.
+type scanResult struct {
+	StateSum
+	began time.Time
+	cost  time.Duration // the time that it took, without its pauses
+}
+
+// ScanAffordable reports whether another Scan now keeps this node's scans within 1 % of a core. Scans become rarer as the state
+// grows. They do not become slower, because a scan keeps RocksDB from deleting files.
+func (r *Replica) ScanAffordable() bool {
+	if r.scans.running.Load() {
+		return false
+	}
+	var cost time.Duration
+	for _, replica := range r.node.open() {
+		if last := replica.scans.last.Load(); last != nil {
+			cost += last.cost
+		}
+	}
+	last := r.scans.last.Load()
+	return last == nil || time.Since(last.began) >= scanShare*cost
+}
+
 // Scan has all replicas read every row of their state as of one log entry, whose index it returns,
 // and compute the checksum; the leader only. The rows are read in the background, slowly, and
 // verified: a replica whose files are damaged stops with that as the reason. Replicas whose
@@ -49,8 +82,8 @@ func (r *Replica) Scan() (index uint64, err error) {
 
 // StateSum is the newest checksum that a scan has computed here; ok is false while there is none.
 func (r *Replica) StateSum() (sum StateSum, ok bool) {
-	if s := r.sum.Load(); s != nil {
-		return *s, true
+	if s := r.scans.last.Load(); s != nil {
+		return s.StateSum, true
 	}
 	return sum, false
 }
@@ -61,23 +94,23 @@ func isScan(l *raft.Log) bool { return string(l.Extensions) == scanMark }
 // scan reads the state as it is now, at an entry, in the background. One that is still under way is
 // not disturbed: the checksum for this entry is then missing here.
 func (r *Replica) scan(index uint64) {
-	if !r.scanning.CompareAndSwap(false, true) {
+	if !r.scans.running.CompareAndSwap(false, true) {
 		return
 	}
 	frozen, err := r.store.Freeze()
 	if err != nil {
-		r.scanning.Store(false)
+		r.scans.running.Store(false)
 		return // latched, if it is of the disk
 	}
 	r.running.Add(1)
 	go func() {
 		defer r.running.Done()
-		defer r.scanning.Store(false)
+		defer r.scans.running.Store(false)
 		defer frozen.Close()
 		sum, err := r.sumUp(frozen, index)
 		switch {
 		case err == nil:
-			r.sum.Store(&sum)
+			r.scans.last.Store(&sum)
 		case !errors.Is(err, storage.ErrClosed):
 			r.node.log.fail(&DamagedError{File: r.store.Dir(), Reason: err.Error(), StateOf: r.config.Partition}) //nolint:errcheck // latched
 		}
@@ -85,8 +118,9 @@ func (r *Replica) scan(index uint64) {
 }
 
 // sumUp computes the checksum of rows: of each key and value behind their lengths, in order.
-func (r *Replica) sumUp(rows storage.Frozen, index uint64) (StateSum, error) {
-	h, sum := sha256.New(), StateSum{Index: index}
+func (r *Replica) sumUp(rows storage.Frozen, index uint64) (scanResult, error) {
+	h, sum := sha256.New(), scanResult{StateSum: StateSum{Index: index}, began: time.Now()}
+	var paused time.Duration
 	var lengths [8]byte
 	burst, stopped := 0, false
 	err := rows.Visit(func(key, value []byte) bool {
@@ -97,7 +131,7 @@ func (r *Replica) sumUp(rows storage.Frozen, index uint64) (StateSum, error) {
 		h.Write(value)
 		sum.Rows++
 		if burst += len(key) + len(value); burst > scanBurst {
-			burst = 0
+			burst, paused = 0, paused+scanPause
 			select {
 			case <-r.stop:
 				stopped = true
@@ -113,5 +147,6 @@ func (r *Replica) sumUp(rows storage.Frozen, index uint64) (StateSum, error) {
 		return sum, fmt.Errorf("scan of partition %d: %w", r.config.Partition, err)
 	}
 	h.Sum(sum.Hash[:0])
+	sum.cost = time.Since(sum.began) - paused
 	return sum, nil
 }
