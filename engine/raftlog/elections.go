@@ -73,9 +73,8 @@ func (r *Replica) paceElections() {
 		if rf.State() == raft.Leader {
 			wanted = usual // a leader's heartbeats come by it: those of others must not wait for them
 		}
-		if c := rf.ReloadableConfig(); c.ElectionTimeout != wanted {
-			c.HeartbeatTimeout, c.ElectionTimeout = wanted, wanted
-			if err := rf.ReloadConfig(c); err != nil {
+		if rf.ReloadableConfig().ElectionTimeout != wanted {
+			if err := r.reconfigure(func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = wanted, wanted }); err != nil {
 				r.node.opts.Logger.Error("the election timeout is unchanged", "partition", r.config.Partition, "error", err)
 			}
 		}

@@ -68,7 +68,7 @@ func (n *Node) unpin(replicas []*Replica) {
 	compacted := map[uint16]uint64{}
 	for _, r := range replicas {
 		last := r.view.newest()
-		compacted[r.config.Partition] = min(r.store.AppliedIndex(), last-min(last, r.config.Trailing))
+		compacted[r.config.Partition] = min(r.store.AppliedIndex(), last-min(last, r.trailing()))
 	}
 	if _, pinned := n.log.planCarry(compacted); len(pinned) > 0 {
 		return

@@ -70,6 +70,7 @@ type Replica struct {
 	raft      atomic.Pointer[raft.Raft] // another one after a recovery
 	exporters exporters
 	changing  sync.Mutex // a recovery, or the end
+	reloading sync.Mutex // a change of Raft's settings
 
 	notify     chan bool
 	leadership chan partition.Leadership
@@ -231,6 +232,16 @@ func (r *Replica) raftConfig() *raft.Config {
 	conf.NoLegacyTelemetry = true
 	conf.Logger = r.node.opts.Logger
 	return conf
+}
+
+// reconfigure changes settings of the running Raft instance.
+func (r *Replica) reconfigure(change func(*raft.ReloadableConfig)) error {
+	r.reloading.Lock()
+	defer r.reloading.Unlock()
+	rf := r.current()
+	c := rf.ReloadableConfig()
+	change(&c)
+	return rf.ReloadConfig(c)
 }
 
 // current is the raft instance in force.

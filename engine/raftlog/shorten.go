@@ -35,7 +35,7 @@ func (r *Replica) shortenLog() {
 		case <-tick.C:
 		case <-r.shorten:
 		}
-		if err := r.Snapshot(); err != nil && r.Err() == nil && !r.closed.Load() {
+		if err := r.snapshot(r.trailing()); err != nil && r.Err() == nil && !r.closed.Load() {
 			r.node.opts.Logger.Warn("log compaction failed; retrying", "partition", r.config.Partition, "error", err)
 		}
 	}
@@ -43,7 +43,13 @@ func (r *Replica) shortenLog() {
 
 // Snapshot makes the state safe on disk and lets raft forget the log before it. What exporters
 // still need stays readable.
-func (r *Replica) Snapshot() error {
+func (r *Replica) Snapshot() error { return r.snapshot(r.config.Trailing) }
+
+// snapshot is Snapshot with a number of trailing entries.
+func (r *Replica) snapshot(trailing uint64) error {
+	if err := r.reconfigure(func(c *raft.ReloadableConfig) { c.TrailingLogs = trailing }); err != nil {
+		return err
+	}
 	err := r.current().Snapshot().Error()
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return nil

@@ -20,12 +20,13 @@ const (
 	transportFlights = 1
 )
 
-// NewTransport connects the replicas of one partition over a stream layer. A call that is not
-// answered within 2 s fails; a state gets that time per 256 KiB. The replica closes it.
+// NewTransport connects the replicas of one partition over a stream layer. A call fails after 2 s without
+// a response, and a state gets that time per 256 KiB. A large call gets longer while its peer responds to others. The replica closes it.
 func NewTransport(layer raft.StreamLayer, logger hclog.Logger) *raft.NetworkTransport {
 	if logger == nil {
 		logger = hclog.NewNullLogger()
 	}
+	layer = &renewingLayer{StreamLayer: layer, calls: map[*renewingConn]bool{}}
 	return raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: layer, Logger: logger, MaxPool: transportPool, MaxRPCsInFlight: transportFlights,
 		Timeout: transportTimeout, MsgpackUseNewTimeFormat: true,
@@ -51,7 +52,9 @@ type watched struct {
 // match is what a follower has acknowledged in a term of the leader.
 type match struct {
 	term, index uint64
-	call        uint64 // the newest that it has answered
+	call        uint64    // the newest that it has answered
+	heard       time.Time // when it last responded
+	installing  uint64    // the index of the newest state that was sent to it
 }
 
 // transport is what a replica needs of one: votes are asked for before a term is begun, so that a
@@ -76,7 +79,12 @@ func (w *watched) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 ) error {
 	call := w.calls.Add(1)
 	sent := args.PrevLogEntry + uint64(len(args.Entries)) // 0 for a heartbeat
-	err := w.Transport.AppendEntries(id, target, args, resp)
+	// Raft sends heartbeats until its last call to a follower returns. Those of a former leader would keep renewing that call, and
+	// keep the follower from electing another.
+	if sent == 0 && !w.replicates(id, args.Term) {
+		return raft.ErrNotLeader
+	}
+	err := w.appendInParts(id, target, args, resp)
 	if err != nil && sent > 0 {
 		w.awaitReturn(id, args.Term)
 	}
@@ -86,7 +94,7 @@ func (w *watched) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 	if sent == 0 && w.matched(id, args.Term) > 0 {
 		sent = resp.LastLog
 	}
-	w.agrees(id, match{args.Term, sent, call})
+	w.agrees(id, match{term: args.Term, index: sent, call: call, heard: time.Now()})
 	return nil
 }
 
@@ -94,6 +102,7 @@ func (w *watched) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 func (w *watched) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest,
 	resp *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
+	w.agrees(id, match{term: args.Term, installing: args.LastLogIndex})
 	err := w.Transport.InstallSnapshot(id, target, args, resp, data)
 	if err != nil {
 		w.awaitReturn(id, args.Term)
@@ -138,7 +147,12 @@ func (w *watched) agrees(id raft.ServerID, news match) {
 	case news.term > known.term:
 		w.followers[id] = news
 	case news.term == known.term:
-		w.followers[id] = match{news.term, max(known.index, news.index), max(known.call, news.call)}
+		known.index, known.call = max(known.index, news.index), max(known.call, news.call)
+		known.installing = max(known.installing, news.installing)
+		if news.heard.After(known.heard) {
+			known.heard = news.heard
+		}
+		w.followers[id] = known
 	}
 }
 

@@ -26,7 +26,7 @@ func (r *Replica) await(f raft.Future) error {
 func (r *Replica) forgetLeader(term uint64) error {
 	self := r.node.ServerID()
 	request := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, Term: term}
-	return r.transport.AppendEntries(self, raft.ServerAddress(self), request, &raft.AppendEntriesResponse{})
+	return r.transport.Transport.AppendEntries(self, raft.ServerAddress(self), request, &raft.AppendEntriesResponse{})
 }
 
 // campaign sends this replica a TimeoutNow, which starts an election at once. The library does not check that a leader sent it.
