@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/engine/export"
@@ -38,6 +39,7 @@ type exporting struct {
 	submit    func(context.Context, record.Record) (record.Record, error)
 	log       *slog.Logger
 	batches   export.DecodedBatches
+	held      atomic.Bool // the partition is being added, and may lack its exporters' statuses
 
 	mu        sync.Mutex
 	directors map[string]*export.Director // one for each exporter that runs
@@ -110,7 +112,9 @@ func (x *exporting) want(id, status string, at *export.Position) {
 // runs tells whether an exporter should run now; x.mu is held.
 func (x *exporting) runs(id string) bool {
 	wanted := x.wanted[id]
-	return x.leads && !x.paused && (wanted == "" || wanted == record.ExporterEnabled)
+	enabled := wanted == "" || wanted == record.ExporterEnabled
+	stopped := x.paused || x.held.Load()
+	return x.leads && enabled && !stopped
 }
 
 // stop ends exporters, all at the same time; x.mu is held.

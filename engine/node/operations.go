@@ -24,8 +24,17 @@ func (n *Node) carryOut(ctx context.Context, c *placement.Configuration, o place
 	case placement.PartitionLeave:
 		return n.leavePartition(ctx, c, o)
 	case placement.PartitionBootstrap:
-		return n.awaitLeader(ctx, o.Partition)
+		if err := n.awaitLeader(ctx, o.Partition); err != nil {
+			return err
+		}
+		return n.copyExporterStatuses(ctx, o.Partition)
 	case placement.UpdateRouting:
+		// An operator's change during a partition's bootstrap has not reached that partition.
+		for id := c.RoutedPartitions + 1; id <= int32(o.Count); id++ {
+			if err := n.copyExporterStatuses(ctx, id); err != nil {
+				return err
+			}
+		}
 		return n.routeTo(ctx, int32(o.Count))
 	case placement.UpdateFormat:
 		return n.announceFormat(ctx, c)

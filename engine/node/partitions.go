@@ -44,6 +44,9 @@ func (n *Node) reconcile() error {
 	}
 	var gone []*Hosted
 	for _, h := range n.Hosted() {
+		if _, bootstrapped := c.Partition(h.ID); bootstrapped {
+			h.exporting.release()
+		}
 		if _, keep := wanted[h.ID]; keep {
 			delete(wanted, h.ID)
 			continue
