@@ -3,6 +3,7 @@ package rest
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"google.golang.org/grpc"
@@ -17,6 +18,9 @@ type activation struct {
 	FetchVariables []string `json:"fetchVariable"`
 	RequestTimeout long     `json:"requestTimeout"`
 	Tenants        []tenant `json:"tenantIds"`
+	// TenantFilter changes nothing, because every caller is assigned to the engine's only tenant.
+	TenantFilter string      `json:"tenantFilter"`
+	WithLease    unsupported `json:"withLease"`
 }
 
 // activated is its answer.
@@ -79,6 +83,9 @@ func (a *api) activateJobs(c *call) (any, error) {
 	}
 	if body.MaxJobs < 1 {
 		return nil, invalid("maxJobsToActivate is %d, expected 1 or more", body.MaxJobs)
+	}
+	if !slices.Contains([]string{"", "PROVIDED", "ASSIGNED"}, body.TenantFilter) {
+		return nil, invalid("tenantFilter is %q, expected PROVIDED or ASSIGNED", body.TenantFilter)
 	}
 	ctx, leave := context.WithCancel(c.Context())
 	defer leave()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"mime"
+	"reflect"
 	"strconv"
 	"strings"
 
@@ -48,12 +49,26 @@ func decode(text []byte, into any) error {
 	switch {
 	case errors.As(err, &refused):
 		return refused
+	case errors.As(err, &wrong) && wrong.Type == reflect.TypeFor[unsupported]():
+		return invalid("%s is not supported: leave it out", wrong.Field)
 	case errors.As(err, &wrong) && wrong.Field != "":
 		return invalid("%s is a %s, which does not fit", wrong.Field, wrong.Value)
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return invalid("the body is not JSON: it ends too early")
 	}
 	return invalid("the body does not fit: %s", strings.TrimPrefix(err.Error(), "json: "))
+}
+
+// unsupported is a request field for a feature of Camunda that payhub lacks. It accepts only the values that leave the feature off,
+// which clients send by default.
+type unsupported struct{}
+
+// UnmarshalJSON implements json.Unmarshaler. The decoder adds the field's name to the error.
+func (unsupported) UnmarshalJSON(text []byte) error {
+	if empty(text) || string(text) == "false" || string(text) == "0" {
+		return nil
+	}
+	return &json.UnmarshalTypeError{Type: reflect.TypeFor[unsupported]()}
 }
 
 // key is the key of something in the engine. Keys are strings in JSON, since JavaScript's numbers lose their last digits.

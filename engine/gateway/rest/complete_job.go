@@ -8,8 +8,10 @@ import (
 
 // completion is the body of POST /v2/jobs/{jobKey}/completion.
 type completion struct {
-	Variables json.RawMessage `json:"variables"`
-	Result    *jobResult      `json:"result"`
+	Variables  json.RawMessage `json:"variables"`
+	Result     *jobResult      `json:"result"`
+	LeaseToken unsupported     `json:"jobLeaseToken"`
+	BusinessID unsupported     `json:"businessId"`
 }
 
 // jobResult denies or corrects the transition of a user task, or directs an ad-hoc sub-process. It means nothing for the job of an element.

@@ -15,6 +15,7 @@ type correlation struct {
 	CorrelationKey string          `json:"correlationKey"`
 	Variables      json.RawMessage `json:"variables"`
 	Tenant         tenant          `json:"tenantId"`
+	BusinessID     unsupported     `json:"businessId"`
 }
 
 // correlated is its answer: who got the message.

@@ -12,6 +12,7 @@ type creation struct {
 	DefinitionID       string          `json:"processDefinitionId"`
 	DefinitionVersion  *int32          `json:"processDefinitionVersion"` // the latest without it
 	DefinitionKey      key             `json:"processDefinitionKey"`
+	VersionTag         unsupported     `json:"processDefinitionVersionTag"`
 	Variables          json.RawMessage `json:"variables"`
 	Tenant             tenant          `json:"tenantId"`
 	OperationReference *long           `json:"operationReference"`

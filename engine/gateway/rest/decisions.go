@@ -21,6 +21,9 @@ type DecisionDefinition struct {
 	RequirementsKey int64  `json:"decisionRequirementsKey,string"`
 	RequirementsID  string `json:"decisionRequirementsId"`
 	Tenant          string `json:"tenantId"`
+
+	RequirementsName    string `json:"decisionRequirementsName"`
+	RequirementsVersion int32  `json:"decisionRequirementsVersion"`
 }
 
 // DecisionRequirements is a deployed DMN resource.
@@ -45,7 +48,8 @@ type DecisionInstance struct {
 	DecisionName    string `json:"decisionDefinitionName"`
 	DecisionVersion int32  `json:"decisionDefinitionVersion"`
 	DecisionType    string `json:"decisionDefinitionType"`
-	Result          string `json:"result"` // JSON
+	RootDecisionKey int64  `json:"rootDecisionDefinitionKey,string"` // -1 if the evaluation failed
+	Result          string `json:"result"`                           // JSON
 	DefinitionKey   int64  `json:"processDefinitionKey,string"`
 	InstanceKey     int64  `json:"processInstanceKey,string"`
 	ElementKey      int64  `json:"elementInstanceKey,string"`

@@ -31,7 +31,7 @@ type evaluated struct {
 	RequirementsKey int64               `json:"decisionRequirementsKey,string"`
 	InstanceKey     int64               `json:"decisionInstanceKey,string"`
 	EvaluationKey   int64               `json:"decisionEvaluationKey,string"`
-	FailedID        string              `json:"failedDecisionDefinitionId"`
+	FailedID        string              `json:"failedDecisionDefinitionId,omitempty"`
 	FailureMessage  string              `json:"failureMessage"`
 	Decisions       []evaluatedDecision `json:"evaluatedDecisions"`
 }

@@ -23,11 +23,12 @@ func TestEvaluateDecision(t *testing.T) {
 	const request = "POST /v2/decision-definitions/evaluation"
 	sameJSON(t, `{"decisionDefinitionId":"fee","decisionDefinitionName":"Fee","decisionDefinitionVersion":2,"decisionDefinitionKey":"7",
 		"output":"1.10","tenantId":"<default>","decisionRequirementsId":"fees","decisionRequirementsKey":"6","decisionInstanceKey":"9",
-		"decisionEvaluationKey":"9","failedDecisionDefinitionId":"","failureMessage":"","evaluatedDecisions":[{"decisionDefinitionId":"rate",
+		"decisionEvaluationKey":"9","failedDecisionDefinitionId":null,"failureMessage":"","evaluatedDecisions":[{"decisionDefinitionId":"rate",
 		"decisionDefinitionName":"Rate","decisionDefinitionVersion":3,"decisionDefinitionKey":"8","output":"1","tenantId":"<default>",
 		"decisionDefinitionType":"DECISION_TABLE","decisionEvaluationInstanceKey":"9-1",
 		"evaluatedInputs":[{"inputId":"i","inputName":"I","inputValue":"5"}],
-		"matchedRules":[{"ruleId":"r","ruleIndex":4,"evaluatedOutputs":[{"outputId":"o","outputName":"O","outputValue":"1"}]}]}]}`,
+		"matchedRules":[{"ruleId":"r","ruleIndex":4,
+		"evaluatedOutputs":[{"ruleId":null,"ruleIndex":null,"outputId":"o","outputName":"O","outputValue":"1"}]}]}]}`,
 		send(handler, request, `{"decisionDefinitionKey":"7","variables":{"amount":5}}`).Body.String())
 	if v := router.Sent()[0].Value.(*record.DecisionEvaluation); v.DecisionKey != 7 || string(v.Variables.AppendJSON(nil)) != `{"amount":5}` {
 		t.Errorf("sent %+v", v)

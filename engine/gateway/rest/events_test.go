@@ -34,7 +34,8 @@ func TestEvaluateConditional(t *testing.T) {
 	}}
 	handler := serve(t, router, nil)
 	const request = "POST /v2/conditionals/evaluation"
-	sameJSON(t, `{"processInstances":[{"processDefinitionKey":"7","processInstanceKey":"8"}]}`,
+	sameJSON(t, `{"conditionalEvaluationKey":"-1","tenantId":"<default>",
+		"processInstances":[{"processDefinitionKey":"7","processInstanceKey":"8"}]}`,
 		send(handler, request, `{"processDefinitionKey":"7","variables":{"a":1}}`).Body.String())
 	if v := router.Sent()[0].Value.(*record.ConditionalEvaluation); v.ProcessDefinitionKey != 7 || v.Variables.String() != `{"a":1}` {
 		t.Errorf("sent %+v", v)

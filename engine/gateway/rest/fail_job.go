@@ -12,6 +12,7 @@ type failure struct {
 	ErrorMessage string          `json:"errorMessage"`
 	RetryBackOff long            `json:"retryBackOff"` // ms
 	Variables    json.RawMessage `json:"variables"`
+	LeaseToken   unsupported     `json:"jobLeaseToken"`
 }
 
 // failJob fails a job. Without retries left there is an incident.

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
@@ -9,6 +10,7 @@ import (
 // Topology is the answer of GET /v2/topology.
 type Topology struct {
 	Brokers           []Broker `json:"brokers"`
+	ClusterID         string   `json:"clusterId,omitempty"`
 	ClusterSize       int32    `json:"clusterSize"`
 	PartitionsCount   int32    `json:"partitionsCount"`
 	ReplicationFactor int32    `json:"replicationFactor"`
@@ -20,6 +22,7 @@ type Topology struct {
 // Broker is a node of the cluster.
 type Broker struct {
 	NodeID     int32             `json:"nodeId"`
+	BrokerID   string            `json:"brokerId"` // NodeID as a string
 	Host       string            `json:"host"`
 	Port       int32             `json:"port"`
 	Version    string            `json:"version"`
@@ -49,10 +52,11 @@ func (a *api) getTopology(c *call) (any, error) {
 func TopologyOf(r *gatewaypb.TopologyResponse) Topology {
 	t := Topology{
 		Brokers: []Broker{}, ClusterSize: r.GetClusterSize(), PartitionsCount: r.GetPartitionsCount(),
-		ReplicationFactor: r.GetReplicationFactor(), GatewayVersion: r.GetGatewayVersion(),
+		ReplicationFactor: r.GetReplicationFactor(), GatewayVersion: r.GetGatewayVersion(), ClusterID: r.GetClusterId(),
 	}
 	for _, b := range r.GetBrokers() {
 		broker := Broker{NodeID: b.GetNodeId(), Host: b.GetHost(), Port: b.GetPort(), Version: b.GetVersion(), Partitions: []BrokerPartition{}}
+		broker.BrokerID = strconv.Itoa(int(broker.NodeID))
 		for _, p := range b.GetPartitions() {
 			broker.Partitions = append(broker.Partitions, BrokerPartition{
 				PartitionID: p.GetPartitionId(), Role: strings.ToLower(p.GetRole().String()), Health: strings.ToLower(p.GetHealth().String()),

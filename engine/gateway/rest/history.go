@@ -23,9 +23,13 @@ type SequenceFlow struct {
 	Tenant        string `json:"tenantId"`
 }
 
-func sequenceFlows(q HistoryQueries, ctx context.Context, instance int64) (map[string][]SequenceFlow, error) {
+type takenFlows struct {
+	Items []SequenceFlow `json:"items"`
+}
+
+func sequenceFlows(q HistoryQueries, ctx context.Context, instance int64) (takenFlows, error) {
 	flows, err := q.SequenceFlows(ctx, instance)
-	return map[string][]SequenceFlow{"items": list(flows)}, err
+	return takenFlows{list(flows)}, err
 }
 
 // CorrelatedMessage is a message that has reached an instance, or has started one.

@@ -17,9 +17,11 @@ type modification struct {
 		} `json:"variableInstructions"`
 	} `json:"activateInstructions"`
 	Terminate []struct {
-		ElementInstanceKey key `json:"elementInstanceKey"`
+		ElementInstanceKey key         `json:"elementInstanceKey"`
+		ElementID          unsupported `json:"elementId"`
 	} `json:"terminateInstructions"`
-	OperationReference *long `json:"operationReference"`
+	Move               unsupported `json:"moveInstructions"`
+	OperationReference *long       `json:"operationReference"`
 }
 
 // scope is the key of an element instance, or "-1", with which clients leave the choice to the engine.

@@ -14,6 +14,7 @@ type publication struct {
 	MessageID      string          `json:"messageId"`
 	Variables      json.RawMessage `json:"variables"`
 	Tenant         tenant          `json:"tenantId"`
+	BusinessID     unsupported     `json:"businessId"`
 }
 
 // published is its answer.

@@ -127,7 +127,7 @@ func (a *api) shown(c *call, found any) (any, error) {
 	if hide == nil {
 		return found, nil
 	}
-	text, err := json.Marshal(found)
+	text, err := c.marshal(found)
 	if err != nil {
 		return nil, err
 	}

@@ -1,13 +1,11 @@
-// Package rest serves the engine's REST API, /v2, to clients of Camunda 8.8: one file per operation.
+// Package rest serves the engine's REST API, /v2, to clients of Camunda 8.8 to 8.10: one file per operation.
 //
 // A command is a call of the gRPC gateway in the same process, so that it is checked, routed and refused in one place,
 // with the same words. What is read comes from Queries, which stand a little behind the log.
 package rest
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -122,7 +120,7 @@ func (a *api) serve(do operation) http.HandlerFunc {
 		if err != nil {
 			p := problemOf(err)
 			p.Instance = r.URL.Path
-			write(w, "application/problem+json", p.Status, p)
+			c.write(w, "application/problem+json", p.Status, p)
 			return
 		}
 		switch answer := answer.(type) {
@@ -136,22 +134,20 @@ func (a *api) serve(do operation) http.HandlerFunc {
 			w.Header().Set("Content-Type", "application/json")
 			_, _ = io.WriteString(w, string(answer)) // the caller is gone when this fails
 		default:
-			write(w, "application/json", http.StatusOK, answer)
+			c.write(w, "application/json", http.StatusOK, answer)
 		}
 	}
 }
 
-func write(w http.ResponseWriter, kind string, status int, body any) {
-	var text bytes.Buffer
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(body); err != nil {
+func (c *call) write(w http.ResponseWriter, kind string, status int, body any) {
+	text, err := c.marshal(body)
+	if err != nil {
 		http.Error(w, "the response cannot be encoded as JSON: "+err.Error(), http.StatusInternalServerError)
 		return
 	}
 	w.Header().Set("Content-Type", kind)
 	w.WriteHeader(status)
-	_, _ = w.Write(text.Bytes()) // the caller is gone when this fails
+	_, _ = w.Write(append(text, '\n')) // the caller is gone when this fails
 }
 
 // call is a request whose body has arrived.

@@ -156,7 +156,8 @@ func TestCommands(t *testing.T) {
 			"POST /v2/process-instances", `{"processDefinitionKey":"11","awaitCompletion":true,"fetchVariables":["a"],"requestTimeout":1000}`,
 			record.NewCommand(-1, record.ProcessInstanceCreationCreateWithAwaitingResult, waiting),
 			gatewaytest.Event(5, record.ProcessInstanceResultCompleted, &record.ProcessInstanceResult{BpmnProcessID: "p", Version: 3, ProcessDefinitionKey: 11, ProcessInstanceKey: key2, Variables: vars}),
-			200, `{"processDefinitionId":"p","processDefinitionVersion":3,"processDefinitionKey":"11","processInstanceKey":"4503599627370503","tenantId":"<default>","variables":{"a":1.10},"tags":[]}`,
+			200, `{"processDefinitionId":"p","processDefinitionVersion":3,"processDefinitionKey":"11","processInstanceKey":"4503599627370503",
+			"tenantId":"<default>","variables":{"a":1.10},"tags":[],"businessId":null}`,
 		},
 		{
 			"POST /v2/messages/publication", `{"name":"m","correlationKey":"k","timeToLive":1000,"messageId":"id","variables":{"a":1.10}}`,
@@ -216,7 +217,8 @@ func TestDeployment(t *testing.T) {
 	if w.Code != 200 {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
-	sameJSON(t, `{"deploymentKey":"99","tenantId":"<default>","deployments":[{"processDefinition":
+	sameJSON(t, `{"deploymentKey":"99","tenantId":"<default>","deployments":[{
+		"decisionDefinition":null,"decisionRequirements":null,"form":null,"resource":null,"processDefinition":
 		{"processDefinitionId":"p","processDefinitionVersion":2,"processDefinitionKey":"11","resourceName":"flows/p.bpmn","tenantId":"<default>"}}]}`, w.Body.String())
 	want := []record.DeploymentResource{{ResourceName: "flows/p.bpmn", Resource: []byte("<x/>")}}
 	if diff := cmp.Diff(want, router.Sent()[0].Value.(*record.Deployment).Resources); diff != "" {
@@ -299,7 +301,8 @@ func TestClusterAnswers(t *testing.T) {
 	if w := send(handler, "GET /v2/status", ""); w.Code != 204 {
 		t.Errorf("with a leader: %d %s", w.Code, w.Body)
 	}
-	sameJSON(t, `{"brokers":[{"nodeId":0,"host":"h","port":26501,"version":"8.8.0","partitions":[{"partitionId":1,"role":"leader","health":"healthy"}]}],
+	sameJSON(t, `{"brokers":[{"nodeId":0,"brokerId":"0","host":"h","port":26501,"version":"8.8.0",
+		"partitions":[{"partitionId":1,"role":"leader","health":"healthy","state":"unknown"}]}],"clusterId":"c",
 		"clusterSize":1,"partitionsCount":1,"replicationFactor":1,"gatewayVersion":"8.9.0","lastCompletedChangeId":""}`, send(handler, "GET /v2/topology", "").Body.String())
 	sameJSON(t, `{"validLicense":true,"licenseType":"Apache-2.0","isCommercial":false,"expiresAt":null}`, send(handler, "GET /v2/license", "").Body.String())
 }

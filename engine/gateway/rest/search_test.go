@@ -74,6 +74,8 @@ func TestSearch(t *testing.T) {
 		t.Errorf("%s\n%s", w.Body, diff)
 	}
 	sameJSON(t, `{"items":[{"processInstanceKey":"7","processDefinitionId":"p","processDefinitionName":"P","processDefinitionVersion":2,"processDefinitionKey":"11",
+		"processDefinitionVersionTag":null,"parentElementInstanceKey":null,"rootProcessInstanceKey":null,"businessId":null,
+		"endDate":null,"suspendedDate":null,
 		"parentProcessInstanceKey":"3","startDate":"1970-01-01T00:00:01.000Z","state":"ACTIVE","hasIncident":false,"tenantId":"<default>","tags":[]}],
 		"page":{"totalItems":1,"hasMoreTotalItems":false,"startCursor":"YQ==","endCursor":"Yg=="}}`, w.Body.String())
 
@@ -93,7 +95,8 @@ func TestOtherQueries(t *testing.T) {
 	sameJSON(t, `[{"processInstanceKey":"3","processDefinitionKey":"11","processDefinitionName":"P"},{"processInstanceKey":"7","processDefinitionKey":"11","processDefinitionName":"P"},
 		{"processInstanceKey":"9","processDefinitionKey":"11","processDefinitionName":"P"}]`, send(handler, "GET /v2/process-instances/9/call-hierarchy", "").Body.String())
 	expectProblem(t, "an unknown instance", send(handler, "GET /v2/process-instances/5", ""), 404, "NOT_FOUND", "there is none")
-	sameJSON(t, `{"items":[],"page":{"totalItems":0,"hasMoreTotalItems":false}}`, send(handler, "POST /v2/process-instances/9/incidents/search", "").Body.String())
+	sameJSON(t, `{"items":[],"page":{"totalItems":0,"hasMoreTotalItems":false,"startCursor":null,"endCursor":null}}`,
+		send(handler, "POST /v2/process-instances/9/incidents/search", "").Body.String())
 	if diff := cmp.Diff([]Term{{"processInstanceKey", Equal, []any{int64(9)}}}, queries.asked.All); diff != "" {
 		t.Error(diff)
 	}

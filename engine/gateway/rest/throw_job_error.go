@@ -11,6 +11,7 @@ type thrown struct {
 	ErrorCode    string          `json:"errorCode"`
 	ErrorMessage string          `json:"errorMessage"`
 	Variables    json.RawMessage `json:"variables"`
+	LeaseToken   unsupported     `json:"jobLeaseToken"`
 }
 
 func (a *api) throwJobError(c *call) (any, error) {

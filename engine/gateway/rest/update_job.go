@@ -5,10 +5,12 @@ import "github.com/payhub/payhub/engine/gatewaypb"
 // jobUpdate is the body of PATCH /v2/jobs/{jobKey}.
 type jobUpdate struct {
 	Changeset struct {
-		Retries *int32 `json:"retries"`
-		Timeout *long  `json:"timeout"` // ms from now
+		Retries  *int32      `json:"retries"`
+		Timeout  *long       `json:"timeout"` // ms from now
+		Priority unsupported `json:"priority"`
 	} `json:"changeset"`
-	OperationReference *long `json:"operationReference"`
+	OperationReference *long       `json:"operationReference"`
+	LeaseToken         unsupported `json:"jobLeaseToken"`
 }
 
 // updateJob changes retries, timeout or both. The timeout comes first: it can be refused, because nobody has the job, and

@@ -37,6 +37,7 @@ type UserTask struct {
 	FormKey               int64           `json:"formKey,string,omitempty"`
 	ExternalFormReference string          `json:"externalFormReference,omitempty"`
 	CustomHeaders         json.RawMessage `json:"customHeaders"`
+	Tags                  []string        `json:"tags"` // of the process instance
 	UserTaskOrigin
 }
 

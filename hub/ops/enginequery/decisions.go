@@ -3,6 +3,7 @@ package enginequery
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
 	"github.com/payhub/payhub/hub/ops"
@@ -15,11 +16,25 @@ type decisions struct{ find ops.Finder }
 
 // DecisionDefinitions implements rest.DecisionQueries.
 func (q decisions) DecisionDefinitions(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionDefinition], error) {
-	return search(ctx, s, "decisionDefinitionKey", q.find.Decisions, func(d *ops.Decision) rest.DecisionDefinition {
+	var keys []any
+	found, err := search(ctx, s, "decisionDefinitionKey", q.find.Decisions, func(d *ops.Decision) rest.DecisionDefinition {
+		keys = append(keys, d.RequirementsKey)
 		return rest.DecisionDefinition{
 			Key: d.Key, ID: d.ID, Name: d.Name, Version: d.Version, RequirementsKey: d.RequirementsKey, RequirementsID: d.RequirementsID, Tenant: tenant,
 		}
 	})
+	if err != nil {
+		return found, err
+	}
+	resources := map[int64]ops.DecisionRequirements{}
+	err = related(ctx, "decisionRequirementsKey", keys, q.find.DecisionRequirements, func(r *ops.DecisionRequirements) {
+		resources[r.Key] = *r
+	})
+	for i := range found.Items {
+		d := &found.Items[i]
+		d.RequirementsName, d.RequirementsVersion = resources[d.RequirementsKey].Name, resources[d.RequirementsKey].Version
+	}
+	return found, err
 }
 
 // DecisionRequirements implements rest.DecisionQueries.
@@ -37,13 +52,43 @@ func (q decisions) DecisionXML(ctx context.Context, key int64) (string, error) {
 
 // DecisionInstances implements rest.DecisionQueries.
 func (q decisions) DecisionInstances(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionInstance], error) {
-	return search(ctx, s, "decisionEvaluationKey", q.find.DecisionInstances, decisionInstance)
+	found, err := search(ctx, s, "decisionEvaluationKey", q.find.DecisionInstances, decisionInstance)
+	if err != nil {
+		return found, err
+	}
+	return found, q.setRoots(ctx, found.Items)
+}
+
+// setRoots sets the decision that each evaluation was requested for, which is evaluated last. A failed evaluation may not have reached it.
+func (q decisions) setRoots(ctx context.Context, items []rest.DecisionInstance) error {
+	var evaluations []any
+	for i := range items {
+		evaluations = append(evaluations, items[i].EvaluationKey)
+	}
+	counts, succeeded := map[int64]int{}, map[string]int64{}
+	err := related(ctx, "decisionEvaluationKey", evaluations, q.find.DecisionInstances, func(d *ops.DecisionInstance) {
+		counts[d.EvaluationKey]++
+		if d.Failure == "" {
+			succeeded[d.ID] = d.DecisionKey
+		}
+	})
+	for i := range items {
+		evaluation := items[i].EvaluationKey
+		last := fmt.Sprintf("%d-%d", evaluation, counts[evaluation])
+		items[i].RootDecisionKey = cmp.Or(succeeded[last], -1)
+	}
+	return err
 }
 
 // DecisionInstance implements rest.DecisionQueries.
 func (q decisions) DecisionInstance(ctx context.Context, id string) (rest.DecisionInstanceDetails, error) {
 	d, err := q.find.DecisionInstance(ctx, id)
-	details := rest.DecisionInstanceDetails{DecisionInstance: decisionInstance(&d)}
+	if err != nil {
+		return rest.DecisionInstanceDetails{}, statusOf(err)
+	}
+	items := []rest.DecisionInstance{decisionInstance(&d)}
+	err = q.setRoots(ctx, items)
+	details := rest.DecisionInstanceDetails{DecisionInstance: items[0]}
 	for _, in := range d.Trace.Inputs {
 		details.Inputs = append(details.Inputs, rest.DecisionInput(in))
 	}
@@ -54,7 +99,7 @@ func (q decisions) DecisionInstance(ctx context.Context, id string) (rest.Decisi
 		}
 		details.Rules = append(details.Rules, rule)
 	}
-	return details, statusOf(err)
+	return details, err
 }
 
 func decisionInstance(d *ops.DecisionInstance) rest.DecisionInstance {

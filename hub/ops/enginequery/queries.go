@@ -62,6 +62,25 @@ func search[T, R any](ctx context.Context, s rest.Search, sorted string, find fu
 	return found, nil
 }
 
+// related reads the rows whose field has one of the keys. A page then needs no query for each of its items.
+func related[T any](
+	ctx context.Context, field string, keys []any, find func(context.Context, ops.Terms, ops.Page) (ops.List[T], error), visit func(*T),
+) error {
+	terms := ops.Terms{All: []ops.Term{{Field: field, Operator: ops.In, Values: keys}}}
+	page := ops.Page{Limit: 1000, Sort: field, Ascending: true}
+	for more := len(keys) > 0; more; more = page.After != "" {
+		list, err := find(ctx, terms, page)
+		if err != nil {
+			return statusOf(err)
+		}
+		for i := range list.Items {
+			visit(&list.Items[i])
+		}
+		page.After = list.Next
+	}
+	return nil
+}
+
 // filterOf is a search without its page.
 func filterOf(s rest.Search) ops.Terms {
 	terms := ops.Terms{All: termsOf(s.All), Mask: s.Mask}

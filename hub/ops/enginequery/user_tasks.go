@@ -14,7 +14,9 @@ var _ rest.UserTaskQueries = (*Queries)(nil)
 // UserTasks implements rest.UserTaskQueries.
 func (q *Queries) UserTasks(ctx context.Context, s rest.Search) (rest.Found[rest.UserTask], error) {
 	names := names{models: q.models}
+	var instances []any
 	found, err := search(ctx, s, "userTaskKey", q.find.UserTasks, func(u *ops.UserTask) rest.UserTask {
+		instances = append(instances, u.InstanceKey)
 		return rest.UserTask{
 			Key: u.Key, Name: names.of(ctx, u.DefinitionKey, u.ElementID), State: u.State, Assignee: u.Assignee,
 			CandidateGroups: u.CandidateGroups,
@@ -28,7 +30,13 @@ func (q *Queries) UserTasks(ctx context.Context, s rest.Search) (rest.Found[rest
 			},
 		}
 	})
-	return found, cmp.Or(err, statusOf(names.err))
+	tags := map[int64][]string{}
+	tagsErr := related(ctx, "processInstanceKey", instances, q.find.Instances, func(i *ops.Instance) { tags[i.Key] = i.Tags })
+	for i := range found.Items {
+		task := &found.Items[i]
+		task.Tags = append([]string{}, tags[task.InstanceKey]...)
+	}
+	return found, cmp.Or(err, statusOf(names.err), tagsErr)
 }
 
 // UserTask implements rest.UserTaskQueries.

@@ -191,20 +191,27 @@ func writeJSON(w http.ResponseWriter, status int, body any) {
 func CurrentUser(w http.ResponseWriter, r *http.Request) {
 	access, ok := auth.FromContext(r.Context())
 	if !ok {
-		access.Subject = auth.NewSubject("", "")
+		// Camunda's clients reject an empty name, but the console relies on it to detect a hub without login.
+		name := "anonymous"
+		if strings.HasPrefix(r.UserAgent(), "Mozilla/") {
+			name = ""
+		}
+		access.Subject = auth.NewSubject(name, "")
 	}
 	type tenant struct {
-		ID   string `json:"tenantId"`
-		Name string `json:"name"`
+		ID          string `json:"tenantId"`
+		Name        string `json:"name"`
+		Description string `json:"description"`
 	}
 	ids, _ := access.Tenants(auth.ReadPayments)
 	tenants := []tenant{}
 	for _, id := range ids {
-		tenants = append(tenants, tenant{id, id})
+		tenants = append(tenants, tenant{ID: id, Name: id})
 	}
 	writeJSON(w, http.StatusOK, map[string]any{
 		"username": access.Name, "displayName": cmp.Or(access.DisplayName, access.Name), "roles": access.Roles, "tenants": tenants,
 		"groups": []string{}, "authorizedComponents": []string{}, "c8Links": map[string]string{}, "canLogout": access.Via == "session",
+		"email": "", "salesPlanType": "", // Some of Camunda's clients require these, and others reject null.
 	})
 }
 

@@ -64,11 +64,15 @@ func Reject(w http.ResponseWriter, status int, detail string) {
 	writeProblem(w, status, map[string]any{"detail": detail})
 }
 
-// RejectRequest is Reject for a request that may belong to /v1, whose errors also have a code.
+// RejectRequest is Reject for a request that may belong to /v1, whose errors also have a code, or to /v2, whose clients
+// require the instance.
 func RejectRequest(w http.ResponseWriter, r *http.Request, status int, detail string) {
 	problem := map[string]any{"detail": detail}
 	if strings.HasPrefix(r.URL.Path, "/v1/") {
 		problem["code"] = strings.ReplaceAll(strings.ToLower(http.StatusText(status)), " ", "_")
+	}
+	if strings.HasPrefix(r.URL.Path, "/v2/") {
+		problem["instance"] = r.URL.Path
 	}
 	writeProblem(w, status, problem)
 }
