@@ -1,3 +1,3 @@
-// Package camunda runs Camunda's Java client and Camunda Process Test against payhub dev. The tests themselves are the JUnit
-// classes in testdata. They need a JDK and Maven.
+// Package camunda runs Camunda's Java client, Camunda Process Test and Camunda's Python client against payhub dev. The tests themselves
+// are the JUnit classes in testdata, and python/walk.py. They need a JDK, Maven, and Python with venv.
 package camunda

@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 )
 
 // client is a published client: how it is installed from its registry and how its driver starts.
@@ -88,29 +90,33 @@ func installPython(home, cache string) error {
 }
 
 func installJava(version string) func(home, cache string) error {
-	return installJavaFrom("java", version, "Driver.java")
+	return installJavaFrom("java", version)
 }
 
-// installJavaFrom gets the client that the POM in a folder names, in a version, and compiles the program beside it.
-func installJavaFrom(folder, version, program string) func(home, cache string) error {
+// installJavaFrom gets the client that the POM in a folder names, in a version.
+func installJavaFrom(folder, version string) func(home, cache string) error {
 	return func(home, cache string) error {
 		dir, pom := filepath.Join(cache, filepath.Base(folder)+"-"+version), filepath.Join(home, folder, "pom.xml")
-		err := onceFor(pom, dir, func() error {
+		return onceFor(pom, dir, func() error {
 			return command(home, "mvn", "-q", "-B", "-f", pom, "-Dclient.version="+version, "dependency:copy-dependencies", "-DoutputDirectory="+filepath.Join(dir, "lib"))
 		})
-		if err != nil {
-			return err
-		}
-		return command(home, "javac", "-nowarn", "-d", filepath.Join(dir, "classes"), "-cp", filepath.Join(dir, "lib", "*"), filepath.Join(home, folder, program))
 	}
 }
 
 func startJava(version string) func(home, cache, address string) (driver, error) {
 	return func(home, cache, address string) (driver, error) {
 		dir := filepath.Join(cache, "java-"+version)
-		return startProcess(home, nil, "java", "-Xmx256m", "-cp", filepath.Join(dir, "classes")+":"+filepath.Join(dir, "lib", "*"), "Driver", address)
+		return startProcess(home, nil, "java", javaArguments(dir, filepath.Join(home, "java", "Driver.java"), address)...)
 	}
 }
+
+// javaArguments compile and run a source file in one JVM, with the client that is installed in dir.
+func javaArguments(dir, source string, arguments ...string) []string {
+	return slices.Concat(strings.Fields(quickJVM), []string{"-Xmx256m", "-cp", filepath.Join(dir, "lib", "*"), source}, arguments)
+}
+
+// quickJVM turns off the optimising compiler, which costs a short run more CPU time than it saves.
+const quickJVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 
 // onceFor installs into a folder unless that was done for the same list of packages.
 func onceFor(list, dir string, install func() error) error {
@@ -134,6 +140,7 @@ func onceFor(list, dir string, install func() error) error {
 func command(dir, name string, arguments ...string) error {
 	c := exec.Command(name, arguments...)
 	c.Dir = dir
+	c.Env = append(c.Environ(), "MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" "+quickJVM)
 	if out, err := c.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s %v: %w\n%s", name, arguments, err, out)
 	}

@@ -36,13 +36,18 @@ var walkers = []walker{
 			return c
 		},
 	},
-	{
-		&client{name: "rest-java-8.8.14", tools: []string{"java", "javac", "mvn"}, install: installJavaFrom("java/rest", "8.8.14", "Walk.java")}, "java",
-		func(_, cache, address, models string) *exec.Cmd {
-			dir := filepath.Join(cache, "rest-8.8.14")
-			return exec.Command("java", "-Xmx256m", "-cp", filepath.Join(dir, "classes")+":"+filepath.Join(dir, "lib", "*"), "Walk", address, models)
+	javaWalker("8.8.14", "java88"),
+	javaWalker("8.9.0", "java89"),
+}
+
+func javaWalker(version, prefix string) walker {
+	return walker{
+		&client{name: "rest-java-" + version, tools: []string{"java", "javac", "mvn"}, install: installJavaFrom("java/rest", version)}, prefix,
+		func(home, cache, address, models string) *exec.Cmd {
+			source := filepath.Join(home, "java", "rest", "Walk.java")
+			return exec.Command("java", javaArguments(filepath.Join(cache, "rest-"+version), source, address, models, prefix)...)
 		},
-	},
+	}
 }
 
 // walkREST runs the walkers and names those whose tools are not there.

@@ -13,12 +13,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Walks through the REST API with camunda-client-java as it is by default. Arguments: http://HOST:PORT, a folder with models. */
+/** Walks through the REST API with camunda-client-java as it is by default. Arguments: http://HOST:PORT, a folder with models, the prefix of their ids. */
 public class Walk {
   private static CamundaClient client;
+  private static String prefix;
 
   public static void main(String[] args) throws Exception {
-    try (CamundaClient c = CamundaClient.newClientBuilder().restAddress(URI.create(args[0])).defaultRequestTimeout(Duration.ofSeconds(60)).build()) {
+    prefix = args[2];
+    URI address = URI.create(args[0]); // it serves no gRPC, so a call that falls back to gRPC fails
+    try (CamundaClient c = CamundaClient.newClientBuilder().restAddress(address).grpcAddress(address).build()) {
       client = c;
       check(c.getConfiguration().preferRestOverGrpc(), "REST is the default");
       check(c.newTopologyRequest().send().join().getPartitionsCount() == 1, "topology");
@@ -26,7 +29,7 @@ public class Walk {
       var deployed = c.newDeployResourceCommand().addResourceFile(models.resolve("task.bpmn").toString()).addResourceFile(models.resolve("wait.bpmn").toString())
           .addResourceFile(models.resolve("straight.bpmn").toString()).send().join();
       check(deployed.getProcesses().size() == 3, "deployment");
-      var done = c.newCreateInstanceCommand().bpmnProcessId("java-straight").latestVersion().variables(Map.of("a", 1, "b", 2)).withResult().fetchVariables("b").send().join();
+      var done = c.newCreateInstanceCommand().bpmnProcessId(prefix + "-straight").latestVersion().variables(Map.of("a", 1, "b", 2)).withResult().fetchVariables("b").send().join();
       check(done.getVariablesAsMap().equals(Map.of("b", 2)), "result " + done.getVariables());
       long instance = incident(deployed.getProcesses().get(0).getProcessDefinitionKey());
       move(); // before there is a worker that would take its job
@@ -55,7 +58,7 @@ public class Walk {
     var found = soon("the evaluation", () -> client.newDecisionInstanceSearchRequest().filter(f -> f.decisionDefinitionKey(decision)).send().join().items());
     var details = client.newDecisionInstanceGetRequest(found.getDecisionInstanceId()).send().join();
     check(details.getMatchedRules().get(0).getRuleId().equals("small") && details.getEvaluatedInputs().get(0).getInputValue().equals("5"), "decision " + details);
-    check(client.newDecisionDefinitionGetRequest(decision).send().join().getDmnDecisionId().equals("java-rate"), "decision definition");
+    check(client.newDecisionDefinitionGetRequest(decision).send().join().getDmnDecisionId().equals(prefix + "-rate"), "decision definition");
     check(client.newDecisionDefinitionGetXmlRequest(decision).send().join().contains("decisionTable"), "decision model");
   }
 
@@ -92,7 +95,7 @@ public class Walk {
   /** Fails a job until a person must help, helps, and completes it. */
   private static long incident(long definition) throws Exception {
     long instance = client.newCreateInstanceCommand().processDefinitionKey(definition).variables(Map.of("amount", "10.50")).send().join().getProcessInstanceKey();
-    long job = activate("java-work").getKey();
+    long job = activate(prefix + "-work").getKey();
     client.newFailCommand(job).retries(0).errorMessage("no money").send().join();
     var incident = soon("the incident", () -> client.newIncidentSearchRequest().filter(f -> f.processInstanceKey(instance).state(IncidentState.ACTIVE)).send().join().items());
     check(incident.getErrorMessage().equals("no money") && incident.getJobKey() == job, "incident " + incident);
@@ -100,7 +103,7 @@ public class Walk {
     client.newSetVariablesCommand(instance).variables(Map.of("amount", "9.50")).send().join();
     client.newUpdateJobCommand(job).updateRetries(1).send().join();
     client.newResolveIncidentCommand(incident.getIncidentKey()).send().join();
-    check(activate("java-work").getVariablesAsMap().get("amount").equals("9.50"), "the new amount");
+    check(activate(prefix + "-work").getVariablesAsMap().get("amount").equals("9.50"), "the new amount");
     client.newCompleteCommand(job).variables(Map.of("paid", true)).send().join();
     refused(404, () -> client.newCompleteCommand(job).send().join());
     return instance;
@@ -109,11 +112,11 @@ public class Walk {
   /** Lets the client's own worker throw an error that the model catches. */
   private static void worker() throws Exception {
     var thrown = new CountDownLatch(1);
-    long instance = client.newCreateInstanceCommand().bpmnProcessId("java-task").latestVersion().send().join().getProcessInstanceKey();
-    try (var worker = client.newWorker().jobType("java-work").handler((c, job) -> {
+    long instance = client.newCreateInstanceCommand().bpmnProcessId(prefix + "-task").latestVersion().send().join().getProcessInstanceKey();
+    try (var worker = client.newWorker().jobType(prefix + "-work").handler((c, job) -> {
       c.newThrowErrorCommand(job).errorCode("E-known").send().join();
       thrown.countDown();
-    }).requestTimeout(Duration.ofSeconds(1)).open()) {
+    }).open()) {
       check(thrown.await(60, TimeUnit.SECONDS), "the worker got its job");
     }
     soon("the other end", () -> client.newElementInstanceSearchRequest().filter(f -> f.processInstanceKey(instance).elementId("other-end")).send().join().items());
@@ -121,7 +124,7 @@ public class Walk {
 
   /** Takes an instance from its work to the other end. */
   private static void move() throws Exception {
-    long instance = client.newCreateInstanceCommand().bpmnProcessId("java-task").latestVersion().send().join().getProcessInstanceKey();
+    long instance = client.newCreateInstanceCommand().bpmnProcessId(prefix + "-task").latestVersion().send().join().getProcessInstanceKey();
     long work = soon("the work", () -> client.newElementInstanceSearchRequest().filter(f -> f.processInstanceKey(instance).elementId("work")).send().join().items()).getElementInstanceKey();
     client.newModifyProcessInstanceCommand(instance).activateElement("other-end").withVariables(Map.of("moved", true)).and().terminateElement(work).send().join();
     soon("the moved instance", () -> client.newProcessInstanceSearchRequest().filter(f -> f.processInstanceKey(instance).state(ProcessInstanceState.COMPLETED)).send().join().items());
@@ -130,30 +133,30 @@ public class Walk {
 
   /** Correlates a message with an instance that waits for it, and publishes one that nobody waits for yet. */
   private static void message() throws Exception {
-    long instance = client.newCreateInstanceCommand().bpmnProcessId("java-wait").latestVersion().variables(Map.of("orderId", "o-1")).send().join().getProcessInstanceKey();
+    long instance = client.newCreateInstanceCommand().bpmnProcessId(prefix + "-wait").latestVersion().variables(Map.of("orderId", "o-1")).send().join().getProcessInstanceKey();
     soon("the subscription", () -> client.newMessageSubscriptionSearchRequest().filter(f -> f.processInstanceKey(instance)).send().join().items());
-    var got = client.newCorrelateMessageCommand().messageName("java-paid").correlationKey("o-1").send().join();
+    var got = client.newCorrelateMessageCommand().messageName(prefix + "-paid").correlationKey("o-1").send().join();
     check(got.getProcessInstanceKey() == instance, "who got the message");
-    refused(404, () -> client.newCorrelateMessageCommand().messageName("java-paid").correlationKey("o-1").send().join());
+    refused(404, () -> client.newCorrelateMessageCommand().messageName(prefix + "-paid").correlationKey("o-1").send().join());
     client.newCancelInstanceCommand(instance).send().join();
     soon("the cancelled instance", () -> client.newProcessInstanceSearchRequest().filter(f -> f.processInstanceKey(instance).state(ProcessInstanceState.TERMINATED)).send().join().items());
-    client.newPublishMessageCommand().messageName("java-paid").correlationKey("o-2").timeToLive(Duration.ofMinutes(1)).messageId("once").send().join();
-    refused(409, () -> client.newPublishMessageCommand().messageName("java-paid").correlationKey("o-2").timeToLive(Duration.ofMinutes(1)).messageId("once").send().join());
+    client.newPublishMessageCommand().messageName(prefix + "-paid").correlationKey("o-2").timeToLive(Duration.ofMinutes(1)).messageId("once").send().join();
+    refused(409, () -> client.newPublishMessageCommand().messageName(prefix + "-paid").correlationKey("o-2").timeToLive(Duration.ofMinutes(1)).messageId("once").send().join());
   }
 
   /** Reads what is left of an instance, by search and by key. */
   private static void queries(long instance) throws Exception {
     var ended = soon("the instance", () -> client.newProcessInstanceSearchRequest().filter(f -> f.processInstanceKey(instance)
-        .startDate(d -> d.gte(OffsetDateTime.now().minusDays(1))).endDate(d -> d.exists(true)).processDefinitionId(d -> d.like("java-*"))).sort(s -> s.startDate().desc()).page(p -> p.limit(5)).send().join().items());
+        .startDate(d -> d.gte(OffsetDateTime.now().minusDays(1))).endDate(d -> d.exists(true)).processDefinitionId(d -> d.like(prefix + "-*"))).sort(s -> s.startDate().desc()).page(p -> p.limit(5)).send().join().items());
     check(client.newProcessInstanceGetRequest(instance).send().join().getEndDate().equals(ended.getEndDate()), "the end");
     var first = client.newProcessInstanceSearchRequest().page(p -> p.limit(1)).send().join();
     var second = client.newProcessInstanceSearchRequest().page(p -> p.limit(1).after(first.page().endCursor())).send().join();
     check(first.items().get(0).getProcessInstanceKey() < second.items().get(0).getProcessInstanceKey(), "the next page");
     var variable = soon("the variable", () -> client.newVariableSearchRequest().filter(f -> f.processInstanceKey(instance).name("paid")).send().join().items());
     check(variable.getValue().equals("true"), "its value");
-    check(!client.newJobSearchRequest().filter(f -> f.type("java-after")).send().join().items().stream().anyMatch(j -> j.getProcessInstanceKey() == instance), "open jobs");
-    var definition = client.newProcessDefinitionSearchRequest().filter(f -> f.processDefinitionId("java-task")).send().join().items().get(0);
-    check(client.newProcessDefinitionGetXmlRequest(definition.getProcessDefinitionKey()).send().join().contains("java-task"), "the model");
+    check(!client.newJobSearchRequest().filter(f -> f.type(prefix + "-after")).send().join().items().stream().anyMatch(j -> j.getProcessInstanceKey() == instance), "open jobs");
+    var definition = client.newProcessDefinitionSearchRequest().filter(f -> f.processDefinitionId(prefix + "-task")).send().join().items().get(0);
+    check(client.newProcessDefinitionGetXmlRequest(definition.getProcessDefinitionKey()).send().join().contains(prefix + "-task"), "the model");
     check(!client.newProcessDefinitionElementStatisticsRequest(definition.getProcessDefinitionKey()).send().join().isEmpty(), "statistics");
   }
 }
