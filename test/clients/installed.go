@@ -140,7 +140,6 @@ func onceFor(list, dir string, install func() error) error {
 func command(dir, name string, arguments ...string) error {
 	c := exec.Command(name, arguments...)
 	c.Dir = dir
-	c.Env = append(c.Environ(), "MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" "+quickJVM)
 	if out, err := c.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s %v: %w\n%s", name, arguments, err, out)
 	}

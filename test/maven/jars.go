@@ -49,10 +49,7 @@ func Jars(ctx context.Context, server string, pom []byte) (string, error) {
 	if err := os.RemoveAll(jars); err != nil {
 		return "", err
 	}
-	mvn := exec.CommandContext(ctx, "mvn", "-q", "-B", "-f", wanted, "dependency:copy-dependencies", "-DoutputDirectory="+jars)
-	// The optimising compiler costs a short run more CPU time than it saves.
-	mvn.Env = append(os.Environ(), "MAVEN_OPTS="+os.Getenv("MAVEN_OPTS")+" -XX:TieredStopAtLevel=1")
-	out, err := mvn.CombinedOutput()
+	out, err := exec.CommandContext(ctx, "mvn", "-q", "-B", "-f", wanted, "dependency:copy-dependencies", "-DoutputDirectory="+jars).CombinedOutput()
 	if err != nil {
 		return "", &Unavailable{server, fmt.Sprintf("its jars cannot be had from Maven Central: %v\n%s", err, out)}
 	}

@@ -58,8 +58,8 @@ func TestLegacyClientsKeepTheirResponses(t *testing.T) {
 	}}
 	handler := serve(t, router, &readings{})
 	for agent, legacy := range map[string]bool{
-		"camunda-client-java/8.8.14": true, "node": true, "Mozilla/5.0": true,
-		"camunda-client-java/8.9.0": false, "python-httpx/0.29.0": false, "": false,
+		"camunda-client-java/8.8.14": true, "node": true, "Mozilla/5.0": true, "curl/8.5.0": true, "": true,
+		"camunda-client-java/8.9.0": false, "python-httpx/0.29.0": false, "camunda-api/8.9": false,
 	} {
 		client := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			r.Header.Set("User-Agent", agent)

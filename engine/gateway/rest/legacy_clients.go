@@ -1,20 +1,14 @@
 package rest
 
-import (
-	"slices"
-	"strings"
-)
+import "regexp"
 
-// legacyAgents are the prefixes of the User-Agent of the clients that get the responses of Camunda 8.8, in which a field without a value
-// is absent. No one form suits all clients, and nothing else in a request tells them apart: the JavaScript client 8.8 rejects null if it
-// validates responses, and the Java client 8.8 rejects a body after a deletion, while the Python client requires both.
-// The JavaScript client sends only the name of its runtime.
-var legacyAgents = []string{"camunda-client-java/8.8.", "zeebe-client-java/", "camunda8-sdk-nodejs/", "node", "undici", "Mozilla/"}
+// currentAgents matches the User-Agent of the clients that need the responses of Camunda 8.9, in which no field is absent. No one form
+// suits all clients, and nothing else in a request tells them apart: the JavaScript client 8.8 rejects null if it validates responses,
+// and the Java client 8.8 rejects a body after a deletion, while the Python client requires both. That sends only its HTTP library's name.
+var currentAgents = regexp.MustCompile(`^(python-httpx/|camunda-client-java/8\.(9|\d\d)\.|camunda-api/8\.9)`)
 
-func (c *call) fromLegacyClient() bool {
-	agent := c.UserAgent()
-	return slices.ContainsFunc(legacyAgents, func(prefix string) bool { return strings.HasPrefix(agent, prefix) })
-}
+// fromLegacyClient reports whether the caller gets the released form of responses, which is that of Camunda 8.8.
+func (c *call) fromLegacyClient() bool { return !currentAgents.MatchString(c.UserAgent()) }
 
 // emptyOK is a 200 without a body, which a legacy client expects after a deletion.
 type emptyOK struct{}

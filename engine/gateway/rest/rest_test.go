@@ -36,6 +36,7 @@ func send(handler http.Handler, request, body string) *httptest.ResponseRecorder
 	method, path, _ := strings.Cut(request, " ")
 	r := httptest.NewRequest(method, path, strings.NewReader(body))
 	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set("User-Agent", "camunda-api/8.9")
 	w := httptest.NewRecorder()
 	handler.ServeHTTP(w, r)
 	return w
@@ -209,6 +210,7 @@ func TestDeployment(t *testing.T) {
 	form := func(parts ...string) *httptest.ResponseRecorder {
 		r := httptest.NewRequest("POST", "/v2/deployments", strings.NewReader("--b\r\n"+strings.Join(parts, "\r\n--b\r\n")+"\r\n--b--\r\n"))
 		r.Header.Set("Content-Type", "multipart/form-data; boundary=b")
+		r.Header.Set("User-Agent", "camunda-api/8.9")
 		w := httptest.NewRecorder()
 		handler.ServeHTTP(w, r)
 		return w

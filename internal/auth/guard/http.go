@@ -191,10 +191,10 @@ func writeJSON(w http.ResponseWriter, status int, body any) {
 func CurrentUser(w http.ResponseWriter, r *http.Request) {
 	access, ok := auth.FromContext(r.Context())
 	if !ok {
-		// Camunda's clients reject an empty name, but the console relies on it to detect a hub without login.
-		name := "anonymous"
-		if strings.HasPrefix(r.UserAgent(), "Mozilla/") {
-			name = ""
+		// The empty name tells the console and other programs that the hub has no login. Camunda's Python client rejects it.
+		name := ""
+		if strings.HasPrefix(r.UserAgent(), "python-httpx/") {
+			name = "anonymous"
 		}
 		access.Subject = auth.NewSubject(name, "")
 	}
