@@ -35,6 +35,12 @@ func pain002(group, block string, rows ...string) string {
 	return text + "</OrgnlPmtInfAndSts></CstmrPmtStsRpt></Document>"
 }
 
+// unparsed is the rejection of a file whose id the bank could not read.
+func unparsed(id, text string) string {
+	return "<Document><CstmrPmtStsRpt><OrgnlGrpInfAndSts><OrgnlMsgId>" + id + "</OrgnlMsgId><GrpSts>RJCT</GrpSts><StsRsnInf>" +
+		"<Rsn><Cd>FF01</Cd></Rsn><AddtlInf>" + text + "</AddtlInf></StsRsnInf></OrgnlGrpInfAndSts></CstmrPmtStsRpt></Document>"
+}
+
 func camtDetails(reference, more string) string {
 	return "<TxDtls><Refs><EndToEndId>" + reference + "</EndToEndId></Refs>" + more + "</TxDtls>"
 }
@@ -83,6 +89,8 @@ func describeResponses(responses []rail.Response) string {
 			parts = append(parts, r.Submission+" duplicate")
 		case r.Submission != "":
 			parts = append(parts, r.Submission+" "+describeResult(r.Result))
+		case r.Result.State == rail.Mismatch:
+			parts = append(parts, "for an operator")
 		}
 		for _, m := range r.Members {
 			part := strings.TrimSuffix(strings.TrimLeft(m.Reference[24:], "0"), ":payout") + " " + describeResult(m.Result)
@@ -120,14 +128,24 @@ func TestTheResponsesOfABankAreRead(t *testing.T) {
 	for _, c := range [][2]string{
 		{pain002("ACCP", "", "ACSP"), "S1 pending"},
 		{pain002("PART", "PART", "ACCP", "RJCT AC04", "ACSC"), "S1 pending; 2 rejected ACCOUNT_CLOSED; 3 done"},
-		{pain002("", "", "RJCT AM04", "RJCT X99", "RJCT AM05"), "S1 pending; 1 rejected OTHER halted; 2 rejected OTHER"},
+		{pain002("", "", "RJCT AM04", "RJCT X99", "RJCT AM05"), "S1 pending; 1 rejected OTHER halted; 2 rejected OTHER; 3 mismatch"},
+		{pain002("PART", "", "RJCT AC04", "RJCT NARR", "PAID"), "S1 pending; 1 rejected ACCOUNT_CLOSED; 2 mismatch; 3 mismatch"},
+		{pain002("ACSC", "", "RJCT", "", "ACSC"), "S1 done; 1 mismatch; 3 done"},
+		{strings.Replace(pain002("ACSC", "", "RJCT AC04"), "<TxSts>RJCT</TxSts>", "", 1), "S1 done; 1 mismatch"},
+		{strings.Replace(pain002("PART", "", "RJCT AC04", "ACSC"), endToEnd(1), "", 1), "S1 mismatch; 2 done"},
+		{pain002("RCVC", "", "RCVC"), "S1 pending"},
+		{strings.Replace(pain002("RVCM", "", "RVNM", "RVMC NARR", "RVNA"), endToEnd(1), "", 1), "S1 pending; for an operator"},
+		{unparsed("", "the file is invalid"), "for an operator"},
+		{strings.ReplaceAll(pain002("PART", "", "RJCT AC04"), "S1", ""), "for an operator; 1 mismatch"},
+		{pain002("RJCT AM05", "", "RJCT AM05"), "S1 mismatch; 1 mismatch"},
+		{pain002("RJCT DUPL", "", "RJCT DUPL"), "S1 duplicate"},
 		{pain002("ACSC", "", "PDNG"), "S1 done; 1 pending"},
 		{pain002("RJCT FF01", ""), "S1 rejected OTHER"},
 		{pain002("ACTC", "RJCT AM04"), "S1 rejected OTHER halted"},
 		{pain002("RJCT", "", "RJCT AC01"), "S1 rejected OTHER; 1 rejected ACCOUNT_NOT_FOUND"},
 		{pain002("RJCT DUPL", ""), "S1 duplicate"},
 		{pain002("RJCT FF01", "RJCT DU02", "RJCT"), "S1 duplicate"},
-		{pain002("RJCT", "", "RJCT AC01", "RJCT AM05"), "S1 duplicate"},
+		{pain002("RJCT", "", "RJCT AC01", "RJCT AM05"), "S1 mismatch; 1 rejected ACCOUNT_NOT_FOUND; 2 mismatch"},
 		{own(paid), "1 done B1 10.50 EUR"},
 		{camt("Rpt", ownIBAN, paid), "1 done B1 10.50 EUR"},
 		{batch, "1 done 10.50 EUR; 2 done 10.50 EUR"},
@@ -148,27 +166,41 @@ func TestTheResponsesOfABankAreRead(t *testing.T) {
 	}
 }
 
-func TestADoubtfulResponseOfABankMovesNoMoney(t *testing.T) {
+func TestAnUnclearStatusReportPutsItsSubmissionInDoubt(t *testing.T) {
 	rejected := pain002("PART", "", "RJCT AC04")
 	counted := "<NbOfTxsPerSts><DtldNbOfTxs>1</DtldNbOfTxs><DtldSts>RJCT</DtldSts></NbOfTxsPerSts></OrgnlGrpInfAndSts>"
-	part := camtDetails(endToEnd(1), `<Amt Ccy="EUR">10.50</Amt>`)
 	for _, c := range [][2]string{
-		{pain002("CANC", ""), `the status "CANC" is not listed`},
-		{pain002("PART", "", "RJCT AC04", "PAID"), `the status "PAID" is not listed`},
-		{pain002("RJCT NARR", ""), `the reason "NARR"`},
-		{pain002("PART", "", "RJCT"), `the reason "none"`},
+		{pain002("CANC", ""), `the unlisted status "CANC"`},
+		{pain002("RJCT NARR", "", "RJCT"), `reason "NARR", which may mean a duplicate: about …`},
+		{pain002("RJCT", ""), "without a reason code"},
+		{unparsed("", "Cannot parse in/S1.xml"), "Cannot parse"},
+		{unparsed("NOTPROVIDED", "acme_S1.XML"), "RJCT FF01"},
+		{unparsed("S1.xml", ""), "without its OrgnlMsgId"},
 		{pain002("RJCT FF01", "", "ACSC"), "contradicts"},
 		{pain002("RJCT FF01", "ACCP"), "contradicts"},
-		{strings.Replace(pain002("ACSC", ""), "</OrgnlGrpInfAndSts>", counted, 1), "contradicts"},
+		{strings.Replace(pain002("ACSC", ""), "</OrgnlGrpInfAndSts>", counted, 1), "and names 0"},
+		{strings.Replace(pain002("PART", ""), "</OrgnlGrpInfAndSts>", counted, 1), "and names 0"},
 		{strings.Replace(pain002("ACSC", "RJCT AC04"), "InfId>S1", "InfId>other", 1), "names none of its rows"},
 		{strings.Replace(rejected, endToEnd(1), "", 1), "no OrgnlEndToEndId"},
 		{strings.TrimSuffix(rejected, "</Document>"), "unexpected EOF"},
+		{rejected[:len(rejected)/2], "unexpected EOF"},
+		{zipOf(t, rejected, "notes"), `"1.xml": the file is not pain.002`},
+	} {
+		responses, err := openBank(t, iso20022.Options{}, nil).ReadFile(rail.File{Content: []byte(c[0])})
+		if err != nil || describeResponses(responses) != "S1 mismatch" || !strings.Contains(responses[0].Result.Reason, c[1]) {
+			t.Errorf("%q\ngives %v and the error %v, want %q", c[0], responses, err, c[1])
+		}
+	}
+}
+
+func TestADoubtfulResponseOfABankMovesNoMoney(t *testing.T) {
+	part := camtDetails(endToEnd(1), `<Amt Ccy="EUR">10.50</Amt>`)
+	for _, c := range [][2]string{
 		{pacs004(""), "names no transaction"},
 		{pacs004(strings.Replace(returnOf1, "4.00", "4,00", 1)), "not a number"},
 		{camt("Stmt", ownIBAN, camtEntry("20.00 DBIT BOOK B1", part, part)), "add up to -21.00 EUR"},
 		{camt("Stmt", "0000000001", camtEntry("10.50 DBIT BOOK B1", part)), "account.statementId"},
 		{strings.Repeat("<a>", 200), "nested deeper"},
-		{zipOf(t, rejected, "notes"), `"1.xml": the file is not pain.002`},
 		{"", "is not pain.002"},
 	} {
 		responses, err := openBank(t, iso20022.Options{}, nil).ReadFile(rail.File{Content: []byte(c[0])})

@@ -24,7 +24,7 @@ const (
 		pollEvery: 2s, calendar: {cutOffs: ["15:00"], weekend: [%s]}}]}, bluebank]`
 )
 
-// isoBank takes files over HTTP, and serves those that a test delivers.
+// isoBank takes files over HTTP, and serves those that a test delivers. An empty one cannot be fetched.
 type isoBank struct {
 	mu               sync.Mutex
 	uploads, mailbox []string
@@ -45,6 +45,9 @@ func (b *isoBank) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(ids) // The rail reports a broken response.
 	default:
 		id, _ := strconv.Atoi(filepath.Base(r.URL.Path))
+		if b.mailbox[id] == "" {
+			w.WriteHeader(http.StatusInternalServerError)
+		}
 		fmt.Fprint(w, b.mailbox[id])
 	}
 }

@@ -25,6 +25,14 @@ const MessageResponse = "rail.response"
 // ErrNoFiles means that a rail's submissions are requests, and not files.
 var ErrNoFiles = errors.New("the rail exchanges no files")
 
+// applyFile handles a file by itself.
+func (q *Queue) applyFile(ctx context.Context, file rail.File, h *handling) error {
+	if err := q.readFile(ctx, file, h); err != nil {
+		return err
+	}
+	return q.settle(ctx, h)
+}
+
 // readFile handles the responses of a file.
 func (q *Queue) readFile(ctx context.Context, file rail.File, h *handling) error {
 	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
@@ -37,6 +45,9 @@ func (q *Queue) readFile(ctx context.Context, file rail.File, h *handling) error
 		return nil
 	}
 	for _, r := range responses {
+		if slices.ContainsFunc(r.Members, isMismatch) { // A reason has only a part of what the operator needs.
+			h.complain("it has results that are not understood")
+		}
 		if err := q.handle(ctx, r, h); err != nil {
 			return err
 		}
@@ -81,7 +92,7 @@ func (q *Queue) File(ctx context.Context, id string) ([]byte, error) { return q.
 // Preview returns what a response would do, in sentences for its approver. With store, it also keeps the file for [Queue.Upload].
 func (q *Queue) Preview(ctx context.Context, file rail.File, store bool) (id, effect string, err error) {
 	h := handling{preview: true}
-	if err := q.readFile(ctx, file, &h); err != nil {
+	if err := q.applyFile(ctx, file, &h); err != nil {
 		return "", "", err
 	}
 	if id = digest(file.Content); store {
@@ -111,7 +122,7 @@ func (q *Queue) Upload(ctx context.Context, action string, approved contract.Sub
 		return err
 	}
 	var h handling
-	if err = q.readFile(ctx, file, &h); err == nil && len(h.problems) > 0 {
+	if err = q.applyFile(ctx, file, &h); err == nil && len(h.problems) > 0 {
 		err = q.keep(ctx, file, h.problem())
 	}
 	return err
@@ -177,6 +188,15 @@ func effectOf(s *state, e event) string {
 // auditTime is how long the payments of a restored hub get to find the payouts that their journals lack.
 const auditTime = 3 * time.Minute
 
+// fetchGrace is how long a file that cannot be fetched holds up the settlements, because it may reject some of their members.
+const fetchGrace = time.Hour
+
+// fetched is a file whose responses are handled, apart from their settlements.
+type fetched struct {
+	file rail.File
+	handling
+}
+
 // mailbox polls a rail's files.
 type mailbox struct {
 	*Queue
@@ -184,10 +204,14 @@ type mailbox struct {
 	handled map[string]bool
 	// retryAt has the files that did not fit at first after a restore.
 	retryAt map[string]time.Time
+	// settling has the files that call a submission done, until all others are read. failedAt has the first failure of each file.
+	settling map[string]*fetched
+	failedAt map[string]time.Time
 }
 
 func (q *Queue) pollMailbox(ctx context.Context, box rail.Mailbox, every time.Duration) {
 	m := mailbox{Queue: q, Mailbox: box, handled: map[string]bool{}, retryAt: map[string]time.Time{}}
+	m.settling, m.failedAt = map[string]*fetched{}, map[string]time.Time{}
 	for {
 		if err := contain(func() error { return m.poll(ctx) }); err != nil && ctx.Err() == nil {
 			q.on.Gate.NoteError("its responses cannot be fetched: " + shorten(err.Error()))
@@ -207,17 +231,33 @@ func (m mailbox) poll(ctx context.Context) error {
 	listing, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	names, err := m.ListFiles(listing)
+	wasRestored, hasReadAll := !restore.At.IsZero(), err == nil
 	for _, name := range names {
-		if !m.handled[name] && !m.on.Now().Before(m.retryAt[name]) && ctx.Err() == nil {
-			err = cmp.Or(err, m.fetch(ctx, name, !restore.At.IsZero())) // one bad file must not hold up the others
+		isDue := !m.handled[name] && m.settling[name] == nil && !m.on.Now().Before(m.retryAt[name])
+		if !isDue || ctx.Err() != nil {
+			continue
 		}
+		if failure := m.fetch(ctx, name, wasRestored); failure != nil { // one bad file must not hold up the others
+			err, m.failedAt[name] = cmp.Or(err, failure), cmp.Or(m.failedAt[name], m.on.Now())
+			hasReadAll = hasReadAll && m.on.Now().Sub(m.failedAt[name]) > fetchGrace
+		}
+	}
+	if !hasReadAll {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(m.settling)) {
+		err = cmp.Or(err, m.finish(ctx, name, m.settling[name], wasRestored))
+		delete(m.settling, name)
 	}
 	return err
 }
 
+func (m mailbox) marker(name string) register.Register {
+	return m.register(apiFetched, digest([]byte(name)))
+}
+
 func (m mailbox) fetch(ctx context.Context, name string, wasRestored bool) error {
-	marker := m.register(apiFetched, digest([]byte(name)))
-	entries, err := marker.Read(ctx)
+	entries, err := m.marker(name).Read(ctx)
 	if m.handled[name] = len(entries) > 0; m.handled[name] || err != nil {
 		return err
 	}
@@ -228,18 +268,29 @@ func (m mailbox) fetch(ctx context.Context, name string, wasRestored bool) error
 		return fmt.Errorf("%.100q: %w", name, err)
 	}
 	file.Name = cmp.Or(file.Name, name)
-	var h handling
-	if err := m.readFile(ctx, file, &h); err != nil {
+	f := &fetched{file: file}
+	if err := m.readFile(ctx, file, &f.handling); err != nil {
 		return err
 	}
-	if len(h.problems) > 0 {
+	if len(f.settlements) > 0 {
+		m.settling[name] = f
+		return nil
+	}
+	return m.finish(ctx, name, f, wasRestored)
+}
+
+func (m mailbox) finish(ctx context.Context, name string, f *fetched, wasRestored bool) error {
+	if err := m.settle(ctx, &f.handling); err != nil {
+		return err
+	}
+	if len(f.problems) > 0 {
 		if wasRestored && m.retryAt[name].IsZero() {
 			m.retryAt[name] = m.on.Now().Add(auditTime)
 			return nil
 		}
-		if err := m.keep(ctx, file, h.problem()); err != nil {
+		if err := m.keep(ctx, f.file, f.problem()); err != nil {
 			return err
 		}
 	}
-	return marker.Append(ctx, register.Pin())
+	return m.marker(name).Append(ctx, register.Pin())
 }

@@ -122,6 +122,9 @@ func (q *Queue) announce(ctx context.Context, s *state, members []member) error 
 		if !found.isOpenIn(s.id) {
 			return err
 		}
+		if s.verdict != nil && s.verdict.Decision == contract.DecideDone && hasOwnDoubt(found.operation) {
+			return nil
+		}
 		return q.signal(ctx, found, fmt.Sprint(s.id, " ", s.news), &update)
 	})
 	if err != nil {

@@ -78,7 +78,7 @@ func (q *Queue) Check(ctx context.Context, id string, decision contract.Decision
 	case e.Kind == withdrawn:
 		effect = "the submission is never sent, and its " + payouts(s.sealed.Count, s.sealed.Total) + " are cancelled"
 	case decision == contract.DecideDone:
-		effect = open + " count as paid, and their payers are debited"
+		effect = open + " count as paid, and their payers are debited. One that the provider has put in doubt needs its own decision"
 	case decision == contract.DecideRejected:
 		effect = open + " fail, and their payers get the money back. If the provider pays them after all, the payers are debited again"
 	case decision == contract.DecideReceived:

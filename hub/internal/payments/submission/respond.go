@@ -26,6 +26,19 @@ type handling struct {
 	outcomes map[string][]money.Amount
 	// problems are what an operator has to look at.
 	problems []string
+	// settlements are the responses that call a whole submission done. [Queue.settle] applies them after all others.
+	settlements []rail.Response
+	// exempted has the members and submissions that no settlement pays. A preview cannot find that in their journals.
+	exempted map[string]bool
+}
+
+func (h *handling) exempt(name string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.exempted == nil {
+		h.exempted = map[string]bool{}
+	}
+	h.exempted[name] = true
 }
 
 func (h *handling) complain(format string, args ...any) {
@@ -58,15 +71,18 @@ func (h *handling) count(result rail.Result, amount money.Amount) {
 	h.outcomes[key] = append(h.outcomes[key], amount)
 }
 
-// handle applies a response. It is idempotent.
+// handle applies a response, and leaves the members that it does not list to [Queue.settle]. It is idempotent.
 func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error {
 	whole := r.Result.State
 	if r.Submission == "" {
+		if whole == rail.Mismatch {
+			h.complain("%s", shorten(r.Result.Reason))
+		}
 		return q.push(ctx, r, r.Members, h)
 	}
 	isPaid := func(p rail.Push) bool { return p.Result.State != rail.Rejected && hasOutcome(p) }
-	saysNothing := whole != rail.Pending && whole != rail.Done && whole != rail.Rejected && !slices.ContainsFunc(r.Members, hasOutcome)
-	if saysNothing && !r.Duplicate {
+	isReceipt := r.Duplicate || slices.Contains([]rail.State{rail.Pending, rail.Done, rail.Rejected, rail.Mismatch}, whole)
+	if !isReceipt && !slices.ContainsFunc(r.Members, hasOutcome) {
 		return nil
 	}
 	s, err := q.record(ctx, r, slices.ContainsFunc(r.Members, isPaid), h)
@@ -86,13 +102,25 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 	switch {
 	case r.Duplicate:
 		return nil
-	case whole == rail.Rejected && (!isSoleRefusal || r.Result.Halted): // the members' own rejections may be those of a copy
+	case whole == rail.Rejected && (!isSoleRefusal || r.Result.Halted), whole == rail.Mismatch && s != nil && !s.isSoleCopy():
+		// The members' own rejections may be those of a copy.
 		pushes = slices.DeleteFunc(slices.Clone(pushes), func(p rail.Push) bool { return !isPaid(p) })
 	}
-	if err := q.push(ctx, r, pushes, h); err != nil || whole != rail.Done || s == nil {
+	if !h.preview && slices.ContainsFunc(pushes, isMismatch) {
+		if err := q.announceReceipt(ctx, s); err != nil {
+			return err
+		}
+	}
+	if err := q.push(ctx, r, pushes, h); err != nil || s == nil {
 		return err
 	}
-	return q.payUnlisted(ctx, s, r, h)
+	if s.isContested() {
+		h.exempt(s.id)
+	}
+	if whole == rail.Done {
+		h.settlements = append(h.settlements, r)
+	}
+	return q.recordDoubt(ctx, s, r, h)
 }
 
 func hasOutcome(p rail.Push) bool {
@@ -114,7 +142,7 @@ func (q *Queue) record(ctx context.Context, r rail.Response, hasPaid bool, h *ha
 		}
 		e := receiptOf(s, r, can, q.on.Now())
 		if r.Result.State == rail.Rejected && !r.Duplicate {
-			e = refusalOf(s, r.Result, hasPaid)
+			e = refusalOf(s, r, hasPaid)
 		}
 		if e != nil && h.preview {
 			h.effects = append(h.effects, effectOf(s, *e))
@@ -144,8 +172,9 @@ func receiptOf(s *state, r rail.Response, can rail.Capabilities, now time.Time) 
 }
 
 // refusalOf rejects the members only if the provider can have had no other copy.
-func refusalOf(s *state, r rail.Result, hasPaid bool) *event {
-	e := &event{Kind: doubted, Final: true}
+func refusalOf(s *state, response rail.Response, hasPaid bool) *event {
+	r := response.Result
+	e := &event{Kind: doubted, Final: true, Contested: !r.Halted && slices.ContainsFunc(response.Members, isObjection)}
 	switch {
 	case hasPaid:
 		e.Reason = "its provider has refused it, and also reports members as paid: " + r.Reason
@@ -154,9 +183,11 @@ func refusalOf(s *state, r rail.Result, hasPaid bool) *event {
 	case s.copies > 1:
 		e.Reason = "its provider has refused a copy, and may have executed another one: " + r.Reason
 	default:
-		return &event{Kind: refused, Reason: r.Reason, Refusal: &refusal{Code: r.Code, Halted: r.Halted, Scope: string(r.Scope)}}
+		cause := &refusal{Code: r.Code, Halted: r.Halted, Scope: string(r.Scope)}
+		return &event{Kind: refused, Reason: r.Reason, Refusal: cause, Contested: e.Contested}
 	}
-	if s.final && s.doubt != "" && strings.HasPrefix(s.doubt, "its provider has refused") {
+	isRepeat := s.final && strings.HasPrefix(s.doubt, "its provider has refused")
+	if isRepeat && (s.isContested() || !e.Contested) {
 		return nil
 	}
 	return e
@@ -169,6 +200,7 @@ func (q *Queue) push(ctx context.Context, r rail.Response, pushes []rail.Push, h
 			if !hasOutcome(push) || returns != (push.Result.State == rail.Returned) {
 				return nil
 			}
+			h.exempt(rail.ExpandReference(push.Reference))
 			return q.pushOne(ctx, push, h, func(_ *payment.Payment, o *payment.Operation) bool {
 				// A released payout keeps its reference, and the rejection of its old submission says nothing about the new one.
 				isOwn := r.Submission == "" || o.Member.Submission == r.Submission || o.Member.Restored
@@ -188,12 +220,23 @@ func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes 
 		h.complain("a result is invalid: %v", err)
 		return nil
 	}
+	if isMismatch(push) {
+		name, err := q.payeeOf(ctx, push)
+		if err != nil {
+			return err
+		}
+		push.Result.Reason = withoutName(push.Result.Reason, name)
+	}
 	matched, err := q.callbacks.Apply(ctx, q.on, push, func(p *payment.Payment, o *payment.Operation) bool {
 		if !takes(p, o) {
 			return false
 		}
 		op := executor.RailOperation(0, p, o)
-		h.count(push.ResultFor(op), op.Amount)
+		result := push.ResultFor(op)
+		if result.State == rail.Rejected && o.Unresolved() && hasOwnDoubt(o) { // In a journal, the doubt outranks the rejection.
+			result.State = rail.Mismatch
+		}
+		h.count(result, op.Amount)
 		return !h.preview
 	})
 	if err == nil && !matched {
@@ -202,16 +245,30 @@ func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes 
 	return err
 }
 
-// payUnlisted follows a response that calls a whole submission done.
+// settle pays the other members of the submissions that the handled responses call done. It is idempotent.
+func (q *Queue) settle(ctx context.Context, h *handling) error {
+	for _, r := range h.settlements {
+		s, err := q.current(ctx, r.Submission)
+		switch {
+		case err != nil:
+		case s.isContested(), h.exempted[s.id]:
+			h.complain("the submission %s is done, but any of its members may have been rejected, so that pays none", s.id)
+		default:
+			err = q.payUnlisted(ctx, s, r, h)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (q *Queue) payUnlisted(ctx context.Context, s *state, r rail.Response, h *handling) error {
 	members, err := q.members(ctx, s)
 	if err != nil {
 		return err
 	}
-	unlisted := map[string]bool{}
-	for _, m := range members {
-		unlisted[m.Reference] = true
-	}
+	unlisted := referencesOf(members)
 	for _, push := range r.Members {
 		if _, isMember := unlisted[rail.ExpandReference(push.Reference)]; !isMember && push.Result.State != rail.Done {
 			h.complain("the submission %s is done with exceptions that name no member, so no other member counts as paid", s.id)
@@ -219,17 +276,28 @@ func (q *Queue) payUnlisted(ctx context.Context, s *state, r rail.Response, h *h
 		}
 		unlisted[rail.ExpandReference(push.Reference)] = false
 	}
-	wasRefused := s.verdict != nil && s.verdict.Kind == refused
 	err = each(ctx, members, func(ctx context.Context, _ int, m member) error {
-		if !unlisted[m.Reference] {
+		if !unlisted[m.Reference] || h.exempted[m.Reference] {
 			return nil
 		}
 		push := rail.Push{Reference: m.Reference, Result: rail.Result{State: rail.Done}}
 		return q.pushOne(ctx, push, h, func(_ *payment.Payment, o *payment.Operation) bool {
 			hasOwnOutcome := o.Notice != nil && o.Notice.Finding != payment.FoundPending // an earlier response has listed it
-			return wasRefused || !hasOwnOutcome
+			return !hasOwnOutcome || s.isItsRefusal(o.Notice)
 		})
 	})
 	q.wake(s.id)
 	return err
+}
+
+// isItsRefusal reports whether a member's notice only passes on the refusal of the submission, which the provider may take back.
+func (s *state) isItsRefusal(notice *payment.Result) bool {
+	if s.verdict == nil || s.verdict.Kind != refused || notice.Finding != payment.FoundRejected {
+		return false
+	}
+	if notice.Halted { // The member would otherwise be sent again.
+		return true
+	}
+	beginning, isCut := strings.CutSuffix(notice.Reason, "…") // A journal keeps less of a reason.
+	return notice.Reason == s.verdict.Reason || isCut && strings.HasPrefix(s.verdict.Reason, beginning)
 }

@@ -142,6 +142,9 @@ func (f *follower) respond(ctx context.Context, result rail.SubmissionResult) er
 	if err := f.handle(ctx, rail.Response{Submission: f.id, SubmissionResult: result}, &h); err != nil {
 		return err
 	}
+	if err := f.settle(ctx, &h); err != nil {
+		return err
+	}
 	if len(h.problems) > 0 {
 		if err := f.keep(ctx, rail.File{Name: "the result of submission " + f.id}, h.problem()); err != nil {
 			return err

@@ -1,6 +1,7 @@
 package submission
 
 import (
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -68,6 +69,8 @@ type event struct {
 	Until      time.Time `json:"until,omitzero"`
 	ExpectedBy time.Time `json:"expectedBy,omitzero"`
 	Duplicate  bool      `json:"duplicate,omitempty"`
+	// Contested means that the provider may have rejected members whose journals do not show it.
+	Contested bool `json:"contested,omitempty"`
 	// Final forbids further copies.
 	Final    bool  `json:"final,omitempty"`
 	Epoch    int64 `json:"epoch,omitempty"`
@@ -244,6 +247,14 @@ func (s *state) abandoned() bool { return s.restored && s.sealed == nil }
 // neverSent reports whether the submission provably has not left the hub.
 func (s *state) neverSent() bool {
 	return s.copies == 0 && !s.received && !s.restored && !s.group.Suspect
+}
+
+// isSoleCopy reports whether the provider can have had no other copy of the members.
+func (s *state) isSoleCopy() bool { return s.copies <= 1 && !s.restored && !s.group.Suspect }
+
+// isContested reports whether the provider may have rejected any member, so that its word about the whole pays none. That never ends.
+func (s *state) isContested() bool {
+	return slices.ContainsFunc(s.events, func(e event) bool { return e.Contested })
 }
 
 // releases reports whether the verdict takes the members out of the submission.

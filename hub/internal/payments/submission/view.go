@@ -236,6 +236,9 @@ func (q *Queue) showMember(ctx context.Context, m member) (shown Member, err err
 	found, err := q.look(ctx, m.candidate)
 	if o := found.operation; o != nil {
 		shown.State, shown.Reason = o.State, o.Reason
+		if o.Unresolved() && hasOwnDoubt(o) { // The operation may still have the reason of the submission's doubt.
+			shown.Reason = o.Notice.Reason
+		}
 		m = memberOf(m.candidate, executor.RailOperation(0, found.payment, o))
 	}
 	shown.TransactionID, _, _ = strings.Cut(m.Reference, ":")

@@ -13,7 +13,15 @@ import (
 var states = map[string]rail.State{
 	"RCVD": rail.Pending, "PDNG": rail.Pending, "PART": rail.Pending, "PATC": rail.Pending, "ACTC": rail.Pending, "ACCP": rail.Pending,
 	"ACFC": rail.Pending, "ACSP": rail.Pending, "ACWC": rail.Pending, "ACSC": rail.Done, "ACCC": rail.Done, "RJCT": rail.Rejected,
+	// A Verification of Payee says nothing about the payment.
+	"RCVC": rail.Pending, "RVNA": rail.Pending, "RVMC": rail.Pending, "RVNM": rail.Pending, "RVCM": rail.Pending,
 }
+
+// otherPayeeStatuses are those of a Verification of Payee that has not confirmed a name.
+var otherPayeeStatuses = []string{"RVNA", "RVMC", "RVNM", "RVCM"}
+
+// fileCopyCodes are the duplicateCodes that a bank may repeat in each row of a file that it has got twice.
+var fileCopyCodes = []string{"DUPL", "DU01", "DU02"}
 
 // duplicateCodes mean that the bank has an earlier copy, which it may pay.
 var duplicateCodes = []string{"DUPL", "AM05", "DU01", "DU02", "DU03", "DU04", "DU05", "RF01"}

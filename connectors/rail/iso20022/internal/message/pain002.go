@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,26 +14,26 @@ import (
 )
 
 type statusReport struct {
-	Submission string        `xml:"OrgnlGrpInfAndSts>OrgnlMsgId"`
-	Status     string        `xml:"OrgnlGrpInfAndSts>GrpSts"`
-	Reasons    []reasonCode  `xml:"OrgnlGrpInfAndSts>StsRsnInf>Rsn"`
-	Counts     []statusCount `xml:"OrgnlGrpInfAndSts>NbOfTxsPerSts"`
-	Blocks     []blockStatus `xml:"OrgnlPmtInfAndSts"`
+	Submission string         `xml:"OrgnlGrpInfAndSts>OrgnlMsgId"`
+	Status     string         `xml:"OrgnlGrpInfAndSts>GrpSts"`
+	Reasons    []statusReason `xml:"OrgnlGrpInfAndSts>StsRsnInf"`
+	Counts     []statusCount  `xml:"OrgnlGrpInfAndSts>NbOfTxsPerSts"`
+	Blocks     []blockStatus  `xml:"OrgnlPmtInfAndSts"`
 }
 
 type blockStatus struct {
-	ID      string        `xml:"OrgnlPmtInfId"`
-	Status  string        `xml:"PmtInfSts"`
-	Reasons []reasonCode  `xml:"StsRsnInf>Rsn"`
-	Counts  []statusCount `xml:"NbOfTxsPerSts"`
-	Rows    []rowStatus   `xml:"TxInfAndSts"`
+	ID      string         `xml:"OrgnlPmtInfId"`
+	Status  string         `xml:"PmtInfSts"`
+	Reasons []statusReason `xml:"StsRsnInf"`
+	Counts  []statusCount  `xml:"NbOfTxsPerSts"`
+	Rows    []rowStatus    `xml:"TxInfAndSts"`
 }
 
 type rowStatus struct {
 	originalIDs
-	Status  string        `xml:"TxSts"`
-	Reasons []reasonCode  `xml:"StsRsnInf>Rsn"`
-	Amount  isoxml.Amount `xml:"OrgnlTxRef>Amt>InstdAmt"`
+	Status  string         `xml:"TxSts"`
+	Reasons []statusReason `xml:"StsRsnInf"`
+	Amount  isoxml.Amount  `xml:"OrgnlTxRef>Amt>InstdAmt"`
 }
 
 type statusCount struct {
@@ -54,152 +55,169 @@ func (ids originalIDs) reference() (string, error) {
 	return cmp.Or(ownReference(ids.EndToEnd, ids.Instruction), written), nil
 }
 
-// reasonCode omits the bank's free text, which may name an account.
-type reasonCode struct {
-	Code        string `xml:"Cd"`
-	Proprietary string `xml:"Prtry"`
+// missingIDs stand for the id of a file that the bank could not parse.
+var missingIDs = []string{"", notProvided, "NOT PROVIDED", "NOTAVAILABLE", "NOT AVAILABLE", "UNKNOWN", "NONREF", "NA", "N/A"}
+
+// fileName matches the name under which payhub has sent a submission.
+var fileName = regexp.MustCompile(`([A-Z0-9]+)\.(?i:xml)`)
+
+// submission returns the id that a report is about, which may be empty. isDeclared is false if OrgnlMsgId does not have it.
+func (report statusReport) submission() (id string, isDeclared bool) {
+	isID := func(text string) bool {
+		isMissing := slices.Contains(missingIDs, strings.ToUpper(text))
+		return !isMissing && len(text) <= maxID && !fileName.MatchString(text)
+	}
+	if id = strings.TrimSpace(report.Submission); isID(id) {
+		return id, true
+	}
+	if len(report.Blocks) == 1 && isID(strings.TrimSpace(report.Blocks[0].ID)) {
+		return strings.TrimSpace(report.Blocks[0].ID), false
+	}
+	if name := fileName.FindStringSubmatch(id + " " + textOf(report.Reasons)); name != nil {
+		return name[1], false
+	}
+	return "", false
 }
 
-// verdict is a status with the codes of its reasons.
-type verdict struct {
-	status string
-	codes  []string
+// judgement collects what a status report says.
+type judgement struct {
+	Reader
+	// whole is the verdict on the file, or on the one block that payhub writes. parts has the reason codes of the blocks and rows.
+	whole, parts verdict
+	members      []rail.Push
+	// listed counts the rows by their status.
+	listed map[string]int
+	// unclear is why rows that the report does not name may be rejected, and contradiction is why none of it can be believed.
+	unclear, contradiction string
+	// blamesRows is true if a row has a reason code that is not about the copy of a whole file.
+	blamesRows, hasOtherPayee bool
 }
 
-// refine returns the verdict on a part. A part without a status has that of the whole, and one with the same status also its reasons.
-func (whole verdict) refine(status string, reasons []reasonCode) verdict {
-	part := verdict{status: cmp.Or(strings.TrimSpace(status), whole.status)}
-	for _, r := range reasons {
-		part.codes = append(part.codes, strings.TrimSpace(cmp.Or(r.Code, r.Proprietary)))
-	}
-	if part.status == whole.status {
-		part.codes = append(part.codes, whole.codes...)
-	}
-	return part
-}
-
-// result returns an error unless the status is listed, and for a rejection each of its reasons.
-func (r Reader) result(v verdict) (rail.Result, error) {
-	state, listed := states[v.status]
-	switch {
-	case v.status == "":
-		return rail.Result{State: rail.Pending}, nil
-	case !listed:
-		return rail.Result{}, fmt.Errorf("the status %.8q is not listed", v.status)
-	case state != rail.Rejected:
-		return rail.Result{State: state}, nil
-	case slices.ContainsFunc(v.codes, isDuplicate):
-		return rail.Result{State: rail.Pending, Reason: "the bank already has an earlier copy"}, nil
-	}
-	codes := v.codes
-	if len(codes) == 0 {
-		codes = []string{NoReason}
-	}
-	for _, code := range codes {
-		if _, listed := reasons[code]; !listed && !slices.Contains(r.RejectionCodes, code) {
-			return rail.Result{}, fmt.Errorf("the reason %.35q of a rejection is not listed: if it never means a duplicate, "+
-				"add it to the rail's rejectionCodes", code)
+// readStatusReport judges each row by itself. A mismatch of the whole puts the submission in doubt, and one without a submission only
+// reaches an operator.
+func (r Reader) readStatusReport(report statusReport) []rail.Response {
+	id, isDeclared := report.submission()
+	j := r.judge(report, id)
+	response := rail.Response{Submission: id, SubmissionResult: j.conclude()}
+	isReceipt := id != "" && response.Result.State == rail.Pending && len(response.Members) == 0
+	if !isDeclared && !isReceipt { // An id from elsewhere may hold payouts for an operator, but must not pay or release them.
+		response.Result = j.whole.doubt("the bank reports %.44q for a file, without its OrgnlMsgId", j.whole.status+" "+j.whole.code)
+		response.Duplicate = false
+		for i, push := range response.Members {
+			response.Members[i] = rail.Push{Reference: push.Reference, Result: response.Result}
 		}
 	}
-	first := cmp.Or(reasons[codes[0]], reason{contract.CodeOther, "the bank has rejected it"})
-	result := rail.Result{State: rail.Rejected, Code: first.code, Reason: first.text + " (" + codes[0] + ")"}
-	if codes[0] == shortageCode {
-		result.Halted, result.Scope = true, rail.ScopeAmount
+	if !j.hasOtherPayee {
+		return []rail.Response{response}
 	}
-	return result, nil
+	const warning = "the Verification of Payee has not confirmed each name of the submission %q, so the bank may wait for your consent"
+	return []rail.Response{response, unclearResponse("", fmt.Sprintf(warning, id))}
 }
 
-// readStatusReport applies a group status to the one block that payhub writes, and a block's status to its rows.
-func (r Reader) readStatusReport(report statusReport) (rail.Response, error) {
-	response := rail.Response{Submission: strings.TrimSpace(report.Submission)}
-	if response.Submission == "" || len(response.Submission) > maxID {
-		return response, errors.New("the status report has no OrgnlMsgId of at most 35 characters")
-	}
-	group := verdict{}.refine(report.Status, report.Reasons)
-	whole, counts := group, report.Counts
-	var rows []verdict
+func unclearResponse(submission, reason string) rail.Response {
+	response := rail.Response{Submission: submission}
+	response.Result = rail.Result{State: rail.Mismatch, Reason: reason}
+	return response
+}
+
+// judge applies a group status to the blocks, and a block's status to its rows.
+func (r Reader) judge(report statusReport, id string) *judgement {
+	group := r.refine(verdict{}, report.Status, report.Reasons)
+	j := &judgement{Reader: r, whole: group, listed: map[string]int{}, hasOtherPayee: slices.Contains(otherPayeeStatuses, group.status)}
+	counts := report.Counts
 	for _, b := range report.Blocks {
-		ofBlock := group.refine(b.Status, b.Reasons)
+		block := r.refine(group, b.Status, b.Reasons)
+		j.addPart(block)
 		// A bank may split the block, and then reports on parts that payhub cannot tell apart.
-		if len(report.Blocks) == 1 && strings.EqualFold(strings.TrimSpace(b.ID), response.Submission) {
-			whole, counts = ofBlock, append(counts, b.Counts...)
+		if len(report.Blocks) == 1 && strings.EqualFold(strings.TrimSpace(b.ID), id) {
+			j.whole = block
 		}
-		if len(b.Rows) == 0 && ofBlock.status != whole.status && states[ofBlock.status] != rail.Pending {
-			return response, fmt.Errorf("the block %.35q has the status %.8q, and names none of its rows", b.ID, ofBlock.status)
+		if len(b.Rows) == 0 && block.status != j.whole.status && block.state() != rail.Pending {
+			j.unclear = fmt.Sprintf("the block %.35q has the status %.8q, and names none of its rows", b.ID, block.status)
 		}
 		for _, row := range b.Rows {
-			v := ofBlock.refine(row.Status, row.Reasons)
-			push, err := r.member(row, v)
-			if err != nil {
-				return response, err
-			}
-			rows, response.Members = append(rows, v), append(response.Members, push)
+			j.addRow(row, r.refine(block, row.Status, row.Reasons))
 		}
+		counts = append(counts, b.Counts...)
 	}
-	if err := checkConsistent(group, whole, rows, counts); err != nil {
-		return response, err
+	for _, c := range counts {
+		j.checkCount(verdict{status: strings.TrimSpace(c.Status)}, c.Count)
 	}
-	return r.conclude(response, whole, rows)
+	return j
 }
 
+func (j *judgement) addPart(v verdict) {
+	j.parts.addCodes(v)
+	j.hasOtherPayee = j.hasOtherPayee || slices.Contains(otherPayeeStatuses, v.status)
+	if j.whole.state() == rail.Rejected && v.state() != rail.Rejected {
+		j.contradiction = fmt.Sprintf("the bank gives a part the status %.8q, which contradicts its rejection of the whole", v.status)
+	}
+}
+
+func (j *judgement) addRow(row rowStatus, v verdict) {
+	j.addPart(v)
+	j.listed[v.status]++
+	for _, reason := range row.Reasons {
+		if code := reason.code(); code != "" && !slices.Contains(fileCopyCodes, code) {
+			j.blamesRows = true
+		}
+	}
+	// Only a row's own status may pay it, because an earlier report may have rejected it.
+	isPaidByName := v.state() == rail.Done && strings.TrimSpace(row.Status) != ""
+	repeatsWhole := v.status == j.whole.status && len(row.Reasons) == 0 && !isPaidByName
+	push, err := j.member(row, v)
+	switch {
+	case repeatsWhole:
+	case push.Result.State == rail.Pending && j.whole.state() != rail.Done:
+	case err == nil:
+		j.members = append(j.members, push)
+	case push.Result.State != j.whole.state():
+		j.unclear = fmt.Sprintf("%v, and has the status %.8q", err, v.status)
+	}
+}
+
+// member returns an error beside the result of a row that has no reference.
 func (r Reader) member(row rowStatus, v verdict) (push rail.Push, err error) {
-	if push.Reference, err = row.reference(); err != nil {
-		return push, err
+	push.Result = r.result(v)
+	hasOnlyReason := strings.TrimSpace(row.Status) == "" && len(row.Reasons) > 0
+	mayBeException := v.status == "" || v.status == "PART" || v.state() == rail.Done
+	if hasOnlyReason && mayBeException {
+		push.Result = v.doubt("the bank gives it the reason %.35q, and no status", cmp.Or(v.code, NoReason))
 	}
-	if push.Result, err = r.result(v); err != nil {
-		return push, fmt.Errorf("the transaction %s: %w", strings.TrimSpace(row.EndToEnd), err)
+	if push.Result.State == rail.Done && row.Amount.Value != "" {
+		amount, _ := row.Amount.Parse() // An invalid amount differs from the payout's, which puts that in doubt.
+		push.Amount = &amount
 	}
-	if push.Result.State != rail.Done || row.Amount.Value == "" {
-		return push, nil
-	}
-	amount, err := row.Amount.Parse()
-	push.Amount = &amount
+	push.Reference, err = row.reference()
 	return push, err
 }
 
-// checkConsistent rejects a report whose final status would pay or release a row against what the report itself says.
-func checkConsistent(group, whole verdict, rows []verdict, counts []statusCount) error {
-	contradiction := func(status string) error {
-		return fmt.Errorf("the status report gives a part the status %.8q, which contradicts that of the whole", status)
+// checkCount looks for rows that are counted and not named, and that a status of the whole would wrongly pay or release.
+func (j *judgement) checkCount(v verdict, count int) {
+	isProgress := j.whole.state() == rail.Pending && v.state() == rail.Done
+	if count > j.listed[v.status] && v.state() != j.whole.state() && !isProgress {
+		j.unclear = fmt.Sprintf("the bank counts %d rows with the status %.8q, and names %d", count, v.status, j.listed[v.status])
 	}
-	if states[group.status] == rail.Rejected && whole.status != group.status {
-		return contradiction(whole.status)
-	}
-	listed := map[string]int{}
-	for _, row := range rows {
-		listed[row.status]++
-		if states[whole.status] == rail.Rejected && row.status != whole.status {
-			return contradiction(row.status)
-		}
-	}
-	final := states[whole.status] == rail.Done || states[whole.status] == rail.Rejected
-	for _, c := range counts {
-		status := strings.TrimSpace(c.Status)
-		if final && states[status] != states[whole.status] && c.Count > listed[status] {
-			return contradiction(status)
-		}
-	}
-	return nil
 }
 
-// conclude adds the result of the whole, and drops the members that say no more than it.
-func (r Reader) conclude(response rail.Response, whole verdict, rows []verdict) (_ rail.Response, err error) {
-	if states[whole.status] != rail.Rejected {
-		response.Result, err = r.result(whole)
-		if response.Result.State == rail.Pending {
-			response.Members = slices.DeleteFunc(response.Members, func(p rail.Push) bool { return p.Result.State == rail.Pending })
-		}
-		return response, err
+func (j *judgement) conclude() rail.SubmissionResult {
+	switch {
+	case j.contradiction != "":
+		return rail.SubmissionResult{Result: j.whole.doubt("%s", j.contradiction)}
+	case j.unclear != "":
+		return rail.SubmissionResult{Result: j.whole.doubt("%s", j.unclear), Members: j.members}
+	case j.whole.state() != rail.Rejected:
+		return rail.SubmissionResult{Result: j.result(j.whole), Members: j.members}
+	case j.whole.duplicate != "" && !j.blamesRows:
+		return rail.SubmissionResult{Result: rail.Result{State: rail.Pending}, Duplicate: true}
 	}
-	for _, row := range rows { // A bank that rejects a file for its rows may give only their reasons.
-		whole.codes = append(whole.codes, row.codes...)
+	whole := j.whole
+	whole.addCodes(j.parts) // A bank that rejects a file for its rows may give only their reasons.
+	result := rail.SubmissionResult{Result: j.result(whole), Members: j.members}
+	if result.Result.State == rail.Rejected {
+		result.Result.Code = contract.CodeOther // A code such as AC04 is not about the payee of each member.
+		result.Result.Reason = "the bank has rejected the whole file: " + result.Result.Reason
+		result.Members = slices.DeleteFunc(j.members, func(p rail.Push) bool { return p.Result.State != rail.Rejected })
 	}
-	if response.Duplicate = slices.ContainsFunc(whole.codes, isDuplicate); response.Duplicate {
-		response.Result, response.Members = rail.Result{State: rail.Pending}, nil
-		return response, nil
-	}
-	response.Result, err = r.result(whole)
-	response.Result.Code = contract.CodeOther // A code such as AC04 is not about the payee of each member.
-	response.Result.Reason = "the bank has rejected the whole file: " + response.Result.Reason
-	return response, err
+	return result
 }

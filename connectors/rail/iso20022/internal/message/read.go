@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -36,23 +37,35 @@ type Content struct {
 	Pages     []Page
 
 	hasOwnAccount, hasForeignPayouts bool
+	// reported has the submissions that its status reports name, even if they are cut off.
+	reported []string
 }
 
-// Read reads an XML file or a zip archive of them. A file counts whole or not at all, so a truncated one says nothing.
+// Read reads an XML file or a zip archive of them. A file that cannot be read to its end gives no outcome. If it has a status report,
+// which may reject any row, it puts that submission in doubt. Otherwise it is an error.
 func (r Reader) Read(file []byte) (Content, error) {
 	var content Content
 	read := r.readXML
 	if bytes.HasPrefix(file, []byte("PK")) {
 		read = r.readArchive
 	}
-	if err := read(file, &content); err != nil {
-		return Content{}, err
-	}
-	if content.hasForeignPayouts && !content.hasOwnAccount {
-		return Content{}, errors.New("the file has payouts from another account than the rail's: " +
+	err := read(file, &content)
+	if err == nil && content.hasForeignPayouts && !content.hasOwnAccount {
+		err = errors.New("the file has payouts from another account than the rail's: " +
 			"if the bank's statements give that account another id, set account.statementId")
 	}
-	return content, nil
+	if err == nil {
+		return content, nil
+	}
+	if len(content.reported) == 0 {
+		return Content{}, err
+	}
+	var doubts Content
+	reason := "a file with its status report cannot be read: " + quotable(err.Error())
+	for _, id := range slices.Compact(content.reported) {
+		doubts.Responses = append(doubts.Responses, unclearResponse(id, reason))
+	}
+	return doubts, nil
 }
 
 func (r Reader) readArchive(file []byte, into *Content) error {
@@ -123,29 +136,31 @@ func (r Reader) readXML(file []byte, into *Content) error {
 }
 
 func (r Reader) readMessage(decoder *xml.Decoder, start xml.StartElement, into *Content) (found bool, err error) {
-	var response rail.Response
 	switch start.Name.Local {
 	case "CstmrPmtStsRpt":
 		var report statusReport
-		if err = decoder.DecodeElement(&report, &start); err == nil {
-			response, err = r.readStatusReport(report)
+		err = decoder.DecodeElement(&report, &start)
+		if id, _ := report.submission(); id != "" {
+			into.reported = append(into.reported, id)
 		}
+		into.Responses = append(into.Responses, r.readStatusReport(report)...)
+		return true, err
 	case "PmtRtr":
 		var message paymentReturn
-		if err = decoder.DecodeElement(&message, &start); err == nil {
-			response, err = readReturn(message)
+		if err = decoder.DecodeElement(&message, &start); err != nil {
+			return true, err
 		}
+		response, err := readReturn(message)
+		into.Responses = append(into.Responses, response)
+		return true, err
 	case "Stmt", "Rpt", "Ntfctn":
 		var report accountReport
 		if err = decoder.DecodeElement(&report, &start); err != nil {
 			return true, err
 		}
 		return true, r.readAccountReport(report, start.Name.Local == "Stmt", into)
-	default:
-		return false, nil
 	}
-	into.Responses = append(into.Responses, response)
-	return true, err
+	return false, nil
 }
 
 // ownReference returns the operation that the first of some short references names. It is empty if none is payhub's.

@@ -1,0 +1,111 @@
+package submission
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// isObjection reports whether a push rejects its payout, or puts it in doubt.
+func isObjection(p rail.Push) bool { return p.Result.State == rail.Rejected || isMismatch(p) }
+
+func isMismatch(p rail.Push) bool { return p.Result.State == rail.Mismatch }
+
+// hasOwnDoubt reports whether the provider has put a member in doubt, so that an operator decides it by itself.
+func hasOwnDoubt(o *payment.Operation) bool {
+	return o.Notice != nil && o.Notice.Finding == payment.FoundOverdue && !o.Member.Repeatable
+}
+
+// findDoubt returns why a response may have rejected members that it does not name. It is empty if the response is clear.
+func (q *Queue) findDoubt(ctx context.Context, s *state, r rail.Response) (string, error) {
+	if r.Result.State == rail.Mismatch {
+		return cmp.Or(r.Result.Reason, "its provider's response is not understood"), nil
+	}
+	if r.Result.State == rail.Rejected || !slices.ContainsFunc(r.Members, isObjection) {
+		return "", nil
+	}
+	members, err := q.members(ctx, s)
+	if err != nil {
+		return "", err
+	}
+	isMember := referencesOf(members)
+	for _, push := range r.Members {
+		if isObjection(push) && push.Reference != "" && !isMember[rail.ExpandReference(push.Reference)] {
+			return fmt.Sprintf("its provider has not accepted %.50q, which names no member", push.Reference), nil
+		}
+	}
+	return "", nil
+}
+
+func referencesOf(members []member) map[string]bool {
+	references := map[string]bool{}
+	for _, m := range members {
+		references[m.Reference] = true
+	}
+	return references
+}
+
+// recordDoubt puts a submission in doubt for a response that may reject any member. A repeat does not undo an operator's decision.
+func (q *Queue) recordDoubt(ctx context.Context, s *state, r rail.Response, h *handling) error {
+	reason, err := q.findDoubt(ctx, s, r)
+	if reason == "" {
+		return err
+	}
+	h.complain("its result for the submission %s is unclear", s.id)
+	h.exempt(s.id)
+	e := event{Kind: doubted, Final: true, Contested: true, Reason: shorten(reason)}
+	isRepeat := func(earlier event) bool { return earlier.Contested && earlier.Reason == e.Reason }
+	_, err = q.update(ctx, s.id, func(now *state) (*event, error) {
+		switch {
+		case !now.isOpen(), slices.ContainsFunc(now.events, isRepeat):
+			return nil, nil
+		case h.preview:
+			h.effects = append(h.effects, effectOf(now, e))
+			return nil, nil
+		}
+		return &e, nil
+	})
+	return err
+}
+
+// announceReceipt ends the members' share in the submission's doubt before some get one of their own. A member with a notice ignores
+// that news, so it would keep the old reason, and could never be decided by itself.
+func (q *Queue) announceReceipt(ctx context.Context, s *state) error {
+	if s == nil || !s.isOpen() || s.announced >= s.news {
+		return nil
+	}
+	members, err := q.members(ctx, s)
+	if err != nil {
+		return err
+	}
+	return q.announce(ctx, s, members)
+}
+
+// payeeOf returns the name of the payee that a push is about, and does not apply the push.
+func (q *Queue) payeeOf(ctx context.Context, push rail.Push) (name string, err error) {
+	_, err = q.callbacks.Apply(ctx, q.on, push, func(p *payment.Payment, o *payment.Operation) bool {
+		name = executor.RailOperation(0, p, o).Name
+		return false
+	})
+	return name, err
+}
+
+var wordPattern = regexp.MustCompile(`\pL{2,}`)
+
+// withoutName removes the words of a payee's name from a reason that quotes the provider, because viewers read it.
+func withoutName(reason, name string) string {
+	words := wordPattern.FindAllString(strings.ToLower(name), -1)
+	return wordPattern.ReplaceAllStringFunc(reason, func(word string) string {
+		if slices.Contains(words, strings.ToLower(word)) {
+			return "…"
+		}
+		return word
+	})
+}
