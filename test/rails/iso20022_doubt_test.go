@@ -155,3 +155,30 @@ func TestAMemberOfASubmissionInDoubtGetsItsOwnDoubt(t *testing.T) {
 		b.expectBooks("green-1 1000.00")
 	})
 }
+
+func TestTheReturnOfASecondCopyWaitsForAnOperator(t *testing.T) {
+	for transport, firstStatus := range map[string]string{"https": "ACCP", "portal": "ACSC"} {
+		withISOPayroll(t, transport, func(p isoPayroll) {
+			debit := func(row int, id string) string {
+				return isoEntry(fmt.Sprint(100*(row+1)), "DBIT", id, p.reference(row), "")
+			}
+			credit := func(row int, code string) string {
+				return isoEntry(fmt.Sprint(100*(row+1)), "CRDT", "C"+code, p.reference(row), "<RtrInf><Rsn><Cd>"+code+"</Cd></Rsn></RtrInf>")
+			}
+			p.deliver(p.statusReport(firstStatus))
+			p.deliver(isoNotification(debit(0, "B1"), debit(1, "B2"), debit(1, "B3"), debit(2, "B4")))
+			returns := isoNotification(debit(2, "B4"), credit(0, "AM05"), credit(1, "FOCR"), credit(2, "AC04"))
+			p.deliver(returns)
+			p.expectBooks("green-1 700.00")
+			exceptions := awaitExceptions(p.hub, 2)
+
+			p.run("transfer", "return", p.payments[0], "--return-id", p.payments[0]+":payout:return", "--reason", "test")
+			for _, exception := range exceptions {
+				p.run("inbox", "dismiss", exception.Key, "--reason", "test")
+			}
+			p.deliver(returns)
+			p.expectBooks("green-1 800.00")
+			awaitExceptions(p.hub, 0)
+		})
+	}
+}

@@ -55,6 +55,9 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 		booking, err = s.findCredit(ctx, p, r)
 	}
 	if err == nil && booking.State == "" {
+		booking, err = s.findSecondCopy(ctx, p, r)
+	}
+	if err == nil && booking.State == "" {
 		booking, err = s.start(ctx, p, r)
 	}
 	if err == nil && booking.State == payment.ReturnBooked && p.Terms.BatchID != "" {

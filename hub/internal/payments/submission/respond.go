@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // handling is what has come of some responses, or with preview what would.
@@ -193,13 +194,28 @@ func refusalOf(s *state, response rail.Response, hasPaid bool) *event {
 	return e
 }
 
-// push gives members their outcomes. Returns come last, because one file may have both a payment and its return.
+// inRounds orders the pushes that have an outcome, because one file may have a payment, its second debit and its return.
+func inRounds(pushes []rail.Push) [][]rail.Push {
+	var first, repeats, returns []rail.Push
+	seen := map[string]bool{}
+	for _, push := range pushes {
+		switch {
+		case !hasOutcome(push):
+		case push.Result.State == rail.Returned:
+			returns = append(returns, push)
+		case seen[push.Reference]:
+			repeats = append(repeats, push)
+		default:
+			first, seen[push.Reference] = append(first, push), true
+		}
+	}
+	return [][]rail.Push{first, repeats, returns}
+}
+
+// push gives members their outcomes.
 func (q *Queue) push(ctx context.Context, r rail.Response, pushes []rail.Push, h *handling) error {
-	for _, returns := range []bool{false, true} {
-		err := each(ctx, pushes, func(ctx context.Context, _ int, push rail.Push) error {
-			if !hasOutcome(push) || returns != (push.Result.State == rail.Returned) {
-				return nil
-			}
+	for _, round := range inRounds(pushes) {
+		err := each(ctx, round, func(ctx context.Context, _ int, push rail.Push) error {
 			h.exempt(rail.ExpandReference(push.Reference))
 			return q.pushOne(ctx, push, h, func(_ *payment.Payment, o *payment.Operation) bool {
 				// A released payout keeps its reference, and the rejection of its old submission says nothing about the new one.
@@ -227,6 +243,7 @@ func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes 
 		}
 		push.Result.Reason = withoutName(push.Result.Reason, name)
 	}
+	var debited *candidate
 	matched, err := q.callbacks.Apply(ctx, q.on, push, func(p *payment.Payment, o *payment.Operation) bool {
 		if !takes(p, o) {
 			return false
@@ -237,8 +254,14 @@ func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes 
 			result.State = rail.Mismatch
 		}
 		h.count(result, op.Amount)
+		if !h.preview && isFurtherDebit(o, push) {
+			debited = &candidate{Reference: o.Reference, Key: journal.KeyOf(p.Terms)}
+		}
 		return !h.preview
 	})
+	if err == nil && debited != nil {
+		err = q.noteDebit(ctx, *debited, push.Result.ProviderReference)
+	}
 	if err == nil && !matched {
 		h.complain("%s %q fits no payout", push.Result.State, push.Reference+push.Result.ProviderReference)
 	}

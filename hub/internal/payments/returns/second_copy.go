@@ -1,0 +1,40 @@
+package returns
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// duplicateCodes are the reasons of ISO 20022 that call a payment a duplicate.
+var duplicateCodes = []string{"DUPL", "AM05", "DU01", "DU02", "DU03", "DU04", "DU05", "RF01"}
+
+// findSecondCopy opens a return that may undo only the second execution of a payout, because the payee then keeps the first. The state
+// is empty for any other return, and for one that an operator has reported.
+func (s Service) findSecondCopy(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
+	const advice = "so the payee may still have the money. If the payer is owed it, report the return with the id %s. Then dismiss this"
+	payout, id := p.Operation(r.Operation), cmp.Or(r.ID, rail.ReturnReference(r.Operation))
+	switch {
+	case payout.Kind != payment.Payout, r.By != "":
+		return payment.Booking{}, nil
+	case slices.Contains(duplicateCodes, r.Code):
+		return payment.OpenReturn("the rail has returned it as a duplicate (%s), "+advice, r.Code, id), nil
+	case !payment.IsMember(payout):
+		return payment.Booking{}, nil
+	}
+	view, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms))
+	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+		return payment.Booking{}, err
+	}
+	if submission.WasDebitedTwice(payout, view.Journal) {
+		return payment.OpenReturn("the rail has debited the payout under two references, "+advice, id), nil
+	}
+	return payment.Booking{}, nil
+}
