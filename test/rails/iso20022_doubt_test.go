@@ -2,6 +2,8 @@ package rails
 
 import (
 	"fmt"
+	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -181,4 +183,17 @@ func TestTheReturnOfASecondCopyWaitsForAnOperator(t *testing.T) {
 			awaitExceptions(p.hub, 0)
 		})
 	}
+}
+
+func TestAResponseInTheInboxHasNoPersonalData(t *testing.T) {
+	withISOPayroll(t, "https", func(p isoPayroll) {
+		p.deliver(strings.Replace(p.statusReport("RVCM", isoRejection(p.reference(0), "NARR")), "RJCT", "RVNM", 1))
+		p.expectStates(isReserved, isReserved, isReserved)
+		message := p.Ask(http.MethodGet, "/api/v1/inbox/"+awaitExceptions(p.hub, 1)[0].Key, "").Body
+		if strings.Contains(message, "OBI has") || strings.Contains(message, "NL30MOCK") {
+			p.t.Errorf("the message is %s", message)
+		}
+		expectText(p.t, message, "Verification of Payee")
+		p.expectAt(regexp.MustCompile(`/api/v1/rails/[\w/]+`).FindString(message), "OBI has left NL30MOCK")
+	})
 }

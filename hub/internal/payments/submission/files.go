@@ -67,21 +67,22 @@ func parse(exchanger rail.FileExchanger, file rail.File) (responses []rail.Respo
 	return exchanger.ReadFile(file)
 }
 
-// keep stores a file, and puts it before an operator.
+// keep stores a file, and puts it before an operator. The message has none of its content, because viewers and exporters get the
+// message, and names in a file cannot be masked.
 func (q *Queue) keep(ctx context.Context, file rail.File, problem string) (err error) {
-	const shownBytes = 16 << 10
+	var raw contract.RawMessage
 	about := map[string]string{"file": shorten(file.Name), "reason": problem}
 	if len(file.Content) > 0 {
 		if about["fileId"], err = q.putBlob(ctx, file.Content[:min(len(file.Content), rail.MaxFileSize)]); err != nil {
 			return err
 		}
+		raw.Body = fmt.Sprintf("The file is at /api/v1/rails/%s/%s/responses/%s", q.on.Place.Tenant, q.on.Place.Rail, about["fileId"])
 	}
 	variables, _ := json.Marshal(about) // strings
 	id := cmp.Or(about["fileId"], digest(variables))
-	beginning := strings.ReplaceAll(string(file.Content[:min(len(file.Content), shownBytes)]), "\x00", "")
 	_, err = q.callbacks.Receive(ctx, contract.Inbound{
 		Tenant: q.on.Place.Tenant, Channel: "rail", Source: q.on.Place.Rail, Name: MessageResponse, Key: id, ID: id, Variables: variables,
-		Raw: contract.RawMessage{Body: strings.ToValidUTF8(beginning, "\uFFFD")}, Facts: contract.Facts{State: "needs an operator"},
+		Raw: raw, Facts: contract.Facts{State: "needs an operator"},
 	})
 	return err
 }
