@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	mt940Start   = regexp.MustCompile(`(?s)(^|[\r\n:])\s*:20:.*[\r\n]\s*:25P?:`)
+	mt940Start   = regexp.MustCompile(`(?s)(^|[\r\n:])\s*:20:.*[\r\n]\s*:25P?:|(^|[\r\n])\s*:60[FM]:[CD]\d{6}`)
 	mt940Tag     = regexp.MustCompile(`^:(\d\d[A-Z]?|NS):`)
 	mt940Balance = regexp.MustCompile(`^([CD])\d{6}([A-Z]{3})(\d+(?:,\d*)?)$`)
 	// mt940Entry has the value date, the booking date, the mark, the amount, the transaction type and the references.
@@ -51,6 +51,8 @@ type mt940Reader struct {
 	bankFile
 	// entry waits for its description.
 	entry *Row
+	// hasReference is true once a page has begun with :20:, which some banks leave out.
+	hasReference bool
 }
 
 func readMT940(content []byte, visit func(Row) error) (Summary, error) {
@@ -99,8 +101,8 @@ func (m *mt940Reader) mayFollow(f mt940Field, tag string) bool {
 	case m.accounts != nil:
 		return slices.Contains(entryTags, tag)
 	}
-	// The text is a remark after the closing balance, and the next page begins with :20:.
-	return f.tag != "86" || !strings.HasPrefix(tag, "25")
+	// The text is a remark after the closing balance, and the next page begins with :20: if the first one did.
+	return f.tag != "86" || !m.hasReference || !strings.HasPrefix(tag, "25")
 }
 
 func (m *mt940Reader) readField(f mt940Field) error {
@@ -117,6 +119,8 @@ func (m *mt940Reader) readField(f mt940Field) error {
 		}
 	}
 	switch f.tag {
+	case "20":
+		m.hasReference = true
 	case "25", "25P":
 		m.name = accountName(f.lines[0])
 	case "60F", "60M":

@@ -103,16 +103,17 @@ func TestTablesAreReadAsPeopleSaveThem(t *testing.T) {
 		"Report\r\n\r\nTransfer ID;Amount;Ccy;Status\r\na;1.234,50;eur;Completed\r\nTotal;1.234,50;;\r\nThe end": "a 1234.50 EUR undirected",
 
 		"Receipt No.,Paid In,Withdrawn,Charges\nQ1,10.00,,0.5\nQ2,0.00,-7,\n": "Q1 10.00 KES fee 50; Q2 -7.00 KES",
-		plain + "a,(1.50),USD\n" + plain + "b,$2.5000,USD\nc,USD 3 DR,USD\n":  "a -1.50 USD undirected; b 2.50 USD undirected; c -3.00 USD",
-		plain + strings.ToUpper(id) + ",1,JPY\n":                              id + "|" + strings.ToUpper(id) + " 1 JPY undirected",
-		"id,amount,currency,state\na,,USD,ABORTED\n":                          "a 0.00 USD failed undirected",
-		"id,amount,currency,Txn Outcome\na,1,USD,Failed\n":                    "a 1.00 USD failed undirected",
-		"Currency:,GBP\nReference,Money out,Money in\na,1,\n":                 "a -1.00 GBP",
-		"Reference,Amount (EUR),Type\na,1,Debit\n":                            "a -1.00 EUR",
-		plain + "a,1,USD\nSubtotal,1,\nb,2,USD\nSubtotal,2,\nGrand total,3,":  "a 1.00 USD undirected; b 2.00 USD undirected",
-		plain + "a,1,USD\nTotal for the day,5001,USD\n":                       "a 1.00 USD undirected; line 3: total 5001.00, not 1.00",
-		bank + "d,school fees,,5000,,,USD\n":                                  "-5000.00 USD",
-		bank + "d,Total Energies,r1,5,,,USD\n":                                "r1 -5.00 USD",
+		plain + "a,(1.50),USD\n" + plain + "b,$2.5000,USD\nc,USD 3 DR,USD\n": "a -1.50 USD undirected; b 2.50 USD undirected; c -3.00 USD; " +
+			"line 4 has no debit or credit mark although other rows do, so its direction is not certain",
+		plain + strings.ToUpper(id) + ",1,JPY\n":                             id + "|" + strings.ToUpper(id) + " 1 JPY undirected",
+		"id,amount,currency,state\na,,USD,ABORTED\n":                         "a 0.00 USD failed undirected",
+		"id,amount,currency,Txn Outcome\na,1,USD,Failed\n":                   "a 1.00 USD failed undirected",
+		"Currency:,GBP\nReference,Money out,Money in\na,1,\n":                "a -1.00 GBP",
+		"Reference,Amount (EUR),Type\na,1,Debit\n":                           "a -1.00 EUR",
+		plain + "a,1,USD\nSubtotal,1,\nb,2,USD\nSubtotal,2,\nGrand total,3,": "a 1.00 USD undirected; b 2.00 USD undirected",
+		plain + "a,1,USD\nTotal for the day,5001,USD\n":                      "a 1.00 USD undirected; line 3: total 5001.00, not 1.00",
+		bank + "d,school fees,,5000,,,USD\n":                                 "-5000.00 USD",
+		bank + "d,Total Energies,r1,5,,,USD\n":                               "r1 -5.00 USD",
 		bank + "d,x,a,1,,9,USD\nd,x,b,2,,9,USD\n": "a -1.00 USD; b -2.00 USD; " +
 			"the USD balance column does not change with each row, so it was not checked",
 		"id,amount,currency,x,y\n,,,EUR,heading\na,1,,,\n": "a 1.00 EUR undirected",
@@ -162,6 +163,31 @@ func TestAnUnreadableStatementNamesTheLineAndTheCause(t *testing.T) {
 		if got := read(content, Options{}); !strings.Contains(got, want) {
 			t.Errorf("%.80q is read as %q, want %q", content, got, want)
 		}
+	}
+}
+
+func TestAnUncertainDirectionIsNamed(t *testing.T) {
+	for content, want := range map[string]string{
+		"id,debit,credit\na,200.00 CR,\n":          `a 200.00 USD; line 2: the debit "200.00 CR" has the mark of the other column`,
+		"id,debit,credit\na,,200.00 Dr\n":          `a -200.00 USD; line 2: the credit "200.00 Dr" has the mark of the other column`,
+		"id,debit,credit,Dr/Cr\na,2,,CR\n":         "a -2.00 USD; line 2: its direction or type contradicts the column",
+		"id,debit,credit\na,-2,\nb,3,\n":           "as many debits are negative as positive",
+		"id,amount,Dr/Cr\na,2 CR,DR\n":             `line 2: its direction or type contradicts the mark of the amount "2 CR"`,
+		"id,amount,type\na,2,Debit\nb,3,Payment\n": "line 3 has no debit or credit mark",
+
+		"id,debit,credit\nOpening balance,9 CR,\na,2 DR,\nClosing balance,7 CR,\n": "a -2.00 USD; from 9.00 to 7.00 USD",
+	} {
+		if got := read(content, Options{Layout: Layout{Currency: "USD"}}); !strings.Contains(got, want) {
+			t.Errorf("%q is read as %q, want %q", content, got, want)
+		}
+	}
+}
+
+func TestAnMT940NeedsNoReference(t *testing.T) {
+	const page = ":25:%d\n:60F:C260531EUR9,\n:61:260531D1,NTRFa\n:62F:C260531EUR8,\n:86:a remark\n"
+	const want = "a -1.00 EUR; a -1.00 EUR; from 9.00 to 8.00 EUR; from 9.00 to 8.00 EUR"
+	if got := read(fmt.Sprintf(page+page, 1, 2), Options{}); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -23,10 +23,11 @@ func abs(n int64) int64 { return max(n, -n) }
 
 // readAmounts reads the fee, and the amount from its one column or from the debit and credit columns.
 func (t *table) readAmounts(row sheet.Row, r *Row) error {
-	stated := false
+	stated, marked := false, false
 	for _, name := range amountColumns {
 		n, err := t.number(row, name, r.Amount.Currency)
 		stated = stated || n.stated && name != "fee"
+		marked = marked || n.marked && name != "fee"
 		switch {
 		case err != nil:
 			return err
@@ -35,6 +36,9 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 			r.Fee = abs(n.minor)
 		case r.Amount.Minor != 0:
 			return errors.New("it has both a debit and a credit")
+		case n.marked && (name == "debit" && n.minor > 0 || name == "credit" && n.minor < 0):
+			r.Amount.Minor, r.Directed = n.minor, true
+			t.summary.warn("line %d: the %s %.40q has the mark of the other column, and was read by its mark", row.Line, name, t.cell(row, name))
 		case name == "debit" && !n.marked && n.minor*t.debitSign < 0: // a debit that is taken back
 			r.Amount.Minor, r.Directed, r.TakenBack = abs(n.minor), true, true
 		case name == "debit":
@@ -53,16 +57,31 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 	if !stated && r.Status == Settled {
 		return errors.New("the amount is empty")
 	}
-	if !t.has("amount") || r.Amount.Minor == 0 {
+	if r.Amount.Minor == 0 {
 		return nil
 	}
+	return t.readDirection(row, r, marked)
+}
+
+// readDirection applies the direction column. marked reports that the amount has a mark of its own.
+func (t *table) readDirection(row sheet.Row, r *Row, marked bool) error {
 	sign := t.layout.signOf(t.cell(row, "direction"))
-	if t.has("direction") && sign == 0 {
+	if t.has("amount") && t.has("direction") && sign == 0 {
 		return fmt.Errorf("the direction %.40q is unknown: name the bank's marks, as in --direction S=out --direction H=in",
 			t.cell(row, "direction"))
 	}
 	if sign == 0 { // some banks put the direction into the type column
 		sign = t.layout.signOf(t.cell(row, "type"))
+	}
+	disagrees := sign*r.Amount.Minor < 0
+	if !t.has("amount") {
+		if disagrees && !r.TakenBack {
+			t.summary.warn("line %d: its direction or type contradicts the column of its amount, and was ignored", row.Line)
+		}
+		return nil
+	}
+	if disagrees && marked {
+		return fmt.Errorf("its direction or type contradicts the mark of the amount %.40q", t.cell(row, "amount"))
 	}
 	if sign > 0 && r.Amount.Minor < 0 {
 		return errors.New("it is marked as a credit, and its amount is negative")

@@ -13,6 +13,9 @@ func (t *table) survey(content []byte) (err error) {
 	_ = sheet.Read(content, s)     // the second reading reports it
 	if s.summary.Format == Table { // providers list a reversal in the other column
 		t.debitSign = cmp.Or(int64(cmp.Compare(s.surplus, 0)), s.first)
+		if s.surplus == 0 && s.first != 0 && !s.has("balance") {
+			t.summary.warn("as many debits are negative as positive, and those with the sign of the first were read as money out")
+		}
 	}
 	t.order, err = s.dates.order(s.layout.DateOrder)
 	if s.layout.DateOrder == "" && !t.options.Day.IsZero() && s.dates.isGuess() {

@@ -186,7 +186,8 @@ func (t *table) readFigure(row sheet.Row, l label, at int) error {
 			t.checkTotal(a, row, name, n.minor)
 			continue
 		}
-		if name == "debit" || name == "amount" && t.layout.signOf(t.cell(row, "direction")) < 0 {
+		isDebit := name == "debit" || name == "amount" && t.layout.signOf(t.cell(row, "direction")) < 0
+		if isDebit && !n.marked {
 			n.minor = -abs(n.minor)
 		}
 		a.stated = append(a.stated, statedBalance{figure{row.Line, n.minor}, l, a.settled})
