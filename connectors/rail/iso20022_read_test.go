@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -184,6 +185,7 @@ func TestAnUnclearStatusReportPutsItsSubmissionInDoubt(t *testing.T) {
 		{strings.Replace(rejected, endToEnd(1), "", 1), "no OrgnlEndToEndId"},
 		{strings.TrimSuffix(rejected, "</Document>"), "unexpected EOF"},
 		{rejected[:len(rejected)/2], "unexpected EOF"},
+		{zipOf(t, "notes", rejected), `"0.xml": the file is not pain.002`},
 		{zipOf(t, rejected, "notes"), `"1.xml": the file is not pain.002`},
 	} {
 		responses, err := openBank(t, iso20022.Options{}, nil).ReadFile(rail.File{Content: []byte(c[0])})
@@ -207,5 +209,18 @@ func TestADoubtfulResponseOfABankMovesNoMoney(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c[1]) || len(responses) > 0 {
 			t.Errorf("%q\ngives %v and the error %v, want %q", c[0], responses, err, c[1])
 		}
+	}
+}
+
+func TestASmallArchiveOfEmptyElementsIsRejectedWithinACapOnMemory(t *testing.T) {
+	const maxAllocated = 256 << 20
+	entry := "<Ntry><NtryDtls>" + strings.Repeat("<TxDtls/>", 100_000) + "</NtryDtls></Ntry>"
+	file := rail.File{Content: []byte(zipOf(t, camt("Stmt", ownIBAN, strings.Repeat(entry, 30))))}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err := openBank(t, iso20022.Options{}, nil).ReadFile(file)
+	runtime.ReadMemStats(&after)
+	if allocated := after.TotalAlloc - before.TotalAlloc; !strings.Contains(fmt.Sprint(err), "500000 records") || allocated > maxAllocated {
+		t.Errorf("got the error %v with %d MiB", err, allocated>>20)
 	}
 }

@@ -11,6 +11,8 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/payhub/payhub/internal/platform/filelimit"
 )
 
 // maxHeaderLine bounds the lines that are tried as the header, so that the search takes constant time.
@@ -27,6 +29,9 @@ func readCSV(content []byte, v Visitor) *Error {
 	text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
 	if strings.TrimSpace(text) == "" {
 		return fileError("is empty: its first line names the columns")
+	}
+	if err := filelimit.NewBudget(maxRecords).AddLines(text); err != nil {
+		return limitOrDamage(err)
 	}
 	separator, offset := findHeader(text, v)
 	if separator == 0 {

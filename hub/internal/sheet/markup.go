@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/payhub/payhub/internal/platform/filelimit"
 )
 
 // markup is what a worksheet says about its cells beside their values. The library's row iterator does not report it, and its other
@@ -265,7 +267,7 @@ func part(book *excelize.File, name string) (content []byte) {
 
 // eachToken visits the tokens of a part that checkArchive has found to be well formed.
 func eachToken(part []byte, visit func(xml.Token) error) error {
-	decoder := newDecoder(bytes.NewReader(part))
+	decoder := filelimit.NewXMLDecoder(part)
 	for {
 		token, err := decoder.RawToken()
 		if errors.Is(err, io.EOF) {
@@ -278,12 +280,6 @@ func eachToken(part []byte, visit func(xml.Token) error) error {
 			return err
 		}
 	}
-}
-
-func newDecoder(r io.Reader) *xml.Decoder {
-	decoder := xml.NewDecoder(r)
-	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
-	return decoder
 }
 
 func attribute(t xml.StartElement, name string) string {

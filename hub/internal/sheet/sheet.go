@@ -11,9 +11,8 @@ import (
 
 // Limits of a table.
 const (
-	MaxTitleRows = 50       // rows above the header
-	MaxColumns   = 256      // cells in a row of a workbook
-	MaxUnpacked  = 64 << 20 // bytes of a workbook after decompression
+	MaxTitleRows = 50  // rows above the header
+	MaxColumns   = 256 // cells in a row of a workbook
 )
 
 // Row is one non-empty row. A cell that is merged across rows has its value in each of them.

@@ -1,24 +1,16 @@
 package sheet
 
 import (
-	"archive/zip"
 	"bytes"
-	"encoding/xml"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/payhub/payhub/internal/platform/filelimit"
 )
 
-// Further bounds on a workbook. An empty XML element takes far more memory than its few bytes.
-const (
-	maxSheets        = 64
-	maxElements      = 5_000_000 // in all worksheets
-	maxOtherElements = 1_500_000 // in the parts that are loaded whole, such as styles and shared strings
-)
+const maxSheets = 64
 
 var errDamaged = fileError("is not an xlsx workbook, or is damaged: save it as xlsx or CSV")
 
@@ -29,7 +21,8 @@ func readWorkbook(content []byte, v Visitor) *Error {
 		return problem
 	}
 	// Equal limits keep the library from writing temporary files.
-	book, err := excelize.OpenReader(bytes.NewReader(content), excelize.Options{UnzipSizeLimit: MaxUnpacked, UnzipXMLSizeLimit: MaxUnpacked})
+	limits := excelize.Options{UnzipSizeLimit: filelimit.MaxUnpacked, UnzipXMLSizeLimit: filelimit.MaxUnpacked}
+	book, err := excelize.OpenReader(bytes.NewReader(content), limits)
 	if err != nil {
 		return errDamaged
 	}
@@ -152,68 +145,6 @@ func eachRow(book *excelize.File, name string, visit func(row Row, hidden bool) 
 	}
 	if stored.Error() != nil {
 		return errDamaged
-	}
-	return nil
-}
-
-// checkArchive bounds the unpacked size and checks that all XML is well formed. The library's row iterator ends without an
-// error at malformed XML, which would drop the remaining rows.
-func checkArchive(content []byte, longNumbers map[string]bool) *Error {
-	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
-	if err != nil {
-		return errDamaged
-	}
-	tooLarge := fileError(fmt.Sprintf("is too large when unpacked (the limit is %d MiB): save it as CSV, or split it", MaxUnpacked>>20))
-	room := uint64(MaxUnpacked)
-	for _, part := range archive.File {
-		if part.UncompressedSize64 > room { // archive/zip fails on a part that is longer than it declares
-			return tooLarge
-		}
-		room -= part.UncompressedSize64
-	}
-	inSheets, inOthers := maxElements, maxOtherElements
-	for _, part := range archive.File {
-		budget := &inOthers
-		if strings.HasPrefix(part.Name, "xl/worksheets/") {
-			budget = &inSheets
-		}
-		if err := scanPart(part, budget, longNumbers); *budget < 0 {
-			return tooLarge
-		} else if err != nil && (strings.HasSuffix(part.Name, ".xml") || budget == &inSheets && !strings.HasSuffix(part.Name, ".bin")) {
-			return errDamaged
-		}
-	}
-	return nil
-}
-
-// scanPart subtracts the XML elements of a part from budget, and stops when that is used up. It also collects long numbers,
-// because the library's row iterator does not tell numbers from text.
-func scanPart(part *zip.File, budget *int, longNumbers map[string]bool) error {
-	r, err := part.Open()
-	if err != nil {
-		return err
-	}
-	defer r.Close()
-	decoder := newDecoder(r)
-	inNumber := false
-	for *budget >= 0 {
-		token, err := decoder.Token()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return err
-		}
-		switch t := token.(type) {
-		case xml.StartElement:
-			if *budget--; t.Name.Local == "c" {
-				inNumber = !slices.ContainsFunc(t.Attr, func(a xml.Attr) bool { return a.Name.Local == "t" && a.Value != "n" })
-			}
-		case xml.CharData:
-			if inNumber && len(t) > significantDigits {
-				longNumbers[string(t)] = true
-			}
-		}
 	}
 	return nil
 }

@@ -2,43 +2,37 @@ package statement
 
 import (
 	"archive/zip"
-	"bytes"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/sheet"
+	"github.com/payhub/payhub/internal/platform/filelimit"
 )
 
-// isArchive reports whether a file is a zip archive other than a workbook.
+// isArchive reports whether a file is a zip archive other than a workbook. The reader of tables rejects one that is beyond a limit.
 func isArchive(content []byte) bool {
-	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+	archive, err := filelimit.OpenZip(content)
 	ofWorkbook := func(f *zip.File) bool { return f.Name == "[Content_Types].xml" || f.Name == "mimetype" }
 	return err == nil && !slices.ContainsFunc(archive.File, ofWorkbook)
 }
 
 // readArchive reads the camt and MT940 files of an archive in the order of their names.
-func readArchive(content []byte, visit func(Row) error) (all Summary, err error) {
-	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+func readArchive(content []byte, budget *filelimit.Budget, visit func(Row) error) (all Summary, err error) {
+	archive, err := filelimit.OpenZip(content)
 	if err != nil {
 		return all, err
 	}
 	slices.SortFunc(archive.File, func(a, b *zip.File) int { return strings.Compare(a.Name, b.Name) })
-	left, seen := uint64(sheet.MaxUnpacked), copies{}
+	seen := copies{}
 	for _, f := range archive.File {
 		if f.FileInfo().IsDir() || strings.HasPrefix(path.Base(f.Name), ".") { // macOS adds hidden files
 			continue
 		}
-		if f.UncompressedSize64 > left { // package zip reads no more than the declared size
-			return all, fmt.Errorf("the archive holds more than %d MiB: send it in parts", sheet.MaxUnpacked>>20)
-		}
-		left -= f.UncompressedSize64
 		var rows []Row
-		one, err := readMember(f, func(r Row) error {
+		one, err := readMember(f, budget, func(r Row) error {
 			rows = append(rows, r)
 			return nil
 		})
@@ -67,20 +61,15 @@ func readArchive(content []byte, visit func(Row) error) (all Summary, err error)
 	return all, nil
 }
 
-func readMember(f *zip.File, visit func(Row) error) (Summary, error) {
-	member, err := f.Open()
-	if err != nil {
-		return Summary{}, err
-	}
-	defer member.Close()
-	content, err := io.ReadAll(member)
+func readMember(f *zip.File, budget *filelimit.Budget, visit func(Row) error) (Summary, error) {
+	content, err := filelimit.Unpack(f)
 	switch head := headOf(content); {
 	case err != nil:
 		return Summary{}, err
 	case strings.HasPrefix(head, "<"):
-		return readCamt(content, visit)
+		return readCamt(content, budget, visit)
 	case mt940Start.MatchString(head):
-		return readMT940(content, visit)
+		return readMT940(content, budget, visit)
 	}
 	return Summary{}, errors.New("it is neither camt nor MT940: remove it from the archive, and send a table by itself")
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/filelimit"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 )
 
@@ -34,6 +35,7 @@ var camtKinds = map[isoxml.Kind]Kind{
 type camtReader struct {
 	bankFile
 	decoder *xml.Decoder
+	budget  *filelimit.Budget
 	// totals are those of the current statement, in the line totalsAt. They come before its entries.
 	totals   camtTotals
 	totalsAt int
@@ -44,12 +46,12 @@ type camtReader struct {
 // maxWarnings bounds the warnings about balances.
 const maxWarnings = 100
 
-func readCamt(content []byte, visit func(Row) error) (Summary, error) {
-	decoder, err := isoxml.NewDecoder(content)
+func readCamt(content []byte, budget *filelimit.Budget, visit func(Row) error) (Summary, error) {
+	decoder, err := isoxml.NewDecoder(content, budget)
 	if err != nil {
 		return Summary{}, err
 	}
-	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: decoder}
+	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: decoder, budget: budget}
 	c.summary.FeesIncluded, c.interim = true, map[money.Currency][]figure{}
 	reports := 0
 	for {
@@ -172,6 +174,12 @@ func (c *camtReader) readEntry(e isoxml.Entry, line int) error {
 		return err
 	}
 	c.summary.check(line, "amount of the batch entry", booking.Amount, booking.Sum)
+	if len(booking.Parts) > 1 { // Each row gets a copy of the entry's text.
+		const recordBytes = 500
+		if err := c.budget.AddRecords(len(booking.Parts) * (len(e.Text) / recordBytes)); err != nil {
+			return err
+		}
+	}
 	for _, part := range booking.Parts {
 		if err := c.visit(camtRow(entry, e, part)); err != nil {
 			return err

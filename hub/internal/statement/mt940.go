@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/payhub/payhub/internal/platform/filelimit"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
@@ -55,9 +56,13 @@ type mt940Reader struct {
 	hasReference bool
 }
 
-func readMT940(content []byte, visit func(Row) error) (Summary, error) {
+func readMT940(content []byte, budget *filelimit.Budget, visit func(Row) error) (Summary, error) {
 	content, _ = xmltext.FromUTF16(content)
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "", "{4::", "{4:\n:").Replace(strings.ToValidUTF8(string(content), "?"))
+	pages := strings.Count(text, ":60F:") + strings.Count(text, ":60M:")
+	if err := cmp.Or(budget.AddLines(text), budget.AddRecords(strings.Count(text, ":61:")+pages*filelimit.PageRecords)); err != nil {
+		return Summary{Format: MT940}, err
+	}
 	m := &mt940Reader{bankFile: bankFile{summary: Summary{Format: MT940}, visit: visit}}
 	var field mt940Field
 	number := 0
@@ -205,7 +210,7 @@ func (f mt940Field) describe(entry *Row) {
 	}
 	whole := mt940Continuation.ReplaceAllString(strings.Join(f.whole, ""), "")
 	for _, style := range mt940Tagged {
-		for _, match := range style.FindAllStringSubmatch(whole, -1) {
+		for _, match := range style.FindAllStringSubmatch(whole, maxReferences) {
 			entry.addReferences(match[1])
 			entry.Receipt = firstReference(entry.Receipt, match[1])
 		}

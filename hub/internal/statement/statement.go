@@ -16,6 +16,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/filelimit"
 )
 
 // Row is one movement on a statement.
@@ -166,13 +167,14 @@ func Read(content []byte, options Options, visit func(Row) error) (Summary, erro
 	}
 	var summary Summary
 	var err error
+	budget := filelimit.NewBudget(filelimit.MaxRecords)
 	switch head := headOf(content); {
 	case isArchive(content):
-		summary, err = readArchive(content, forward)
+		summary, err = readArchive(content, budget, forward)
 	case strings.HasPrefix(head, "<"):
-		summary, err = readCamt(content, forward)
+		summary, err = readCamt(content, budget, forward)
 	case mt940Start.MatchString(head):
-		summary, err = readMT940(content, forward)
+		summary, err = readMT940(content, budget, forward)
 	default:
 		summary, err = readTable(content, options, forward)
 	}
@@ -259,8 +261,9 @@ func (r *Row) Names() []string {
 
 // addText sets the description, and adds the words in it that may be references. Bare numbers are left out: they may be phone numbers.
 func (r *Row) addText(text string) {
+	const maxWords = 1_000
 	r.Text = text
-	for _, word := range slices.Concat(referenceLike.FindAllString(text, -1), wholeWord.FindAllString(text, -1)) {
+	for _, word := range slices.Concat(referenceLike.FindAllString(text, maxWords), wholeWord.FindAllString(text, maxWords)) {
 		if strings.ContainsFunc(word, unicode.IsDigit) && strings.ContainsFunc(word, unicode.IsLetter) {
 			r.addReferences(word)
 		}

@@ -166,6 +166,9 @@ func (t *table) Row(row sheet.Row) bool {
 }
 
 func (t *table) readRow(row sheet.Row) error {
+	if len(t.labelled) > maxLabelled {
+		return fmt.Errorf("the file has more than %d totals and balances: split it", maxLabelled)
+	}
 	if t.hasSwallowedRow(row) {
 		return errors.New(`a cell in quotes contains what looks like further rows: write each " that belongs to a text twice`)
 	}

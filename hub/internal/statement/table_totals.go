@@ -213,15 +213,21 @@ type labelled struct {
 	label label
 	// column is the one that a total adds up.
 	column string
-	row    sheet.Row
-	at     int
+	// row has only the figure's cell.
+	row sheet.Row
 	// above are the sums of the settled rows above it.
 	above sums
 }
 
+// maxLabelled bounds the figures that wait for the end of a table.
+const maxLabelled = 100_000
+
 // postpone keeps a figure until its currency is known.
 func (t *table) postpone(l label, column string, row sheet.Row, at int) {
-	figure := labelled{label: l, column: column, row: row, at: at}
+	figure := labelled{label: l, column: column, row: sheet.Row{Line: row.Line, Cells: []string{row.Cells[at]}}}
+	if row.Shown != nil {
+		figure.row.Shown = []string{row.Shown[at]}
+	}
 	if a := t.accounts[t.last]; a != nil {
 		figure.above = a.settled
 	}
@@ -285,9 +291,9 @@ func (t *table) finish() error {
 			t.summary.warn(uncheckedFigure, l.row.Line)
 			continue
 		}
-		n, err := t.numberAt(l.row, l.at, currency)
+		n, err := t.numberAt(l.row, 0, currency)
 		if err != nil {
-			return fmt.Errorf("line %d: the figure %.40q %w", l.row.Line, l.row.Cells[l.at], err)
+			return fmt.Errorf("line %d: the figure %.40q %w", l.row.Line, l.row.Cells[0], err)
 		}
 		switch a := t.account(currency); {
 		case !n.stated:

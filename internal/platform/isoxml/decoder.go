@@ -4,66 +4,33 @@
 package isoxml
 
 import (
-	"bytes"
 	"encoding/xml"
-	"fmt"
-	"io"
+	"errors"
 
+	"github.com/payhub/payhub/internal/platform/filelimit"
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
-const (
-	maxXMLDepth      = 100
-	maxXMLAttributes = 1_000
-	// maxXMLChildren is more than the entries that fit into the largest statement.
-	maxXMLChildren = 300_000
-)
+// records has the repeated elements that a reader decodes into structs, with the number of records that each counts as.
+var records = map[string]int{
+	"Stmt": filelimit.PageRecords, "Rpt": filelimit.PageRecords, "Ntfctn": filelimit.PageRecords,
+	"CstmrPmtStsRpt": filelimit.PageRecords, "PmtRtr": filelimit.PageRecords,
+	"Bal": 1, "Ntry": 1, "TxDtls": 1, "Chrgs": 1, "Rcrd": 1,
+	"OrgnlPmtInfAndSts": 1, "TxInfAndSts": 1, "StsRsnInf": 1, "NbOfTxsPerSts": 1, "TxInf": 1,
+}
 
-// NewDecoder returns a decoder for a document in any encoding, or an error if the document is beyond the limits.
-func NewDecoder(document []byte) (*xml.Decoder, error) {
+// NewDecoder returns a decoder for a document in any encoding, or an error if the document is beyond the budget of its file.
+func NewDecoder(document []byte, budget *filelimit.Budget) (*xml.Decoder, error) {
 	text, _, err := xmltext.ToUTF8(document)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkXMLLimits(text); err != nil {
+	err = budget.ScanXML(text, func(token xml.Token, _ int) error {
+		start, _ := token.(xml.StartElement)
+		return budget.AddRecords(records[start.Name.Local])
+	})
+	if _, isExceeded := errors.AsType[filelimit.Exceeded](err); isExceeded { // The reader reports a syntax error when it gets there.
 		return nil, err
 	}
-	return newXMLDecoder(text), nil
-}
-
-// newXMLDecoder reads text that has been converted to UTF-8, whatever it declares.
-func newXMLDecoder(text []byte) *xml.Decoder {
-	decoder := xml.NewDecoder(bytes.NewReader(text))
-	decoder.CharsetReader = func(_ string, converted io.Reader) (io.Reader, error) { return converted, nil }
-	return decoder
-}
-
-// checkXMLLimits rejects a document that would take far more memory than its size. It leaves syntax errors to the reader.
-func checkXMLLimits(text []byte) error {
-	for tag := range bytes.SplitSeq(text, []byte("<")) { // the decoder collects all attributes before it returns an element
-		if bytes.Count(tag, []byte(`"`))+bytes.Count(tag, []byte("'")) > 2*maxXMLAttributes {
-			return fmt.Errorf("an element has more than %d attributes", maxXMLAttributes)
-		}
-	}
-	decoder := newXMLDecoder(text)
-	children := []int{0} // of the document and of each open element
-	for {
-		token, err := decoder.RawToken()
-		if err != nil {
-			return nil
-		}
-		line, _ := decoder.InputPos()
-		switch depth := len(children) - 1; token.(type) {
-		case xml.StartElement:
-			if depth == maxXMLDepth {
-				return fmt.Errorf("line %d: elements are nested deeper than %d levels", line, maxXMLDepth)
-			}
-			if children[depth]++; children[depth] > maxXMLChildren {
-				return fmt.Errorf("line %d: an element has more than %d children", line, maxXMLChildren)
-			}
-			children = append(children, 0)
-		case xml.EndElement:
-			children = children[:max(depth, 1)]
-		}
-	}
+	return filelimit.NewXMLDecoder(text), nil
 }

@@ -1,8 +1,8 @@
 package message
 
 import (
-	"archive/zip"
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -13,14 +13,12 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/filelimit"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 )
 
 // NoReason stands in [Reader.RejectionCodes] for a rejection that has no reason code.
 const NoReason = "none"
-
-// maxUnpacked bounds the files of an archive together, in bytes.
-const maxUnpacked = 2 * rail.MaxFileSize
 
 // Reader reads the responses about one account.
 type Reader struct {
@@ -39,12 +37,13 @@ type Content struct {
 	hasOwnAccount, hasForeignPayouts bool
 	// reported has the submissions that its status reports name, even if they are cut off.
 	reported []string
+	budget   *filelimit.Budget
 }
 
 // Read reads an XML file or a zip archive of them. A file that cannot be read to its end gives no outcome. If it has a status report,
 // which may reject any row, it puts that submission in doubt. Otherwise it is an error.
 func (r Reader) Read(file []byte) (Content, error) {
-	var content Content
+	content := Content{budget: filelimit.NewBudget(filelimit.MaxRecords)}
 	read := r.readXML
 	if bytes.HasPrefix(file, []byte("PK")) {
 		read = r.readArchive
@@ -68,46 +67,35 @@ func (r Reader) Read(file []byte) (Content, error) {
 	return doubts, nil
 }
 
-func (r Reader) readArchive(file []byte, into *Content) error {
-	archive, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
+// readArchive goes on after an unreadable part, to find the status reports behind it.
+func (r Reader) readArchive(file []byte, into *Content) (failure error) {
+	archive, err := filelimit.OpenZip(file)
 	if err != nil {
 		return err
 	}
-	left, files := uint64(maxUnpacked), 0
+	files := 0
 	for _, f := range archive.File {
 		if f.FileInfo().IsDir() || strings.HasPrefix(path.Base(f.Name), ".") { // macOS adds hidden files
 			continue
 		}
-		if f.UncompressedSize64 > left { // package zip reads no more than the declared size
-			return fmt.Errorf("the archive holds more than %d MiB", maxUnpacked>>20)
+		files++
+		part, err := filelimit.Unpack(f)
+		if err == nil {
+			err = r.readXML(part, into)
 		}
-		left, files = left-f.UncompressedSize64, files+1
-		if err := r.readArchived(f, into); err != nil {
-			return fmt.Errorf("%.100q: %w", f.Name, err)
+		if err != nil {
+			failure = cmp.Or(failure, fmt.Errorf("%.100q: %w", f.Name, err))
 		}
 	}
 	if files == 0 {
 		return errors.New("the archive is empty")
 	}
-	return nil
-}
-
-func (r Reader) readArchived(f *zip.File, into *Content) error {
-	opened, err := f.Open()
-	if err != nil {
-		return err
-	}
-	defer opened.Close()
-	file, err := io.ReadAll(opened)
-	if err != nil {
-		return err
-	}
-	return r.readXML(file, into)
+	return failure
 }
 
 // readXML finds the messages at any depth, because some banks put them into an envelope.
 func (r Reader) readXML(file []byte, into *Content) error {
-	decoder, err := isoxml.NewDecoder(file)
+	decoder, err := isoxml.NewDecoder(file, into.budget)
 	if err != nil {
 		return err
 	}
