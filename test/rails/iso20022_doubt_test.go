@@ -122,6 +122,14 @@ func TestARejectionThatFitsNoRowPutsTheSubmissionInDoubt(t *testing.T) {
 	}
 }
 
+func TestARejectionUnderAnAlteredIDPutsItsRowInDoubt(t *testing.T) {
+	withISOPayroll(t, "https", func(p isoPayroll) {
+		p.deliver(strings.Replace(p.statusReport("PART", isoRejection(p.reference(0), "AC04")), p.id, p.id[:16], 1))
+		p.deliver(p.statusReport("ACSC"))
+		p.expectStates(isInDoubt, isCommitted, isCommitted)
+	})
+}
+
 func TestARefusalThatIsTakenBackPaysNoRejectedRow(t *testing.T) {
 	withISOPayroll(t, "https", func(p isoPayroll) {
 		p.deliver(p.statusReport("PART", isoRejection(p.reference(0), "AC04")))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -21,6 +22,9 @@ const (
 	maxSkew     = 10 * time.Minute
 	entryListed = "listed "
 )
+
+// idPattern matches the ids that [Queue.open] makes.
+var idPattern = regexp.MustCompile(`^S\d{6}[A-Z2-7]{14}$`)
 
 // listing is an entry of the index.
 type listing struct {

@@ -23,6 +23,17 @@ func hasOwnDoubt(o *payment.Operation) bool {
 	return o.Notice != nil && o.Notice.Finding == payment.FoundOverdue && !o.Member.Repeatable
 }
 
+// doubtRejections is for a response with an altered id, whose rejections may be about any submission that a payout has been in.
+func doubtRejections(pushes []rail.Push) []rail.Push {
+	pushes = slices.Clone(pushes)
+	for i, push := range pushes {
+		if push.Result.State == rail.Rejected {
+			pushes[i].Result = rail.Result{State: rail.Mismatch, Reason: "it was rejected in an unknown submission: " + push.Result.Reason}
+		}
+	}
+	return pushes
+}
+
 // findDoubt returns why a response may have rejected members that it does not name. It is empty if the response is clear.
 func (q *Queue) findDoubt(ctx context.Context, s *state, r rail.Response) (string, error) {
 	if r.Result.State == rail.Mismatch {

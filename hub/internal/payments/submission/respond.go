@@ -103,6 +103,8 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 	switch {
 	case r.Duplicate:
 		return nil
+	case s == nil && !idPattern.MatchString(r.Submission): // An id of that form may be one that a restore has lost.
+		pushes = doubtRejections(pushes)
 	case whole == rail.Rejected && (!isSoleRefusal || r.Result.Halted), whole == rail.Mismatch && s != nil && !s.isSoleCopy():
 		// The members' own rejections may be those of a copy.
 		pushes = slices.DeleteFunc(slices.Clone(pushes), func(p rail.Push) bool { return !isPaid(p) })
@@ -277,6 +279,9 @@ func (q *Queue) settle(ctx context.Context, h *handling) error {
 		case s.isContested(), h.exempted[s.id]:
 			h.complain("the submission %s is done, but any of its members may have been rejected, so that pays none", s.id)
 		default:
+			if s.isGivenUp() { // The refusal may have been handled after this response.
+				h.complain("the submission %s is done, although it was refused or given up", s.id)
+			}
 			err = q.payUnlisted(ctx, s, r, h)
 		}
 		if err != nil {
