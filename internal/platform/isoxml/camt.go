@@ -168,6 +168,7 @@ func (e Entry) Read() (b Booking, err error) {
 // split adds the transactions of a batch entry. Their amounts may lack the charges that the entry's amount includes.
 func (e Entry) split(b Booking) (Booking, error) {
 	sum, fees := money.Amount{Currency: b.Amount.Currency}, int64(0)
+	b.Parts = make([]Part, 0, len(e.Details)+1)
 	for _, d := range e.Details {
 		amount, err := cmp.Or(d.Amount, d.OldAmount).Signed(cmp.Or(d.Indicator, e.Indicator))
 		if err != nil {
