@@ -33,6 +33,10 @@ func (f Folder) path(name string) (string, error) {
 
 // Put implements Store.
 func (f Folder) Put(ctx context.Context, name string, content io.ReadSeeker, size int64) error {
+	return f.call(ctx, name, func(w *watchdog) error { return f.put(name, watchedUpload{content, w}, size) })
+}
+
+func (f Folder) put(name string, content io.Reader, size int64) error {
 	path, err := f.path(name)
 	if err != nil {
 		return err
@@ -41,12 +45,9 @@ func (f Folder) Put(ctx context.Context, name string, content io.ReadSeeker, siz
 	if err != nil {
 		return err
 	}
-	written, err := io.Copy(out, &stopping{ctx, content})
+	written, err := copyAndSync(out, content)
 	if err == nil && written != size {
 		err = fmt.Errorf("%s has %d bytes instead of %d", name, written, size)
-	}
-	if err == nil {
-		err = out.Sync()
 	}
 	if e := out.Close(); err == nil {
 		err = e
@@ -74,17 +75,20 @@ func createBeside(path string) (out *os.File, err error) {
 	return out, err
 }
 
-// stopping ends reading with the context.
-type stopping struct {
-	ctx context.Context
-	in  io.Reader
-}
+// progressStep is the most bytes that one file call moves. A single sync of a large file on a slow mount would look like a stall.
+const progressStep = 4 << 20
 
-func (s *stopping) Read(b []byte) (int, error) {
-	if err := s.ctx.Err(); err != nil {
-		return 0, err
+func copyAndSync(out *os.File, content io.Reader) (written int64, err error) {
+	for {
+		n, err := io.Copy(out, io.LimitReader(content, progressStep))
+		written += n
+		if err == nil {
+			err = out.Sync()
+		}
+		if err != nil || n < progressStep {
+			return written, err
+		}
 	}
-	return s.in.Read(b)
 }
 
 // makeFolders makes a folder and those above it that are missing, so that they outlive a crash.
@@ -112,20 +116,28 @@ func syncFolder(dir string) error {
 }
 
 // Get implements Store.
-func (f Folder) Get(_ context.Context, name string) (io.ReadCloser, error) {
+func (f Folder) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 	path, err := f.path(name)
 	if err != nil {
 		return nil, err
 	}
-	in, err := os.Open(path)
+	// If an abandoned call still opens the file, the garbage collector closes it.
+	in, err := callFiles(ctx, f, name, func(*watchdog) (*os.File, error) { return os.Open(path) })
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s: %w", name, ErrNotFound)
 	}
-	return in, err
+	if err != nil {
+		return nil, err
+	}
+	return &folderReader{ctx: ctx, folder: f, name: name, file: in}, nil
 }
 
 // List implements Store.
 func (f Folder) List(ctx context.Context, prefix string) (names []string, err error) {
+	return callFiles(ctx, f, prefix, func(w *watchdog) ([]string, error) { return f.list(w, prefix) })
+}
+
+func (f Folder) list(w *watchdog, prefix string) (names []string, err error) {
 	// Only the folder that the prefix names is walked: a store holds many files.
 	dir := filepath.Join(string(f), filepath.FromSlash(prefix[:strings.LastIndexByte(prefix, '/')+1]))
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
@@ -133,7 +145,7 @@ func (f Folder) List(ctx context.Context, prefix string) (names []string, err er
 			return nil
 		}
 		if err != nil || d.IsDir() || strings.HasPrefix(d.Name(), unfinished) {
-			return errors.Join(err, ctx.Err())
+			return errors.Join(err, w.renew())
 		}
 		relative, err := filepath.Rel(string(f), path)
 		if err != nil {
@@ -142,15 +154,15 @@ func (f Folder) List(ctx context.Context, prefix string) (names []string, err er
 		if name := filepath.ToSlash(relative); strings.HasPrefix(name, prefix) {
 			names = append(names, name)
 		}
-		return ctx.Err()
+		return w.renew()
 	})
 	slices.Sort(names)
 	return names, err
 }
 
 // Folders implements Store.
-func (f Folder) Folders(context.Context) (names []string, err error) {
-	entries, err := os.ReadDir(string(f))
+func (f Folder) Folders(ctx context.Context) (names []string, err error) {
+	entries, err := callFiles(ctx, f, "", func(*watchdog) ([]os.DirEntry, error) { return os.ReadDir(string(f)) })
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -163,7 +175,11 @@ func (f Folder) Folders(context.Context) (names []string, err error) {
 }
 
 // Delete implements Store. Folders that become empty go too.
-func (f Folder) Delete(_ context.Context, name string) error {
+func (f Folder) Delete(ctx context.Context, name string) error {
+	return f.call(ctx, name, func(*watchdog) error { return f.delete(name) })
+}
+
+func (f Folder) delete(name string) error {
 	path, err := f.path(name)
 	if err != nil {
 		return err

@@ -7,12 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/url"
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
+	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/credentials/endpointcreds"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 )
@@ -53,6 +56,10 @@ func openS3(address string, env func(string) string) (Store, error) {
 	}
 	options := s3.Options{
 		Region: region, Credentials: provider,
+		// HTTP/2 keeps the connection of an abandoned request, so only a ping finds out that it is dead.
+		HTTPClient: awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
+			t.HTTP2 = &http.HTTP2Config{SendPingTimeout: stallTimeout, PingTimeout: stallTimeout}
+		}),
 		// The store verifies with checksums of its own; servers other than Amazon's may not know these.
 		RequestChecksumCalculation: aws.RequestChecksumCalculationWhenRequired,
 		ResponseChecksumValidation: aws.ResponseChecksumValidationWhenRequired,
@@ -77,7 +84,10 @@ func s3Credentials(region string, env func(string) string) (aws.CredentialsProvi
 	if key != "" || secret != "" {
 		return nil, errors.New("set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither")
 	}
-	loaded, err := config.LoadDefaultConfig(context.Background(), config.WithRegion(region))
+	// All calls share one request for credentials, which ignores their contexts. It therefore needs a timeout of its own.
+	client := awshttp.NewBuildableClient().WithTimeout(stallTimeout)
+	loaded, err := config.LoadDefaultConfig(context.Background(), config.WithRegion(region), config.WithHTTPClient(client),
+		config.WithEndpointCredentialOptions(func(o *endpointcreds.Options) { o.HTTPClient = client }))
 	return loaded.Credentials, err
 }
 
@@ -95,11 +105,13 @@ func (s *s3Store) Put(ctx context.Context, name string, content io.ReadSeeker, s
 	if err != nil {
 		return s.failed("write", name, err)
 	}
-	_, err = s.client.PutObject(ctx, &s3.PutObjectInput{
-		Bucket: &s.bucket, Key: aws.String(s.prefix + name), Body: content, ContentLength: &size, ContentMD5: &checksum,
+	w := startWatchdog(ctx)
+	defer w.stop()
+	_, err = s.client.PutObject(w.ctx, &s3.PutObjectInput{
+		Bucket: &s.bucket, Key: aws.String(s.prefix + name), Body: watchedUpload{content, w}, ContentLength: &size, ContentMD5: &checksum,
 	})
 	if err != nil {
-		return s.failed("write", name, err)
+		return s.failed("write", name, w.explain(err))
 	}
 	return nil
 }
@@ -120,21 +132,31 @@ func contentMD5(content io.ReadSeeker) (string, error) {
 
 // Get implements Store.
 func (s *s3Store) Get(ctx context.Context, name string) (io.ReadCloser, error) {
-	out, err := s.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &s.bucket, Key: aws.String(s.prefix + name)})
+	w := startWatchdog(ctx)
+	out, err := s.client.GetObject(w.ctx, &s3.GetObjectInput{Bucket: &s.bucket, Key: aws.String(s.prefix + name)})
 	if missing := (*types.NoSuchKey)(nil); errors.As(err, &missing) {
 		err = ErrNotFound
 	}
 	if err != nil {
-		return nil, s.failed("read", name, err)
+		w.stop()
+		return nil, s.failed("read", name, w.explain(err))
 	}
-	return out.Body, nil
+	w.pause()
+	return watchedDownload{out.Body, w}, nil
+}
+
+func nextPage(ctx context.Context, pages *s3.ListObjectsV2Paginator) (*s3.ListObjectsV2Output, error) {
+	w := startWatchdog(ctx)
+	defer w.stop()
+	page, err := pages.NextPage(w.ctx)
+	return page, w.explain(err)
 }
 
 // List implements Store.
 func (s *s3Store) List(ctx context.Context, prefix string) (names []string, err error) {
 	pages := s3.NewListObjectsV2Paginator(s.client, &s3.ListObjectsV2Input{Bucket: &s.bucket, Prefix: aws.String(s.prefix + prefix)})
 	for pages.HasMorePages() {
-		page, err := pages.NextPage(ctx)
+		page, err := nextPage(ctx, pages)
 		if err != nil {
 			return nil, s.failed("list", prefix, err)
 		}
@@ -149,7 +171,7 @@ func (s *s3Store) List(ctx context.Context, prefix string) (names []string, err 
 func (s *s3Store) Folders(ctx context.Context) (names []string, err error) {
 	pages := s3.NewListObjectsV2Paginator(s.client, &s3.ListObjectsV2Input{Bucket: &s.bucket, Prefix: &s.prefix, Delimiter: aws.String("/")})
 	for pages.HasMorePages() {
-		page, err := pages.NextPage(ctx)
+		page, err := nextPage(ctx, pages)
 		if err != nil {
 			return nil, s.failed("list", "", err)
 		}
@@ -162,8 +184,10 @@ func (s *s3Store) Folders(ctx context.Context) (names []string, err error) {
 
 // Delete implements Store.
 func (s *s3Store) Delete(ctx context.Context, name string) error {
-	if _, err := s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &s.bucket, Key: aws.String(s.prefix + name)}); err != nil {
-		return s.failed("delete", name, err)
+	w := startWatchdog(ctx)
+	defer w.stop()
+	if _, err := s.client.DeleteObject(w.ctx, &s3.DeleteObjectInput{Bucket: &s.bucket, Key: aws.String(s.prefix + name)}); err != nil {
+		return s.failed("delete", name, w.explain(err))
 	}
 	return nil
 }
