@@ -197,6 +197,16 @@ tests:
         eval_time: 5m
         exp_samples: [{labels: '{partition="1"}', value: 1}]
 
+  - name: only the job that is overdue fires
+    interval: 1m
+    input_series:
+      - {series: 'payhub_periodic_job_overdue{periodic_job="archive-packing", instance="a"}', values: '1x10'}
+      - {series: 'payhub_periodic_job_overdue{periodic_job="backup-expiry", instance="a"}', values: '0x10'}
+    promql_expr_test:
+      - expr: 'count by (periodic_job) (ALERTS{alertname="PeriodicJobOverdue", alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{labels: '{periodic_job="archive-packing"}', value: 1}]
+
   - name: a partition that is ahead fires, and so does a clock that has jumped
     interval: 1m
     input_series:

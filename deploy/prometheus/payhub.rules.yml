@@ -298,6 +298,15 @@ groups:
           summary: 'The newest backup is {{ $value | humanizeDuration }} old'
           description: 'With `backup.interval` of a day or less there should be a newer one.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#backupold
+      - alert: PeriodicJobOverdue
+        expr: 'payhub_periodic_job_overdue > 0'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The job {{ $labels.periodic_job }} is overdue on {{ $labels.instance }}'
+          description: 'It fails or does not end. `payhub doctor` shows its error.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#periodicjoboverdue
       - alert: ArchiveBehind
         expr: 'max by (partition) (payhub_exporter_lag_seconds{exporter="log-archive"}) > 30'
         for: 2m

@@ -312,7 +312,7 @@ func TestPeriodicBackupsAreMadeAndExpire(t *testing.T) {
 		after time.Duration
 		want  int
 	}{{0, 1}, {30 * time.Minute, 1}, {61 * time.Minute, 2}, {3 * time.Hour, 2}} {
-		if err := b.turn(t.Context(), now.Add(c.after)); err != nil {
+		if err := errors.Join(b.expire(t.Context(), now.Add(c.after)), b.createIfDue(t.Context(), now.Add(c.after))); err != nil {
 			t.Fatal(err)
 		}
 		ids, err := backup.IDs(t.Context(), store)

@@ -1,43 +1,41 @@
 package node
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
-)
-
-const (
-	periodLook = time.Minute // how often it is looked whether a periodic backup is due, at the longest
-	periodCall = 5 * time.Minute
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 // run makes periodic backups and removes old ones while this node leads partition 1.
 func (b *Backups) run() {
 	defer b.n.tasks.Done()
-	tick := time.NewTicker(min(b.config.Interval, periodLook))
-	defer tick.Stop()
-	for {
-		select {
-		case <-b.end.Done():
-			return
-		case <-tick.C:
+	jobs := cmp.Or(b.config.Jobs, periodic.NewRunner(time.Now, b.n.config.Logger))
+	start := func(job periodic.Job, do periodic.Func) {
+		job.Interval = min(job.Interval, b.config.Interval)
+		b.n.tasks.Go(func() { jobs.Run(b.end, job, b.AtCoordinator(do)) })
+	}
+	start(periodic.ScheduledBackup, b.createIfDue)
+	start(periodic.BackupExpiry, b.expire)
+}
+
+// AtCoordinator restricts a job on the store to one node: the leader of partition 1.
+func (b *Backups) AtCoordinator(do periodic.Func) periodic.Func {
+	return func(ctx context.Context, now time.Time) error {
+		if h := b.n.partition(coordinatorPartition); h == nil || !h.Partition.Leads() {
+			return periodic.ErrStandby
 		}
-		h := b.n.partition(coordinatorPartition)
-		if h == nil || !h.Partition.Leads() {
-			continue
-		}
-		ctx, cancel := context.WithTimeout(b.end, periodCall)
-		if err := b.turn(ctx, time.Now()); err != nil && b.end.Err() == nil {
-			b.n.config.Logger.Error("the scheduled backup failed; retrying", "error", err)
-		}
-		cancel()
+		return do(ctx, now)
 	}
 }
 
-// turn begins a periodic backup when the last one, by whomever, is old enough, and removes those that are too
-// old. A periodic backup has the time as its number, in ms since the epoch.
-func (b *Backups) turn(ctx context.Context, now time.Time) error {
+// createIfDue begins a periodic backup if the last backup is old enough, or if the archive cannot continue it. A periodic backup has
+// the time as its number, in ms since the epoch.
+func (b *Backups) createIfDue(ctx context.Context, now time.Time) error {
 	ids, err := backup.IDs(ctx, b.config.Store)
 	if err != nil {
 		return unreadable(b.config.Store, err)
@@ -49,20 +47,19 @@ func (b *Backups) turn(ctx context.Context, now time.Time) error {
 	if !last.IsZero() {
 		b.newest.Store(last.UnixMilli())
 	}
-	due := now.Sub(last) >= b.config.Interval
-	if b.config.Archive != nil {
-		needsBackup, err := b.config.Archive.Maintain(ctx, last)
-		if err != nil && ctx.Err() == nil {
-			b.n.config.Logger.Warn("the log's archive cannot be maintained; retrying", "error", err)
-		}
-		due = due || needsBackup
+	request := requested{ID: now.UnixMilli(), Periodic: true}
+	isDue := now.Sub(last) >= b.config.Interval
+	if isDue {
+		err = b.create(ctx, request)
 	}
-	if due {
-		if err := b.create(ctx, requested{ID: now.UnixMilli(), Periodic: true}); err != nil {
-			return err
-		}
+	if b.config.Archive == nil {
+		return err
 	}
-	return b.expire(ctx, now, ids)
+	needsBackup, archiveErr := b.config.Archive.Maintain(ctx, last)
+	if needsBackup && !isDue {
+		err = b.create(ctx, request)
+	}
+	return errors.Join(err, archiveErr)
 }
 
 // last is when the newest backup was begun, by whomever; one that came to nothing counts for none.
@@ -86,34 +83,42 @@ func (b *Backups) last(ctx context.Context, ids []int64) (time.Time, error) {
 }
 
 // expire removes periodic backups that are older than the retention, but for the newest one that is complete. It thins those that
-// are older than ThinAfter.
-func (b *Backups) expire(ctx context.Context, now time.Time, ids []int64) error {
+// are older than ThinAfter. A backup that cannot be read or deleted does not keep the others.
+func (b *Backups) expire(ctx context.Context, now time.Time) error {
 	if b.config.Retention <= 0 && b.config.ThinAfter <= 0 {
 		return nil
 	}
+	ids, err := backup.IDs(ctx, b.config.Store)
+	if err != nil {
+		return unreadable(b.config.Store, err)
+	}
+	all := b.everywhere(ctx)
 	var next time.Time // when the next complete backup was taken; zero if there is none
-	for i := len(ids) - 1; i >= 0; i-- {
-		c, err := backup.ReadCluster(ctx, b.config.Store, ids[i])
-		if err != nil {
-			continue // not ours to remove
+	var firstErr error
+	for _, id := range slices.Backward(ids) {
+		s, err := b.status(ctx, id, all)
+		if isDescribed := len(s.Details) > 0; err != nil || !isDescribed {
+			firstErr = cmp.Or(firstErr, err)
+			continue
 		}
-		s, err := b.status(ctx, ids[i], b.everywhere(ctx))
+		c, err := backup.ReadCluster(ctx, b.config.Store, id)
 		if err != nil {
-			return err
+			firstErr = cmp.Or(firstErr, err)
+			continue
 		}
 		created := time.UnixMilli(c.Created)
 		mayExpire := c.Periodic && s.State != backup.InProgress && s.State != backup.Incompatible
 		if mayExpire && b.config.expired(created, next, now) {
-			if err := backup.Expire(ctx, b.config.Store, ids[i]); err != nil {
-				return unreadable(b.config.Store, err)
+			if err = backup.Expire(ctx, b.config.Store, id); err == nil {
+				b.n.config.Logger.Info("an old backup is removed", "backup", id)
 			}
-			b.n.config.Logger.Info("an old backup is removed", "backup", ids[i])
+			firstErr = cmp.Or(firstErr, err)
 		}
-		if s.State == backup.Completed {
+		if s.State == backup.Completed && c.ReplayedFrom == 0 { // The next replay cannot start from the result of a replay.
 			next = created
 		}
 	}
-	return nil
+	return firstErr
 }
 
 // expired reports whether a periodic backup is no longer kept. next is the time of the following complete one, or zero.

@@ -51,6 +51,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	f.Reported = append(f.Reported, blindPulls(x)...)
 	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)
 	f.Reported = append(f.Reported, settingsFindings(x.node)...)
+	f.Reported = append(f.Reported, x.overdueJobs()...)
 	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
 	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes,
 		x.flowsWithoutLegs, drift)

@@ -71,6 +71,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	if c.Backups, err = backupConfig(n.Backup); err != nil {
 		return nil, err
 	}
+	c.Backups.Jobs = n.telemetry.Jobs
 	engine, err := enginenode.Open(ctx, c)
 	if err != nil {
 		return nil, startFailure(err)
@@ -83,9 +84,8 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		n.background(keys.agree)
 		shareTokens(n, engine)
 	}
-	if store != nil && n.Operations.Store != "sqlite" && n.Operations.Source == "engine" {
-		watchStore(n, engine, store)
-	}
+	watchStore(n, engine, store)
+	startArchiveJobs(n, engine, c.Backups.Store)
 	n.onReady("engine", engine.Ready)
 	n.onWarnings(func() []string { return engineWarnings(engine) })
 	n.telemetry.WatchEngine(engine)
@@ -145,7 +145,7 @@ func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {
 		return c, failed("start", "backup.recipients: "+err.Error(), "")
 	}
 	if b.ArchivesLog() {
-		c.Archive = &logarchive.Maintainer{Store: c.Store, Retention: b.ArchiveRetention, Now: time.Now}
+		c.Archive = archiveMaintainer(b, c.Store)
 	}
 	return c, nil
 }

@@ -8,23 +8,24 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
-
-// storeWatchInterval is how long an idle partition may overlook that its store has lost commits.
-const storeWatchInterval = 5 * time.Second
 
 // watchStore restarts a partition's exporters if the store is behind what they have acknowledged. The store's exporter then refills
 // it. A busy partition notices this at its next write.
 func watchStore(n *node, engine *enginenode.Node, store *ops.Store) {
+	if store == nil || n.Operations.Store == "sqlite" || n.Operations.Source != "engine" {
+		return
+	}
 	refilling := map[int32]bool{}
-	n.poll(storeWatchInterval, func(ctx context.Context) {
+	n.startJob(periodic.StoreWatch, func(ctx context.Context, _ time.Time) error {
 		for _, a := range engine.Acknowledged() {
 			if a.ExporterID != opsstore.ID {
 				continue
 			}
 			stored, err := store.Progress(ctx, a.PartitionID)
 			if err != nil {
-				continue // the exporter reports an outage
+				return err
 			}
 			behind := stored.Position < opsstore.Reached(a.Metadata).Position
 			hosted := engine.Hosted()
@@ -34,5 +35,6 @@ func watchStore(n *node, engine *enginenode.Node, store *ops.Store) {
 			}
 			refilling[a.PartitionID] = behind
 		}
+		return nil
 	})
 }

@@ -25,7 +25,7 @@ type fingerprints struct {
 }
 
 func fingerprintsOf(p process) fingerprints {
-	own := fingerprints{Settings: map[string]uint32{}, Findings: settingsFindings(p.node)}
+	own := fingerprints{Settings: map[string]uint32{}, Findings: slices.Concat(settingsFindings(p.node), p.overdueJobs())}
 	if g := p.generations.current.Load(); g != nil && len(g.Hub.Tenants) > 0 {
 		own.Settings["hub.tenants"] = g.document().Fingerprint(settingsKinds)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -112,6 +113,11 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		`warning default-payee: The tenant "a" is its own`: func(f *Facts) {
 			f.Config.Hub.Tenants[0].Scheme, f.Config.Hub.Tenants[0].DefaultPayee = "mojaloop", "a"
 			f.Config.Hub.Tenants[0].Mojaloop.OwnCustomersFirst = true
+		},
+		"warning periodic-jobs: The job archive-packing is overdue: full": func(f *Facts) {
+			f.Reported = OverdueJobs([]periodic.Status{
+				{Job: periodic.BackupExpiry}, {Job: periodic.ArchivePacking, IsOverdue: true, Failure: "full"},
+			})
 		},
 
 		"error archive: The log's archive is empty":       archived(time.Time{}, time.Time{}),

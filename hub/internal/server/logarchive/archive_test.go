@@ -111,6 +111,7 @@ func testLeadersRestoresAndPacking(t *testing.T, store backup.Store) {
 	if needsBackup, err := maintainer.Maintain(t.Context(), time.UnixMilli(5000)); needsBackup || err != nil {
 		t.Fatal(needsBackup, err)
 	}
+	l.must(maintainer.Pack(t.Context(), time.Now()))
 	if names, _ := l.store.List(t.Context(), "archive/1/99000/"); len(names) != 8 {
 		t.Errorf("six packs and two segments should be left: %q", names)
 	}

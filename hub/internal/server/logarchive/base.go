@@ -28,6 +28,8 @@ func ChooseBase(ctx context.Context, store backup.Store, heads Heads, id int64) 
 	return base, nil
 }
 
+var errNoBase = errors.New("no complete backup that the archive continues")
+
 // newestBase passes over the results of replays, because the operations store has no savepoints for them.
 func newestBase(ctx context.Context, store backup.Store, heads Heads) (backup.Cluster, error) {
 	ids, err := backup.IDs(ctx, store)
@@ -40,7 +42,7 @@ func newestBase(ctx context.Context, store backup.Store, heads Heads) (backup.Cl
 			return base, err
 		}
 	}
-	return backup.Cluster{}, errors.New(store.String() + " has no complete backup that the archive continues")
+	return backup.Cluster{}, fmt.Errorf("%s has %w", store, errNoBase)
 }
 
 func readBackup(ctx context.Context, store backup.Store, id int64) (c backup.Cluster, complete bool, err error) {

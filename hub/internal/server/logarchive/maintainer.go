@@ -7,29 +7,29 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/payhub/payhub/engine/backup"
 )
 
 const (
-	// expiryInterval is long because an expiry lists the whole archive.
-	expiryInterval = time.Hour
 	// backupMargin covers the partitions' different checkpoint times.
 	backupMargin = 10 * time.Minute
 	// maxEmptyRanges ends the search for ranges to pack. A range is empty if it has expired, or if one segment spans it.
 	maxEmptyRanges = 16
+	// packStep is how long segments are read before they are written as a pack, and so the most work that an interruption loses.
+	packStep = 2 * time.Minute
 )
 
-// Maintainer packs the archive's many small segments, and deletes those that have expired. It is not safe for concurrent use.
+// Maintainer has the archive's periodic jobs, which may run at the same time.
 type Maintainer struct {
 	Store backup.Store
 	// Retention is 0 for ever.
 	Retention time.Duration
 	Now       func() time.Time
-
-	expiredAt time.Time
 }
 
-// Maintain also reports whether a partition's archive begins after the newest backup, as it does after a gap.
+// Maintain reports whether a partition's archive begins after the newest backup, as it does after a gap.
 func (m *Maintainer) Maintain(ctx context.Context, newestBackup time.Time) (needsBackup bool, err error) {
 	heads, err := ReadHeads(ctx, m.Store, nil)
 	for _, head := range heads {
@@ -38,10 +38,20 @@ func (m *Maintainer) Maintain(ctx context.Context, newestBackup time.Time) (need
 			return true, nil
 		}
 	}
-	for _, partition := range heads.Partitions() {
-		err = errors.Join(err, m.packRanges(ctx, heads[partition]))
+	return false, err
+}
+
+// Pack joins the many small segments of each finished range.
+func (m *Maintainer) Pack(ctx context.Context, _ time.Time) error {
+	heads, err := ReadHeads(ctx, m.Store, nil)
+	if err != nil {
+		return err
 	}
-	return false, errors.Join(err, m.expire(ctx, newestBackup))
+	var partitions errgroup.Group
+	for _, head := range heads {
+		partitions.Go(func() error { return m.packRanges(ctx, head) })
+	}
+	return partitions.Wait()
 }
 
 // packRanges packs the ranges that the head has left. It begins with the oldest, so a packed range has no unpacked one before it.
@@ -53,7 +63,7 @@ func (m *Maintainer) packRanges(ctx context.Context, head Head) error {
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(names, func(name segmentName) bool { return name.isPack }) {
+		if isPacked(names) {
 			break
 		}
 		if empty++; len(names) > 0 {
@@ -61,44 +71,68 @@ func (m *Maintainer) packRanges(ctx context.Context, head Head) error {
 		}
 	}
 	for _, names := range slices.Backward(unpacked) {
-		if err := m.pack(ctx, names); err != nil {
+		if err := m.packRange(ctx, names); err != nil {
 			return fmt.Errorf("pack %s: %w", names[0], err)
 		}
 	}
 	return nil
 }
 
-func (m *Maintainer) pack(ctx context.Context, names []segmentName) error {
+func isPacked(names []segmentName) bool { return len(names) == 1 && names[0].isPack }
+
+// packRange continues wherever an earlier run was interrupted.
+func (m *Maintainer) packRange(ctx context.Context, names []segmentName) error {
+	for {
+		replaced, needed := splitAtPack(names)
+		// The oldest goes first, because the reader of an earlier release begins at a range's first pack.
+		err := deleteInOrder(ctx, m.Store, replaced)
+		if err != nil || isPacked(needed) {
+			return err
+		}
+		if names, err = m.addPack(ctx, needed); err != nil {
+			return err
+		}
+	}
+}
+
+// addPack joins the first objects of a range, as many as it reads in a packStep. It returns the range with the new pack.
+func (m *Maintainer) addPack(ctx context.Context, names []segmentName) ([]segmentName, error) {
 	var joined []byte
+	count, began := 0, m.Now()
 	for _, name := range names {
 		object, err := get(ctx, m.Store, name.String())
 		if err != nil {
-			return err
+			return nil, err
 		}
 		joined = append(joined, object...)
+		count++
+		if !name.isPack && m.Now().Sub(began) >= packStep {
+			break
+		}
 	}
-	if err := put(ctx, m.Store, names[len(names)-1].String()+packSuffix, joined); err != nil {
-		return err
-	}
-	return m.delete(ctx, names)
+	pack := names[count-1]
+	pack.isPack = true
+	return slices.Insert(names, count, pack), put(ctx, m.Store, pack.String(), joined)
 }
 
-func (m *Maintainer) delete(ctx context.Context, names []segmentName) error {
+func deleteInOrder[Name fmt.Stringer](ctx context.Context, store backup.Store, names []Name) error {
 	for _, name := range names {
-		if err := m.Store.Delete(ctx, name.String()); err != nil {
+		if err := store.Delete(ctx, name.String()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// expire keeps what follows the newest complete backup, however old that is.
-func (m *Maintainer) expire(ctx context.Context, newestBackup time.Time) error {
-	now := m.Now()
-	if m.Retention == 0 || now.Sub(m.expiredAt) < expiryInterval || newestBackup.IsZero() {
+// Expire deletes the segments that are past the retention. It keeps what follows the newest complete backup, however old that is.
+func (m *Maintainer) Expire(ctx context.Context, now time.Time) error {
+	if m.Retention == 0 {
 		return nil
 	}
 	base, err := newestBase(ctx, m.Store, nil)
+	if errors.Is(err, errNoBase) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -106,7 +140,6 @@ func (m *Maintainer) expire(ctx context.Context, newestBackup time.Time) error {
 	if err != nil {
 		return err
 	}
-	m.expiredAt = now
 	before := min(now.Add(-m.Retention).UnixMilli(), base.Created-backupMargin.Milliseconds())
-	return m.delete(ctx, slices.DeleteFunc(names, func(name segmentName) bool { return name.last.Time >= before }))
+	return deleteInOrder(ctx, m.Store, slices.DeleteFunc(names, func(name segmentName) bool { return name.last.Time >= before }))
 }

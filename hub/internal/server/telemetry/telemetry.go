@@ -5,12 +5,15 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"time"
 
-	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 // Telemetry is the log, the metrics and the traces of one node.
@@ -19,6 +22,8 @@ type Telemetry struct {
 	Metrics *prometheus.Registry
 	// Record exports a span. It is nil until StartTracing, and without tracing.endpoint.
 	Record trace.Recorder
+	// Jobs runs the periodic jobs, and reports on them in Log and Metrics.
+	Jobs *periodic.Runner
 
 	config  *config.Config
 	version string
@@ -33,6 +38,8 @@ func New(c *config.Config, w io.Writer, version string) *Telemetry {
 	t.Metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), buildMetric(version))
 	t.live = &live{}
 	t.calls = newCallMetrics(t.Metrics)
+	t.Jobs = periodic.NewRunner(time.Now, t.Log)
+	t.Metrics.MustRegister(jobMetrics(t.Jobs))
 	return t
 }
 

@@ -1,0 +1,35 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/engine/backup"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/internal/platform/periodic"
+)
+
+// startJob runs a periodic job until the node stops.
+func (n *node) startJob(job periodic.Job, do periodic.Func) {
+	n.background(func(ctx context.Context) { n.telemetry.Jobs.Run(ctx, job, do) })
+}
+
+func (n *node) overdueJobs() []doctor.Finding { return doctor.OverdueJobs(n.telemetry.Jobs.Statuses()) }
+
+func archiveMaintainer(b config.Backup, store backup.Store) *logarchive.Maintainer {
+	return &logarchive.Maintainer{Store: store, Retention: b.ArchiveRetention, Now: time.Now}
+}
+
+func startArchiveJobs(n *node, engine *enginenode.Node, store backup.Store) {
+	if !n.Backup.ArchivesLog() {
+		return
+	}
+	archive := archiveMaintainer(n.Backup, store)
+	if n.Backup.Interval > 0 {
+		n.startJob(periodic.ArchivePacking, engine.Backups().AtCoordinator(archive.Pack))
+		n.startJob(periodic.ArchiveExpiry, engine.Backups().AtCoordinator(archive.Expire))
+	}
+}
