@@ -123,7 +123,7 @@ func TestARestoreAcrossAddedPartitionsWithADamagedArchive(t *testing.T) {
 		g.scale(6)
 		g.payUntilOn(6)
 		g.stop()
-		g.lose("heads/6-*", nil)
+		g.lose("heads/p6-*/*", nil)
 		g.expectFailure("partition 6 is good only until", g.replay()...)
 		g.run(g.replay("--accept-loss")...)
 		g.restoreAndRecover("the restored work continues")

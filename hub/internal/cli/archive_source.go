@@ -22,6 +22,7 @@ import (
 type archiveSource struct {
 	auditSource
 	from, identity string
+	withoutHeads   bool
 
 	backups backup.Store
 	signers []ed25519.PublicKey
@@ -48,8 +49,9 @@ func (s *archiveSource) openArchive(c *cobra.Command) (err error) {
 	if s.heads, err = logarchive.ReadHeads(c.Context(), s.backups, s.signers); err != nil {
 		return failed(s.what, err.Error(), "")
 	}
-	if len(s.heads) == 0 {
-		return failed(s.what, s.backups.String()+" has no archive", "check the address; without backup.archive, restore a backup as it is")
+	if len(s.heads) == 0 && !s.withoutHeads {
+		return failed(s.what, s.backups.String()+" has no archive", "check the address; without backup.archive, restore a backup as it is; "+
+			"if only archive/heads is lost, run backup replay --without-heads")
 	}
 	return nil
 }

@@ -54,6 +54,7 @@ func (b *backupClient) replayCommand() *cobra.Command {
 	flags.StringVar(&r.to, "to", "", "for a drill: write the new backup to this other store, while the cluster may be running")
 	flags.StringVar(&r.work, "work", "", "a folder with room for the backup and the log after it; default: the temporary folder")
 	flags.BoolVar(&r.acceptLoss, "accept-loss", false, "if the archive is damaged or incomplete, end at its last good time")
+	flags.BoolVar(&r.withoutHeads, "without-heads", false, "if a partition's signed heads are lost, trust its segments up to the last one")
 	flags.BoolVar(&r.dryRun, "dry-run", false, "verify the backup and the archive, show the plan, and change nothing")
 	return c
 }
@@ -84,7 +85,7 @@ func (r *backupReplay) run(c *cobra.Command) error {
 	if err != nil {
 		return usage(replayName, "--work: "+err.Error(), "")
 	}
-	replay := logarchive.Replay{Store: r.backups, Heads: r.heads, Base: base, Work: work}
+	replay := logarchive.Replay{Store: r.backups, Heads: r.heads, Base: base, Work: work, WithoutHeads: r.withoutHeads}
 	defer replay.Close()
 	r.progress("verifying backup %d of %s, and the archive that follows it", base.ID, logarchive.FormatTime(base.Created))
 	result := replayOutput{Base: base.ID}
@@ -107,6 +108,9 @@ func (r *backupReplay) awaitSilence(ctx context.Context) error {
 	const silence = export.IdleInterval + 2*time.Second
 	written := r.heads.LastWritten()
 	wait := min(silence, time.Until(time.UnixMilli(written).Add(silence)))
+	if r.withoutHeads { // The lost heads may have been new.
+		wait = silence
+	}
 	if r.dryRun || r.to != "" && r.to != r.from || wait <= 0 {
 		return nil
 	}

@@ -27,6 +27,7 @@ func startArchiveJobs(n *node, engine *enginenode.Node, store backup.Store) {
 	if !n.Backup.ArchivesLog() {
 		return
 	}
+	n.startJob(periodic.HeadExpiry, logarchive.HeadExpiry{Store: store, Node: int32(n.Engine.NodeID)}.Run)
 	archive := archiveMaintainer(n.Backup, store)
 	if n.Backup.Interval > 0 {
 		n.startJob(periodic.ArchivePacking, engine.Backups().AtCoordinator(archive.Pack))

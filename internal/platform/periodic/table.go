@@ -22,6 +22,7 @@ var (
 	BackupExpiry    = declare("backup-expiry", time.Minute, 30*time.Minute, "scheduled backups past backup.retention or backup.thinAfter")
 	ArchivePacking  = declare("archive-packing", time.Minute, 30*time.Minute, "segments that a pack has replaced")
 	ArchiveExpiry   = declare("archive-expiry", time.Hour, time.Hour, "segments and packs past backup.archiveRetention")
+	HeadExpiry      = declare("archive-head-expiry", time.Minute, 30*time.Minute, "heads that were superseded a minute ago")
 	StoreWatch      = declare("operations-store-watch", 5*time.Second, time.Minute, "")
 )
 

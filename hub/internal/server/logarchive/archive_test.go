@@ -60,16 +60,20 @@ func (l *fakeLog) lead(node int32, c export.Context, first, last int) export.Con
 
 func (l *fakeLog) expectWhole(after int) {
 	l.t.Helper()
-	visited := 0
 	heads, err := ReadHeads(l.t.Context(), l.store, nil)
-	if err == nil {
-		err = Read(l.t.Context(), l.store, heads[1], markOf(uint64(after), l.batches[after-1]), func(e Entry) error {
-			if visited++; e.Batch.Hash != l.batches[after+visited-1].Hash {
-				return fmt.Errorf("entry %d is not the log's", e.Index)
-			}
-			return nil
-		})
-	}
+	l.must(err)
+	l.expectWholeUpTo(heads[1], after)
+}
+
+func (l *fakeLog) expectWholeUpTo(head Head, after int) {
+	l.t.Helper()
+	visited := 0
+	err := Read(l.t.Context(), l.store, head, markOf(uint64(after), l.batches[after-1]), func(e Entry) error {
+		if visited++; e.Batch.Hash != l.batches[after+visited-1].Hash {
+			return fmt.Errorf("entry %d is not the log's", e.Index)
+		}
+		return nil
+	})
 	if err != nil || after+visited != len(l.batches) {
 		l.t.Fatalf("%d of %d entries follow entry %d: %v", visited, len(l.batches), after, err)
 	}
@@ -115,7 +119,10 @@ func testLeadersRestoresAndPacking(t *testing.T, store backup.Store) {
 	if names, _ := l.store.List(t.Context(), "archive/1/99000/"); len(names) != 8 {
 		t.Errorf("six packs and two segments should be left: %q", names)
 	}
+	derived, err := deriveHead(t.Context(), l.store, 1)
+	l.must(err)
 	for _, after := range []int{3, 22, 26, 44, 45} {
+		l.expectWholeUpTo(derived, after)
 		l.expectWhole(after)
 	}
 }

@@ -2,14 +2,15 @@ package logarchive
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/ed25519"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
@@ -18,6 +19,8 @@ import (
 const (
 	headsFolder = "archive/heads/"
 	headFormat  = 1
+	// maxListings bounds the attempts of a reader whose heads are deleted before it has read them.
+	maxListings = 5
 )
 
 // Mark is an entry of a partition's log.
@@ -60,6 +63,9 @@ type Head struct {
 	// Idle is true if the log had no further entry then.
 	Idle      bool   `json:"idle,omitempty"`
 	Signature []byte `json:"signature,omitempty"`
+
+	// isDerived is true if it was made from the segments, in place of a missing head.
+	isDerived bool
 }
 
 // CompleteUntil returns the time up to which the archive has every entry.
@@ -86,7 +92,7 @@ func writeHead(ctx context.Context, store backup.Store, node int32, h Head) erro
 	if err != nil {
 		return err
 	}
-	return put(ctx, store, fmt.Sprintf("%s%d-%d-%d.json", headsFolder, h.Partition, h.StartedAt, node), text)
+	return put(ctx, store, h.name(node).String(), text)
 }
 
 // Heads has the newest head of each partition.
@@ -94,24 +100,12 @@ type Heads map[int32]Head
 
 // ReadHeads returns no heads if the store has no archive. If there are keys, one of them must have signed each head that is returned.
 func ReadHeads(ctx context.Context, store backup.Store, keys []ed25519.PublicKey) (Heads, error) {
-	names, err := store.List(ctx, headsFolder)
+	heads, err := readNewestHeads(ctx, store)
+	for listings := 1; errors.Is(err, backup.ErrNotFound) && listings < maxListings; listings++ {
+		heads, err = readNewestHeads(ctx, store)
+	}
 	if err != nil {
 		return nil, err
-	}
-	heads := Heads{}
-	for _, name := range names {
-		h, err := readHead(ctx, store, name)
-		if err != nil {
-			return nil, err
-		}
-		// Each node has its own heads, because a deposed leader may still write for a moment.
-		known, isKnown := heads[h.Partition]
-		order := cmp.Or(
-			cmp.Compare(h.StartedAt, known.StartedAt), cmp.Compare(h.End.Index, known.End.Index), cmp.Compare(h.WrittenAt, known.WrittenAt),
-		)
-		if !isKnown || order > 0 {
-			heads[h.Partition] = h
-		}
 	}
 	for _, partition := range heads.Partitions() {
 		if len(keys) > 0 && !heads[partition].signedBy(keys) {
@@ -120,6 +114,40 @@ func ReadHeads(ctx context.Context, store backup.Store, keys []ed25519.PublicKey
 	}
 	maps.DeleteFunc(heads, func(_ int32, h Head) bool { return heads.wasRemoved(h) })
 	return heads, nil
+}
+
+func readNewestHeads(ctx context.Context, store backup.Store) (Heads, error) {
+	names, err := store.List(ctx, headsFolder)
+	if err != nil {
+		return nil, err
+	}
+	heads := Heads{}
+	for _, name := range headsToRead(names) {
+		h, err := readHead(ctx, store, name)
+		if err != nil {
+			return nil, err
+		}
+		if known, isKnown := heads[h.Partition]; !isKnown || h.name(0).compare(known.name(0)) > 0 {
+			heads[h.Partition] = h
+		}
+	}
+	return heads, nil
+}
+
+// headsToRead returns each partition's newest head, and all those of other releases, whose names do not show their order.
+func headsToRead(names []string) (selected []string) {
+	byPartition := map[int32][]headName{}
+	for _, name := range names {
+		if parsed, ok := parseHeadName(name); ok {
+			byPartition[parsed.partition] = append(byPartition[parsed.partition], parsed)
+		} else if strings.HasSuffix(name, ".json") {
+			selected = append(selected, name)
+		}
+	}
+	for _, heads := range byPartition {
+		selected = append(selected, slices.MaxFunc(heads, headName.compare).String())
+	}
+	return selected
 }
 
 // missedRestore returns a later restore that a head has not followed.
@@ -148,6 +176,9 @@ func readHead(ctx context.Context, store backup.Store, name string) (h Head, err
 	}
 	if h.Format > headFormat {
 		return h, &backup.NewerFormatError{What: name, Found: h.Format, Known: headFormat}
+	}
+	if parsed, ok := parseHeadName(name); ok && h.name(parsed.node) != parsed {
+		return h, fmt.Errorf("%s is damaged: its content does not match its name", name)
 	}
 	return h, nil
 }

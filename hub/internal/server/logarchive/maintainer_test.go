@@ -38,6 +38,7 @@ func TestPackingAndExpiryDeleteOnlySegments(t *testing.T) {
 	l := &fakeLog{t: t, store: backup.Folder(t.TempDir())}
 	l.grow(14, "own")
 	l.lead(0, export.Context{}, 1, 14)
+	l.renameAsReleased(0)
 	l.backUp(8)
 	segments := l.list("archive/1/")
 	foreign := []string{

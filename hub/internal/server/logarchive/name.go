@@ -1,6 +1,7 @@
 package logarchive
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -61,4 +62,43 @@ func splitAtPack(segments []segmentName) (replaced, needed []segmentName) {
 		}
 	}
 	return nil, segments
+}
+
+const (
+	// headPattern begins a file's name with a letter, because the expiry of an earlier release deletes each that begins with numbers.
+	headPattern = headsFolder + "p%d-%d/h%013d-%d-%d.json"
+	// countdownFrom turns a head's time into a countdown, so that the newest heads come first in their folder. In a versioned bucket
+	// each deleted head leaves a marker, and SeaweedFS lists nothing of a folder that follows about a thousand of those.
+	countdownFrom = 9_999_999_999_999
+)
+
+// headName has all that orders heads, so a reader gets only the newest.
+type headName struct {
+	partition, node     int32
+	timeline, writtenAt int64
+	index               uint64
+}
+
+func (h Head) name(node int32) headName {
+	return headName{partition: h.Partition, node: node, timeline: h.StartedAt, writtenAt: h.WrittenAt, index: h.End.Index}
+}
+
+func (n headName) String() string {
+	return fmt.Sprintf(headPattern, n.partition, n.timeline, countdownFrom-n.writtenAt, n.index, n.node)
+}
+
+// parseHeadName accepts a name only if it prints as it was read.
+func parseHeadName(name string) (n headName, ok bool) {
+	var countdown int64
+	_, err := fmt.Sscanf(name, headPattern, &n.partition, &n.timeline, &countdown, &n.index, &n.node)
+	n.writtenAt = countdownFrom - countdown
+	return n, err == nil && n.String() == name
+}
+
+// compare orders the heads of a partition. The index counts before the time, because a deposed leader may still write for a moment.
+func (n headName) compare(other headName) int {
+	return cmp.Or(
+		cmp.Compare(n.timeline, other.timeline), cmp.Compare(n.index, other.index), cmp.Compare(n.writtenAt, other.writtenAt),
+		cmp.Compare(n.node, other.node),
+	)
 }

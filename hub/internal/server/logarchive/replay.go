@@ -31,6 +31,8 @@ type Replay struct {
 	Store backup.Store
 	Heads Heads
 	Base  backup.Cluster
+	// WithoutHeads ends a partition that has no head at its last segment, and adds that end to Heads.
+	WithoutHeads bool
 	// Work is an empty folder with room for the backup and the log that follows it.
 	Work string
 	// Prepare takes what else a restore needs to the result. It may be nil.
@@ -72,6 +74,9 @@ func (r *Replay) Plan(ctx context.Context) ([]Cut, error) {
 	for i := 0; i < len(r.parts); i++ { // The scan of partition 1 appends the partitions that were added.
 		p := r.parts[i]
 		if err := r.open(ctx, p); err != nil {
+			return nil, err
+		}
+		if err := r.replaceMissingHead(ctx, p); err != nil {
 			return nil, err
 		}
 		if err := r.scan(ctx, p); err != nil {
@@ -137,6 +142,17 @@ func (r *Replay) download(ctx context.Context, p *part) (err error) {
 	return backup.Download(ctx, r.Store, &p.manifest, p.dir)
 }
 
+func (r *Replay) replaceMissingHead(ctx context.Context, p *part) error {
+	if !r.WithoutHeads || p.head.End.Index > 0 {
+		return nil
+	}
+	derived, err := deriveHead(ctx, r.Store, p.Partition)
+	if derived.isDerived {
+		p.head, r.Heads[p.Partition] = derived, derived
+	}
+	return err
+}
+
 // checkpoint is the backup's last entry.
 func (p *part) checkpoint() Mark {
 	return Mark{Index: p.manifest.Index, Position: p.manifest.Position, Time: p.manifest.Created, Hash: p.manifest.Hash}
@@ -159,7 +175,8 @@ func (r *Replay) scan(ctx context.Context, p *part) error {
 		p.Until, p.Problem = broken.LastGood, broken.Error()
 		return nil
 	}
-	if err == nil && r.Heads.LastWritten()-p.Until > 3*export.IdleInterval.Milliseconds() {
+	endsEarly := r.Heads.LastWritten()-p.Until > 3*export.IdleInterval.Milliseconds()
+	if err == nil && endsEarly && !p.head.isDerived { // Segments do not show for how long a partition was idle.
 		p.Problem = (&BreakError{Partition: p.Partition, LastGood: p.Until, Reason: "it had stopped or was behind"}).Error()
 	}
 	return err
@@ -184,7 +201,7 @@ func (r *Replay) noteConfiguration(batch *record.Batch) error {
 
 // checkHead returns why a partition's archive cannot be used at all, or "".
 func (r *Replay) checkHead(p *part) string {
-	unusable := &BreakError{Partition: p.Partition, LastGood: p.manifest.Created, Reason: "it has no head"}
+	unusable := &BreakError{Partition: p.Partition, LastGood: p.manifest.Created, Reason: "it has no head (see --without-heads)"}
 	if p.head.Partition == 0 {
 		return unusable.Error()
 	}

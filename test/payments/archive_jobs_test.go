@@ -1,0 +1,39 @@
+package payments_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+func TestAnArchiveOutlivesItsPeriodicJobsAndTheLossOfItsHeads(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		a := startArchived(t, "--backup.interval", "1h", "--backup.retention", "168h", "--backup.archiveRetention", "87600h")
+		time.Sleep(3 * time.Minute)
+		metrics := a.Manage("/metrics").Body
+		for _, job := range periodic.Table {
+			hasSucceeded := regexp.MustCompile(`last_success_timestamp_seconds\{periodic_job="` + job.Name + `"\} [1-9]`).MatchString(metrics)
+			if needsPostgres := job == periodic.StoreWatch; hasSucceeded == needsPostgres {
+				t.Errorf("the job %s has succeeded: %t", job.Name, hasSucceeded)
+			}
+		}
+		payWithLegs(t, a.Process, "after the jobs", "10.00")
+		a.stop()
+		a.run(a.replay("--dry-run")...)
+
+		if err := os.RemoveAll(filepath.Join(a.backups, "archive", "heads")); err != nil {
+			t.Fatal(err)
+		}
+		a.expectFailure("--without-heads", a.replay("--accept-loss")...)
+		a.run(a.replay("--without-heads")...)
+		a.restoreAndRecover("payments: 0 recreated, 0 updated")
+		payWithLegs(t, a.Process, "after the jobs", "10.00")
+		testkit.Contains(t, "green 989.00 (held 0.00), blue 11.00", a.Money)
+	})
+}
