@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -26,6 +27,9 @@ type backupReplay struct {
 	to, work           string
 	store, tail        string
 	acceptLoss, dryRun bool
+
+	// stored is how far the operations store is. It is read before the heads, because the cluster may run during a dry run.
+	stored []ops.PartitionProgress
 }
 
 // replayOutput is the output of backup replay.
@@ -92,7 +96,7 @@ func (r *backupReplay) run(c *cobra.Command) error {
 	if result.Cuts, err = replay.Plan(ctx); err != nil {
 		return backupFailure(replayName, err)
 	}
-	if err := r.checkPlan(result.Cuts); err != nil {
+	if err := r.checkPlan(ctx, result.Cuts); err != nil {
 		return err
 	}
 	if !r.dryRun {
@@ -127,8 +131,11 @@ func (r *backupReplay) awaitSilence(ctx context.Context) error {
 	return nil
 }
 
-func (r *backupReplay) checkPlan(cuts []logarchive.Cut) error {
-	var problems []string
+func (r *backupReplay) checkPlan(ctx context.Context, cuts []logarchive.Cut) error {
+	problems, err := r.compareWithStore(ctx, cuts)
+	if err != nil {
+		return failed(replayName, "--store: "+err.Error(), "")
+	}
 	for _, cut := range cuts {
 		if cut.Problem != "" {
 			problems = append(problems, cut.Problem)

@@ -15,10 +15,17 @@ import (
 
 // checkStores finds a store that cannot be reached, and two that were swapped, before the long work begins.
 func (r *backupReplay) checkStores(ctx context.Context) error {
-	if r.store == "" || r.store == "none" || r.tail == "" {
+	if r.store == "" || r.store == "none" {
 		return nil
 	}
 	store, err := inspectStore(ctx, r.store)
+	r.stored = store.partitions
+	if r.tail == "" { // Only a dry run may lack it, and that works without the stores.
+		if err != nil {
+			r.a.warn("the archive is not compared with --store: " + err.Error())
+		}
+		return nil
+	}
 	if err != nil {
 		return failed(replayName, "--store: "+err.Error(), "")
 	}
@@ -26,14 +33,17 @@ func (r *backupReplay) checkStores(ctx context.Context) error {
 	if err != nil {
 		return failed(replayName, "--tail: "+err.Error(), "")
 	}
-	onlyTailHasRecords := !store.hasRecords && tail.hasRecords && !tail.isTail
+	onlyTailHasRecords := len(store.partitions) == 0 && len(tail.partitions) > 0 && !tail.isTail
 	if store.isTail || onlyTailHasRecords {
 		return usage(replayName, "--store and --tail seem to be swapped", "--store is operations.store, and --tail is operations.previousStore")
 	}
 	return nil
 }
 
-type storeContents struct{ hasRecords, isTail bool }
+type storeContents struct {
+	partitions []ops.PartitionProgress
+	isTail     bool
+}
 
 // inspectStore creates no file, because a dry run calls it too.
 func inspectStore(ctx context.Context, address string) (storeContents, error) {
@@ -50,7 +60,7 @@ func inspectStore(ctx context.Context, address string) (storeContents, error) {
 		return storeContents{}, err
 	}
 	mark, err := ops.TailMark(ctx, store)
-	return storeContents{hasRecords: len(overview.Partitions) > 0, isTail: mark != 0}, err
+	return storeContents{partitions: overview.Partitions, isTail: mark != 0}, err
 }
 
 // moveStore takes the operations store to the end of a replay. The store cannot go back to any point, so it is rewound to the base and
