@@ -47,6 +47,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 		f.OptionalActions = append(f.OptionalActions, string(kind))
 	}
 	f.OptionalActions = append(f.OptionalActions, auth.FurtherApprovals()...)
+	f.ExpectsRecovery = expectsRecovery(x.Operations)
 	x.readNode(&f, cluster)
 	f.Reported = append(f.Reported, blindPulls(x)...)
 	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)

@@ -54,6 +54,8 @@ type Facts struct {
 
 	// AwaitsRecovery is true between a restore and its recovery.
 	AwaitsRecovery bool
+	// ExpectsRecovery is true if the settings make new requests wait during that time.
+	ExpectsRecovery bool
 }
 
 // Exporter is an exporter of the cluster.
