@@ -152,9 +152,22 @@ func nextPage(ctx context.Context, pages *s3.ListObjectsV2Paginator) (*s3.ListOb
 	return page, w.explain(err)
 }
 
+// largePage exceeds the usual 1,000 keys, because SeaweedFS ends a listing at a page that has only delete markers. In a versioned bucket,
+// a pack of the log's archive follows the markers of all its segments.
+const largePage = 10_000
+
 // List implements Store.
-func (s *s3Store) List(ctx context.Context, prefix string) (names []string, err error) {
-	pages := s3.NewListObjectsV2Paginator(s.client, &s3.ListObjectsV2Input{Bucket: &s.bucket, Prefix: aws.String(s.prefix + prefix)})
+func (s *s3Store) List(ctx context.Context, prefix string) ([]string, error) {
+	names, err := s.list(ctx, prefix, aws.Int32(largePage))
+	if response := (*awshttp.ResponseError)(nil); errors.As(err, &response) && response.HTTPStatusCode() == http.StatusBadRequest {
+		return s.list(ctx, prefix, nil) // A server may reject a large page instead of shortening it.
+	}
+	return names, err
+}
+
+func (s *s3Store) list(ctx context.Context, prefix string, pageSize *int32) (names []string, err error) {
+	request := &s3.ListObjectsV2Input{Bucket: &s.bucket, Prefix: aws.String(s.prefix + prefix), MaxKeys: pageSize}
+	pages := s3.NewListObjectsV2Paginator(s.client, request)
 	for pages.HasMorePages() {
 		page, err := nextPage(ctx, pages)
 		if err != nil {

@@ -87,3 +87,23 @@ func TestAnUploadHasTheChecksumThatObjectLockRequires(t *testing.T) {
 		}
 	}
 }
+
+func TestAListingRequestsLargePagesUnlessTheyAreRejected(t *testing.T) {
+	for _, accepted := range []string{"10000", ""} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Query().Get("max-keys") != accepted {
+				w.WriteHeader(http.StatusBadRequest)
+				return
+			}
+			fmt.Fprint(w, "<ListBucketResult><Contents><Key>a</Key></Contents></ListBucketResult>")
+		}))
+		t.Cleanup(server.Close)
+		store, err := backup.Open("s3://bucket?region=eu-west-1&endpoint="+server.URL, func(string) string { return "static" })
+		if err != nil {
+			t.Fatal(err)
+		}
+		if names, err := store.List(t.Context(), ""); err != nil || len(names) != 1 {
+			t.Errorf("with max-keys %q: %q, %v", accepted, names, err)
+		}
+	}
+}

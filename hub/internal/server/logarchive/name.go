@@ -68,7 +68,7 @@ const (
 	// headPattern begins a file's name with a letter, because the expiry of an earlier release deletes each that begins with numbers.
 	headPattern = headsFolder + "p%d-%d/h%013d-%d-%d.json"
 	// countdownFrom turns a head's time into a countdown, so that the newest heads come first in their folder. In a versioned bucket
-	// each deleted head leaves a marker, and SeaweedFS lists nothing of a folder that follows about a thousand of those.
+	// each deleted head leaves a marker, and SeaweedFS lists nothing of a folder that follows a whole page of those.
 	countdownFrom = 9_999_999_999_999
 )
 
