@@ -68,7 +68,7 @@ var layers = []layer{
 	{"engine/node", []string{
 		"engine/backup", "engine/cluster", "engine/raftlog", "engine/storage", "engine/partition", "engine/export", "engine/core",
 		"engine/state", "engine/record", "engine/delivery", "engine/dataformat", "engine/nodepb",
-		"internal/platform/atomicfile", "internal/platform/certificate",
+		"internal/platform/atomicfile", "internal/platform/certificate", "internal/platform/periodic",
 	}},
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
 	{"engine/gateway", []string{
