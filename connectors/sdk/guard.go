@@ -14,9 +14,9 @@ func (h Handler) Guard(check func(ctx context.Context, processInstanceKey int64)
 		if err == nil {
 			return perform(ctx, a)
 		}
-		p := performer[struct{}, struct{}]{attempt: a}
+		p := performer{attempt: a}
 		mark := p.readOwn([]byte(a.job.GetVariables())).Marker
-		return p.again(result[struct{}]{err: err}, mark, mark.Unresolved)
+		return p.again(result[any]{err: err}, mark, mark.Unresolved)
 	}
 	return h
 }

@@ -120,9 +120,13 @@ func Handle[In, Out any](jobType string, do func(context.Context, Job[In]) Outco
 // mistakes in the program and not of its input.
 func HandleWith[In, Out any](jobType string, how Handling[In, Out], options ...HandlerOption) Handler {
 	must(jobType != "" && how.Do != nil, "a handler needs a job type and a Do function")
-	return makeHandler(jobType, doing[In, Out]{
-		do:  func(ctx context.Context, j Job[In]) result[Out] { return contentOf[Out](how.Do(ctx, j)) },
-		key: how.Key, calls: how.Calls, onRejected: how.OnRejected,
+	return makeHandler(jobType, untyped{
+		inputType:  reflect.TypeFor[In](),
+		outputType: reflect.TypeFor[Out](),
+		do:         untypedJob(func(ctx context.Context, j Job[In]) MaybeUnknown[Out] { return how.Do(ctx, j) }),
+		key:        untypedInput(how.Key),
+		calls:      untypedInput(how.Calls),
+		onRejected: untypedOutput(how.OnRejected),
 	}, options)
 }
 
@@ -130,37 +134,33 @@ func HandleWith[In, Out any](jobType string, how Handling[In, Out], options ...H
 // answer may get lost. It panics when the job type, the resolver or Do is missing.
 func HandleResolving[In, Out any](jobType string, resolve Resolver[In, Out], how Resolving[In, Out], options ...HandlerOption) Handler {
 	must(jobType != "" && how.Do != nil && resolve != nil, "a resolving handler needs a job type, a resolver and a Do function")
-	return makeHandler(jobType, doing[In, Out]{
-		do:      func(ctx context.Context, j Job[In]) result[Out] { return contentOf(how.Do(ctx, j)) },
-		resolve: func(ctx context.Context, j Job[In]) result[Out] { return contentOf(resolve(ctx, j)) },
-		key:     how.Key, calls: how.Calls, onRejected: how.OnRejected, onUnknown: how.OnUnknown, askFirst: how.AskFirst,
+	return makeHandler(jobType, untyped{
+		inputType:  reflect.TypeFor[In](),
+		outputType: reflect.TypeFor[Out](),
+		do:         untypedJob(how.Do),
+		resolve:    untypedJob(resolve),
+		key:        untypedInput(how.Key),
+		calls:      untypedInput(how.Calls),
+		askFirst:   untypedInput(how.AskFirst),
+		onRejected: untypedOutput(how.OnRejected),
+		onUnknown:  untypedOutput(how.OnUnknown),
 	}, options)
 }
 
-// doing is what both ways to describe a handler come to. Only do is always there.
-type doing[In, Out any] struct {
-	do, resolve func(context.Context, Job[In]) result[Out]
-	key         func(In) string
-	calls       func(In) string
-	onRejected  func(Rejection) Out
-	onUnknown   func(error) Out
-	askFirst    func(In) bool
-}
-
-func makeHandler[In, Out any](jobType string, how doing[In, Out], options []HandlerOption) Handler {
+func makeHandler(jobType string, how untyped, options []HandlerOption) Handler {
 	s := defaultSettings()
 	for _, o := range options {
 		o(&s)
 	}
-	input := schema.For[In]()
+	input := schema.Of(how.inputType)
 	constrained, secrets := input.Constrained(), holdsSecrets(input)
 	validator := sync.OnceValues(input.Compile) // many handlers never see a job
 	return Handler{
-		jobType: jobType, settings: s, reads: variablesOf(reflect.TypeFor[In]()), resolves: how.resolve != nil, shares: how.calls != nil,
-		input: input, output: schema.For[Out](),
+		jobType: jobType, settings: s, reads: variablesOf(how.inputType), resolves: how.resolve != nil, shares: how.calls != nil,
+		input: input, output: schema.Of(how.outputType),
 		perform: func(ctx context.Context, a attempt) verdict {
 			a.input, a.validator, a.constrained, a.secretFields = input, validator, constrained, secrets
-			return performer[In, Out]{how, a}.perform(ctx)
+			return performer{how, a}.perform(ctx)
 		},
 	}
 }

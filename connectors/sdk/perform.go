@@ -36,13 +36,13 @@ func (v verdict) outcome() string {
 	return v.kind.String()
 }
 
-// performer does one job. It knows the types; what it returns does not.
-type performer[In, Out any] struct {
-	doing[In, Out]
+// performer does one job.
+type performer struct {
+	untyped
 	attempt
 }
 
-func (p performer[In, Out]) perform(ctx context.Context) verdict {
+func (p performer) perform(ctx context.Context) verdict {
 	job, mark, err := p.read(ctx)
 	if err != nil {
 		return p.unreadable(err)
@@ -55,7 +55,7 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 		calls := p.calls(job.Variables)
 		end, err := p.places.begin(ctx, calls)
 		if err != nil {
-			v := p.again(result[Out]{err: err}, mark, mark.Unresolved)
+			v := p.again(result[any]{err: err}, mark, mark.Unresolved)
 			v.behind = calls
 			return v
 		}
@@ -81,7 +81,7 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 }
 
 // outcome does the job, or finds out first what became of it.
-func (p performer[In, Out]) outcome(ctx context.Context, job Job[In], mark marker) (v verdict, cleared int) {
+func (p performer) outcome(ctx context.Context, job Job[any], mark marker) (v verdict, cleared int) {
 	if p.resolve != nil && (mark.Unresolved || p.askFirst != nil && p.askFirst(job.Variables)) {
 		if o := p.clearUp(ctx, job); o.kind != kindNotSent {
 			return p.judge(o, mark), mark.Cleared
@@ -103,7 +103,7 @@ func (p performer[In, Out]) outcome(ctx context.Context, job Job[In], mark marke
 
 // unreadable is what becomes of a job that cannot be read: the fault of its variables is the flow's business, a secret
 // that is not there a person's, one that cannot be had now is waited for.
-func (p performer[In, Out]) unreadable(err error) verdict {
+func (p performer) unreadable(err error) verdict {
 	if invalid := (invalidInput{}); errors.As(err, &invalid) {
 		text, err := object(map[string]any{"invalidInput": invalid.Problems})
 		if err != nil {
@@ -113,21 +113,21 @@ func (p performer[In, Out]) unreadable(err error) verdict {
 	}
 	if IsBusy(err) {
 		mark := p.readOwn([]byte(p.job.Variables)).Marker
-		return p.again(result[Out]{err: err}, mark, mark.Unresolved)
+		return p.again(result[any]{err: err}, mark, mark.Unresolved)
 	}
 	return fatal(err)
 }
 
 // call runs a function of the author. A panic says nothing about what was sent before it: with a resolver it is an
 // unknown outcome, else a failure.
-func (p performer[In, Out]) call(ctx context.Context, f func(context.Context, Job[In]) result[Out], job Job[In]) (o result[Out]) {
+func (p performer) call(ctx context.Context, f untypedFunc, job Job[any]) (o result[any]) {
 	defer func() {
 		r := recover()
 		if r == nil {
 			return
 		}
 		p.log.Error("the handler panicked", "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
-		o = result[Out]{kind: kindNotSent, err: fmt.Errorf("the handler panicked: %v", r)}
+		o = result[any]{kind: kindNotSent, err: fmt.Errorf("the handler panicked: %v", r)}
 		if p.resolve != nil {
 			o.kind = kindUnknown
 		}
@@ -137,7 +137,7 @@ func (p performer[In, Out]) call(ctx context.Context, f func(context.Context, Jo
 
 // clearUp asks the resolver until it knows or patience ends. A question that a limit held back says nothing about what
 // it asks for.
-func (p performer[In, Out]) clearUp(ctx context.Context, job Job[In]) result[Out] {
+func (p performer) clearUp(ctx context.Context, job Job[any]) result[any] {
 	pause := Backoff{Min: p.settings.backoff.Min / 8, Max: p.settings.backoff.Max, Factor: p.settings.backoff.Factor}
 	for n := 1; ; n++ {
 		o := p.call(ctx, p.resolve, job)
@@ -152,7 +152,7 @@ func (p performer[In, Out]) clearUp(ctx context.Context, job Job[In]) result[Out
 }
 
 // judge turns the outcome into what is reported.
-func (p performer[In, Out]) judge(o result[Out], before marker) verdict {
+func (p performer) judge(o result[any], before marker) verdict {
 	switch o.kind {
 	case kindDone:
 		return done(o.out)
@@ -183,7 +183,7 @@ func (p performer[In, Out]) judge(o result[Out], before marker) verdict {
 }
 
 // again gives the job back for a later attempt. Being busy is no failure: it is not counted and costs no retry.
-func (p performer[In, Out]) again(o result[Out], before marker, unresolved bool) verdict {
+func (p performer) again(o result[any], before marker, unresolved bool) verdict {
 	if busy := (*Busy)(nil); o.after <= 0 && errors.As(o.err, &busy) {
 		o.after = busy.After
 	}

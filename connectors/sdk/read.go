@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"strings"
 	"time"
 
@@ -62,9 +63,9 @@ type attempt struct {
 type invalidInput struct{ schema.Problems }
 
 // read makes the typed job out of the engine's. The error is invalidInput, or one about headers and secrets.
-func (p performer[In, Out]) read(ctx context.Context) (Job[In], marker, error) {
+func (p performer) read(ctx context.Context) (Job[any], marker, error) {
 	j := p.job
-	out := Job[In]{JobInfo: JobInfo{
+	out := Job[any]{JobInfo: JobInfo{
 		Key: j.Key, Type: j.Type, ProcessInstanceKey: j.ProcessInstanceKey, ElementInstanceKey: j.ElementInstanceKey,
 		ProcessID: j.BpmnProcessId, ProcessVersion: j.ProcessDefinitionVersion, ElementID: j.ElementId,
 		Retries: j.Retries, Deadline: time.UnixMilli(j.Deadline), Tenant: j.TenantId, Log: p.log,
@@ -76,9 +77,10 @@ func (p performer[In, Out]) read(ctx context.Context) (Job[In], marker, error) {
 	if err != nil {
 		return out, marker{}, err
 	}
-	if p.decode(text, &out.Variables) != nil { // most inputs need no conversion, which costs more than decoding
-		out.Variables = *new(In)
-		if err := p.decode(p.input.Convert(text), &out.Variables); err != nil {
+	out.Variables = reflect.New(p.inputType).Interface()
+	if p.decode(text, out.Variables) != nil { // most inputs need no conversion, which costs more than decoding
+		out.Variables = reflect.New(p.inputType).Interface()
+		if err := p.decode(p.input.Convert(text), out.Variables); err != nil {
 			return out, marker{}, err
 		}
 	}
