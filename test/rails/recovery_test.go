@@ -22,12 +22,13 @@ func restore(h *hub, backups, rails string) {
 	restoreWith(h, backups, fmt.Sprintf("[{id: greenbank, suspenseAccounts: {KES: suspense}, rails: [%s]}, bluebank]", rails))
 }
 
-func restoreWith(h *hub, backups, tenants string) {
+func restoreWith(h *hub, backups, tenants string, args ...string) {
 	time.Sleep(5 * time.Second) // the operations store catches up
 	h.End(syscall.SIGTERM)
 	old, data := h.Data, h.t.TempDir()
 	h.run("backup", "restore", "--from", backups, "--backup", "7", "--data", data, "--old-data", old)
-	h.Process = dev.Start(h.t, data, "--operations.previousStore", filepath.Join(old, "operations.db"), "--hub.tenants", tenants)
+	args = append(args, "--operations.previousStore", filepath.Join(old, "operations.db"), "--hub.tenants", tenants)
+	h.Process = dev.Start(h.t, data, args...)
 }
 
 func recoverAll(h *hub) { h.run("backup", "recover", "--reason", "a fire", "--watch") }

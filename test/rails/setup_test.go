@@ -132,7 +132,7 @@ func start(t *testing.T, s setup) *hub {
 }
 
 func startDev(t *testing.T, args ...string) *hub {
-	data := t.TempDir()
+	data := hubtest.NewDataFolder(t)
 	return &hub{t: t, Process: dev.StartCommand(t, data, append([]string{"dev", "--data", data}, args...)...)}
 }
 

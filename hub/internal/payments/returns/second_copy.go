@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -12,9 +11,6 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
-
-// duplicateCodes are the reasons of ISO 20022 that call a payment a duplicate.
-var duplicateCodes = []string{"DUPL", "AM05", "DU01", "DU02", "DU03", "DU04", "DU05", "RF01"}
 
 // findSecondCopy opens a return that may undo only the second execution of a payout, because the payee then keeps the first. The state
 // is empty for any other return, and for one that an operator has reported.
@@ -24,7 +20,7 @@ func (s Service) findSecondCopy(ctx context.Context, p *payment.Payment, r payme
 	switch {
 	case payout.Kind != payment.Payout, r.By != "":
 		return payment.Booking{}, nil
-	case slices.Contains(duplicateCodes, r.Code):
+	case submission.IsDuplicateCode(r.Code):
 		return payment.OpenReturn("the rail has returned it as a duplicate (%s), "+advice, r.Code, id), nil
 	case !payment.IsMember(payout):
 		return payment.Booking{}, nil

@@ -2,6 +2,7 @@ package submission
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -27,11 +28,19 @@ func WasDebitedTwice(o *payment.Operation, entries []sdk.JournalEntry) bool {
 	return len(references) > 1
 }
 
+// IsDuplicateCode reports whether a reason of ISO 20022 calls a payment a duplicate.
+func IsDuplicateCode(code string) bool {
+	return slices.Contains([]string{"DUPL", "AM05", "DU01", "DU02", "DU03", "DU04", "DU05", "RF01"}, code)
+}
+
+func wasReportedPaid(o *payment.Operation) bool {
+	return o.Notice != nil && o.Notice.Finding == payment.FoundDone
+}
+
 // isFurtherDebit reports whether a push has a reference that its operation will not keep.
 func isFurtherDebit(o *payment.Operation, push rail.Push) bool {
 	isDebit := push.Result.State == rail.Done && push.Result.ProviderReference != ""
-	isPaid := o.Notice != nil && o.Notice.Finding == payment.FoundDone
-	return isDebit && isPaid && push.Result.ProviderReference != o.Notice.ProviderReference
+	return isDebit && wasReportedPaid(o) && push.Result.ProviderReference != o.Notice.ProviderReference
 }
 
 // noteDebit records a reference, unless the journal shows two already.

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -147,6 +148,17 @@ func (q *Queue) checkEffect(ctx context.Context, action string, file rail.File, 
 
 var outcomeTexts = map[string]string{
 	"done": "paid", "rejected": "rejected", "returned": "returned", "mismatch": "in doubt, because the provider reports something else",
+	"contradicted": "paid as before, and each opens an exception",
+}
+
+// outcomeOf returns the key in outcomeTexts of what a result does to a payout.
+func outcomeOf(o *payment.Operation, result rail.Result) string {
+	isTooLate := wasReportedPaid(o) && isObjection(rail.Push{Result: result})
+	returnsCopy := result.Return != nil && IsDuplicateCode(result.Return.Code)
+	if isTooLate || returnsCopy {
+		return "contradicted"
+	}
+	return result.State.String()
 }
 
 func (h *handling) effect() string {

@@ -68,8 +68,29 @@ func (s *Service) Suspect(ctx context.Context, p *payment.Payment, o *payment.Op
 	if q == nil {
 		return "", ErrNoSubmissions
 	}
-	former := cmp.Or(o.Member.Submission, o.Member.Gathering)
+	former, err := q.idAtProvider(ctx, cmp.Or(o.Member.Submission, o.Member.Gathering))
+	if err != nil {
+		return "", err
+	}
 	return q.join(ctx, Group{Currency: p.Leg(o.Leg).Amount.Currency, Suspect: true, Former: former}, p, o)
+}
+
+// idAtProvider returns the id under which the members of a submission may have been sent. One that an earlier restore has made was never
+// sent, so the provider would deny having it, and the operator would pay its members again.
+func (q *Queue) idAtProvider(ctx context.Context, id string) (string, error) {
+	if id == "" {
+		return "", nil
+	}
+	s, err := q.read(ctx, id)
+	switch {
+	case errors.Is(err, ErrNotFound):
+		return id, nil
+	case err != nil:
+		return "", err
+	case s.group.Suspect:
+		return s.group.Former, nil
+	}
+	return id, nil
 }
 
 // Follows implements executor.Submissions.

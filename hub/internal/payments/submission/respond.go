@@ -59,7 +59,7 @@ func (h *handling) problem() string {
 	return text
 }
 
-func (h *handling) count(result rail.Result, amount money.Amount) {
+func (h *handling) count(o *payment.Operation, result rail.Result, amount money.Amount) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if result.State == rail.Returned && result.Return != nil {
@@ -68,7 +68,7 @@ func (h *handling) count(result rail.Result, amount money.Amount) {
 	if h.outcomes == nil {
 		h.outcomes = map[string][]money.Amount{}
 	}
-	key := result.State.String() + " " + string(amount.Currency)
+	key := outcomeOf(o, result) + " " + string(amount.Currency)
 	h.outcomes[key] = append(h.outcomes[key], amount)
 }
 
@@ -255,7 +255,7 @@ func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes 
 		if result.State == rail.Rejected && o.Unresolved() && hasOwnDoubt(o) { // In a journal, the doubt outranks the rejection.
 			result.State = rail.Mismatch
 		}
-		h.count(result, op.Amount)
+		h.count(o, result, op.Amount)
 		if !h.preview && isFurtherDebit(o, push) {
 			debited = &candidate{Reference: o.Reference, Key: journal.KeyOf(p.Terms)}
 		}
@@ -273,11 +273,17 @@ func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes 
 // settle pays the other members of the submissions that the handled responses call done. It is idempotent.
 func (q *Queue) settle(ctx context.Context, h *handling) error {
 	for _, r := range h.settlements {
+		can, err := q.capabilities(ctx)
+		if err != nil {
+			return err
+		}
 		s, err := q.current(ctx, r.Submission)
 		switch {
 		case err != nil:
 		case s.isContested(), h.exempted[s.id]:
 			h.complain("the submission %s is done, but any of its members may have been rejected, so that pays none", s.id)
+		case s.restored && s.isOpen() && can.Submissions.Manual: // The hub polls other rails again, but only an operator repeats an upload.
+			h.complain("the submission %s is done, but a restore may have lost a report that rejects members, so that pays none", s.id)
 		default:
 			if s.isGivenUp() { // The refusal may have been handled after this response.
 				h.complain("the submission %s is done, although it was refused or given up", s.id)
