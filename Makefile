@@ -69,7 +69,7 @@ test-storage: ## the tests of the RocksDB store alone, to try another version wi
 
 test-integration: needs-integration build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
 	@$(GATE)
-	$(GO) -C deploy/dist test .
+	$(GO) -C deploy/dist test -vet=off .
 
 check: needs-check ## every static check
 	@GOGC=400 GOMEMLIMIT=4GiB .ci/progress 'make $@' $(MAKE) --jobs=2 --output-sync --no-print-directory \
@@ -107,7 +107,7 @@ mod:
 	fi
 
 tidy: ## the house rules: imports, purity, sizes, docs
-	$(GO) test -count=1 ./test/tidy
+	$(GO) test -vet=off -count=1 ./test/tidy
 
 generated: ## generated code is current
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && \
@@ -115,7 +115,7 @@ generated: ## generated code is current
 
 compat: ## the Go API, commands, flags, settings and routes of the releases still exist; prints new exported names
 	.ci/api-check
-	$(GO) test -count=1 -run '^TestReleased' ./hub/internal/cli
+	$(GO) test -vet=off -count=1 -run '^TestReleased' ./hub/internal/cli
 
 vulncheck: setup ## known vulnerabilities in the code that payhub calls (needs the internet)
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@latest ./...
