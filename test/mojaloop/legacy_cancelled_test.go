@@ -91,6 +91,8 @@ func (s *scheme) cancel(t *testing.T, id string) {
 // checkHold starts what the reaper starts for a hold that is there for an hour.
 func (s *scheme) checkHold(t *testing.T, id string) {
 	t.Helper()
+	// A callback without any latency can overtake the check's subscription. The check then queries again a minute later.
+	s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank, Delay: "100ms"})
 	start, err := json.Marshal(contract.HoldCheckStart{
 		Tenant: dev.PayerBank, TransactionID: id, RetryDelay: 1,
 		Forgotten: contract.ForgottenHold{HoldKey: contract.Key(id, contract.OpHold), ReleaseKey: contract.Key(id, contract.OpRelease)},
