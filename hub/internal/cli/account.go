@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 )
 
 func accountCommand(a *app) *cobra.Command {
@@ -19,11 +19,11 @@ func accountCommand(a *app) *cobra.Command {
 }
 
 func accountListCommand(a *app) *cobra.Command {
-	c := listCommand(a, listOf[operations.LedgerAccount]{
+	c := listCommand(a, listOf[backoffice.LedgerAccount]{
 		what: "account list", short: "list accounts with their balances", example: "  payhub account list --tenant greenbank",
 		path:    "/api/v1/ledgers/{tenant}/accounts",
 		heading: []string{"ACCOUNT", "HOLDER", "STATUS", "BALANCE", "HELD", "ALIASES"},
-		row: func(s *operations.LedgerAccount) []string {
+		row: func(s *backoffice.LedgerAccount) []string {
 			var aliases []string
 			for _, alias := range s.Aliases {
 				aliases = append(aliases, alias.Type+":"+alias.Identifier)

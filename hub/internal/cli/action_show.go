@@ -8,7 +8,7 @@ import (
 	"net/url"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/spf13/cobra"
 )
@@ -41,7 +41,7 @@ func printSubject(ctx context.Context, a *app, w io.Writer, target contract.Acti
 		}
 		return err == nil
 	}
-	var preview operations.BatchPreview
+	var preview backoffice.BatchPreview
 	var t ops.Transfer
 	switch {
 	case target.Batch != "" && read(batchPath(target.Batch, "/preview"), &preview):

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/payroll"
-	"github.com/payhub/payhub/hub/operations"
 )
 
 func batchPreviewCommand(a *app) *cobra.Command {
@@ -33,7 +33,7 @@ func batchPreviewCommand(a *app) *cobra.Command {
 }
 
 func previewBatch(c *cobra.Command, a *app, id string, page int, mark string) error {
-	var p operations.BatchPreview
+	var p backoffice.BatchPreview
 	query := url.Values{"page": {strconv.Itoa(page)}, "mark": {mark}}
 	call := httpCall{method: http.MethodGet, path: batchPath(id, "/preview?"+query.Encode()), timeout: batchTimeout}
 	if err := a.callHTTP(c.Context(), "batch "+c.Name(), call, &p); err != nil {
@@ -58,7 +58,7 @@ func previewBatch(c *cobra.Command, a *app, id string, page int, mark string) er
 	})
 }
 
-func describeMarks(r operations.PreviewRow) string {
+func describeMarks(r backoffice.PreviewRow) string {
 	var texts []string
 	add := func(applies bool, format string, args ...any) {
 		if applies {
@@ -83,7 +83,7 @@ func describeMarks(r operations.PreviewRow) string {
 }
 
 // printBatchTotals prints the summary of a preview.
-func printBatchTotals(w io.Writer, p operations.BatchPreview) {
+func printBatchTotals(w io.Writer, p backoffice.BatchPreview) {
 	fmt.Fprintf(w, "batch %s: %s, %d rows, %d duplicates\n", p.BatchID, p.Status, p.Total, p.DuplicateRows)
 	if p.ExecuteAt != 0 {
 		fmt.Fprintf(w, "  scheduled for %s\n", time.UnixMilli(p.ExecuteAt).UTC().Format(time.RFC3339))

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 )
 
 func doctorCommand(a *app) *cobra.Command {
@@ -19,14 +19,14 @@ func doctorCommand(a *app) *cobra.Command {
 			"console for all tenants. It exits with 1 if there is a finding.",
 		Example: "  payhub doctor\n  payhub doctor --accept node-tls,outbound -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
-			var d operations.Diagnosis
+			var d backoffice.Diagnosis
 			if err := a.callHTTP(c.Context(), "doctor", httpCall{method: http.MethodGet, path: "/api/v1/doctor"}, &d); err != nil {
 				return err
 			}
 			if err := a.print(d, func(w io.Writer) { printDiagnosis(w, d) }); err != nil {
 				return err
 			}
-			open := slices.DeleteFunc(d.Findings, func(f operations.DoctorFinding) bool { return slices.Contains(accepted, f.Check) })
+			open := slices.DeleteFunc(d.Findings, func(f backoffice.DoctorFinding) bool { return slices.Contains(accepted, f.Check) })
 			if len(open) > 0 {
 				return failed("doctor", fmt.Sprintf("findings to fix: %d", len(open)), "")
 			}
@@ -37,7 +37,7 @@ func doctorCommand(a *app) *cobra.Command {
 	return c
 }
 
-func printDiagnosis(w io.Writer, d operations.Diagnosis) {
+func printDiagnosis(w io.Writer, d backoffice.Diagnosis) {
 	if len(d.Findings) == 0 {
 		fmt.Fprintf(w, "node %d: no findings\n", d.NodeID)
 	}

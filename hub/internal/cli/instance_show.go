@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -63,7 +63,7 @@ func instanceShowCommand(a *app) *cobra.Command {
 
 // showStoredInstance prints an instance as the console shows it.
 func showStoredInstance(ctx context.Context, a *app, key int64) error {
-	var d operations.InstanceDetail
+	var d backoffice.InstanceDetail
 	if err := a.callHTTP(ctx, "instance show", httpCall{method: http.MethodGet, path: fmt.Sprint("/api/v1/instances/", key)}, &d); err != nil {
 		return err
 	}

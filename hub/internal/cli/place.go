@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -18,7 +18,7 @@ func placeCommand(a *app) *cobra.Command {
 }
 
 func placeListCommand(a *app) *cobra.Command {
-	return listCommand(a, listOf[operations.Place]{
+	return listCommand(a, listOf[backoffice.Place]{
 		what: "place list", short: "list each place's backlog in the hub, and its health as one node sees it",
 		example: "  payhub place list", path: "/api/v1/places",
 		heading: []string{"PLACE", "KIND", "STATE ON THIS NODE", "BACKLOG", "OLDEST WAITING", "ACCEPTED", "LAST ERROR ON THIS NODE"},
@@ -26,7 +26,7 @@ func placeListCommand(a *app) *cobra.Command {
 	})
 }
 
-func placeRow(p *operations.Place) []string {
+func placeRow(p *backoffice.Place) []string {
 	backlog := strconv.Itoa(p.Backlog)
 	if p.Partial {
 		backlog += " or more"

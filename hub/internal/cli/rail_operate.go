@@ -7,14 +7,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 )
 
 func railListCommand(a *app) *cobra.Command {
-	return listCommand(a, listOf[operations.Rail]{
+	return listCommand(a, listOf[backoffice.Rail]{
 		what: "rail list", short: "list the tenants' rails with their health and float", example: "  payhub rail list", path: "/api/v1/rails",
 		heading: []string{"TENANT", "RAIL", "STATE", "FLOAT", "DONE", "REJECTED", "P50", "OPEN", "IN DOUBT", "PAUSED BECAUSE"},
-		row: func(r *operations.Rail) []string {
+		row: func(r *backoffice.Rail) []string {
 			balance, reason := "", ""
 			if r.Balance != nil {
 				balance = r.Balance.Available.Value + " " + r.Balance.Available.Currency

@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -29,7 +29,7 @@ const reconciliationsPath = "/api/v1/reconciliations"
 
 // reconcileFlags are the flags of payhub reconcile.
 type reconcileFlags struct {
-	request   operations.ReconciliationRequest
+	request   backoffice.ReconciliationRequest
 	statement ops.StatementOptions
 	file      string
 	columns   []string
@@ -95,7 +95,7 @@ func (f *reconcileFlags) readStatement() error {
 		}
 		if f.statement.Rail != "" {
 			f.statement.Name = f.statement.Rail
-			f.request.Statement = &operations.StatementFile{StatementOptions: f.statement}
+			f.request.Statement = &backoffice.StatementFile{StatementOptions: f.statement}
 		}
 		return nil
 	}
@@ -112,16 +112,16 @@ func (f *reconcileFlags) readStatement() error {
 		return failed("--statement", err.Error(), "")
 	}
 	defer file.Close()
-	content, err := io.ReadAll(io.LimitReader(file, operations.MaxStatement+1))
+	content, err := io.ReadAll(io.LimitReader(file, backoffice.MaxStatement+1))
 	switch {
 	case err != nil:
 		return failed("--statement", err.Error(), "")
 	case len(content) == 0:
 		return failed("--statement", f.file+" is empty", "")
-	case len(content) > operations.MaxStatement:
-		return failed("--statement", fmt.Sprintf("%s is larger than %d MiB", f.file, operations.MaxStatement>>20), "remove the columns that are not needed")
+	case len(content) > backoffice.MaxStatement:
+		return failed("--statement", fmt.Sprintf("%s is larger than %d MiB", f.file, backoffice.MaxStatement>>20), "remove the columns that are not needed")
 	}
-	f.request.Statement = &operations.StatementFile{StatementOptions: f.statement, Content: content}
+	f.request.Statement = &backoffice.StatementFile{StatementOptions: f.statement, Content: content}
 	return nil
 }
 

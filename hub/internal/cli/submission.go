@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
-	"github.com/payhub/payhub/hub/operations"
 )
 
 func submissionCommand(a *app) *cobra.Command {
@@ -140,7 +140,7 @@ func submissionDownloadCommand(a *app) *cobra.Command {
 			if by := flagText(c, "by"); by != "" {
 				call.header = map[string]string{"X-Operator": by}
 			}
-			var file operations.SubmissionFile
+			var file backoffice.SubmissionFile
 			if err := a.callHTTP(c.Context(), what, call, &file); err != nil {
 				_ = os.Remove(target.Name()) // it is empty
 				return err

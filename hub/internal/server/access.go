@@ -12,10 +12,10 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
@@ -77,7 +77,7 @@ func denyMoneyStart(ctx context.Context, models *deployed.Models, start deployed
 }
 
 // approvals holds users' engine commands for an approval, and shows the approver what a deployment changes.
-func approvals(a *operations.API, models *deployed.Models) guard.Approvals {
+func approvals(a *backoffice.API, models *deployed.Models) guard.Approvals {
 	return func(ctx context.Context, by, method string, request json.RawMessage, deploys []guard.Resource) (string, error) {
 		if len(deploys) == 0 {
 			return a.UseApproval(ctx, by, method, request)

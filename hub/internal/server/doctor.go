@@ -15,12 +15,12 @@ import (
 	"github.com/payhub/payhub/engine/dataformat"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
@@ -39,11 +39,11 @@ type examiner struct {
 // ApprovableActions lists the values of operations.fourEyes.
 func ApprovableActions() []string { return access.Approvable() }
 
-func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) operations.Diagnosis {
+func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) backoffice.Diagnosis {
 	ctx, cancel := context.WithTimeout(ctx, doctorTimeout)
 	defer cancel()
 	f := doctor.Facts{Config: &x.Config, Now: time.Now(), Actions: ApprovableActions(), NewestFormat: dataformat.Known().Newest}
-	for _, kind := range operations.OptionalApproval() {
+	for _, kind := range backoffice.OptionalApproval() {
 		f.OptionalActions = append(f.OptionalActions, string(kind))
 	}
 	f.OptionalActions = append(f.OptionalActions, auth.FurtherApprovals()...)
@@ -77,12 +77,12 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 			})
 		}
 	}
-	diagnosis := operations.Diagnosis{NodeID: x.Engine.NodeID, Findings: []operations.DoctorFinding{}}
+	diagnosis := backoffice.Diagnosis{NodeID: x.Engine.NodeID, Findings: []backoffice.DoctorFinding{}}
 	for _, finding := range doctor.Examine(f) {
-		diagnosis.Findings = append(diagnosis.Findings, operations.DoctorFinding(finding))
+		diagnosis.Findings = append(diagnosis.Findings, backoffice.DoctorFinding(finding))
 	}
 	for _, e := range doctor.Expiries(f) {
-		diagnosis.Expiries = append(diagnosis.Expiries, operations.Expiry{
+		diagnosis.Expiries = append(diagnosis.Expiries, backoffice.Expiry{
 			Kind: e.Kind, Name: e.Name, Failing: e.Problem != nil,
 			CreatedAt: max(e.Created.UnixMilli(), 0), ExpiresAt: max(e.Expires.UnixMilli(), 0),
 		})
@@ -115,15 +115,15 @@ func (x examiner) readRestore(ctx context.Context, f *doctor.Facts) error {
 }
 
 // readNode adds what the cluster and this node report about themselves.
-func (x examiner) readNode(f *doctor.Facts, cluster *operations.Cluster) {
+func (x examiner) readNode(f *doctor.Facts, cluster *backoffice.Cluster) {
 	report := func(check, level, problem, fix string) {
 		f.Reported = append(f.Reported, doctor.Finding{Check: check, Level: level, Problem: problem, Fix: fix})
 	}
 	if cluster != nil {
 		f.Replicas, f.Nodes = int(cluster.ReplicationFactor), int(cluster.ClusterSize)
-		levels := map[operations.Level]string{operations.Bad: doctor.Error, operations.Wait: doctor.Warning}
+		levels := map[backoffice.Level]string{backoffice.Bad: doctor.Error, backoffice.Wait: doctor.Warning}
 		for _, finding := range cluster.Findings {
-			if finding.Level != operations.Good {
+			if finding.Level != backoffice.Good {
 				report("cluster", levels[finding.Level], finding.What, finding.Cure)
 			}
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway/rest"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/ops/enginequery"
 )
@@ -48,7 +48,7 @@ func joinAsGateway(ctx context.Context, p process) error {
 // ownGateway is the gateway of this process.
 type ownGateway struct {
 	*gateway.Server
-	operations atomic.Pointer[operations.API] // runs batch operations; a hub sets it before the HTTP listener serves
+	operations atomic.Pointer[backoffice.API] // runs batch operations; a hub sets it before the HTTP listener serves
 }
 
 // startGateway serves gRPC and the engine's REST API. store and clock may be nil.

@@ -10,13 +10,13 @@ import (
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
 	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/hub/internal/settings"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -47,7 +47,7 @@ type Host struct {
 	// Only a hub with tenants has these.
 	intake  *intake.Service
 	starter *intake.Starter   // every payment starts through it, so that it gets its hooks
-	clients operations.Option // gives operators the webhooks and the orders of payment clients
+	clients backoffice.Option // gives operators the webhooks and the orders of payment clients
 	Inbox   Inbox
 }
 

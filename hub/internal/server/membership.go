@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 )
 
 // clusterRoles are the names of roles, as the API writes them.
@@ -64,8 +64,8 @@ func (m *membership) member() member {
 }
 
 // clusterFacts returns the topology as this process sees it, and the exporters of all partitions, for the operations API.
-func clusterFacts(ctx context.Context, p process) operations.Cluster {
-	facts := operations.Cluster{Version: p.options.Version, Nodes: []operations.ClusterNode{}, Exporters: []operations.ClusterExporter{}, NotReady: p.notReady(), OwnStore: p.Operations.Store == "sqlite"}
+func clusterFacts(ctx context.Context, p process) backoffice.Cluster {
+	facts := backoffice.Cluster{Version: p.options.Version, Nodes: []backoffice.ClusterNode{}, Exporters: []backoffice.ClusterExporter{}, NotReady: p.notReady(), OwnStore: p.Operations.Store == "sqlite"}
 	facts.Findings = p.listeners.access.Findings()
 	m := p.cluster.member()
 	if m == nil {
@@ -75,19 +75,19 @@ func clusterFacts(ctx context.Context, p process) operations.Cluster {
 	topology := m.Router().Topology()
 	facts.ClusterSize, facts.PartitionsCount, facts.ReplicationFactor = topology.ClusterSize, topology.PartitionsCount, topology.ReplicationFactor
 	for _, b := range topology.Brokers {
-		one := operations.ClusterNode{NodeID: b.NodeID, Address: fmt.Sprintf("%s:%d", b.Host, b.Port), Version: b.Version, Partitions: []operations.ClusterCopy{}}
+		one := backoffice.ClusterNode{NodeID: b.NodeID, Address: fmt.Sprintf("%s:%d", b.Host, b.Port), Version: b.Version, Partitions: []backoffice.ClusterCopy{}}
 		for _, part := range b.Partitions {
-			one.Partitions = append(one.Partitions, operations.ClusterCopy{PartitionID: part.ID, Role: clusterRoles[part.Role], Healthy: part.Healthy})
+			one.Partitions = append(one.Partitions, backoffice.ClusterCopy{PartitionID: part.ID, Role: clusterRoles[part.Role], Healthy: part.Healthy})
 		}
 		facts.Nodes = append(facts.Nodes, one)
 	}
 	states := m.ExporterStates(ctx)
 	facts.Silent = states.Silent
 	for _, s := range states.Exporters {
-		one := operations.ClusterExporter{ExporterID: s.ID, Partitions: []operations.ExporterProgress{}}
+		one := backoffice.ClusterExporter{ExporterID: s.ID, Partitions: []backoffice.ExporterProgress{}}
 		for _, id := range slices.Sorted(maps.Keys(s.Lags)) {
 			lag := s.Lags[id]
-			progress := operations.ExporterProgress{PartitionID: id, Position: lag.Flushed, Failure: lag.Failure}
+			progress := backoffice.ExporterProgress{PartitionID: id, Position: lag.Flushed, Failure: lag.Failure}
 			if lag.Waiting > 0 {
 				progress.Lag = max(0, time.Now().UnixMilli()-lag.Waiting)
 			}
@@ -100,18 +100,18 @@ func clusterFacts(ctx context.Context, p process) operations.Cluster {
 }
 
 // pauseFindings reports each pause, because it lasts until an administrator ends it, even across restarts.
-func pauseFindings(byNode map[int32][]string) (all []operations.Finding) {
-	kinds := map[string]operations.Finding{
+func pauseFindings(byNode map[int32][]string) (all []backoffice.Finding) {
+	kinds := map[string]backoffice.Finding{
 		enginenode.PausedProcessing: {
-			Level: operations.Bad, What: "Processing is paused on node %d: the partitions that it leads accept no payments.",
+			Level: backoffice.Bad, What: "Processing is paused on node %d: the partitions that it leads accept no payments.",
 			Cure: "Send POST /actuator/partitions/resumeProcessing to that node's management port.",
 		},
 		enginenode.PausedExporting: {
-			Level: operations.Bad, What: "Exporting is paused on node %d: the audit stream and the lists lack its partitions' new records.",
+			Level: backoffice.Bad, What: "Exporting is paused on node %d: the audit stream and the lists lack its partitions' new records.",
 			Cure: "Send POST /actuator/exporting/resume to a management port.",
 		},
 		enginenode.PausedCompaction: {
-			Level: operations.Wait, What: "Log compaction is paused on node %d, so its disk fills up.",
+			Level: backoffice.Wait, What: "Log compaction is paused on node %d, so its disk fills up.",
 			Cure: "Send POST /actuator/exporting/resume to a management port.",
 		},
 	}

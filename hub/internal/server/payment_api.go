@@ -16,13 +16,13 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
@@ -91,7 +91,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if err != nil {
 		return nil, err
 	}
-	h.clients = operations.Clients(webhooks, orders)
+	h.clients = backoffice.Clients(webhooks, orders)
 	payerSearch := batch.PayerSearchHandler(h.Client, knownPayersOf(h), time.Now)
 	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), payerSearch})
 	return payments, nil

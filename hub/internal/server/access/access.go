@@ -18,8 +18,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/certificate"
@@ -110,12 +110,12 @@ func policy(c *config.Config, dev bool) (*auth.Policy, error) {
 }
 
 // Findings reports what the configuration leaves open.
-func (a *Control) Findings() (findings []operations.Finding) {
+func (a *Control) Findings() (findings []backoffice.Finding) {
 	if a.Guard == nil {
 		return nil
 	}
 	for _, gap := range a.Guard.Policy().Gaps() {
-		findings = append(findings, operations.Finding{Level: operations.Wait, What: gap + ".", Cure: "Configure roles: see docs/guides/operate/access-control.md."})
+		findings = append(findings, backoffice.Finding{Level: backoffice.Wait, What: gap + ".", Cure: "Configure roles: see docs/guides/operate/access-control.md."})
 	}
 	return findings
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/internal/auth"
 )
 
@@ -17,22 +17,22 @@ func (a *Control) anonymousOperators() bool {
 }
 
 // Gate names the operator behind a request. With a guard, the route's rule has been checked before.
-func (a *Control) Gate() operations.Gate {
+func (a *Control) Gate() backoffice.Gate {
 	switch {
 	case a.anonymousOperators():
-		return operations.Loopback
+		return backoffice.Loopback
 	case a.Guard == nil:
-		return operations.Certificates(a.config.Operations.Operators...)
+		return backoffice.Certificates(a.config.Operations.Operators...)
 	}
-	return func(r *http.Request, needs operations.Permission) (string, error) {
+	return func(r *http.Request, needs backoffice.Permission) (string, error) {
 		access, ok := auth.FromContext(r.Context())
 		switch {
 		case !ok:
 			return "", errors.New("the request was not authenticated")
-		case needs == operations.Administer && !slices.Contains(access.Roles, auth.Administrator):
+		case needs == backoffice.Administer && !slices.Contains(access.Roles, auth.Administrator):
 			// Without roles, any certificate may use the management port, and that must not extend to the tenants' settings.
 			return "", errors.New("it needs the role administrator (without roles: a common name in operations.operators)")
-		case needs == operations.Repair || needs == operations.Money: // a handler may need more than its route
+		case needs == backoffice.Repair || needs == backoffice.Money: // a handler may need more than its route
 			return access.Name, access.Check(auth.Action(needs), auth.Resource{AnyTenant: true})
 		}
 		return access.Name, nil
@@ -44,15 +44,15 @@ func (a *Control) Actor(r *http.Request, named string) string {
 	if a.anonymousOperators() && named != "" {
 		return named
 	}
-	actor, _ := a.Gate()(r, operations.Money) // MayOperate has rejected other callers
+	actor, _ := a.Gate()(r, backoffice.Money) // MayOperate has rejected other callers
 	return actor
 }
 
 // MayOperate authorizes the payment API's endpoints for operators.
 func (a *Control) MayOperate(r *http.Request, _ string) error {
 	gate := a.Gate()
-	_, repair := gate(r, operations.Repair)
-	_, money := gate(r, operations.Money)
+	_, repair := gate(r, backoffice.Repair)
+	_, money := gate(r, backoffice.Money)
 	return errors.Join(repair, money)
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gateway/rest"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/ops/enginequery"
 	"github.com/payhub/payhub/internal/auth"
@@ -26,7 +26,7 @@ func (a *Control) REST(c rest.Config, g *gateway.Server, store *ops.Store) http.
 	}
 	c.CurrentUser, c.Hide = http.HandlerFunc(guard.CurrentUser), mask.Secrets(false).JSON
 	c.MayRead = func(r *http.Request) error {
-		_, err := a.Gate()(r, operations.Read)
+		_, err := a.Gate()(r, backoffice.Read)
 		return err
 	}
 	personal := mask.Personal(false, a.config.Mask.Fields)
@@ -44,7 +44,7 @@ type isolated struct{ next http.Handler }
 
 // ServeHTTP implements http.Handler.
 func (i isolated) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	i.next.ServeHTTP(w, r.WithContext(operations.Isolate(r.Context())))
+	i.next.ServeHTTP(w, r.WithContext(backoffice.Isolate(r.Context())))
 }
 
 // ownTasks keeps a caller from the user tasks of other tenants.

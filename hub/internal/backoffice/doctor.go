@@ -1,0 +1,57 @@
+package backoffice
+
+import (
+	"context"
+	"net/http"
+)
+
+// Diagnosis lists what is unsafe or missing in an installation, as the node that responds sees it.
+type Diagnosis struct {
+	NodeID int `json:"nodeId"`
+	// Findings has the errors first. It is empty if the installation is fit for production.
+	Findings []DoctorFinding `json:"findings"`
+	// Expiries are the certificates and keys that the node knows, the first to expire first.
+	Expiries []Expiry `json:"expiries,omitempty"`
+}
+
+// Expiry is the lifetime of a certificate or a key. Times are in ms since the epoch, and 0 if there is none.
+type Expiry struct {
+	// Kind is certificate, peerCertificate, apiKey, signingKey or peerKey.
+	Kind      string `json:"kind"`
+	Name      string `json:"name"`
+	CreatedAt int64  `json:"createdAt,omitempty"`
+	// ExpiresAt is the next rotation for a signingKey.
+	ExpiresAt int64 `json:"expiresAt,omitempty"`
+	// Failing is true if the key cannot be checked or rotated. A finding has the cause.
+	Failing bool `json:"failing,omitempty"`
+}
+
+// DoctorFinding is one problem with its fix.
+type DoctorFinding struct {
+	// Check names the subject, such as backup.
+	Check string `json:"check"`
+	// Level is error or warning.
+	Level   string `json:"level"`
+	Problem string `json:"problem"`
+	Fix     string `json:"fix"`
+}
+
+// Doctor sets what examines the installation. It gets the cluster with its findings, or nil on a node outside the cluster.
+func Doctor(examine func(context.Context, *Cluster) Diagnosis) Option {
+	return func(a *API) { a.doctor = examine }
+}
+
+// showDiagnosis serves GET /api/v1/doctor.
+func (a *API) showDiagnosis(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
+	}
+	if a.doctor == nil {
+		return nil, refuse(http.StatusNotImplemented, "use a node with the role hub", "this node does not examine its installation")
+	}
+	if a.cluster == nil {
+		return a.doctor(r.Context(), nil), nil
+	}
+	cluster := a.judgedCluster(r.Context())
+	return a.doctor(r.Context(), &cluster), nil
+}

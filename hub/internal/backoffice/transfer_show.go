@@ -1,0 +1,108 @@
+package backoffice
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// TransferDetail is a payment with everything that is known about it.
+type TransferDetail struct {
+	ops.Transfer
+	// Instances are those that work for it: its own, and those of the flows that it called.
+	Instances []ops.Instance `json:"instances"`
+	Incidents []ops.Incident `json:"incidents"`
+	// Actions are what operators did about it.
+	Actions []ops.Action `json:"actions"`
+}
+
+// showTransfer serves GET /api/v1/transfers/{id}.
+func (a *transferAPI) showTransfer(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
+	}
+	id, err := r.text("id")
+	if err != nil {
+		return nil, err
+	}
+	d := TransferDetail{Incidents: []ops.Incident{}, Actions: []ops.Action{}}
+	if d.Transfer, err = a.store.Transfer(r.Context(), id); err != nil {
+		return nil, err
+	}
+	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {
+		return nil, err
+	}
+	if err := addSequels(r.Context(), a.store, &d.Transfer); err != nil {
+		return nil, err
+	}
+	if d.Instances, d.Incidents, err = familyOf(r.Context(), a.store, d.InstanceKey); err != nil {
+		return nil, err
+	}
+	d.Actions, err = a.actionsAbout(r.Context(), d.TransactionID, d.Instances)
+	return d, err
+}
+
+// translateLegs gives legs to the payment of a released flow, if that flow records what it debits.
+func (a *transferAPI) translateLegs(ctx context.Context, t *ops.Transfer) error {
+	if t.Payment != nil || t.Request || t.Details.Debit.Value == "" {
+		return nil
+	}
+	p, instance, err := ops.ReadPayment(ctx, a.store, t.Tenant, t.TransactionID)
+	if errors.Is(err, ops.ErrNotFound) {
+		return nil
+	}
+	if err == nil && instance == t.InstanceKey {
+		t.Details.Legs = ops.LegsOf(ctx, t.Tenant, p)
+	}
+	return err
+}
+
+// actionsAbout gives what was done about a payment, newest first: to itself, and to an instance that works for it.
+func (a *transferAPI) actionsAbout(ctx context.Context, id string, instances []ops.Instance) ([]ops.Action, error) {
+	targets := []string{id}
+	for _, i := range instances {
+		targets = append(targets, strconv.FormatInt(i.Key, 10))
+	}
+	all := []ops.Action{}
+	for _, target := range targets {
+		found, err := ops.NewJournal(a.store).Actions(ctx, ops.ActionFilter{Target: target}, ops.Page{})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found.Items...)
+	}
+	slices.SortFunc(all, func(a, b ops.Action) int { return cmp.Compare(b.InstanceKey, a.InstanceKey) })
+	return slices.CompactFunc(all, func(a, b ops.Action) bool { return a.InstanceKey == b.InstanceKey }), nil
+}
+
+// mostCalled bounds how many instances of one payment are looked at.
+const mostCalled = 100
+
+// familyOf gives an instance and those that it called, however deep, without their steps, with the incidents of all.
+func familyOf(ctx context.Context, store *ops.Store, root int64) (all []ops.Instance, incidents []ops.Incident, err error) {
+	first, err := store.Instances(ctx, ops.InstanceFilter{Key: root}, ops.Page{})
+	if err != nil {
+		return nil, nil, err
+	}
+	all, incidents = first.Items, []ops.Incident{}
+	for i := 0; i < len(all); i++ {
+		if len(all) < mostCalled {
+			page := ops.Page{Limit: mostCalled - len(all), Sort: "processInstanceKey", Ascending: true}
+			called, err := store.Instances(ctx, ops.InstanceFilter{ParentKey: all[i].Key}, page)
+			if err != nil {
+				return nil, nil, err
+			}
+			all = append(all, called.Items...)
+		}
+		found, err := store.Incidents(ctx, ops.IncidentFilter{InstanceKey: all[i].Key}, ops.Page{})
+		if err != nil {
+			return nil, nil, err
+		}
+		incidents = append(incidents, found.Items...)
+	}
+	return all, incidents, nil
+}

@@ -1,0 +1,78 @@
+package backoffice
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// addSequels adds what a payment's own journal does not know: what has left suspense, and what was refunded or returned. Every
+// response with payments passes here, so that all screens show the same status.
+func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfer) error {
+	if err := ops.AddLateReturns(ctx, store, transfers...); err != nil {
+		return err
+	}
+	var committed []string
+	for _, t := range transfers {
+		if err := ops.AddSuspense(ctx, store, t); err != nil {
+			return err
+		}
+		if t.State == string(contract.Committed) {
+			committed = append(committed, t.TransactionID)
+		}
+	}
+	refunded, err := ops.WithRefunds(ctx, store, committed)
+	if err != nil {
+		return err
+	}
+	for _, t := range transfers {
+		if t.State != string(contract.Committed) || !refunded[t.TransactionID] {
+			continue
+		}
+		var record paymentRecord
+		if record.Refunds, err = refundsOf(ctx, store, *t); err != nil {
+			return err
+		}
+		record.sumRefunds(*t)
+		noteRefunded(t, record.Refunded)
+	}
+	return nil
+}
+
+// noteRefunded adds the sum of a payment's COMMITTED refunds, which may be empty, to its summary.
+func noteRefunded(t *ops.Transfer, refunded string) {
+	back, err := money.Parse(refunded, t.Currency)
+	if err != nil {
+		return
+	}
+	paid := t.Amount
+	if t.Payment != nil {
+		paid = payment.RefundableAmount(t.Payment, false).Value
+		if returned := payment.Returned(t.Payment); returned.Currency == back.Currency {
+			back.Minor += returned.Minor
+		}
+	}
+	whole, err := money.Parse(paid, t.Currency)
+	inFull := err == nil && back.Minor >= whole.Minor
+	switch s := t.Details.Summary; {
+	case s.Undone != "" && inFull:
+		s.Undone = ops.Returned
+	case s.Undone != "":
+	case inFull:
+		s.Undone = ops.Refunded
+	default:
+		s.Undone = ops.PartlyRefunded
+	}
+}
+
+// pointersTo returns the addresses of a list's items.
+func pointersTo(transfers []ops.Transfer) []*ops.Transfer {
+	pointers := make([]*ops.Transfer, len(transfers))
+	for i := range transfers {
+		pointers[i] = &transfers[i]
+	}
+	return pointers
+}
