@@ -88,6 +88,8 @@ type OperatorAction struct {
 	Until    time.Time `json:"until,omitzero"`
 	// Effect tells the approver what the action does and what it risks, as the hub saw that at the request.
 	Effect string `json:"effect,omitempty"`
+	// TypedEffect has the same as data. It is nil in an action that a release up to data format 5 has stored.
+	TypedEffect *ActionEffect `json:"typedEffect,omitempty"`
 
 	ActionDetails
 }

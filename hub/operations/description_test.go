@@ -3,13 +3,14 @@ package operations_test
 import (
 	"encoding/json"
 	"net/http/httptest"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/getkin/kin-openapi/openapi3"
+
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // described reads the description as it is served.
@@ -44,19 +45,16 @@ func concrete(path string) string {
 
 // Both ways: what is served is described, and what is described is served.
 func TestEveryRouteIsDescribedAndServed(t *testing.T) {
-	source, err := os.ReadFile("operations.go")
-	if err != nil {
-		t.Fatal(err)
-	}
 	var routes, paths []string
-	for _, m := range regexp.MustCompile(`\{"([A-Z]+)", "(/[^"]+)"`).FindAllStringSubmatch(string(source), -1) {
-		routes = append(routes, m[1]+" "+m[2])
+	for pattern, rule := range auth.HTTPRules { // A route without a rule is never served.
+		if strings.Contains(pattern, " /api/v1/") && !rule.Public() {
+			routes = append(routes, places.ReplaceAllString(pattern, "{}"))
+		}
 	}
-	routes = append(routes, "GET /api/v1/events")
 	d := newDesk(t)
 	for path, item := range described(t, d).Paths.Map() {
 		for method := range item.Operations() {
-			paths = append(paths, method+" "+path)
+			paths = append(paths, method+" "+places.ReplaceAllString(path, "{}"))
 			if _, pattern := d.mux.Handler(httptest.NewRequest(method, concrete(path), nil)); pattern != method+" "+path {
 				t.Errorf("%s %s is served by %q", method, path, pattern)
 			}

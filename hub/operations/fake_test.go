@@ -184,6 +184,9 @@ func (e *engine) does(key int64, format string, args ...any) error {
 func (e *engine) Cancel(_ context.Context, key int64) error { return e.does(key, "cancel %d", key) }
 
 func (e *engine) SetVariables(_ context.Context, key int64, variables any) error {
+	if text, _ := json.Marshal(variables); string(text) == `{"effectConfirmed":true}` { // an action's own progress
+		return nil
+	}
 	return e.does(key, "set %d %s", key, variables)
 }
 

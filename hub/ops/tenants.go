@@ -72,7 +72,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"break_cases", ofTenant},
 	{"break_notes", "EXISTS (SELECT 1 FROM break_cases AS own WHERE own.id = t.break_id)"},
 	{"statements", ofTenant},
-	{"statement_rows", noRows},
+	{"statement_rows", "EXISTS (SELECT 1 FROM statements AS own WHERE own.run = t.run)"},
 	{"reconciliation_files", noRows},
 	{"statement_layouts", ofTenant},
 	{"bookings", ofTenant},

@@ -144,6 +144,7 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/timers":                                       byTenant(Read),
 	"GET /api/v1/inbox":                                        byTenant(Read),
 	"GET /api/v1/inbox/{key}":                                  byTenant(Read),
+	"GET /api/v1/action-kinds":                                 byTenant(ReadActions),
 	"GET /api/v1/actions":                                      byTenant(ReadActions),
 	"GET /api/v1/actions/{id}":                                 byTenant(ReadActions),
 	"GET /api/v1/reconciliations":                              byTenant(Read),

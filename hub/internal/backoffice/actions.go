@@ -1,6 +1,7 @@
 package backoffice
 
 import (
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 )
@@ -34,10 +35,10 @@ func (a *API) showAction(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := a.action(r.Context(), id)
+	found, err := a.actions.Get(r.Context(), id)
 	access, authenticated := auth.FromContext(r.Context())
 	mayRead := !authenticated || access.May(auth.Read, auth.Resource{Tenant: found.Action.Tenant})
-	if err == nil && !mayRead && !requestedBy(r.Context(), found.Action, r.actor) {
+	if err == nil && !mayRead && !action.RequestedBy(r.Context(), found.Action, r.actor) {
 		return nil, ops.ErrNotFound
 	}
 	return found, err

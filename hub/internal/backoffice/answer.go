@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -50,12 +51,12 @@ func wrong(format string, args ...any) *Problem {
 type accepted struct{ body any }
 
 // serve makes a handler of an endpoint: who may, the time it may take, its answer as JSON, and a 500 in the place of a panic.
-func (a *API) serve(rt route) http.Handler {
+func (a *API) serve(rt route, needs Permission) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), a.timeout)
 		defer cancel()
 		r = r.WithContext(ctx)
-		entered, err := a.enter(r, rt.needs)
+		entered, err := a.enter(r, needs)
 		var body any
 		if err == nil {
 			body, err = a.guarded(rt, entered)
@@ -114,12 +115,29 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, body any, err error
 	_, _ = w.Write(append(a.masker(r.Context()).JSON(text), '\n')) // the caller is gone when this fails
 }
 
+var statusOfCode = map[action.Code]int{
+	action.CodeInvalid: http.StatusBadRequest, action.CodeForbidden: http.StatusForbidden, action.CodeNotFound: http.StatusNotFound,
+	action.CodeConflict: http.StatusConflict, action.CodeUnprocessable: http.StatusUnprocessableEntity,
+	action.CodeUnsupported: http.StatusNotImplemented, action.CodeUnavailable: http.StatusServiceUnavailable,
+}
+
+// asProblem turns the rejection of an action into a [Problem], and returns any other error as it is.
+func asProblem(err error) error {
+	if errors.Is(err, action.ErrIDReused) {
+		return refuse(http.StatusConflict, "use a new one", "%s was already used for a different action", headerCorrelation)
+	}
+	if rejection, ok := errors.AsType[*action.Error](err); ok {
+		return refuse(statusOfCode[rejection.Code], rejection.Hint, "%s", rejection.Message)
+	}
+	return err
+}
+
 // problem says what an error means to the caller.
 func (a *API) problem(r *http.Request, err error) *Problem {
 	var p *Problem
 	code := status.Code(err)
 	switch {
-	case errors.As(err, &p):
+	case errors.As(asProblem(err), &p):
 		return p
 	case errors.Is(err, ops.ErrNotFound), errors.Is(err, sdk.ErrNotFound):
 		return refuse(http.StatusNotFound, "the operations store lags slightly: retry in a second, or check the id", "%s was not found", r.URL.Path)

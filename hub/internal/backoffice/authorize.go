@@ -4,8 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
+
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // Permission is what a request needs to be allowed.
@@ -25,8 +30,28 @@ const (
 // listener has checked the request before.
 type Gate func(r *http.Request, needs Permission) (actor string, err error)
 
-// Authorize sets the gate; default ReadOnly.
-func Authorize(g Gate) Option { return func(a *API) { a.gate = g } }
+// wildcard matches one in a pattern. The access rules and the routes give some of them different names.
+var wildcard = regexp.MustCompile(`\{\w+\}`)
+
+// routePermissions has what the [Gate] is asked for each route, by its pattern without the names of wildcards.
+var routePermissions = sync.OnceValue(func() map[string]Permission {
+	byAction := map[auth.Action]Permission{
+		auth.Read: Read, auth.ReadPayments: Read, auth.ReadActions: Read, auth.Repair: Repair, auth.Money: Money,
+		auth.Approve: Approve, auth.Refuse: Approve, auth.Administer: Administer,
+	}
+	all := map[string]Permission{}
+	for pattern, rule := range auth.HTTPRules {
+		if needs, known := byAction[rule.Action]; known {
+			all[wildcard.ReplaceAllString(pattern, "{}")] = needs
+		}
+	}
+	return all
+})
+
+func permissionOf(pattern string) (needs Permission, hasRule bool) {
+	needs, hasRule = routePermissions()[wildcard.ReplaceAllString(pattern, "{}")]
+	return needs, hasRule
+}
 
 // errNobody is why nobody may act where it is not configured who may.
 var errNobody = errors.New("no operators are configured: set gateway.security.mode to mtls or oidc, " +
@@ -68,7 +93,7 @@ func Loopback(r *http.Request, _ Permission) (string, error) {
 	switch {
 	case actor == "":
 		return "dev", nil
-	case !printable(actor, 128):
+	case !action.Printable(actor, 128):
 		return "", errors.New(headerOperator + " must be printable text of at most 128 bytes")
 	}
 	return actor, nil
@@ -85,9 +110,9 @@ func (a *API) enter(r *http.Request, needs Permission) (*request, error) {
 		return nil, refuse(http.StatusForbidden, "contact your administrator", "this needs the permission %q: %v", needs, err)
 	}
 	if tenant := r.PathValue("tenant"); tenant != "" {
-		if err := checkTenant(r.Context(), tenant); err != nil {
+		if err := action.CheckTenant(r.Context(), tenant); err != nil {
 			return nil, err
 		}
 	}
-	return &request{Request: r.WithContext(Isolate(r.Context())), actor: actor}, nil
+	return &request{Request: r.WithContext(Isolate(r.Context())), actor: actor, granted: needs}, nil
 }

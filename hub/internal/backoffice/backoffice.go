@@ -1,301 +1,174 @@
-// Package backoffice is the operations API over HTTP (/api/v1): what operators and the console see and do, one file per
-// endpoint. It reads the operations store, which is some hundred milliseconds behind the log, and acts through the engine
-// like everybody else; what somebody does is an instance of the flow operator-action, so that the log knows who and why.
+// Package backoffice is the operations API over HTTP (/api/v1). Its lists read the operations store, which lags slightly behind the log.
+// Its actions only decode a request, and hand it to package action.
 package backoffice
 
 import (
 	"context"
 	"log/slog"
-	"net/http"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/dayclose"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/admin"
+	"github.com/payhub/payhub/hub/internal/action/breaks"
+	"github.com/payhub/payhub/hub/internal/action/instances"
+	"github.com/payhub/payhub/hub/internal/action/payments"
+	placeactions "github.com/payhub/payhub/hub/internal/action/places"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
+	"github.com/payhub/payhub/hub/internal/reconcile"
+	v1 "github.com/payhub/payhub/hub/internal/v1"
+	"github.com/payhub/payhub/hub/internal/webhook"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 
-// API serves the endpoints. Make one with New.
+// Dependencies are what an [API] works with. Log, Now, Timeout and Gate are required. The API has no lists without Store, and no
+// actions without Engine.
+type Dependencies struct {
+	action.Dependencies
+	// Timeout bounds a request.
+	Timeout time.Duration
+	Gate    Gate
+	// MaskFields names further fields that are masked for viewers.
+	MaskFields []string
+	Tenants    []string
+	// Cluster and Doctor are nil on a node that cannot tell. Doctor gets the cluster, or nil on a node outside it.
+	Cluster func(context.Context) Cluster
+	Doctor  func(context.Context, *Cluster) Diagnosis
+
+	Payments PaymentParts
+	Places   PlaceParts
+	Admin    AdminParts
+}
+
+// DefaultTimeout bounds a request in the standard binary.
+const DefaultTimeout = 12 * time.Second
+
+// PaymentParts start and judge payments. They are nil on a node without tenants.
+type PaymentParts struct {
+	Refunds payments.Refunds
+	Intake  *intake.Service
+	Drafter Drafter
+	// Systems finds a tenant's account system.
+	Systems func(tenant string) (ams.System, bool)
+	// BookExpired books the return of a payment that has left the engine.
+	BookExpired func(context.Context, *payment.Payment, payment.Return) (payment.Booking, error)
+	Exceptions  breaks.ExceptionQueue
+	Reconciler  *reconcile.Service
+}
+
+// PlaceParts are the tenants' account systems and rails. The zero value has none.
+type PlaceParts struct {
+	Directory   places.Directory
+	Rails       places.Set
+	Submissions *submission.Service
+	Ledgers     map[string]*ledger.Ledger
+}
+
+// AdminParts are described at [admin.Kinds].
+type AdminParts struct {
+	Settings      admin.SettingsService
+	Webhooks      *webhook.Service
+	Orders        *v1.API
+	Client        *sdk.Client
+	PreviousStore string
+}
+
+// API serves the endpoints. Make one with [New].
 type API struct {
-	store      *ops.Store
-	engine     Engine
-	exceptions Desk
-	drafts     draftSetup
-	cluster    func(context.Context) Cluster
-	doctor     func(context.Context, *Cluster) Diagnosis
-	gate       Gate
-	log        *slog.Logger
-	now        func() time.Time
-	timeout    time.Duration
-
-	reconciler *Reconciler
-	tenants    []string
-	recovery   recoverySetup
-
-	paymentSetup
-	placeSetup
+	store   *ops.Store
+	engine  action.Engine
+	actions *action.Service
+	kinds   kinds
+	drafter Drafter
+	cluster func(context.Context) Cluster
+	doctor  func(context.Context, *Cluster) Diagnosis
+	gate    Gate
+	log     *slog.Logger
+	now     func() time.Time
+	timeout time.Duration
+	tenants []string
 	maskers
-	makerChecker
 
 	listeners chan struct{} // as many as there are listeners to events
 	ending    chan struct{}
 	closeOnce sync.Once
 }
 
-// paymentSetup starts the payments of operators' actions.
-type paymentSetup struct {
-	refunds  Refunds
-	assigner assigner
-	intake   *intake.Service
-	clients  clientSetup
+// kinds has the declarations of all actions, by subject.
+type kinds struct {
+	payments  *payments.Kinds
+	instances *instances.Kinds
+	breaks    *breaks.Kinds
+	places    *placeactions.Kinds
+	admin     *admin.Kinds
 }
 
-// Option sets something of an API.
-type Option func(*API)
-
-// Logger is where refused and failed requests are logged, without personal data; default slog.Default.
-func Logger(log *slog.Logger) Option { return func(a *API) { a.log = log } }
-
-// Clock gives the time; default time.Now.
-func Clock(now func() time.Time) Option { return func(a *API) { a.now = now } }
-
-// Patience is how long a request may take; default 10 s. A search that takes longer is given up.
-func Patience(d time.Duration) Option { return func(a *API) { a.timeout = d } }
-
-// FourEyes names the kinds of actions that a second person has to agree to, and how long that person has. With any kind,
-// funding an account and every action that sets variables, moves a token or migrates an instance need an approval too.
-func FourEyes(within time.Duration, kinds ...contract.ActionKind) Option {
-	return func(a *API) { a.fourEyes, a.approvalTime = kinds, within }
-}
-
-// New makes the API over an operations store, which the caller closes after the last request. Close ends its streams. Without a store there
-// are no lists, and operators act all the same.
-func New(store *ops.Store, options ...Option) *API {
+// New returns the API. The caller closes the store after the last request, and [API.Close] ends the streams of events.
+func New(d Dependencies) (*API, error) {
+	d.Log = slog.New(sdk.Masking(d.Log.Handler(), "id", "by"))
 	a := &API{
-		store: store, gate: ReadOnly, log: slog.Default(), now: time.Now, timeout: 12 * time.Second,
-		maskers:      maskers{secrets: mask.Secrets(true)},
-		makerChecker: makerChecker{approvalTime: 24 * time.Hour},
-		listeners:    make(chan struct{}, maxListeners), ending: make(chan struct{}),
+		store: d.Store, engine: d.Engine, actions: action.New(d.Dependencies), drafter: d.Payments.Drafter, cluster: d.Cluster, doctor: d.Doctor,
+		gate: d.Gate, log: d.Log, now: d.Now, timeout: d.Timeout, tenants: d.Tenants,
+		maskers:   maskers{secrets: mask.Secrets(true), personal: mask.Personal(true, d.MaskFields)},
+		listeners: make(chan struct{}, maxListeners), ending: make(chan struct{}),
 	}
-	MaskFields(nil)(a)
-	for _, o := range options {
-		o(a)
+	a.kinds = declareKinds(d, a.actions)
+	k := a.kinds
+	return a, a.actions.Register(slices.Concat(k.instances.All(), k.payments.All(), k.places.All(), k.breaks.All(), k.admin.All())...)
+}
+
+func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
+	systems := d.Payments.Systems
+	if systems == nil {
+		systems = func(string) (ams.System, bool) { return nil, false }
 	}
-	a.log = slog.New(sdk.Masking(a.log.Handler(), "id", "by"))
-	return a
-}
-
-// route is one endpoint of the API.
-type route struct {
-	method, path string
-	needs        Permission
-	endpoint     func(*request) (any, error)
-}
-
-// request is one request, with who sends it.
-type request struct {
-	*http.Request
-	actor string
-	body  []byte // as read
-}
-
-// routes lists all endpoints but the stream of events.
-func (a *API) routes() []route {
-	s := a.subjects()
-	doctor := []route{{"GET", "/api/v1/doctor", Read, a.showDiagnosis}}
-	if a.store == nil {
-		return slices.Concat(doctor, a.recorded(s))
+	k.payments = &payments.Kinds{
+		Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, Tenants: d.Tenants,
+		Refunds: d.Payments.Refunds, Intake: d.Payments.Intake, Systems: systems, BookExpired: d.Payments.BookExpired,
 	}
-	return slices.Concat(doctor, a.lists(s), a.actions(s), a.recorded(s), paymentHubEE(s))
-}
-
-// lists are the endpoints that read.
-func (a *API) lists(s subjects) []route {
-	return []route{
-		{"GET", "/api/v1/overview", Read, a.overview},
-		{"GET", "/api/v1/work", Read, s.work.listWork},
-		{"GET", "/api/v1/money", Read, a.showMoney},
-		{"GET", "/api/v1/search", Read, a.search},
-		{"GET", "/api/v1/transfers", Read, s.transfers.listTransfers},
-		{"GET", "/api/v1/transfers.csv", Read, s.transfers.exportTransfers},
-		{"GET", "/api/v1/transfers/{id}", Read, s.transfers.showTransfer},
-		{"GET", "/api/v1/transfers/{id}/record", Read, s.transfers.showRecord},
-		{"GET", "/api/v1/suspense", Read, s.transfers.listSuspense},
-		{"GET", "/api/v1/instances", Read, s.instances.listInstances},
-		{"GET", "/api/v1/instances/{key}", Read, s.instances.showInstance},
-		{"GET", "/api/v1/instances/{key}/history", Read, s.instances.showHistory},
-		{"GET", "/api/v1/instances/{key}/payment", Read, s.instances.paymentOfInstance},
-		{"GET", "/api/v1/definitions", Read, s.instances.listDefinitions},
-		{"GET", "/api/v1/definitions/{key}", Read, s.instances.showDefinition},
-		{"GET", "/api/v1/definitions/{key}/xml", Read, s.instances.definitionXML},
-		{"GET", "/api/v1/cluster", Read, a.showCluster},
-		{"GET", "/api/v1/jobs", Read, s.instances.listJobs},
-		{"GET", "/api/v1/job-types", Read, s.instances.listJobTypes},
-		{"GET", "/api/v1/incidents", Read, s.instances.listIncidents},
-		{"GET", "/api/v1/timers", Read, s.instances.listTimers},
-		{"GET", "/api/v1/messages", Read, s.instances.listMessages},
-		{"GET", "/api/v1/inbox", Read, s.inbox.listInbox},
-		{"GET", "/api/v1/inbox/{key}", Read, s.inbox.showInbox},
-		{"GET", "/api/v1/actions", Read, a.listActions},
-		{"GET", "/api/v1/reconciliations", Read, s.reconciliations.listReconciliations},
-		{"GET", "/api/v1/reconciliations/{id}", Read, s.reconciliations.showReconciliation},
-		{"GET", "/api/v1/reconciliations/{id}/breaks", Read, s.reconciliations.listBreaks},
-		{"GET", "/api/v1/reconciliations/{id}/report.csv", Read, s.reconciliations.exportReconciliation},
-		{"GET", "/api/v1/breaks", Read, s.breaks.listBreakCases},
-		{"GET", "/api/v1/breaks/{id}", Read, s.breaks.showBreakCase},
-		{"GET", "/api/v1/booking-rules/{tenant}", Read, s.bookings.listRules},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}/items", Read, s.dayCloses.listItems},
-		{"GET", "/api/v1/day-closes/{tenant}", Read, s.dayCloses.listDayCloses},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}", Read, s.dayCloses.showDayClose},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}/positions.csv", Read, s.dayCloses.exportDayClose((*dayclose.Close).PositionTable)},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}/journal.csv", Read, s.dayCloses.exportDayClose((*dayclose.Close).JournalTable)},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}/close.xlsx", Read, s.dayCloses.exportDayCloseWorkbook},
-		{"GET", "/api/v1/tenants", Read, a.listTenants},
-		{"GET", "/api/v1/errorcode", Read, a.listErrorCodes},
-		{"GET", "/api/v1/errorcode/filter", Read, a.listErrorCodes},
-		{"GET", "/api/v1/errorcode/{id}", Read, a.showErrorCode},
+	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, MakerChecker: len(d.FourEyes) > 0}
+	k.breaks = &breaks.Kinds{
+		Store: d.Store, Payments: k.payments, Rails: d.Places.Rails, Now: d.Now,
+		Exceptions: d.Payments.Exceptions, Reconciler: d.Payments.Reconciler,
 	}
-}
-
-// actions are the endpoints that act.
-func (a *API) actions(s subjects) []route {
-	routes := []route{
-		{"GET", "/api/v1/batches/held", Read, s.payroll.listHeld},
-		{"GET", "/api/v1/webhooks", Read, s.clients.listWebhooks},
-		{"POST", "/api/v1/webhooks/{tenant}/{id}/disable", Repair, s.clients.disableWebhook},
-		{"GET", "/api/v1/api-keys/{tenant}/{key}/leftovers", Read, s.clients.listLeftovers},
-		{"POST", "/api/v1/api-keys/{tenant}/{key}/stop", Repair, s.clients.stopKey},
-		{"POST", "/api/v1/transfers/{id}/retry", Repair, s.transferActions.retryTransfer},
-		{"POST", "/api/v1/transfers/{id}/decide", Money, s.transferActions.decideTransfer},
-		{"POST", "/api/v1/transfers/{id}/refund", Money, s.transferActions.refundTransfer},
-		{"POST", "/api/v1/transfers/{id}/assign", Money, s.transferActions.assignTransfer},
-		{"POST", "/api/v1/transfers/{id}/return", Money, s.transferActions.returnTransfer},
-		{"POST", "/api/v1/transfer/{id}/refund", Money, s.transferActions.refundTransfer},
-		{"POST", "/api/v1/incidents/resolve", Repair, s.instanceActions.resolveIncidents},
-		{"POST", "/api/v1/incidents/{key}/resolve", Repair, s.instanceActions.resolveIncident},
-		{"POST", "/api/v1/instances/cancel", Repair, s.instanceActions.cancelInstances},
-		{"POST", "/api/v1/instances/{key}/cancel", Repair, s.instanceActions.cancelInstance},
-		{"POST", "/api/v1/instances/{key}/variables", Repair, s.instanceActions.changeVariables},
-		{"POST", "/api/v1/instances/{key}/move", Repair, s.instanceActions.moveToken},
-		{"POST", "/api/v1/reconciliations", Repair, s.reconciliations.startReconciliation},
-		{"POST", "/api/v1/reconciliations/{id}/withdraw", Money, s.reconciliations.withdrawStatement},
-		{"POST", "/api/v1/reconciliations/{id}/accept", Money, s.reconciliations.acceptStatement},
-		{"POST", "/api/v1/breaks/assign", Repair, s.breaks.assignBreaks},
-		{"POST", "/api/v1/breaks/note", Repair, s.breaks.noteBreaks},
-		{"POST", "/api/v1/breaks/dismiss", Money, s.breaks.resolveBreaks},
-		{"POST", "/api/v1/breaks/compensate", Money, s.breaks.resolveBreaks},
-		{"POST", "/api/v1/breaks/book", Money, s.bookings.bookBreaks},
-		{"POST", "/api/v1/breaks/reverse", Money, s.bookings.reverseBookings},
-		{"POST", "/api/v1/booking-rules/{tenant}/{id}/end", Money, s.bookings.endRule},
-		{"POST", "/api/v1/statements/preview", Repair, s.reconciliations.previewStatement},
-		{"POST", "/api/v1/breaks/refund", Money, s.breaks.resolveBreaks},
-		{"POST", "/api/v1/day-closes/{tenant}/{date}/sign", Money, s.dayCloses.signDay},
+	k.places = &placeactions.Kinds{
+		Directory: &d.Places.Directory, Rails: d.Places.Rails, Submissions: d.Places.Submissions, Ledgers: d.Places.Ledgers, Log: d.Log,
 	}
-	return a.engineFor(routes)
-}
-
-// recorded are the endpoints about actions that the engine alone has the answer to.
-func (a *API) recorded(s subjects) []route {
-	return a.engineFor(append([]route{
-		{"GET", "/api/v1/actions/{id}", Read, a.showAction},
-		{"POST", "/api/v1/actions/{id}/approve", Approve, a.approveAction},
-		{"POST", "/api/v1/actions/{id}/refuse", Approve, a.refuseAction},
-		{"POST", "/api/v1/inbox/{key}/{action}", Money, s.inbox.settleMessage},
-		{"POST", "/api/v1/recovery", Money, s.recoveries.requestRecovery},
-		{"POST", "/api/v1/recovery/skip", Money, s.recoveries.skipRecovery},
-		{"GET", "/api/v1/settings", Read, s.settings.listVersions},
-		{"POST", "/api/v1/settings", Administer, s.settings.requestChange},
-		// Read is open to all where no operators are named.
-		{"GET", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.listAccounts},
-		{"POST", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.openAccount},
-		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/fund", Money, s.ledgers.fundAccount},
-		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/block", Repair, s.ledgers.blockAccount},
-		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/unblock", Repair, s.ledgers.unblockAccount},
-		{"GET", "/api/v1/batches/template.csv", Read, batchTemplate},
-		{"GET", "/api/v1/batches/{batchId}/preview", Read, slowly(s.payroll.preview)},
-		{"GET", "/api/v1/batches/{batchId}/failed-rows", Read, slowly(s.payroll.failedRows)},
-		{"POST", "/api/v1/batches", Money, slowly(s.payroll.upload)},
-		{"POST", "/api/v1/batches/{batchId}/retry", Money, slowly(s.payroll.retry)},
-		{"POST", "/api/v1/batches/{batchId}/approve", Money, s.payroll.approve(contract.ActionApproveBatch)},
-		{"POST", "/api/v1/batches/{batchId}/approve-new-rows", Money, s.payroll.approve(contract.ActionApproveNewRows)},
-		{"POST", "/api/v1/batches/{batchId}/reject", Money, s.payroll.reject},
-		{"GET", "/api/v1/places", Read, s.places.listPlaces},
-		{"POST", "/api/v1/places/{tenant}/confirm-move", Money, s.places.requestMove},
-		{"GET", "/api/v1/rails", Read, s.rails.listRails},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/pause", Repair, s.rails.railAction(contract.ActionPauseRail)},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/resume", Repair, s.rails.railAction(contract.ActionResumeRail)},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/register", Repair, s.rails.railAction(contract.ActionRegisterRail)},
-	}, s.rails.submissions.routes()...))
-}
-
-func (a *submissionAPI) routes() []route {
-	return []route{
-		{"GET", "/api/v1/submissions", Read, a.list},
-		{"GET", "/api/v1/submissions/{tenant}/{rail}/{id}", Read, a.show},
-		{"POST", "/api/v1/submissions/{tenant}/{rail}/{id}/seal", Repair, a.seal},
-		{"POST", "/api/v1/submissions/{tenant}/{rail}/{id}/decide", Money, slowly(a.decide)},
-		{"POST", "/api/v1/submissions/{tenant}/{rail}/{id}/download", Money, slowly(a.download)},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/responses", Money, slowly(a.upload)},
-		{"GET", "/api/v1/rails/{tenant}/{rail}/responses/{id}", Money, a.showResponse},
+	k.admin = &admin.Kinds{
+		Actions: actions, Tenants: d.Tenants, Settings: d.Admin.Settings, Webhooks: d.Admin.Webhooks, Orders: d.Admin.Orders,
+		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore,
 	}
+	return k
 }
 
-// engineFor has endpoints that need an engine say so where there is none.
-func (a *API) engineFor(routes []route) []route {
-	if a.engine == nil {
-		for i := range routes {
-			routes[i].endpoint = noActions
+// Handlers serve the jobs of actions.
+func (a *API) Handlers() []sdk.Handler { return a.actions.Handlers() }
+
+// NeedsApproval reports whether an action of a kind waits for a second operator.
+func (a *API) NeedsApproval(kind contract.ActionKind) bool { return a.actions.NeedsApproval(kind) }
+
+// UseApproval is [admin.Kinds.UseApproval].
+func (a *API) UseApproval(ctx context.Context, by string, c admin.Command) (string, error) {
+	id, err := a.kinds.admin.UseApproval(ctx, by, c)
+	return id, asProblem(err)
+}
+
+// OptionalApproval returns the kinds of action that need an approval under maker-checker only if operations.fourEyes lists them.
+func OptionalApproval() (names []contract.ActionKind) {
+	a, _ := New(Dependencies{Dependencies: action.Dependencies{Log: slog.Default()}}) // The rules do not depend on the other parts.
+	for _, kind := range a.actions.Kinds() {
+		if kind.Approval == action.IfListed && kind.ListedWith == "" {
+			names = append(names, kind.Name)
 		}
 	}
-	return routes
-}
-
-// noActions answers where nobody can act.
-func noActions(*request) (any, error) {
-	return nil, refuse(http.StatusNotImplemented, "use a node that reaches the engine", "this node does not support operator actions")
-}
-
-// paymentHubEE are the endpoints that only Payment Hub EE's operations-app has. GET /api/v1/transfers speaks its form too.
-func paymentHubEE(s subjects) []route {
-	return []route{
-		{"POST", "/api/v1/transfers", Read, s.phee.checkTransfers},
-		{"GET", "/api/v1/transfer/{workflowInstanceKey}", Read, s.phee.pheeTransferDetail},
-		{"GET", "/api/v1/transactionRequests", Read, s.phee.pheeRequests},
-		{"POST", "/api/v1/transactionRequests", Read, s.phee.exportRequests},
-		{"GET", "/api/v1/transactionRequest/{workflowInstanceKey}", Read, s.phee.pheeRequestDetail},
-		{"GET", "/api/v1/variables", Read, businessKeys(s.phee, s.phee.pheeVariables)},
-		{"GET", "/api/v1/variables/{transactionId}", Read, s.phee.variablesOf},
-		{"GET", "/api/v1/tasks", Read, businessKeys(s.phee, s.phee.pheeTasks)},
-		{"GET", "/api/v1/batches", Read, s.batches.listBatches},
-		{"GET", "/api/v1/batches/{batchId}", Read, s.batches.showBatch},
-		{"GET", "/api/v1/batches/{batchId}/subBatches/{subBatchId}", Read, s.batches.showSubBatch},
-		{"GET", "/api/v1/batches/{batchId}/result.csv", Read, s.batches.downloadBatch},
-		{"GET", "/api/v1/batch", Read, s.batches.showBatch},
-		{"GET", "/api/v1/batch/{batchId}", Read, s.batches.showBatch},
-		{"GET", "/api/v1/batch/detail", Read, s.batches.batchPayments},
-		{"GET", "/api/v1/batch/transactions", Read, s.batches.batchPayments},
-	}
-}
-
-// Register adds the endpoints to a mux.
-func (a *API) Register(mux *http.ServeMux) {
-	for _, r := range a.routes() {
-		mux.Handle(r.method+" "+r.path, a.serve(r))
-	}
-	if a.store == nil {
-		return
-	}
-	mux.HandleFunc("GET /api/v1/events", a.events)
-	mux.HandleFunc("GET /api/v1/openapi.yaml", a.openAPI)
-	mux.HandleFunc("GET /api/v1/openapi.json", a.openAPI)
-	mux.HandleFunc("/api/v1/", a.notServed)
-}
-
-// notServed answers paths that this version does not have.
-func (a *API) notServed(w http.ResponseWriter, r *http.Request) {
-	a.answer(w, r, nil, refuse(http.StatusNotFound, "see docs/reference/operations-api.md for the endpoints", "%s %s is not available in this version", r.Method, r.URL.Path))
+	return names
 }

@@ -7,48 +7,32 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/payments"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 
-// Drafter validates rows and stores them as a held batch; [github.com/payhub/payhub/hub/api.Batches] is one.
+// Drafter validates rows and stores them as a held batch.
 type Drafter interface {
-	Draft(ctx context.Context, tenant string, order contract.BatchOrder, file []byte) (id string, warnings []string, err error)
+	DraftUpload(ctx context.Context, upload payroll.Upload) (id string, warnings []string, err error)
 	HoldRetry(ctx context.Context, retry batch.Retry) (id string, created bool, err error)
 }
 
-// uploadDrafter is a [Drafter] that reads layouts, and can leave out rows of zero.
-type uploadDrafter interface {
-	DraftUpload(ctx context.Context, upload payroll.Upload) (id string, warnings []string, err error)
-}
-
-// Drafts lets operators prepare batches. systems finds a tenant's account system, which has the names of payees.
-func Drafts(d Drafter, systems func(tenant string) (ams.System, bool)) Option {
-	return func(a *API) { a.drafts = draftSetup{d, systems} }
-}
-
-type draftSetup struct {
-	drafter Drafter
-	systems func(tenant string) (ams.System, bool)
-}
-
-// payrollAPI prepares, previews and decides held batches.
+// payrollAPI prepares, previews and rejects held batches.
 type payrollAPI struct {
-	draftSetup
-	*placeSetup
 	store   *ops.Store
-	engine  Engine
-	intake  *intake.Service // nil in a program that does its own wiring
-	tenants []string
+	engine  action.Engine
+	drafter Drafter
+	kinds   *payments.Kinds
+	rails   places.Set
 	now     func() time.Time
-	perform performFunc
 }
 
 // maxUpload is the payment API's 32 MiB, in base64.
@@ -75,21 +59,33 @@ func batchTemplate(r *request) (any, error) {
 	}}, r.plain()
 }
 
-// find reads the batch of a request's path at the engine, because the store may not have a new one yet.
+// find reads the batch of a request's path.
 func (a *payrollAPI) find(r *request) (batch.Summary, error) {
 	id, err := r.text("batchId")
 	if err != nil {
 		return batch.Summary{}, err
 	}
-	for _, tenant := range a.tenants {
-		if checkTenant(r.Context(), tenant) != nil {
-			continue
-		}
-		if s, err := batch.Find(r.Context(), a.engine, nil, tenant, id); !errors.Is(err, sdk.ErrNotFound) {
-			return s, err
-		}
+	return a.kinds.FindBatch(r.Context(), id)
+}
+
+// reject serves POST /api/v1/batches/{batchId}/reject. One operator may stop a payment, so it is no action.
+func (a *payrollAPI) reject(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
 	}
-	return batch.Summary{}, ops.ErrNotFound
+	s, err := a.find(r)
+	if err != nil {
+		return nil, err
+	}
+	err = batch.Decide(r.Context(), a.engine, s.PayerFSP, s.BatchID, batch.Decision{By: r.actor})
+	if errors.Is(err, sdk.ErrKeyReused) || errors.Is(err, sdk.ErrNotFound) {
+		return nil, refuse(http.StatusConflict, "cancel it to stop the remaining rows", "the batch has started or was approved")
+	}
+	if err != nil {
+		return nil, err
+	}
+	auth.NoteEffect(r.Context(), "batch %s is rejected", s.BatchID)
+	return a.find(r)
 }
 
 // newDraft reads a request's body, and returns the order with what every draft has.
@@ -123,22 +119,16 @@ func (a *payrollAPI) upload(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkTenant(r.Context(), body.Tenant); err != nil {
+	if err := action.CheckTenant(r.Context(), body.Tenant); err != nil {
 		return nil, err
 	}
-	if !printable(body.FileName, 128) {
+	if !action.Printable(body.FileName, 128) {
 		return nil, wrong("fileName must be printable text of at most 128 bytes")
 	}
 	order.FileName, order.ExecuteAt = body.FileName, max(0, body.ExecuteAt.UnixMilli())
-	if drafter, ok := a.drafter.(uploadDrafter); ok {
-		return r.drafted(drafter.DraftUpload(r.Context(), payroll.Upload{
-			Tenant: body.Tenant, Order: order, Content: body.Content, Layout: body.Layout, SkipZeroRows: body.SkipZeroRows,
-		}))
-	}
-	if body.Layout != nil {
-		return nil, refuse(http.StatusNotImplemented, "use the columns of the template", "this hub reads no layouts")
-	}
-	return r.drafted(a.drafter.Draft(r.Context(), body.Tenant, order, body.Content))
+	return r.drafted(a.drafter.DraftUpload(r.Context(), payroll.Upload{
+		Tenant: body.Tenant, Order: order, Content: body.Content, Layout: body.Layout, SkipZeroRows: body.SkipZeroRows,
+	}))
 }
 
 // retry serves POST /api/v1/batches/{batchId}/retry.
@@ -180,7 +170,7 @@ func (r *request) drafted(id string, warnings []string, err error) (any, error) 
 		return nil, refuse(http.StatusConflict, "use a new one", "%s was already used for other rows", headerCorrelation)
 	case errors.Is(err, batch.ErrNotRetryable):
 		return nil, refuse(http.StatusConflict, "read the failed rows again", "%v", err)
-	case errors.Is(err, batch.ErrNeedsFormat), mustWait(err):
+	case errors.Is(err, batch.ErrNeedsFormat), action.MustWait(err):
 		return nil, refuse(http.StatusConflict, "repeat the request afterwards", "%v", err)
 	case err == nil:
 		auth.NoteEffect(r.Context(), "batch %s is held for an approval", id)

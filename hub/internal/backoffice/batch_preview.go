@@ -139,9 +139,9 @@ func (a *payrollAPI) review(ctx context.Context, p *BatchPreview) (rows []payrol
 	if err := p.addUp(held); err != nil {
 		return nil, err
 	}
-	reviewer := payroll.Reviewer{Tenant: p.PayerFSP, Engine: a.engine, Now: a.now, Store: a.store, Orders: a.intake}
-	if a.systems != nil && !auth.Masked(ctx) { // a viewer sees no balances
-		if system, known := a.systems(p.PayerFSP); known {
+	reviewer := payroll.Reviewer{Tenant: p.PayerFSP, Engine: a.engine, Now: a.now, Store: a.store, Orders: a.kinds.Intake}
+	if !auth.Masked(ctx) { // a viewer sees no balances
+		if system, known := a.kinds.Systems(p.PayerFSP); known {
 			reviewer.System = system
 		}
 	}
@@ -187,7 +187,7 @@ func (a *payrollAPI) readFloat(ctx context.Context, tenant string, total *Previe
 }
 
 func (a *payrollAPI) findHolder(ctx context.Context, tenant string, row *PreviewRow) {
-	if ctx.Err() != nil || auth.Masked(ctx) || a.systems == nil {
+	if ctx.Err() != nil || auth.Masked(ctx) {
 		return
 	}
 	if on := a.rails.Find(tenant, row.PayeeTenant); on != nil {
@@ -200,7 +200,7 @@ func (a *payrollAPI) findHolder(ctx context.Context, tenant string, row *Preview
 		}
 		return
 	}
-	system, known := a.systems(row.PayeeTenant)
+	system, known := a.kinds.Systems(row.PayeeTenant)
 	if !known {
 		return
 	}

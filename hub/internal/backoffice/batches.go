@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -85,7 +86,7 @@ type batchPage struct {
 type batchAPI struct {
 	maskers
 	store  *ops.Store
-	engine Engine
+	engine action.Engine
 }
 
 // listBatches serves GET /api/v1/batches.
@@ -165,7 +166,7 @@ func (r *request) ownBatches(f *ops.BatchFilter) error {
 // findBatch reads the batch with an id.
 func (a *batchAPI) findBatch(r *request, id string) (*ops.Batch, error) {
 	f := ops.BatchFilter{ID: id}
-	if id == "" || !printable(id, maxParameter) {
+	if id == "" || !action.Printable(id, maxParameter) {
 		return nil, wrong("batchId is required")
 	}
 	if err := r.ownBatches(&f); err != nil {

@@ -8,12 +8,10 @@ import (
 	"io"
 	"mime"
 	"net/http"
-	"strconv"
 	"strings"
 
-	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/internal/platform/jsonlimit"
-	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 // maxBody bounds a request's body, in bytes.
@@ -21,11 +19,6 @@ const maxBody = 256 << 10
 
 // bodyLimits allow as many values as fit into maxBody. A larger body carries a file, which is one string.
 var bodyLimits = jsonlimit.Limits{Depth: 1_000, Items: maxBody / 2, Members: maxBody / 2, Values: maxBody / 2}
-
-// why is part of the body of every action.
-type why struct {
-	Reason string `json:"reason"`
-}
 
 // body reads a JSON object into a type and keeps it, to tell a repeat from another request. A field that the type has not is
 // refused: a misspelt one would be left out in silence.
@@ -73,43 +66,5 @@ func mistake(err error) string {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return "it is truncated"
 	}
-	return short(err.Error())
-}
-
-// because checks why something is done.
-func because(reason string) (string, error) {
-	reason = strings.TrimSpace(reason)
-	switch {
-	case reason == "":
-		return "", refuse(http.StatusBadRequest, "set reason; it is recorded with the action", "reason is missing")
-	case !printable(reason, 512):
-		return "", wrong("reason must be printable text of at most 512 bytes")
-	}
-	return reason, nil
-}
-
-// keyOf reads a key of the engine: a number, or a text of one, because many readers of JSON lose digits of the number.
-func keyOf(field string, n json.Number) (int64, error) {
-	key, err := strconv.ParseInt(n.String(), 10, 64)
-	if err != nil || key <= 0 {
-		return 0, wrong("%s must be an engine key (an integer)", field)
-	}
-	return key, nil
-}
-
-// object checks that variables are a JSON object with something in it.
-func object(field string, text json.RawMessage) error {
-	var o map[string]json.RawMessage
-	if json.Unmarshal(text, &o) != nil || len(o) == 0 {
-		return wrong("%s must be a JSON object with at least one variable", field)
-	}
-	if mask.Masked(text) {
-		return refuse(http.StatusUnprocessableEntity, "send the real value, or omit the variable", "%s contains a masked value (masked-…)", field)
-	}
-	for name := range o {
-		if name == contract.VarTenant || name == contract.VarTransactionID {
-			return refuse(http.StatusUnprocessableEntity, "omit it", "%s may not set %s: it identifies the payment's owner", field, name)
-		}
-	}
-	return nil
+	return action.Short(err.Error())
 }

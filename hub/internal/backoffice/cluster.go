@@ -82,9 +82,6 @@ type ExporterProgress struct {
 	Failure     string `json:"failure,omitempty"` // why it does not get on
 }
 
-// Engines tells of the cluster when it is asked; without it GET /api/v1/cluster is not available.
-func Engines(f func(context.Context) Cluster) Option { return func(a *API) { a.cluster = f } }
-
 // showCluster serves GET /api/v1/cluster.
 func (a *API) showCluster(r *request) (any, error) {
 	if err := r.plain(); err != nil {

@@ -1,32 +1,18 @@
 package backoffice
 
 import (
-	"context"
 	"encoding/csv"
-	"encoding/json"
-	"fmt"
 	"io"
 	"math"
 	"net/http"
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
-	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/breaks"
 	"github.com/payhub/payhub/hub/internal/dayclose"
 	"github.com/payhub/payhub/hub/ops"
 )
-
-// DayClose is the response of GET /api/v1/day-closes/{tenant}/{date}.
-type DayClose struct {
-	dayclose.Close
-	// State is DRAFT, PENDING or SIGNED. Pending is the action that waits for the second signature; the figures are then its own.
-	State   string                 `json:"state"`
-	Pending *ops.Action            `json:"pending,omitempty"`
-	Journal []dayclose.JournalLine `json:"journal"`
-}
 
 // dayLine is a day in a list.
 type dayLine struct {
@@ -36,41 +22,10 @@ type dayLine struct {
 	Changed   bool              `json:"changed"`
 }
 
-// The states of a day close.
-const (
-	dayDraft   = "DRAFT"
-	dayPending = "PENDING"
-	daySigned  = "SIGNED"
-)
-
-// dayCloseAPI shows, exports and signs day closes.
+// dayCloseAPI shows and exports day closes.
 type dayCloseAPI struct {
-	store   *ops.Store
-	perform performFunc
-}
-
-func (a *dayCloseAPI) calendar(ctx context.Context, tenant string) (*dayclose.Calendar, error) {
-	days, err := ops.NewDays(a.store).Figures(ctx, tenant)
-	if err != nil {
-		return nil, err
-	}
-	signatures, err := ops.NewDays(a.store).Signatures(ctx, tenant)
-	if err != nil {
-		return nil, err
-	}
-	return dayclose.NewCalendar(tenant, days, signatures)
-}
-
-// pendingSignature returns the action that waits to sign a day of the tenant, or nil.
-func (a *dayCloseAPI) pendingSignature(ctx context.Context, tenant string) (*ops.Action, error) {
-	filter := ops.ActionFilter{State: string(contract.ActionStateWaiting), Kind: string(contract.ActionSignDay)}
-	waiting, err := ops.NewJournal(a.store).Actions(ctx, filter, ops.Page{Limit: 1000})
-	for i, action := range waiting.Items {
-		if targets := action.Action.Targets; len(targets) == 1 && targets[0].Tenant == tenant {
-			return &waiting.Items[i], nil
-		}
-	}
-	return nil, err
+	store *ops.Store
+	kinds *breaks.Kinds
 }
 
 // listDayCloses serves GET /api/v1/day-closes/{tenant}: the days that are reconciled or signed, newest first.
@@ -87,11 +42,11 @@ func (a *dayCloseAPI) listDayCloses(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	calendar, err := a.calendar(r.Context(), r.PathValue("tenant"))
+	calendar, err := a.kinds.Calendar(r.Context(), r.PathValue("tenant"))
 	if err != nil {
 		return nil, err
 	}
-	pending, err := a.pendingSignature(r.Context(), r.PathValue("tenant"))
+	pending, err := a.kinds.PendingSignature(r.Context(), r.PathValue("tenant"))
 	if err != nil {
 		return nil, err
 	}
@@ -102,11 +57,11 @@ func (a *dayCloseAPI) listDayCloses(r *request) (any, error) {
 		dates, page.Next = dates[:limit], dates[limit-1]
 	}
 	for _, date := range dates {
-		line := dayLine{Date: date, State: dayDraft}
+		line := dayLine{Date: date, State: breaks.DayDraft}
 		if signed, ok := calendar.Signed(date); ok {
-			line.State, line.Signature, line.Changed = daySigned, signed.Signature, len(signed.Changes) > 0
+			line.State, line.Signature, line.Changed = breaks.DaySigned, signed.Signature, len(signed.Changes) > 0
 		} else if pending != nil && pending.Action.Targets[0].Day == date {
-			line.State = dayPending
+			line.State = breaks.DayPending
 		}
 		page.Items = append(page.Items, line)
 	}
@@ -114,54 +69,8 @@ func (a *dayCloseAPI) listDayCloses(r *request) (any, error) {
 }
 
 // dayClose returns the day in the path of a request.
-func (a *dayCloseAPI) dayClose(r *request) (d DayClose, err error) {
-	ctx, tenant, date := r.Context(), r.PathValue("tenant"), r.PathValue("date")
-	calendar, err := a.calendar(ctx, tenant)
-	if err != nil {
-		return d, err
-	}
-	open, err := ops.NewBreakCases(a.store).CountOpen(ctx, tenant, date)
-	if err != nil {
-		return d, err
-	}
-	found := false
-	d.Close, found = calendar.Close(date, open)
-	if !found {
-		return d, refuse(http.StatusNotFound, "reconcile the day first", "the day %q of %q is not reconciled", short(date), short(tenant))
-	}
-	d.State = daySigned
-	if d.Signature == nil {
-		d.State = dayDraft
-		err = a.addProgress(ctx, &d)
-	}
-	d.Journal = d.Close.Journal()
-	return d, err
-}
-
-// addProgress adds what is under way about a day that is not signed.
-func (a *dayCloseAPI) addProgress(ctx context.Context, d *DayClose) error {
-	pending, err := a.pendingSignature(ctx, d.Tenant)
-	if err != nil {
-		return err
-	}
-	if pending != nil {
-		day := pending.Action.Targets[0].Day
-		d.Obstacle = fmt.Sprintf("the close of %s waits for its second signature", day)
-		if day != d.Date {
-			return nil
-		}
-		d.State, d.Pending, d.Figures = dayPending, pending, dayclose.Figures{}
-		figures := pending.Action.DayClose
-		pending.Action.DayClose = nil
-		return json.Unmarshal(figures, &d.Figures)
-	}
-	filter := ops.ReconciliationFilter{Tenant: d.Tenant, State: string(ops.ReconciliationRunning)}
-	running, err := ops.NewReconciliations(a.store).List(ctx, filter, ops.Page{})
-	changes := func(run ops.Reconciliation) bool { return !run.DryRun && run.Date <= d.Date }
-	if slices.ContainsFunc(running.Items, changes) {
-		d.Obstacle = "a reconciliation that may change the figures is still running"
-	}
-	return err
+func (a *dayCloseAPI) dayClose(r *request) (breaks.DayClose, error) {
+	return a.kinds.Day(r.Context(), r.PathValue("tenant"), r.PathValue("date"))
 }
 
 // showDayClose serves GET /api/v1/day-closes/{tenant}/{date}.
@@ -176,7 +85,7 @@ func (a *dayCloseAPI) showDayClose(r *request) (any, error) {
 func dateRange(q parameters) (from, to string, err error) {
 	for _, name := range []string{"from", "to"} {
 		if _, err := time.Parse(time.DateOnly, q.Get(name)); err != nil && q.Get(name) != "" {
-			return "", "", wrong("%s is %q: must be a day such as 2026-05-31", name, short(q.Get(name)))
+			return "", "", wrong("%s is %q: must be a day such as 2026-05-31", name, action.Short(q.Get(name)))
 		}
 	}
 	return q.Get("from"), q.Get("to"), nil
@@ -202,7 +111,7 @@ func (a *dayCloseAPI) exportedDays(r *request) (days []dayclose.Close, err error
 	case last.Signature == nil:
 		return nil, refuse(http.StatusConflict, "end the range with a signed day", "%s is not signed", last.Date)
 	}
-	calendar, err := a.calendar(r.Context(), last.Tenant)
+	calendar, err := a.kinds.Calendar(r.Context(), last.Tenant)
 	if err != nil {
 		return nil, err
 	}
@@ -230,7 +139,7 @@ func (a *dayCloseAPI) listItems(r *request) (any, error) {
 	}
 	i := slices.IndexFunc(days, func(d ops.DayFigures) bool { return d.Date == r.PathValue("date") })
 	if i < 0 {
-		return nil, refuse(http.StatusNotFound, "reconcile the day first", "the day %q is not reconciled", short(r.PathValue("date")))
+		return nil, refuse(http.StatusNotFound, "reconcile the day first", "the day %q is not reconciled", action.Short(r.PathValue("date")))
 	}
 	figure := ops.Figure{Place: q.Get("place"), Currency: q.Get("currency"), Category: ops.Category(q.Get("category"))}
 	if figure.Place == "" || figure.Currency == "" || figure.Category == "" {
@@ -274,63 +183,4 @@ func (a *dayCloseAPI) exportDayCloseWorkbook(r *request) (any, error) {
 	}
 	d, err := a.dayClose(r)
 	return document{"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", d.WriteWorkbook}, err
-}
-
-// signDay serves POST /api/v1/day-closes/{tenant}/{date}/sign. The action carries the figures, so the audit stream has what was signed.
-func (a *dayCloseAPI) signDay(r *request) (any, error) {
-	var body struct {
-		why
-		Run string `json:"reconciliationId"`
-	}
-	if err := r.read(&body); err != nil {
-		return nil, err
-	}
-	d, err := a.dayClose(r)
-	if err != nil {
-		return nil, err
-	}
-	id, err := r.actionID()
-	switch {
-	case err != nil:
-		return nil, err
-	case d.Pending != nil && d.Pending.Action.ID == id, d.Signature != nil && d.Signature.ActionID == id: // a repeated request
-	case d.Signature != nil:
-		return nil, refuse(http.StatusConflict, "later changes are adjustments of the next day",
-			"%s has signed this day already", d.Signature.SignedBy)
-	case d.Obstacle != "":
-		return nil, refuse(http.StatusConflict, "see docs/guides/operate/close-the-day.md", "the day cannot be signed: %s", d.Obstacle)
-	case body.Run != "" && body.Run != d.Run:
-		return nil, refuse(http.StatusConflict, "check the figures again", "the day was reconciled again since run %s", short(body.Run))
-	}
-	figures, err := json.Marshal(d.Figures)
-	if err != nil {
-		return nil, err
-	}
-	effect := fmt.Sprintf("the figures of %s are fixed, and later changes become adjustments; open breaks: %d", d.Date, d.OpenBreaks)
-	for _, difference := range d.Differences() {
-		effect += "; " + difference
-	}
-	return a.perform(r, plan{
-		kind: contract.ActionSignDay, reason: body.Reason, details: contract.ActionDetails{DayClose: figures},
-		targets: []contract.ActionTarget{{Tenant: d.Tenant, Day: d.Date}},
-		effect:  effect,
-	})
-}
-
-// closeDay checks that an approved day still continues the last signed one. The store keeps the signature when it gets the result.
-func (a *dayCloseAPI) closeDay(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
-	var figures dayclose.Figures
-	if json.Unmarshal(action.DayClose, &figures) != nil || !action.Approval {
-		return failed("the action has no figures, or no second signature"), nil
-	}
-	if a.store != nil {
-		calendar, err := a.calendar(ctx, t.Tenant)
-		if err != nil {
-			return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
-		}
-		if last := calendar.LastSigned(); last != figures.Previous {
-			return failed("the last signed day is now %q, so these figures are out of date: prepare the day again", last), nil
-		}
-	}
-	return succeeded("%s of %s is closed", t.Day, t.Tenant), nil
 }

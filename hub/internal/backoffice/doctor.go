@@ -1,7 +1,6 @@
 package backoffice
 
 import (
-	"context"
 	"net/http"
 )
 
@@ -34,11 +33,6 @@ type DoctorFinding struct {
 	Level   string `json:"level"`
 	Problem string `json:"problem"`
 	Fix     string `json:"fix"`
-}
-
-// Doctor sets what examines the installation. It gets the cluster with its findings, or nil on a node outside the cluster.
-func Doctor(examine func(context.Context, *Cluster) Diagnosis) Option {
-	return func(a *API) { a.doctor = examine }
 }
 
 // showDiagnosis serves GET /api/v1/doctor.

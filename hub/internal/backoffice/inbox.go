@@ -4,12 +4,8 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// inboxAPI lists and resolves the messages that correlated with no payment.
-type inboxAPI struct {
-	store      *ops.Store
-	exceptions Desk
-	perform    performFunc
-}
+// inboxAPI lists the messages that correlated with no payment.
+type inboxAPI struct{ store *ops.Store }
 
 // listInbox serves GET /api/v1/inbox: messages from outside.
 func (a *inboxAPI) listInbox(r *request) (any, error) {

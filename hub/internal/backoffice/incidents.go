@@ -1,6 +1,8 @@
 package backoffice
 
-import "github.com/payhub/payhub/hub/ops"
+import (
+	"github.com/payhub/payhub/hub/ops"
+)
 
 // listIncidents serves GET /api/v1/incidents.
 func (a *instanceAPI) listIncidents(r *request) (any, error) {

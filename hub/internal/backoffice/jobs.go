@@ -1,6 +1,8 @@
 package backoffice
 
-import "github.com/payhub/payhub/hub/ops"
+import (
+	"github.com/payhub/payhub/hub/ops"
+)
 
 // listJobs serves GET /api/v1/jobs.
 func (a *instanceAPI) listJobs(r *request) (any, error) {

@@ -1,6 +1,8 @@
 package backoffice
 
-import "github.com/payhub/payhub/hub/ops"
+import (
+	"github.com/payhub/payhub/hub/ops"
+)
 
 // listMessages serves GET /api/v1/messages: those that are kept for somebody to come.
 func (a *instanceAPI) listMessages(r *request) (any, error) {

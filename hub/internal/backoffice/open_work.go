@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/action"
+	placeactions "github.com/payhub/payhub/hub/internal/action/places"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -24,7 +26,7 @@ const workTimeout = 4 * time.Second
 type workAPI struct {
 	store   *ops.Store
 	payroll *payrollAPI
-	places  *placeSetup
+	places  *placeactions.Kinds
 	log     *slog.Logger
 }
 
@@ -82,9 +84,11 @@ func (a *workAPI) heldBatches(ctx context.Context) (n ops.WorkCount, err error) 
 func (a *workAPI) placeWork(ctx context.Context, tenant string) []workItem {
 	ctx, cancel := context.WithTimeout(ctx, workTimeout)
 	defer cancel()
-	shown := func(owner string) bool { return (tenant == "" || owner == tenant) && checkTenant(ctx, owner) == nil }
+	shown := func(owner string) bool {
+		return (tenant == "" || owner == tenant) && action.CheckTenant(ctx, owner) == nil
+	}
 	down, paused, low := workItem{Kind: "placesDown"}, workItem{Kind: "railsPaused"}, workItem{Kind: "floatsLow"}
-	for _, p := range a.places.directory.All {
+	for _, p := range a.places.Directory.All {
 		status := p.Gate.Status()
 		if !shown(p.Tenant) || status.State != gate.StateDown {
 			continue
@@ -95,7 +99,7 @@ func (a *workAPI) placeWork(ctx context.Context, tenant string) []workItem {
 		}
 		down.Add(since.UnixMilli())
 	}
-	for _, c := range a.places.rails {
+	for _, c := range a.places.Rails {
 		if !shown(c.Place.Tenant) {
 			continue
 		}

@@ -1083,6 +1083,18 @@ paths:
             text/csv:
               schema: {type: string}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/action-kinds:
+    get:
+      operationId: listActionKinds
+      tags: [lists]
+      summary: "The kinds of operator actions, with their safeguards"
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ActionKind"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/actions:
     get:
       operationId: listActions
@@ -2722,6 +2734,7 @@ components:
         approval: {type: boolean, description: "the action requires approval"}
         until: {type: string, format: date-time}
         effect: {type: string, description: "what the action does and what it risks, as of its request"}
+        typedEffect: {$ref: "#/components/schemas/Effect"}
         retries: {type: integer}
         variables: {type: object}
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -2933,6 +2946,54 @@ components:
         targets: {type: array, items: {$ref: "#/components/schemas/Target"}}
         approval: {type: boolean}
         effect: {type: string, description: "the effect of the action"}
+        typedEffect: {$ref: "#/components/schemas/Effect"}
+    ActionKind:
+      type: object
+      additionalProperties: false
+      required: [kind, permission, approval, restore, moves]
+      properties:
+        kind: {type: string}
+        permission: {type: string, enum: [repair, money, administer]}
+        approval: {type: string, enum: [always, maker-checker, if-listed], description: "when it needs a second user: always, if operations.fourEyes lists any kind, or if that lists this kind. Some requests need one in any case"}
+        restore: {type: string, enum: [with-its-payment, reapplied, unaffected, lost], description: "what becomes of it if it was done after the backup of a restore"}
+        moves: {type: string, enum: [money, nothing]}
+    Effect:
+      type: object
+      additionalProperties: false
+      description: "What an action does to money. An approval lapses if this has changed when the action is about to run."
+      properties:
+        movements:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [from, to, amount]
+            properties:
+              from: {$ref: "#/components/schemas/EffectParty"}
+              to: {$ref: "#/components/schemas/EffectParty"}
+              amount: {$ref: "#/components/schemas/Amount"}
+        attempts: {type: array, items: {type: string}, description: "the operations, submissions or files whose outcome it decides"}
+        warnings:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [code]
+            properties:
+              code: {type: string}
+              transactionId: {type: string}
+              reference: {type: string}
+              count: {type: integer}
+              amount: {$ref: "#/components/schemas/Amount"}
+    EffectParty:
+      type: object
+      additionalProperties: false
+      properties:
+        role: {type: string}
+        tenantId: {type: string}
+        rail: {type: string}
+        account: {type: string}
+        holder: {type: string}
     Step:
       type: object
       required: [elementId, state, enteredAt]

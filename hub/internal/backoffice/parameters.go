@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -29,7 +29,7 @@ func (r *request) parameters(known ...string) (parameters, error) {
 	}
 	q.page.After, q.page.Sort = q.Get("after"), q.Get("sort")
 	if q.page.Ascending = q.Get("order") == "asc"; !slices.Contains([]string{"", "asc", "desc"}, q.Get("order")) {
-		return q, wrong("order is %q: must be asc or desc", short(q.Get("order")))
+		return q, wrong("order is %q: must be asc or desc", action.Short(q.Get("order")))
 	}
 	if q.page.Total, err = q.flag("total"); err != nil {
 		return q, err
@@ -58,12 +58,12 @@ func checkQuery(r *request, values url.Values, known ...string) (q parameters, e
 	for name, values := range q.Values {
 		switch {
 		case !slices.Contains(known, name) && len(known) == 0:
-			return q, wrong("unknown parameter %q", short(name))
+			return q, wrong("unknown parameter %q", action.Short(name))
 		case !slices.Contains(known, name):
-			return q, wrong("unknown parameter %q; the parameters are %s", short(name), strings.Join(known, ", "))
+			return q, wrong("unknown parameter %q; the parameters are %s", action.Short(name), strings.Join(known, ", "))
 		case len(values) > 1:
 			return q, wrong("%s is given more than once", name)
-		case !printable(values[0], maxParameter):
+		case !action.Printable(values[0], maxParameter):
 			return q, wrong("%s must be printable text of at most %d bytes", name, maxParameter)
 		}
 	}
@@ -99,7 +99,7 @@ func (q parameters) flag(name string) (bool, error) {
 func (r *request) key(name, what string) (int64, error) {
 	key, err := strconv.ParseInt(r.PathValue(name), 10, 64)
 	if err != nil || key <= 0 {
-		return 0, wrong("%q is not the key of %s", short(r.PathValue(name)), what)
+		return 0, wrong("%q is not the key of %s", action.Short(r.PathValue(name)), what)
 	}
 	return key, nil
 }
@@ -107,7 +107,7 @@ func (r *request) key(name, what string) (int64, error) {
 // text reads an id from the path.
 func (r *request) text(name string) (string, error) {
 	id := r.PathValue(name)
-	if !printable(id, maxParameter) {
+	if !action.Printable(id, maxParameter) {
 		return "", wrong("an id must be printable text of at most %d bytes", maxParameter)
 	}
 	return id, nil
@@ -119,23 +119,10 @@ func (r *request) plain() error {
 	return err
 }
 
-// printable says whether a text has no control characters and at most n bytes.
-func printable(text string, n int) bool {
-	return len(text) <= n && utf8.ValidString(text) && !strings.ContainsFunc(text, func(c rune) bool { return c < ' ' || c == 0x7f })
-}
-
-// short cuts what is quoted back to a caller.
-func short(text string) string {
-	if len(text) > 64 {
-		return strings.ToValidUTF8(text[:64], "") + "…"
-	}
-	return text
-}
-
 // key reads an optional key of the engine; 0 without the parameter.
 func (q parameters) key(name string) (int64, error) {
 	if !q.Has(name) {
 		return 0, nil
 	}
-	return keyOf(name, json.Number(q.Get(name)))
+	return action.ParseKey(name, json.Number(q.Get(name)))
 }

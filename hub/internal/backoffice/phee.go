@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -137,7 +138,7 @@ func pheeTime(ms int64) *string {
 func (r *request) tenant() (string, error) {
 	for _, name := range headersTenant {
 		if id := strings.TrimSpace(r.Header.Get(name)); id != "" {
-			if !printable(id, 64) {
+			if !action.Printable(id, 64) {
 				return "", wrong("%s must be printable text of at most 64 bytes", name)
 			}
 			return id, nil
@@ -202,7 +203,7 @@ func statesIn(words map[string][]string, word string) ([]string, error) {
 			all = append(all, w)
 		}
 		slices.Sort(all)
-		return nil, wrong("the status must be one of %s, not %q", strings.Join(all, ", "), short(word))
+		return nil, wrong("the status must be one of %s, not %q", strings.Join(all, ", "), action.Short(word))
 	}
 	return states, nil
 }
@@ -216,7 +217,7 @@ func (p *pheeQuery) direct(direction string) error {
 	case incoming:
 		p.filter.AnyTenant, p.filter.PayeeTenant = "", p.tenant
 	default:
-		return wrong("direction must be %s or %s, not %q", outgoing, incoming, short(direction))
+		return wrong("direction must be %s or %s, not %q", outgoing, incoming, action.Short(direction))
 	}
 	return nil
 }

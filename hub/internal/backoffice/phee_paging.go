@@ -1,6 +1,8 @@
 package backoffice
 
-import "strings"
+import (
+	"strings"
+)
 
 // pheeCorrelation is a header of Payment Hub EE that its callers also put into the query of a read. It selects nothing.
 const pheeCorrelation = "X-CorrelationID"

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -79,7 +81,7 @@ func (a *pheeAPI) exportRequests(r *request) (any, error) {
 		return nil, err
 	}
 	if command := q.Get("command"); command != "" && !strings.EqualFold(command, "export") {
-		return nil, wrong("command must be export, not %q", short(command))
+		return nil, wrong("command must be export, not %q", action.Short(command))
 	}
 	var body map[string][]string
 	if err := r.read(&body); err != nil {
@@ -127,14 +129,14 @@ func (a *pheeAPI) requestsBy(r *request, base ops.TransferFilter, body map[strin
 				}
 				f.States = states
 			case "workflowinstancekey":
-				key, err := keyOf(name, json.Number(id))
+				key, err := action.ParseKey(name, json.Number(id))
 				if err != nil {
 					return nil, err
 				}
 				keys = append(keys, key)
 				continue
 			default:
-				return nil, wrong("requests cannot be found by %q, only by transactionId, payerId, payeeId, externalId, clientCorrelationId, workflowInstanceKey or state", short(name))
+				return nil, wrong("requests cannot be found by %q, only by transactionId, payerId, payeeId, externalId, clientCorrelationId, workflowInstanceKey or state", action.Short(name))
 			}
 			filters = append(filters, f)
 		}
@@ -148,7 +150,7 @@ func (a *pheeAPI) requestsBy(r *request, base ops.TransferFilter, body map[strin
 			return nil, err
 		}
 		var t ops.Transfer
-		t, err = transferOf(r.Context(), a.store, key)
+		t, err = payments.OfInstance(r.Context(), a.store, key)
 		if err == nil && !slices.ContainsFunc(all, func(o ops.Transfer) bool { return o.InstanceKey == key }) {
 			all = append(all, t)
 		}

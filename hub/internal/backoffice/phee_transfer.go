@@ -3,8 +3,8 @@ package backoffice
 import (
 	"cmp"
 	"context"
-	"strconv"
 
+	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -67,7 +67,7 @@ func (a *pheeAPI) pheeDetail(r *request) (t ops.Transfer, d pheeDetail, err erro
 	if err != nil {
 		return t, d, err
 	}
-	if t, err = transferOf(r.Context(), a.store, key); err != nil {
+	if t, err = payments.OfInstance(r.Context(), a.store, key); err != nil {
 		return t, d, err
 	}
 	if d.Tasks, err = a.pheeTasks(r.Context(), key); err != nil {
@@ -106,13 +106,4 @@ func (a *pheeAPI) pheeVariables(ctx context.Context, key int64) ([]pheeVariable,
 		variables = append(variables, pheeVariable{instance.DefinitionKey, key, v.ChangedAt, v.Name, textOf(v.Value)})
 	}
 	return variables, err
-}
-
-// transferOf finds the payment, or the request for one, that an instance is.
-func transferOf(ctx context.Context, store *ops.Store, instance int64) (ops.Transfer, error) {
-	t, err := store.Transfer(ctx, strconv.FormatInt(instance, 10))
-	if err == nil && t.InstanceKey != instance { // a transaction id that is the same number
-		return ops.Transfer{}, ops.ErrNotFound
-	}
-	return t, err
 }

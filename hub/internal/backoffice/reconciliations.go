@@ -10,30 +10,12 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/breaks"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 )
-
-// Reconciler compares a tenant's payments of a day with its books. Its Serve method executes the runs.
-type Reconciler = reconcile.Service
-
-// ReconcilerOptions configure a Reconciler.
-type ReconcilerOptions = reconcile.Options
-
-// ReconciledTenant is a tenant whose books a Reconciler can read.
-type ReconciledTenant = reconcile.Tenant
-
-// StatementRail is a rail whose statement a Reconciler can read.
-type StatementRail = reconcile.StatementRail
-
-// NewReconciler returns a Reconciler that keeps its reports in a store.
-func NewReconciler(store *ops.Store, options ReconcilerOptions) *Reconciler {
-	return reconcile.New(store, options)
-}
-
-// Reconciles lets operators start reconciliations. Without it they can only read reports.
-func Reconciles(r *Reconciler) Option { return func(a *API) { a.reconciler = r } }
 
 // MaxStatement is the size limit of a statement file, in bytes.
 const MaxStatement = 32 << 20
@@ -56,14 +38,13 @@ type StatementFile struct {
 type reconciliationAPI struct {
 	maskers
 	store      *ops.Store
-	reconciler *Reconciler
-	perform    performFunc
+	reconciler *reconcile.Service
 }
 
 // startReconciliation serves POST /api/v1/reconciliations.
 func (a *reconciliationAPI) startReconciliation(r *request) (any, error) {
 	if a.reconciler == nil {
-		return nil, cannotReconcile()
+		return nil, breaks.ErrCannotReconcile
 	}
 	q, err := r.query("dryRun")
 	if err != nil {
@@ -80,13 +61,13 @@ func (a *reconciliationAPI) startReconciliation(r *request) (any, error) {
 	if err := r.readUpTo(MaxStatement/3*4+maxBody, &body); err != nil {
 		return nil, err
 	}
-	if err := checkTenant(r.Context(), body.Tenant); err != nil {
+	if err := action.CheckTenant(r.Context(), body.Tenant); err != nil {
 		return nil, err
 	}
 	run.Tenant, run.Date = body.Tenant, body.Date
 	var content []byte
 	if s := body.Statement; s != nil {
-		unprintable := func(text string) bool { return !printable(text, maxParameter) }
+		unprintable := func(text string) bool { return !action.Printable(text, maxParameter) }
 		if len(s.Content) == 0 && s.Rail == "" || slices.ContainsFunc([]string{s.Name, s.Rail, s.Account, s.Window, s.SaveAs}, unprintable) {
 			return nil, wrong("a statement needs content or a rail; each of its options has at most %d printable bytes", maxParameter)
 		}
@@ -121,14 +102,10 @@ func noteRun(ctx context.Context, run ops.Reconciliation, content []byte) {
 	}
 }
 
-func cannotReconcile() error {
-	return refuse(http.StatusNotImplemented, "use a node with the role hub, tenants and an operations store", "this node cannot reconcile")
-}
-
 // previewStatement serves POST /api/v1/statements/preview. It stores nothing.
 func (a *reconciliationAPI) previewStatement(r *request) (any, error) {
 	if a.reconciler == nil {
-		return nil, cannotReconcile()
+		return nil, breaks.ErrCannotReconcile
 	}
 	if err := r.plain(); err != nil {
 		return nil, err
@@ -140,7 +117,7 @@ func (a *reconciliationAPI) previewStatement(r *request) (any, error) {
 	if err := r.readUpTo(MaxStatement/3*4+maxBody, &body); err != nil {
 		return nil, err
 	}
-	if err := checkTenant(r.Context(), body.Tenant); err != nil {
+	if err := action.CheckTenant(r.Context(), body.Tenant); err != nil {
 		return nil, err
 	}
 	preview, err := a.reconciler.Inspect(r.Context(), body.Tenant, body.Statement.StatementOptions, body.Statement.Content)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 )
@@ -46,7 +47,7 @@ func searchText(r *request) (string, error) {
 		return "", wrong("invalid query string: %v", err)
 	}
 	text := lineBreaks.Replace(values.Get("q"))
-	if !printable(text, maxSearch) {
+	if !action.Printable(text, maxSearch) {
 		return "", wrong("q must be printable text of at most %d bytes", maxSearch)
 	}
 	if len(values["q"]) > 0 {

@@ -1,9 +1,9 @@
 package backoffice
 
-import "github.com/payhub/payhub/hub/ops"
-
-// Tenants names the hub's tenants, for GET /api/v1/tenants.
-func Tenants(ids ...string) Option { return func(a *API) { a.tenants = ids } }
+import (
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/ops"
+)
 
 // tenantLine is a tenant in a list. Ledger reports that this node has its built-in ledger.
 type tenantLine struct {
@@ -18,8 +18,8 @@ func (a *API) listTenants(r *request) (any, error) {
 	}
 	page := ops.List[tenantLine]{Items: []tenantLine{}}
 	for _, id := range a.tenants {
-		if checkTenant(r.Context(), id) == nil {
-			page.Items = append(page.Items, tenantLine{id, a.ledgers[id] != nil})
+		if action.CheckTenant(r.Context(), id) == nil {
+			page.Items = append(page.Items, tenantLine{id, a.kinds.places.Ledgers[id] != nil})
 		}
 	}
 	return page, nil

@@ -1,6 +1,8 @@
 package backoffice
 
-import "github.com/payhub/payhub/hub/ops"
+import (
+	"github.com/payhub/payhub/hub/ops"
+)
 
 // listTimers serves GET /api/v1/timers: those that have not gone off, the next one first.
 func (a *instanceAPI) listTimers(r *request) (any, error) {

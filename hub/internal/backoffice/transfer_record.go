@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -82,8 +83,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		if record.Refunds, err = refundsOf(r.Context(), a.store, t); err != nil {
 			return nil, err
 		}
-		tenants, ok := a.refunds.(interface{ AllowsPartialRefunds(tenant string) bool })
-		record.PartialRefunds = ok && tenants.AllowsPartialRefunds(t.PayeeTenant)
+		record.PartialRefunds = a.refunds != nil && a.refunds.AllowsPartialRefunds(t.PayeeTenant)
 		record.sumRefunds(t)
 	}
 	// The engine applies no tenant scope, so it is read only if the store shows the payment's instance to this caller.
@@ -93,12 +93,12 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), recordTimeout)
 	defer cancel()
 	view, err := a.engine.LookupInstance(ctx, t.InstanceKey)
-	if gone(err) && t.Payment != nil {
+	if action.IsGone(err) && t.Payment != nil {
 		record.JournalExpired, record.Operations = true, t.Payment.Operations
 	}
-	if err == nil || gone(err) {
+	if err == nil || action.IsGone(err) {
 		record.Journal = append(record.Journal, view.Journal...)
-		if checkTenant(ctx, "") != nil {
+		if action.CheckTenant(ctx, "") != nil {
 			hideHookResults(record.Journal)
 		}
 		record.Callbacks, err = a.callbacksOf(ctx, t)
@@ -204,7 +204,7 @@ func (a *transferAPI) callbacksOf(ctx context.Context, t ops.Transfer) ([]record
 	if caller == "" { // an incoming scheme payment
 		return callbacks, nil
 	}
-	if checkTenant(ctx, caller) != nil {
+	if action.CheckTenant(ctx, caller) != nil {
 		return callbacks, errOtherTenant
 	}
 	// The store assigns callback instances to no tenant. These are found under the caller's own key, so the check above covers them.
@@ -212,7 +212,7 @@ func (a *transferAPI) callbacksOf(ctx context.Context, t ops.Transfer) ([]record
 	defer cancel()
 	for {
 		view, err := a.engine.Lookup(ctx, callback.Once("", caller, contract.CallbackOrder{TransactionID: t.TransactionID, Round: len(callbacks)}).OnceKey)
-		if gone(err) {
+		if action.IsGone(err) {
 			return callbacks, nil
 		}
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/payhub/payhub/hub/internal/action/instances"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -39,7 +40,7 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 	if err := addSequels(r.Context(), a.store, &d.Transfer); err != nil {
 		return nil, err
 	}
-	if d.Instances, d.Incidents, err = familyOf(r.Context(), a.store, d.InstanceKey); err != nil {
+	if d.Instances, d.Incidents, err = instances.Family(r.Context(), a.store, d.InstanceKey); err != nil {
 		return nil, err
 	}
 	d.Actions, err = a.actionsAbout(r.Context(), d.TransactionID, d.Instances)
@@ -77,32 +78,4 @@ func (a *transferAPI) actionsAbout(ctx context.Context, id string, instances []o
 	}
 	slices.SortFunc(all, func(a, b ops.Action) int { return cmp.Compare(b.InstanceKey, a.InstanceKey) })
 	return slices.CompactFunc(all, func(a, b ops.Action) bool { return a.InstanceKey == b.InstanceKey }), nil
-}
-
-// mostCalled bounds how many instances of one payment are looked at.
-const mostCalled = 100
-
-// familyOf gives an instance and those that it called, however deep, without their steps, with the incidents of all.
-func familyOf(ctx context.Context, store *ops.Store, root int64) (all []ops.Instance, incidents []ops.Incident, err error) {
-	first, err := store.Instances(ctx, ops.InstanceFilter{Key: root}, ops.Page{})
-	if err != nil {
-		return nil, nil, err
-	}
-	all, incidents = first.Items, []ops.Incident{}
-	for i := 0; i < len(all); i++ {
-		if len(all) < mostCalled {
-			page := ops.Page{Limit: mostCalled - len(all), Sort: "processInstanceKey", Ascending: true}
-			called, err := store.Instances(ctx, ops.InstanceFilter{ParentKey: all[i].Key}, page)
-			if err != nil {
-				return nil, nil, err
-			}
-			all = append(all, called.Items...)
-		}
-		found, err := store.Incidents(ctx, ops.IncidentFilter{InstanceKey: all[i].Key}, ops.Page{})
-		if err != nil {
-			return nil, nil, err
-		}
-		incidents = append(incidents, found.Items...)
-	}
-	return all, incidents, nil
 }

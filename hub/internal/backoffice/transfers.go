@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -19,8 +21,8 @@ var transferParameters = []string{
 type transferAPI struct {
 	maskers
 	store   *ops.Store
-	engine  Engine
-	refunds Refunds
+	engine  action.Engine
+	refunds payments.Refunds
 	log     *slog.Logger
 	phee    *pheeAPI
 }
@@ -58,7 +60,7 @@ func (q parameters) transfers() (f ops.TransferFilter, err error) {
 	case "true":
 		f.Requests = true
 	default:
-		return f, wrong("requests must be true or false, not %q", short(q.Get("requests")))
+		return f, wrong("requests must be true or false, not %q", action.Short(q.Get("requests")))
 	}
 	if states := q.Get("state"); states != "" {
 		f.States = strings.Split(states, ",")
@@ -89,5 +91,5 @@ func (q parameters) time(name string) (int64, error) {
 			return t.UnixMilli(), nil
 		}
 	}
-	return 0, wrong("%s is %q: must be a time such as 2026-01-31T12:00:00Z or a date such as 2026-01-31", name, short(text))
+	return 0, wrong("%s is %q: must be a time such as 2026-01-31T12:00:00Z or a date such as 2026-01-31", name, action.Short(text))
 }

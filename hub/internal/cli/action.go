@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/cli/actiontext"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/spf13/cobra"
@@ -62,7 +62,7 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 	}
 	if o.dryRun {
 		call.path += "?dryRun=true"
-		var p backoffice.Preview
+		var p action.Preview
 		if err := a.callHTTP(ctx, what, call, &p); err != nil {
 			return err
 		}

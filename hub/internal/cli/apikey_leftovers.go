@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/action/admin"
 )
 
 // tenantKey names the API keys of one caller at one tenant.
@@ -45,7 +45,7 @@ func keyStopCommand(a *app) *cobra.Command {
 }
 
 func showLeftovers(ctx context.Context, a *app, k tenantKey) error {
-	var left backoffice.Leftovers
+	var left admin.Leftovers
 	if err := a.callHTTP(ctx, "apikey leftovers", httpCall{method: http.MethodGet, path: k.path("leftovers")}, &left); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/action/breaks"
 )
 
 func dayCommand(a *app) *cobra.Command {
@@ -42,7 +42,7 @@ func dayShowCommand(a *app) *cobra.Command {
 		{"--xlsx", "/close.xlsx?", c.Flags().String("xlsx", "", "write the whole close to this workbook")},
 	}
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		var day backoffice.DayClose
+		var day breaks.DayClose
 		if err := a.callHTTP(c.Context(), "day show", httpCall{method: http.MethodGet, path: path()}, &day); err != nil {
 			return err
 		}
@@ -63,7 +63,7 @@ func dayShowCommand(a *app) *cobra.Command {
 	return c
 }
 
-func printDay(w io.Writer, d *backoffice.DayClose) {
+func printDay(w io.Writer, d *breaks.DayClose) {
 	fmt.Fprintf(w, "%s %s (%s): %s, as of %s; open breaks: %d\n", d.Tenant, d.Date, d.TimeZone, d.State, timeText(d.ReadAt), d.OpenBreaks)
 	if s := d.Signature; s != nil {
 		fmt.Fprintf(w, "prepared by %s, signed by %s\n", s.PreparedBy, s.SignedBy)

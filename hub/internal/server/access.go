@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/action/admin"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
@@ -79,14 +80,16 @@ func denyMoneyStart(ctx context.Context, models *deployed.Models, start deployed
 // approvals holds users' engine commands for an approval, and shows the approver what a deployment changes.
 func approvals(a *backoffice.API, models *deployed.Models) guard.Approvals {
 	return func(ctx context.Context, by, method string, request json.RawMessage, deploys []guard.Resource) (string, error) {
+		command := admin.Command{Method: method, Request: request}
 		if len(deploys) == 0 {
-			return a.UseApproval(ctx, by, method, request)
+			return a.UseApproval(ctx, by, command)
 		}
 		var resources []deployed.Resource
 		for _, r := range deploys {
 			resources = append(resources, deployed.Resource(r))
 		}
-		return a.UseApprovalWithChanges(ctx, by, method, request, func() []string { return models.Changes(ctx, resources) })
+		command.Changes = func() []string { return models.Changes(ctx, resources) }
+		return a.UseApproval(ctx, by, command)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 
 	"github.com/payhub/payhub/engine/gateway/rest"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/instances"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -27,9 +29,9 @@ func (g *ownGateway) startBatch(r *http.Request, b rest.BatchRequest) (string, e
 	if g.operations.Load() == nil {
 		return "", errNoBatches
 	}
-	id, err := g.operations.Load().StartBatchOperation(r, backoffice.BatchOperation{
-		Kind: batchKinds[b.Type], Instances: b.Instances, Target: b.Target, Elements: b.Elements, Request: append([]byte(b.Type), b.Body...),
-	})
+	id, err := g.operations.Load().StartBatchOperation(r, instances.BatchOperation{
+		Kind: batchKinds[b.Type], Instances: b.Instances, Target: b.Target, Elements: b.Elements,
+	}, append([]byte(b.Type), b.Body...))
 	return id, batchStatus(err)
 }
 
@@ -38,7 +40,7 @@ func (g *ownGateway) controlBatch(r *http.Request, key, control string) error {
 	if g.operations.Load() == nil {
 		return errNoBatches
 	}
-	return batchStatus(g.operations.Load().ControlBatchOperation(r, key, backoffice.BatchControl(control)))
+	return batchStatus(g.operations.Load().ControlBatchOperation(r, key, action.Control(control)))
 }
 
 func batchStatus(err error) error {

@@ -47,7 +47,7 @@ type Host struct {
 	// Only a hub with tenants has these.
 	intake  *intake.Service
 	starter *intake.Starter   // every payment starts through it, so that it gets its hooks
-	clients backoffice.Option // gives operators the webhooks and the orders of payment clients
+	clients backoffice.AdminParts // has the webhooks and the orders of payment clients
 	Inbox   Inbox
 }
 

@@ -2,8 +2,10 @@ package server
 
 import (
 	"context"
+	"time"
 
 	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/ops"
@@ -16,38 +18,30 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 	if err != nil {
 		return nil, startFailure(err)
 	}
-	options := []backoffice.Option{
-		backoffice.Logger(h.log), backoffice.FourEyes(h.Operations.ApprovalTime, kinds...), backoffice.Actions(operator{h.Client}, nil),
-		backoffice.Authorize(access.Gate()), backoffice.Ledgers(h.ledgers), backoffice.MaskFields(h.Mask.Fields),
-		backoffice.Recovers(h.Client, h.Operations.PreviousStore),
+	parts := backoffice.Dependencies{
+		Dependencies: action.Dependencies{
+			Engine: operator{h.Client}, Extensions: operator{h.Client}, Store: store, Log: h.log, Now: time.Now,
+			FourEyes: kinds, ApprovalTime: h.Operations.ApprovalTime,
+		},
+		Timeout: backoffice.DefaultTimeout, Gate: access.Gate(), MaskFields: h.Mask.Fields,
+		Places: backoffice.PlaceParts{Ledgers: h.ledgers},
+		Admin:  backoffice.AdminParts{Client: h.Client, PreviousStore: h.Operations.PreviousStore},
 	}
 	if h.HasRole("engine") || h.HasRole("gateway") {
-		options = append(options, backoffice.Engines(func(ctx context.Context) backoffice.Cluster { return clusterFacts(ctx, h.process) }))
+		parts.Cluster = func(ctx context.Context) backoffice.Cluster { return clusterFacts(ctx, h.process) }
 	}
 	doctor := examiner{Host: h, store: store}
 	if payments != nil {
 		doctor.bindings = payments.bindings
-		reconciler, err := startReconciliation(h, store, payments.inbox)
-		if err != nil {
+		if err := addTenantParts(&parts, h, payments); err != nil {
 			return nil, err
 		}
-		all, _ := h.rails() // the payments have opened them
-		directory, err := h.places()
-		if err != nil {
-			return nil, err
-		}
-		systems, err := readableSystems(h)
-		if err != nil {
-			return nil, err
-		}
-		options = append(options, backoffice.Drafts(api.Batches{API: payments.api}, systems))
-		options = append(options, backoffice.ExpiredReturns(expiredReturns(h, store, payments.inbox)))
-		options = append(options, backoffice.Rails(all), backoffice.Places(directory), backoffice.Settings(h.generations.follower))
-		options = append(options, backoffice.Actions(operator{h.Client}, h.intake), backoffice.Submissions(h.submissions()))
-		options = append(options, backoffice.Inbox(payments.inbox), backoffice.Reconciles(reconciler))
-		options = append(options, backoffice.Intake(h.intake), h.clients, backoffice.Tenants(tenantIDs(h.Hub.Tenants)...))
 	}
-	a := backoffice.New(store, append(options, backoffice.Doctor(doctor.examine))...)
+	parts.Doctor = doctor.examine
+	a, err := backoffice.New(parts)
+	if err != nil {
+		return nil, startFailure(err)
+	}
 	a.Register(h.listeners.routes)
 	if access.Guard != nil {
 		h.onActive(func() { access.Guard.SetApprovals(approvals(a, deployed.New(store))) })
@@ -57,4 +51,29 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 	}
 	h.workers.serve(workerOperators, a.Handlers())
 	return a, nil
+}
+
+// addTenantParts adds what only a node with tenants has.
+func addTenantParts(parts *backoffice.Dependencies, h *Host, payments *paymentParts) error {
+	reconciler, err := startReconciliation(h, parts.Store, payments.inbox)
+	if err != nil {
+		return err
+	}
+	rails, _ := h.rails() // the payments have opened them
+	directory, err := h.places()
+	if err != nil {
+		return err
+	}
+	systems, err := readableSystems(h)
+	if err != nil {
+		return err
+	}
+	parts.Tenants = tenantIDs(h.Hub.Tenants)
+	parts.Payments = backoffice.PaymentParts{
+		Refunds: h.intake, Intake: h.intake, Drafter: api.Batches{API: payments.api}, Systems: systems,
+		BookExpired: expiredReturns(h, parts.Store, payments.inbox), Exceptions: payments.inbox, Reconciler: reconciler,
+	}
+	parts.Places.Directory, parts.Places.Rails, parts.Places.Submissions = *directory, rails, h.submissions()
+	parts.Admin.Settings, parts.Admin.Webhooks, parts.Admin.Orders = h.generations.follower, h.clients.Webhooks, h.clients.Orders
+	return nil
 }

@@ -91,7 +91,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if err != nil {
 		return nil, err
 	}
-	h.clients = backoffice.Clients(webhooks, orders)
+	h.clients = backoffice.AdminParts{Webhooks: webhooks, Orders: orders}
 	payerSearch := batch.PayerSearchHandler(h.Client, knownPayersOf(h), time.Now)
 	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), payerSearch})
 	return payments, nil

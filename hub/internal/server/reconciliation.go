@@ -11,8 +11,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
@@ -20,9 +20,9 @@ import (
 )
 
 // startReconciliation executes the reconciliations of the tenants whose books this node can read. It returns nil without a store or tenants.
-func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*backoffice.Reconciler, error) {
+func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcile.Service, error) {
 	n, client := h.node, h.Client
-	tenants := map[string]backoffice.ReconciledTenant{}
+	tenants := map[string]reconcile.Tenant{}
 	rails := map[string][]string{}
 	systems, err := h.accountSystems()
 	if err != nil {
@@ -46,7 +46,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*backoffi
 			continue
 		}
 		system, _ := systems(t.ID)
-		tenants[t.ID] = backoffice.ReconciledTenant{
+		tenants[t.ID] = reconcile.Tenant{
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
 			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
 			FurtherSystems: furtherOf(t, further), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
@@ -59,7 +59,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*backoffi
 	if len(tenants) == 0 {
 		return nil, nil
 	}
-	r := backoffice.NewReconciler(store, backoffice.ReconcilerOptions{
+	r := reconcile.New(store, reconcile.Options{
 		Tenants: tenants, Rails: rails, Engine: client, Receive: box.Receive, Decide: box.Decide,
 		PaymentAPIs: append(api.TransferAPIs(), contract.APISchemeTransfers),
 		Folder:      filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
@@ -86,11 +86,11 @@ func comparedSuspense(t config.Tenant) map[string]string {
 	return t.SuspenseAccounts
 }
 
-func statementRails(h *Host, tenant string) map[string]backoffice.StatementRail {
+func statementRails(h *Host, tenant string) map[string]reconcile.StatementRail {
 	all, _ := h.rails() // the payments have opened them
-	found := map[string]backoffice.StatementRail{}
+	found := map[string]reconcile.StatementRail{}
 	for _, c := range all {
-		if reader, reads := c.Rail.(backoffice.StatementRail); reads && c.Place.Tenant == tenant {
+		if reader, reads := c.Rail.(reconcile.StatementRail); reads && c.Place.Tenant == tenant {
 			found[c.Place.Rail] = reader
 		}
 	}

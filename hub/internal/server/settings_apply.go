@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Propose implements backoffice.SettingsService. It calls no address of the document, which has not been approved yet.
+// Propose implements admin.SettingsService. It calls no address of the document, which has not been approved yet.
 func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Change, error) {
 	next, _, err := config.ParseDocument("the document", []byte(c.Document))
 	if err != nil {
@@ -115,7 +115,7 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 	return errors.Join(wrong...)
 }
 
-// Apply implements backoffice.SettingsService. It first builds the settings for a trial, which opens their ledgers.
+// Apply implements admin.SettingsService. It first builds the settings for a trial, which opens their ledgers.
 func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c settings.Change) (settings.Version, error) {
 	history, err := f.History(ctx)
 	if err != nil {

@@ -22,7 +22,7 @@ const (
 
 var errUnread = errors.New("they have not been read from the log yet")
 
-// follower keeps a node on the latest version of the tenants' settings. It implements backoffice.SettingsService.
+// follower keeps a node on the latest version of the tenants' settings. It implements admin.SettingsService.
 type follower struct {
 	*generations
 	settings.Log

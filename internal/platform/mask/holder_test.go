@@ -16,6 +16,9 @@ func TestTheHolderInALookupResultOrAnEffectIsMasked(t *testing.T) {
 		`{"name":"payeeLookup","variables":{"result":{"outcome":"done","account":"1","name":"Ada Obi"}}}`,
 		`{"scopeKey":1,"name":"payeeLookup","value":"{\"outcome\":\"done\",\"fspId\":\"bluebank\",\"name\":\"Ada Obi\"}"}`,
 		`{"name":"payeeLookup","action":{"approval":true,"effect":"10.00 USD goes to the account 1 of Ada Obi"}}`,
+		`{"name":"payeeLookup","action":{"effect":"10.00 USD goes to the account 1 of Ada Obi","approval":true}}`,
+		`{"id":"payeeLookup","scopeKey":1,"name":"action","value":"{\"effect\":\"10.00 USD goes to Ada Obi\"}"}`,
+		`{"name":"payeeLookup","action":{"typedEffect":{"movements":[{"to":{"holder":"Ada Obi","account":"Ada-1"}}]}}}`,
 	} {
 		if got := string(m.JSON([]byte(text))); strings.Contains(got, "Ada") || !strings.Contains(got, "payeeLookup") {
 			t.Errorf("exported as %s", got)

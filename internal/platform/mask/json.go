@@ -161,7 +161,6 @@ type siblings struct {
 	payment  bool // value is one of the objects that describe a payment
 	refund   bool // reason is the text of a refund's caller
 	event    bool // variables are those of a PROCESS_EVENT
-	action   bool // effect is that of an operator's action, and may name an account and its holder
 }
 
 func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
@@ -207,10 +206,8 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 		if !p.masker.typed {
 			t = hide
 		}
-	case "approval":
-		seen.action = true
 	case "effect":
-		if seen.action && t != hide {
+		if outer == staff && t != hide { // The sentence of an operator's action may name an account and its holder.
 			t = p.masker.of([]byte("holder"))
 		}
 	case "targetElementId":

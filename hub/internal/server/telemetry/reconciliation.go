@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
 // WatchReconciliation registers the metrics of a reconciler.
-func (t *Telemetry) WatchReconciliation(r *backoffice.Reconciler) {
+func (t *Telemetry) WatchReconciliation(r *reconcile.Service) {
 	t.Metrics.MustRegister(reconciliationMetrics{r})
 }
 
@@ -21,7 +21,7 @@ var (
 )
 
 // reconciliationMetrics reads its metrics from the operations store, so all nodes report the same.
-type reconciliationMetrics struct{ reconciler *backoffice.Reconciler }
+type reconciliationMetrics struct{ reconciler *reconcile.Service }
 
 // Describe implements prometheus.Collector.
 func (reconciliationMetrics) Describe(to chan<- *prometheus.Desc) {

@@ -1,0 +1,107 @@
+package breaks
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/reconcile"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// A credit is compared with the newest payments of its amount, and then with those of its account.
+const (
+	returnWindow   = 30 * 24 * time.Hour
+	maxLikePayouts = 500
+)
+
+// addCredit adds the movement and the risks of a row that is credited to a customer.
+func (k *Kinds) addCredit(ctx context.Context, e *action.Effect, credit contract.ActionTarget, amount money.Amount) error {
+	from := placeOf(credit)
+	e.Move(from, contract.EffectParty{Role: string(payment.RolePayee), Tenant: credit.Tenant, Account: credit.Account}, amount)
+	payout, err := k.likePayout(ctx, credit, amount)
+	if payout != "" { // It is only a warning, because a customer may deposit just what it has withdrawn.
+		e.Warn(contract.EffectWarning{Code: "may-be-return", TransactionID: payout},
+			"; the row may be the return of this account's payout %s, which a credit leaves as paid", payout)
+	}
+	if on := k.Rails.Find(credit.Tenant, from.Rail); on == nil || !on.HoldReportsLikeRows {
+		e.Warn(contract.EffectWarning{Code: "late-report"},
+			"; if the rail also reports this money under a reference that the row lacks, it is credited twice, which holdReportsLikeRows prevents")
+	}
+	return err
+}
+
+// likePayout returns the id of a payout of the account whose return a row may be, or "".
+func (k *Kinds) likePayout(ctx context.Context, credit contract.ActionTarget, amount money.Amount) (string, error) {
+	// A payout can be paid while its payer's debit is still open.
+	mayBePaid := []string{string(contract.Committed), string(contract.Reserved), string(contract.InDoubt)}
+	ofAmount := ops.TransferFilter{
+		Tenant: credit.Tenant, States: mayBePaid, Currency: string(amount.Currency),
+		Started: ops.Period{From: k.Now().Add(-returnWindow).UnixMilli()},
+	}
+	ofAccount := ofAmount
+	ofAmount.Amount, ofAccount.Reference = amount.Decimal(), credit.Account
+	for _, filter := range []ops.TransferFilter{ofAmount, ofAccount} {
+		found, err := k.Store.Transfers(ctx, filter, ops.Page{Limit: maxLikePayouts})
+		if err != nil {
+			return "", err
+		}
+		for _, t := range found.Items {
+			if t.Payment != nil && mayReturn(credit, amount, t.Payment) {
+				return t.TransactionID, nil
+			}
+		}
+	}
+	return "", nil
+}
+
+func mayReturn(credit contract.ActionTarget, amount money.Amount, p *payment.Payment) bool {
+	o := payment.Returnable(p)
+	if o == nil || o.Kind != payment.Payout {
+		return false
+	}
+	if left := p.Leg(o.Leg).Amount.Minor - payment.Returned(p).Minor; amount.Minor > left { // A rail may return a part.
+		return false
+	}
+	payer := p.Leg(payment.PayerLeg)
+	return credit.Account == payer.Account || credit.Account == payer.Party.ID
+}
+
+// credit reports a row as its rail would have. The receipt is the payment's idempotency key, so a late notification credits nothing.
+func (k *Kinds) credit(ctx context.Context, t contract.ActionTarget) (contract.ActionItem, error) {
+	b := t.Booking
+	on := k.Rails.Find(t.Tenant, strings.TrimPrefix(b.Place, ops.PlaceRailPrefix))
+	if k.Payments.Intake == nil || on == nil {
+		return action.Failed("%s is not one of the tenant's rails", b.Place), nil
+	}
+	if can, err := on.Capabilities(ctx); err == nil && can.Issuer == "" {
+		return action.Failed("the rail takes no incoming payments, because its capabilities name no issuer"), nil
+	}
+	amount, err := money.Parse(b.Amount.Value, b.Amount.Currency)
+	if err != nil {
+		return action.Failed("the amount: %v", err), nil
+	}
+	references, err := reconcile.NewCredit(k.Reconciler, t).References(ctx)
+	if err != nil {
+		return contract.ActionItem{}, action.Retry(err)
+	}
+	day, _ := time.Parse(time.DateOnly, b.Day) // An undated row has the zero time.
+	err = k.Payments.Intake.CreditRow(ctx, on, rail.Incoming{
+		ProviderReference: b.Reference, Payer: contract.Party{Type: "ALIAS"}, Description: b.Text, Account: t.Account, Amount: amount,
+		PaidAt: day,
+	}, references)
+	switch {
+	case errors.Is(err, places.ErrConflict):
+		return action.Failed("nothing is credited: %v", err), nil
+	case err != nil:
+		return contract.ActionItem{}, action.Retry(err)
+	}
+	return action.Succeeded("the incoming payment with the receipt %s is stored", b.Reference), nil
+}

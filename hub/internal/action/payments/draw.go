@@ -1,0 +1,67 @@
+package payments
+
+import (
+	"context"
+	"errors"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+func parseAmount(wire contract.Amount) (money.Amount, error) {
+	amount, err := money.Parse(wire.Value, wire.Currency)
+	if err != nil {
+		return amount, action.Invalid("amount: %v", err)
+	}
+	return amount, nil
+}
+
+// checkDraw checks a refund or an assignment against what is left of its payment now. It reserves nothing.
+func (k *Kinds) checkDraw(ctx context.Context, t ops.Transfer, amount money.Amount) error {
+	if k.Intake == nil || t.Payment == nil {
+		return nil
+	}
+	book, err := k.Intake.Refunds().OfRecorded(ctx, t.Payment)
+	if err != nil {
+		return err
+	}
+	rejection, err := refund.Check(ctx, book, payment.Refund{Amount: amount})
+	if err != nil || rejection == nil {
+		return err
+	}
+	return action.Conflict("see what has followed from the payment with payhub transfer show", "%s", rejection.Reason)
+}
+
+// checkWaiver checks that a refund is one which an approver can set aside.
+func (k *Kinds) checkWaiver(ctx context.Context, t ops.Transfer, refundID string) error {
+	if k.Intake == nil || t.Payment == nil {
+		return action.Invalid("despite: %v", refund.ErrNotWaivable)
+	}
+	book, err := k.Intake.Refunds().OfRecorded(ctx, t.Payment)
+	if err == nil {
+		_, err = book.Waivable(ctx, refundID)
+	}
+	if errors.Is(err, refund.ErrNotWaivable) {
+		return action.Invalid("despite: %v", err)
+	}
+	return err
+}
+
+// waive stops an earlier refund from counting. It returns a problem if that refund is paid or under way.
+func (k *Kinds) waive(ctx context.Context, t contract.ActionTarget, refundID string) (problem string, err error) {
+	if k.Intake == nil {
+		return refund.ErrNotWaivable.Error(), nil
+	}
+	book, err := k.Intake.Refunds().Find(ctx, t.Tenant, t.TransactionID)
+	if err == nil {
+		err = book.Waive(ctx, refundID)
+	}
+	if errors.Is(err, refund.ErrNotWaivable) || errors.Is(err, refund.ErrNoLegs) {
+		return err.Error(), nil
+	}
+	return "", err
+}

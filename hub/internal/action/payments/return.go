@@ -1,0 +1,184 @@
+package payments
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// ReturnReport is the request of [Kinds.Return]. Without an amount, all of the payment has come back.
+type ReturnReport struct {
+	Reason   string `json:"reason"`
+	Payment  string `json:"-"`
+	ReturnID string `json:"returnId"`
+	Amount   string `json:"amount"`
+}
+
+// Return books what a rail has undone of a payment.
+func (k *Kinds) Return() action.Kind[ReturnReport] {
+	return action.Kind[ReturnReport]{
+		Rules: action.Rules{
+			Name: contract.ActionReturn, Needs: auth.Money, Approval: action.UnderMakerChecker, Restore: action.WithItsPayment, Moves: action.Money,
+		},
+		Plan:   k.planReturn,
+		Effect: k.returnEffect,
+		Run:    k.ReportReturn,
+	}
+}
+
+func (k *Kinds) planReturn(ctx context.Context, _ action.Caller, r ReturnReport) (action.Plan, error) {
+	id := strings.TrimSpace(r.ReturnID)
+	if id == "" || !action.Printable(id, 128) {
+		return action.Plan{}, action.Invalid("returnId must be the provider's id of the return, in at most 128 bytes")
+	}
+	t, err := Find(ctx, k.Store, r.Payment)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	o, err := ReturnedOperation(t, id)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	moved := t.Payment.Leg(o.Leg).Amount
+	amount, err := money.Parse(cmp.Or(r.Amount, moved.Decimal()), string(moved.Currency))
+	if err != nil || !amount.IsPositive() || amount.Minor > moved.Minor {
+		return action.Plan{}, action.Invalid("amount must be what came back, and at most the %s that has moved", moved)
+	}
+	return action.Plan{
+		Reason:  r.Reason,
+		Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.Payment.Terms.Owner(), Instance: t.InstanceKey}},
+		Details: contract.ActionDetails{Operation: OperationName(t.Payment, o), Reference: id, Amount: new(payment.Wire(amount))},
+	}, nil
+}
+
+// ReturnedOperation returns the operation that the return with an id undoes. An open return names its own, since two rails may have paid.
+func ReturnedOperation(t ops.Transfer, id string) (*payment.Operation, error) {
+	p := t.Payment
+	if p == nil || payment.Returnable(p) == nil {
+		return nil, action.Conflict("if its outcome is in doubt, decide it first", "the payment has moved no money on a rail")
+	}
+	for _, known := range p.Returns {
+		if known.ID != id || known.State != payment.ReturnOpen {
+			continue
+		}
+		if o := p.Operation(known.Operation); o != nil && o.State == payment.Done {
+			return o, nil
+		}
+	}
+	return payment.Returnable(p), nil
+}
+
+func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
+	t, err := OfInstance(ctx, k.Store, a.Targets[0].Instance)
+	if err != nil {
+		return action.Effect{}, err
+	}
+	o, err := ReturnedOperation(t, a.Reference)
+	if err != nil {
+		return action.Effect{}, err
+	}
+	amount, err := parseAmount(*a.Amount)
+	if err != nil {
+		return action.Effect{}, err
+	}
+	sentence := "the payer is credited %s that has come back from %s, as a separate payment"
+	if o.Kind == payment.Collect {
+		sentence = "the payee is debited %s that %s has taken back, as a separate payment"
+	}
+	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
+	AddReturn(&e, t.Payment, o, a.Reference, amount)
+	return e, nil
+}
+
+// AddReturn adds the movement and the risks of a return to an effect.
+func AddReturn(e *action.Effect, p *payment.Payment, undone *payment.Operation, id string, amount money.Amount) {
+	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), amount)
+	e.Attempts = append(e.Attempts, undone.Reference)
+	e.Sentence += "; that cannot be undone, so if the return is another payment's, the wrong customer's money moves and this one reads as " +
+		"returned"
+	if payment.HasUnconfirmedSuccess(p) {
+		e.Warn(contract.EffectWarning{Code: "unconfirmed-success"},
+			"; only an operator has decided that the money has moved, and if the rail moves it later, this return is a loss")
+	}
+	if booked := payment.Returned(p); booked.IsPositive() {
+		e.Warn(contract.EffectWarning{Code: "earlier-returns", Amount: payment.Wire(booked)}, "; returns of %s are booked already", booked)
+	}
+	for _, known := range p.Returns {
+		if known.ID == id && known.State == payment.ReturnOpen {
+			e.Warn(contract.EffectWarning{Code: "open-return", Amount: payment.Wire(known.Amount)}, "; a return with this id is open: %s", known.Problem)
+		}
+	}
+}
+
+// ReportReturn appends the report to the payment's journal, and waits for its booking.
+func (k *Kinds) ReportReturn(
+	ctx context.Context, a contract.OperatorAction, t contract.ActionTarget,
+) (contract.ActionItem, error) {
+	if a.Amount == nil {
+		return action.Failed("the action has no amount"), nil
+	}
+	amount, err := money.Parse(a.Amount.Value, a.Amount.Currency)
+	if err != nil {
+		return action.Failed("the amount: %v", err), nil
+	}
+	report := payment.Return{
+		ID: a.Reference, Operation: contract.Key(t.TransactionID, a.Operation), Amount: amount,
+		By: auth.Origin(auth.WithOperator(ctx, a.By)),
+	}
+	_, _, err = k.Extensions.AppendJournal(ctx, sdk.Append{
+		Instance: t.Instance, Name: payment.SignalReturn + a.ID, Unique: true, Signal: true,
+		Variables: payment.Signal{Returns: []payment.Return{report}},
+	})
+	if errors.Is(err, sdk.ErrNotFound) {
+		return k.reportExpiredReturn(ctx, t.TransactionID, report)
+	}
+	if err != nil {
+		return contract.ActionItem{}, err
+	}
+	// The report is stored, so a failed read only leaves its booking unknown here.
+	_ = action.Poll(ctx, paymentTimeout, func(ctx context.Context) (bool, error) {
+		view, err := k.Engine.LookupInstance(ctx, t.Instance)
+		if p := journal.WithLegs(view); p != nil {
+			report = *cmp.Or(payment.FindReturn(p, report), &report)
+		}
+		return report.State != "", err
+	})
+	return describeBooking(report.Booking), nil
+}
+
+func (k *Kinds) reportExpiredReturn(ctx context.Context, id string, report payment.Return) (contract.ActionItem, error) {
+	if k.BookExpired == nil {
+		return action.Failed("the payment is older than engine.idempotency.retention, so report its return to a node with the role hub"), nil
+	}
+	t, err := k.Store.Transfer(ctx, id)
+	if err != nil {
+		return contract.ActionItem{}, err
+	}
+	booking, err := k.BookExpired(ctx, t.Payment, report)
+	if err != nil {
+		return action.Failed("the return may not be booked yet, and can safely be reported again: %v", err), nil
+	}
+	return describeBooking(booking), nil
+}
+
+func describeBooking(b payment.Booking) contract.ActionItem {
+	switch b.State {
+	case payment.ReturnOpen:
+		return action.Failed("no money has moved, and the return is in the exception queue: %s", b.Problem)
+	case payment.ReturnBooked:
+		return action.Succeeded("the payment %s books the return", b.TransactionID)
+	case payment.ReturnMatched:
+		return action.Succeeded("no money moves, because the return is our own refund or undoes a surplus payout")
+	}
+	return action.Succeeded("the return is in the payment's journal, and is booked once the payment is final")
+}

@@ -1,0 +1,30 @@
+// Package places declares the actions on account systems and rails, and on their accounts and submissions.
+package places
+
+import (
+	"log/slog"
+
+	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
+)
+
+// Kinds declares the actions of this package. On a node without tenants its fields are empty, and Submissions is nil.
+type Kinds struct {
+	Directory   *places.Directory
+	Rails       places.Set
+	Submissions *submission.Service
+	// Ledgers are the built-in ledgers by tenant.
+	Ledgers map[string]*ledger.Ledger
+	Log     *slog.Logger
+}
+
+// All returns the declarations.
+func (k *Kinds) All() []action.Declaration {
+	return []action.Declaration{
+		k.OpenAccount(), k.Fund(), k.BlockAccount(), k.UnblockAccount(),
+		k.PauseRail(), k.ResumeRail(), k.RegisterRail(), k.ConfirmMove(),
+		k.SealSubmission(), k.DecideSubmission(), k.UploadResponse(),
+	}
+}

@@ -1,0 +1,57 @@
+package backoffice
+
+import (
+	"slices"
+
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/action/admin"
+	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/hub/internal/webhook"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// adminAPI lists the versions of the tenants' settings, and what payment clients have set up.
+type adminAPI struct{ kinds *admin.Kinds }
+
+// listVersions serves GET /api/v1/settings, newest first.
+func (a *adminAPI) listVersions(r *request) (any, error) {
+	if _, err := r.query("limit"); err != nil { // the list has one page
+		return nil, err
+	}
+	if a.kinds.Settings == nil {
+		return ops.List[settings.Version]{Items: settings.History{}}, nil
+	}
+	history, err := a.kinds.Settings.History(r.Context())
+	slices.Reverse(history)
+	return ops.List[settings.Version]{Items: history}, err
+}
+
+// listWebhooks serves GET /api/v1/webhooks.
+func (a *adminAPI) listWebhooks(r *request) (any, error) {
+	q, err := r.query("tenant", "createdBy", "limit") // the list has one page
+	if err != nil {
+		return nil, err
+	}
+	tenants := slices.DeleteFunc(slices.Clone(a.kinds.Tenants), func(id string) bool { return action.CheckTenant(r.Context(), id) != nil })
+	if id := q.Get("tenant"); id != "" {
+		tenants = []string{id}
+	}
+	list := ops.List[webhook.Summary]{Items: []webhook.Summary{}}
+	for _, tenant := range tenants {
+		found, err := a.kinds.WebhooksOf(r.Context(), tenant, q.Get("createdBy"))
+		if err != nil {
+			return nil, err
+		}
+		list.Items = append(list.Items, found...)
+	}
+	return list, nil
+}
+
+// listLeftovers serves GET /api/v1/api-keys/{tenant}/{key}/leftovers.
+func (a *adminAPI) listLeftovers(r *request) (any, error) {
+	if _, err := r.query(); err != nil {
+		return nil, err
+	}
+	return a.kinds.Leftovers(r.Context(), r.PathValue("tenant"), auth.KeyOrigin(r.PathValue("key")))
+}
