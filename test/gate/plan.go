@@ -28,7 +28,7 @@ var (
 	// processes starts real programs and servers.
 	processes = anyPackage(`internal/sim/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)
 	// longScenarios are whole hubs too, and together would take `make test` past its eight minutes.
-	longScenarios = anyPackage(`test/(access|inbox|mobile|mojaloop|phee|phee/live|rails)`)
+	longScenarios = anyPackage(`test/(access|actions|inbox|mobile|mojaloop|phee|phee/live|rails)`)
 	// clusters runs Raft over real sockets and timers, and so has priority over everything that runs beside it.
 	clusters = anyPackage(`engine/node`, `test/cluster`)
 )
