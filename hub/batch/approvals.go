@@ -30,27 +30,20 @@ func approvalsOf(engine register.Engine, tenant, id string) register.Register {
 // RecordApproval records that an action waits for a second operator to approve a held batch. The batch's rejection refuses the action,
 // whichever of the two comes first. It is idempotent.
 func RecordApproval(ctx context.Context, engine Engine, tenant, id, actionID string) error {
-	actions, ok := engine.(approvalEngine)
-	if !ok {
-		return nil
-	}
-	err := approvalsOf(actions, tenant, id).Append(ctx, sdk.Append{Name: entryAction + actionID, Unique: true})
+	full := adapt(engine)
+	err := approvalsOf(full.approvals, tenant, id).Append(ctx, sdk.Append{Name: entryAction + actionID, Unique: true})
 	if register.IsUnsupported(err) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return endApprovals(ctx, engine, tenant, id)
+	return endApprovals(ctx, full, tenant, id)
 }
 
 // endApprovals refuses the waiting approvals of a batch if it was rejected.
-func endApprovals(ctx context.Context, engine Engine, tenant, id string) error {
-	actions, ok := engine.(approvalEngine)
-	if !ok {
-		return nil
-	}
-	entries, err := approvalsOf(actions, tenant, id).Read(ctx)
+func endApprovals(ctx context.Context, engine fullEngine, tenant, id string) error {
+	entries, err := approvalsOf(engine.approvals, tenant, id).Read(ctx)
 	if err != nil || len(entries) == 0 {
 		return err
 	}
@@ -75,7 +68,7 @@ func endApprovals(ctx context.Context, engine Engine, tenant, id string) error {
 			Name: contract.MessageOperatorApproval, CorrelationKey: actionID, Variables: contract.ApprovalMessage{Approval: refusal},
 			TimeToLive: time.Minute, // a new action may not have subscribed yet
 		}
-		if _, err := actions.PublishWithOutcome(ctx, message); err != nil {
+		if _, err := engine.approvals.PublishWithOutcome(ctx, message); err != nil {
 			return err
 		}
 	}

@@ -23,11 +23,9 @@ func (p rowPayment) freesSlot() bool { return p.ended || p.stuck || p.pending }
 
 // await reads a payment until it frees its slot, for some five seconds. The next steps read it after that.
 func (p payer) await(ctx context.Context, key sdk.OnceKey, expectsPending bool) (seen rowPayment, err error) {
-	if engine, able := p.engine.(awaiter); able {
-		seen, err = p.awaitPromptly(ctx, engine, key, expectsPending)
-		if err != nil || seen.freesSlot() {
-			return seen, err
-		}
+	seen, err = p.awaitPromptly(ctx, key, expectsPending)
+	if err != nil || seen.freesSlot() {
+		return seen, err
 	}
 	// A payment may be final or stuck before its flow ends.
 	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: 3 * time.Second}).Polls(ctx) {
@@ -40,13 +38,13 @@ func (p payer) await(ctx context.Context, key sdk.OnceKey, expectsPending bool) 
 
 // awaitPromptly waits for the end of a flow, which costs one read. A flow whose payout is pending does not end, so with expectsPending
 // it reads each change of the journal instead.
-func (p payer) awaitPromptly(ctx context.Context, engine awaiter, key sdk.OnceKey, expectsPending bool) (rowPayment, error) {
+func (p payer) awaitPromptly(ctx context.Context, key sdk.OnceKey, expectsPending bool) (rowPayment, error) {
 	length := 0
 	if expectsPending {
 		length = 1
 	}
 	for deadline := p.now().Add(promptEnd); ; {
-		view, err := engine.AwaitJournal(ctx, key, length, deadline.Sub(p.now()))
+		view, err := p.engine.awaiter.AwaitJournal(ctx, key, length, deadline.Sub(p.now()))
 		if err != nil {
 			return rowPayment{}, err
 		}

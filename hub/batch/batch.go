@@ -12,17 +12,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/platform/retry"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // The namespaces of idempotency keys. They never change.
@@ -179,16 +176,14 @@ func Take(ctx context.Context, engine Engine, tenant string, order contract.Batc
 // leaves only unused rows. It returns sdk.ErrKeyReused if the id was used with another hash, and may be repeated after any other error.
 func Submit(ctx context.Context, engine Engine, s Submission) (receipt Receipt, err error) {
 	s.Order.File, s.Order.Payments = s.Rows.Hash(), s.Rows.Count()
-	err = retry.While(ctx, engineBackoff, passing, func() (err error) {
-		receipt, err = submit(ctx, engine, s)
+	err = transient.Retry(ctx, func() (err error) {
+		receipt, err = submit(ctx, adapt(engine), s)
 		return err
 	})
 	return receipt, err
 }
 
-var engineBackoff = retry.Backoff{First: 50 * time.Millisecond, Max: time.Second}
-
-func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err error) {
+func submit(ctx context.Context, engine fullEngine, s Submission) (r Receipt, err error) {
 	var before heldBatch
 	if r.Held, err = read(ctx, engine, heldKey(s.Tenant, s.Order.ID), &before); err != nil {
 		return r, err
@@ -238,7 +233,7 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 }
 
 // findDuplicates compares a new batch with those of the same and the previous UTC day.
-func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicates, error) {
+func findDuplicates(ctx context.Context, engine fullEngine, s Submission) (duplicates, error) {
 	same, err := findSameFile(ctx, engine, s.Tenant, s.Order, s.Rows)
 	if err != nil {
 		return duplicates{}, err
@@ -293,16 +288,11 @@ const writers = 8
 
 // createOnce repeats the call while the engine takes nothing: the log decides whether an earlier one got through.
 func createOnce(ctx context.Context, engine Engine, once sdk.Once) (created bool, err error) {
-	err = retry.While(ctx, engineBackoff, passing, func() (err error) {
+	err = transient.Retry(ctx, func() (err error) {
 		_, created, err = engine.CreateOnce(ctx, once)
 		return err
 	})
 	return created, err
-}
-
-// passing says whether an error is one of the moment: the same call may succeed later.
-func passing(err error) bool {
-	return slices.Contains([]codes.Code{codes.Unavailable, codes.ResourceExhausted, codes.Aborted, codes.DeadlineExceeded}, status.Code(err))
 }
 
 // Part reads a part of a batch's rows; the first is 0.

@@ -36,11 +36,7 @@ type binder interface {
 
 // findSameFile returns the id of another batch with the same fingerprint from the same or the previous day (UTC), or "".
 // It finds the batches that have no claim: those on data format 1, and those of a node that is not yet upgraded.
-func findSameFile(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, rows *Rows) (string, error) {
-	b, ok := engine.(binder)
-	if !ok {
-		return "", nil
-	}
+func findSameFile(ctx context.Context, engine fullEngine, tenant string, order contract.BatchOrder, rows *Rows) (string, error) {
 	key := func(day int64) sdk.OnceKey {
 		return sdk.OnceKey{Tenant: tenant, API: apiFingerprint, Key: fmt.Sprintf("%x/%d", rows.fingerprint, day)}
 	}
@@ -49,7 +45,7 @@ func findSameFile(ctx context.Context, engine Engine, tenant string, order contr
 		return "", err
 	}
 	today := dayOf(order.TakenAt)
-	if err := b.Bind(ctx, key(today), first.Key); errors.Is(err, sdk.ErrNotSupported) {
+	if err := engine.binder.Bind(ctx, key(today), first.Key); errors.Is(err, sdk.ErrNotSupported) {
 		return "", nil
 	} else if err != nil && !errors.Is(err, sdk.ErrKeyReused) {
 		return "", err

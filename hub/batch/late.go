@@ -26,10 +26,10 @@ type rowName struct {
 // RecordChange marks a payment in the journal of its batch, so that [Find] reads its status again. It does nothing for a payment that
 // is in no batch, or if the engine keeps no journals. It is idempotent.
 func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPayment) error {
-	return markRow(ctx, engine, p, entryChanged)
+	return markRow(ctx, engine, appenderOf(engine), p, entryChanged)
 }
 
-func markRow(ctx context.Context, engine rowFinder, p contract.EndedPayment, mark string) error {
+func markRow(ctx context.Context, engine rowFinder, journals journalAppender, p contract.EndedPayment, mark string) error {
 	if p.Tenant == "" {
 		return nil // an incoming transfer
 	}
@@ -38,7 +38,7 @@ func markRow(ctx context.Context, engine rowFinder, p contract.EndedPayment, mar
 	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
 		name := mark + strconv.Itoa(row.Number) + repetition(view)
 		view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiBatch, Key: row.Batch})
-		if journals, ok := engine.(journalAppender); ok && err == nil && len(view.Journal) > 0 {
+		if err == nil && len(view.Journal) > 0 {
 			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Unique: true})
 		}
 	}

@@ -17,7 +17,7 @@ const entryRefunded = "refunded "
 
 // RecordRefund marks a payment in the journal of its batch, so that [Find] reads its refunds. It is like [RecordChange] otherwise.
 func RecordRefund(ctx context.Context, engine refund.Engine, p contract.EndedPayment) error {
-	return markRow(ctx, engine, p, entryRefunded)
+	return markRow(ctx, engine, appenderOf(engine), p, entryRefunded)
 }
 
 // withMoneyBack adds what was returned and what was refunded of the payments that a batch's journal marks.

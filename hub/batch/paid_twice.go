@@ -23,7 +23,8 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 		return nil, nil // an incoming transfer
 	}
 	key := sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID}
-	row, found, err := findRepeat(ctx, engine, key, now)
+	full := adapt(engine)
+	row, found, err := findRepeat(ctx, full, key, now)
 	if errors.Is(err, sdk.ErrNotFound) { // it is no transfer, or its batch is past the retention
 		return nil, nil
 	}
@@ -31,7 +32,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 	if err != nil || other == "" {
 		return nil, err
 	}
-	if err := found.supersede(ctx, engine, key); err != nil {
+	if err := found.supersede(ctx, full, key); err != nil {
 		return nil, err
 	}
 	reason := fmt.Sprintf("row %d of the batch %s has succeeded late, and the batch %s has that row too: if both are paid, recover one",
@@ -45,7 +46,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 }
 
 // findRepeat returns the row of a payment that has succeeded late, and the rows of another batch that pay it.
-func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Time) (row rowName, other repeats, err error) {
+func findRepeat(ctx context.Context, engine fullEngine, key sdk.OnceKey, now time.Time) (row rowName, other repeats, err error) {
 	view, err := engine.Lookup(ctx, key)
 	if err != nil || json.Unmarshal(view.Variables, &row) != nil || row.Number == 0 {
 		return row, other, err
@@ -110,7 +111,7 @@ func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (r
 }
 
 // findLaterFile returns the batch because of which a retry would skip the row.
-func (r rowName) findLaterFile(ctx context.Context, engine Engine, tenant string, now time.Time) (repeats, error) {
+func (r rowName) findLaterFile(ctx context.Context, engine fullEngine, tenant string, now time.Time) (repeats, error) {
 	var b start
 	if found, err := read(ctx, engine, batchKey(tenant, r.Batch), &b); err != nil || !found {
 		return repeats{}, err

@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 	"github.com/payhub/payhub/internal/platform/retry"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // How much of the engine batches take, so that single payments do not wait behind them.
@@ -42,10 +43,10 @@ type Payments interface {
 }
 
 type payer struct {
-	engine   Engine
-	payments Payments
-	windows  *sync.Map // *window by tenant
-	now      func() time.Time
+	engine  fullEngine
+	starter Starter
+	windows *sync.Map // *window by tenant
+	now     func() time.Time
 }
 
 type (
@@ -55,7 +56,7 @@ type (
 
 // Handler serves contract.JobBatchPay. Whatever a step does, it does once, however often it comes.
 func Handler(engine Engine, payments Payments) sdk.Handler {
-	p := payer{engine: engine, payments: payments, windows: &sync.Map{}, now: time.Now}
+	p := payer{engine: adapt(engine), starter: starterOf(engine, payments), windows: &sync.Map{}, now: time.Now}
 	handling := sdk.Handling[stepInput, stepAnswer]{Do: p.step, Calls: func(in stepInput) string { return "batches of " + in.Request.Tenant }}
 	return sdk.HandleWith(contract.JobBatchPay, handling, sdk.MaxJobs(stepsAtOnce), sdk.Lease(10*time.Second))
 }
@@ -69,7 +70,7 @@ func (p payer) step(ctx context.Context, job sdk.Job[stepInput]) sdk.Outcome[ste
 	switch {
 	case err == nil:
 		return sdk.Done(stepAnswer{Result: next})
-	case passing(err), ctx.Err() != nil:
+	case transient.Is(err), ctx.Err() != nil:
 		return sdk.NotSent[stepAnswer](&sdk.Busy{After: time.Second, Cause: err}) // the log knows what was started
 	case errors.Is(err, sdk.ErrNotFound):
 		return sdk.Fatal[stepAnswer](fmt.Errorf("rows or payments of the batch are not in the log any more (engine.idempotency.retention is how long they are kept): %w", err))
@@ -166,7 +167,7 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 			return err
 		}
 		rows[i].PayerAtAcceptance, rows[i].SupersededBy = account, superseded[rows[i].Row]
-		if err := p.startRow(ctx, s, rows[i]); err != nil {
+		if err := p.starter.StartRow(ctx, s.Tenant, s.Batch, rows[i]); err != nil {
 			return err
 		}
 		key := PaymentKey(s.Tenant, s.Batch.ID, rows[i].Row)

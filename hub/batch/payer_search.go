@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/lookup"
 	"github.com/payhub/payhub/hub/internal/payments/payers"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 const (
@@ -30,12 +31,11 @@ const (
 
 // startPayerSearch has the payers of a file looked up now. A row may wait for its date, an approver or its turn, and an alias such as a
 // phone number may belong to another customer by then. It is idempotent.
-func startPayerSearch(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) error {
-	formats, hasFormats := engine.(formatReader)
-	if !hasFormats || order.Retry != nil {
+func startPayerSearch(ctx context.Context, engine fullEngine, tenant string, order contract.BatchOrder) error {
+	if order.Retry != nil {
 		return nil
 	}
-	if raised, err := formats.WritesFormat(ctx, payerSearchFormat); err != nil || !raised {
+	if raised, err := engine.formats.WritesFormat(ctx, payerSearchFormat); err != nil || !raised {
 		return err
 	}
 	_, err := createOnce(ctx, engine, sdk.Once{
@@ -61,7 +61,7 @@ func PayerSearchHandler(client *sdk.Client, knownPayers func(tenant string) (boo
 			switch {
 			case err == nil:
 				return sdk.Done(struct{}{})
-			case passing(err), ctx.Err() != nil:
+			case transient.Is(err), ctx.Err() != nil:
 				return sdk.NotSent[struct{}](&sdk.Busy{After: time.Second, Cause: err})
 			}
 			return sdk.NotSent[struct{}](err)

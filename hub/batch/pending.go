@@ -27,12 +27,8 @@ const (
 func sampleSize(pending int) int { return min(pending, max(minSample, pending/samplesPerRound)) }
 
 // listsPending reports whether pending rows may leave the open ones. A node of an earlier release would forget them.
-func listsPending(ctx context.Context, engine Engine) (bool, error) {
-	formats, ok := engine.(formatReader)
-	if !ok {
-		return false, nil
-	}
-	return formats.WritesFormat(ctx, pendingFormat)
+func listsPending(ctx context.Context, engine fullEngine) (bool, error) {
+	return engine.formats.WritesFormat(ctx, pendingFormat)
 }
 
 // IsFed reports whether each row of a batch has ended or is pending, so that no further one will join a submission.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/register"
 )
 
 // HeldRow is a row of a held batch.
@@ -28,7 +27,7 @@ func Preview(ctx context.Context, engine Engine, tenant, id string, now time.Tim
 	if err != nil {
 		return nil, err
 	}
-	others, err := readRecent(ctx, engine, tenant, held.Start.Batch, now)
+	others, err := readRecent(ctx, adapt(engine), tenant, held.Start.Batch, now)
 	if err != nil {
 		return nil, err
 	}
@@ -36,12 +35,10 @@ func Preview(ctx context.Context, engine Engine, tenant, id string, now time.Tim
 }
 
 // readRecent returns the batches that may have the rows of an order, and appends no claim.
-func readRecent(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, now time.Time) (_ recentBatches, err error) {
-	var claims []claim
-	if journals, ok := engine.(register.Engine); ok {
-		if claims, err = readClaims(ctx, journals, tenant, daysOf(order, dayOf(now.UnixMilli()))); err != nil {
-			return nil, err
-		}
+func readRecent(ctx context.Context, engine fullEngine, tenant string, order contract.BatchOrder, now time.Time) (recentBatches, error) {
+	claims, err := readClaims(ctx, engine.registers, tenant, daysOf(order, dayOf(now.UnixMilli())))
+	if err != nil {
+		return nil, err
 	}
 	others := compareClaims(claim{Batch: order.ID}, claims)
 	for _, other := range others {

@@ -76,7 +76,7 @@ func daysOf(order contract.BatchOrder, today int64) []int64 {
 }
 
 // announceOrder appends a claim on the day of the upload, and on the day for which the batch is scheduled.
-func announceOrder(ctx context.Context, engine Engine, tenant string, own claim, order contract.BatchOrder) (recentBatches, error) {
+func announceOrder(ctx context.Context, engine fullEngine, tenant string, own claim, order contract.BatchOrder) (recentBatches, error) {
 	taken := dayOf(order.TakenAt)
 	if due := dayOf(order.ExecuteAt); due > taken {
 		if _, err := announce(ctx, engine, tenant, own, due); err != nil {
@@ -93,19 +93,15 @@ func claimsOf(engine register.Engine, tenant string, day int64) register.Registe
 }
 
 // announce appends a claim on the first of some days. It returns the other batches of those days and of the adjacent ones.
-func announce(ctx context.Context, engine Engine, tenant string, own claim, days ...int64) (recentBatches, error) {
-	journals, ok := engine.(register.Engine)
-	if !ok {
-		return nil, errNoJournals
-	}
-	err := claimsOf(journals, tenant, days[0]).Append(ctx, sdk.Append{Name: entryClaim, Variables: own})
+func announce(ctx context.Context, engine fullEngine, tenant string, own claim, days ...int64) (recentBatches, error) {
+	err := claimsOf(engine.registers, tenant, days[0]).Append(ctx, sdk.Append{Name: entryClaim, Variables: own})
 	if register.IsUnsupported(err) {
 		return nil, errNoJournals
 	}
 	if err != nil {
 		return nil, err
 	}
-	claims, err := readClaims(ctx, journals, tenant, days)
+	claims, err := readClaims(ctx, engine.registers, tenant, days)
 	if err != nil {
 		return nil, err
 	}

@@ -21,16 +21,12 @@ type formatReader interface {
 
 var _ formatReader = (*sdk.Client)(nil)
 
-func checkFormat(ctx context.Context, engine Engine, order contract.BatchOrder) error {
+func checkFormat(ctx context.Context, engine fullEngine, order contract.BatchOrder) error {
 	const needed = 4
 	if order.ExecuteAt == 0 && !order.Draft && order.Retry == nil {
 		return nil
 	}
-	formats, ok := engine.(formatReader)
-	if !ok {
-		return ErrNeedsFormat
-	}
-	raised, err := formats.WritesFormat(ctx, needed)
+	raised, err := engine.formats.WritesFormat(ctx, needed)
 	if err == nil && !raised {
 		return ErrNeedsFormat
 	}

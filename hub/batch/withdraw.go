@@ -49,13 +49,12 @@ func StopRows(ctx context.Context, engine Canceller, instance sdk.InstanceView) 
 	if err := cancelAll(ctx, engine, waiting...); err != nil {
 		return err
 	}
-	return cancelAtRails(ctx, engine, instance)
+	return cancelAtRails(ctx, adapt(engine), instance)
 }
 
-func cancelAtRails(ctx context.Context, engine Engine, instance sdk.InstanceView) error {
+func cancelAtRails(ctx context.Context, engine fullEngine, instance sdk.InstanceView) error {
 	var b start
-	journals, keepsJournals := engine.(journalAppender)
-	if !keepsJournals || instance.ProcessID != flows.Batch || json.Unmarshal(instance.Variables, &b) != nil {
+	if instance.ProcessID != flows.Batch || json.Unmarshal(instance.Variables, &b) != nil {
 		return nil
 	}
 	cancel := func(ctx context.Context, row rowPayment) error {
@@ -63,7 +62,7 @@ func cancelAtRails(ctx context.Context, engine Engine, instance sdk.InstanceView
 			return nil
 		}
 		signal := sdk.Append{Instance: row.view.Key, Name: payment.SignalCancellation, Variables: payment.Signal{}, Signal: true}
-		_, _, err := journals.AppendJournal(ctx, signal)
+		_, _, err := engine.appender.AppendJournal(ctx, signal)
 		return err
 	}
 	cancelEach := func(rows []rowPayment, err error) error {

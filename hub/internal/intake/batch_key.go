@@ -6,15 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/batchkey"
-	"github.com/payhub/payhub/internal/platform/retry"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // BatchKey is the idempotency key of a batch. As that of a payment, it names the next id once its batch has left the engine.
@@ -27,7 +25,7 @@ type BatchKey struct {
 }
 
 func (k BatchKey) history() batchkey.History {
-	return batchkey.HistoryOf(k.Engine, k.Tenant, k.FirstID)
+	return batchkey.HistoryOf(register.Adapt(k.Engine), k.Tenant, k.FirstID)
 }
 
 // Submitted is [batch.Submitted] for the batch that the key names now.
@@ -52,11 +50,7 @@ func (k BatchKey) submitted(ctx context.Context, uses []batchkey.Use) (contract.
 
 // Assign gives a submission the id that the key names. It records that first, so every repeat and concurrent request gets the same one.
 func (k BatchKey) Assign(ctx context.Context, s *batch.Submission) error {
-	isTransient := func(err error) bool {
-		return slices.Contains([]codes.Code{codes.Unavailable, codes.ResourceExhausted, codes.Aborted, codes.DeadlineExceeded}, status.Code(err))
-	}
-	backoff := retry.Backoff{First: 50 * time.Millisecond, Max: time.Second}
-	return retry.While(ctx, backoff, isTransient, func() error { return k.assign(ctx, s) })
+	return transient.Retry(ctx, func() error { return k.assign(ctx, s) })
 }
 
 func (k BatchKey) assign(ctx context.Context, s *batch.Submission) error {

@@ -49,17 +49,13 @@ func (u Use) HasContentsOf(other Use) bool {
 // History has the uses of one key. It stays empty on an engine without registers.
 type History struct{ register register.Register }
 
-// HistoryOf returns the history of the key whose first batch has an id. The released APIs accept engines that have no journals.
-func HistoryOf(engine register.RecordEngine, tenant, firstID string) History {
-	journals, _ := engine.(register.Engine)
-	return History{register.Register{Engine: journals, Key: sdk.OnceKey{Tenant: tenant, API: apiKey, Key: firstID}}}
+// HistoryOf returns the history of the key whose first batch has an id.
+func HistoryOf(engine register.Engine, tenant, firstID string) History {
+	return History{register.Register{Engine: engine, Key: sdk.OnceKey{Tenant: tenant, API: apiKey, Key: firstID}}}
 }
 
 // Read returns the uses, oldest first.
 func (h History) Read(ctx context.Context) (uses []Use, err error) {
-	if h.register.Engine == nil {
-		return nil, nil
-	}
 	entries, err := h.register.Read(ctx)
 	for _, e := range entries {
 		if !strings.HasPrefix(e.Name, entryUse) {
@@ -76,9 +72,6 @@ func (h History) Read(ctx context.Context) (uses []Use, err error) {
 
 // Append adds a use after those that the caller has read, unless another request has added one first. It returns the uses after that.
 func (h History) Append(ctx context.Context, read []Use, use Use) ([]Use, error) {
-	if h.register.Engine == nil {
-		return append(read, use), nil
-	}
 	err := h.register.Append(ctx, register.Pin(), sdk.Append{Name: entryUse + strconv.Itoa(len(read)), Variables: use, Unique: true})
 	if register.IsUnsupported(err) {
 		return append(read, use), nil
