@@ -54,6 +54,9 @@ const (
 	WrongPayeeInstitution
 	// Unroutable means that neither a tenant nor a rail can pay the payee.
 	Unroutable
+	// Unreadable is a syntax error of a body or a file, and Duplicate an id that another row of a batch has.
+	Unreadable
+	Duplicate
 )
 
 // Violation is a validation error of one field.

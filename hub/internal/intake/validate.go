@@ -13,11 +13,26 @@ import (
 // PartyTypes are the types of identifiers.
 var PartyTypes = []string{"MSISDN", "EMAIL", "PERSONAL_ID", "BUSINESS", "DEVICE", "ACCOUNT_ID", "IBAN", "ALIAS"}
 
+// GSMAPartyTypes maps the GSMA's kinds of identifiers to the types of parties.
+var GSMAPartyTypes = map[string]string{
+	"msisdn": "MSISDN", "accountid": "ACCOUNT_ID", "walletid": "ACCOUNT_ID", "bankaccountno": "ACCOUNT_ID", "iban": "IBAN",
+	"emailaddress": "EMAIL", "organisationid": "BUSINESS", "identityalias": "ALIAS", "username": "ALIAS", "consumerno": "ALIAS",
+}
+
 // MSISDN matches a phone number.
 var MSISDN = regexp.MustCompile(`^\+?[0-9]{5,15}$`)
 
 // maxID bounds an identifier, in bytes.
 const maxID = 128
+
+// The limits of ISO 20022, in bytes. A name may have 140 characters of any script.
+const (
+	MaxBankCode = 35
+	MaxName     = 4 * 140
+)
+
+// MaxOTP bounds a one-time password, in bytes.
+const MaxOTP = 32
 
 // Printable reports whether a text has no control characters and at most n bytes.
 func Printable(text string, n int) bool {
