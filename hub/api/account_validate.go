@@ -70,7 +70,7 @@ func (a *API) validateAccount(r *http.Request) reply {
 	}
 	id := transactionID(in.caller.ID, apiValidation, in.callerID)
 	s := validation{in.envelope().Variables(id, a.now()), nil, primary, request.Secondary, in.caller.AccountSystem}
-	party := contract.Party{Type: gsmaKinds[strings.ToLower(primary.Key)], ID: primary.Value}
+	party := contract.Party{Type: intake.GSMAPartyTypes[strings.ToLower(primary.Key)], ID: primary.Value}
 	s.Payee, s.PayeeTenant, s.PartyIDType, s.PartyID = party, in.caller.ID, party.Type, party.ID
 	s.Amount, s.Currency, s.DestinationFSP = sum, sum.Currency, in.caller.ID
 	begun := a.startFlow(r, in, apiValidation, tenant.PurposeAccountValidation, s, primary.Key, primary.Value)

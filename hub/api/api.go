@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -47,8 +48,8 @@ type API struct {
 	keyRetention   time.Duration // 0 if it is unknown
 
 	verifiers map[string]*signature.Verifier
-	files     chan struct{}            // as many as there are batches' files being taken
-	uploads   map[string]chan struct{} // the same for each tenant, from the first byte on
+	batches   func() *payroll.Service
+	uploads   map[string]payroll.Slots // by tenant; a file has one from its first byte on
 	operator  Operator
 	authorize func(r *http.Request, role string) error
 	decides   func(r *http.Request, named string) string
@@ -86,11 +87,14 @@ func Signatures(verifiers map[string]*signature.Verifier) Option {
 
 // New makes the API of some tenants.
 func New(engine Engine, tenants *tenant.Directory, options ...Option) *API {
-	a := &API{engine: engine, tenants: tenants, log: slog.Default(), now: time.Now, patience: 10 * time.Second, authorize: nobody, decides: func(_ *http.Request, named string) string { return named }, ending: context.Background(), files: make(chan struct{}, filesAtOnce), refusals: &refusals{}}
-	a.uploads = map[string]chan struct{}{}
+	a := &API{
+		engine: engine, tenants: tenants, log: slog.Default(), now: time.Now, patience: 10 * time.Second, authorize: nobody,
+		decides: func(_ *http.Request, named string) string { return named }, ending: context.Background(), refusals: &refusals{},
+	}
+	a.batches, a.uploads = ownBatches(a), map[string]payroll.Slots{}
 	if tenants != nil {
 		for _, t := range tenants.All() {
-			a.uploads[t.ID] = make(chan struct{}, filesAtOnce)
+			a.uploads[t.ID] = payroll.NewSlots()
 		}
 	}
 	for _, o := range options {
@@ -133,7 +137,7 @@ func (a *API) routes() []route {
 		{"POST", "/batchtransactions/{batchId}/approve", a.operators(a.decideBatch("approve"))},
 		{"POST", "/batchtransactions/{batchId}/approve-new-rows", a.operators(a.decideBatch("approve-new-rows"))},
 		{"POST", "/batchtransactions/{batchId}/reject", a.operators(a.decideBatch("reject"))},
-		{"POST", "/batchtransactions/{batchId}/retry", Batches{a}.retry},
+		{"POST", "/batchtransactions/{batchId}/retry", a.retryBatch},
 		{"GET", "/batch/Summary/{batchId}", a.showBatch},
 		{"POST", "/channel/partyRegistration", a.registerParty},
 		{"POST", "/channel/partyRegistration/bulk", a.registerParties},

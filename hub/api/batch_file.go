@@ -10,8 +10,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/signature"
-	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // maxFile bounds the body of a batch in bytes: some hundred thousand rows of CSV.
@@ -23,8 +23,6 @@ type batchFile struct {
 	name    string
 	body    []byte // of the request, which is what a signature covers
 	content []byte
-	orders  []public.Order // of a batch of /v1, which has no content
-	own     *ownSheet      // nil for the standard columns
 }
 
 // readFile reads the body of a batch: a multipart form with one file, or a JSON array.
@@ -91,15 +89,10 @@ func (f *batchFile) signed(by *signature.Verifier) []byte {
 	return []byte(strings.TrimSpace(strings.ReplaceAll(string(f.content), "\r\n", "\n")))
 }
 
-// read gives the rows of the file to be checked.
-func (f *batchFile) read(rows *batchRows) {
-	if f.orders != nil {
-		readOrders(f.orders, rows)
-		return
+// rows returns the file for package payroll. payee is the payee's institution for a row that names none.
+func (f *batchFile) rows(payee string) payroll.File {
+	if f.kind == "raw" {
+		return payroll.JSONFile(f.content, payee)
 	}
-	if f.kind == "csv" {
-		readTable(f.content, f.own, rows)
-		return
-	}
-	readRaw(f.content, rows)
+	return payroll.SheetFile(f.content, payee)
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -17,8 +18,6 @@ type PayerAction struct {
 	URL     string `json:"url,omitempty"`
 	Message string `json:"message,omitempty"`
 }
-
-const maxOTP = 32
 
 // collectionOTP serves POST /channel/collection/{transactionId}/otp, and responds with the payment's status.
 func collectionOTP(a *API) func(*http.Request) reply {
@@ -49,7 +48,7 @@ func submitOTP(ctx context.Context, a *API, tenantID, id, otp string) *Problem {
 	if otp == "" {
 		v.add(codeMissing, "otp", "is missing: it is the password that the payer entered")
 	}
-	text(&v, "otp", otp, maxOTP)
+	text(&v, "otp", otp, intake.MaxOTP)
 	if p := v.problem(); p != nil {
 		return p
 	}

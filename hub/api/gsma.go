@@ -27,12 +27,6 @@ type GSMATransaction struct {
 	CustomData []CustomDatum `json:"customData"`
 }
 
-// gsmaKinds maps the GSMA's kinds of identifiers to the types of parties.
-var gsmaKinds = map[string]string{
-	"msisdn": "MSISDN", "accountid": "ACCOUNT_ID", "walletid": "ACCOUNT_ID", "bankaccountno": "ACCOUNT_ID", "iban": "IBAN",
-	"emailaddress": "EMAIL", "organisationid": "BUSINESS", "identityalias": "ALIAS", "username": "ALIAS", "consumerno": "ALIAS",
-}
-
 // gsmaNotes are kinds that say something about an account and name none.
 var gsmaNotes = []string{
 	"accountcategory", "accountrank", "swiftbic", "sortcode", "linkref", "serviceprovider", "storeid", "bankname", "bankaccounttitle", "mandatereference",
@@ -45,7 +39,7 @@ func gsmaParty(v *violations, field string, all []Identifier) (party contract.Pa
 		return party
 	}
 	for _, i := range all {
-		kind, known := gsmaKinds[strings.ToLower(i.Key)]
+		kind, known := intake.GSMAPartyTypes[strings.ToLower(i.Key)]
 		switch {
 		case i.Key == "":
 			v.add(codeMissing, field+".key", "is missing")

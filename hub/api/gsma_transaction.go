@@ -34,7 +34,7 @@ type GSMAParty struct {
 
 // kind is the type as the channel names it. Payment Hub EE's callers write it as GSMA does: accountId.
 func (p GSMAParty) kind() string {
-	return cmp.Or(gsmaKinds[strings.ToLower(p.Type)], strings.ToUpper(p.Type))
+	return cmp.Or(intake.GSMAPartyTypes[strings.ToLower(p.Type)], strings.ToUpper(p.Type))
 }
 
 // gsmaTransaction serves POST /channel/gsma/transaction. The tenant's flow for it may leave {subType}, {type} and {amsName}

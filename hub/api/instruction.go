@@ -10,12 +10,6 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// The limits of ISO 20022, in bytes. A name may have 140 characters of any script.
-const (
-	maxCode = 35
-	maxName = 4 * 140
-)
-
 // instructionFields are the parts of a channel request that make its instruction.
 type instructionFields struct {
 	Payer         partyFields   `json:"payer"`
@@ -60,7 +54,7 @@ func readInstruction(body []byte) (in payment.Instruction, own []string) {
 
 func (f partyFields) profile(field string, own *[]string) payment.Profile {
 	bankCode, isString := f.BankCode.(string) // a number would have lost its leading zeros
-	if f.BankCode != nil && (!isString || !printable(bankCode, maxCode)) {
+	if f.BankCode != nil && (!isString || !printable(bankCode, intake.MaxBankCode)) {
 		bankCode, *own = "", append(*own, field+".bankCode")
 	}
 	parts := f.PersonalInfo.ComplexName

@@ -33,6 +33,7 @@ var faultCodes = map[intake.Fault]string{
 	intake.Malformed: codeFormat, intake.Missing: codeMissing, intake.NotPositive: codeNegative, intake.SameParties: codeSameParties,
 	intake.Expired: codeExpired, intake.Unroutable: codePayeeFSP,
 	intake.WrongPayerInstitution: codePayerFSPID, intake.WrongPayeeInstitution: codePayeeFSPID,
+	intake.Unreadable: codeSyntax, intake.Duplicate: codeExists,
 }
 
 func (o outcome) name(f intake.Field) string { return cmp.Or(o.names[f], string(f)) }

@@ -2,18 +2,14 @@ package api
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"net/http"
-	"reflect"
-	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/jsonbody"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
@@ -53,7 +49,7 @@ func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in pos
 	if p != nil {
 		return in, p
 	}
-	in.body = quoteAmount(in.body, "amount", "amount")
+	in.body = jsonbody.QuoteAmount(in.body, "amount", "amount")
 	return in, nil
 }
 
@@ -139,38 +135,7 @@ func (a *API) verify(r *http.Request, caller tenant.Tenant, body []byte) *Proble
 // decode reads a canonical body into a type. Fields that the type has not are left alone. False means that a mistake was
 // noted and nothing more can be said about the body.
 func decode(body []byte, into any, v *violations) bool {
-	err := json.Unmarshal(body, into)
-	var wrong *json.UnmarshalTypeError
-	switch {
-	case errors.As(err, &wrong):
-		v.add(codeFormat, fieldOf(wrong), "must be %s, and is a JSON %s", kindOf(wrong), wrong.Value)
-	case err != nil:
-		v.add(codeSyntax, "the body", "cannot be read")
-	default:
-		spelling(body, reflect.TypeOf(into).Elem(), "", v)
-	}
-	return err == nil
-}
-
-// fieldOf is the path to a field as the request has it. Go's reader puts the names of embedded types in, which alone begin with a capital.
-func fieldOf(wrong *json.UnmarshalTypeError) string {
-	if wrong.Field == "" {
-		return "the body"
-	}
-	embedded := func(name string) bool { return strings.IndexFunc(name, unicode.IsUpper) == 0 }
-	return strings.Join(slices.DeleteFunc(strings.Split(wrong.Field, "."), embedded), ".")
-}
-
-func kindOf(wrong *json.UnmarshalTypeError) string {
-	switch wrong.Type.Kind().String() {
-	case "string":
-		return "a string"
-	case "slice":
-		return "an array"
-	case "int64", "int32", "int":
-		return "a whole number"
-	case "bool", "ptr":
-		return "true or false"
-	}
-	return "an object"
+	found, decoded := jsonbody.Decode(body, into)
+	v.addAll(found)
+	return decoded
 }

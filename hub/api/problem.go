@@ -78,6 +78,9 @@ func internal(description string) *Problem {
 	return problem(http.StatusInternalServerError, codeInternal, description)
 }
 
+// maxViolations bounds the list in a problem.
+const maxViolations = 100
+
 // violations collects the mistakes of a request, all of them, so that a caller mends them at once.
 type violations []violation
 
@@ -99,7 +102,7 @@ func (v violations) problem() *Problem {
 	v = slices.Clone(v)
 	slices.SortStableFunc(v, func(a, b violation) int { return rank(a.Code) - rank(b.Code) })
 	p := problem(http.StatusBadRequest, v[0].Code, v[0].Description)
-	for _, x := range v[:min(len(v), maxMistakes)] {
+	for _, x := range v[:min(len(v), maxViolations)] {
 		p.Parameters = append(p.Parameters, KeyValue{"field", x.field})
 		p.Errors = append(p.Errors, x.Violation)
 	}

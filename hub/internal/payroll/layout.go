@@ -1,5 +1,3 @@
-// Package payroll helps the operators who prepare and approve a batch. It has the layouts of their own sheets, reads national phone
-// numbers, and reviews a held batch. A review only warns: nothing here pays or drops a row.
 package payroll
 
 import (
@@ -74,7 +72,6 @@ const (
 
 // Layouts has the last layout that a tenant has used for each set of headings.
 type Layouts struct {
-	// Engine is nil if it keeps no journals. Nothing is remembered then.
 	Engine register.Engine
 	Tenant string
 }
@@ -93,9 +90,6 @@ func (l Layouts) register(headings []string) register.Register {
 
 // Find returns the layout of some headings, in any order. It has no columns if there is none.
 func (l Layouts) Find(ctx context.Context, headings []string) (Layout, error) {
-	if l.Engine == nil {
-		return Layout{}, nil
-	}
 	entries, err := l.register(headings).Read(ctx)
 	var last Layout
 	for _, entry := range slices.Backward(entries) {
@@ -110,7 +104,7 @@ func (l Layouts) Find(ctx context.Context, headings []string) (Layout, error) {
 // Remember stores the layout of some headings.
 func (l Layouts) Remember(ctx context.Context, headings []string, layout Layout) error {
 	last, err := l.Find(ctx, headings)
-	if err != nil || l.Engine == nil || reflect.DeepEqual(last, layout) {
+	if err != nil || reflect.DeepEqual(last, layout) {
 		return err
 	}
 	return l.register(headings).Append(ctx, sdk.Append{Name: entryLayout, Variables: layout}, register.Pin())

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/hub/sim"
@@ -64,6 +65,7 @@ func startHub(h *Host, gateway *ownGateway, store *ops.Store) (err error) {
 // paymentParts are the parts of a hub that has tenants.
 type paymentParts struct {
 	api      *api.API
+	batches  *payroll.Service
 	inbox    *inbox.Inbox
 	bindings *bindings
 	// callbacks are the paths that the callback listener serves.
@@ -85,7 +87,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	shareLogouts(h.listeners.access, h.Client)
 	h.workers.serve("hooks", hooks.Handlers(h.Client, time.Now))
-	if p.api, err = startPaymentAPI(h, tenants, gateway, store); err != nil {
+	if p.api, p.batches, err = startPaymentAPI(h, tenants, gateway, store); err != nil {
 		return nil, err
 	}
 	if p.inbox, err = startInbox(h, p.api, store); err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
@@ -30,14 +31,14 @@ import (
 )
 
 // startPaymentAPI serves the payment API, and the jobs of batches and client callbacks. gateway and store may be nil.
-func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, store *ops.Store) (*api.API, error) {
+func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, store *ops.Store) (*api.API, *payroll.Service, error) {
 	verifiers, err := readVerifiers(tenants)
 	if err != nil {
-		return nil, failed("start", "hub.tenants: "+err.Error(), "")
+		return nil, nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
 	policies, err := callbackPolicies(tenants, hubKeyFile(h.Loaded))
 	if err != nil {
-		return nil, failed("start", "hub.tenants: "+err.Error(), "")
+		return nil, nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
 	var admit api.Admit
 	if gateway != nil && h.Hub.Gateway == "" {
@@ -45,7 +46,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	}
 	rails, err := h.rails()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	h.intake = &intake.Service{
 		Engine: h.starter, Tenants: tenants, Rails: rails, Archive: archiveOf(h, store), Now: time.Now,
@@ -54,22 +55,22 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	l := h.listeners
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
-		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)), api.KeyRetention(h.Engine.Idempotency.Retention),
-		api.GuardPayrolls(slices.Contains(h.Operations.FourEyes, auth.CorrectPayroll)),
+		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)),
 	}
 	var totals batch.Now
 	if store != nil {
 		totals = batchTotals(store, h.log)
 		options = append(options, api.BatchNow(totals))
 	}
-	payments := api.New(h.starter, tenants, options...)
+	payments, batches := api.New(h.starter, tenants, options...), newBatches(h)
+	api.V1(payments).UseBatches(batches)
 	payments.Register(l.routes)
 	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
 	routes.Start()
 	orders := &v1.API{
 		GuardsPayrolls: slices.Contains(h.Operations.FourEyes, auth.CorrectPayroll),
 
-		Orders: h.intake, Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
+		Orders: h.intake, Batches: batches, Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, archiveOf(h, store), time.Now), Now: time.Now, Draining: l.draining,
 		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },
 		ConfirmHolder: confirmHolder(h),
@@ -89,12 +90,22 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	h.workers.serve("callbacks", []sdk.Handler{checks, callback.Deliver(caller)})
 	webhooks, err := startEvents(h, routes, orders, store, network)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	h.clients = backoffice.AdminParts{Webhooks: webhooks, Orders: orders}
 	payerSearch := batch.PayerSearchHandler(h.Client, knownPayersOf(h), time.Now)
 	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), payerSearch})
-	return payments, nil
+	return payments, batches, nil
+}
+
+// newBatches returns the service that accepts the batches of every entrance.
+func newBatches(h *Host) *payroll.Service {
+	orders := h.intake
+	return payroll.New(payroll.Dependencies{
+		Engine: h.starter, Registers: h.starter, Orders: orders, Tenants: orders.Tenants, Rails: orders.Rails, Archive: orders.Archive,
+		Slots: payroll.NewSlots(), Now: time.Now, Log: orders.Log, KeyRetention: h.Engine.Idempotency.Retention,
+		GuardsPayrolls: slices.Contains(h.Operations.FourEyes, auth.CorrectPayroll),
+	})
 }
 
 // archiveOf returns the record of the payments that have left the engine; nil without a store.

@@ -6,7 +6,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -65,13 +68,27 @@ func (h batches) create(r *rest.Request) (rest.Response, error) {
 			return rest.Response{}, err
 		}
 	}
-	started, err := h.Intake.Batch(r, order)
+	e, err := envelopeOf(r, order)
 	if err != nil {
 		return rest.Response{}, err
 	}
-	b, err := h.read(r, started.Key.Key)
-	b.Warnings = started.Warnings
-	return started.response("/v1/batches/", b), err
+	accepted, err := h.Batches.Accept(r.Context(), order.request(e))
+	if err != nil {
+		return rest.Response{}, batchProblem(r.Context(), err)
+	}
+	b, err := h.read(r, accepted.ID)
+	if len(r.Viewer.Accounts) == 0 { // Warnings may name the tenant's float.
+		b.Warnings = accepted.Warnings
+	}
+	return created("/v1/batches/"+accepted.ID, !accepted.Created, b), err
+}
+
+func (b BatchRequest) request(e intake.Envelope) payroll.Request {
+	order := contract.BatchOrder{
+		CorrelationID: e.Key, Purpose: b.Purpose, CreatedBy: e.CreatedBy, ExecuteAt: millis(b.ExecuteAt),
+		Labels: contract.BatchLabels{Metadata: b.Metadata},
+	}
+	return payroll.Request{Tenant: e.Tenant, Order: order, File: payroll.OrdersFile(e.Content, b.Payments)}
 }
 
 // checkRow rejects what a row of a batch cannot hold.

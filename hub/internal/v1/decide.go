@@ -2,6 +2,7 @@ package v1
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
@@ -57,8 +60,19 @@ func (h payments) submitOTP(r *rest.Request, p found, otp string) (found, error)
 	if next := public.Of(p.Payment, r.Viewer).NextAction; next == nil || next.Type != public.ActionOTP {
 		return p, invalidState(p, "does not wait for a one-time password")
 	}
-	if err := h.Intake.SubmitOTP(r, p.Terms.TransactionID, otp); err != nil {
-		return p, err
+	if err := intake.CheckText("otp", otp, intake.MaxOTP).Err(); err != nil {
+		return p, problemOf(err)
+	}
+	if p.view.Key == 0 { // It has left the engine.
+		return p, rest.Errorf(rest.NotFound, "this tenant has no such transfer")
+	}
+	switch err := h.Orders.Rails.SubmitOTP(r.Context(), p.view.Key, p.Payment, otp); {
+	case errors.Is(err, places.ErrNoOTPWanted), errors.Is(err, places.ErrTooManyOTPs):
+		return p, rest.Errorf(rest.InvalidState, "%v", err)
+	case errors.Is(err, places.ErrOTPUnknown):
+		return p, rest.Errorf(rest.Unavailable, "%v", err)
+	case err != nil:
+		return p, engineProblem(r.Context(), err, "")
 	}
 	return h.find.byKey(r.Context(), p.key)
 }

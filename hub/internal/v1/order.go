@@ -51,20 +51,20 @@ func (o PaymentRequest) Instruction() payment.Instruction {
 	}
 	return payment.Instruction{
 		From: profile(o.From), To: profile(o.To), Description: o.Description, Purpose: o.Purpose, Attributes: o.Attributes,
-		ExecuteAt: Millis(o.ExecuteAt), ExpiresAt: Millis(o.ExpiresAt), Labels: payment.Labels{Reference: o.Reference, Metadata: o.Metadata},
+		ExecuteAt: millis(o.ExecuteAt), ExpiresAt: millis(o.ExpiresAt), Labels: payment.Labels{Reference: o.Reference, Metadata: o.Metadata},
 	}
 }
 
-// Millis returns a time in Unix milliseconds. Only an absent time is 0.
-func Millis(t time.Time) int64 {
+// millis returns a time in Unix milliseconds. Only an absent time is 0.
+func millis(t time.Time) int64 {
 	if t.IsZero() {
 		return 0
 	}
 	return max(1, t.UnixMilli())
 }
 
-// EnvelopeOf returns the envelope of a request with its decoded body.
-func EnvelopeOf(r *rest.Request, body any) (intake.Envelope, error) {
+// envelopeOf returns the envelope of a request with its decoded body.
+func envelopeOf(r *rest.Request, body any) (intake.Envelope, error) {
 	key, err := r.IdempotencyKey()
 	if err != nil {
 		return intake.Envelope{}, err
@@ -122,6 +122,9 @@ var fieldNames = map[intake.Field]string{
 
 func fieldName(f intake.Field) string { return cmp.Or(fieldNames[f], string(f)) }
 
+// again ends the detail of a problem that a repeat may resolve.
+const again = "; repeat the same request with the same Idempotency-Key"
+
 // problemOf translates an error of package intake. It returns any other as it is, which makes it a 503.
 func problemOf(err error) error {
 	if invalid, ok := errors.AsType[*intake.InvalidError](err); ok {
@@ -134,7 +137,6 @@ func problemOf(err error) error {
 	if forbidden, ok := errors.AsType[*intake.ForbiddenError](err); ok {
 		return forbiddenAccount(fieldName(forbidden.Field))
 	}
-	const again = "; repeat the same request with the same Idempotency-Key"
 	var p *rest.Problem
 	switch {
 	case errors.As(err, new(*intake.ConflictError)):

@@ -25,7 +25,7 @@ func (h payments) create(r *rest.Request) (rest.Response, error) {
 	if err := r.Decode("PaymentRequest", &body); err != nil {
 		return rest.Response{}, err
 	}
-	envelope, err := EnvelopeOf(r, body)
+	envelope, err := envelopeOf(r, body)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -65,7 +65,7 @@ func (h payments) refund(r *rest.Request) (rest.Response, error) {
 	if err := r.Decode("RefundRequest", &order); err != nil {
 		return rest.Response{}, err
 	}
-	envelope, err := EnvelopeOf(r, order)
+	envelope, err := envelopeOf(r, order)
 	if err != nil { // a malformed request is reported before the state of the payment
 		return rest.Response{}, err
 	}
@@ -122,7 +122,7 @@ func (h payments) created(r *rest.Request, accepted intake.Accepted) (rest.Respo
 		return rest.Response{}, err
 	}
 	shown, err := h.showAfter(r, p, wait-time.Since(began))
-	return Started{Accepted: accepted}.response("/v1/payments/", shown.Body), err
+	return created("/v1/payments/"+accepted.Key.Key, accepted.Repeated, shown.Body), err
 }
 
 // show responds with the payment object, after the wait that the caller prefers.

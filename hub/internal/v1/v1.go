@@ -1,6 +1,6 @@
 // Package v1 serves the payments, parties and batches of /v1.
 //
-// It gives each order to package intake, which routes and starts it. One payment is read
+// It gives each order to package intake, which routes and starts it, and each batch to package payroll. One payment is read
 // from the engine, so it is current, and lists come from the operations store.
 package v1
 
@@ -16,29 +16,16 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
-// Intake is what package api does for /v1. An error that concerns the caller is a *rest.Problem.
-type Intake interface {
-	// Batch validates the rows of a batch and stores it, once for its idempotency key.
-	Batch(r *rest.Request, order BatchRequest) (Started, error)
-	// SubmitOTP passes the payer's one-time password on to the rail of a collection.
-	SubmitOTP(r *rest.Request, id, otp string) error
-}
-
-// Started names what an order has started.
-type Started struct {
-	intake.Accepted
-	Warnings []string
-}
-
 // API serves the routes. Store and BatchTotals are nil on a hub without an operations store.
 type API struct {
 	Orders  *intake.Service
-	Intake  Intake
+	Batches *payroll.Service
 	Engine  *sdk.Client
 	Tenants *tenant.Directory
 	Rails   func() (places.Set, error)
@@ -77,9 +64,10 @@ func (a *API) Routes() []rest.Route {
 	}
 }
 
-func (s Started) response(collection string, body any) rest.Response {
-	header := http.Header{"Location": {collection + s.Key.Key}}
-	if s.Repeated {
+// created is the response to a POST that has started something, now or before.
+func created(location string, repeated bool, body any) rest.Response {
+	header := http.Header{"Location": {location}}
+	if repeated {
 		header.Set("Idempotent-Replayed", "true")
 	}
 	return rest.Response{Status: http.StatusCreated, Header: header, Body: body}

@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"maps"
@@ -6,15 +6,16 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
 var totalLabel = regexp.MustCompile(`(?i)^(grand |sub[- ]?|sous-|gesamt)?(totals?|totale?s?|totaal|sum|summe|suma|somme|gesamt|jumla)\b`)
 
 // total reports whether a row is a total and not a payment: it has an amount or a label such as "Total", and names no party.
-// A total that is the sum of neither all rows above it nor those since the last total is a mistake, because rows are then
+// A total that is the sum of neither all rows above it nor those since the last total is a validation error, because rows are then
 // missing or misread.
-func (t *batchTable) total(where string, row sheet.Row) bool {
+func (t *table) total(where string, row sheet.Row) bool {
 	labelled, otherNumbers := false, false
 	for i, cell := range row.Cells {
 		switch {
@@ -34,10 +35,10 @@ func (t *batchTable) total(where string, row sheet.Row) bool {
 		return labelled
 	}
 	if !labelled && !strings.ContainsAny(t.text(row, csvNames.Amount), "0123456789") { // such as a row of units below the header
-		t.rows.add(codeFormat, where, "has no payee and no number as its amount, so it is neither a payment nor a total: delete it")
+		t.rows.add(intake.Malformed, where, "has no payee and no number as its amount, so it is neither a payment nor a total: delete it")
 		return true
 	}
-	if t.rows.count > 0 { // the sums lack the rows with mistakes
+	if t.rows.errorCount > 0 { // the sums lack the rows that are invalid
 		return true
 	}
 	before := t.subtotalled
@@ -53,7 +54,7 @@ func (t *batchTable) total(where string, row sheet.Row) bool {
 	text, _ := t.amount(row, currency) // an ambiguous amount is "", which does not parse
 	stated, err := money.Parse(text, currency)
 	if sum := t.rows.sums[currency]; err != nil || stated.Minor != sum.Minor && stated.Minor != sum.Minor-before[currency].Minor {
-		t.rows.add(codeFormat, where, "looks like a total, but its amount is not the sum of the rows above it: correct it or delete it")
+		t.rows.add(intake.Malformed, where, "looks like a total, but its amount is not the sum of the rows above it: correct it or delete it")
 	}
 	return true
 }

@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"fmt"
@@ -9,14 +9,15 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
-// csvNames are the columns that count, with the names of Payment Hub EE.
-var csvNames = batchFields{
+// csvNames are the columns that are read, with the names of Payment Hub EE.
+var csvNames = rowFields{
 	ID: "id", RequestID: "request_id", Mode: "payment_mode", PayerType: "payer_identifier_type", Payer: "payer_identifier",
-	PayeeType: "payee_identifier_type", Payee: "payee_identifier", PayeeFSP: "payee_dfsp_id", Amount: "amount", Currency: "currency", Note: "note",
-	BankCode: "bank_code", PayerName: "payer_name", PayeeName: "payee_name",
+	PayeeType: "payee_identifier_type", Payee: "payee_identifier", PayeeFSP: "payee_dfsp_id", Amount: "amount",
+	Currency: "currency", Note: "note", BankCode: "bank_code", PayerName: "payer_name", PayeeName: "payee_name",
 }
 
 var (
@@ -29,7 +30,7 @@ var (
 )
 
 func csvAll() (names []string) {
-	for _, field := range batchFieldList {
+	for _, field := range rowFieldList {
 		names = append(names, *field(&csvNames))
 	}
 	return names
@@ -56,14 +57,14 @@ func columnName(cell string) string {
 	return ""
 }
 
-// batchTable turns the rows of a CSV file or a workbook into payments. It implements sheet.Visitor.
-type batchTable struct {
-	rows    *batchRows
+// table turns the rows of a CSV file or a workbook into payments. It implements sheet.Visitor.
+type table struct {
+	rows    *rowList
 	format  sheet.Format
 	header  sheet.Row
 	columns []string // the name of each column; "" if it has none
 	// names has the standard name of each field, and shown what errors call it.
-	names, shown batchFields
+	names, shown rowFields
 	// unread are the indexes of the columns that have a heading and no entry in columns. Of them, payerName and payeeName are
 	// read apart, and each is -1 if it is absent.
 	unread               []int
@@ -82,17 +83,18 @@ type batchTable struct {
 }
 
 // readTable reads a CSV file or a workbook.
-func readTable(content []byte, own *ownSheet, rows *batchRows) {
-	switch err := sheet.Read(content, &batchTable{rows: rows, names: csvNames, own: own}); {
+func readTable(content []byte, own *ownSheet, rows *rowList) {
+	switch err := sheet.Read(content, &table{rows: rows, names: csvNames, own: own}); {
 	case err == sheet.ErrNoHeader:
-		rows.add(codeMissing, err.Where, "%s: it needs %s, in a workbook or separated by commas, semicolons or tabs", err.What, strings.Join(csvNeeded, ", "))
+		rows.add(intake.Missing, err.Where, "%s: it needs %s, in a workbook or separated by commas, semicolons or tabs",
+			err.What, strings.Join(csvNeeded, ", "))
 	case err != nil:
-		rows.add(codeSyntax, err.Where, "%s", err.What)
+		rows.add(intake.Unreadable, err.Where, "%s", err.What)
 	}
 }
 
 // IsHeader reports whether most cells name columns. A title such as "Currency,USD" does not count.
-func (t *batchTable) IsHeader(cells []string) bool {
+func (t *table) IsHeader(cells []string) bool {
 	if t.own != nil {
 		return slices.Equal(cells, t.own.headings)
 	}
@@ -115,7 +117,7 @@ func filled(cells []string) (n int) {
 }
 
 // Header checks the names of the columns.
-func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
+func (t *table) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
 	t.format, t.header = format, header
 	if t.own != nil {
 		header = t.applyLayout(header)
@@ -125,14 +127,14 @@ func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet
 		name, where := columnName(cell), fmt.Sprintf("line %d, column %d", header.Line, i+1)
 		switch {
 		case name != "" && slices.Contains(t.columns, name):
-			t.rows.add(codeFormat, where, "has the name of a column before it")
+			t.rows.add(intake.Malformed, where, "has the name of a column before it")
 		case t.readsNames(i):
 			t.unread = append(t.unread, i)
 		case name == "" && namesHeading.MatchString(foldName(cell)):
 			t.unread = append(t.unread, i)
 			t.rows.warn(fmt.Sprintf("column %d has names, which are not read or compared with those of the accounts", i+1))
 		case name == "" && cell != "":
-			t.rows.add(codeFormat, where, "has a name that is not a column of a batch: there are %s, and names such as payee_name",
+			t.rows.add(intake.Malformed, where, "has a name that is not a column of a batch: there are %s, and names such as payee_name",
 				strings.Join(csvKnown, ", "))
 		}
 		t.columns = append(t.columns, name)
@@ -141,36 +143,36 @@ func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet
 		t.names.RequestID = csvNames.ID
 	}
 	t.checkNeeded()
-	t.rows.columnsKnown = t.rows.count == 0
+	t.rows.columnsKnown = t.rows.errorCount == 0
 	for _, row := range above {
 		if looksLikePayment(row) || t.hasPayment(row) && filled(row.Cells) > 2 { // a title may be a label and a number
 			const problem = "looks like a payment, but is above the names of the columns in line %d"
-			t.rows.add(codeFormat, fmt.Sprintf("line %d", row.Line), problem, header.Line)
+			t.rows.add(intake.Malformed, fmt.Sprintf("line %d", row.Line), problem, header.Line)
 		}
 	}
 	t.shown = t.names
-	for _, field := range batchFieldList {
+	for _, field := range rowFieldList {
 		*field(&t.shown) = t.label(*field(&t.names))
 	}
-	return t.rows.count == 0
+	return t.rows.errorCount == 0
 }
 
-// checkNeeded notes an error for each value of a payment that the file lacks.
-func (t *batchTable) checkNeeded() {
+// checkNeeded adds an error for each value of a payment that the file lacks.
+func (t *table) checkNeeded() {
 	for _, name := range csvNeeded {
 		switch {
 		case slices.Contains(t.columns, name), t.shared[name] != "":
 		case name == csvNames.RequestID && (t.own != nil || t.names.RequestID != name):
 		case t.own != nil:
-			t.rows.add(codeMissing, name, "is missing: the layout has neither a column nor a shared value for it")
+			t.rows.add(intake.Missing, name, "is missing: the layout has neither a column nor a shared value for it")
 		default:
-			t.rows.add(codeMissing, fmt.Sprintf("line %d, %s", t.header.Line, name), "is missing: this line names the columns")
+			t.rows.add(intake.Missing, fmt.Sprintf("line %d, %s", t.header.Line, name), "is missing: this line names the columns")
 		}
 	}
 }
 
 // Row checks one row: a payment, a total, a signature, or the header again.
-func (t *batchTable) Row(row sheet.Row) bool {
+func (t *table) Row(row sheet.Row) bool {
 	where := fmt.Sprintf("line %d", row.Line)
 	if t.isExtra(where, row) {
 		return !t.rows.full()
@@ -178,9 +180,9 @@ func (t *batchTable) Row(row sheet.Row) bool {
 	if !t.certain(where, row) || filled(row.Cells) == 0 || !t.fitsHeader(where, row) {
 		return !t.rows.full()
 	}
-	f := batchFields{PayerName: t.name(row, t.payerName), PayeeName: t.name(row, t.payeeName)}
+	f := rowFields{PayerName: t.name(row, t.payerName), PayeeName: t.name(row, t.payeeName)}
 	var v violations
-	for _, field := range batchFieldList {
+	for _, field := range rowFieldList {
 		name := *field(&csvNames)
 		i := slices.Index(t.columns, name)
 		if i < 0 || i >= len(row.Cells) {
@@ -189,7 +191,7 @@ func (t *batchTable) Row(row sheet.Row) bool {
 		}
 		value, err := t.cell(row, i)
 		if err != nil {
-			v.add(codeFormat, t.label(name), "%s", err)
+			v.add(intake.Malformed, t.label(name), "%s", err)
 		}
 		*field(&f) = strings.Clone(value) // the cells of a row share one string, which would be kept whole
 	}
@@ -210,7 +212,7 @@ func (t *batchTable) Row(row sheet.Row) bool {
 }
 
 // complete adds what people leave out: the calling codes of phone numbers, and the id of a row in a sheet without ids.
-func (t *batchTable) complete(v *violations, f *batchFields) {
+func (t *table) complete(v *violations, f *rowFields) {
 	f.Payee = t.rows.nationalPhone(v, t.shown.Payee, f.PayeeType, f.Payee)
 	if !t.sharesPayer {
 		f.Payer = t.rows.nationalPhone(v, t.shown.Payer, f.PayerType, f.Payer)
@@ -220,15 +222,15 @@ func (t *batchTable) complete(v *violations, f *batchFields) {
 	}
 }
 
-// certain reports whether each cell that is read has a certain value, and notes an error for each that has none.
-func (t *batchTable) certain(where string, row sheet.Row) bool {
+// certain reports whether each cell that is read has a certain value, and adds an error for each that has none.
+func (t *table) certain(where string, row sheet.Row) bool {
 	var v violations
 	for i, name := range t.columns {
 		if name == "" || slices.Contains(csvIgnored, name) {
 			continue
 		}
 		if err := row.Check(i, name == csvNames.Amount); err != nil {
-			v.add(codeFormat, t.label(name), "%s", err)
+			v.add(intake.Malformed, t.label(name), "%s", err)
 		}
 	}
 	t.rows.addAll(where, v)
@@ -236,7 +238,7 @@ func (t *batchTable) certain(where string, row sheet.Row) bool {
 }
 
 // cell returns the value of cell i as its column needs it.
-func (t *batchTable) cell(row sheet.Row, i int) (string, error) {
+func (t *table) cell(row sheet.Row, i int) (string, error) {
 	name, text := t.columns[i], row.Cells[i]
 	if t.format.GuessedEncoding && strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII && !unicode.IsSpace(r) }) {
 		if name == csvNames.Payer || name == csvNames.Payee {
@@ -261,7 +263,7 @@ func hidesDecimals(row sheet.Row, column int, decimal, fraction string) bool {
 	return row.Shown != nil && !strings.Contains(row.Shown[column], "."+fraction) && decimal != row.Shown[column]
 }
 
-func (t *batchTable) amount(row sheet.Row, currency string) (string, error) {
+func (t *table) amount(row sheet.Row, currency string) (string, error) {
 	scale, known := money.Currency(strings.ToUpper(currency)).Scale() // an unknown currency is reported with the row
 	i := slices.Index(t.columns, csvNames.Amount)
 	decimal, err := row.Decimal(i, t.format, scale)
@@ -275,17 +277,17 @@ func (t *batchTable) amount(row sheet.Row, currency string) (string, error) {
 }
 
 // text returns the cell of a column, or else the value that all rows share; "" if there is neither.
-func (t *batchTable) text(row sheet.Row, column string) string {
+func (t *table) text(row sheet.Row, column string) string {
 	if i := slices.Index(t.columns, column); i >= 0 && i < len(row.Cells) {
 		return row.Cells[i]
 	}
 	return t.shared[column]
 }
 
-// fitsHeader reports whether every value of a row is in a named column, and notes a mistake if not.
-func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
+// fitsHeader reports whether every value of a row is in a named column, and reports a validation error if not.
+func (t *table) fitsHeader(where string, row sheet.Row) bool {
 	if filled(row.Cells) == 1 {
-		t.rows.add(codeFormat, where, "has a single value, so it is neither a payment nor a total: complete it or delete it")
+		t.rows.add(intake.Malformed, where, "has a single value, so it is neither a payment nor a total: complete it or delete it")
 		return false
 	}
 	named := len(t.columns)
@@ -295,23 +297,24 @@ func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
 	if t.format.Separator != 0 && len(row.Cells) != len(t.columns) {
 		// An unquoted 10,50 is two cells, and the row is too long by an empty cell if its last one was empty.
 		after := slices.Index(t.columns, csvNames.Amount) + 1
-		split := t.format.Separator == ',' && after < len(row.Cells) && row.Cells[after] != "" && strings.Trim(row.Cells[after], "0123456789.") == ""
+		digitsFollow := after < len(row.Cells) && row.Cells[after] != "" && strings.Trim(row.Cells[after], "0123456789.") == ""
+		split := t.format.Separator == ',' && digitsFollow
 		if split || len(row.Cells) < named || filled(row.Cells[named:]) > 0 {
 			hint := ""
 			if split {
 				hint = ": an amount with a comma must be in quotes"
 			}
-			t.rows.add(codeFormat, where, "has %d columns, and the first line names %d%s", len(row.Cells), len(t.columns), hint)
+			t.rows.add(intake.Malformed, where, "has %d columns, and the first line names %d%s", len(row.Cells), len(t.columns), hint)
 			return false
 		}
 	}
 	if t.splitThousands(row) {
-		t.rows.add(codeFormat, where, "has an amount that seems to go on in the next column: an amount with a comma must be in quotes")
+		t.rows.add(intake.Malformed, where, "has an amount that seems to go on in the next column: an amount with a comma must be in quotes")
 		return false
 	}
 	for i, cell := range row.Cells {
 		if cell != "" && (i >= named || t.columns[i] == "" && !slices.Contains(t.unread, i)) {
-			t.rows.add(codeFormat, fmt.Sprintf("%s, column %d", where, i+1), "has a value, but its column has no name")
+			t.rows.add(intake.Malformed, fmt.Sprintf("%s, column %d", where, i+1), "has a value, but its column has no name")
 			return false
 		}
 	}
@@ -322,7 +325,7 @@ func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
 var thousands = regexp.MustCompile(`^\d{1,3},(\d{3}\.\d+|0\d\d)$`)
 
 // splitThousands reports whether an unquoted amount has spilled into the next column. The row has the right length if it omits its note.
-func (t *batchTable) splitThousands(row sheet.Row) bool {
+func (t *table) splitThousands(row sheet.Row) bool {
 	i := slices.Index(t.columns, csvNames.Amount)
 	return t.format.Separator == ',' && i+1 < len(row.Cells) && thousands.MatchString(row.Cells[i]+","+row.Cells[i+1])
 }

@@ -1,4 +1,4 @@
-package api
+package jsonbody
 
 import (
 	"encoding/json"
@@ -6,12 +6,13 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
-// spelling notes keys that differ from a field's name in case alone. Go's reader would take them for the field, others
+// spelling reports keys that differ from a field's name in case alone. Go's reader would accept them as the field, others
 // would not, and two readers of one request must not see two requests.
-func spelling(body []byte, t reflect.Type, path string, v *violations) {
+func spelling(body []byte, t reflect.Type, path string, v *intake.Violations) {
 	switch t.Kind() {
 	case reflect.Pointer:
 		spelling(body, t.Elem(), path, v)
@@ -33,6 +34,14 @@ func spelling(body []byte, t reflect.Type, path string, v *violations) {
 			}
 		}
 	}
+}
+
+// FieldNames returns the names in JSON of a struct's fields.
+func FieldNames(value any) (names []string) {
+	for _, f := range jsonFields(reflect.TypeOf(value)) {
+		names = append(names, f.name)
+	}
+	return names
 }
 
 // jsonField is a field of a request under its name in JSON.
@@ -67,10 +76,10 @@ func jsonFields(t reflect.Type) (fields []jsonField) {
 }
 
 // misspelt looks for a field that is not there under a name that differs in case.
-func misspelt(object map[string]json.RawMessage, name, path string, v *violations) {
+func misspelt(object map[string]json.RawMessage, name, path string, v *intake.Violations) {
 	for key := range object {
 		if name != "" && strings.EqualFold(key, name) {
-			v.add(codeFormat, path+name, "has the wrong letter case")
+			v.Add(intake.Malformed, intake.Field(path+name), "has the wrong letter case")
 			return // one body has no two keys that differ in case alone
 		}
 	}

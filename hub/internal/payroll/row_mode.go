@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"maps"
@@ -6,20 +6,21 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
 )
 
 // checkMode checks the mode of a row that is on no rail. Payment Hub EE's files mix its two modes, and a tenant here pays in one way.
 // The other mode is accepted only where that cannot change who is paid: an account number may exist at several institutions.
-func (b *batchRows) checkMode(v *violations, names *batchFields, f batchFields, payee contract.Party) {
-	mode, own := strings.ToLower(f.Mode), paymentModes[b.caller.Scheme]
+func (l *rowList) checkMode(v *violations, names *rowFields, f rowFields, payee contract.Party) {
+	mode, own := strings.ToLower(f.Mode), paymentModes[l.owner.Scheme]
 	unambiguous := f.PayeeFSP != "" || slices.Contains([]string{"MSISDN", "EMAIL", "IBAN"}, payee.Type)
 	switch {
 	case mode == "", mode == own:
 	case !slices.Contains(slices.Collect(maps.Values(paymentModes)), mode):
-		v.add(codeFormat, names.Mode, "must be %s, or empty: that is how this tenant pays", own)
+		v.add(intake.Malformed, names.Mode, "must be %s, or empty: that is how this tenant pays", own)
 	case unambiguous:
-		b.warn("rows with the mode " + mode + " are paid like the others, because this tenant pays by " + own)
+		l.warn("rows with the mode " + mode + " are paid like the others, because this tenant pays by " + own)
 	default:
-		v.add(codeMissing, names.PayeeFSP, "is missing: this tenant pays by %s, so a row with the mode %s needs it", own, mode)
+		v.add(intake.Missing, names.PayeeFSP, "is missing: this tenant pays by %s, so a row with the mode %s needs it", own, mode)
 	}
 }

@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"fmt"
@@ -7,14 +7,14 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
 // ownSheet is a sheet with an operator's own headings.
 type ownSheet struct {
 	headings []string
-	layout   payroll.Layout
+	layout   Layout
 }
 
 // layoutFields are the standard columns that a heading can stand for.
@@ -23,7 +23,7 @@ var layoutFields = append(csvAll(), csvNames.PayerName, csvNames.PayeeName)
 // standardField returns the standard column that a heading names, or "".
 func standardField(heading string) string {
 	if slices.Contains(csvIgnored, columnName(heading)) {
-		return payroll.Ignore
+		return Ignore
 	}
 	for _, field := range layoutFields {
 		if foldName(field) == foldName(heading) {
@@ -34,15 +34,15 @@ func standardField(heading string) string {
 }
 
 // applyLayout returns a header with the standard names. A column that is not read has no name there.
-func (t *batchTable) applyLayout(header sheet.Row) sheet.Row {
+func (t *table) applyLayout(header sheet.Row) sheet.Row {
 	layout := t.own.layout
 	t.labels, t.shared = map[string]string{}, map[string]string{
 		csvNames.PayerType: layout.Payer.Type, csvNames.Payer: layout.Payer.ID, csvNames.PayeeType: layout.PayeeType,
 		csvNames.Currency: layout.Currency, csvNames.PayeeFSP: layout.Institution,
 	}
 	for _, column := range layout.Columns {
-		if !slices.ContainsFunc(header.Cells, func(cell string) bool { return payroll.SameHeading(cell, column.Heading) }) {
-			t.rows.add(codeMissing, fmt.Sprintf("line %d", header.Line), "has no column %.40q, which the layout names", column.Heading)
+		if !slices.ContainsFunc(header.Cells, func(cell string) bool { return SameHeading(cell, column.Heading) }) {
+			t.rows.add(intake.Missing, fmt.Sprintf("line %d", header.Line), "has no column %.40q, which the layout names", column.Heading)
 		}
 	}
 	fields := make([]string, len(header.Cells))
@@ -54,14 +54,14 @@ func (t *batchTable) applyLayout(header sheet.Row) sheet.Row {
 		}
 		switch {
 		case heading == "":
-		case field == payroll.Ignore:
+		case field == Ignore:
 			t.unread, ignored = append(t.unread, i), append(ignored, heading)
 		case !slices.Contains(layoutFields, field):
-			t.rows.add(codeFormat, where, "needs a field: %s, or one of %s", payroll.Ignore, strings.Join(layoutFields, ", "))
+			t.rows.add(intake.Malformed, where, "needs a field: %s, or one of %s", Ignore, strings.Join(layoutFields, ", "))
 		case t.labels[field] != "":
-			t.rows.add(codeFormat, where, "cannot be %s, because the column %.40q is that", field, t.labels[field])
+			t.rows.add(intake.Malformed, where, "cannot be %s, because the column %.40q is that", field, t.labels[field])
 		case t.shared[field] != "":
-			t.rows.add(codeFormat, where, "cannot be %s, because all rows share one value of that", field)
+			t.rows.add(intake.Malformed, where, "cannot be %s, because all rows share one value of that", field)
 		default:
 			fields[i], t.labels[field] = field, heading
 		}
@@ -75,31 +75,31 @@ func (t *batchTable) applyLayout(header sheet.Row) sheet.Row {
 }
 
 // checkShared validates the values that all rows share, so that an error in one of them is not reported for each row.
-func (t *batchTable) checkShared() {
+func (t *table) checkShared() {
 	var v violations
 	layout := t.own.layout
 	if layout.Payer.SubID != "" || layout.Payer.FSP != "" {
-		v.add(codeFormat, "payer", "must have only a type and an identifier")
+		v.add(intake.Malformed, "payer", "must have only a type and an identifier")
 	}
 	if layout.Payer.ID != "" && layout.Payer.Type != "" {
 		t.shared[csvNames.Payer] = t.rows.nationalPhone(&v, "payer", layout.Payer.Type, layout.Payer.ID)
-		batchParty(&v, "payer's type", layout.Payer.Type, "payer", t.shared[csvNames.Payer])
+		parseParty(&v, "payer's type", layout.Payer.Type, "payer", t.shared[csvNames.Payer])
 		t.sharesPayer = true
 	}
-	if layout.PayeeType != "" && !slices.Contains(partyTypes, partyType(layout.PayeeType)) {
-		v.add(codeFormat, "payeeType", "must be one of %s", strings.Join(partyTypes, ", "))
+	if layout.PayeeType != "" && !slices.Contains(intake.PartyTypes, partyType(layout.PayeeType)) {
+		v.add(intake.Malformed, "payeeType", "must be one of %s", strings.Join(intake.PartyTypes, ", "))
 	}
 	if layout.Currency != "" {
-		validateMoney(&v, "amount", "currency", contract.Amount{Value: "1", Currency: strings.ToUpper(layout.Currency)})
+		v.checkMoney("amount", "currency", contract.Amount{Value: "1", Currency: strings.ToUpper(layout.Currency)})
 	}
 	if layout.Institution != "" {
-		t.rows.route(&v, &batchFields{PayeeFSP: "rail"}, batchFields{PayeeFSP: layout.Institution}, contract.Party{})
+		t.rows.route(&v, &rowFields{PayeeFSP: "rail"}, rowFields{PayeeFSP: layout.Institution}, contract.Party{})
 	}
 	t.rows.addAll("the layout", v)
 }
 
 // label returns what the file calls a column.
-func (t *batchTable) label(column string) string {
+func (t *table) label(column string) string {
 	if heading := t.labels[column]; heading != "" {
 		return heading
 	}
@@ -108,24 +108,24 @@ func (t *batchTable) label(column string) string {
 
 // hasPayment reports whether a row of an own sheet has a payee and an amount. Such a sheet may lack the types of parties, by which
 // a payment is otherwise told from a title, a total or a signature.
-func (t *batchTable) hasPayment(row sheet.Row) bool {
+func (t *table) hasPayment(row sheet.Row) bool {
 	payee := t.text(row, csvNames.Payee)
 	isLabel := totalLabel.MatchString(payee) && !strings.ContainsAny(payee, "@0123456789")
-	return t.own != nil && payee != "" && !isLabel && payroll.IsNumber(t.text(row, csvNames.Amount))
+	return t.own != nil && payee != "" && !isLabel && IsNumber(t.text(row, csvNames.Amount))
 }
 
 // onlyTotal matches a cell that cannot be a name.
 var onlyTotal = regexp.MustCompile(`(?i)^(grand |sub[- ]?|sous-)?totals?:?$`)
 
-// isExtra reports whether a row is no payment, and notes an error if that is not certain.
-func (t *batchTable) isExtra(where string, row sheet.Row) bool {
+// isExtra reports whether a row is no payment, and adds an error if that is not certain.
+func (t *table) isExtra(where string, row sheet.Row) bool {
 	switch {
 	case slices.Equal(row.Cells, t.header.Cells):
 		return true
 	case !t.hasPayment(row):
 		return t.total(where, row) || t.signature(where, row)
 	case slices.ContainsFunc(row.Cells, onlyTotal.MatchString): // A spreadsheet adds up phone numbers too.
-		t.rows.add(codeFormat, where, "looks like a total, but has a payee: delete one or the other")
+		t.rows.add(intake.Malformed, where, "looks like a total, but has a payee: delete one or the other")
 		return true
 	}
 	return false

@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 )
 
 // readsNames reports whether a column has the payer's or the payee's whole name. Of two such columns, the first counts.
-func (t *batchTable) readsNames(column int) bool {
+func (t *table) readsNames(column int) bool {
 	return column == t.payerName || column == t.payeeName
 }
 
@@ -21,49 +21,48 @@ func nameColumn(header sheet.Row, name string) int {
 }
 
 // name returns the name in a column. One that cannot be read gives a warning, because a rail that needs it rejects the row.
-func (t *batchTable) name(row sheet.Row, column int) string {
+func (t *table) name(row sheet.Row, column int) string {
 	if column < 0 || column >= len(row.Cells) {
 		return ""
 	}
 	name, err := t.cell(row, column)
-	if err != nil || row.Check(column, false) != nil || len(name) > maxName {
+	if err != nil || row.Check(column, false) != nil || len(name) > intake.MaxName {
 		t.rows.warn("a name is too long or has no certain value, and was not read")
 		return ""
 	}
-	return oneLine(name)
+	return intake.OneLine(name)
 }
 
 // checkParties validates the names and the bank code of a row.
-func (b *batchRows) checkParties(v *violations, names *batchFields, row contract.BatchRow) {
-	text(v, names.BankCode, row.BankCode, maxCode)
-	if len(row.PayerName) > maxName || len(row.PayeeName) > maxName {
-		v.add(codeFormat, "a name", "must have at most %d bytes", maxName)
+func (l *rowList) checkParties(v *violations, names *rowFields, row contract.BatchRow) {
+	v.checkText(names.BankCode, row.BankCode, intake.MaxBankCode)
+	if len(row.PayerName) > intake.MaxName || len(row.PayeeName) > intake.MaxName {
+		v.add(intake.Malformed, "a name", "must have at most %d bytes", intake.MaxName)
 	}
-	onRail := b.caller.HasRail(row.PayeeTenant)
+	onRail := l.owner.HasRail(row.PayeeTenant)
 	if row.BankCode != "" && !onRail {
-		v.add(codeFormat, names.BankCode, "must be empty: the row is not paid on a rail, so it would not reach that bank")
+		v.add(intake.Malformed, names.BankCode, "must be empty: the row is not paid on a rail, so it would not reach that bank")
 	}
-	if onRail && b.required != nil {
-		b.required(v, names, row)
+	if onRail && l.required != nil {
+		l.required(v, names, row)
 	}
 }
 
-// rowCheck notes the fields that a row lacks for its rail. names says what they are called in its file.
-type rowCheck func(v *violations, names *batchFields, row contract.BatchRow)
+// rowCheck reports the fields that a row lacks for its rail. names has the file's names for them.
+type rowCheck func(v *violations, names *rowFields, row contract.BatchRow)
 
 // rowRequirements returns the check of a batch's rows. It reads each rail's capabilities once.
 func rowRequirements(ctx context.Context, service *intake.Service, owner tenant.Tenant, order contract.BatchOrder) rowCheck {
 	known := map[string]rail.Capabilities{}
-	return func(v *violations, names *batchFields, row contract.BatchRow) {
+	return func(v *violations, names *rowFields, row contract.BatchRow) {
 		can, read := known[row.PayeeTenant]
 		if !read {
 			can = service.Capabilities(ctx, owner.ID, row.PayeeTenant)
 			known[row.PayeeTenant] = can
 		}
-		if misfits := intake.RowMisfits(can, intake.RowOrder(owner, order, row), row.PayeeTenant); len(misfits) > 0 {
-			*v = append(*v, outcome{names: map[intake.Field]string{
-				intake.FieldPayeeName: names.PayeeName, intake.FieldPayeeBankCode: names.BankCode, intake.FieldDescription: names.Note,
-			}}.violations(misfits)...)
+		inFile := map[intake.Field]string{
+			intake.FieldPayeeName: names.PayeeName, intake.FieldPayeeBankCode: names.BankCode, intake.FieldDescription: names.Note,
 		}
+		v.addRenamed(intake.RowMisfits(can, intake.RowOrder(owner, order, row), row.PayeeTenant), inFile)
 	}
 }

@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"context"
@@ -10,13 +10,10 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 )
 
-// GuardPayrolls rejects a caller's retry of a batch that an operator has prepared; default false.
-func GuardPayrolls(on bool) Option { return func(a *API) { a.guardsPayrolls = on } }
-
 // checkOwnBatch keeps a payment client from redirecting a row that two users have approved, or paying one that they have cancelled.
 // Every earlier attempt counts, because the client may have retried the row before the guard was on.
-func (b Batches) checkOwnBatch(ctx context.Context, r batch.Retry, last contract.BatchOrder) error {
-	if !b.API.guardsPayrolls || r.Order.Draft {
+func (s *Service) checkOwnBatch(ctx context.Context, r batch.Retry, last contract.BatchOrder) error {
+	if !s.deps.GuardsPayrolls || r.Order.Draft {
 		return nil
 	}
 	denial := fmt.Errorf("two users have approved this batch, so it needs an operator's retry with an approver: %w", batch.ErrNotRetryable)
@@ -27,7 +24,7 @@ func (b Batches) checkOwnBatch(ctx context.Context, r batch.Retry, last contract
 		return nil
 	}
 	for _, id := range last.Retry.Of {
-		earlier, _, err := batch.Submitted(ctx, b.API.engine, r.Tenant, id)
+		earlier, _, err := batch.Submitted(ctx, s.deps.Engine, r.Tenant, id)
 		if earlier.Draft || errors.Is(err, sdk.ErrNotFound) { // one that has expired may have been a draft
 			return denial
 		}

@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"regexp"
@@ -6,7 +6,7 @@ import (
 	"unicode"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 )
 
@@ -14,19 +14,19 @@ import (
 // is how spreadsheets mark text.
 var writtenPhone = regexp.MustCompile(`^'?\(?\+?[0-9()\p{Pd}\p{Zs}]+$`)
 
-// batchParty returns the party of a row without the formatting that people add, and validates it.
-func batchParty(v *violations, typeField, kind, idField, id string) contract.Party {
+// parseParty returns the party of a row without the formatting that people add, and validates it.
+func parseParty(v *violations, typeField, kind, idField, id string) contract.Party {
 	party := contract.Party{Type: partyType(strings.TrimSpace(kind)), ID: id}
 	switch {
 	case party.Type == "MSISDN" && writtenPhone.MatchString(id):
 		party.ID = phoneDigits(id)
 	case party.Type == "IBAN" && id != "":
 		if party.ID = strings.ToUpper(strings.Join(strings.Fields(id), "")); !isoxml.ValidIBAN(party.ID) {
-			v.add(codeFormat, idField, "is not an IBAN, or its check digits do not match: look for a typing error")
+			v.add(intake.Malformed, idField, "is not an IBAN, or its check digits do not match: look for a typing error")
 			return party
 		}
 	}
-	validateIdentifier(v, typeField, party.Type, idField, party.ID)
+	v.checkIdentifier(typeField, party.Type, idField, party.ID)
 	return party
 }
 
@@ -45,13 +45,13 @@ func phoneDigits(written string) string {
 }
 
 // nationalPhone gives a phone number that a person has written the calling code of the tenant's country, if it lacks one.
-func (b *batchRows) nationalPhone(v *violations, field, kind, id string) string {
-	if b.caller.Country == "" || b.stored != nil || partyType(kind) != "MSISDN" || !writtenPhone.MatchString(id) {
+func (l *rowList) nationalPhone(v *violations, field, kind, id string) string {
+	if l.owner.Country == "" || l.stored != nil || partyType(kind) != "MSISDN" || !writtenPhone.MatchString(id) {
 		return id
 	}
-	number, err := payroll.InternationalPhone(b.caller.Country, phoneDigits(id))
+	number, err := InternationalPhone(l.owner.Country, phoneDigits(id))
 	if err != nil {
-		v.add(codeFormat, field, "%s", err)
+		v.add(intake.Malformed, field, "%s", err)
 	}
 	return number
 }

@@ -1,4 +1,4 @@
-package intake
+package payroll
 
 import (
 	"context"
@@ -15,21 +15,30 @@ import (
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
-// BatchKey is the idempotency key of a batch. As that of a payment, it names the next id once its batch has left the engine.
-type BatchKey struct {
-	Engine  batch.Engine
-	Archive *archive.Archive
+// batchKey is the idempotency key of a batch. As that of a payment, it names the next id once its batch has left the engine.
+type batchKey struct {
+	Engine    batch.Engine
+	Registers register.Engine
+	Archive   *archive.Archive
 	// Retention is the engine's. If it is zero, a key always names its first id.
 	Retention       time.Duration
 	Tenant, FirstID string
 }
 
-func (k BatchKey) history() batchkey.History {
-	return batchkey.HistoryOf(register.Adapt(k.Engine), k.Tenant, k.FirstID)
+// keyOf returns the key of an order, which has the key's first id until it is stored.
+func (s *Service) keyOf(tenantID string, order contract.BatchOrder) batchKey {
+	return batchKey{
+		Engine: s.deps.Engine, Registers: s.deps.Registers, Archive: s.deps.Archive, Retention: s.deps.KeyRetention,
+		Tenant: tenantID, FirstID: order.ID,
+	}
+}
+
+func (k batchKey) history() batchkey.History {
+	return batchkey.HistoryOf(k.Registers, k.Tenant, k.FirstID)
 }
 
 // Submitted is [batch.Submitted] for the batch that the key names now.
-func (k BatchKey) Submitted(ctx context.Context) (contract.BatchOrder, batch.Receipt, error) {
+func (k batchKey) Submitted(ctx context.Context) (contract.BatchOrder, batch.Receipt, error) {
 	uses, err := k.history().Read(ctx)
 	if err != nil {
 		return contract.BatchOrder{}, batch.Receipt{}, err
@@ -38,7 +47,7 @@ func (k BatchKey) Submitted(ctx context.Context) (contract.BatchOrder, batch.Rec
 }
 
 // submitted also tries the first id, under which an earlier release stores every batch without recording a use.
-func (k BatchKey) submitted(ctx context.Context, uses []batchkey.Use) (contract.BatchOrder, batch.Receipt, error) {
+func (k batchKey) submitted(ctx context.Context, uses []batchkey.Use) (contract.BatchOrder, batch.Receipt, error) {
 	if last := lastUse(uses); last.ID != "" && last.ID != k.FirstID {
 		order, receipt, err := batch.Submitted(ctx, k.Engine, k.Tenant, last.ID)
 		if !errors.Is(err, sdk.ErrNotFound) {
@@ -49,11 +58,11 @@ func (k BatchKey) submitted(ctx context.Context, uses []batchkey.Use) (contract.
 }
 
 // Assign gives a submission the id that the key names. It records that first, so every repeat and concurrent request gets the same one.
-func (k BatchKey) Assign(ctx context.Context, s *batch.Submission) error {
+func (k batchKey) Assign(ctx context.Context, s *batch.Submission) error {
 	return transient.Retry(ctx, func() error { return k.assign(ctx, s) })
 }
 
-func (k BatchKey) assign(ctx context.Context, s *batch.Submission) error {
+func (k batchKey) assign(ctx context.Context, s *batch.Submission) error {
 	uses, err := k.history().Read(ctx)
 	if err != nil {
 		return err
@@ -93,7 +102,7 @@ func (k BatchKey) assign(ctx context.Context, s *batch.Submission) error {
 
 // idAfter returns the id that follows a use whose batch the engine lacks. Within the retention, that batch is being uploaded or was
 // lost in a restore, so a repeat must get its id.
-func (k BatchKey) idAfter(last batchkey.Use, now int64) string {
+func (k batchKey) idAfter(last batchkey.Use, now int64) string {
 	switch {
 	case last.ID == "":
 		return k.FirstID

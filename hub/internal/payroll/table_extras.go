@@ -1,4 +1,4 @@
-package api
+package payroll
 
 import (
 	"fmt"
@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
@@ -27,14 +27,14 @@ const (
 )
 
 func hasPartyType(row sheet.Row) bool {
-	return slices.ContainsFunc(row.Cells, func(cell string) bool { return slices.Contains(partyTypes, partyType(cell)) })
+	return slices.ContainsFunc(row.Cells, func(cell string) bool { return slices.Contains(intake.PartyTypes, partyType(cell)) })
 }
 
 // looksLikePayment is for rows that are not below the header, so that their columns are not known.
 func looksLikePayment(row sheet.Row) bool { return filled(row.Cells) >= 5 && hasPartyType(row) }
 
-// signature reports whether a row is a line such as "Prepared by: Ada", and notes a warning if so.
-func (t *batchTable) signature(where string, row sheet.Row) bool {
+// signature reports whether a row is a line such as "Prepared by: Ada", and adds a warning if so.
+func (t *table) signature(where string, row sheet.Row) bool {
 	first := slices.IndexFunc(row.Cells, func(cell string) bool { return cell != "" })
 	if first < 0 || !signatureLabel.MatchString(row.Cells[first]) || hasPartyType(row) {
 		return false
@@ -54,10 +54,10 @@ func (t *batchTable) signature(where string, row sheet.Row) bool {
 
 const maxSignatureWarnings = 5
 
-// Elsewhere rejects payments on another visible worksheet, and notes a warning for each worksheet that is not read.
-func (t *batchTable) Elsewhere(worksheet string, visible bool, row sheet.Row) bool {
-	if visible && (looksLikePayment(row) || t.hasPayment(row) && payroll.IsNumber(t.text(row, csvNames.Payee))) {
-		t.rows.add(codeFormat, fmt.Sprintf("worksheet %.40q, line %d", worksheet, row.Line),
+// Elsewhere rejects payments on another visible worksheet, and adds a warning for each worksheet that is not read.
+func (t *table) Elsewhere(worksheet string, visible bool, row sheet.Row) bool {
+	if visible && (looksLikePayment(row) || t.hasPayment(row) && IsNumber(t.text(row, csvNames.Payee))) {
+		t.rows.add(intake.Malformed, fmt.Sprintf("worksheet %.40q, line %d", worksheet, row.Line),
 			"looks like a payment, but only the worksheet with the names of the columns is read: move the rows there, or delete them")
 		return false
 	}
