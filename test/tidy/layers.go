@@ -101,6 +101,10 @@ var layers = []layer{
 	{"hub/internal/intake", slices.Concat(belowHub, []string{
 		"hub/batch", "hub/callback", "hub/internal/authoring/deployed", "hub/internal/payments", "hub/tenant", "internal/auth",
 	})},
+	{"hub/internal/jsonbody", []string{"hub/internal/intake"}},
+	{"hub/internal/payroll", slices.Concat(belowHub, []string{
+		"hub/batch", "hub/internal/intake", "hub/internal/jsonbody", "hub/internal/payments", "hub/internal/sheet", "hub/ops", "hub/tenant",
+	})},
 	{"hub/internal/authoring", slices.Concat(belowHub, []string{
 		"engine", "hub/internal/intake", "hub/internal/payments", "hub/internal/server/config", "hub/ops", "hub/tenant",
 	})},
