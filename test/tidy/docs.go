@@ -13,6 +13,7 @@ import (
 const (
 	indexPage        = "docs/README.md"
 	architecturePage = "docs/architecture.md"
+	packagesPage     = "docs/contributing/packages.md"
 )
 
 var (
@@ -64,13 +65,13 @@ func checkPagePaths(h *House) (found []Offence) {
 	return found
 }
 
-// checkArchitecture reports packages that the architecture page does not name, either in full or relative to a parent on the same line.
+// checkArchitecture reports packages that the page of packages does not name, either in full or relative to a parent on the same line.
 func checkArchitecture(h *House) (found []Offence) {
-	if !slices.Contains(h.Documents, architecturePage) {
+	if !slices.Contains(h.Documents, packagesPage) {
 		return nil
 	}
 	named := map[string]bool{}
-	for line := range strings.Lines(h.read(architecturePage)) {
+	for line := range strings.Lines(h.read(packagesPage)) {
 		spans := codeSpan.FindAllStringSubmatch(line, -1)
 		for _, parent := range spans {
 			named[parent[1]] = true
@@ -81,7 +82,7 @@ func checkArchitecture(h *House) (found []Offence) {
 	}
 	for _, p := range h.Packages {
 		if !named[p.Path] && !strings.HasPrefix(p.Path, "test/") {
-			found = append(found, Offence{Where: p.Path, Name: p.Path, What: "is missing from the package tables of " + architecturePage})
+			found = append(found, Offence{Where: p.Path, Name: p.Path, What: "is missing from the package tables of " + packagesPage})
 		}
 	}
 	return found

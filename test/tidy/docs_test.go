@@ -13,8 +13,8 @@ func TestDocsRulesFindWhatIsMissing(t *testing.T) {
 		{Path: "hub", Files: []*File{{Path: "hub/hub.go"}}}, {Path: "hub/api"}, {Path: "hub/new"}, {Path: "test/suite"},
 	}}
 	for name, text := range map[string]string{
-		indexPage:            "[a](architecture.md#packages), [b](adr/README.md), [older flows](guides/a.md)",
-		architecturePage:     "| `hub` | `api` |\n| `engine` | `new` |\n",
+		indexPage:            "[a](contributing/packages.md#packages), [b](adr/README.md), [older flows](guides/a.md)",
+		packagesPage:         "| `hub` | `api` |\n| `engine` | `new` |\n",
 		"docs/adr/README.md": "[1](1.md)",
 		"docs/adr/1.md":      "[not an index](../orphan.md)",
 		"docs/guides/a.md":   "Legs.\nA flow without\nlegs.",

@@ -13,7 +13,7 @@ import (
 )
 
 // maxArchitectureLines keeps docs/architecture.md a map that a newcomer reads to the end.
-const maxArchitectureLines = 200
+const maxArchitectureLines = 125
 
 var (
 	link    = regexp.MustCompile(`\]\(([^)\s]+)(?:\s+"[^"]*")?\)`)
