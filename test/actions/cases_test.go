@@ -14,8 +14,6 @@ type actionCase struct {
 	rail railKind
 	// onlyIfListed is set if the state can be reached only while operations.fourEyes lists the kind.
 	onlyIfListed bool
-	// gaps are the safeguards that the case is known to lack. The test fails for a gap that has been closed, so remove it then.
-	gaps gap
 	// prepare brings the hub into a state in which the action can be requested, and returns the request. It must neither depend on
 	// other cases of its hub nor disturb them.
 	prepare func(*scene) request
@@ -31,56 +29,45 @@ const (
 	restoredHub    hubKind = "restored"
 )
 
-type gap uint
-
-const (
-	repeatWhileWaiting gap = 1 << iota // A repeat does not return the action that waits for its approval.
-	repeatAfterRun                     // A repeat does not return the action that has run.
-	masking                            // A viewer sees personal data.
-	ownTenant                          // An operator who is limited to greenbank has the permission, but its request fails.
-
-	anyRepeat = repeatWhileWaiting | repeatAfterRun
-)
-
 var table = []actionCase{
 	// Instances.
-	{name: "retry", kind: contract.ActionRetry, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "retry", kind: contract.ActionRetry, prepare: func(s *scene) request {
 		return withReason("/api/v1/incidents/" + s.incident().key + "/resolve")
 	}},
-	{name: "retry-many", kind: contract.ActionRetry, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "retry-many", kind: contract.ActionRetry, prepare: func(s *scene) request {
 		return withReason("/api/v1/incidents/resolve", `"incidentKeys":["`+s.incident().key+`"]`, `"retries":5`)
 	}},
 	{name: "retry-v2", kind: contract.ActionRetry, prepare: func(s *scene) request {
 		return batchOperation("incident-resolution", s.incident().instance)
 	}},
-	{name: "retry-channel", kind: contract.ActionRetry, gaps: anyRepeat, prepare: func(s *scene) request {
+	{name: "retry-channel", kind: contract.ActionRetry, prepare: func(s *scene) request {
 		i := s.incident()
 		return post("/channel/job/resolve", fmt.Sprintf(`{"incident":{"key":%q,"jobKey":%q,"newRetries":2}}`, i.key, i.job))
 	}},
-	{name: "resolve", kind: contract.ActionResolve, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "resolve", kind: contract.ActionResolve, prepare: func(s *scene) request {
 		return withReason("/api/v1/incidents/"+s.incident().key+"/resolve", `"variables":{"account":"zq-account"}`)
 	}},
-	{name: "resolve-channel", kind: contract.ActionResolve, gaps: anyRepeat, prepare: func(s *scene) request {
+	{name: "resolve-channel", kind: contract.ActionResolve, prepare: func(s *scene) request {
 		const body = `{"incident":{"key":%q,"jobKey":%q,"newRetries":2,"elementInstanceKey":%q},"variables":{"account":"zq-account"}}`
 		i := s.incident()
 		return post("/channel/job/resolve", fmt.Sprintf(body, i.key, i.job, i.instance))
 	}},
-	{name: "cancel", kind: contract.ActionCancel, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "cancel", kind: contract.ActionCancel, prepare: func(s *scene) request {
 		return withReason("/api/v1/instances/" + s.instance() + "/cancel")
 	}},
-	{name: "cancel-many", kind: contract.ActionCancel, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "cancel-many", kind: contract.ActionCancel, prepare: func(s *scene) request {
 		return withReason("/api/v1/instances/cancel", `"processInstanceKeys":["`+s.instance()+`"]`)
 	}},
 	{name: "cancel-v2", kind: contract.ActionCancel, prepare: func(s *scene) request {
 		return batchOperation("cancellation", s.instance())
 	}},
-	{name: "cancel-channel", kind: contract.ActionCancel, gaps: anyRepeat, prepare: func(s *scene) request {
+	{name: "cancel-channel", kind: contract.ActionCancel, prepare: func(s *scene) request {
 		return post("/channel/workflow/"+s.instance()+"/cancel", "")
 	}},
 	{name: "set-variables", kind: contract.ActionSetVariables, prepare: func(s *scene) request {
 		return withReason("/api/v1/instances/"+s.instance()+"/variables", `"variables":{"account":"zq-account"}`)
 	}},
-	{name: "cancel-payment", kind: contract.ActionCancel, rail: pendingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "cancel-payment", kind: contract.ActionCancel, rail: pendingRail, prepare: func(s *scene) request {
 		return withReason("/api/v1/instances/" + s.openPayment() + "/cancel")
 	}},
 	{name: "set-payment-variables", kind: contract.ActionSetVariables, rail: pendingRail, prepare: func(s *scene) request {
@@ -100,30 +87,30 @@ var table = []actionCase{
 	{name: "engine", kind: contract.ActionEngine, prepare: (*scene).creation},
 
 	// Payments.
-	{name: "decide", kind: contract.ActionDecide, rail: silentRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "decide", kind: contract.ActionDecide, rail: silentRail, prepare: func(s *scene) request {
 		return onPayment(s.payOut("IN_DOUBT"), "decide", `"decision":"done"`, `"reference":"R-1"`)
 	}},
-	{name: "decide-pending", kind: contract.ActionDecide, rail: pendingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "decide-pending", kind: contract.ActionDecide, rail: pendingRail, prepare: func(s *scene) request {
 		return onPayment(s.payOut("RESERVED"), "decide", `"decision":"rejected"`, `"operation":"payout"`)
 	}},
-	{name: "decide-channel", kind: contract.ActionDecide, rail: silentRail, gaps: anyRepeat, prepare: func(s *scene) request {
+	{name: "decide-channel", kind: contract.ActionDecide, rail: silentRail, prepare: func(s *scene) request {
 		const body = `{"operator":{"decision":"done","operation":"credit","reason":"a test"}}`
 		return post("/channel/transaction/"+s.payOut("IN_DOUBT")+"/resolve", body)
 	}},
-	{name: "decide-without-legs", kind: contract.ActionDecide, hub: hubWithoutLegs, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "decide-without-legs", kind: contract.ActionDecide, hub: hubWithoutLegs, prepare: func(s *scene) request {
 		return onPayment(s.creditInDoubt(), "decide", `"decision":"done"`)
 	}},
-	{name: "refund", kind: contract.ActionRefund, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "refund", kind: contract.ActionRefund, prepare: func(s *scene) request {
 		return onPayment(s.payShop(), "refund")
 	}},
-	{name: "refund-part", kind: contract.ActionRefund, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "refund-part", kind: contract.ActionRefund, rail: payingRail, prepare: func(s *scene) request {
 		return withReason("/api/v1/transfer/"+s.receive("green-shop")+"/refund", `"amount":{"amount":"4","currency":"USD"}`)
 	}},
-	{name: "refund-despite", kind: contract.ActionRefund, rail: silentRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "refund-despite", kind: contract.ActionRefund, rail: silentRail, prepare: func(s *scene) request {
 		payment, refund := s.unconfirmedRefund()
 		return onPayment(payment, "refund", `"despite":"`+refund+`"`)
 	}},
-	{name: "assign", kind: contract.ActionAssign, rail: payingRail, gaps: masking, prepare: func(s *scene) request {
+	{name: "assign", kind: contract.ActionAssign, rail: payingRail, prepare: func(s *scene) request {
 		return onPayment(s.receive("zq-mistyped"), "assign", `"account":"green-1"`)
 	}},
 	{name: "return", kind: contract.ActionReturn, rail: payingRail, prepare: func(s *scene) request {
@@ -137,19 +124,19 @@ var table = []actionCase{
 	{name: "approve-batch", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
 		return withReason("/api/v1/batches/" + s.draft("1") + "/approve")
 	}},
-	{name: "approve-batch-channel", kind: contract.ActionApproveBatch, gaps: anyRepeat, prepare: func(s *scene) request {
+	{name: "approve-batch-channel", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
 		return withReason("/batchtransactions/" + s.draft("2") + "/approve")
 	}},
 	{name: "approve-new-rows", kind: contract.ActionApproveNewRows, prepare: func(s *scene) request {
 		return withReason("/api/v1/batches/" + s.draft("3") + "/approve-new-rows")
 	}},
-	{name: "approve-new-rows-channel", kind: contract.ActionApproveNewRows, gaps: anyRepeat, prepare: func(s *scene) request {
+	{name: "approve-new-rows-channel", kind: contract.ActionApproveNewRows, prepare: func(s *scene) request {
 		return withReason("/batchtransactions/" + s.draft("4") + "/approve-new-rows")
 	}},
 	{name: "approve-duplicate", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
 		return withReason("/api/v1/batches/" + s.duplicateBatch("5") + "/approve")
 	}},
-	{name: "approve-duplicate-channel", kind: contract.ActionApproveBatch, gaps: anyRepeat, prepare: func(s *scene) request {
+	{name: "approve-duplicate-channel", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
 		return withReason("/batchtransactions/" + s.duplicateBatch("6") + "/approve")
 	}},
 
@@ -195,7 +182,7 @@ var table = []actionCase{
 	{name: "disable-webhook", kind: contract.ActionDisableWebhook, prepare: func(s *scene) request {
 		return withReason("/api/v1/webhooks/greenbank/" + s.webhook(s.token(client)) + "/disable")
 	}},
-	{name: "stop-key", kind: contract.ActionStopKey, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "stop-key", kind: contract.ActionStopKey, prepare: func(s *scene) request {
 		s.webhook(s.apiKey())
 		return withReason("/api/v1/api-keys/greenbank/" + s.name + "/stop")
 	}},
@@ -214,33 +201,33 @@ var table = []actionCase{
 	{name: "note-break", kind: contract.ActionNoteBreak, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.breakOfRow("7.00"), "note")
 	}},
-	{name: "settle-break", kind: contract.ActionSettle, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "settle-break", kind: contract.ActionSettle, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.breakOfRow("7.00"), "dismiss")
 	}},
-	{name: "book-match", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "book-match", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		payment := s.payOut("COMMITTED")
 		return onBreak(s.breakOfRow("-10.00"), "book", `"as":"match"`, `"transactionId":"`+payment+`"`)
 	}},
-	{name: "book-credit", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun | ownTenant, prepare: func(s *scene) request {
+	{name: "book-credit", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.breakOfRow("7.00"), "book", `"as":"credit"`, `"account":"green-shop"`)
 	}},
-	{name: "book-return", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "book-return", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		payment := s.payOut("COMMITTED")
 		return onBreak(s.breakOfRow("10.00"), "book", `"as":"return"`, `"transactionId":"`+payment+`"`)
 	}},
-	{name: "book-charge", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "book-charge", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.breakOfRow("-0.25"), "book", `"as":"charge"`, `"ruleLimit":"1.00"`)
 	}},
-	{name: "book-transfer", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "book-transfer", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.breakOfRow("300.00"), "book", `"as":"transfer"`)
 	}},
-	{name: "book-write-off", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "book-write-off", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.breakOfRow("-7.00"), "book", `"as":"write-off"`)
 	}},
-	{name: "book-reversal", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "book-reversal", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.booked(), "reverse")
 	}},
-	{name: "book-end-rule", kind: contract.ActionBook, rail: payingRail, gaps: repeatAfterRun, prepare: func(s *scene) request {
+	{name: "book-end-rule", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		return withReason("/api/v1/booking-rules/greenbank/" + s.booked(`"ruleLimit":"1.00"`) + "/end")
 	}},
 	{name: "sign-day", kind: contract.ActionSignDay, hub: idleHub, prepare: func(s *scene) request {

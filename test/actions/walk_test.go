@@ -34,7 +34,7 @@ func (w *walk) run() {
 	}
 	w.checkRequestOfAnotherTenant()
 	w.requestAction()
-	w.checkRepeat(repeatWhileWaiting, "while it waits")
+	w.checkRepeat(false)
 	w.checkAccessOfAnotherTenant()
 	w.checkSelfApproval()
 	leaks := w.leaks()
@@ -46,36 +46,19 @@ func (w *walk) run() {
 	}
 	catchUp()
 	leaks = append(leaks, w.leaks()...)
-	w.expect(masking, len(leaks) == 0, "a viewer sees %q", leaks)
-	w.checkRepeat(repeatAfterRun, "after it has run")
+	if len(leaks) > 0 {
+		w.Errorf("a viewer sees %q", leaks)
+	}
+	w.checkRepeat(true)
 
 	w.seen["record"] = record.Body
 	w.compare(w.withPlaceholders())
 }
 
-// expect fails unless a safeguard holds or is a known gap, and also if it is both.
-func (w *walk) expect(safeguard gap, holds bool, format string, args ...any) {
-	w.Helper()
-	known := w.actionCase.gaps&safeguard != 0
-	switch {
-	case holds && known:
-		w.Errorf("a gap is closed, so remove it from the table: "+format, args...)
-	case !holds && !known:
-		w.Errorf(format, args...)
-	}
-}
-
 // sendAsLowest returns the first group that is not denied a request, and its response.
 func (w *walk) sendAsLowest(r request) (group string, got response) {
 	for _, group = range groupsByPower {
-		if got = w.send(w.token(maker(group)), w.name, r); isDenied(got) {
-			continue
-		}
-		if group != "operator@greenbank" {
-			break
-		}
-		accepted := got.Status < http.StatusMultipleChoices
-		if w.expect(ownTenant, accepted, "the tenant's own operator gets %v", got); accepted {
+		if got = w.send(w.token(maker(group)), w.name, r); !isDenied(got) {
 			break
 		}
 	}
@@ -136,17 +119,22 @@ func (w *walk) storedHash() string {
 	return ""
 }
 
-func (w *walk) checkRepeat(safeguard gap, when string) {
+func (w *walk) checkRepeat(hasRun bool) {
 	got := w.send(w.token(w.maker), w.name, w.request)
 	id := actionID(got)
-	if w.actionCase.kind == contract.ActionEngine && safeguard == repeatAfterRun { // The approval permits one repeat of the command.
+	if w.actionCase.kind == contract.ActionEngine && hasRun { // The approval permits one repeat of the command.
 		w.succeeded(w.request, got)
 		if again := w.send(w.token(w.maker), w.name, w.request); actionID(again) == "" || actionID(again) == w.id {
 			w.Errorf("a second use of the approval gets %v", again)
 		}
 		return
 	}
-	w.expect(safeguard, id == w.id, "a repeat %s gets %.300s", when, got)
+	switch {
+	case !w.ignoresKey() && id != w.id:
+		w.Errorf("a repeat gets %.300s; the action has run: %t", got, hasRun)
+	case w.ignoresKey() && !hasRun && got.Status != http.StatusConflict:
+		w.Errorf("a second request while the first waits gets %.300s", got)
+	}
 	if id != "" && id != w.id {
 		w.do(checker, refusal(id))
 	}
