@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // Code classifies a rejection.
@@ -32,6 +32,7 @@ type Error struct {
 	Message, Hint string
 }
 
+// Error returns the message.
 func (e *Error) Error() string { return e.Message }
 
 func reject(code Code, hint, format string, args ...any) error {
@@ -86,11 +87,10 @@ func IsGone(err error) bool {
 	return status.Code(err) == codes.NotFound || errors.Is(err, sdk.ErrNotFound)
 }
 
-var transientCodes = []codes.Code{codes.Unavailable, codes.ResourceExhausted, codes.DeadlineExceeded, codes.Aborted, codes.Canceled}
-
 // IsTransient reports whether the same call may succeed later.
 func IsTransient(err error) bool {
-	return slices.Contains(transientCodes, status.Code(err)) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+	wasInterrupted := status.Code(err) == codes.Canceled || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+	return transient.Is(err) || wasInterrupted
 }
 
 // MustWait reports whether an action cannot run yet, although nothing has failed.

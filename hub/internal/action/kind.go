@@ -17,7 +17,7 @@ type Kind[R any] struct {
 	// Effect says what a planned action would do now, or rejects it. It is called for the request, and again after an approval.
 	Effect func(context.Context, contract.OperatorAction) (Effect, error)
 	// Run executes the action on one target. It must be idempotent. A transient error repeats it, and any other fails the target.
-	Run func(context.Context, contract.OperatorAction, contract.ActionTarget) (contract.ActionItem, error)
+	Run RunFunc
 
 	// Inputs is for a kind whose request only the operator can complete. It checks what does not depend on the missing fields, and
 	// returns their names. It is optional.
@@ -25,6 +25,9 @@ type Kind[R any] struct {
 	// Submitted is called each time that a request has been stored or repeated. It is optional.
 	Submitted func(context.Context, contract.OperatorAction) error
 }
+
+// RunFunc is the Run of a [Kind].
+type RunFunc func(context.Context, contract.OperatorAction, contract.ActionTarget) (contract.ActionItem, error)
 
 // Rules are the safeguards of a kind.
 type Rules struct {
@@ -109,7 +112,7 @@ type Declaration interface {
 type declared struct {
 	Rules
 	effect    func(context.Context, contract.OperatorAction) (Effect, error)
-	run       func(context.Context, contract.OperatorAction, contract.ActionTarget) (contract.ActionItem, error)
+	run       RunFunc
 	submitted func(context.Context, contract.OperatorAction) error
 }
 

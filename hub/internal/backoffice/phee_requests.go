@@ -136,7 +136,8 @@ func (a *pheeAPI) requestsBy(r *request, base ops.TransferFilter, body map[strin
 				keys = append(keys, key)
 				continue
 			default:
-				return nil, wrong("requests cannot be found by %q, only by transactionId, payerId, payeeId, externalId, clientCorrelationId, workflowInstanceKey or state", action.Short(name))
+				return nil, wrong("requests cannot be found by %q, only by transactionId, payerId, payeeId, externalId, "+
+					"clientCorrelationId, workflowInstanceKey or state", action.Short(name))
 			}
 			filters = append(filters, f)
 		}

@@ -119,7 +119,8 @@ func (f *reconcileFlags) readStatement() error {
 	case len(content) == 0:
 		return failed("--statement", f.file+" is empty", "")
 	case len(content) > backoffice.MaxStatement:
-		return failed("--statement", fmt.Sprintf("%s is larger than %d MiB", f.file, backoffice.MaxStatement>>20), "remove the columns that are not needed")
+		return failed("--statement",
+			fmt.Sprintf("%s is larger than %d MiB", f.file, backoffice.MaxStatement>>20), "remove the columns that are not needed")
 	}
 	f.request.Statement = &backoffice.StatementFile{StatementOptions: f.statement, Content: content}
 	return nil

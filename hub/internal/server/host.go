@@ -46,7 +46,7 @@ type Host struct {
 
 	// Only a hub with tenants has these.
 	intake  *intake.Service
-	starter *intake.Starter   // every payment starts through it, so that it gets its hooks
+	starter *intake.Starter       // every payment starts through it, so that it gets its hooks
 	clients backoffice.AdminParts // has the webhooks and the orders of payment clients
 	Inbox   Inbox
 }

@@ -65,7 +65,10 @@ func (m *membership) member() member {
 
 // clusterFacts returns the topology as this process sees it, and the exporters of all partitions, for the operations API.
 func clusterFacts(ctx context.Context, p process) backoffice.Cluster {
-	facts := backoffice.Cluster{Version: p.options.Version, Nodes: []backoffice.ClusterNode{}, Exporters: []backoffice.ClusterExporter{}, NotReady: p.notReady(), OwnStore: p.Operations.Store == "sqlite"}
+	facts := backoffice.Cluster{
+		Version: p.options.Version, Nodes: []backoffice.ClusterNode{}, Exporters: []backoffice.ClusterExporter{},
+		NotReady: p.notReady(), OwnStore: p.Operations.Store == "sqlite",
+	}
 	facts.Findings = p.listeners.access.Findings()
 	m := p.cluster.member()
 	if m == nil {
@@ -75,9 +78,13 @@ func clusterFacts(ctx context.Context, p process) backoffice.Cluster {
 	topology := m.Router().Topology()
 	facts.ClusterSize, facts.PartitionsCount, facts.ReplicationFactor = topology.ClusterSize, topology.PartitionsCount, topology.ReplicationFactor
 	for _, b := range topology.Brokers {
-		one := backoffice.ClusterNode{NodeID: b.NodeID, Address: fmt.Sprintf("%s:%d", b.Host, b.Port), Version: b.Version, Partitions: []backoffice.ClusterCopy{}}
+		one := backoffice.ClusterNode{
+			NodeID: b.NodeID, Address: fmt.Sprintf("%s:%d", b.Host, b.Port), Version: b.Version,
+			Partitions: []backoffice.ClusterCopy{},
+		}
 		for _, part := range b.Partitions {
-			one.Partitions = append(one.Partitions, backoffice.ClusterCopy{PartitionID: part.ID, Role: clusterRoles[part.Role], Healthy: part.Healthy})
+			one.Partitions = append(one.Partitions,
+				backoffice.ClusterCopy{PartitionID: part.ID, Role: clusterRoles[part.Role], Healthy: part.Healthy})
 		}
 		facts.Nodes = append(facts.Nodes, one)
 	}

@@ -207,7 +207,8 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 			t = hide
 		}
 	case "effect":
-		if outer == staff && t != hide { // The sentence of an operator's action may name an account and its holder.
+		// The sentence of an operator's action may name an account and its holder. A response also has it in previews and offers.
+		if isOfAction := outer == staff || p.masker.typed; isOfAction && t != hide {
 			t = p.masker.of([]byte("holder"))
 		}
 	case "targetElementId":

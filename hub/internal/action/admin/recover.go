@@ -25,9 +25,10 @@ func (k *Kinds) Recover() action.Kind[Recovery] {
 		Rules: action.Rules{
 			Name: contract.ActionRecover, Needs: auth.Money, Approval: action.UnderMakerChecker, Restore: action.Unaffected, Moves: action.Money,
 		},
-		Plan:   k.planRecovery,
-		Effect: action.Fixed("the payments, batches, refunds and cancellations from after the backup come back; then the restored work continues"),
-		Run:    k.sinceLastRestore(k.recover),
+		Plan: k.planRecovery,
+		Effect: action.Fixed(
+			"the payments, batches, refunds and cancellations from after the backup come back; then the restored work continues"),
+		Run: k.sinceLastRestore(k.recover),
 	}
 }
 
@@ -56,9 +57,7 @@ func (k *Kinds) lastRestore(ctx context.Context) (last restored.Restore, err err
 }
 
 // sinceLastRestore fails an action that a backup has brought back, because it was meant for an earlier restore.
-func (k *Kinds) sinceLastRestore(
-	run func(context.Context, contract.OperatorAction) (contract.ActionItem, error),
-) func(context.Context, contract.OperatorAction, contract.ActionTarget) (contract.ActionItem, error) {
+func (k *Kinds) sinceLastRestore(run func(context.Context, contract.OperatorAction) (contract.ActionItem, error)) action.RunFunc {
 	return func(ctx context.Context, a contract.OperatorAction, _ contract.ActionTarget) (contract.ActionItem, error) {
 		last, err := k.lastRestore(ctx)
 		if err != nil {

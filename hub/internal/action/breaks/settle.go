@@ -131,7 +131,8 @@ func (k *Kinds) settlementEffect(ctx context.Context, a contract.OperatorAction)
 		if isBreak || m.Name == "" {
 			continue
 		}
-		e.Sentence += strings.TrimSpace(fmt.Sprintf("; the message is %q %s %s", action.Short(m.Name), m.Facts.Amount.Value, m.Facts.Amount.Currency))
+		e.Sentence += strings.TrimSpace(fmt.Sprintf("; the message is %q %s %s",
+			action.Short(m.Name), m.Facts.Amount.Value, m.Facts.Amount.Currency))
 		if m.Name == refund.MessageOpenReturn {
 			e.Warn(contract.EffectWarning{Code: "return-not-booked"},
 				"; this books no return, so a real one stays missing from the account, and a refund can pay its money again")

@@ -55,7 +55,8 @@ func signatureEffect(_ context.Context, a contract.OperatorAction) (action.Effec
 	if err := json.Unmarshal(a.DayClose, &figures); err != nil {
 		return action.Effect{}, err
 	}
-	e := action.Describe("the figures of %s are fixed, and later changes become adjustments; open breaks: %d", figures.Date, figures.OpenBreaks)
+	e := action.Describe("the figures of %s are fixed, and later changes become adjustments; open breaks: %d",
+		figures.Date, figures.OpenBreaks)
 	if figures.OpenBreaks > 0 {
 		e.Warnings = append(e.Warnings, contract.EffectWarning{Code: "open-breaks", Count: int(figures.OpenBreaks)})
 	}

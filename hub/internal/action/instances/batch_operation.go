@@ -75,7 +75,9 @@ func (k *Kinds) targetsIn(ctx context.Context, b BatchOperation, key int64) (tar
 }
 
 // tokensToMove finds the tokens at the source elements. Only the move of a single payment can declare its money settled.
-func (k *Kinds) tokensToMove(ctx context.Context, instance ops.Instance, elements map[string]string) (targets []contract.ActionTarget, err error) {
+func (k *Kinds) tokensToMove(
+	ctx context.Context, instance ops.Instance, elements map[string]string,
+) (targets []contract.ActionTarget, err error) {
 	chosen := map[int64]bool{}
 	for _, step := range instance.Steps {
 		to := elements[step.ElementID]

@@ -64,7 +64,8 @@ func (k *Kinds) planDestination(ctx context.Context, caller action.Caller, r Des
 		if !r.Settled {
 			hint := "move the token to " + open[0] + " or an earlier step, which reuses the idempotency key; " +
 				"or verify the outcome in the account system and set settled"
-			return plan, action.Conflict(hint, "it is unknown whether %s moved money, and it is not reachable from %s", strings.Join(open, ", "), m.to)
+			return plan, action.Conflict(hint, "it is unknown whether %s moved money, and it is not reachable from %s",
+				strings.Join(open, ", "), m.to)
 		}
 		if err := caller.May(auth.Money); err != nil {
 			return plan, action.Forbidden("have an operator with that permission do it",
@@ -200,7 +201,8 @@ func (k *Kinds) move(ctx context.Context, a contract.OperatorAction, t contract.
 			return action.Failed("the token is no longer at %s; check the instance's current state: %s", from, why), nil
 		}
 		if open := next.open(k.doubtful(ctx, t.Instance)); len(open) > 0 { // what was settled, was settled for where it stood
-			return action.Failed("the token advanced to %s, and it is unknown whether %s moved money; check the instance again", next.from, strings.Join(open, ", ")), nil
+			return action.Failed("the token advanced to %s, and it is unknown whether %s moved money; check the instance again",
+				next.from, strings.Join(open, ", ")), nil
 		}
 		from, token = next.from, next.token
 	}

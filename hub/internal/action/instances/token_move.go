@@ -88,7 +88,8 @@ func (m tokenMove) effect() action.Effect {
 	}
 	left, _ := m.graph.step(m.from)
 	if left.job != "" && !isMoneyTask(left) && !ahead[m.from] && !slices.Contains(contract.JobTypes(), left.job) {
-		e.Warn(contract.EffectWarning{Code: "step-left-open", Reference: m.from}, "; only its worker knows whether %s already took effect", m.from)
+		e.Warn(contract.EffectWarning{Code: "step-left-open", Reference: m.from}, "; only its worker knows whether %s already took effect",
+			m.from)
 	}
 	return e
 }

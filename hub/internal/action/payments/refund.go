@@ -80,7 +80,8 @@ func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (ac
 	if err != nil {
 		return action.Effect{}, err
 	}
-	e := action.Describe("%s %s is refunded from %s to %s as a separate payment", back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP)
+	e := action.Describe("%s %s is refunded from %s to %s as a separate payment",
+		back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP)
 	e.Move(from, to, amount)
 	if target.Despite == "" {
 		return e, k.checkDraw(ctx, t, amount)

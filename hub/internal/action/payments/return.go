@@ -115,7 +115,8 @@ func AddReturn(e *action.Effect, p *payment.Payment, undone *payment.Operation, 
 	}
 	for _, known := range p.Returns {
 		if known.ID == id && known.State == payment.ReturnOpen {
-			e.Warn(contract.EffectWarning{Code: "open-return", Amount: payment.Wire(known.Amount)}, "; a return with this id is open: %s", known.Problem)
+			e.Warn(contract.EffectWarning{Code: "open-return", Amount: payment.Wire(known.Amount)}, "; a return with this id is open: %s",
+				known.Problem)
 		}
 	}
 }

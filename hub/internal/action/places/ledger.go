@@ -41,9 +41,7 @@ func (k *Kinds) planAccountChange(ctx context.Context, _ action.Caller, r Accoun
 type ledgerWrite func(context.Context, *ledger.Ledger, contract.OperatorAction, ams.Account) (string, error)
 
 // onLedger returns the Run of a write. Only the ledger's rejection fails it, and any other error is retried.
-func (k *Kinds) onLedger(
-	write ledgerWrite,
-) func(context.Context, contract.OperatorAction, contract.ActionTarget) (contract.ActionItem, error) {
+func (k *Kinds) onLedger(write ledgerWrite) action.RunFunc {
 	return func(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 		books, err := k.LedgerOf(t.Tenant)
 		if err != nil {

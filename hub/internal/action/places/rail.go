@@ -67,7 +67,7 @@ func (k *Kinds) planRailChange(_ context.Context, _ action.Caller, r RailChange)
 
 type railWrite func(context.Context, *places.Configured, contract.OperatorAction) (contract.ActionItem, error)
 
-func (k *Kinds) onRail(write railWrite) func(context.Context, contract.OperatorAction, contract.ActionTarget) (contract.ActionItem, error) {
+func (k *Kinds) onRail(write railWrite) action.RunFunc {
 	return func(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 		on := k.Rails.Find(t.Tenant, t.Rail)
 		if on == nil {

@@ -62,7 +62,7 @@ func submissionEffect(_ context.Context, a contract.OperatorAction) (action.Effe
 
 type queueWrite func(context.Context, *submission.Queue, contract.OperatorAction, contract.SubmissionTarget) error
 
-func (k *Kinds) onQueue(write queueWrite) func(context.Context, contract.OperatorAction, contract.ActionTarget) (contract.ActionItem, error) {
+func (k *Kinds) onQueue(write queueWrite) action.RunFunc {
 	return func(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 		queue := k.Submissions.Find(payment.Place{Tenant: t.Tenant, Rail: t.Rail})
 		if queue == nil || t.Submission == nil {

@@ -115,7 +115,8 @@ func (a *Control) Findings() (findings []backoffice.Finding) {
 		return nil
 	}
 	for _, gap := range a.Guard.Policy().Gaps() {
-		findings = append(findings, backoffice.Finding{Level: backoffice.Wait, What: gap + ".", Cure: "Configure roles: see docs/guides/operate/access-control.md."})
+		findings = append(findings,
+			backoffice.Finding{Level: backoffice.Wait, What: gap + ".", Cure: "Configure roles: see docs/guides/operate/access-control.md."})
 	}
 	return findings
 }
