@@ -64,7 +64,7 @@ func ActionKinds() []ActionKind {
 		ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle,
 		ActionApproveBatch, ActionEngine, ActionApplySettings, ActionBook, ActionDisableWebhook, ActionStopKey, ActionWithdrawStatement,
 		ActionAcceptStatement,
-	}, slices.Concat(accountActions, railActions)...)
+	}, slices.Concat(accountActions, railActions, correctionActions)...)
 	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay, ActionApproveNewRows, ActionRecover, ActionSkipRecovery)
 }
 

@@ -221,7 +221,7 @@ func (f *facts) names() []string {
 	}
 	all = slices.AppendSeq(all, maps.Values(f.References))
 	all = slices.Concat(all, providerReferences(f.Payment), legTenantNames(f.Payment), holderNames(f.PayerLookup.Name, f.PayeeLookup.Name))
-	all = append(all, printedNames(f.Payment)...)
+	all = slices.Concat(all, printedNames(f.Payment), drawnNames(f.Payment))
 	slices.Sort(all)
 	all = slices.Compact(all)
 	return slices.DeleteFunc(all, func(name string) bool {

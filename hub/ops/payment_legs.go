@@ -52,6 +52,17 @@ func factsOf(p *payment.Payment, l labels) facts {
 	}
 }
 
+// drawnNames returns the ids of the payments that one has drawn on. p may be nil.
+func drawnNames(p *payment.Payment) (ids []string) {
+	if p == nil {
+		return nil
+	}
+	for _, draw := range p.Terms.Draws() {
+		ids = append(ids, draw.Of.ID)
+	}
+	return ids
+}
+
 // partyOf describes the party of a leg, which may be nil.
 func partyOf(l *payment.Leg, institution, statedName string) foundParty {
 	if l == nil {

@@ -50,7 +50,7 @@ func RefundsOf(ctx context.Context, s *Store, transactionID string) (refunds []T
 	const condition = "instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?) ORDER BY started_at, instance_key"
 	named, err := s.transfersWhere(ctx, condition, []any{transactionID})
 	for _, t := range named {
-		if t.Payment != nil && t.Payment.Terms.RefundOf == transactionID {
+		if drawsOnPayment(&t, transactionID) {
 			refunds = append(refunds, t)
 		}
 	}

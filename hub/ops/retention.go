@@ -75,7 +75,7 @@ func (s *Store) truncateLog(ctx context.Context) bool {
 // final after its instance ended stays that much longer.
 func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 	var keys []int64
-	kept, err := keptForSuspense(ctx, s, before)
+	kept, err := keptOpen(ctx, s, before)
 	if err != nil {
 		return 0, err
 	}

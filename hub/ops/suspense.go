@@ -54,10 +54,8 @@ func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
 	if t.Payment == nil || !strings.Contains(t.Reason, suspenseReason) {
 		return nil
 	}
-	all := suspendedLegs(t.Payment)
-	if tenants, limited := tenantsOf(ctx); limited { // another tenant's exits are hidden
-		all = slices.DeleteFunc(all, func(x Suspense) bool { return !slices.Contains(tenants, x.Tenant) })
-	}
+	// Another tenant's exits are hidden.
+	all := slices.DeleteFunc(suspendedLegs(t.Payment), func(x Suspense) bool { return !seesTenant(ctx, x.Tenant) })
 	exits, err := drawsOn(ctx, s, t.TransactionID)
 	if err != nil {
 		return err
@@ -72,13 +70,14 @@ func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
 	return nil
 }
 
-// drawsOn returns the payments that have drawn on one and are not ABORTED. Each assignment is followed by its own refunds.
+// drawsOn returns the payments that have drawn on one and are not ABORTED. Each assignment or correction is followed by
+// what has undone it.
 func drawsOn(ctx context.Context, s *Store, id string) ([]Transfer, error) {
 	var direct []Transfer
 	var c condition
 	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?)", id)
 	err := eachPage(ctx, s, transferList, c, "startedAt", func(t *Transfer) error {
-		if t.Payment != nil && t.Payment.Terms.RefundOf == id && t.State != string(contract.Aborted) {
+		if drawsOnPayment(t, id) && t.State != string(contract.Aborted) {
 			direct = append(direct, *t)
 		}
 		return nil
@@ -86,13 +85,32 @@ func drawsOn(ctx context.Context, s *Store, id string) ([]Transfer, error) {
 	var all []Transfer
 	for _, t := range direct {
 		all = append(all, t)
-		if err == nil && t.Payment.Terms.Kind == payment.KindAssignment {
+		if err == nil && t.Payment.Terms.PassesOn() {
 			var refunds []Transfer
 			refunds, err = drawsOn(ctx, s, t.TransactionID)
-			all = append(all, refunds...)
+			all = append(all, slices.DeleteFunc(refunds, func(r Transfer) bool { return !undoes(r.Payment) })...)
 		}
 	}
 	return all, err
+}
+
+// undoes reports whether a draw on an assignment or a correction is meant to put its money back. Every refund of one is.
+func undoes(p *payment.Payment) bool {
+	r := p.Terms.Refund
+	return r == nil || r.Undoes || r.Leg == "" && p.Terms.ReturnOf == ""
+}
+
+func drawsOnPayment(t *Transfer, id string) bool {
+	if t.Payment == nil {
+		return false
+	}
+	_, hasFollowed := t.Payment.Terms.DrawOn(id)
+	return hasFollowed || t.Payment.Terms.RefundOf == id
+}
+
+func seesTenant(ctx context.Context, tenant string) bool {
+	tenants, limited := tenantsOf(ctx)
+	return !limited || slices.Contains(tenants, tenant)
 }
 
 func inSuspense(t *Transfer) bool {
@@ -172,9 +190,16 @@ func OpenSuspense(ctx context.Context, s *Store, started Period, p Page) (List[T
 	}
 }
 
-// keptForSuspense returns an SQL list of the instances that must outlive the retention: the open items from before a time, and their exits.
-func keptForSuspense(ctx context.Context, s *Store, before int64) (string, error) {
+// keptOpen returns an SQL list of the instances that must outlive the retention: the open items from before a time, and their exits.
+func keptOpen(ctx context.Context, s *Store, before int64) (string, error) {
 	keys := []string{"0"}
+	owed, err := keptForReceivables(ctx, s, before)
+	if err != nil {
+		return "", err
+	}
+	for _, key := range owed {
+		keys = append(keys, strconv.FormatInt(key, 10))
+	}
 	for page := (Page{Limit: 1000}); ; {
 		open, err := OpenSuspense(ctx, s, Period{To: before}, page)
 		for _, t := range open.Items {

@@ -189,6 +189,13 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/actions/{id}/approve":                        byTenant(Approve),
 	"POST /api/v1/actions/{id}/refuse":                         byTenant(Refuse),
 
+	// Corrections and receivables.
+	"GET /api/v1/transfers/{id}/money":      byTenant(Read),
+	"GET /api/v1/receivables":               byTenant(Read),
+	"POST /api/v1/transfers/{id}/correct":   byTenant(Money),
+	"POST /api/v1/transfers/{id}/recover":   byTenant(Money),
+	"POST /api/v1/transfers/{id}/write-off": byTenant(Money),
+
 	// Drafts and retries of batches.
 	"POST /batchtransactions/{id}/retry":         byTenant(Pay),
 	"GET /api/v1/batches/template.csv":           byTenant(ReadPayments),

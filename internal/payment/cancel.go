@@ -21,7 +21,7 @@ func MayCancel(p *Payment) bool {
 		return false
 	case p.Failure != nil, p.Flow.Ended, p.MustComplete():
 		return false
-	case p.Terms.Kind == KindIncoming, p.Terms.Kind == KindReturn, p.Terms.Kind == KindAssignment: // no caller has ordered these
+	case !p.Terms.orderedByCaller():
 		return false
 	case mayLackOperations(p):
 		return p.Terms.Ruleset().StopsAfterRestore && !slices.ContainsFunc(p.Operations, isAccepted)
@@ -41,7 +41,7 @@ func MayCancelAtRail(p *Payment) bool {
 		return false
 	case p.Unreadable != "", p.Failure != nil, p.MustComplete():
 		return false
-	case p.Terms.Kind == KindIncoming, p.Terms.Kind == KindReturn, p.Terms.Kind == KindAssignment:
+	case !p.Terms.orderedByCaller():
 		return false
 	}
 	return true
@@ -96,4 +96,8 @@ func cancel(p *Payment, operator string) {
 // CancelledBy returns the reason of a payment that an operator has cancelled.
 func CancelledBy(operator string) string {
 	return "the operator " + operator + " has cancelled the payment"
+}
+
+func (t Terms) orderedByCaller() bool {
+	return !slices.Contains([]InstructionKind{KindIncoming, KindReturn, KindAssignment, KindCorrection, KindRecovery}, t.Kind)
 }

@@ -30,7 +30,7 @@ func decodeTerms(text []byte) (Terms, error) {
 	t.Key.BodyHash = slices.Clone(t.Key.BodyHash)
 	if t.Refund != nil {
 		t.Refund = new(*t.Refund)
-		t.Refund.Parts = maps.Clone(t.Refund.Parts)
+		t.Refund.Parts, t.Refund.Followed = maps.Clone(t.Refund.Parts), slices.Clone(t.Refund.Followed)
 	}
 	return t, err
 }

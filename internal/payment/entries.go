@@ -54,6 +54,9 @@ type Report struct {
 	Screening Screening `json:"screening,omitzero"`
 	// Suspense sends credit legs to suspense accounts, by the leg's id.
 	Suspense map[string]string `json:"suspense,omitempty"`
+	// Receivables has the ids of the debit legs that become receivables. CollectionEnded is true once none needs a further collection.
+	Receivables     []string `json:"receivables,omitempty"`
+	CollectionEnded bool     `json:"collectionEnded,omitempty"`
 	// Returns have their bookings.
 	Returns []Return `json:"returns,omitempty"`
 	// Claims follow [Plan.Claim].

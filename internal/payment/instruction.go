@@ -21,6 +21,8 @@ const (
 	KindRefund     InstructionKind = "refund"     // gives a payment back, at the payee's request
 	KindReturn     InstructionKind = "return"     // books what a place has undone
 	KindAssignment InstructionKind = "assignment" // moves money out of suspense
+	KindCorrection InstructionKind = "correction" // moves money that another payment has credited
+	KindRecovery   InstructionKind = "recovery"   // pays or writes off a receivable
 )
 
 // Instruction is what an entrance knows of a payment besides its identifiers and its amount. The meanings are those of ISO 20022.

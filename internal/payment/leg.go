@@ -38,8 +38,10 @@ type Leg struct {
 	Checked bool `json:"checked,omitempty"`
 	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
 	Screened string `json:"screened,omitempty"`
-	// DivertedFrom is the further account system that the leg was at before it went to suspense, which is at the default one.
+	// DivertedFrom is the further account system that the leg was at before it went to suspense or became a receivable.
 	DivertedFrom string `json:"divertedFrom,omitempty"`
+	// Debtor is the account that owes a receivable, if one does. Its key is one that exports mask.
+	Debtor string `json:"debtorAccountNumber,omitempty"`
 	// Disbursement is true for a payer that is a loan, and for the credit that would give a returned payout back to that loan.
 	Disbursement bool `json:"disbursement,omitempty"`
 	Provenance
@@ -103,6 +105,11 @@ const (
 	RoleExchange Role = "exchange" // a position account of a currency exchange
 	RoleSuspense Role = "suspense" // a credit that its own account could not take, or the debit that takes that money out again
 	RoleCharge   Role = "charge"   // taken by a place itself; see [Payment.Statement]
+
+	// These are accounts of the day's journal.
+	RoleReceivable Role = "receivable" // a debit that no account has paid, or the credit that recovers it
+	RoleWriteOff   Role = "write-off"
+	RolePosition   Role = "position" // of a rail that has reported money which never came
 )
 
 // Bearer says who pays a fee.

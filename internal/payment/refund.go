@@ -26,6 +26,15 @@ type Refund struct {
 	Waived bool `json:"waived,omitempty"`
 	// Parts are the minor units by which each leg of the original is reversed, by the leg's id.
 	Parts map[string]int64 `json:"parts,omitempty"`
+
+	// Leg is set for a draw on that one leg: a correction, a recovery, or a reversal that has followed its money. Of is then its payment.
+	Leg string `json:"leg,omitempty"`
+	Of  Source `json:"of,omitzero"`
+	// Undoes is true for a correction that puts the money of an assignment or a correction back where that took it from.
+	Undoes bool `json:"undoes,omitempty"`
+	// ByRail is true for a rail's reversal, which also returns its share of the payee's fees. Followed is what it takes from later holders.
+	ByRail   bool      `json:"byRail,omitempty"`
+	Followed []Holding `json:"followed,omitempty"`
 }
 
 // BlockedByExcess begins the reason why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
@@ -78,6 +87,10 @@ func Refundable(p *Payment) *Rejection {
 	if p.Terms.ReturnOf != "" && p.Leg(PayeeLeg).Role != RoleSuspense {
 		return refundRejection(contract.CodeNotReversible, "the payment is a return: make a new payout instead")
 	}
+	// Money in suspense can be assigned, whatever has put it there.
+	if p.Terms.Kind == KindCorrection && !LeavesInParts(p) || p.Terms.Kind == KindRecovery {
+		return refundRejection(contract.CodeNotReversible, "the payment is a %s: an operator can undo it by a correction", p.Terms.Kind)
+	}
 	if r := p.Terms.Refund; r != nil && r.ToSuspense {
 		return refundRejection(contract.CodeNotReversible, "the money is back in suspense: assign or refund the payment that brought it there")
 	}
@@ -125,7 +138,7 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	if suspended && !reversesOthers {
 		paid = held
 	}
-	before := sumOf(others)
+	before := sumOf(WithoutCorrections(others))
 	switch {
 	case r.Amount.Currency != paid.Currency:
 		return r, refundRejection(contract.CodeCurrencyMismatch, "%s was paid, and the refund is %s", paid.Currency, r.Amount.Currency)
@@ -134,6 +147,7 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	case r.Amount.Minor > paid.Minor-before.Amount.Minor:
 		left := money.Amount{Minor: max(0, paid.Minor-before.Amount.Minor), Currency: paid.Currency}
 		if suspended {
+			left.Minor = min(left.Minor, Left(p.Leg(PayeeLeg), others).Minor)
 			return r, refundRejection(contract.CodeLimitExceeded, "the payment has only %s left in suspense", left)
 		}
 		return r, refundRejection(contract.CodeLimitExceeded,
@@ -143,7 +157,7 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	}
 	if suspended && !reversesOthers {
 		r.Parts = map[string]int64{PayerLeg: r.Amount.Minor, PayeeLeg: r.Amount.Minor}
-		return r, nil
+		return r, checkCorrected(p, r, others, paid)
 	}
 	r.Parts = p.refundParts(r, before, paid)
 	if held.IsPositive() && (r.Parts[PayeeLeg] > held.Minor || before.Amount.Minor > 0) {
@@ -156,7 +170,28 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 				"%s is too small to reverse the payment's fees, splits and exchange: refund a larger amount", r.Amount)
 		}
 	}
-	return r, nil
+	return r, checkCorrected(p, r, others, paid)
+}
+
+// PlanReversal sets the parts of a reversal of the amount reported as if no correction had moved its money. beyond is the part that
+// exceeds what refunds and earlier reversals have left, or that cannot be divided among the legs.
+func PlanReversal(p *Payment, r Refund, others []Refund, reported money.Amount) (planned Refund, beyond money.Amount) {
+	refunds := WithoutCorrections(others)
+	planned, rejection := PlanRefund(p, r, refunds)
+	if rejection != nil {
+		refundable := RefundableAmount(p, false)
+		left, _ := money.Parse(refundable.Value, refundable.Currency) // PlanRefund rejects the zero value.
+		left.Minor -= sumOf(refunds).Amount.Minor
+		part := r
+		part.Amount, part.Fees = money.Amount{Minor: min(left.Minor, r.Amount.Minor), Currency: left.Currency}, false
+		if planned, rejection = PlanRefund(p, part, refunds); rejection != nil || !part.Amount.IsPositive() {
+			planned.Parts = map[string]int64{}
+		}
+		planned.Amount = reported
+	}
+	beyond = money.Amount{Minor: reported.Minor - planned.Parts[PayerLeg], Currency: reported.Currency}
+	planned.Parts[PayerLeg] = reported.Minor
+	return planned, beyond
 }
 
 func sumOf(refunds []Refund) Refund {
@@ -180,14 +215,18 @@ func (p *Payment) refundParts(r, before Refund, paid money.Amount) map[string]in
 	for _, l := range p.side(Credit) {
 		// A leg that went to suspense has lost its role, so the role cannot tell the kinds apart.
 		keptFee := l.Bearer != "" && !r.Fees
+		feeLeft := l.Amount.Minor - before.Parts[l.ID]
 		switch {
+		case l.Bearer == PayeeBears && r.ByRail && keptFee:
+			parts[l.ID] = min(scale(l.Amount.Minor, r.Amount.Minor, paid.Minor), feeLeft)
+			open[l.Amount.Currency] -= parts[l.ID]
 		case l.ID == PayeeLeg, exchanged && l == sold, keptFee:
 		case l.Bearer == PayerBears:
 			parts[l.ID] = l.Amount.Minor
 			parts[PayerLeg] += l.Amount.Minor
 		case l.Bearer == PayeeBears:
-			parts[l.ID] = l.Amount.Minor
-			open[l.Amount.Currency] -= l.Amount.Minor
+			parts[l.ID] = feeLeft
+			open[l.Amount.Currency] -= feeLeft
 		default:
 			share := scale(l.Amount.Minor, before.Amount.Minor+r.Amount.Minor, paid.Minor) - before.Parts[l.ID]
 			if share > 0 {
@@ -250,6 +289,10 @@ func (l Leg) reversed(id string, r Refund) Leg {
 		side = Credit
 	}
 	amount := money.Amount{Minor: r.Parts[l.ID], Currency: l.Amount.Currency}
+	if l.Debtor != "" { // The receivable stands, and its collection takes the money from there.
+		debtor := l.DebtorLeg()
+		l.Role, l.Place, l.Account = debtor.Role, debtor.Place, debtor.Account
+	}
 	return Leg{ID: id, Side: side, Role: l.Role, Amount: amount, Place: l.Place, Party: l.Party, Account: l.Account, Name: l.Name}
 }
 

@@ -20,6 +20,8 @@ type Remainder struct {
 	Draws []string `json:"draws,omitempty"`
 	// Contradicted is the reference of the operation that its place has denied after something drew on the payment.
 	Contradicted string `json:"contradicted,omitempty"`
+	// CollectionEnded is true once the settlement has stopped collecting the payment's receivables.
+	CollectionEnded bool `json:"collectionEnded,omitempty"`
 }
 
 // IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an

@@ -61,6 +61,8 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	}
 	applyScreening(p, r.Screening)
 	applySuspense(p, r.Suspense)
+	applyReceivables(p, r.Receivables)
+	p.Remainder.CollectionEnded = p.Remainder.CollectionEnded || r.CollectionEnded
 	p.Blocked = r.Blocked
 	return nil
 }
@@ -263,6 +265,9 @@ func (p *Payment) PlaceOf(o *Operation) Place {
 	place := l.Place
 	place.Rail = cmp.Or(o.Rail, place.Rail)
 	if _, isThere := LocalAccount(l.DivertedFrom, o.Account); isThere && l.DivertedFrom != "" {
+		place.System = l.DivertedFrom
+	}
+	if l.InJournal() && o.Account != l.Account { // It was admitted before the leg became a receivable.
 		place.System = l.DivertedFrom
 	}
 	return place

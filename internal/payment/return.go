@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -231,10 +232,19 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
 	at := p.PlaceOf(p.Operation(r.Operation))
 	payer, payee := p.Leg(PayerLeg), p.Leg(PayeeLeg)
 	from := Leg{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: r.Amount, Place: at, Party: payee.Party, Name: payee.Name}
+	if payer.Debtor != "" { // The receivable stands, and its collection takes the money from there.
+		debtor, owed := payer.DebtorLeg(), payer
+		payer, debtor.Party = &debtor, owed.Party
+	}
 	to := Leg{ID: PayeeLeg, Side: Credit, Role: RolePayee, Amount: r.Amount, Place: payer.Place, Party: payer.Party, Account: payer.Account}
 	to.Disbursement = payer.Disbursement
 	if payer.Role == RoleSuspense {
 		to.Role = RoleSuspense
+	}
+	legs := []Leg{from, to}
+	if exchange := undoExchange(p, r.Amount); exchange != nil {
+		legs[1].Amount = exchange[1].Amount
+		legs = append(legs, exchange...)
 	}
 	var mentions []string // A statement may name the return by its payout alone.
 	if payout := p.Operation(r.Operation).ProviderReference; payout != "" && payout != r.name() {
@@ -242,7 +252,7 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
 	}
 	return Terms{
 		TransactionID: id, PayeeTenant: payer.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, Amount: Wire(r.Amount),
-		PayerRail: at.Rail, Received: r.name(), Legs: []Leg{from, to}, Instruction: returnInstruction(p, r, at),
+		PayerRail: at.Rail, Received: r.name(), Legs: legs, Instruction: returnInstruction(p, r, at),
 		Controls: Controls{Evidence: Evidence{Mentions: mentions}},
 	}
 }
@@ -251,7 +261,38 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
 func ReversedCollectionTerms(p *Payment, r Return, reserved Refund) Terms {
 	t := RefundTerms(p, reserved)
 	t.CorrelationID, t.PaidOut, t.Instruction = "", r.name(), returnInstruction(p, r, p.Leg(PayerLeg).Place)
+	for i, h := range reserved.Followed {
+		l := AccountLeg(h.Place, h.Role, h.Account)
+		l.ID, l.Side, l.Amount = "holder"+strconv.Itoa(i), Debit, h.Amount
+		if l.Role == RolePayee {
+			l.Role = RolePayer
+		}
+		t.Legs = append(t.Legs, l)
+	}
+	if len(reserved.Followed) > 0 && !t.Legs[0].Amount.IsPositive() { // The first payee has none of the money left.
+		first := len(t.Legs) - len(reserved.Followed)
+		t.Legs[0] = t.Legs[first]
+		t.Legs[0].ID, t.Payer, t.Amount = PayerLeg, t.Legs[0].Party, Wire(r.Amount)
+		t.Legs = slices.Delete(t.Legs, first, first+1)
+	}
 	return t
+}
+
+// undoExchange returns the legs that change what came back of a payout into the payer's currency, through the position accounts and at
+// the original rate: a credit and a debit. It returns nil if the payout had no exchange, or if the amount is too small to change.
+func undoExchange(p *Payment, back money.Amount) []Leg {
+	sold, bought := p.Leg(soldLeg), p.Leg(boughtLeg)
+	if sold == nil || bought == nil || bought.Side != Debit || bought.Amount.Currency != back.Currency {
+		return nil
+	}
+	// Rounding applies to the sum of all returns, so returns that add up to the payout undo the exchange exactly.
+	changed := func(minor int64) int64 { return scale(sold.Amount.Minor, minor, bought.Amount.Minor) }
+	earlier := Returned(p).Minor
+	parts := Refund{Parts: map[string]int64{boughtLeg: back.Minor, soldLeg: changed(earlier+back.Minor) - changed(earlier)}}
+	if parts.Parts[soldLeg] <= 0 {
+		return nil
+	}
+	return []Leg{bought.reversed("returnbought", parts), sold.reversed("returnsold", parts)}
 }
 
 func returnInstruction(p *Payment, r Return, at Place) Instruction {

@@ -31,7 +31,7 @@ func (p *Payment) planSettle() Plan {
 			operations = append(operations, o)
 		}
 	}
-	return Plan{Operations: operations}
+	return Plan{Operations: operations, Collect: len(operations) == 0 && awaitsCollection(p)}
 }
 
 // Closed reports whether the settlement would have nothing to do if the flow ended now.

@@ -70,6 +70,9 @@ func inSuspenseReason(p *Payment) string {
 
 func (p *Payment) committed() contract.Status {
 	s := contract.Status{State: contract.Committed, Step: contract.VarBook, Reason: inSuspenseReason(p)}
+	if owed := receivableReason(p); owed != "" {
+		s.Reason = strings.TrimPrefix(s.Reason+"; "+owed, "; ")
+	}
 	if returned := Returned(p); returned.IsPositive() {
 		s.Reason = strings.TrimPrefix(s.Reason+"; the rail has returned "+returned.String()+" of it", "; ")
 	}

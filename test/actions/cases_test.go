@@ -116,6 +116,15 @@ var table = []actionCase{
 	{name: "return", kind: contract.ActionReturn, rail: payingRail, prepare: func(s *scene) request {
 		return onPayment(s.payOut("COMMITTED"), "return", `"returnId":"BACK-1"`, `"amount":"6"`)
 	}},
+	{name: "correct", kind: contract.ActionCorrect, rail: payingRail, prepare: func(s *scene) request {
+		return onPayment(s.receive("green-shop"), "correct", `"account":"green-1"`, `"amount":"4"`)
+	}},
+	{name: "recover-receivable", kind: contract.ActionRecoverReceivable, rail: payingRail, prepare: func(s *scene) request {
+		return onPayment(s.receivable(), "recover", `"account":"green-1"`)
+	}},
+	{name: "write-off", kind: contract.ActionWriteOff, rail: payingRail, prepare: func(s *scene) request {
+		return onPayment(s.receivable(), "write-off")
+	}},
 	{name: "settle-message", kind: contract.ActionSettle, prepare: func(s *scene) request {
 		return withReason("/api/v1/inbox/" + s.unmatchedMessage() + "/dismiss")
 	}},

@@ -27,6 +27,7 @@ var volatile = regexp.MustCompile(strings.Join([]string{
 	`(?P<digest>\b(?:[0-9a-f]{16,}|[0-9a-f]{10})\b)`,
 	`(?P<address>127\.0\.0\.1:\d+)`,
 	`(?P<submission>\bS000101[0-9A-Z]{14}\b)`,
+	`(?P<balances>available: [\d.]+ before, [\d.]+ after)`,
 	`(?P<masked>masked-[\w-]{16})`,
 }, "|"))
 

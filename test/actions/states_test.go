@@ -139,6 +139,15 @@ func (s *scene) receive(account string) string {
 	return s.awaitPayment(s.succeeded(r, s.send(incomingKey, s.newKey(), r)).field("transactionId"), "COMMITTED")
 }
 
+// receivable returns the reversal of a deposit to an account that has been blocked since.
+func (s *scene) receivable() string {
+	account := s.account()
+	deposit := s.receive("zq-" + s.name)
+	s.act(withReason(account + "/block"))
+	s.act(onPayment(deposit, "return", `"returnId":"BACK-`+s.name+`"`))
+	return s.awaitPayment(s.await("/api/v1/transfers/"+deposit+"/money", "zq-").field("linked.0.transactionId"), "COMMITTED")
+}
+
 // creditInDoubt returns a payment whose credit bluebank never confirms.
 func (s *scene) creditInDoubt() string {
 	faults := []dev.Fault{

@@ -242,7 +242,7 @@ components:
       description: Who pays whom, and why. It is sent with sendInstruction. Ignore it when you compare the bodies of a reference.
       required: [kind, payer, payee]
       properties:
-        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery"}
         payer: {$ref: "#/components/schemas/PartyDetails"}
         payee: {$ref: "#/components/schemas/PartyDetails"}
         description: {type: string}

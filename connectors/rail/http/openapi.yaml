@@ -430,7 +430,7 @@ components:
       description: Who pays whom, and why.
       required: [kind, payer, payee]
       properties:
-        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery"}
         payer: {$ref: "#/components/schemas/PartyDetails"}
         payee: {$ref: "#/components/schemas/PartyDetails"}
         description: {type: string}

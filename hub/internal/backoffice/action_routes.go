@@ -98,6 +98,7 @@ func (k kinds) engineActions() []actionRoute {
 const maxSettingsBody = 1 << 20
 
 func (k kinds) paymentActions() []actionRoute {
+	leg := func(r *payments.LegOrder, p *pathValues) { r.Payment = p.text("id") }
 	refund := func(r *payments.RefundOrder, p *pathValues) { r.Payment = p.text("id") }
 	return []actionRoute{
 		post("/api/v1/transfers/{id}/decide", k.payments.Decide().With, func(r *payments.Decision, p *pathValues) { r.Payment = p.text("id") }),
@@ -107,6 +108,11 @@ func (k kinds) paymentActions() []actionRoute {
 		post("/api/v1/transfers/{id}/return", k.payments.Return().With, func(r *payments.ReturnReport, p *pathValues) {
 			r.Payment = p.text("id")
 		}),
+		post("/api/v1/transfers/{id}/correct", k.payments.Correct().With, func(r *payments.Correction, p *pathValues) { leg(&r.LegOrder, p) }),
+		post("/api/v1/transfers/{id}/recover", k.payments.RecoverReceivable().With, func(r *payments.Recovery, p *pathValues) {
+			leg(&r.LegOrder, p)
+		}),
+		post("/api/v1/transfers/{id}/write-off", k.payments.WriteOff().With, leg),
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/admin"
 	"github.com/payhub/payhub/hub/internal/action/breaks"
@@ -56,7 +57,10 @@ const DefaultTimeout = 12 * time.Second
 type PaymentParts struct {
 	Refunds payments.Refunds
 	Intake  *intake.Service
+	Client  *sdk.Client
 	Drafter Drafter
+	// Suspense returns a tenant's suspense account for a currency, or "".
+	Suspense func(tenant string, currency money.Currency) string
 	// Systems finds a tenant's account system.
 	Systems func(tenant string) (ams.System, bool)
 	// BookExpired books the return of a payment that has left the engine.
@@ -134,6 +138,7 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.payments = &payments.Kinds{
 		Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, Tenants: d.Tenants,
 		Refunds: d.Payments.Refunds, Intake: d.Payments.Intake, Systems: systems, BookExpired: d.Payments.BookExpired,
+		Client: d.Payments.Client, Suspense: d.Payments.Suspense,
 	}
 	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, MakerChecker: len(d.FourEyes) > 0}
 	k.breaks = &breaks.Kinds{

@@ -1871,6 +1871,99 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/correct:
+    post:
+      operationId: correctTransfer
+      tags: [actions]
+      summary: "Move money that a payment has credited"
+      description: "It always needs an approval. Without leg it takes the credit of the payee, and without amount all that is left of it. to is source to undo an assignment, a correction, a recovery or a write-off, and position if the money never came from the rail that reported it."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, to: {type: string, enum: [account, suspense, position, source], default: account}, account: {type: string}}}
+            example: {reason: the payer typed another account, account: green-1}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/recover:
+    post:
+      operationId: recoverReceivable
+      tags: [actions]
+      summary: "Debit an account for a receivable"
+      description: "It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason, account], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, account: {type: string}}}
+            example: {reason: the customer pays from another account, account: green-1}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/write-off:
+    post:
+      operationId: writeOffReceivable
+      tags: [actions]
+      summary: "Write off a receivable"
+      description: "It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}}}
+            example: {reason: the account is closed}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/money:
+    get:
+      operationId: showWhereabouts
+      tags: [lists]
+      summary: "Where a payment's money is now, with every linked payment"
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Whereabouts"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/receivables:
+    get:
+      operationId: listReceivables
+      tags: [lists]
+      summary: "The debits that payments could not make and that are still owed, oldest first"
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/After"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Receivable"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/transfers/{id}/return:
     post:
       operationId: returnTransfer
@@ -2774,7 +2867,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
+    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
     Target:
       type: object
       additionalProperties: false
@@ -2947,6 +3040,47 @@ components:
         approval: {type: boolean}
         effect: {type: string, description: "the effect of the action"}
         typedEffect: {$ref: "#/components/schemas/Effect"}
+    Whereabouts:
+      type: object
+      required: [held, owed, linked]
+      properties:
+        held: {type: array, items: {$ref: "#/components/schemas/MoneyPart"}, description: "the credits that still have some of the money"}
+        owed: {type: array, items: {$ref: "#/components/schemas/MoneyPart"}, description: "the receivables"}
+        linked:
+          type: array
+          description: "the payments that have drawn on it, or on one of those"
+          items:
+            type: object
+            required: [transactionId, originalTransactionId, kind, state, tenantId, amount]
+            properties:
+              transactionId: {type: string}
+              originalTransactionId: {type: string}
+              kind: {type: string}
+              state: {type: string}
+              tenantId: {type: string}
+              amount: {$ref: "#/components/schemas/Amount"}
+    MoneyPart:
+      type: object
+      required: [transactionId, leg, role, tenantId, amount]
+      properties:
+        transactionId: {type: string}
+        leg: {type: string}
+        role: {type: string}
+        tenantId: {type: string}
+        account: {type: string, description: "the holder's or the debtor's"}
+        amount: {$ref: "#/components/schemas/Amount"}
+    Receivable:
+      type: object
+      required: [transactionId, processInstanceKey, leg, tenantId, amount, owed, since]
+      properties:
+        transactionId: {type: string}
+        processInstanceKey: {type: string}
+        leg: {type: string}
+        tenantId: {type: string}
+        account: {type: string, description: "the debtor's, if an account is known to owe the money"}
+        amount: {$ref: "#/components/schemas/Amount"}
+        owed: {$ref: "#/components/schemas/Amount"}
+        since: {type: integer, format: int64}
     ActionKind:
       type: object
       additionalProperties: false
@@ -3348,7 +3482,7 @@ components:
         note: {type: string}
         batchId: {type: string}
         batchRow: {type: integer, description: "of the file, from 1, when a batch started it"}
-        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery"}
         createdBy: {type: string, description: "the key, user or rail that ordered it, such as key:payroll"}
         registeringInstitutionId: {type: string}
         suspense:
@@ -3637,7 +3771,7 @@ components:
       required: [kind]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery"}
         payerName: {type: string}
         payeeName: {type: string}
         receipt: {type: string, description: "the rail's reference"}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -64,12 +63,9 @@ func (s *Service) AssignPart(ctx context.Context, a Assignment) (id string, stat
 	if err != nil {
 		return "", status, err
 	}
-	leg := func(id string, side payment.Side, role payment.Role, account string) payment.Leg {
-		party := contract.Party{Type: "ACCOUNT_ID", ID: account}
-		return payment.Leg{ID: id, Side: side, Role: role, Amount: held.Amount, Place: held.Place, Party: party, Account: account}
-	}
-	from := leg(payment.PayerLeg, payment.Debit, payment.RoleSuspense, held.Account)
-	to := leg(payment.PayeeLeg, payment.Credit, payment.RolePayee, account)
+	from, to := payment.AccountLeg(held.Place, payment.RoleSuspense, held.Account), payment.AccountLeg(held.Place, payment.RolePayee, account)
+	from.ID, from.Side, from.Amount = payment.PayerLeg, payment.Debit, held.Amount
+	to.ID, to.Side, to.Amount = payment.PayeeLeg, payment.Credit, held.Amount
 	terms := payment.Terms{
 		TransactionID: id, Tenant: tenantID, PayeeTenant: tenantID, Payer: from.Party, Payee: to.Party, Amount: payment.Wire(held.Amount),
 		RefundOf: paymentID, Refund: &reserved, Legs: []payment.Leg{from, to},
@@ -78,17 +74,5 @@ func (s *Service) AssignPart(ctx context.Context, a Assignment) (id string, stat
 			Kind: payment.KindAssignment, From: book.Original.Terms.From, Description: book.Original.Terms.Description, CreatedBy: auth.Origin(ctx),
 		},
 	}
-	started := sdk.OnceKey{Tenant: tenantID, API: journal.APITransfer, Key: id}
-	_, err = StartOn(ctx, s.Engine, Request{Terms: terms, Once: sdk.Once{
-		OnceKey: started, BodyHash: Hash([]byte(account)),
-		ProcessID: contract.PaymentBetweenAccounts, Variables: map[string]string{"note": "assigned from suspense"},
-	}})
-	if err != nil {
-		return "", status, err
-	}
-	view, err := s.Engine.Lookup(ctx, started)
-	if err != nil {
-		return id, status, err
-	}
-	return id, journal.Read(view).Status(), nil
+	return s.startDraw(ctx, terms, "assigned from suspense")
 }

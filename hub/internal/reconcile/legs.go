@@ -37,7 +37,10 @@ func (p *payment) addLegs(source *model.Payment) {
 		if line.OnRail() && !charge {
 			p.External, p.Transferred = true, parseAmount(line.Amount.Value, line.Amount.Currency)
 		}
-		if line.OnRail() || line.Account == "" && charge {
+		if line.InJournal() && line.ID == model.PayerLeg { // The payment concerns the tenant, even if its books have no posting of it.
+			p.Debit.Tenant = line.Tenant
+		}
+		if line.OnRail() || line.InJournal() || line.Account == "" && charge {
 			continue
 		}
 		l := accountLeg{

@@ -15,6 +15,8 @@ type signedLeg struct {
 	model.Place
 	role   model.Role
 	amount amount
+	// account is set for a leg in the journal.
+	account string
 }
 
 // move is what a payment changes of one of the tenant's positions.
@@ -35,7 +37,7 @@ type transit struct {
 // signedLegs keeps the recorded roles, so that a later configuration changes no past day.
 func signedLegs(source *model.Payment) (legs []signedLeg) {
 	for _, line := range source.Statement() {
-		l := signedLeg{line.Place, line.Role, parseAmount(line.Amount.Value, line.Amount.Currency)}
+		l := signedLeg{Place: line.Place, role: line.Role, amount: parseAmount(line.Amount.Value, line.Amount.Currency), account: line.Account}
 		if r := source.Terms.Refund; r != nil && r.ToSuspense && line.ID == model.PayeeLeg {
 			l.role = model.RoleSuspense
 		}
@@ -69,8 +71,8 @@ func (p *payment) releasedLegs(t *ops.PaymentRecord, rail string) []signedLeg {
 	if len(t.Providers) > 0 {
 		outside.Rail = releasedMPESA
 	}
-	payer := signedLeg{outside, model.RolePayer, amount(p.Amount.money().Neg())}
-	payee := signedLeg{outside, model.RolePayee, p.Amount}
+	payer := signedLeg{Place: outside, role: model.RolePayer, amount: amount(p.Amount.money().Neg())}
+	payee := signedLeg{Place: outside, role: model.RolePayee, amount: p.Amount}
 	if p.Debit.Tenant != "" {
 		payer.Place = model.Place{Tenant: p.Debit.Tenant}
 	}
@@ -82,7 +84,7 @@ func (p *payment) releasedLegs(t *ops.PaymentRecord, rail string) []signedLeg {
 		return []signedLeg{payer, payee}
 	}
 	payer.amount.Minor -= fee.Minor
-	return []signedLeg{payer, payee, {model.Place{Tenant: cmp.Or(t.HookFee.Tenant, p.Owner)}, model.RoleFee, fee}}
+	return []signedLeg{payer, payee, {Place: model.Place{Tenant: cmp.Or(t.HookFee.Tenant, p.Owner)}, role: model.RoleFee, amount: fee}}
 }
 
 // addMoves derives the tenant's moves and the transit from the legs. Apart from a rail's charge, the moves in the books add up to those
@@ -108,6 +110,8 @@ func (p *payment) addMoves(tenant string, legs []signedLeg, refund bool) {
 				owe(l.Tenant, opposite)
 			}
 			continue
+		case l.InJournal():
+			p.Moves = append(p.Moves, journalMoves(l, legs)...)
 		case l.OnRail():
 			rails++
 			p.Transit = transit{Place: ops.PlaceRailPrefix + l.Rail, Incoming: opposite.Minor > 0}
@@ -129,11 +133,27 @@ func (p *payment) addMoves(tenant string, legs []signedLeg, refund bool) {
 	outgoing, incoming := p.Debit.Tenant == tenant && p.Debit.Required, p.Credit.Tenant == tenant && p.Credit.Required
 	switch {
 	case rails == 1 && p.HasLegs:
-	case incoming == outgoing:
+	case incoming == outgoing, slices.ContainsFunc(legs, signedLeg.InJournal):
 		p.Transit = transit{}
 	default:
 		p.Transit = transit{Place: cmp.Or(p.Transit.Place, ops.PlaceTenants), Incoming: incoming}
 	}
+}
+
+// journalMoves returns what a leg in the journal changes. No statement has it. A write-off is no position, but the category of the move
+// in the receivables.
+func journalMoves(l signedLeg, all []signedLeg) []move {
+	opposite := amount(l.amount.money().Neg())
+	isWriteOff := func(other signedLeg) bool { return other.role == model.RoleWriteOff }
+	switch {
+	case isWriteOff(l):
+		return nil
+	case l.role == model.RolePosition:
+		return []move{{ops.PlaceRailPrefix + model.PositionOf(l.account), ops.CategoryRefunds, opposite}}
+	case slices.ContainsFunc(all, isWriteOff):
+		return []move{{ops.PlaceReceivables, ops.CategoryWriteOffs, opposite}}
+	}
+	return []move{{ops.PlaceReceivables, categoryOf("", opposite, false), opposite}}
 }
 
 func categoryOf(role model.Role, a amount, refund bool) ops.Category {

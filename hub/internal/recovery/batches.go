@@ -71,7 +71,7 @@ func (r *run) noteRows(page []ops.Transfer) {
 		if p.Terms.BatchID != "" && hasChanged {
 			r.changedRows = append(r.changedRows, contract.EndedPayment{Tenant: p.Terms.Tenant, TransactionID: t.TransactionID})
 		}
-		if p.Terms.Refund != nil {
+		if p.Terms.Refund != nil && p.Terms.Refund.Leg == "" {
 			r.refunded = append(r.refunded, contract.EndedPayment{Tenant: p.Terms.Refund.Tenant, TransactionID: p.Terms.RefundOf})
 		}
 	}

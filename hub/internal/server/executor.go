@@ -16,24 +16,34 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/payments/returns"
+	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 // newExecutor returns the executor of the money tasks of all tenants.
 func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
-	suspense, reserved := map[string]map[string]string{}, map[string][]string{}
+	reserved := map[string][]string{}
 	for _, t := range h.Hub.Tenants {
-		suspense[t.ID] = t.SuspenseAccounts
 		reserved[t.ID] = slices.Collect(maps.Values(comparedSuspense(t)))
 	}
 	refunds := refund.New(h.Client, nil, nil, time.Now)
 	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewBarrier(h.Client), refunds: refunds})
 	e.Retention, e.Log = h.Engine.Idempotency.Retention, h.log
 	e.Screen = newScreener(h).Screen
-	e.Suspense = func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] }
+	e.Suspense = suspenseAccounts(h.Hub.Tenants)
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
 	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
+	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds}
 	return e
+}
+
+// suspenseAccounts returns the lookup of a tenant's suspense account for a currency.
+func suspenseAccounts(tenants []config.Tenant) func(string, money.Currency) string {
+	accounts := map[string]map[string]string{}
+	for _, t := range tenants {
+		accounts[t.ID] = t.SuspenseAccounts
+	}
+	return func(tenant string, currency money.Currency) string { return accounts[tenant][string(currency)] }
 }
 
 func newReturns(h *Host, box *inbox.Inbox) returns.Service {

@@ -72,6 +72,7 @@ func addTenantParts(parts *backoffice.Dependencies, h *Host, payments *paymentPa
 	parts.Payments = backoffice.PaymentParts{
 		Refunds: h.intake, Intake: h.intake, Drafter: payments.batches, Systems: systems,
 		BookExpired: expiredReturns(h, parts.Store, payments.inbox), Exceptions: payments.inbox, Reconciler: reconciler,
+		Client: h.Client, Suspense: suspenseAccounts(h.Hub.Tenants),
 	}
 	parts.Places.Directory, parts.Places.Rails, parts.Places.Submissions = *directory, rails, h.submissions()
 	parts.Admin.Settings, parts.Admin.Webhooks, parts.Admin.Orders = h.generations.follower, h.clients.Webhooks, h.clients.Orders

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -43,8 +42,8 @@ func (k *Kinds) Assign() action.Kind[Assignment] {
 const lookupTimeout = 3 * time.Second
 
 func (k *Kinds) planAssignment(ctx context.Context, _ action.Caller, r Assignment) (action.Plan, error) {
-	if strings.TrimSpace(r.Account) == "" || !action.Printable(r.Account, 128) {
-		return action.Plan{}, action.Invalid("account must be the id of an account, in at most 128 bytes")
+	if err := checkAccount(r.Account); err != nil {
+		return action.Plan{}, err
 	}
 	t, amount, err := k.toAssign(ctx, r)
 	if err != nil {
@@ -198,20 +197,5 @@ func (k *Kinds) assign(
 	if k.Refunds == nil {
 		return action.Failed("this hub has no tenants, so it cannot assign"), nil
 	}
-	var id string
-	var now contract.Status
-	err := action.Poll(ctx, paymentTimeout, func(ctx context.Context) (_ bool, err error) {
-		id, now, err = k.startAssignment(ctx, a, t)
-		return now.State.Final() || now.State == contract.InDoubt, err
-	})
-	if action.MustWait(err) {
-		return contract.ActionItem{}, err
-	}
-	if err != nil { // the money may be reserved, so the action must go on
-		return contract.ActionItem{}, action.Retry(err)
-	}
-	if now.State == contract.Aborted {
-		return action.Failed("the money stays where it is: %s", now.Reason), nil
-	}
-	return action.Succeeded("the transfer %s is %s", id, now.State), nil // Viewers read this, so it names no account.
+	return awaitPayment(ctx, func(ctx context.Context) (string, contract.Status, error) { return k.startAssignment(ctx, a, t) })
 }

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/ops"
@@ -22,6 +24,10 @@ type Kinds struct {
 	// Refunds is nil on a node without tenants. Intake is also nil in a program that does its own wiring.
 	Refunds Refunds
 	Intake  *intake.Service
+	// Client starts the payments that get no hooks. It is nil on a node without tenants.
+	Client *sdk.Client
+	// Suspense returns a tenant's suspense account for a currency, or "".
+	Suspense func(tenant string, currency money.Currency) string
 	// Systems finds a tenant's account system, which has the holders of accounts.
 	Systems func(tenant string) (ams.System, bool)
 	// BookExpired books the return of a payment that has left the engine. It is nil on a node that serves no payments.
@@ -42,7 +48,10 @@ type Refunds interface {
 
 // All returns the declarations.
 func (k *Kinds) All() []action.Declaration {
-	return []action.Declaration{k.Decide(), k.Refund(), k.Assign(), k.Return(), k.ApproveBatch(), k.ApproveNewRows()}
+	return []action.Declaration{
+		k.Decide(), k.Refund(), k.Assign(), k.Return(), k.ApproveBatch(), k.ApproveNewRows(),
+		k.Correct(), k.RecoverReceivable(), k.WriteOff(),
+	}
 }
 
 // paymentTimeout is how long an action waits for the end of a payment that it has started.

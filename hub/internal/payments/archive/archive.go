@@ -146,8 +146,12 @@ func (a *Archive) Refunds(ctx context.Context, id string) ([]payment.Refund, err
 	}
 	var refunds []payment.Refund
 	for _, t := range transfers {
-		if r := t.Payment.Terms.Refund; r != nil {
-			refunds = append(refunds, *r)
+		draw, drawsHere := t.Payment.Terms.DrawOn(id)
+		if drawsHere && draw.Leg == "" { // It is listed as it was reserved.
+			draw.Of = payment.Source{}
+		}
+		if drawsHere {
+			refunds = append(refunds, draw)
 		}
 	}
 	return refunds, nil

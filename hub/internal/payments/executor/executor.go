@@ -48,6 +48,8 @@ type Executor struct {
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
 	Limits     func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
 	BookReturn BookReturn
+	// Receivables may be nil. A debit that a payment cannot do without is then tried until it succeeds.
+	Receivables Receivables
 	// Submissions is required for rails that take them.
 	Submissions Submissions
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.

@@ -161,6 +161,9 @@ func (g gated) find(ctx context.Context, call gate.Call, by func(place, context.
 
 func (g gated) send(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Result {
 	d := g.delivery
+	if g.at.InJournal() {
+		return rail.Result{State: rail.Done}
+	}
 	if o.Kind == payment.Reverse && g.at.OnRail() {
 		return surplusOutcome(d.payment)
 	}
@@ -180,6 +183,9 @@ func (g gated) send(ctx context.Context, o *payment.Operation, deadline time.Tim
 }
 
 func (g gated) query(ctx context.Context, o *payment.Operation) rail.Result {
+	if g.at.InJournal() {
+		return journalOutcome(o)
+	}
 	if o.Kind == payment.Reverse && g.at.OnRail() {
 		return surplusOutcome(g.delivery.payment)
 	}

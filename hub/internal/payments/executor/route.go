@@ -12,7 +12,8 @@ import (
 // lookUp looks up a leg at its place. A payee with several rails is looked up on each in turn, because a prefix only suggests the
 // operator of a number. A rail that is merely busy is not passed over, and the leg is rejected only if every rail rejects it.
 func (d *delivery) lookUp(ctx context.Context, l payment.Leg) lookedUp {
-	if l.OnRail() && d.payment.State(&l) == payment.LegDone { // its money has arrived
+	hasArrived := l.OnRail() && d.payment.State(&l) == payment.LegDone
+	if hasArrived || l.InJournal() {
 		return lookedUp{Result: rail.Result{State: rail.Done}}
 	}
 	if l.ID != payment.PayeeLeg || len(d.payment.Terms.Route) == 0 {

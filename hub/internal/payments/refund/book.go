@@ -176,6 +176,9 @@ func (b *Book) Unpayable() *payment.Rejection {
 		const reason = "the payment is a returned payout, which its payer may pay again: assign it to the payer, and make a new payout"
 		return &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
 	}
+	if b.Original.Terms.Kind == payment.KindCorrection {
+		return &payment.Rejection{Code: contract.CodeNotReversible, Reason: "the payment is a correction: assign its money, or undo it"}
+	}
 	owner, _ := b.service.tenants.Get(b.tenant())
 	payer := b.Original.Leg(payment.PayerLeg)
 	if !payer.OnRail() || owner.MayRouteTo(payer.Rail) {
@@ -203,7 +206,7 @@ func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 		if err != nil {
 			return err
 		}
-		if len(remaining) > 0 {
+		if remaining = slices.DeleteFunc(remaining, isCorrection); len(remaining) > 0 {
 			other = &remaining[len(remaining)-1]
 			return nil
 		}
@@ -268,8 +271,9 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 
 func (b *Book) plan(wanted payment.Refund, others, reversals []payment.Refund) (payment.Refund, *payment.Rejection) {
 	owner, _ := b.service.tenants.Get(wanted.Tenant)
-	if !owner.PartialRefunds && !payment.LeavesInParts(b.Original) && len(others) > 0 {
-		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
+	earlier := payment.WithoutCorrections(others)
+	if !owner.PartialRefunds && !payment.LeavesInParts(b.Original) && len(earlier) > 0 {
+		reason := "a payment is refunded once, and it has the refund " + earlier[0].TransactionID
 		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
 	}
 	if keeper := b.keeperOfFees(); wanted.Fees && keeper != "" {

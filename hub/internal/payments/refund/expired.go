@@ -127,7 +127,7 @@ func (b *Book) recorded(ctx context.Context) ([]reservation, error) {
 	refunds, err := b.service.archive.Refunds(ctx, b.Original.Terms.TransactionID)
 	var recorded []reservation
 	for _, r := range refunds {
-		if r.Tenant == b.tenant() {
+		if r.Tenant == b.tenant() || r.Leg != "" {
 			recorded = append(recorded, reservation{Refund: r})
 		}
 	}

@@ -1,6 +1,7 @@
 package refund
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -18,16 +19,16 @@ func drawsOf(states []State) (draws []payment.Refund) {
 		draw := s.Refund
 		if s.back > 0 {
 			draw.Amount.Minor -= s.back
-			draw.Parts = map[string]int64{payment.PayerLeg: draw.Amount.Minor, payment.PayeeLeg: draw.Amount.Minor}
+			draw.Parts = map[string]int64{payment.PayerLeg: draw.Amount.Minor, cmp.Or(draw.Leg, payment.PayeeLeg): draw.Amount.Minor}
 		}
 		draws = append(draws, draw)
 	}
 	return draws
 }
 
-// backInSuspense adds up what the refunds of an assignment have put back for good. The sum only grows, so a reservation that relies on
+// wentBack adds up what was undone of an assignment or a correction for good. The sum only grows, so a reservation that relies on
 // it needs no lock on the assignment.
-func (s *Service) backInSuspense(ctx context.Context, assignment *payment.Payment) (minor int64, err error) {
+func (s *Service) wentBack(ctx context.Context, assignment *payment.Payment) (minor int64, err error) {
 	book, err := s.OfRecorded(ctx, assignment)
 	if err != nil {
 		return 0, err
@@ -36,7 +37,6 @@ func (s *Service) backInSuspense(ctx context.Context, assignment *payment.Paymen
 	if err != nil {
 		return 0, err
 	}
-	suspense := assignment.Leg(payment.PayerLeg).Account
 	for _, r := range refunds {
 		if r.transfer == nil || r.Status.State != contract.Committed {
 			continue
@@ -45,7 +45,9 @@ func (s *Service) backInSuspense(ctx context.Context, assignment *payment.Paymen
 		if !r.transfer.Closed() || len(r.transfer.Remainder.Draws) > 0 {
 			continue
 		}
-		if credit := r.transfer.Leg(payment.PayeeLeg); credit != nil && credit.Account == suspense {
+		credit := r.transfer.Leg(payment.PayeeLeg)
+		isUndone := r.Undoes || !isCorrection(r) // Any other correction of it is a holding of its own.
+		if isUndone && credit != nil && credit.Account == assignment.Leg(payment.PayerLeg).Account {
 			minor += credit.Amount.Minor
 		}
 	}
@@ -57,12 +59,7 @@ func (b *Book) Assignable(ctx context.Context, id string) (money.Amount, error) 
 	if own := b.find(id); own != nil {
 		return own.Amount, nil
 	}
-	states, err := b.all(ctx)
-	left := b.Original.Leg(payment.PayeeLeg).Amount
-	for _, draw := range drawsOf(states) {
-		left.Minor -= draw.Amount.Minor
-	}
-	return left, err
+	return b.Left(ctx, b.Original.Leg(payment.PayeeLeg))
 }
 
 // Balance is what has followed from a payment. Only COMMITTED payments count.

@@ -15,9 +15,23 @@ import (
 // Restore reserves a refund again whose transfer was recorded before a restore. There is no limit, because its money may have moved.
 // It returns false if the journal already has the reservation.
 func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended bool, err error) {
-	b, err := s.originalOf(ctx, transfer)
+	for _, draw := range transfer.Draws() {
+		restored, err := s.restoreDraw(ctx, draw)
+		if err != nil {
+			return false, err
+		}
+		appended = appended || restored
+	}
+	return appended, nil
+}
+
+func (s *Service) restoreDraw(ctx context.Context, draw payment.Refund) (appended bool, err error) {
+	b, err := s.bookOf(ctx, draw.Of)
 	if err != nil {
 		return false, err
+	}
+	if draw.Leg == "" { // It is stored as it was reserved.
+		draw.Of = payment.Source{}
 	}
 	// The hub seeds a reopened journal at its next refund, from its own store.
 	if b.expired {
@@ -26,7 +40,7 @@ func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended
 		}
 	}
 	err = b.retry(ctx, func() error {
-		appended, err = reserveAgain(ctx, b, *transfer.Refund)
+		appended, err = reserveAgain(ctx, b, draw)
 		return err
 	})
 	return appended, err
@@ -61,8 +75,11 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (excess s
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {
-	paid := transfer.Refund.Tenant // A collection of /v1 is among the transfers of its payee.
-	return s.find(ctx, paid, transfer.RefundOf, []string{transfer.PayeeTenant, paid})
+	return s.bookOf(ctx, transfer.Draws()[0].Of)
+}
+
+func (s *Service) bookOf(ctx context.Context, of payment.Source) (*Book, error) {
+	return s.find(ctx, of.Payee, of.ID, []string{of.Owner, of.Payee}) // A collection of /v1 is among the transfers of its payee.
 }
 
 func reserveAgain(ctx context.Context, b *Book, r payment.Refund) (appended bool, err error) {

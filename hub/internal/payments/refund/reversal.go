@@ -20,9 +20,11 @@ type Reversal struct {
 }
 
 // ReserveReversal reserves a rail's reversal of a collection, from the same amount as the payment's refunds and assignments. If the
-// reversal must move no money, it returns a booking with a state instead.
+// reversal must move no money, it returns a booking with a state instead. follows lets it follow its money through corrections, which
+// every node
+// must know.
 func (s *Service) ReserveReversal(
-	ctx context.Context, original *payment.Payment, r payment.Return, id string,
+	ctx context.Context, original *payment.Payment, r payment.Return, id string, follows bool,
 ) (reserved Reversal, booking payment.Booking, err error) {
 	b, err := s.OfRecorded(ctx, original)
 	if err != nil {
@@ -33,25 +35,14 @@ func (s *Service) ReserveReversal(
 	}
 	reserved.From = original
 	err = b.update(ctx, func() error {
-		reserved.Refund, booking, err = reserveReversal(ctx, b, r, id)
+		reserved.Refund, booking, err = reserveReversal(ctx, b, r, id, follows)
 		return err
 	})
 	// Until an operator has confirmed the reversal, it may be one of those refunds.
-	if err != nil || booking.State != payment.ReturnOpen || !r.Confirmed || !b.inSuspense() {
+	if err != nil || booking.State != payment.ReturnOpen || !r.Confirmed || !b.inSuspense() || follows {
 		return reserved, booking, err
 	}
-	items, err := b.returnedRefunds(ctx)
-	for _, item := range items {
-		if other, obstacle, err := s.ReserveReversal(ctx, item, r, id); err != nil || obstacle.State == "" {
-			return other, obstacle, err
-		}
-		booking.Problem += ". A refund has come back as the payment " + item.Terms.TransactionID
-	}
-	if len(items) > 0 {
-		booking.Problem += ". Report the reversal in parts that each fit one payment: " +
-			"the largest first, under its own id, then the rest under new ids. Then dismiss this"
-	}
-	return reserved, booking, err
+	return s.reserveFromReturnedRefund(ctx, b, r, id, booking)
 }
 
 // returnedRefunds returns the payments by which the rail has given back refunds of money that is in suspense. An operator may
@@ -84,11 +75,11 @@ func (b *Book) returnedRefunds(ctx context.Context) (items []*payment.Payment, e
 	return items, nil
 }
 
-func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) (payment.Refund, payment.Booking, error) {
+func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string, follows bool) (payment.Refund, payment.Booking, error) {
 	if own := b.find(id); own != nil && !own.freed {
 		return own.Refund, payment.Booking{}, nil
 	}
-	wanted := payment.Refund{TransactionID: id, TransferID: id, Tenant: b.tenant(), Amount: r.Amount}
+	wanted := payment.Refund{TransactionID: id, TransferID: id, Tenant: b.tenant(), Amount: r.Amount, ByRail: follows}
 	if err := b.recountLate(ctx); err != nil {
 		return wanted, payment.Booking{}, err
 	}
@@ -112,10 +103,18 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) 
 		if rejection.Code == contract.CodeLimitExceeded && !b.expired && slices.ContainsFunc(refunds, isUnsent) {
 			return wanted, payment.Booking{}, errors.New("a refund that waits for its rail must be cancelled first")
 		}
+		if follows && rejection.Code == contract.CodeLimitExceeded {
+			if followed, found, err := reserveFollowing(ctx, b, r, wanted, refunds); found || err != nil {
+				return followed, payment.Booking{}, err
+			}
+		}
 		const advice = "If the rail has returned one of the refunds, report that return first"
 		wentOverRail := func(s State) bool { return s.transfer != nil && s.transfer.Terms.PayeeRail != "" }
 		if rejection.Code == contract.CodeLimitExceeded && slices.ContainsFunc(refunds, wentOverRail) {
 			rejection.Reason += ". " + advice
+		}
+		if follows && rejection.Code == contract.CodeLimitExceeded {
+			rejection.Reason += ". If you confirm it, what is missing becomes a receivable"
 		}
 		return wanted, payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason), nil
 	}

@@ -76,13 +76,20 @@ func (b *Book) state(ctx context.Context, r reservation) (State, error) {
 }
 
 func (b *Book) transferState(ctx context.Context, r payment.Refund, transfer *payment.Payment) (state State, err error) {
-	if of := transfer.Terms.RefundOf; of != "" && of != b.Original.Terms.TransactionID { // the caller's key refunded another payment
-		return State{Refund: r, void: true}, nil
+	drawn, drawsHere := transfer.Terms.DrawOn(b.Original.Terms.TransactionID)
+	if transfer.Terms.RefundOf != "" && transfer.Terms.RefundOf != b.Original.Terms.TransactionID {
+		if !drawsHere { // The caller's key refunded another payment, or a reversal has found its money elsewhere.
+			return State{Refund: r, void: true}, nil
+		}
+		r = drawn
+	}
+	if transfer.Terms.Kind == payment.KindAssignment { // It is a correction, although its reservation has the form of a refund.
+		r.Leg = payment.PayeeLeg
 	}
 	state = State{Refund: r, Status: transfer.Status(), known: true, transfer: transfer}
 	state.void = payment.IsVoid(transfer) || r.Waived && state.Status.State == contract.Aborted
-	if transfer.Terms.Kind == payment.KindAssignment && !state.void {
-		state.back, err = b.service.backInSuspense(ctx, transfer)
+	if transfer.Terms.PassesOn() && !state.void {
+		state.back, err = b.service.wentBack(ctx, transfer)
 	}
 	return state, err
 }
@@ -115,6 +122,7 @@ func (b *Book) Latest(ctx context.Context) (id string, status contract.Status, e
 	if err != nil {
 		return "", status, err
 	}
+	states = slices.DeleteFunc(states, isCorrection)
 	if len(states) == 0 {
 		return "", status, sdk.ErrNotFound
 	}
@@ -169,3 +177,6 @@ func Check(ctx context.Context, b *Book, wanted payment.Refund) (*payment.Reject
 	_, rejection := b.plan(wanted, others, reversals)
 	return rejection, nil
 }
+
+// isCorrection reports whether a draw is on one leg and no assignment, which releases have always listed among the refunds.
+func isCorrection(s State) bool { return s.Of.ID != "" }

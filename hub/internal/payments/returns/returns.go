@@ -114,7 +114,11 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 	if p.Operation(r.Operation).Kind == payment.Payout {
 		terms = payment.ReturnedPayoutTerms(p, r, id)
 	} else {
-		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, id)
+		follows, err := s.Engine.WritesFormat(ctx, intake.CorrectionFormat)
+		if err != nil {
+			return payment.Booking{}, err
+		}
+		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, id, follows)
 		if err != nil || booking.State != "" {
 			return booking, err
 		}

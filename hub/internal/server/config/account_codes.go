@@ -16,7 +16,7 @@ func validateAccountCodes(t Tenant, refuse func(key, format string, args ...any)
 		account, place, qualified := strings.Cut(name, ":")
 		known := false
 		switch account {
-		case "customers", "suspense", "fee-income":
+		case "customers", "suspense", "fee-income", "receivables":
 			known = !qualified
 		case "provider-charges", "provider-transfers", "write-offs":
 			known = !qualified || slices.Contains(rails, place)

@@ -469,7 +469,7 @@ components:
       pattern: '^([1-9][0-9]{0,17}(\.[0-9]{1,4})?|0\.0{0,3}[1-9][0-9]{0,3})$'
     Currency: {type: string, description: A code of ISO 4217., pattern: '^[A-Z]{3}$'}
     State: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}
-    Kind: {type: string, enum: [transfer, payout, collection, incoming, request, refund, return, assignment]}
+    Kind: {type: string, enum: [transfer, payout, collection, incoming, request, refund, return, assignment, correction, recovery]}
     PartyType: {type: string, enum: [MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS]}
     Text: {type: string, maxLength: 140, pattern: "^[^\\x00-\\x1f\\x7f-\\x9f\uFFFD]*$"}
     Line: {type: string, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
@@ -658,7 +658,7 @@ components:
       type: object
       properties:
         batch: {type: string}
-        original: {type: string, description: 'The payment that a refund, a return or an assignment refers to.'}
+        original: {type: string, description: 'The payment that a refund, a return, an assignment, a correction or a recovery refers to.'}
         transfer: {type: string, description: 'The id in the references at account systems and rails, if that is not `id`.'}
         providers: {$ref: '#/components/schemas/Strings'}
     PaymentList:

@@ -1,0 +1,135 @@
+package payments
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Destination says where a correction puts money.
+type Destination string
+
+// The destinations.
+const (
+	ToAccount  Destination = "account"
+	ToSuspense Destination = "suspense"
+	ToPosition Destination = "position" // of the rail that has reported money which never came
+	ToSource   Destination = "source"   // undoes an assignment, a correction, a recovery or a write-off
+)
+
+// Correction is the request of [Kinds.Correct]. Without To, it goes to Account.
+type Correction struct {
+	LegOrder
+	To      Destination `json:"to"`
+	Account string      `json:"account"`
+}
+
+// Correct takes money that a payment has credited, and puts it elsewhere in the same tenant. It sends nothing to a rail.
+func (k *Kinds) Correct() action.Kind[Correction] {
+	return action.Kind[Correction]{
+		Rules: action.Rules{
+			Name: contract.ActionCorrect, Needs: auth.Money, Approval: action.Always, Restore: action.WithItsPayment, Moves: action.Money,
+		},
+		Plan:   k.planCorrection,
+		Effect: k.drawEffect,
+		Run:    k.runDraw,
+		Inputs: k.correctionInputs,
+	}
+}
+
+func payeeLeg(p *payment.Payment) *payment.Leg { return p.Leg(payment.PayeeLeg) }
+
+func (r Correction) namesAccount() bool { return r.To == "" || r.To == ToAccount }
+
+func (k *Kinds) correctionInputs(ctx context.Context, r Correction) ([]string, error) {
+	if !r.namesAccount() || r.Account != "" {
+		return nil, nil
+	}
+	d, err := k.findDrawn(ctx, r.LegOrder, payeeLeg)
+	if err != nil {
+		return nil, err
+	}
+	return []string{"account"}, d.checkLeft(ctx)
+}
+
+func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correction) (action.Plan, error) {
+	if r.namesAccount() {
+		if err := checkAccount(r.Account); err != nil {
+			return action.Plan{}, err
+		}
+	} else if r.Account != "" {
+		return action.Plan{}, action.Invalid("only a correction to an account has one")
+	}
+	d, err := k.findDrawn(ctx, r.LegOrder, payeeLeg)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	to, err := k.destinationOf(ctx, d, r)
+	switch {
+	case err != nil:
+		return action.Plan{}, err
+	case d.leg.Side != payment.Credit:
+		return action.Plan{}, action.Conflict(hintWhereabouts, "the leg %s is a debit, and only a credit can be corrected", d.leg.ID)
+	case d.leg.InJournal() && r.To != ToSource:
+		return action.Plan{}, action.Conflict("undo the payment", "the leg %s is in the day's journal, and at no account", d.leg.ID)
+	case to.Account == d.leg.Account:
+		return action.Plan{}, action.Conflict(hintWhereabouts, "the money is in that account already")
+	}
+	return d.plan(r.Reason, to), nil
+}
+
+func (k *Kinds) destinationOf(ctx context.Context, d drawn, r Correction) (payment.Leg, error) {
+	p, tenant := d.book.Original, d.leg.Tenant
+	suspense := k.Suspense(tenant, d.amount.Currency)
+	switch {
+	case r.To == ToSource:
+		return sourceOf(p)
+	case r.To == ToPosition:
+		return k.positionOf(ctx, d)
+	case r.namesAccount() && r.Account != suspense:
+		return k.accountLeg(tenant, payment.RolePayee, r.Account), nil
+	case !r.namesAccount() && r.To != ToSuspense:
+		return payment.Leg{}, action.Invalid("to must be account, suspense, position or source")
+	case suspense == "":
+		return payment.Leg{}, action.Conflict("add one to suspenseAccounts", "the tenant has no suspense account for %s", d.amount.Currency)
+	}
+	return k.accountLeg(tenant, payment.RoleSuspense, suspense), nil
+}
+
+// sourceOf returns the party from which an operator's payment has taken its money.
+func sourceOf(p *payment.Payment) (payment.Leg, error) {
+	source := *p.Leg(payment.PayerLeg)
+	switch {
+	case !p.Terms.PassesOn() && p.Terms.Kind != payment.KindRecovery:
+		return source, action.Conflict("refund it, or correct it to an account", "only an assignment, a correction or a recovery can be undone")
+	case source.IsReceivable():
+		return source, action.Conflict("recover its receivable or write that off", "the payment has opened a receivable")
+	case source.Role == payment.RolePayer:
+		source.Role = payment.RolePayee
+	}
+	return source, nil
+}
+
+// positionOf returns the position of the rail that has reported the money, which earlier corrections may have moved since.
+func (k *Kinds) positionOf(ctx context.Context, d drawn) (payment.Leg, error) {
+	p := d.book.Original
+	for p.Terms.PassesOn() {
+		t, err := k.Store.Transfer(ctx, p.Terms.RefundOf)
+		if err == nil {
+			err = k.checkHasLegs(t)
+		}
+		if err != nil {
+			return payment.Leg{}, err
+		}
+		p = t.Payment
+	}
+	payer := p.Leg(payment.PayerLeg)
+	if !payer.OnRail() || payer.Tenant != d.leg.Tenant || payer.Amount.Currency != d.amount.Currency {
+		return payment.Leg{}, action.Conflict("correct it to an account",
+			"no rail of the tenant has reported this money in %s", d.amount.Currency)
+	}
+	return payment.JournalLeg(payer.Tenant, payment.RolePosition, payer.Rail), nil
+}

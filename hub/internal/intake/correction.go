@@ -1,0 +1,105 @@
+package intake
+
+import (
+	"context"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// CorrectionFormat is the first data format in which every node knows corrections and receivables.
+const CorrectionFormat = 6
+
+// Correction draws on one leg of a payment. It moves the money of a credit elsewhere, or recovers a receivable.
+type Correction struct {
+	// Key is the idempotency key.
+	Key    string
+	Leg    string
+	Amount money.Amount
+	// Other is the party that a correction credits, or that a recovery debits.
+	Other payment.Leg
+}
+
+// Draw returns what a correction reserves of a payment.
+func (c Correction) Draw(original *payment.Payment) payment.Refund {
+	id := journal.TransactionID(original.Terms.Owner(), "correct", c.Key)
+	draw := payment.Refund{TransactionID: id, TransferID: id, Leg: c.Leg, Amount: c.Amount}
+	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
+	source := original.Leg(payment.PayerLeg)
+	draw.Undoes = original.Terms.PassesOn() && c.Other.Account == source.Account && !source.InJournal()
+	draw.ToSuspense = draw.Undoes && source.Role == payment.RoleSuspense
+	return draw
+}
+
+// Correct starts a correction, once for its key, and returns the id and the status of its payment. The status is ABORTED without an id if
+// the leg does not have the money. A correction passes the tenant's screening, and pays no fee.
+func (s *Service) Correct(ctx context.Context, book *refund.Book, c Correction) (id string, status contract.Status, err error) {
+	terms, rejection, err := reserveCorrection(ctx, book, c)
+	if rejection != nil {
+		return "", contract.Status{State: contract.Aborted, Code: rejection.Code, Reason: rejection.Reason}, nil
+	}
+	if err != nil {
+		return "", status, err
+	}
+	return s.startDraw(ctx, terms, "correction")
+}
+
+// Recover is [Service.Correct] for a receivable. Its payment gets no hooks and limits, because the money is already owed.
+func Recover(ctx context.Context, client *sdk.Client, book *refund.Book, c Correction) (id string, status contract.Status, err error) {
+	terms, rejection, err := reserveCorrection(ctx, book, c)
+	if rejection != nil {
+		return "", contract.Status{State: contract.Aborted, Code: rejection.Code, Reason: rejection.Reason}, nil
+	}
+	if err != nil {
+		return "", status, err
+	}
+	if terms.Kind != payment.KindRecovery {
+		return "", status, errors.New("the leg is no receivable")
+	}
+	key := drawKey(terms)
+	if err := Return(ctx, client, key, terms); err != nil {
+		return "", status, err
+	}
+	view, err := client.Lookup(ctx, key)
+	return terms.TransactionID, journal.Read(view).Status(), err
+}
+
+func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (payment.Terms, *payment.Rejection, error) {
+	reserved, rejection, err := book.ReserveLeg(ctx, c.Draw(book.Original))
+	if rejection != nil || err != nil {
+		return payment.Terms{}, rejection, err
+	}
+	if reserved.Undoes { // A credit with the role suspense would be an item of its own.
+		c.Other.Role = payment.RolePayee
+	}
+	terms := payment.CorrectionTerms(book.Original, reserved, c.Other)
+	terms.CreatedBy = auth.Origin(ctx)
+	return terms, nil, nil
+}
+
+func drawKey(terms payment.Terms) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: terms.Tenant, API: journal.APITransfer, Key: terms.TransactionID}
+}
+
+// startDraw starts the payment of an assignment or a correction, or finds it.
+func (s *Service) startDraw(ctx context.Context, terms payment.Terms, note string) (id string, status contract.Status, err error) {
+	key := drawKey(terms)
+	_, err = StartOn(ctx, s.Engine, Request{Terms: terms, Once: sdk.Once{
+		OnceKey: key, BodyHash: Hash([]byte(terms.Payee.ID)),
+		ProcessID: contract.PaymentBetweenAccounts, Variables: map[string]string{"note": note},
+	}})
+	if err != nil {
+		return "", status, err
+	}
+	view, err := s.Engine.Lookup(ctx, key)
+	if err != nil {
+		return terms.TransactionID, status, err
+	}
+	return terms.TransactionID, journal.Read(view).Status(), nil
+}

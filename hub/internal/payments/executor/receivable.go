@@ -1,0 +1,89 @@
+package executor
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/amscall"
+)
+
+// Receivables collects the debits that payments could not make.
+type Receivables interface {
+	// Allowed reports whether a debit may become a receivable.
+	Allowed(ctx context.Context) (bool, error)
+	// Collect takes what the debtor of a leg has available, and reports whether the leg needs no further call. It is idempotent.
+	Collect(ctx context.Context, p *payment.Payment, owed *payment.Leg, debtor ams.System) (ended bool, err error)
+}
+
+// The pause between two looks at a debtor's account is a tenth of the receivable's age, within these bounds.
+const (
+	minCollectionPause = 2 * time.Second
+	maxCollectionPause = time.Hour
+)
+
+// journalOutcome is the result of a query about an operation in the day's journal, which keeps nothing. What goes forward counts as done,
+// because it cannot fail. A payment that is audited after a restore then completes, and never unwinds a debit that it may have booked.
+func journalOutcome(o *payment.Operation) rail.Result {
+	if o.State == "" && (o.Kind == payment.Release || o.Kind == payment.Reverse) {
+		return rail.Result{State: rail.None}
+	}
+	return rail.Result{State: rail.Done}
+}
+
+// oweRejected turns the debits that were just rejected, and that the payment cannot do without, into receivables.
+func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) error {
+	if d.Receivables == nil || d.Now < payment.BecomesReceivableAt(d.payment) {
+		return nil
+	}
+	var legs []string
+	for _, result := range report.Results {
+		o := d.payment.Operation(result.Reference)
+		isRejectedDebit := o.Kind == payment.Hold && o.State == payment.Rejected
+		if isRejectedDebit && payment.MayBecomeReceivable(d.payment, d.payment.Leg(o.Leg)) {
+			legs = append(legs, o.Leg)
+		}
+	}
+	if len(legs) == 0 {
+		return nil
+	}
+	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the debit is tried again as before.
+		return nil
+	}
+	report.Receivables = legs
+	return d.assume(payment.Report{Receivables: legs})
+}
+
+// runCollection collects the payment's receivables, and waits until they are paid or written off.
+func (d *delivery) runCollection(ctx context.Context) (Verdict, error) {
+	pause := min(max(payment.Age(d.payment.History.ChangedAt, d.Now)/10, minCollectionPause), maxCollectionPause)
+	waitsFor := ""
+	for _, owed := range payment.Receivables(d.payment) {
+		if owed.Debtor == "" {
+			continue
+		}
+		switch ended, err := d.collect(ctx, owed); {
+		case err != nil:
+			waitsFor = "the receivable of leg " + owed.ID + " cannot be collected: " + err.Error()
+		case !ended:
+			waitsFor = "waiting for funds to collect the receivable of leg " + owed.ID
+		}
+	}
+	if waitsFor != "" {
+		return d.wait(nil, pause, waitsFor), nil
+	}
+	report := payment.Report{CollectionEnded: true}
+	return d.again(report), d.assume(report)
+}
+
+func (d *delivery) collect(ctx context.Context, owed *payment.Leg) (ended bool, err error) {
+	system, known := d.systemAt(owed.DebtorLeg().Place)
+	if !known || d.Receivables == nil { // Another node may have the account system.
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*amscall.Timeout(system))
+	defer cancel()
+	return d.Receivables.Collect(ctx, d.payment, owed, system)
+}

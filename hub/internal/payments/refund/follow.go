@@ -1,0 +1,130 @@
+package refund
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// search finds the present holders of the money that a reversal takes back.
+type search struct {
+	id string
+	// found has a book for each holding that must be reserved.
+	found    []*Book
+	holdings []payment.Holding
+}
+
+// reserveFollowing reserves a reversal whose money corrections have moved, or that exceeds what refunds have left. It reserves nothing
+// and returns false if some of the money is nowhere, unless an operator has confirmed the reversal. That rest is then a receivable.
+func reserveFollowing(ctx context.Context, b *Book, r payment.Return, wanted payment.Refund, states []State) (payment.Refund, bool, error) {
+	draws := drawsOf(b.lessReturned(states))
+	planned, beyond := payment.PlanReversal(b.Original, wanted, draws, r.Amount)
+	if beyond.IsPositive() && !r.Confirmed {
+		return planned, false, nil
+	}
+	s := &search{id: wanted.TransactionID}
+	var shortfalls []money.Amount
+	for i := range b.Original.Legs {
+		l := &b.Original.Legs[i]
+		isCorrected := slices.ContainsFunc(draws, func(d payment.Refund) bool { return d.Leg == l.ID })
+		if l.Side != payment.Credit || !isCorrected {
+			continue
+		}
+		own := min(planned.Parts[l.ID], payment.Left(l, draws).Minor)
+		missing, err := s.passedOn(ctx, b, states, l.ID, planned.Parts[l.ID]-own)
+		if err != nil {
+			return planned, false, err
+		}
+		planned.Parts[l.ID] = own
+		shortfalls = append(shortfalls, money.Amount{Minor: missing, Currency: l.Amount.Currency})
+	}
+	beyond, err := s.cameBack(ctx, b, beyond)
+	if err != nil {
+		return planned, false, err
+	}
+	shortfalls = slices.DeleteFunc(append(shortfalls, beyond), func(a money.Amount) bool { return !a.IsPositive() })
+	if len(shortfalls) > 0 && !r.Confirmed {
+		return planned, false, nil
+	}
+	if err := s.reserve(ctx, wanted.Tenant); err != nil {
+		return planned, false, err
+	}
+	planned.Followed = s.holdings
+	for _, amount := range shortfalls {
+		planned.Followed = append(planned.Followed, payment.Shortfall(wanted.Tenant, amount))
+	}
+	return planned, true, b.put(ctx, entryReserved, planned)
+}
+
+// passedOn takes some minor units from the payments that have moved the money of a book's leg. It returns how many it has not found.
+func (s *search) passedOn(ctx context.Context, b *Book, states []State, leg string, minor int64) (missing int64, err error) {
+	for _, draw := range states {
+		if minor == 0 {
+			break
+		}
+		if draw.void || draw.TransactionID == s.id || draw.Parts[leg] == 0 {
+			continue
+		}
+		staysAtHub := draw.Leg != "" || draw.ToSuspense
+		if staysAtHub && draw.Unresolved() {
+			return 0, fmt.Errorf("its money is being moved by the payment %s", draw.TransferID)
+		}
+		if draw.transfer == nil || !draw.transfer.Terms.PassesOn() {
+			continue
+		}
+		if minor, err = s.take(ctx, b.service, draw.transfer, minor); err != nil {
+			return 0, err
+		}
+	}
+	return minor, nil
+}
+
+// take takes some minor units from the payee of a payment, and then from those to which it was corrected.
+func (s *search) take(ctx context.Context, service *Service, p *payment.Payment, minor int64) (missing int64, err error) {
+	b, err := service.OfRecorded(ctx, p)
+	if err != nil {
+		return 0, err
+	}
+	if err := b.update(ctx, func() error { return nil }); err != nil { // An expired payment gets its journal before that is read.
+		return 0, err
+	}
+	states, err := b.all(ctx)
+	if err != nil {
+		return 0, err
+	}
+	// An earlier attempt may have reserved here, and is replaced.
+	states = slices.DeleteFunc(states, func(draw State) bool { return draw.TransactionID == s.id })
+	held := b.Original.Leg(payment.PayeeLeg)
+	if own := min(minor, payment.Left(held, drawsOf(states)).Minor); own > 0 && payment.IsHolding(b.Original, held) {
+		s.found, s.holdings = append(s.found, b), append(s.holdings, payment.HoldingOf(b.Original, held, own))
+		minor -= own
+	}
+	return s.passedOn(ctx, b, states, held.ID, minor)
+}
+
+// cameBack takes an amount from the payments by which the rail has returned refunds of money in suspense, and returns the rest.
+func (s *search) cameBack(ctx context.Context, b *Book, amount money.Amount) (money.Amount, error) {
+	if !amount.IsPositive() || !b.inSuspense() {
+		return amount, nil
+	}
+	items, err := b.returnedRefunds(ctx)
+	for _, item := range items {
+		if err == nil && item.Leg(payment.PayeeLeg).Amount.Currency == amount.Currency {
+			amount.Minor, err = s.take(ctx, b.service, item, amount.Minor)
+		}
+	}
+	return amount, err
+}
+
+// reserve reserves the holdings. If one of their journals has grown since it was read, the search must start again.
+func (s *search) reserve(ctx context.Context, tenant string) error {
+	for i, b := range s.found {
+		if err := b.put(ctx, entryReserved, s.holdings[i].Draw(tenant, s.id)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

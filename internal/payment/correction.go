@@ -1,0 +1,193 @@
+package payment
+
+import (
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// Source names a payment that another one draws on, so that its journal can be found without the tenants' settings.
+type Source struct {
+	ID string `json:"transactionId"`
+	// Owner is the tenant under which it is kept, and Payee is the tenant that it has paid.
+	Owner string `json:"tenantId"`
+	Payee string `json:"payeeTenantId"`
+}
+
+// SourceOf returns the name of a payment.
+func SourceOf(p *Payment) Source {
+	return Source{ID: p.Terms.TransactionID, Owner: p.Terms.Owner(), Payee: p.Leg(PayeeLeg).Tenant}
+}
+
+// Holding is money that a reversal takes from a later holder than the original's own accounts.
+type Holding struct {
+	// Of and Leg name the credit that has brought the money there. They are empty for a shortfall, which no account holds.
+	Of  Source `json:"of,omitzero"`
+	Leg string `json:"leg,omitempty"`
+	Place
+	Role    Role         `json:"role"`
+	Account string       `json:"account"`
+	Amount  money.Amount `json:"amount"`
+}
+
+// HoldingOf returns a part of the money of a payment's credit leg.
+func HoldingOf(p *Payment, l *Leg, minor int64) Holding {
+	amount := money.Amount{Minor: minor, Currency: l.Amount.Currency}
+	return Holding{Of: SourceOf(p), Leg: l.ID, Place: l.Place, Role: l.Role, Account: l.Account, Amount: amount}
+}
+
+// Shortfall returns a holding that becomes a receivable without a debtor.
+func Shortfall(tenant string, amount money.Amount) Holding {
+	owed := JournalLeg(tenant, RoleReceivable, "")
+	return Holding{Place: owed.Place, Role: owed.Role, Account: owed.Account, Amount: amount}
+}
+
+// Draw returns the reservation of a holding, for the reversal with an id.
+func (h Holding) Draw(tenant, id string) Refund {
+	return Refund{
+		TransactionID: id, TransferID: id, Tenant: tenant, Of: h.Of, Leg: h.Leg, Amount: h.Amount, Parts: map[string]int64{h.Leg: h.Amount.Minor},
+	}
+}
+
+// Draws returns the reservations of a payment, each with its source: the one in its original, and those that a reversal has followed.
+func (t Terms) Draws() []Refund {
+	if t.Refund == nil {
+		return nil
+	}
+	first := *t.Refund
+	if first.Of.ID == "" { // A refund goes from the tenant that was paid to the one that has paid.
+		first.Of = Source{ID: t.RefundOf, Owner: t.PayeeTenant, Payee: first.Tenant}
+	}
+	draws := []Refund{first}
+	for _, h := range first.Followed {
+		if h.Of.ID != "" {
+			draws = append(draws, h.Draw(first.Tenant, first.TransferID))
+		}
+	}
+	return draws
+}
+
+// DrawOn returns a payment's reservation in another one, if it has one.
+func (t Terms) DrawOn(id string) (Refund, bool) {
+	draws := t.Draws()
+	if i := slices.IndexFunc(draws, func(r Refund) bool { return r.Of.ID == id }); i >= 0 {
+		return draws[i], true
+	}
+	return Refund{}, false
+}
+
+// PassesOn reports whether a payment moves its original's money to another holder, where a reversal can follow it.
+func (t Terms) PassesOn() bool { return t.Kind == KindAssignment || t.Kind == KindCorrection }
+
+// Left returns what no draw has taken from a leg: the money that a credit still holds, or that a receivable is still owed.
+func Left(l *Leg, draws []Refund) money.Amount {
+	left := l.Amount
+	for _, r := range draws {
+		left.Minor -= r.Parts[l.ID]
+	}
+	left.Minor = max(left.Minor, 0) // A payee may refund more than it got, because a fee stays with its account.
+	return left
+}
+
+// IsHolding reports whether a leg has put money into an account from which a correction can take it.
+func IsHolding(p *Payment, l *Leg) bool {
+	if l.Side != Credit || l.OnRail() || l.InJournal() || l.Role == RoleExchange {
+		return false
+	}
+	return !WentBack(p) || l.ID != PayeeLeg
+}
+
+// WentBack reports whether a payment has undone an assignment or a correction. Its money then belongs to the payment that this had drawn
+// on.
+func WentBack(p *Payment) bool {
+	r := p.Terms.Refund
+	if r == nil || !r.ToSuspense && !r.Undoes {
+		return false
+	}
+	meant := findLeg(p.Terms.Legs, PayeeLeg)
+	return meant != nil && meant.Account == p.Leg(PayeeLeg).Account
+}
+
+// PlanCorrection sets the parts of a draw on the one leg r.Leg: a correction of a credit, or the recovery of a receivable. others are
+// the payment's draws that may have moved money, or may still move it.
+func PlanCorrection(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
+	l := findLeg(p.Legs, r.Leg)
+	switch state := p.Status().State; {
+	case p.Inferred != nil:
+		return r, refundRejection(contract.CodeNotReversible, "the payment has run a flow without legs")
+	case state != contract.Committed:
+		return r, refundRejection(contract.CodeNotReversible, "the payment is %s, and only a COMMITTED one can be corrected", state)
+	case l == nil:
+		return r, refundRejection(contract.CodeInvalidRequest, "the payment has no leg %q", r.Leg)
+	case l.ID == PayeeLeg && WentBack(p):
+		return r, refundRejection(contract.CodeNotReversible, "the money is back where it was: correct the payment that brought it there")
+	case !IsHolding(p, l) && !l.IsReceivable() && !undoesJournalEntry(p, l):
+		return r, refundRejection(contract.CodeNotReversible, "the leg %s is no credit to an account of the tenant", l.ID)
+	case r.Amount.Currency != l.Amount.Currency:
+		return r, refundRejection(contract.CodeCurrencyMismatch, "the leg is in %s, and not in %s", l.Amount.Currency, r.Amount.Currency)
+	}
+	if left := Left(l, others); !r.Amount.IsPositive() || r.Amount.Minor > left.Minor {
+		return r, refundRejection(contract.CodeLimitExceeded, "the leg %s has only %s left", l.ID, left)
+	}
+	r.Of, r.Tenant, r.Parts = SourceOf(p), l.Tenant, map[string]int64{l.ID: r.Amount.Minor}
+	return r, nil
+}
+
+// undoesJournalEntry reports whether a leg is the credit by which a correction or a recovery has put money into the day's journal.
+func undoesJournalEntry(p *Payment, l *Leg) bool {
+	return l.Side == Credit && l.InJournal() && (p.Terms.Kind == KindCorrection || p.Terms.Kind == KindRecovery)
+}
+
+// AccountLeg returns a leg at an account, without an id, a side or an amount.
+func AccountLeg(at Place, role Role, account string) Leg {
+	return Leg{Role: role, Place: at, Party: contract.Party{Type: "ACCOUNT_ID", ID: account}, Account: account}
+}
+
+// CorrectionTerms returns the terms of the payment that makes a planned correction or recovery. other is the party that a correction
+// credits, or that a recovery debits.
+func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
+	drawn := p.Leg(r.Leg)
+	from, to, kind := AccountLeg(drawn.Place, drawn.Role, drawn.Account), other, KindCorrection
+	if drawn.IsReceivable() {
+		from, to, kind = other, from, KindRecovery
+	}
+	if from.Role == RolePayee {
+		from.Role = RolePayer
+	}
+	from.ID, from.Side, from.Amount = PayerLeg, Debit, r.Amount
+	to.ID, to.Side, to.Amount = PayeeLeg, Credit, r.Amount
+	return Terms{
+		TransactionID: r.TransferID, Tenant: r.Tenant, PayeeTenant: r.Tenant, Payer: from.Party, Payee: to.Party, Amount: Wire(r.Amount),
+		RefundOf: p.Terms.TransactionID, Refund: &r, Legs: []Leg{from, to},
+		Instruction: Instruction{Kind: kind, From: p.Terms.From, Description: p.Terms.Description},
+	}
+}
+
+// checkCorrected rejects a refund that needs money which corrections have taken from a leg.
+func checkCorrected(p *Payment, r Refund, others []Refund, paid money.Amount) *Rejection {
+	whole := p.refundParts(Refund{Amount: paid}, sumOf(nil), paid)
+	for _, l := range p.side(Credit) {
+		isCorrected := slices.ContainsFunc(others, func(other Refund) bool { return other.Leg == l.ID })
+		if !isCorrected || r.Parts[l.ID] == 0 {
+			continue
+		}
+		most := *l
+		if l.Role != RoleSuspense {
+			most.Amount.Minor = max(l.Amount.Minor, whole[l.ID])
+		}
+		switch left := Left(&most, others); {
+		case r.Parts[l.ID] <= left.Minor:
+		case l.Role == RoleSuspense:
+			return refundRejection(contract.CodeLimitExceeded, "the payment has only %s left in suspense", left)
+		default:
+			return refundRejection(contract.CodeLimitExceeded, "corrections have moved the money of the leg %s, which has %s left", l.ID, left)
+		}
+	}
+	return nil
+}
+
+// WithoutCorrections returns the refunds and reversals among some draws.
+func WithoutCorrections(draws []Refund) []Refund {
+	return slices.DeleteFunc(slices.Clone(draws), func(r Refund) bool { return r.Leg != "" })
+}

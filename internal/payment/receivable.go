@@ -1,0 +1,90 @@
+package payment
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// JournalSystem stands for the account system of a leg that exists only in the day's journal. Its operations call nothing, and always
+// succeed. No configured system can have this id.
+const JournalSystem = "payhub.journal"
+
+// InJournal reports whether the place is the day's journal.
+func (p Place) InJournal() bool { return p.System == JournalSystem }
+
+// JournalLeg returns a leg in a tenant's journal, without an id, a side or an amount. rail is that of a position, and otherwise empty.
+func JournalLeg(tenant string, role Role, rail string) Leg {
+	account := strings.TrimSuffix(string(role)+"/"+rail, "/")
+	return AccountLeg(Place{Tenant: tenant, System: JournalSystem}, role, QualifiedAccount(JournalSystem, account))
+}
+
+// PositionOf returns the rail whose position an account of the journal is, or "".
+func PositionOf(account string) string {
+	rail, isPosition := strings.CutPrefix(account, QualifiedAccount(JournalSystem, string(RolePosition)+"/"))
+	if !isPosition {
+		return ""
+	}
+	return rail
+}
+
+// IsReceivable reports whether a leg is a debit that no account has paid, so that the tenant is owed its amount.
+func (l *Leg) IsReceivable() bool { return l.Role == RoleReceivable && l.Side == Debit }
+
+// DebtorLeg returns a leg at the account that owes a receivable.
+func (l *Leg) DebtorLeg() Leg {
+	return AccountLeg(Place{Tenant: l.Tenant, System: l.DivertedFrom}, RolePayer, l.Debtor)
+}
+
+// Receivables lists the legs of a payment that are owed.
+func Receivables(p *Payment) []*Leg {
+	return slices.DeleteFunc(p.side(Debit), func(l *Leg) bool { return !l.IsReceivable() })
+}
+
+// debitGrace is how long the debit of a late success is tried again before it becomes a receivable. Until then the payment is in doubt.
+const debitGrace = 24 * time.Hour
+
+// MayBecomeReceivable reports whether a leg is a debit that the payment cannot do without, and that no attempt can still make.
+func MayBecomeReceivable(p *Payment, l *Leg) bool {
+	atAccount := l.Side == Debit && !l.OnRail() && !l.InJournal()
+	// A suspense account has the money, and a loan owes by its own disbursement.
+	canOwe := l.Role != RoleSuspense && !l.Disbursement
+	return atAccount && canOwe && p.MustComplete() && p.State(l) == LegIdle && p.mayRepeat(l)
+}
+
+// BecomesReceivableAt returns the time from which a rejected debit is given up, in ms since the epoch. What a rail has undone does not
+// wait, so that the rail's position is right on its day.
+func BecomesReceivableAt(p *Payment) int64 {
+	if p.Terms.ReturnOf != "" || len(p.Returns) > 0 {
+		return 0
+	}
+	return max(p.History.AcceptedAt, p.History.ChangedAt) + debitGrace.Milliseconds()
+}
+
+// applyReceivables turns debit legs into receivables, as [applySuspense] sends credits to suspense.
+func applyReceivables(p *Payment, legs []string) {
+	for _, l := range p.side(Debit) {
+		if !slices.Contains(legs, l.ID) || !MayBecomeReceivable(p, l) {
+			continue
+		}
+		owed := JournalLeg(l.Tenant, RoleReceivable, "")
+		l.Debtor, l.DivertedFrom = l.Account, l.System
+		l.Role, l.Place, l.Account, l.Route = owed.Role, owed.Place, owed.Account, ""
+	}
+}
+
+// awaitsCollection reports whether the settlement still collects a receivable from its debtor.
+func awaitsCollection(p *Payment) bool {
+	hasDebtor := func(l Leg) bool { return l.Debtor != "" }
+	return !p.Remainder.CollectionEnded && slices.ContainsFunc(p.Legs, hasDebtor) && p.allLegs(LegDone)
+}
+
+// ReceivableReason is a part of the reason of a COMMITTED payment that has a receivable.
+const ReceivableReason = "is owed as a receivable"
+
+func receivableReason(p *Payment) string {
+	if owed := Receivables(p); len(owed) > 0 {
+		return "leg " + owed[0].ID + " was not debited, and " + ReceivableReason
+	}
+	return ""
+}
