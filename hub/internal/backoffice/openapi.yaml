@@ -92,7 +92,7 @@ paths:
           description: OK
           content:
             text/event-stream:
-              schema: {type: string}
+              schema: {type: string, description: "the data of changed is the schema Changes"}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/transfers:
     get:
@@ -699,7 +699,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Booking"}}, next: {type: string}}}
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/BookingRule"}}, next: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/day-closes/{tenant}/{date}/items:
     get:
@@ -736,7 +736,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, properties: {problem: {type: string}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
+              schema: {type: object, required: [headings, rows], properties: {problem: {type: string}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/breaks/compensate:
     post:
@@ -1724,7 +1724,7 @@ paths:
           description: The submission.
           content:
             application/json:
-              schema: {$ref: "#/components/schemas/Submission"}
+              schema: {$ref: "#/components/schemas/SubmissionDetail"}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/submissions/{tenant}/{rail}/{id}/seal:
     post:
@@ -1794,7 +1794,7 @@ paths:
           description: The file.
           content:
             application/json:
-              schema: {type: object, required: [name, content], properties: {name: {type: string}, mediaType: {type: string}, content: {type: string, format: byte}, warning: {type: string}}}
+              schema: {type: object, required: [name, mediaType, content], properties: {name: {type: string}, mediaType: {type: string}, content: {type: string, format: byte}, warning: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/rails/{tenant}/{rail}/responses:
     post:
@@ -1848,7 +1848,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, properties: {items: {type: array, items: {$ref: "#/components/schemas/Transfer"}}, next: {type: string}}}
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Transfer"}}, next: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/transfers/{id}/assign:
     post:
@@ -2464,7 +2464,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, properties: {items: {type: array, items: {$ref: "#/components/schemas/BatchPreview"}}, next: {type: string}}}
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/BatchSummary"}}, next: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches/{batchId}/preview:
     get:
@@ -2495,7 +2495,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, properties: {rows: {type: array, items: {$ref: "#/components/schemas/BatchRow"}}, pages: {type: integer}}}
+              schema: {type: object, required: [rows, pages], properties: {rows: {type: array, items: {$ref: "#/components/schemas/FailedRow"}}, pages: {type: integer}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches/{batchId}/retry:
     post:
@@ -2574,7 +2574,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {$ref: "#/components/schemas/BatchPreview"}
+              schema: {$ref: "#/components/schemas/BatchSummary"}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches/{batchId}/result.csv:
     get:
@@ -2703,6 +2703,8 @@ components:
       properties:
         error: {type: string}
         cure: {type: string}
+        violations: {type: array, items: {type: string}, description: "of an invalid batch file"}
+        sheet: {$ref: "#/components/schemas/BatchSheet"}
     Why:
       type: object
       required: [reason]
@@ -2787,6 +2789,12 @@ components:
       properties:
         amount: {type: string}
         currency: {type: string}
+    PartyId:
+      type: object
+      required: [partyIdType, partyIdentifier]
+      properties: {partyIdType: {type: string}, partyIdentifier: {type: string}, partySubIdOrType: {type: string}, fspId: {type: string}}
+    PaymentState: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}
+    RequestState: {type: string, enum: [RECEIVED, PENDING, ACCEPTED, REJECTED]}
     StatusCheck:
       type: object
       additionalProperties: false
@@ -2803,13 +2811,14 @@ components:
         state: {type: string, enum: [WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED, EXPIRED, SUSPENDED, CANCELLED]}
         changedAt: {$ref: "#/components/schemas/Time"}
         action: {$ref: "#/components/schemas/Order"}
-        approval: {type: object, properties: {approve: {type: boolean}, by: {type: string}, subject: {type: string}, reason: {type: string}, at: {type: string, format: date-time}}}
+        approval: {type: object, required: [approve, by, reason, at], properties: {approve: {type: boolean}, by: {type: string}, subject: {type: string}, reason: {type: string}, at: {type: string, format: date-time}}}
         actionResult: {type: object, required: [outcome], properties: {outcome: {type: string, enum: [done, partly, failed, expired, suspended, cancelled]}, items: {type: array, items: {$ref: "#/components/schemas/ActionItem"}}}}
         actionSuspension: {$ref: "#/components/schemas/Intervention"}
         actionCancellation: {$ref: "#/components/schemas/Intervention"}
     Intervention:
       type: object
       description: a request to suspend, resume or cancel a batch operation
+      required: [by, reason, at]
       properties: {by: {type: string}, reason: {type: string}, at: {type: string, format: date-time}, lifted: {type: boolean, description: it was resumed}}
     Order:
       type: object
@@ -2834,7 +2843,7 @@ components:
         from: {type: string, description: "move: the element that the token left"}
         to: {type: string, description: "move: the element that it went to"}
         settled: {type: boolean, description: "move: the operator had verified the outcome"}
-        elements: {type: object, description: "migrate, move of a batch: target by source element id"}
+        elements: {type: object, additionalProperties: {type: string}, description: "migrate, move of a batch: target by source element id"}
         targetProcessDefinitionKey: {$ref: "#/components/schemas/Key"}
         operation: {type: string}
         decision: {type: string}
@@ -2889,9 +2898,10 @@ components:
         booking: {$ref: "#/components/schemas/Booking"}
         despite: {type: string, description: "refund: the earlier refund that no longer counts"}
         statement: {$ref: "#/components/schemas/StatementTarget"}
-        submission: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
+        submission: {$ref: "#/components/schemas/SubmissionTarget"}
         day: {type: string, format: date}
         rail: {type: string}
+    SubmissionTarget: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
     Submission:
       type: object
       additionalProperties: false
@@ -2905,7 +2915,7 @@ components:
         batchId: {type: string}
         formerId: {type: string, description: "the id under which the members may have been sent before a restore"}
         count: {type: integer}
-        total: {type: object, properties: {amount: {type: string}, currency: {type: string}}}
+        total: {$ref: "#/components/schemas/Amount"}
         openedAt: {type: string, format: date-time}
         sealedAt: {type: string, format: date-time}
         executionDate: {type: string, format: date}
@@ -2913,10 +2923,23 @@ components:
         copies: {type: integer, description: "the requests and downloads that may have reached the provider"}
         hasFile: {type: boolean}
         manual: {type: boolean, description: "operators carry the rail's files"}
-        decisions: {type: array, items: {type: string}}
-        history: {type: array, items: {type: object, required: [at, event]}}
-        members: {type: array, items: {type: object, required: [transactionId, reference]}}
+        decisions: {type: array, items: {type: string, enum: [received, resend, done, rejected]}}
+        history: {type: array, items: {type: object, required: [at, event], properties: {at: {type: string, format: date-time}, event: {type: string}, by: {type: string}, decision: {type: string}, reason: {type: string}}}}
+        members:
+          type: array
+          items:
+            type: object
+            required: [transactionId, reference, payee, amount]
+            properties:
+              transactionId: {type: string}
+              reference: {type: string}
+              payee: {$ref: "#/components/schemas/PartyId"}
+              payeeName: {type: string}
+              amount: {$ref: "#/components/schemas/Amount"}
+              state: {type: string}
+              reason: {type: string}
         next: {type: integer, description: "the value of after for the next members"}
+    SubmissionDetail: {allOf: [{$ref: "#/components/schemas/Submission"}], required: [history, members]}
     Webhook:
       type: object
       additionalProperties: false
@@ -2946,7 +2969,7 @@ components:
             properties: {kind: {type: string, enum: [webhook, batch, payment]}, id: {type: string}, detail: {type: string}}
     Place:
       type: object
-      required: [tenantId, kind, state, backlog]
+      required: [tenantId, kind, state, backlog, calls, failures, p50Millis, p99Millis]
       properties:
         tenantId: {type: string}
         rail: {type: string, description: "absent for an account system"}
@@ -2970,7 +2993,7 @@ components:
         acceptedAt: {type: string, format: date-time}
     Rail:
       type: object
-      required: [tenantId, id, kind, state]
+      required: [tenantId, id, kind, state, backlog, calls, failures, p50Millis, p99Millis, done, rejected, open, inDoubt]
       additionalProperties: false
       properties:
         tenantId: {type: string}
@@ -2979,6 +3002,7 @@ components:
         state: {type: string, enum: [up, down, paused, idle], description: "idle: this node has not called it"}
         pause:
           type: object
+          required: [reason]
           properties:
             by: {type: string, description: "absent if the rail has paused itself"}
             reason: {type: string}
@@ -2986,8 +3010,9 @@ components:
             at: {type: string, format: date-time}
         balance:
           type: object
+          required: [available, low, at]
           properties:
-            available: {type: object, properties: {amount: {type: string}, currency: {type: string}}}
+            available: {$ref: "#/components/schemas/Amount"}
             low: {type: boolean}
             at: {type: string, format: date-time}
         backlog: {type: integer, description: "the payments that this node holds back; /places counts for the whole hub"}
@@ -3022,7 +3047,9 @@ components:
         webhookId: {type: string}
         breakId: {type: string}
         booking: {$ref: "#/components/schemas/Booking"}
+        despite: {type: string}
         statement: {$ref: "#/components/schemas/StatementTarget"}
+        submission: {$ref: "#/components/schemas/SubmissionTarget"}
         day: {type: string, format: date}
         rail: {type: string}
         done: {type: boolean}
@@ -3130,7 +3157,7 @@ components:
         holder: {type: string}
     Step:
       type: object
-      required: [elementId, state, enteredAt]
+      required: [elementId, state, enteredAt, type]
       additionalProperties: false
       properties:
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -3152,7 +3179,7 @@ components:
         terminated: {type: integer}
     Transfer:
       type: object
-      required: [transactionId, processInstanceKey, state, amount, currency]
+      required: [transactionId, processInstanceKey, state, amount, currency, clientRefId, tenantId, payeeTenantId, payer, payee, hasIncident, startedAt, changedAt, details]
       additionalProperties: false
       properties:
         transactionId: {type: string}
@@ -3166,7 +3193,7 @@ components:
         amount: {type: string}
         currency: {type: string}
         request: {type: boolean, description: a request to pay or a refund; details.transferId is the payment that it led to}
-        state: {type: string}
+        state: {anyOf: [{$ref: "#/components/schemas/PaymentState"}, {$ref: "#/components/schemas/RequestState"}], description: "a RequestState if request is true"}
         reason: {type: string}
         hasIncident: {type: boolean, description: "its flow has an open incident"}
         startedAt: {$ref: "#/components/schemas/Time"}
@@ -3183,7 +3210,7 @@ components:
         refunds:
           type: array
           description: "oldest first, in the payment's currency"
-          items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}, reason: {type: string}, startedAt: {type: integer}, summary: {$ref: "#/components/schemas/TransferSummary"}}}
+          items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {$ref: "#/components/schemas/PaymentState"}, reason: {type: string}, startedAt: {type: integer}, summary: {$ref: "#/components/schemas/TransferSummary"}}}
         refunded: {type: string, description: "sum of the COMMITTED refunds; absent if zero"}
         refundable: {type: string, description: "the most that a new refund may return; absent if no refund is possible"}
         partialRefunds: {type: boolean, description: "the payee's tenant allows several refunds"}
@@ -3199,13 +3226,13 @@ components:
               attempts: {type: array, items: {type: object, required: [at, delivered], properties: {at: {type: integer}, delivered: {type: boolean}, error: {type: string}}}}
         journal:
           type: array
-          items: {type: object, required: [sequence, at, kind], properties: {sequence: {type: integer}, at: {type: string, format: date-time}, kind: {type: string}, name: {type: string}, ref: {type: integer, description: "sequence of the entry that this one refers to"}, variables: {description: "a JSON object, or null"}}}
+          items: {type: object, required: [sequence, at, kind, variables], properties: {sequence: {type: integer}, at: {type: string, format: date-time}, kind: {type: string}, name: {type: string}, ref: {type: integer, description: "sequence of the entry that this one refers to"}, variables: {description: "a JSON object, or null"}}}
         journalExpired: {type: boolean, description: "the journal has left the engine; its entries are in the audit stream"}
         operations: {type: array, items: {type: object}, description: "with journalExpired: each operation of the journal, with its last result"}
         incomplete: {type: boolean, description: "callbacks or journal entries may be missing: the engine could not be read, or the caller may not see their instances"}
     TransferDetail:
       type: object
-      required: [transactionId, processInstanceKey, state, instances, incidents, actions]
+      required: [transactionId, processInstanceKey, state, instances, incidents, actions, amount, currency, clientRefId, tenantId, payeeTenantId, payer, payee, hasIncident, startedAt, changedAt, details]
       additionalProperties: false
       properties:
         transactionId: {type: string}
@@ -3219,7 +3246,7 @@ components:
         amount: {type: string}
         currency: {type: string}
         request: {type: boolean, description: a request to pay or a refund; details.transferId is the payment that it led to}
-        state: {type: string}
+        state: {anyOf: [{$ref: "#/components/schemas/PaymentState"}, {$ref: "#/components/schemas/RequestState"}], description: "a RequestState if request is true"}
         reason: {type: string}
         hasIncident: {type: boolean, description: "its flow has an open incident"}
         startedAt: {$ref: "#/components/schemas/Time"}
@@ -3244,6 +3271,7 @@ components:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
     Party:
       type: object
+      required: [partyIdType, partyId, dfspId]
       additionalProperties: false
       properties:
         partyIdType: {type: string}
@@ -3293,112 +3321,166 @@ components:
         content: {type: string, format: byte}
         executeAt: {type: string, format: date-time}
         skipZeroRows: {type: boolean, description: "leave out and list the rows whose amount is zero, instead of rejecting the file"}
-        layout:
-          type: object
-          description: "for a sheet with other columns; each value but columns is that of all rows"
-          properties:
-            columns:
-              type: array
-              description: "default: those of the tenant's last upload with the same headings"
-              items: {type: object, properties: {heading: {type: string}, field: {type: string, description: "a standard column, or ignore"}}}
-            payer: {type: object, properties: {partyIdType: {type: string}, partyIdentifier: {type: string}}}
-            payeeType: {type: string}
-            currency: {type: string}
-            payeeDfspId: {type: string}
+        layout: {$ref: "#/components/schemas/BatchLayout"}
+    BatchLayout:
+      type: object
+      description: "for a sheet with other columns; each value but columns is that of all rows"
+      properties:
+        columns:
+          type: array
+          description: "default: those of the tenant's last upload with the same headings"
+          items: {type: object, required: [heading, field], properties: {heading: {type: string}, field: {type: string, description: "a standard column, or ignore"}}}
+        payer: {type: object, required: [partyIdType, partyIdentifier], properties: {partyIdType: {type: string}, partyIdentifier: {type: string}}}
+        payeeType: {type: string}
+        currency: {type: string}
+        payeeDfspId: {type: string}
+    BatchSheet:
+      type: object
+      description: "a file whose columns payhub does not know"
+      required: [layout, remembered, examples]
+      properties:
+        layout: {$ref: "#/components/schemas/BatchLayout"}
+        remembered: {type: boolean, description: "the layout is that of an earlier upload"}
+        examples: {type: array, items: {type: array, items: {type: string}}, description: "some values of each column"}
     BatchDraft: {type: object, required: [batchId], properties: {batchId: {type: string}, warnings: {type: array, items: {type: string}}}}
     BatchRow:
       type: object
+      required: [row, requestId, payer, payee, payeeTenant, amount]
       properties:
         row: {type: integer}
         requestId: {type: string}
-        payer: {type: object}
-        payee: {type: object}
+        payer: {$ref: "#/components/schemas/PartyId"}
+        payee: {$ref: "#/components/schemas/PartyId"}
+        payerName: {type: string}
         payeeName: {type: string, description: "as the file has it"}
         payeeTenant: {type: string}
-        amount: {type: object}
-        holder: {type: string, description: "preview: the name that the payee's place has"}
-        duplicate: {type: boolean, description: "preview: approve-new-rows would skip it"}
+        bankCode: {type: string}
+        amount: {$ref: "#/components/schemas/Amount"}
+        note: {type: string}
         code: {type: string, description: "why the payee's place or the payment has rejected it"}
-        reason: {type: string}
-        transactionId: {type: string}
-        marks:
-          type: object
-          description: "preview: what an approver should know of the row"
+    FailedRow:
+      allOf:
+        - {$ref: "#/components/schemas/BatchRow"}
+        - type: object
+          required: [transactionId, outcome]
           properties:
-            samePayeeAs: {type: integer, description: "another row with the same payee"}
-            paidBefore: {type: object, description: "the batchId and the other amount of a recent payment between the same parties"}
-            changedFrom: {type: object, description: "the payee that a retried row had in its file"}
-            correctedTo: {type: object, description: "the payee that a retry of the last payroll has put in the place of this one"}
-            rejection: {type: string, description: "the rule of its first rail that the row breaks"}
-            rulesUnchecked: {type: boolean}
-            newPayee: {type: boolean, description: "the payer's last payroll lacks the payee"}
-            lastAmount: {type: object, description: "what the payee had in the last payroll, if that differs"}
-        unpaidIn: {type: string, description: "preview: the batch whose equal row is not paid yet, and may be cancelled or fail"}
-        succeededLate: {type: boolean, description: "preview: an earlier attempt is no longer ABORTED, so no decision pays it"}
-        risk: {type: string, description: "preview: how the payee of a retried row could get more than is owed"}
-        outcome: {type: string, enum: [void, returned, unconfirmed, returnedInPart], description: "of a failed row; unless it is void, a retry must name the row"}
-        skippedBy: {type: string, description: "the retry that left a failed row out as a duplicate; it can be retried again"}
-        retriedBy: {type: string, description: "the batch that has taken a failed row over"}
-    BatchPreview:
+            transactionId: {type: string}
+            reason: {type: string}
+            outcome: {type: string, enum: [void, returned, unconfirmed, returnedInPart], description: "unless it is void, a retry must name the row"}
+            skippedBy: {type: string, description: "the retry that left the row out as a duplicate; it can be retried again"}
+            retriedBy: {type: string, description: "the batch that has taken the row over"}
+    HeldRow:
+      allOf:
+        - {$ref: "#/components/schemas/BatchRow"}
+        - type: object
+          properties:
+            holder: {type: string, description: "the name that the payee's place has"}
+            duplicate: {type: boolean, description: "approve-new-rows would skip it"}
+            marks: {$ref: "#/components/schemas/RowMarks"}
+            unpaidIn: {type: string, description: "the batch whose equal row is not paid yet, and may be cancelled or fail"}
+            succeededLate: {type: boolean, description: "an earlier attempt is no longer ABORTED, so no decision pays it"}
+            risk: {type: string, description: "how the payee of a retried row could get more than is owed"}
+    RowMarks:
       type: object
-      description: "The fields of GET /batch/Summary/{batchId}. Only the preview of a held batch has totals and rows."
+      description: "what an approver should know of a row"
       properties:
-        batchId: {type: string}
-        status: {type: string, enum: [HELD, IN_PROGRESS, COMPLETED, CANCELLED]}
-        totals:
-          type: array
-          items:
-            type: object
-            properties:
-              payeeFsp: {type: string}
-              all: {type: object}
-              new: {type: object, description: "the amount without duplicates"}
-              float: {type: object}
-              short: {type: boolean, description: "the float does not cover the new rows"}
-              floatUnchecked: {type: boolean}
-        review:
+        samePayeeAs: {type: integer, description: "another row with the same payee"}
+        paidBefore:
           type: object
+          description: "a recent payment of another amount between the same parties"
+          required: [batchId, amount]
+          properties: {batchId: {type: string}, amount: {$ref: "#/components/schemas/Amount"}}
+        changedFrom: {allOf: [{$ref: "#/components/schemas/RowPayee"}], description: "the payee that a retried row had in its file"}
+        correctedTo: {allOf: [{$ref: "#/components/schemas/RowPayee"}], description: "the payee that a retry of the last payroll has put in the place of this one"}
+        rejection: {type: string, description: "the rule of its first rail that the row breaks"}
+        rulesUnchecked: {type: boolean}
+        newPayee: {type: boolean, description: "the payer's last payroll lacks the payee"}
+        lastAmount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "what the payee had in the last payroll, if that differs"}
+    RowPayee: {type: object, required: [payee], properties: {payee: {$ref: "#/components/schemas/PartyId"}, payeeTenant: {type: string}, bankCode: {type: string}}}
+    BatchPayer:
+      type: object
+      required: [payer, all, new, cover]
+      properties:
+        payer: {$ref: "#/components/schemas/PartyId"}
+        holder: {type: string}
+        all: {$ref: "#/components/schemas/Amount"}
+        new: {$ref: "#/components/schemas/Amount"}
+        available: {$ref: "#/components/schemas/Amount"}
+        cover: {type: string, enum: [covered, short, shortWithDuplicates, unusable, unchecked]}
+        code: {type: string, description: "why the payer is unusable"}
+        last:
+          type: object
+          description: "the payer's last payroll"
+          required: [batchId, file, createdAt, rows, total, newPayees, otherAmounts, missingPayees]
           properties:
-            rows: {type: object, additionalProperties: {type: integer}, description: "the number of rows with each mark"}
-            rowsWithWarnings: {type: integer}
-            changesUnchecked: {type: boolean, description: "the file of a retry has expired"}
-            payersUnchecked: {type: integer, description: "the payers after the first 50"}
-            payers:
+            batchId: {type: string}
+            file: {type: string}
+            createdAt: {$ref: "#/components/schemas/Time"}
+            rows: {type: integer}
+            total: {$ref: "#/components/schemas/Amount"}
+            newPayees: {type: integer}
+            otherAmounts: {type: integer}
+            missingPayees: {type: integer}
+            missing:
+              type: array
+              items: {type: object, required: [payee, amount], properties: {payee: {$ref: "#/components/schemas/PartyId"}, payeeName: {type: string}, amount: {$ref: "#/components/schemas/Amount"}}}
+        lastUnchecked: {type: boolean}
+    BatchNotes:
+      type: object
+      description: "what was not read of a draft's file"
+      properties:
+        warnings: {type: array, items: {type: string}}
+        zeroRows: {type: integer}
+        leftOut:
+          type: array
+          description: "the first 500 rows of zero"
+          items: {type: object, required: [where], properties: {where: {type: string}, partyIdentifier: {type: string}, payeeName: {type: string}}}
+    BatchPreview:
+      description: "Only the preview of a held batch has totals and rows."
+      allOf:
+        - {$ref: "#/components/schemas/BatchSummary"}
+        - type: object
+          required: [totals, rows, pages]
+          properties:
+            totals:
               type: array
               items:
                 type: object
+                required: [payeeFsp, all, new]
                 properties:
-                  payer: {type: object}
-                  holder: {type: string}
-                  all: {type: object}
-                  new: {type: object}
-                  available: {type: object}
-                  cover: {type: string, enum: [covered, short, shortWithDuplicates, unusable, unchecked]}
-                  code: {type: string, description: "why the payer is unusable"}
-                  last: {type: object, description: "the payer's last payroll, with the counts newPayees, otherAmounts and missingPayees"}
-                  lastUnchecked: {type: boolean}
-        notes:
-          type: object
-          description: "what was not read of a draft's file"
-          properties:
-            warnings: {type: array, items: {type: string}}
-            zeroRows: {type: integer}
-            leftOut: {type: array, items: {type: object}, description: "the first 500 rows of zero"}
-        rows: {type: array, items: {$ref: "#/components/schemas/BatchRow"}}
-        pages: {type: integer}
+                  payeeFsp: {type: string}
+                  all: {$ref: "#/components/schemas/Amount"}
+                  new: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "the amount without duplicates"}
+                  float: {$ref: "#/components/schemas/Amount"}
+                  short: {type: boolean, description: "the float does not cover the new rows"}
+                  floatUnchecked: {type: boolean}
+            review:
+              type: object
+              required: [rows, rowsWithWarnings, payers]
+              properties:
+                rows: {type: object, additionalProperties: {type: integer}, description: "the number of rows with each mark"}
+                rowsWithWarnings: {type: integer}
+                changesUnchecked: {type: boolean, description: "the file of a retry has expired"}
+                payersUnchecked: {type: integer, description: "the payers after the first 50"}
+                payers: {type: array, items: {$ref: "#/components/schemas/BatchPayer"}}
+            notes: {$ref: "#/components/schemas/BatchNotes"}
+            rows: {type: array, items: {$ref: "#/components/schemas/HeldRow"}}
+            pages: {type: integer}
     BatchShown:
       type: object
-      required: [batchId, status, total, subBatches, processInstanceKey]
+      required: [batchId, status, total, subBatches, processInstanceKey, requestId, correlationId, file, purpose, registeringInstitutionId, programId, payerFsp, createdAt, successful, failed, inDoubt, ongoing, cancelled, successPercentage, failPercentage, amounts]
       additionalProperties: false
       properties:
         batchId: {type: string}
         requestId: {type: string, description: "the same as correlationId"}
         correlationId: {type: string, description: "the caller's X-CorrelationID"}
-        status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED], description: "COMPLETED: every payment has a final status"}
+        status: {type: string, enum: [HELD, IN_PROGRESS, COMPLETED, CANCELLED], description: "COMPLETED: every payment has a final status"}
         executeAt: {type: integer, description: "when the first row may start, in ms since 1970"}
         draft: {type: boolean, description: "an operator has prepared the batch, so it needs a second user"}
         createdBy: {type: string}
         retryOf: {type: string, description: "the batch in which the rows have failed"}
+        possibleDuplicateOf: {type: string, description: "an earlier batch with the same rows"}
+        duplicateRows: {type: integer}
         rowsAtRisk: {type: integer, description: "the rows of a retry whose payees may get more than is owed"}
         file: {type: string}
         purpose: {type: string}
@@ -3431,9 +3513,53 @@ components:
         refundedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
+    BatchSummary:
+      type: object
+      description: "A batch as the engine has it. BatchShown describes the fields."
+      required: [batchId, status, total, requestId, correlationId, file, purpose, registeringInstitutionId, programId, payerFsp, createdAt, successful, failed, inDoubt, ongoing, cancelled, successPercentage, failPercentage, amounts]
+      properties:
+        batchId: {type: string}
+        requestId: {type: string}
+        correlationId: {type: string}
+        status: {type: string, enum: [HELD, IN_PROGRESS, COMPLETED, CANCELLED]}
+        executeAt: {type: integer}
+        draft: {type: boolean}
+        createdBy: {type: string}
+        retryOf: {type: string}
+        possibleDuplicateOf: {type: string}
+        duplicateRows: {type: integer}
+        rowsAtRisk: {type: integer}
+        file: {type: string}
+        purpose: {type: string}
+        registeringInstitutionId: {type: string}
+        programId: {type: string}
+        payerFsp: {type: string}
+        createdAt: {type: integer}
+        total: {type: integer}
+        successful: {type: integer}
+        failed: {type: integer}
+        inDoubt: {type: integer}
+        ongoing: {type: integer}
+        cancelled: {type: integer}
+        skipped: {type: integer}
+        returned: {type: integer}
+        refunded: {type: integer}
+        blocked: {type: integer}
+        notStopped: {type: integer}
+        successPercentage: {type: integer}
+        failPercentage: {type: integer}
+        currency: {type: string}
+        totalAmount: {type: string}
+        successfulAmount: {type: string}
+        failedAmount: {type: string}
+        skippedAmount: {type: string}
+        returnedAmount: {type: string}
+        refundedAmount: {type: string}
+        pendingAmount: {type: string}
+        amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
     SubBatch:
       type: object
-      required: [subBatchId, batchId, payeeFsp, total]
+      required: [subBatchId, batchId, payeeFsp, total, successful, failed, inDoubt, ongoing, cancelled, successPercentage, failPercentage, amounts]
       additionalProperties: false
       properties:
         subBatchId: {type: string}
@@ -3464,7 +3590,7 @@ components:
     BatchSums: {type: object, required: [currency, totalAmount, successfulAmount, failedAmount, pendingAmount], additionalProperties: false, properties: {currency: {type: string}, totalAmount: {type: string}, successfulAmount: {type: string}, failedAmount: {type: string}, skippedAmount: {type: string}, returnedAmount: {type: string}, refundedAmount: {type: string}, pendingAmount: {type: string}}}
     Details:
       type: object
-      required: [payer, payee]
+      required: [payer, payee, failedAttempts]
       additionalProperties: false
       properties:
         payer: {$ref: "#/components/schemas/Party"}
@@ -3485,18 +3611,7 @@ components:
         kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery"}
         createdBy: {type: string, description: "the key, user or rail that ordered it, such as key:payroll"}
         registeringInstitutionId: {type: string}
-        suspense:
-          type: array
-          description: "what the payment has put in each suspense account"
-          items:
-            type: object
-            properties:
-              tenantId: {type: string}
-              account: {type: string}
-              amount: {type: object}
-              remaining: {type: object, description: "the amount that is still there"}
-              assignable: {type: boolean}
-              exits: {type: array, items: {type: object}, description: "the assignments, refunds and reversals that are not ABORTED"}
+        suspense: {type: array, items: {$ref: "#/components/schemas/Suspense"}, description: "what the payment has put in each suspense account"}
         summary: {$ref: "#/components/schemas/TransferSummary"}
         returnOf: {type: string, description: "the payment that a return undoes"}
         returns:
@@ -3515,7 +3630,28 @@ components:
               problem: {type: string, description: "why it is open"}
         originalTransactionId: {type: string}
         transferId: {type: string}
-    Movement: {type: object, required: [operation, tenantId, key, outcome], description: "An operation at an account system, with its idempotency key and external reference", properties: {operation: {type: string}, tenantId: {type: string}, key: {type: string}, outcome: {type: string}, reference: {type: string}, code: {type: string}, reason: {type: string}, leg: {type: string}, rail: {type: string}, resendable: {type: boolean}, state: {type: string, enum: [unsent, open, pending, done, rejected, void]}}}
+    Suspense:
+      type: object
+      required: [tenantId, account, amount, remaining, assignable, exits]
+      properties:
+        tenantId: {type: string}
+        account: {type: string}
+        amount: {$ref: "#/components/schemas/Amount"}
+        remaining: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "the amount that is still there"}
+        assignable: {type: boolean}
+        exits:
+          type: array
+          description: "the assignments, refunds and reversals that are not ABORTED"
+          items:
+            type: object
+            required: [transactionId, processInstanceKey, state, amount]
+            properties:
+              transactionId: {type: string}
+              processInstanceKey: {$ref: "#/components/schemas/Key"}
+              state: {type: string}
+              amount: {$ref: "#/components/schemas/Amount"}
+              account: {type: string}
+    Movement: {type: object, required: [operation, tenantId, key, outcome], description: "An operation at an account system, with its idempotency key and external reference", properties: {operation: {type: string}, tenantId: {type: string}, key: {type: string}, outcome: {type: string}, reference: {type: string}, code: {type: string}, reason: {type: string}, source: {type: string}, charge: {$ref: "#/components/schemas/Amount"}, leg: {type: string}, rail: {type: string}, resendable: {type: boolean}, state: {type: string, enum: [unsent, open, pending, done, rejected, void]}}}
     Leg:
       type: object
       description: One debit or credit of a payment
@@ -3535,7 +3671,7 @@ components:
         providerReference: {type: string, description: "the place's own name for that operation"}
     Instance:
       type: object
-      required: [processInstanceKey, processDefinitionId, state, hasIncident, startedAt]
+      required: [processInstanceKey, processDefinitionId, state, hasIncident, startedAt, processDefinitionVersion, processDefinitionKey]
       additionalProperties: false
       properties:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -3546,7 +3682,7 @@ components:
         parentElementInstanceKey: {$ref: "#/components/schemas/Key"}
         businessId: {type: string}
         tags: {type: array, items: {type: string}}
-        state: {type: string}
+        state: {type: string, enum: [ACTIVE, COMPLETED, TERMINATED]}
         hasIncident: {type: boolean}
         startedAt: {$ref: "#/components/schemas/Time"}
         endedAt: {$ref: "#/components/schemas/Time"}
@@ -3554,7 +3690,7 @@ components:
         omittedSteps: {type: array, items: {$ref: "#/components/schemas/OmittedSteps"}}
     InstanceDetail:
       type: object
-      required: [processInstanceKey, variables, incidents, jobs, timers, subscriptions, called]
+      required: [processInstanceKey, variables, incidents, jobs, timers, subscriptions, called, processDefinitionId, processDefinitionVersion, processDefinitionKey, state, hasIncident, startedAt]
       additionalProperties: false
       properties:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -3565,7 +3701,7 @@ components:
         parentElementInstanceKey: {$ref: "#/components/schemas/Key"}
         businessId: {type: string}
         tags: {type: array, items: {type: string}}
-        state: {type: string}
+        state: {type: string, enum: [ACTIVE, COMPLETED, TERMINATED]}
         hasIncident: {type: boolean}
         startedAt: {$ref: "#/components/schemas/Time"}
         endedAt: {$ref: "#/components/schemas/Time"}
@@ -3579,7 +3715,7 @@ components:
         called: {type: array, items: {$ref: "#/components/schemas/Instance"}}
     Variable:
       type: object
-      required: [name, value]
+      required: [name, value, variableKey, processInstanceKey, scopeKey, changedAt]
       additionalProperties: false
       properties:
         variableKey: {$ref: "#/components/schemas/Key"}
@@ -3594,7 +3730,7 @@ components:
       required: [kind, at]
       additionalProperties: false
       properties:
-        kind: {type: string}
+        kind: {type: string, enum: [ENTERED, COMPLETED, TERMINATED, VARIABLE, JOB_FAILED, INCIDENT, INCIDENT_RESOLVED, MESSAGE_CORRELATED, SHORTENED]}
         at: {$ref: "#/components/schemas/Time"}
         elementId: {type: string}
         type: {type: string}
@@ -3604,7 +3740,7 @@ components:
         value: {}
     Job:
       type: object
-      required: [jobKey, type, retries]
+      required: [jobKey, type, retries, processInstanceKey, processDefinitionId, elementId, createdAt]
       additionalProperties: false
       properties:
         jobKey: {$ref: "#/components/schemas/Key"}
@@ -3629,8 +3765,29 @@ components:
         replicationFactor: {type: integer}
         version: {type: string}
         findings: {type: array, description: "most severe first", items: {type: object, required: [level, what], properties: {level: {type: string, enum: [good, wait, bad]}, what: {type: string}, cure: {type: string}}}}
-        nodes: {type: array, items: {type: object, required: [nodeId, address, partitions], properties: {nodeId: {type: integer}, address: {type: string}, version: {type: string}, partitions: {type: array, items: {type: object}}}}}
-        exporters: {type: array, description: "of the whole cluster", items: {type: object, required: [exporterId, partitions], properties: {exporterId: {type: string}, partitions: {type: array, items: {type: object}}}}}
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [nodeId, address, version, partitions]
+            properties:
+              nodeId: {type: integer}
+              address: {type: string}
+              version: {type: string}
+              partitions:
+                type: array
+                items: {type: object, required: [partitionId, role, healthy], properties: {partitionId: {type: integer}, role: {type: string, enum: [leader, follower, inactive]}, healthy: {type: boolean}}}
+        exporters:
+          type: array
+          description: "of the whole cluster"
+          items:
+            type: object
+            required: [exporterId, partitions]
+            properties:
+              exporterId: {type: string}
+              partitions:
+                type: array
+                items: {type: object, required: [partitionId, position, lag], properties: {partitionId: {type: integer}, position: {type: integer}, lag: {type: integer}, failure: {type: string}}}
     Diagnosis:
       type: object
       required: [nodeId, findings]
@@ -3650,10 +3807,10 @@ components:
               createdAt: {$ref: "#/components/schemas/Time"}
               expiresAt: {$ref: "#/components/schemas/Time"}
               failing: {type: boolean, description: "the key cannot be checked or rotated"}
-    JobType: {type: object, required: [type, open, leased, failed, workers], properties: {type: {type: string}, open: {type: integer}, leased: {type: integer}, failed: {type: integer}, oldestAt: {type: integer}, workers: {type: array, items: {type: object}}}}
+    JobType: {type: object, required: [type, open, leased, failed, workers], properties: {type: {type: string}, open: {type: integer}, leased: {type: integer}, failed: {type: integer}, oldestAt: {type: integer}, workers: {type: array, items: {type: object, required: [name, lastSeen], properties: {name: {type: string}, lastSeen: {$ref: "#/components/schemas/Time"}}}}}}
     Incident:
       type: object
-      required: [incidentKey, errorType, errorMessage, createdAt]
+      required: [incidentKey, errorType, errorMessage, createdAt, processInstanceKey, processDefinitionId, elementId]
       additionalProperties: false
       properties:
         incidentKey: {$ref: "#/components/schemas/Key"}
@@ -3669,7 +3826,7 @@ components:
         resolvedAt: {$ref: "#/components/schemas/Time"}
     Timer:
       type: object
-      required: [timerKey, elementId, dueAt]
+      required: [timerKey, elementId, dueAt, processDefinitionKey, repetitions]
       additionalProperties: false
       properties:
         timerKey: {$ref: "#/components/schemas/Key"}
@@ -3681,7 +3838,7 @@ components:
         repetitions: {type: integer}
     Subscription:
       type: object
-      required: [messageName, correlationKey]
+      required: [messageName, correlationKey, messageSubscriptionKey, processInstanceKey, elementInstanceKey, processDefinitionId, elementId, createdAt]
       additionalProperties: false
       properties:
         messageSubscriptionKey: {$ref: "#/components/schemas/Key"}
@@ -3694,7 +3851,7 @@ components:
         createdAt: {$ref: "#/components/schemas/Time"}
     Message:
       type: object
-      required: [messageKey, name, correlationKey]
+      required: [messageKey, name, correlationKey, publishedAt, deadline]
       additionalProperties: false
       properties:
         messageKey: {$ref: "#/components/schemas/Key"}
@@ -3705,7 +3862,7 @@ components:
         deadline: {$ref: "#/components/schemas/Time"}
     Definition:
       type: object
-      required: [processDefinitionKey, processDefinitionId, version]
+      required: [processDefinitionKey, processDefinitionId, version, resourceName, deployedAt, active, incidents]
       additionalProperties: false
       properties:
         processDefinitionKey: {$ref: "#/components/schemas/Key"}
@@ -3719,7 +3876,7 @@ components:
         incidents: {type: integer}
     DefinitionDetail:
       type: object
-      required: [processDefinitionKey, processDefinitionId, version, elements]
+      required: [processDefinitionKey, processDefinitionId, version, elements, resourceName, deployedAt, active, incidents]
       additionalProperties: false
       properties:
         processDefinitionKey: {$ref: "#/components/schemas/Key"}
@@ -3731,9 +3888,90 @@ components:
         deployedAt: {$ref: "#/components/schemas/Time"}
         active: {type: integer}
         incidents: {type: integer}
-        elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated]}}
-    Inbound: {type: object, required: [processInstanceKey, key, outcome, open, since, status], description: "See docs/concepts/inbound-messages.md"}
-    Overview: {type: object, required: [payments, minutes, latency, openIncidents, openOrphans, partitions, volumes], properties: {volumes: {$ref: "#/components/schemas/Volumes"}}, description: "Payment counts by state (final states over 24 hours), rates for the last 60 minutes, and the store's lag"}
+        elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated], properties: {elementId: {type: string}, active: {type: integer}, incidents: {type: integer}, completed: {type: integer}, terminated: {type: integer}}}}
+    Inbound:
+      type: object
+      description: "See docs/concepts/inbound-messages.md"
+      required: [processInstanceKey, key, tenantId, channel, source, name, outcome, open, since, changedAt, status, facts]
+      properties:
+        processInstanceKey: {$ref: "#/components/schemas/Key"}
+        key: {type: string}
+        tenantId: {type: string}
+        channel: {type: string}
+        source: {type: string}
+        name: {type: string}
+        outcome: {type: string}
+        open: {type: boolean, description: "it waits for an operator"}
+        since: {$ref: "#/components/schemas/Time"}
+        changedAt: {$ref: "#/components/schemas/Time"}
+        status:
+          type: object
+          required: [until, steps]
+          properties:
+            reason: {type: string}
+            until: {type: string, format: date-time}
+            steps:
+              type: [array, "null"]
+              items: {type: object, required: [at, what, got], properties: {at: {type: string, format: date-time}, what: {type: string}, got: {type: string}, by: {type: string}, note: {type: string}, actionId: {type: string}}}
+        facts: {type: object, properties: {amount: {$ref: "#/components/schemas/Amount"}, payer: {type: string}, payee: {type: string}, state: {type: string}, collected: {type: boolean}}}
+        message:
+          type: object
+          description: "as it was received; not in lists"
+          required: [key, variables, raw]
+          properties:
+            key: {type: string}
+            variables: {description: "a JSON object, or null"}
+            raw:
+              type: object
+              required: [method, path, body, receivedAt]
+              properties: {method: {type: string}, path: {type: string}, headers: {type: object, additionalProperties: {type: string}}, body: {type: string}, receivedAt: {type: string, format: date-time}}
+        matches:
+          type: array
+          description: "the payments that it may be about, best first; not in lists"
+          items: {type: object, required: [transfer, because], properties: {transfer: {$ref: "#/components/schemas/Transfer"}, because: {type: array, items: {type: string}}}}
+    Changes:
+      type: object
+      description: "The data of the event changed"
+      properties:
+        transfers:
+          type: array
+          items:
+            type: object
+            required: [transactionId, processInstanceKey, state, changedAt]
+            properties: {transactionId: {type: string}, processInstanceKey: {$ref: "#/components/schemas/Key"}, state: {type: string}, changedAt: {$ref: "#/components/schemas/Time"}}
+        incidents:
+          type: array
+          items:
+            type: object
+            required: [incidentKey, processInstanceKey, createdAt]
+            properties: {incidentKey: {$ref: "#/components/schemas/Key"}, processInstanceKey: {$ref: "#/components/schemas/Key"}, createdAt: {$ref: "#/components/schemas/Time"}, resolvedAt: {$ref: "#/components/schemas/Time"}}
+        actions:
+          type: array
+          items:
+            type: object
+            required: [id, processInstanceKey, kind, state, changedAt]
+            properties: {id: {type: string}, processInstanceKey: {$ref: "#/components/schemas/Key"}, kind: {type: string}, state: {type: string}, changedAt: {$ref: "#/components/schemas/Time"}}
+        more: {type: boolean, description: "more has changed than is listed"}
+    Overview:
+      type: object
+      description: "Payment counts by state (final states over 24 hours), rates for the last 60 minutes, and the store's lag"
+      required: [payments, minutes, latency, openIncidents, openOrphans, openMessages, openBreaks, partitions, volumes]
+      properties:
+        payments: {type: object, additionalProperties: {type: integer}, description: "by PaymentState"}
+        minutes: {type: array, items: {type: object, required: [at, started, ended], properties: {at: {$ref: "#/components/schemas/Time"}, started: {type: integer}, ended: {type: integer}}}}
+        latency: {type: object, required: [count, p50, p90, p99], properties: {count: {type: integer}, p50: {type: integer}, p90: {type: integer}, p99: {type: integer}}}
+        oldestWaiting: {$ref: "#/components/schemas/Transfer"}
+        openIncidents: {type: integer}
+        openOrphans: {type: integer}
+        openMessages: {type: integer}
+        openBreaks: {type: integer}
+        partitions:
+          type: array
+          items:
+            type: object
+            required: [partition, position, timestamp, writtenAt, lag]
+            properties: {partition: {type: integer}, position: {type: integer}, timestamp: {$ref: "#/components/schemas/Time"}, writtenAt: {$ref: "#/components/schemas/Time"}, lag: {type: integer}}
+        volumes: {$ref: "#/components/schemas/Volumes"}
     Work:
       type: object
       required: [kind, count]
@@ -3866,7 +4104,7 @@ components:
         result:
           type: object
           description: "set when the state is CLEAN or BREAKS"
-          required: [payments, inFlight, atCutoff, breaks, breaksByKind, raised, totals, warnings]
+          required: [payments, inFlight, atCutoff, breaks, breaksByKind, raised, totals, carried, cleared, uncovered, warnings]
           additionalProperties: false
           properties:
             payments: {type: integer, description: "the tenant's payments that started on the day"}
@@ -3930,7 +4168,7 @@ components:
         name: {type: string}
         held: {$ref: "#/components/schemas/HeldStatement"}
         openBreaks: {type: integer}
-        breaks: {type: array, description: "the first 20", items: {type: object, properties: {breakId: {type: string}, kind: {$ref: "#/components/schemas/BreakKind"}, amount: {type: object}}}}
+        breaks: {type: array, description: "the first 20", items: {type: object, required: [breakId, kind, amount], properties: {breakId: {type: string}, kind: {$ref: "#/components/schemas/BreakKind"}, amount: {$ref: "#/components/schemas/Amount"}}}}
     HeldStatement:
       type: object
       description: "a statement that waits for an approval"
@@ -3942,12 +4180,13 @@ components:
         options: {type: object, description: "those that it was sent with"}
         layout: {type: object, description: "the saved layout that it is read with"}
         rows: {type: integer}
-        totals: {type: array, description: "the sums of its positive and of its negative rows", items: {type: object}}
-        balances: {type: array, items: {type: object, properties: {account: {type: string}, opening: {type: object}, closing: {type: object}}}}
+        totals: {type: array, description: "the sums of its positive and of its negative rows", items: {$ref: "#/components/schemas/Amount"}}
+        balances: {type: array, items: {type: object, required: [opening, closing], properties: {account: {type: string}, opening: {$ref: "#/components/schemas/Amount"}, closing: {$ref: "#/components/schemas/Amount"}}}}
         newAccounts: {type: array, items: {type: string}}
     StatementSummary:
       type: object
       description: "rows is the sum of matched, carried, reported and the counts of explained"
+      required: [format, places, everywhere, directed, rows, matched, carried, reported, repeated, otherLines, explained, balances]
       additionalProperties: false
       properties:
         format: {type: string, enum: [table, mpesa, mojaloop, camt, mt940, rail]}
@@ -3967,11 +4206,12 @@ components:
           type: array
           items:
             type: object
+            required: [kind, currency, count, amount]
             properties: {kind: {type: string, enum: [charge, interest, sweep, reversal, unsettled, booked]}, currency: {type: string}, count: {type: integer}, amount: {type: string}}
-        balances: {type: array, items: {type: object, properties: {account: {type: string}, currency: {type: string}, opening: {type: string}, closing: {type: string}}}}
+        balances: {type: array, items: {type: object, required: [currency, opening, closing], properties: {account: {type: string}, currency: {type: string}, opening: {type: string}, closing: {type: string}}}}
     BreakCase:
       type: object
-      required: [id, tenantId, date, reconciliationId, state, openedAt, break, actions]
+      required: [id, tenantId, date, reconciliationId, state, openedAt, break, actions, booked]
       additionalProperties: false
       properties:
         id: {type: string, description: "its fingerprint"}
@@ -3991,6 +4231,7 @@ components:
           type: array
           items:
             type: object
+            required: [actionId, at, by, what, text]
             properties: {actionId: {type: string}, at: {$ref: "#/components/schemas/Time"}, by: {type: string}, what: {type: string}, assignee: {type: string}, text: {type: string}}
     BookingKind: {type: string, enum: [match, credit, return, charge, transfer, write-off, end-rule, reversal]}
     BookingRequest:
@@ -4008,6 +4249,7 @@ components:
         ruleText: {type: string, description: "what their description contains"}
     Booking:
       type: object
+      required: [kind]
       properties:
         kind: {$ref: "#/components/schemas/BookingKind"}
         reverses: {$ref: "#/components/schemas/BookingKind"}
@@ -4016,16 +4258,18 @@ components:
         key: {type: string}
         place: {type: string}
         day: {type: string}
-        amount: {type: object, properties: {amount: {type: string}, currency: {type: string}}}
+        amount: {$ref: "#/components/schemas/Amount"}
         descriptionText: {type: string}
         reference: {type: string}
-        rule: {type: object, properties: {descriptionText: {type: string}, limit: {type: string}}}
+        rule: {type: object, required: [descriptionText, limit], properties: {descriptionText: {type: string}, limit: {type: string}}}
         breakId: {type: string}
         actionId: {type: string}
         by: {type: string}
         at: {$ref: "#/components/schemas/Time"}
+    BookingRule: {allOf: [{$ref: "#/components/schemas/Booking"}], required: [place, amount, rule, breakId, actionId, by, at]}
     BreakItem:
       type: object
+      required: [key, place, day, amount, currency, bookings]
       properties:
         id: {type: string, description: "the row's; absent if a row is missing"}
         reversals: {type: integer, description: "how many earlier bookings of the difference were reversed"}
@@ -4042,6 +4286,7 @@ components:
         bookings: {type: array, items: {$ref: "#/components/schemas/BookingKind"}}
     OpenItem:
       type: object
+      required: [place, currency, reference, amount]
       properties:
         place: {type: string}
         currency: {type: string}
@@ -4052,6 +4297,7 @@ components:
         paidOn: {type: string}
     DayItem:
       type: object
+      required: [reference, amount]
       properties:
         reference: {type: string}
         amount: {type: string}
@@ -4068,6 +4314,7 @@ components:
         assignee: {type: string, description: "only for assign"}
     DaySignature:
       type: object
+      required: [date, actionId, preparedBy, preparedAt, signedBy, signedAt]
       properties:
         date: {type: string, format: date}
         actionId: {type: string}
@@ -4085,6 +4332,7 @@ components:
         changed: {type: boolean, description: "it has changed since it was signed"}
     DayEntry:
       type: object
+      required: [date, place, currency, category, count, amount]
       properties:
         date: {type: string, format: date}
         place: {type: string}
@@ -4096,7 +4344,7 @@ components:
     DayClose:
       type: object
       description: "See docs/guides/operate/close-the-day.md"
-      required: [tenantId, date, state, positions, entries, changes, journal]
+      required: [tenantId, date, state, positions, entries, changes, journal, timeZone, reconciliationId, readAt, endsAt, openBreaks, withoutStatement, warnings]
       additionalProperties: false
       properties:
         tenantId: {type: string}
@@ -4111,6 +4359,7 @@ components:
           type: array
           items:
             type: object
+            required: [place, currency, opening, in, out, refunds, fees, suspense, transfers, adjustments, inFlight, closing]
             properties:
               place: {type: string, description: "books, rail:ID or tenant:ID"}
               currency: {type: string}
@@ -4130,7 +4379,7 @@ components:
         changes: {type: array, items: {$ref: "#/components/schemas/DayEntry"}, description: "what has changed since the signature"}
         journal:
           type: array
-          items: {type: object, properties: {ledgerAccount: {type: string}, currency: {type: string}, debit: {type: string}, credit: {type: string}, memo: {type: string}}}
+          items: {type: object, required: [ledgerAccount, currency, memo], properties: {ledgerAccount: {type: string}, currency: {type: string}, debit: {type: string}, credit: {type: string}, memo: {type: string}}}
         openBreaks: {type: integer}
         openItems: {type: array, items: {$ref: "#/components/schemas/OpenItem"}, description: "they add up to the difference of each position"}
         accountCodes: {type: object, additionalProperties: {type: string}}
@@ -4157,7 +4406,18 @@ components:
         next: {type: string}
         total: {type: integer}
         moreThanTotal: {type: boolean}
-    Found: {type: object, required: [transfers, transactionRequests, instances, incidents, inbound, messages], description: A few of each kind}
+    Found:
+      type: object
+      description: A few of each kind
+      required: [transfers, transactionRequests, instances, incidents, inbound, messages]
+      properties:
+        transfers: {type: array, items: {$ref: "#/components/schemas/Transfer"}}
+        transactionRequests: {type: array, items: {$ref: "#/components/schemas/Transfer"}}
+        instances: {type: array, items: {$ref: "#/components/schemas/Instance"}}
+        incidents: {type: array, items: {$ref: "#/components/schemas/Incident"}}
+        inbound: {type: array, items: {$ref: "#/components/schemas/Inbound"}}
+        messages: {type: array, items: {$ref: "#/components/schemas/Message"}}
+        others: {type: array, items: {type: object, required: [kind, id], properties: {kind: {type: string, enum: [batches, actions, breaks, reconciliations]}, id: {type: string}}}}
     ErrorCode:
       type: object
       required: [id, errorCode, errorMessage, recoverable]
