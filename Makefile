@@ -126,14 +126,14 @@ shellcheck:
 modeler-check: ## the linter of Camunda Modeler finds nothing in the shipped flows
 	test/modeler/run
 
-console-check: ## svelte-check, and the committed console is what its sources build
+console-check: ## svelte-check, and the committed console and its API types are what their sources build
 	CHECK=build test/console/run
 
 generate: setup ## rebuild generated code
 	$(GO) generate ./...
 
-console: ## build the console for operators from its sources (needs Node.js 20.19)
-	cd hub/console/web && npm ci --no-audit --no-fund && npm run build
+console: ## generate the API types of the console, and build it (needs Node.js 20.19)
+	cd hub/console/web && npm ci --no-audit --no-fund && npm run types && npm run build
 
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run
 	@.ci/bench

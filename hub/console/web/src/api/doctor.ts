@@ -1,14 +1,8 @@
 // What is unsafe or missing in the installation.
 import { get } from './call';
+import type { Result, Schemas } from './types';
 
-export interface Finding { check: string; level: 'error' | 'warning'; problem: string; fix: string }
-export interface Expiry {
-  kind: 'certificate' | 'peerCertificate' | 'apiKey' | 'signingKey' | 'peerKey';
-  name: string;
-  createdAt?: number;
-  expiresAt?: number;
-  failing?: boolean;
-}
-export interface Diagnosis { nodeId: number; findings: Finding[]; expiries?: Expiry[] }
+export type Diagnosis = Schemas['Diagnosis'];
+export type Expiry = NonNullable<Diagnosis['expiries']>[number];
 
-export const diagnosis = (s: AbortSignal): Promise<Diagnosis> => get<Diagnosis>('/api/v1/doctor', {}, s);
+export const diagnosis = (s: AbortSignal) => get<Result<'showDiagnosis'>>('/api/v1/doctor', {}, s);

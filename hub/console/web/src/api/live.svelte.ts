@@ -2,13 +2,10 @@
 // only six connections for all its tabs.
 import { get } from './call';
 import { connection } from './connection.svelte';
+import type { Schemas } from './types';
 
 /** What an event names: keys of what is to be read again. */
-export interface Change {
-  transfers?: { transactionId: string; processInstanceKey: string }[];
-  incidents?: { processInstanceKey: string }[];
-  actions?: unknown[];
-}
+export type Change = Schemas['Changes'];
 
 type Listener = (change: Change | null) => void;
 

@@ -1,84 +1,23 @@
 // Reconciliation runs and their breaks.
 import { get, post } from './call';
-import type { BookingKind, HeldStatement, List, StatementTarget, Sum } from './types';
+import type { Result, Schemas } from './types';
+
+export type Run = Schemas['Reconciliation'];
+export type Break = Schemas['Break'];
 
 export const sums = ['hubDebits', 'booksDebits', 'hubCredits', 'booksCredits', 'booksFees', 'statement', 'statementFees'] as const;
 
-export const kinds = [
+export const kinds: Break['kind'][] = [
   'missing-in-books', 'missing-in-statement', 'missing-in-hub', 'duplicate', 'different-amount', 'different-direction', 'different-account',
   'different-state', 'stale-hold', 'wrong-total', 'balance-gap', 'suspense-difference',
 ];
 
-export interface Statement {
-  format: string;
-  places: string[];
-  directed: boolean;
-  rows: number;
-  matched: number;
-  repeated?: number;
-  carried: number;
-  reported: number;
-  explained: (Sum & { kind: string; currency: string })[];
-  balances: { account?: string; currency: string; opening: string; closing: string }[];
-  newAccounts?: string[];
-}
-
-export interface Run {
-  id: string;
-  tenantId: string;
-  date: string;
-  timeZone: string;
-  by: string;
-  dryRun: boolean;
-  statement?: { name?: string };
-  state: 'RUNNING' | 'CLEAN' | 'BREAKS' | 'FAILED';
-  error?: string;
-  held?: { newAccounts?: string[]; knownAccounts?: string[]; statement?: HeldStatement; replaces?: StatementTarget[]; acceptedAs?: string };
-  withdraws?: string[];
-  withdrawn?: boolean;
-  createdAt: number | string;
-  result?: {
-    payments: number;
-    inFlight: number;
-    breaks: number;
-    carried?: number;
-    cleared?: number;
-    uncovered?: number;
-    statement?: Statement;
-    totals: ({ currency: string } & Record<(typeof sums)[number], Sum>)[];
-    warnings: string[];
-  };
-}
-
-export interface Break {
-  number: number;
-  kind: string;
-  source: string;
-  place?: string;
-  state?: string;
-  account?: string;
-  evidence?: string;
-  fingerprint: string;
-  transactionId: string;
-  processInstanceKey?: string;
-  amount?: string;
-  currency?: string;
-  foundAmount?: string;
-  foundCurrency?: string;
-  item?: {
-    amount: string; currency: string; direction?: 'in' | 'out'; date?: string; descriptionText?: string; account?: string; reference?: string;
-    bookings: BookingKind[];
-  };
-  detail: string;
-  open: boolean;
-}
-
 const all = '/api/v1/reconciliations';
 export const at = (id: string) => all + '/' + encodeURIComponent(id);
 
-export const runs = (after: string, s: AbortSignal) => get<List<Run>>(all, { after, limit: 50 }, s);
-export const run = (id: string, s: AbortSignal) => get<Run>(at(id), {}, s);
-export const breaks = (id: string, after: string, s: AbortSignal) => get<List<Break>>(at(id) + '/breaks', { after, limit: 100 }, s);
+export const runs = (after: string, s: AbortSignal) => get<Result<'listReconciliations'>>(all, { after, limit: 50 }, s);
+export const run = (id: string, s: AbortSignal) => get<Result<'showReconciliation'>>(at(id), {}, s);
+export const breaks = (id: string, after: string, s: AbortSignal) => get<Result<'listBreaks'>>(at(id) + '/breaks', { after, limit: 100 }, s);
 export const report = (id: string) => at(id) + '/report.csv?bom=true';
 
 /** The state of a run as a list shows it. */
@@ -98,16 +37,16 @@ export interface Layout {
   columns: Record<string, string>; currency: string; rail: string; account: string; window: string; saveAs: string; replace: boolean;
   /** The direction marks of money out and in, with commas between them. */
   out: string; in: string;
-  dateOrder: string;
+  dateOrder: Schemas['Statement']['dateOrder'] | '';
 }
 
 /** The beginning of a file that cannot be read as it is. */
-export interface Sample { problem?: string; headings: string[]; rows: string[][]; columns?: Record<string, string> }
+export type Sample = Result<'previewStatement'>;
 
 export const sample = async (tenantId: string, file: File) =>
   post<Sample>('/api/v1/statements/preview', { tenantId, statement: { content: await base64(file) } });
 
-interface Request { tenantId: string; date: string; statement?: object }
+type Request = Schemas['ReconciliationRequest'];
 
 /** The last request that was sent, so that its file can be sent again when the user accepts a new account. */
 let last: { run: string; request: Request } | undefined;
@@ -119,11 +58,13 @@ async function send(request: Request, dryRun: boolean, key: string) {
 }
 
 export async function start(tenantId: string, date: string, dryRun: boolean, file: File | undefined, layout: Layout, key: string) {
-  const { out, in: into, ...options } = layout;
-  const marks = (text: string, direction: string) => text.split(',').map(mark => [mark.trim(), direction]).filter(([mark]) => mark);
+  const { out, in: into, dateOrder, ...options } = layout;
+  const marks = (text: string, direction: 'in' | 'out') => text.split(',').map(mark => [mark.trim(), direction] as const).filter(([mark]) => mark);
   const directions = Object.fromEntries([...marks(out, 'out'), ...marks(into, 'in')]);
   const columns = Object.fromEntries(Object.entries(layout.columns).filter(([, heading]) => heading));
-  const statement = file && { ...options, columns, directions, knownAccountsOnly: true, name: file.name, content: await base64(file) };
+  const statement = file && {
+    ...options, columns, directions, dateOrder: dateOrder || undefined, knownAccountsOnly: true, name: file.name, content: await base64(file),
+  };
   return send({ tenantId, date, statement }, dryRun, key);
 }
 

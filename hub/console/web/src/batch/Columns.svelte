@@ -16,7 +16,7 @@
   const ownRails = $derived((known.data?.items ?? []).filter(r => r.tenantId === tenant).map(r => r.id));
 
   const { layout: last, remembered } = untrack(() => sheet);
-  const columns = $state(last.columns.map(c => ({ ...c, field: c.field || 'ignore' })));
+  const columns = $state((last.columns ?? []).map(c => ({ ...c, field: c.field || 'ignore' })));
   let open = $state(!remembered);
   let payerType = $state(last.payer?.partyIdType.toUpperCase() || 'ACCOUNT_ID');
   let payer = $state(last.payer?.partyIdentifier ?? '');

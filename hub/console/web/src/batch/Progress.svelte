@@ -4,7 +4,7 @@
   import { ask } from '../act/ask.svelte';
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
-  import type { Batch } from '../api/types';
+  import type { Batch, StartedBatch } from '../api/types';
   import { amount, count, money } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
@@ -20,7 +20,7 @@
   import Notes from './Notes.svelte';
 
   // back has the sums that only the engine knows: what was returned and refunded.
-  let { batch: b, back, done }: { batch: Batch & batches.BatchPreview; back: Batch['amounts']; done: () => void } = $props();
+  let { batch: b, back, done }: { batch: StartedBatch & batches.BatchPreview; back: Batch['amounts']; done: () => void } = $props();
   const batchId = $derived(b.batchId);
   const after = $derived(route.query.get('after') ?? '');
   const doubts = load(s => payhub.transfers({ batchId, state: 'IN_DOUBT', limit: 100 }, s), c => !!c.transfers);

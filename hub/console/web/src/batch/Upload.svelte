@@ -29,7 +29,7 @@
     try {
       const chosen = input.files?.[0];
       if (chosen) file = { fileName: chosen.name, content: await base64(chosen) };
-      const draft = await batches.upload(key, { ...file, tenantId: tenant, executeAt: start ? new Date(start) : undefined, layout });
+      const draft = await batches.upload(key, { ...file, tenantId: tenant, executeAt: start ? new Date(start).toISOString() : undefined, layout });
       go(to('/batches/' + part(draft.batchId)));
     } catch (thrown) {
       problem = problemOf(thrown);
@@ -40,7 +40,7 @@
     }
     busy = false;
   }
-  const headings = $derived(JSON.stringify(waiting?.sheet.layout.columns.map(c => c.heading)));
+  const headings = $derived(JSON.stringify(waiting?.sheet.layout.columns?.map(c => c.heading)));
 </script>
 
 <section class="card" onchange={() => { key = once(); }}>

@@ -7,6 +7,6 @@
   let { booking: b }: { booking: Booking } = $props();
 </script>
 
-<span class="wrap"><strong>{t(`breaks.${b.kind}`)}</strong>: {[b.reverses && t(`breaks.${b.reverses}`), money(b.amount?.amount, b.amount?.currency), place(b.place), b.descriptionText, b.reference].filter(Boolean).join(' · ')}</span>
+<span class="wrap"><strong>{t(`breaks.${b.kind}`)}</strong>: {[b.reverses && t(`breaks.${b.reverses}`), money(b.amount?.amount, b.amount?.currency), b.place && place(b.place), b.descriptionText, b.reference].filter(Boolean).join(' · ')}</span>
 {#if b.rule}<span class="wrap wait">{t('rules.made', { text: b.rule.descriptionText, limit: b.rule.limit })}</span>{/if}
 {#if b.reverses}<span class="wrap soft">{t(b.rule ? 'book.reverse.rule' : 'book.reverse.effect')}</span>{/if}

@@ -1,7 +1,7 @@
 <script lang="ts">
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
-  import type { Batch } from '../api/types';
+  import type { Batch, StartedBatch } from '../api/types';
   import Upload from '../batch/Upload.svelte';
   import { amount, count } from '../format';
   import { load } from '../load.svelte';
@@ -19,7 +19,7 @@
   const held = load(s => batches.held({ limit: 1000 }, s), c => !!c.actions, 5000);
 </script>
 
-{#snippet table(all: Batch[], label: string)}
+{#snippet table(all: (Batch & Partial<StartedBatch>)[], label: string)}
   <table class="folds" {@attach rows} aria-label={label}>
     <thead><tr><th>{t('payment.state')}</th><th>{t('batch.file')}</th><th>{t('batch.ended')}</th><th class="end">{t('batch.failed')}</th><th class="end">{t('payment.amount')}</th><th class="end">{t('payment.started')}</th></tr></thead>
     <tbody>
