@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
@@ -43,7 +44,7 @@ func FourEyes(within time.Duration, kinds ...contract.ActionKind) Option {
 
 // Authorize sets the gate; default ReadOnly.
 func Authorize(g Gate) Option {
-	return func(a *API) { a.parts.Gate = g }
+	return func(a *API) { a.parts.Gate = g.served }
 }
 
 // MaskFields names further fields that are masked for viewers.
@@ -58,12 +59,22 @@ func Tenants(ids ...string) Option {
 
 // Engines tells of the cluster when it is asked; without it GET /api/v1/cluster is not available.
 func Engines(f func(context.Context) Cluster) Option {
-	return func(a *API) { a.parts.Cluster = f }
+	return func(a *API) {
+		if a.parts.Cluster = nil; f != nil {
+			a.parts.Cluster = func(ctx context.Context) backoffice.Cluster { return f(ctx).served() }
+		}
+	}
 }
 
 // Doctor sets what examines the installation. It gets the cluster with its findings, or nil on a node outside the cluster.
 func Doctor(examine func(context.Context, *Cluster) Diagnosis) Option {
-	return func(a *API) { a.parts.Doctor = examine }
+	return func(a *API) {
+		if a.parts.Doctor = nil; examine != nil {
+			a.parts.Doctor = func(ctx context.Context, c *backoffice.Cluster) backoffice.Diagnosis {
+				return examine(ctx, releasedCluster(c)).served()
+			}
+		}
+	}
 }
 
 // Actions lets operators act, by the engine and by refunds; without it they can only look.

@@ -32,7 +32,7 @@ type API struct {
 func New(store *ops.Store, options ...Option) *API {
 	a := &API{parts: backoffice.Dependencies{
 		Dependencies: action.Dependencies{Store: store, Log: slog.Default(), Now: time.Now, ApprovalTime: 24 * time.Hour},
-		Timeout:      backoffice.DefaultTimeout, Gate: ReadOnly,
+		Timeout:      backoffice.DefaultTimeout, Gate: backoffice.ReadOnly,
 	}}
 	a.served = sync.OnceValue(func() *backoffice.API {
 		served, _ := backoffice.New(a.parts) // It fails only for an incomplete kind of action, which no option can cause.
@@ -59,7 +59,8 @@ func (a *API) NeedsApproval(kind contract.ActionKind) bool { return a.served().N
 // Act submits an action that an operator has requested at the payment API. Without a result it has not ended. An error is a [Problem],
 // or the engine's.
 func (a *API) Act(ctx context.Context, action contract.OperatorAction) (contract.ActionRecord, error) {
-	return a.served().Act(ctx, action)
+	record, err := a.served().Act(ctx, action)
+	return record, releasedError(err)
 }
 
 // BatchOperation is an action on many process instances.
@@ -75,7 +76,8 @@ type BatchOperation struct {
 // StartBatchOperation starts an action with the permissions and approval of its kind, and returns its id. An error is a *Problem.
 func (a *API) StartBatchOperation(r *http.Request, b BatchOperation) (id string, err error) {
 	operation := instances.BatchOperation{Kind: b.Kind, Instances: b.Instances, Target: b.Target, Elements: b.Elements}
-	return a.served().StartBatchOperation(r, operation, b.Request)
+	id, err = a.served().StartBatchOperation(r, operation, b.Request)
+	return id, releasedError(err)
 }
 
 // BatchControl is a change to a batch operation that has not ended.
@@ -90,7 +92,7 @@ const (
 
 // ControlBatchOperation cancels, suspends or resumes a batch operation. An error is a *Problem.
 func (a *API) ControlBatchOperation(r *http.Request, id string, control BatchControl) error {
-	return a.served().ControlBatchOperation(r, id, action.Control(control))
+	return releasedError(a.served().ControlBatchOperation(r, id, action.Control(control)))
 }
 
 // UseApproval uses up the approval of a user's engine command, and returns the id of its action. If there is none, it requests one and
@@ -104,7 +106,8 @@ func (a *API) UseApproval(ctx context.Context, by, method string, request json.R
 func (a *API) UseApprovalWithChanges(
 	ctx context.Context, by, method string, request json.RawMessage, changes func() []string,
 ) (string, error) {
-	return a.served().UseApproval(ctx, by, admin.Command{Method: method, Request: request, Changes: changes})
+	id, err := a.served().UseApproval(ctx, by, admin.Command{Method: method, Request: request, Changes: changes})
+	return id, releasedError(err)
 }
 
 // OptionalApproval returns the kinds of action that need an approval under maker-checker only if operations.fourEyes lists them.
@@ -115,16 +118,19 @@ func Isolate(ctx context.Context) context.Context { return backoffice.Isolate(ct
 
 // ReadOnly lets every caller read, and none act.
 func ReadOnly(r *http.Request, needs Permission) (string, error) {
-	return backoffice.ReadOnly(r, needs)
+	return backoffice.ReadOnly(r, backoffice.Permission(needs))
 }
 
 // Loopback lets every caller do everything, under the name in the header X-Operator.
 func Loopback(r *http.Request, needs Permission) (string, error) {
-	return backoffice.Loopback(r, needs)
+	return backoffice.Loopback(r, backoffice.Permission(needs))
 }
 
 // Certificates admits the callers whose verified client certificate has one of some common names. Without a name it is [ReadOnly].
-func Certificates(operators ...string) Gate { return backoffice.Certificates(operators...) }
+func Certificates(operators ...string) Gate {
+	gate := backoffice.Certificates(operators...)
+	return func(r *http.Request, needs Permission) (string, error) { return gate(r, backoffice.Permission(needs)) }
+}
 
 // NewReconciler returns a Reconciler that keeps its reports in a store.
 func NewReconciler(store *ops.Store, options ReconcilerOptions) *Reconciler {

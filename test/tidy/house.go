@@ -83,6 +83,7 @@ func Rules() []Rule {
 		{"imports", checkImports},
 		{"legacy", checkLegacy},
 		{"legacy-files", checkLegacyFiles},
+		{"forwarding", checkForwarding},
 		{"public-types", checkPublicTypes},
 		{"cgo", checkCgo},
 		{"pure", checkPure},

@@ -67,6 +67,25 @@ func checkLegacyFiles(h *House) (found []Offence) {
 	return found
 }
 
+// checkForwarding keeps hub/operations for outside programs, so that none of the hub's own code comes to depend on it again.
+func checkForwarding(h *House) (found []Offence) {
+	for _, p := range h.Packages {
+		if within(p.Path, "test") {
+			continue
+		}
+		for _, f := range p.Files {
+			for _, spec := range f.Syntax.Imports {
+				if spec.Path.Value == strconv.Quote(module+"/hub/operations") {
+					found = append(found, Offence{
+						Where: h.at(spec.Pos()), Name: f.Path, What: "imports hub/operations, which only forwards: use hub/internal/backoffice",
+					})
+				}
+			}
+		}
+	}
+	return found
+}
+
 func importsLegacy(spec *ast.ImportSpec) bool {
 	path, _ := strconv.Unquote(spec.Path.Value)
 	return withinAny(strings.TrimPrefix(path, module+"/"), legacyPackages)

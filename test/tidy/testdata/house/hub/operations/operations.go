@@ -1,0 +1,2 @@
+// Package operations only forwards.
+package operations
