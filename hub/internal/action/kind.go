@@ -22,6 +22,9 @@ type Kind[R any] struct {
 	// Inputs is for a kind whose request only the operator can complete. It checks what does not depend on the missing fields, and
 	// returns their names. It is optional.
 	Inputs func(context.Context, R) ([]string, error)
+	// Outline is the part of the plan that does not depend on the missing fields. With it, such an offer gets the checks of the tenant,
+	// the approval and a pending request. It is optional.
+	Outline func(context.Context, R) (Plan, error)
 	// Submitted is called each time that a request has been stored or repeated. It is optional.
 	Submitted func(context.Context, contract.OperatorAction) error
 }
@@ -91,7 +94,8 @@ type Request struct {
 	Kind contract.ActionKind
 	Plan func(context.Context, Caller) (Plan, error)
 
-	inputs func(context.Context) ([]string, error)
+	inputs  func(context.Context) ([]string, error)
+	outline func(context.Context) (Plan, error)
 }
 
 // With returns a request to the kind.
@@ -99,6 +103,9 @@ func (k Kind[R]) With(r R) Request {
 	request := Request{Kind: k.Name, Plan: func(ctx context.Context, caller Caller) (Plan, error) { return k.Plan(ctx, caller, r) }}
 	if k.Inputs != nil {
 		request.inputs = func(ctx context.Context) ([]string, error) { return k.Inputs(ctx, r) }
+	}
+	if k.Outline != nil {
+		request.outline = func(ctx context.Context) (Plan, error) { return k.Outline(ctx, r) }
 	}
 	return request
 }

@@ -26,14 +26,18 @@ func (s *Service) Offer(ctx context.Context, caller Caller, r Request) (Offer, e
 	}
 	if r.inputs != nil {
 		inputs, err := r.inputs(ctx)
-		if err != nil || len(inputs) > 0 {
-			return Offer{Kind: kind.Name, Approval: s.needsApproval(kind.Rules, contract.ActionDetails{}), Inputs: inputs}, err
+		if err != nil {
+			return Offer{}, err
+		}
+		if len(inputs) > 0 {
+			approval, err := s.checkOutline(ctx, kind, caller, r)
+			return Offer{Kind: kind.Name, Approval: approval, Inputs: inputs}, err
 		}
 	}
 	plan := r.Plan
 	r.Plan = func(ctx context.Context, caller Caller) (Plan, error) {
 		p, err := plan(ctx, caller)
-		p.Reason = "an offer"
+		p.Reason = offerReason
 		return p, err
 	}
 	caller.DryRun = true
@@ -45,4 +49,24 @@ func (s *Service) Offer(ctx context.Context, caller Caller, r Request) (Offer, e
 		err = Conflict("fix the cause", "%s", d.effect.Obstacle)
 	}
 	return Offer{Kind: kind.Name, Approval: d.Approval, Inputs: []string{}, Effect: d.Effect}, err
+}
+
+// offerReason stands in for the reason that the operator will give.
+const offerReason = "an offer"
+
+// checkOutline checks a request that lacks inputs, and reports whether it will need an approval.
+func (s *Service) checkOutline(ctx context.Context, kind declared, caller Caller, r Request) (approval bool, err error) {
+	if r.outline == nil {
+		return s.needsApproval(kind.Rules, contract.ActionDetails{}), nil
+	}
+	plan, err := r.outline(ctx)
+	if err != nil {
+		return false, err
+	}
+	plan.Reason = offerReason
+	d, err := s.draftOf(kind, caller, plan)
+	if err == nil {
+		err = s.admit(ctx, &d)
+	}
+	return d.Approval, err
 }

@@ -41,9 +41,10 @@ func (k *Kinds) Book() action.Kind[BookingOrder] {
 			}
 			return k.planRows(ctx, r.Rows)
 		},
-		Effect: k.bookingEffect,
-		Run:    k.book,
-		Inputs: k.bookingInputs,
+		Effect:  k.bookingEffect,
+		Run:     k.book,
+		Inputs:  k.bookingInputs,
+		Outline: k.bookingOutline,
 	}
 }
 

@@ -70,6 +70,15 @@ func (k *Kinds) bookingInputs(ctx context.Context, r BookingOrder) ([]string, er
 	return nil, nil
 }
 
+func (k *Kinds) bookingOutline(ctx context.Context, r BookingOrder) (action.Plan, error) {
+	cases, err := k.bookable(ctx, r.Rows)
+	plan := action.Plan{Approval: true}
+	for _, c := range cases {
+		plan.Targets = append(plan.Targets, contract.ActionTarget{Tenant: c.Tenant, Break: c.ID})
+	}
+	return plan, err
+}
+
 // bookable returns the breaks of a request, if each can get its booking.
 func (k *Kinds) bookable(ctx context.Context, r *RowBooking) ([]ops.BreakCase, error) {
 	cases, err := k.selected(ctx, r.Selection)

@@ -46,6 +46,10 @@ func (k *Kinds) Settle() action.Kind[Settlement] {
 			}
 			return nil, nil
 		},
+		Outline: func(ctx context.Context, r Settlement) (action.Plan, error) {
+			r.Attach.Target = "any" // Only the run looks at it.
+			return k.planMessage(ctx, r)
+		},
 	}
 }
 
