@@ -35,6 +35,8 @@ func (k *Kinds) Assign() action.Kind[Assignment] {
 		Effect: k.assignmentEffect,
 		Run:    k.assign,
 		Inputs: k.assignmentInputs,
+
+		Outline: k.assignmentOutline,
 	}
 }
 
@@ -66,6 +68,14 @@ func (k *Kinds) assignmentInputs(ctx context.Context, r Assignment) ([]string, e
 		return nil, err
 	}
 	return []string{"account"}, k.checkDraw(ctx, t, amount)
+}
+
+func (k *Kinds) assignmentOutline(ctx context.Context, r Assignment) (action.Plan, error) {
+	t, _, err := k.toAssign(ctx, r)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	return action.Plan{Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: suspenseLeg(t).Tenant}}}, nil
 }
 
 // suspenseLeg returns the payee's leg if it has gone to suspense, or nil.
