@@ -45,7 +45,7 @@ func email(m Mail) sdk.Handler {
 }
 
 func (m Mail) send(ctx context.Context, job sdk.Job[Email]) sdk.MaybeUnknown[Sent] {
-	message, err := m.compose(job)
+	message, err := m.compose(job.IdempotencyKey, job.Variables)
 	if err != nil {
 		return sdk.Rejected[Sent](CodeAddressRefused, err.Error())
 	}
@@ -68,6 +68,19 @@ func (m Mail) send(ctx context.Context, job sdk.Job[Email]) sdk.MaybeUnknown[Sen
 		return sdk.Rejected[Sent](CodeAddressRefused, "the mail server rejected a recipient")
 	}
 	return sdk.NotSent[Sent](fmt.Errorf("the mail server rejected the message: %d %s", failed.ErrorCode(), failed.Reason))
+}
+
+// Send sends one e-mail outside a task. id becomes its Message-ID. After an error the server may have the message all the same.
+func (m Mail) Send(ctx context.Context, id string, e Email) error {
+	message, err := m.compose(id, e)
+	if err != nil {
+		return err
+	}
+	client, err := m.client()
+	if err != nil {
+		return fmt.Errorf("the mail server's settings are wrong: %w", err)
+	}
+	return client.DialAndSendWithContext(ctx, message)
 }
 
 // health connects to the mail server, signs in and leaves.
@@ -103,19 +116,19 @@ func (m Mail) client() (*mail.Client, error) {
 }
 
 // compose writes the message. Its errors name no address.
-func (m Mail) compose(job sdk.Job[Email]) (*mail.Msg, error) {
+func (m Mail) compose(id string, e Email) (*mail.Msg, error) {
 	message := mail.NewMsg()
 	if err := message.From(m.From); err != nil {
 		return nil, errors.New("the sender's address is invalid")
 	}
-	for i, to := range job.Variables.To {
+	for i, to := range e.To {
 		if err := message.AddTo(to); err != nil {
 			return nil, fmt.Errorf("address %d is invalid", i+1)
 		}
 	}
-	message.Subject(strings.Join(strings.Fields(job.Variables.Subject), " "))
-	message.SetMessageIDWithValue(job.IdempotencyKey + "@" + m.Host)
+	message.Subject(strings.Join(strings.Fields(e.Subject), " "))
+	message.SetMessageIDWithValue(id + "@" + m.Host)
 	message.SetDate()
-	message.SetBodyString(mail.TypeTextPlain, job.Variables.Text)
+	message.SetBodyString(mail.TypeTextPlain, e.Text)
 	return message, nil
 }

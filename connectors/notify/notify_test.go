@@ -189,3 +189,14 @@ func TestEmailsThatAreRefused(t *testing.T) {
 		t.Errorf("%d messages were taken", len(s.got()))
 	}
 }
+
+func TestAnEmailOutsideATask(t *testing.T) {
+	s := newMailServer(t)
+	e := notify.Email{To: []string{"ann@example.com"}, Subject: "Work", Text: "It waits."}
+	if err := s.options().Mail.Send(t.Context(), "notice-1", e); err != nil {
+		t.Fatal(err)
+	}
+	if got := s.got(); len(got) != 1 || !strings.Contains(got[0], "<notice-1@") || !strings.Contains(got[0], "It waits.") {
+		t.Errorf("the server has %q", got)
+	}
+}
