@@ -19,7 +19,7 @@ func (w *WorkCount) Add(at int64) {
 	}
 }
 
-// OpenWork counts what waits for an operator.
+// OpenWork counts and lists what waits for an operator.
 type OpenWork struct{ store *Store }
 
 // NewOpenWork returns the open work of a store.
@@ -27,57 +27,27 @@ func NewOpenWork(s *Store) OpenWork { return OpenWork{s} }
 
 // Doubts counts the payments that are IN_DOUBT, by their start.
 func (o OpenWork) Doubts(ctx context.Context) (WorkCount, error) {
-	return o.count(ctx, "started_at", "payments WHERE kind = 'TRANSFER' AND state = 'IN_DOUBT'")
+	return o.count(ctx, "started_at", "payments WHERE "+isDoubt)
 }
 
 // Exceptions counts the exception queue, without the breaks in it.
 func (o OpenWork) Exceptions(ctx context.Context) (WorkCount, error) {
-	return o.count(ctx, "since", "inbound WHERE open = 1 AND source <> '"+BreakSource+"'")
+	return o.count(ctx, "since", "inbound WHERE "+isException)
 }
 
 // Breaks counts the open breaks.
 func (o OpenWork) Breaks(ctx context.Context) (WorkCount, error) {
-	return o.count(ctx, "opened_at", "break_cases WHERE state = 'OPEN'")
+	return o.count(ctx, "opened_at", "break_cases WHERE "+isOpenBreak)
 }
 
 // Tasks counts the user tasks that have not ended.
 func (o OpenWork) Tasks(ctx context.Context) (WorkCount, error) {
-	return o.count(ctx, "created_at", "user_tasks WHERE state NOT IN ('COMPLETED', 'CANCELED')")
+	return o.count(ctx, "created_at", "user_tasks WHERE "+isOpenTask)
 }
 
 // Incidents counts the open incidents.
 func (o OpenWork) Incidents(ctx context.Context) (WorkCount, error) {
-	return o.count(ctx, "created_at", "incidents WHERE resolved_at = 0")
-}
-
-// Suspense counts the payments that still have money in suspense.
-func (o OpenWork) Suspense(ctx context.Context) (w WorkCount, err error) {
-	for page := (Page{Limit: mostRows}); ; {
-		open, err := OpenSuspense(ctx, o.store, Period{}, page)
-		for _, t := range open.Items {
-			w.Add(t.StartedAt)
-		}
-		if page.After = open.Next; err != nil || open.Next == "" {
-			return w, err
-		}
-	}
-}
-
-// Approvals counts the actions that wait for a second operator. With a tenant, it leaves out those that name another one.
-func (o OpenWork) Approvals(ctx context.Context, tenant string) (w WorkCount, err error) {
-	var waiting condition
-	waiting.where("state = 'WAITING'")
-	err = eachPage(ctx, o.store, actionList, waiting, "", func(a *Action) error {
-		owner := a.Action.Tenant
-		if owner == "" && len(a.Action.Targets) > 0 {
-			owner = a.Action.Targets[0].Tenant
-		}
-		if tenant == "" || owner == "" || owner == tenant {
-			w.Add(a.Action.At.UnixMilli())
-		}
-		return nil
-	})
-	return w, err
+	return o.count(ctx, "created_at", "incidents WHERE "+isOpenIncident)
 }
 
 func (o OpenWork) count(ctx context.Context, since, rows string) (w WorkCount, err error) {

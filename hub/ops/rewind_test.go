@@ -18,7 +18,7 @@ func TestARewindAccountsForEveryTable(t *testing.T) {
 	}
 	kept := []string{
 		"reconciliations", "reconciliation_files", "breaks", "break_cases", "break_notes", "statements", "statement_rows", "statement_layouts",
-		"bookings", "day_items", "day_figures", "day_signatures", "tenant_volumes_start", "topics", "goose_db_version",
+		"bookings", "day_items", "day_figures", "day_signatures", "tenant_volumes_start", "topics", "goose_db_version", "work_notices",
 	}
 	known := slices.Concat(corrected, kept)
 	for _, table := range slices.Concat(entityTables, partitionTables, progressTables) {

@@ -98,6 +98,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"webhook_changes", noRows},
 	{"webhook_cursors", noRows},
 	{"webhook_deliveries", noRows},
+	{"work_notices", noRows},
 }
 
 const lineage = `t.key, t.parent_key, (SELECT parent_key FROM @instances AS p WHERE p.key = t.parent_key),
