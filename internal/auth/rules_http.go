@@ -118,6 +118,7 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/errorcode/filter":                             byTenant(ReadPayments),
 	"GET /api/v1/errorcode/{id}":                               byTenant(ReadPayments),
 	"GET /api/v1/work":                                         byTenant(Read),
+	"GET /api/v1/work/items":                                   byTenant(Read),
 	"GET /api/v1/money":                                        byTenant(Read),
 	"GET /api/v1/overview":                                     byTenant(Read),
 	"GET /api/v1/suspense":                                     byTenant(Read),

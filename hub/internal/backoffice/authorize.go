@@ -33,6 +33,17 @@ type Gate func(r *http.Request, needs Permission) (actor string, err error)
 // wildcard matches one in a pattern. The access rules and the routes give some of them different names.
 var wildcard = regexp.MustCompile(`\{\w+\}`)
 
+// accessRules has [auth.HTTPRules] by their patterns without the names of wildcards.
+var accessRules = sync.OnceValue(func() map[string]auth.Rule {
+	rules := map[string]auth.Rule{}
+	for pattern, rule := range auth.HTTPRules {
+		rules[anonymous(pattern)] = rule
+	}
+	return rules
+})
+
+func anonymous(pattern string) string { return wildcard.ReplaceAllString(pattern, "{}") }
+
 // routePermissions has what the [Gate] is asked for each route, by its pattern without the names of wildcards.
 var routePermissions = sync.OnceValue(func() map[string]Permission {
 	byAction := map[auth.Action]Permission{
@@ -40,16 +51,16 @@ var routePermissions = sync.OnceValue(func() map[string]Permission {
 		auth.Approve: Approve, auth.Refuse: Approve, auth.Administer: Administer,
 	}
 	all := map[string]Permission{}
-	for pattern, rule := range auth.HTTPRules {
+	for pattern, rule := range accessRules() {
 		if needs, known := byAction[rule.Action]; known {
-			all[wildcard.ReplaceAllString(pattern, "{}")] = needs
+			all[pattern] = needs
 		}
 	}
 	return all
 })
 
 func permissionOf(pattern string) (needs Permission, hasRule bool) {
-	needs, hasRule = routePermissions()[wildcard.ReplaceAllString(pattern, "{}")]
+	needs, hasRule = routePermissions()[anonymous(pattern)]
 	return needs, hasRule
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/webhook"
+	"github.com/payhub/payhub/hub/internal/work"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/mask"
@@ -92,6 +93,7 @@ type API struct {
 	engine  action.Engine
 	actions *action.Service
 	kinds   kinds
+	work    *work.Board
 	drafter Drafter
 	cluster func(context.Context) Cluster
 	doctor  func(context.Context, *Cluster) Diagnosis
@@ -127,6 +129,8 @@ func New(d Dependencies) (*API, error) {
 	}
 	a.kinds = declareKinds(d, a.actions)
 	k := a.kinds
+	a.work = a.newBoard()
+	k.breaks.OpenWork = a.workToSign
 	return a, a.actions.Register(slices.Concat(k.instances.All(), k.payments.All(), k.places.All(), k.breaks.All(), k.admin.All())...)
 }
 

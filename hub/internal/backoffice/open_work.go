@@ -2,115 +2,103 @@ package backoffice
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
-	"log/slog"
-	"time"
+	"io"
+	"slices"
 
-	"github.com/payhub/payhub/hub/internal/action"
-	placeactions "github.com/payhub/payhub/hub/internal/action/places"
-	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/dayclose"
+	"github.com/payhub/payhub/hub/internal/work"
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// workItem is one kind of open work. If Unknown is set, it could not be counted to the end, and Count is a lower bound.
-type workItem struct {
-	Kind string `json:"kind"`
-	ops.WorkCount
-	Unknown bool `json:"unknown,omitempty"`
+// WorkList is a page of the list of work.
+type WorkList struct {
+	Items []WorkItem `json:"items"`
+	Next  string     `json:"next,omitempty"`
+	// Unreadable are the kinds whose items may be missing.
+	Unreadable []string `json:"unreadable"`
 }
 
-// workTimeout bounds all counts of the store together, so that the places are still reported while it is down.
-const workTimeout = 4 * time.Second
-
-// workAPI counts what waits for an operator.
-type workAPI struct {
-	store   *ops.Store
-	payroll *payrollAPI
-	places  *placeactions.Kinds
-	log     *slog.Logger
+// WorkItem is an item with what its caller can do about it now.
+type WorkItem struct {
+	work.Item
+	Offers []Offer `json:"offers"`
+	// Unchecked are the requests that may be possible too.
+	Unchecked []UncheckedOffer `json:"unchecked,omitempty"`
 }
 
-// listWork serves GET /api/v1/work. It lists every kind, also those with nothing open.
-func (a *workAPI) listWork(r *request) (any, error) {
+// maxWorkPage is lower than the limit of other lists, because each offer costs calls to the engine.
+const maxWorkPage = 200
+
+func (a *API) newBoard() *work.Board {
+	payroll, places := a.subjects().payroll, a.kinds.places
+	return work.NewBoard(work.Dependencies{
+		Store: a.store, Log: a.log, Exceptions: a.kinds.breaks.Exceptions,
+		Places: places.Directory.All, Rails: places.Rails, Submissions: places.Submissions,
+		HeldBatches: func(ctx context.Context, page ops.Page) (ops.List[batch.Summary], error) {
+			if a.engine == nil {
+				return ops.List[batch.Summary]{}, errors.New("only the engine knows whether a batch is still held")
+			}
+			return payroll.held(ctx, "", page)
+		},
+	})
+}
+
+// Work returns the list of work. It needs an operations store.
+func (a *API) Work() *work.Board { return a.work }
+
+// countWork serves GET /api/v1/work.
+func (a *API) countWork(r *request) (any, error) {
 	q, err := r.query("tenant")
 	if err != nil {
 		return nil, err
 	}
-	tenant := q.Get("tenant")
-	scoped, err := forTenant(r.Context(), tenant)
+	if _, err := forTenant(r.Context(), q.Get("tenant")); err != nil {
+		return nil, err
+	}
+	return ops.List[work.Count]{Items: a.work.Counts(r.Context(), q.Get("tenant"))}, nil
+}
+
+// listWork serves GET /api/v1/work/items.
+func (a *API) listWork(r *request) (any, error) {
+	q, err := r.query("tenant", "kind", "id", "limit", "after")
 	if err != nil {
 		return nil, err
 	}
-	list, deadline := ops.List[workItem]{}, time.Now().Add(workTimeout)
-	add := func(ctx context.Context, kind string, count func(context.Context) (ops.WorkCount, error)) {
-		ctx, cancel := context.WithDeadline(ctx, deadline)
-		defer cancel()
-		n, err := count(ctx)
-		if err != nil {
-			a.log.Debug("open work cannot be counted", "kind", kind, "error", err)
-		}
-		list.Items = append(list.Items, workItem{Kind: kind, WorkCount: n, Unknown: err != nil})
+	filter := work.Filter{Tenant: q.Get("tenant"), Kind: q.Get("kind"), ID: q.Get("id"), After: q.Get("after")}
+	if filter.Limit, err = q.number("limit", 50, maxWorkPage); err != nil {
+		return nil, err
 	}
-	stored := ops.NewOpenWork(a.store)
-	add(scoped, "doubts", stored.Doubts)
-	add(scoped, "exceptions", stored.Exceptions)
-	add(scoped, "breaks", stored.Breaks)
-	// An action that names no tenant may be any tenant's, and is in no tenant's view.
-	add(r.Context(), "approvals", func(ctx context.Context) (ops.WorkCount, error) { return stored.Approvals(ctx, tenant) })
-	add(scoped, "tasks", stored.Tasks)
-	add(scoped, "incidents", stored.Incidents)
-	add(scoped, "suspense", stored.Suspense)
-	add(scoped, "batches", a.heldBatches)
-	list.Items = append(list.Items, a.placeWork(r.Context(), tenant)...)
-	return list, nil
+	if _, err := forTenant(r.Context(), filter.Tenant); err != nil {
+		return nil, err
+	}
+	page, err := a.work.List(r.Context(), filter)
+	if err != nil {
+		return nil, err
+	}
+	list := WorkList{Items: a.withOffers(r, page.Items), Next: page.Next, Unreadable: page.Unreadable}
+	// It is sent unmasked. An item has no personal data, and a key in a path or a cursor may look like a card number.
+	return document{"application/json", func(w io.Writer) error { return json.NewEncoder(w).Encode(list) }}, nil
 }
 
-func (a *workAPI) heldBatches(ctx context.Context) (n ops.WorkCount, err error) {
-	if a.payroll.engine == nil {
-		return n, errors.New("only the engine knows whether a batch is still held")
+// workToSign returns the open items that the signature of a tenant's day names.
+func (a *API) workToSign(ctx context.Context, tenant string) dayclose.OpenWork {
+	page, _ := a.work.List(ctx, work.Filter{Tenant: tenant, Limit: dayclose.MaxOpenWork}) // It fails only for a kind or a cursor.
+	open := dayclose.OpenWork{Count: int64(len(page.Items)), Items: []dayclose.WorkItem{}, Unreadable: page.Unreadable}
+	for _, item := range page.Items {
+		open.Items = append(open.Items, dayclose.WorkItem{ID: item.ID, TransactionID: item.About.TransactionID})
 	}
-	for page := (ops.Page{}); ; {
-		held, err := a.payroll.held(ctx, "", page)
-		for _, b := range held.Items {
-			n.Add(b.CreatedAt)
-		}
-		if page.After = held.Next; err != nil || held.Next == "" {
-			return n, err
-		}
+	if page.Next == "" {
+		return open
 	}
-}
-
-// placeWork counts the places that are down, the rails that are paused and the floats that are low, as this node sees them.
-func (a *workAPI) placeWork(ctx context.Context, tenant string) []workItem {
-	ctx, cancel := context.WithTimeout(ctx, workTimeout)
-	defer cancel()
-	shown := func(owner string) bool {
-		return (tenant == "" || owner == tenant) && action.CheckTenant(ctx, owner) == nil
-	}
-	down, paused, low := workItem{Kind: "placesDown"}, workItem{Kind: "railsPaused"}, workItem{Kind: "floatsLow"}
-	for _, p := range a.places.Directory.All {
-		status := p.Gate.Status()
-		if !shown(p.Tenant) || status.State != gate.StateDown {
-			continue
-		}
-		since := status.LastErrorAt // A gate does not record when its place went down.
-		if status.Oldest != nil {
-			since = status.Oldest.AcceptedAt
-		}
-		down.Add(since.UnixMilli())
-	}
-	for _, c := range a.places.Rails {
-		if !shown(c.Place.Tenant) {
-			continue
-		}
-		health, err := c.Health(ctx)
-		paused.Unknown = paused.Unknown || err != nil
-		if health.Pause != nil {
-			paused.Add(health.Pause.At.UnixMilli())
-		}
-		if health.Balance != nil && health.Balance.Low {
-			low.Add(0)
+	open.Count = 0
+	for _, c := range a.work.Counts(ctx, tenant) {
+		open.Count += c.Count
+		if c.Unknown && !slices.Contains(open.Unreadable, c.Kind) {
+			open.Unreadable = append(open.Unreadable, c.Kind)
 		}
 	}
-	return []workItem{down, paused, low}
+	return open
 }

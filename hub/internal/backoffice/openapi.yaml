@@ -50,6 +50,24 @@ paths:
             application/json:
               schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Work"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/work/items:
+    get:
+      operationId: listWorkItems
+      tags: [lists]
+      summary: "List the open work, oldest first, with the requests that the caller can make now"
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}, description: "only what belongs to this tenant"}
+        - {name: kind, in: query, schema: {type: string}, description: "only this kind; GET /api/v1/work lists the kinds"}
+        - {name: id, in: query, schema: {type: string}, description: "only the item with this id"}
+        - {name: limit, in: query, schema: {type: integer}, description: "page size, 1 to 200; default 50"}
+        - {$ref: "#/components/parameters/After"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/WorkList"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/money:
     get:
       operationId: showMoney
@@ -3977,7 +3995,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused or floatsLow"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files or statements"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}
@@ -4380,6 +4398,7 @@ components:
         journal:
           type: array
           items: {type: object, required: [ledgerAccount, currency, memo], properties: {ledgerAccount: {type: string}, currency: {type: string}, debit: {type: string}, credit: {type: string}, memo: {type: string}}}
+        openWork: {$ref: "#/components/schemas/SignedWork"}
         openBreaks: {type: integer}
         openItems: {type: array, items: {$ref: "#/components/schemas/OpenItem"}, description: "they add up to the difference of each position"}
         accountCodes: {type: object, additionalProperties: {type: string}}
@@ -4443,3 +4462,84 @@ components:
         last: {type: boolean}
         empty: {type: boolean}
     Detail: {type: object, required: [tasks, variables], properties: {transfer: {type: object}, transactionRequest: {type: object}, tasks: {type: array, items: {type: object}}, variables: {type: array, items: {type: object}}}}
+    WorkList:
+      type: object
+      required: [items, unreadable]
+      additionalProperties: false
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/WorkItem"}}
+        next: {type: string}
+        unreadable: {type: array, items: {type: string}, description: "the kinds that could not be read, so that their items may be missing"}
+    WorkItem:
+      type: object
+      required: [id, kind, amounts, summary, about, offers]
+      additionalProperties: false
+      properties:
+        id: {type: string, description: "the kind, a colon and a name that stays the same while the item is open"}
+        kind: {type: string, description: "as in Work"}
+        tenantId: {type: string, description: "absent if it belongs to no tenant, or to several"}
+        since: {$ref: "#/components/schemas/Time"}
+        amounts: {type: array, items: {$ref: "#/components/schemas/Amount"}}
+        summary: {type: string, description: "what happened, in one English sentence without personal data"}
+        cause:
+          type: string
+          description: >-
+            A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its
+            outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate.
+            railsPaused: operator or itself.
+        about: {$ref: "#/components/schemas/WorkSubject"}
+        offers: {type: array, items: {$ref: "#/components/schemas/Offer"}}
+        unchecked: {type: array, items: {$ref: "#/components/schemas/UncheckedOffer"}}
+    WorkSubject:
+      type: object
+      additionalProperties: false
+      properties:
+        transactionId: {type: string}
+        processInstanceKey: {$ref: "#/components/schemas/Key"}
+        batchId: {type: string}
+        breakId: {type: string}
+        inboxKey: {type: string}
+        actionId: {type: string}
+        incidentKey: {$ref: "#/components/schemas/Key"}
+        userTaskKey: {$ref: "#/components/schemas/Key"}
+        reconciliationId: {type: string}
+        submissionId: {type: string}
+        rail: {type: string}
+        system: {type: string, description: "a further account system"}
+    Offer:
+      type: object
+      description: "A request that can be sent as it is, once the inputs, and a reason if it needs one, are added to its body"
+      required: [id, kind, label, method, path, body, inputs, needsReason, approval]
+      additionalProperties: false
+      properties:
+        id: {type: string, description: "unique within the item, such as decide:done"}
+        kind: {type: string, description: "the kind of action; or approve, refuse, reject-batch, download or complete-task, which start none and have no dry run"}
+        label: {type: string}
+        method: {type: string, enum: [POST]}
+        path: {type: string}
+        body: {type: object, additionalProperties: true}
+        inputs: {type: array, items: {type: string}, description: "the fields of the body that only the operator knows"}
+        needsReason: {type: boolean, description: "if false, the body must have no reason"}
+        approval: {type: boolean, description: "a second user would have to approve it"}
+        effect: {type: string, description: "absent if it depends on the inputs, or if the caller may not see personal data"}
+    UncheckedOffer:
+      type: object
+      description: "A request that may be possible too, but whose check has failed"
+      required: [id, label, error]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        label: {type: string}
+        error: {type: string}
+    SignedWork:
+      type: object
+      description: "The tenant's list of work when the signature was requested"
+      required: [count, items]
+      additionalProperties: false
+      properties:
+        count: {type: integer}
+        items:
+          type: array
+          description: "the oldest 1000"
+          items: {type: object, required: [id], additionalProperties: false, properties: {id: {type: string}, transactionId: {type: string}}}
+        unreadable: {type: array, items: {type: string}, description: "the kinds that count and items may lack"}

@@ -24,7 +24,6 @@ type request struct {
 
 // subjects are the parts of the API that read. Each has only the dependencies that it needs, and no state of its own.
 type subjects struct {
-	work            *workAPI
 	phee            *pheeAPI
 	inbox           *inboxAPI
 	transfers       *transferAPI
@@ -53,7 +52,6 @@ func (a *API) subjects() (s subjects) {
 	s.payroll = &payrollAPI{
 		store: a.store, engine: a.engine, now: a.now, drafter: a.drafter, kinds: k.payments, rails: k.places.Rails,
 	}
-	s.work = &workAPI{store: a.store, payroll: s.payroll, places: k.places, log: a.log}
 	return s
 }
 
@@ -71,7 +69,8 @@ func (a *API) routes() []route {
 func (a *API) lists(s subjects) []route {
 	return []route{
 		{"GET /api/v1/overview", a.overview},
-		{"GET /api/v1/work", s.work.listWork},
+		{"GET /api/v1/work", a.countWork},
+		{"GET /api/v1/work/items", a.listWork},
 		{"GET /api/v1/money", a.showMoney},
 		{"GET /api/v1/search", a.search},
 		{"GET /api/v1/transfers", s.transfers.listTransfers},

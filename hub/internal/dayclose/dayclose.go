@@ -39,6 +39,26 @@ type Figures struct {
 	OpenItems []ops.OpenItem `json:"openItems,omitempty"`
 	// AccountCodes are the tenant's own names for the accounts of the journal.
 	AccountCodes map[string]string `json:"accountCodes,omitempty"`
+	// OpenWork is set when the signature is requested.
+	OpenWork *OpenWork `json:"openWork,omitempty"`
+}
+
+// OpenWork is a tenant's list of work.
+type OpenWork struct {
+	Count int64 `json:"count"`
+	// Items are the oldest, up to [MaxOpenWork].
+	Items []WorkItem `json:"items"`
+	// Unreadable are the kinds that Count and Items may lack.
+	Unreadable []string `json:"unreadable,omitempty"`
+}
+
+// MaxOpenWork bounds the items that a signature names, because it is one record of the log.
+const MaxOpenWork = 1000
+
+// WorkItem names an item of the list of work, and its payment if it has one.
+type WorkItem struct {
+	ID            string `json:"id"`
+	TransactionID string `json:"transactionId,omitempty"`
 }
 
 // Position is one place and currency. Closing is Opening plus the sums between them.

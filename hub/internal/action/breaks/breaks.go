@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/payments"
+	"github.com/payhub/payhub/hub/internal/dayclose"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
@@ -20,6 +21,8 @@ type Kinds struct {
 	Payments *payments.Kinds
 	Rails    places.Set
 	Now      func() time.Time
+	// OpenWork reads a tenant's list of work.
+	OpenWork func(ctx context.Context, tenant string) dayclose.OpenWork
 	// Exceptions and Reconciler are nil on a node without tenants.
 	Exceptions ExceptionQueue
 	Reconciler *reconcile.Service

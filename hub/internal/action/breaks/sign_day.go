@@ -45,6 +45,7 @@ func (k *Kinds) planSignature(ctx context.Context, _ action.Caller, r Signature)
 		return plan, action.Conflict("check the figures again", "the day was reconciled again since run %s", action.Short(r.Run))
 	}
 	plan = action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{{Tenant: d.Tenant, Day: d.Date}}}
+	d.OpenWork = new(k.OpenWork(ctx, d.Tenant))
 	plan.Details.DayClose, err = json.Marshal(d.Figures)
 	return plan, err
 }

@@ -1,0 +1,42 @@
+package work
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// batches are the drafts and the possible duplicates that are held.
+func batches(d Dependencies) source {
+	return source{kind: "batches", list: fromAll(func(ctx context.Context, q query) (items []Item, err error) {
+		for page := (ops.Page{}); ; {
+			held, err := d.HeldBatches(q.scope(ctx), page)
+			for _, b := range held.Items {
+				items = append(items, batchItem(b))
+			}
+			if page.After = held.Next; err != nil || held.Next == "" {
+				return items, err
+			}
+		}
+	})}
+}
+
+func batchItem(b batch.Summary) Item {
+	item := Item{
+		key: b.BatchID, Tenant: b.PayerFSP, Since: b.CreatedAt, Cause: "draft", About: Subject{Batch: b.BatchID},
+		Summary: fmt.Sprintf("A batch waits to be paid (rows: %d).", b.Total),
+	}
+	for _, sum := range b.Amounts {
+		item.addAmount(sum.TotalAmount, sum.Currency)
+	}
+	if b.PossibleDuplicateOf != "" {
+		item.Cause, item.Summary = "duplicate", fmt.Sprintf("A batch is held because it may repeat another (rows: %d).", b.Total)
+		item.propose(post("approve-new-rows", "Pay only its new rows", nil, "/api/v1/batches/{id}/approve-new-rows", b.BatchID))
+	}
+	reject := post("reject-batch", "Reject it", nil, "/api/v1/batches/{id}/reject", b.BatchID)
+	reject.Effect = "no row is paid"
+	item.propose(post("approve-batch", "Pay all its rows", nil, "/api/v1/batches/{id}/approve", b.BatchID), reject)
+	return item
+}

@@ -1,0 +1,53 @@
+package work
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// breaks are the differences that reconciliations have found.
+func breaks(d Dependencies) source {
+	stored := ops.NewOpenWork(d.Store)
+	return source{kind: "breaks", list: fromStore(stored.BreakRows, breakItem), count: stored.Breaks}
+}
+
+var bookingLabels = map[contract.BookingKind]string{
+	contract.BookMatch:    "Match it to a payment",
+	contract.BookCredit:   "Credit it to an account",
+	contract.BookReturn:   "Book it as a return",
+	contract.BookCharge:   "Book it as a charge",
+	contract.BookTransfer: "Book it as an own transfer",
+	contract.BookWriteOff: "Write it off",
+}
+
+var settlementLabels = map[contract.InboxAction]string{
+	contract.InboxCompensate: "Post the payment late",
+	contract.InboxRefund:     "Reverse the payee's credit",
+	contract.InboxDismiss:    "Dismiss it",
+}
+
+func breakItem(c ops.BreakCase) Item {
+	b := c.Break
+	item := Item{
+		key: c.ID, Tenant: c.Tenant, Cause: string(b.Kind), About: Subject{Break: c.ID, Instance: b.InstanceKey, Reconciliation: c.Run},
+		Summary: fmt.Sprintf("The hub and the %s of %s disagree: %s.", b.Source, c.Date, b.Kind),
+	}
+	if b.InstanceKey != 0 { // Otherwise the id is text from a statement.
+		item.About.TransactionID = b.TransactionID
+	}
+	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
+	ids := []string{c.ID}
+	if b.Item != nil {
+		for _, as := range b.Item.Bookings {
+			label := cmp.Or(bookingLabels[as], "Book it: "+string(as))
+			item.propose(post("book:"+string(as), label, Body{"ids": ids, "as": as}, "/api/v1/breaks/book"))
+		}
+	}
+	for _, how := range c.Actions {
+		item.propose(post("settle:"+string(how), settlementLabels[how], Body{"ids": ids}, "/api/v1/breaks/"+string(how)))
+	}
+	return item
+}

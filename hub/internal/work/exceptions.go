@@ -1,0 +1,94 @@
+package work
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// exceptions are the messages in the exception queue, without those of breaks.
+func exceptions(d Dependencies) source {
+	stored := ops.NewOpenWork(d.Store)
+	rows := func(ctx context.Context, p ops.WorkPage) ([]ops.WorkRow[ops.Inbound], error) {
+		return stored.ExceptionRows(ctx, p)
+	}
+	return source{
+		kind: "exceptions", list: fromStore(rows, exceptionItem), count: stored.Exceptions,
+		refresh: func(ctx context.Context, _ time.Time) error { return dismissSettled(ctx, d) },
+	}
+}
+
+// ownException describes a message that the hub itself puts into the queue.
+type ownException struct {
+	summary string
+	// isSettled reports whether the message's cause has gone from its payment. It may be nil.
+	isSettled func(*payment.Payment) bool
+}
+
+const openReturn = "rail.return"
+
+// ownExceptions are by the name of the message, whose key is the id of its payment.
+var ownExceptions = map[string]ownException{
+	"payment.contradicted": {
+		"An operator marked a payment as paid, its place denies that, and what is left of it must go back.", isContradictionSettled,
+	},
+	"payment.succeeded-late": {"A rail has executed a payment that its caller had cancelled.", isReturned},
+	"batch.row-paid-twice":   {"A row of a batch may have been paid twice.", isReturned},
+	"rail.credited-twice":    {"Two payments have credited the same receipt.", isReturned},
+	"rail.other-outcome":     {"A rail reports that a payment failed after it had succeeded.", isReturned},
+	"rail.other-amount":      {"A rail reports another amount than the payment's.", isReturned},
+	"rail.not-configured":    {"A rail that is no longer configured has reported on a payment.", nil},
+	openReturn:               {"A rail reports a return that could not be booked.", nil}, // Booking it dismisses it.
+}
+
+func exceptionItem(m ops.Inbound) Item {
+	item := Item{key: m.Key, Tenant: m.Tenant, Cause: string(m.Outcome), About: Subject{Message: m.Key, Instance: m.Status.Instance}}
+	item.addAmount(m.Facts.Amount.Value, m.Facts.Amount.Currency)
+	settle := func(how contract.InboxAction, label string) Candidate {
+		return post("settle:"+string(how), label, nil, "/api/v1/inbox/{key}/{action}", m.Key, string(how))
+	}
+	own, isOwn := ownExceptions[m.Name]
+	switch {
+	case isOwn:
+		item.Summary, item.Cause, item.About.TransactionID = own.summary, m.Name, m.Message.Key
+	case m.Outcome == contract.InboxLate:
+		item.Summary = "A message arrived when its payment no longer waited for it."
+	default:
+		item.Summary = "A message matches no payment."
+	}
+	if id := returnID(m); m.Name == openReturn && id != "" && m.Facts.Amount.Value != "" {
+		body := Body{"returnId": id, "amount": m.Facts.Amount.Value}
+		item.propose(post("return", "Book the return", body, "/api/v1/transfers/{id}/return", paymentOf(m)))
+	}
+	if !isOwn && m.Status.After != 0 { // It reports the success of a payment that has ended otherwise.
+		item.propose(settle(contract.InboxCompensate, "Post the payment late"), settle(contract.InboxRefund, "Reverse the payee's credit"))
+	}
+	if !isOwn {
+		item.propose(settle(contract.InboxAttach, "Attach it to a payment"))
+	}
+	item.propose(settle(contract.InboxDismiss, "Dismiss it"))
+	return item
+}
+
+// paymentOf returns an id of the payment that one of [ownExceptions] is about.
+func paymentOf(m ops.Inbound) string {
+	var instance string
+	if m.Status.Instance != 0 {
+		instance = decimal(m.Status.Instance)
+	}
+	return cmp.Or(instance, m.Message.Key)
+}
+
+// returnID returns the provider's id of the return that a message is about, or "".
+func returnID(m ops.Inbound) string {
+	var variables struct {
+		ID string `json:"providerReference"`
+	}
+	_ = json.Unmarshal(m.Message.Variables, &variables) // Another message has other variables.
+	return variables.ID
+}

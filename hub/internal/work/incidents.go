@@ -1,0 +1,23 @@
+package work
+
+import (
+	"fmt"
+
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// incidents are the elements at which a flow has stopped.
+func incidents(d Dependencies) source {
+	stored := ops.NewOpenWork(d.Store)
+	return source{kind: "incidents", list: fromStore(stored.IncidentRows, incidentItem), count: stored.Incidents}
+}
+
+func incidentItem(i ops.Incident) Item {
+	item := Item{
+		key: decimal(i.Key), group: fmt.Sprintf("%q %q %s", i.ProcessID, i.ElementID, i.ErrorType),
+		Cause: i.ErrorType, About: Subject{Incident: i.Key, Instance: i.InstanceKey},
+		Summary: fmt.Sprintf("The flow %s has stopped at %s.", i.ProcessID, i.ElementID),
+	}
+	item.propose(post("retry", "Retry it", nil, "/api/v1/incidents/{key}/resolve", item.key))
+	return item
+}

@@ -1,0 +1,24 @@
+package work
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// statements are those that count only with an approval. One goes when it is accepted, or when its acceptance is refused.
+func statements(d Dependencies) source {
+	return source{kind: "statements", list: fromAll(func(ctx context.Context, q query) (items []Item, err error) {
+		held, err := ops.NewOpenWork(d.Store).HeldStatements(q.scope(ctx))
+		for _, run := range held {
+			item := Item{
+				key: run.ID, Tenant: run.Tenant, Since: run.CreatedAt, Amounts: run.Held.Statement.Totals, About: Subject{Reconciliation: run.ID},
+				Summary: fmt.Sprintf("A statement for %s counts only once it is accepted.", run.Date),
+			}
+			item.propose(post("accept-statement", "Accept the statement", nil, "/api/v1/reconciliations/{id}/accept", run.ID))
+			items = append(items, item)
+		}
+		return items, err
+	})}
+}

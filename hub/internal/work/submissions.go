@@ -1,0 +1,78 @@
+package work
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
+)
+
+const submissionRoute = "/api/v1/submissions/{tenant}/{rail}/{id}"
+
+// submissions are those that are IN_DOUBT.
+func submissions(d Dependencies) source {
+	return source{kind: "submissions", list: fromSubmissions(d.Submissions, func(_ context.Context, s submission.Summary, item *Item) bool {
+		item.Summary = fmt.Sprintf("The outcome of a submission to %s is unknown (payouts: %d).", s.Rail, s.Count)
+		if s.HasFile {
+			item.propose(post("upload-response", "Upload the bank's response", nil, "/api/v1/rails/{tenant}/{rail}/responses", s.Tenant, s.Rail))
+		}
+		for _, decision := range s.Decisions {
+			item.propose(decideSubmission(s, decision, submissionLabels[decision]))
+		}
+		return s.State == submission.InDoubt
+	})}
+}
+
+var submissionLabels = map[contract.Decision]string{
+	contract.DecideReceived: "Record that the provider has it",
+	contract.DecideResend:   "Send it again",
+	contract.DecideDone:     "Record that its payouts succeeded",
+	contract.DecideRejected: "Record that its payouts failed",
+}
+
+// files are the sealed submissions that an operator must carry to the bank's portal.
+func files(d Dependencies) source {
+	return source{kind: "files", list: fromSubmissions(d.Submissions, func(ctx context.Context, s submission.Summary, item *Item) bool {
+		item.Summary = fmt.Sprintf("A file must be downloaded and carried to the portal of %s (payouts: %d).", s.Rail, s.Count)
+		download := post("download", "Download the file", nil, submissionRoute+"/download", s.Tenant, s.Rail, s.ID)
+		download.Effect = "the file counts as sent, so it must then reach the bank exactly once"
+		if on := d.Rails.Find(s.Tenant, s.Rail); on != nil && !on.Paused(ctx) {
+			item.propose(download)
+		}
+		item.propose(decideSubmission(s, contract.DecideRejected, "Cancel its payouts"))
+		return s.Manual && s.State == submission.Sealed
+	})}
+}
+
+func decideSubmission(s submission.Summary, d contract.Decision, label string) Candidate {
+	return post("decide-submission:"+string(d), label, Body{"decision": d}, submissionRoute+"/decide", s.Tenant, s.Rail, s.ID)
+}
+
+// fromSubmissions lists the open submissions for which describe completes an item.
+func fromSubmissions(service *submission.Service, describe func(context.Context, submission.Summary, *Item) bool) listFunc {
+	return fromAll(func(ctx context.Context, q query) (items []Item, failure error) {
+		for _, queue := range service.All() {
+			if !q.covers(ctx, queue.Place().Tenant) {
+				continue
+			}
+			open, err := queue.List(ctx, math.MaxInt, "", true)
+			failure = cmp.Or(failure, err)
+			for _, s := range open {
+				item := Item{
+					key: queue.Place().String() + "/" + s.ID, Tenant: s.Tenant, Since: cmp.Or(s.SealedAt, s.OpenedAt).UnixMilli(),
+					About: Subject{Submission: s.ID, Rail: s.Rail, Batch: s.Batch},
+				}
+				if s.Total != nil {
+					item.addAmount(s.Total.Value, s.Total.Currency)
+				}
+				if describe(ctx, s, &item) {
+					items = append(items, item)
+				}
+			}
+		}
+		return items, failure
+	})
+}
