@@ -226,6 +226,17 @@ operations:
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s
+  notify:
+    # e-mail addresses that learn of new and overdue work, except approvals
+    operators: []
+    # e-mail addresses that learn of new and overdue approvals
+    approvers: []
+    # URL that gets a signed notice of all new and overdue work
+    webhook: ""
+    # URL of the console, which each notice links to
+    link: ""
+    # the age at which open work is announced again, as overdue; 0s is never
+    overdueAfter: 4h0m0s
 
 backup:
   # where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off

@@ -217,3 +217,14 @@ tests:
       - expr: 'count by (instance) (ALERTS{alertname="ClockAhead", alertstate="firing"})'
         eval_time: 5m
         exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="c"}', value: 1}]
+
+  - name: work that has waited for a day fires once for all nodes
+    interval: 1m
+    input_series:
+      - {series: 'payhub_work_oldest_seconds{kind="files", instance="a"}', values: '86460+60x10'}
+      - {series: 'payhub_work_oldest_seconds{kind="files", instance="b"}', values: '86460+60x10'}
+      - {series: 'payhub_work_oldest_seconds{kind="doubts", instance="a"}', values: '3600+60x10'}
+    promql_expr_test:
+      - expr: 'count by (kind) (ALERTS{alertname="WorkOverdue", alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{labels: '{kind="files"}', value: 1}]

@@ -58,6 +58,15 @@ groups:
           summary: '{{ $value }} inbound messages are in the exception queue'
           description: 'A message matches no waiting payment, for example a success after a timeout.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#messagesorphaned
+      - alert: WorkOverdue
+        expr: 'max by (kind) (payhub_work_oldest_seconds) > 86400'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The oldest item of the kind {{ $labels.kind }} has waited for {{ $value | humanizeDuration }}'
+          description: 'It needs an operator or an approver. `payhub work list` shows what can be done.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#workoverdue
       - alert: ReconciliationBreaks
         expr: 'max by (tenant) (payhub_reconciliation_open_breaks) > 0'
         for: 5m

@@ -21,12 +21,16 @@ func openHTTP(h *Host, c config.REST) ([]sdk.Handler, error) {
 }
 
 func openNotify(_ *Host, c config.Connectors) ([]sdk.Handler, error) {
+	return notify.Handlers(notifyOptions(c)), nil
+}
+
+func notifyOptions(c config.Connectors) notify.Options {
 	o := notify.Options{WebhookKey: []byte(c.Webhook.Key), Limits: limits(c.HTTP.Limits)}
 	if host, port, err := net.SplitHostPort(c.Mail.Server); err == nil { // checked with the configuration
 		number, _ := strconv.Atoi(port)
 		o.Mail = notify.Mail{Host: host, Port: number, From: c.Mail.From, User: c.Mail.User, Password: c.Mail.Password, Plain: host == "127.0.0.1" || host == "localhost"}
 	}
-	return notify.Handlers(o), nil
+	return o
 }
 
 // restOptions converts connectors.http.

@@ -49,6 +49,9 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 	if payments != nil {
 		api.Operators(a)(payments.api) // each needs the other
 	}
+	if store != nil {
+		watchWork(h, a.Work(), store)
+	}
 	h.workers.serve(workerOperators, a.Handlers())
 	return a, nil
 }

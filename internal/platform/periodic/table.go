@@ -24,6 +24,7 @@ var (
 	ArchiveExpiry   = declare("archive-expiry", time.Hour, time.Hour, "segments and packs past backup.archiveRetention")
 	HeadExpiry      = declare("archive-head-expiry", time.Minute, 30*time.Minute, "heads that were superseded a minute ago")
 	StoreWatch      = declare("operations-store-watch", 5*time.Second, time.Minute, "")
+	OpenWork        = declare("open-work", time.Minute, 5*time.Minute, "its record of notices about work that was closed an hour ago")
 )
 
 // Table lists all jobs.

@@ -274,6 +274,16 @@ type Operations struct {
 	ApprovalTime time.Duration `koanf:"approvalTime"`
 	// PreviousStore is the store from before a restore, which a recovery reads.
 	PreviousStore string `koanf:"previousStore"`
+	Notify        Notify `koanf:"notify"`
+}
+
+// Notify says who learns of new and overdue work, by e-mail and by webhook.
+type Notify struct {
+	Operators    []string      `koanf:"operators"`
+	Approvers    []string      `koanf:"approvers"`
+	Webhook      string        `koanf:"webhook"`
+	Link         string        `koanf:"link"`
+	OverdueAfter time.Duration `koanf:"overdueAfter"`
 }
 
 // Audit is what all exporters' audit streams have in common.

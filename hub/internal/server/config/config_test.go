@@ -54,7 +54,11 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 			Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour,
 			SecretReferences: "anywhere",
 		},
-		Operations: Operations{Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour}, Log: Log{"info", "text"},
+		Operations: Operations{
+			Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour,
+			Notify: Notify{Operators: []string{}, Approvers: []string{}, OverdueAfter: 4 * time.Hour},
+		},
+		Log:    Log{"info", "text"},
 		Backup: Backup{Recipients: []string{}, Archive: "none"},
 		Roles:  []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},
 		Tracing: Tracing{Percent: 10},

@@ -147,6 +147,11 @@ var settings = []Setting{
 		[]string{},
 	},
 	{"operations.approvalTime", "how long an action waits for approval before it expires", duration, "24h"},
+	{"operations.notify.operators", "e-mail addresses that learn of new and overdue work, except approvals", texts, []string{}},
+	{"operations.notify.approvers", "e-mail addresses that learn of new and overdue approvals", texts, []string{}},
+	{"operations.notify.webhook", "URL that gets a signed notice of all new and overdue work", text, ""},
+	{"operations.notify.link", "URL of the console, which each notice links to", text, ""},
+	{"operations.notify.overdueAfter", "the age at which open work is announced again, as overdue; 0s is never", duration, "4h"},
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
 	{"backup.interval", "interval of scheduled backups; 0s is off", duration, "0s"},
 	{"backup.thinAfter", "the age from which only the last periodic backup of each day (UTC) is kept; 0s keeps all", duration, "0s"},
@@ -179,7 +184,7 @@ func Settings() []Setting { return append([]Setting(nil), settings...) }
 func (s Setting) secret() bool { return slices.Contains(secretSettings, s.Key) }
 
 var secretSettings = []string{
-	"engine.secret", "gossip.keys", "connectors.mail.password", "connectors.webhook.key",
+	"engine.secret", "gossip.keys", "connectors.mail.password", "connectors.webhook.key", "operations.notify.webhook",
 	"gateway.security.oidc.clientSecret", "gateway.security.oidc.sessionKey",
 }
 

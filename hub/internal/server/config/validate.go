@@ -89,6 +89,7 @@ func (l *Loaded) validate() error {
 	atLeast("gateway.security.grpcRateLimit", l.Gateway.Security.GRPCRateLimit, 0)
 	atLeast("gateway.security.maxConnections", l.Gateway.Security.MaxConnections, 0)
 	l.validateBackup(refuse)
+	l.validateNotify(refuse)
 	l.validateChoices(refuse)
 	l.validateListeners(refuse)
 	l.validateSecurity(refuse)
