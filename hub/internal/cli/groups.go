@@ -12,7 +12,9 @@ var commandGroups = []struct {
 	commands []string
 }{
 	{"Get started:", []string{"dev", "login", "logout"}},
-	{"Payment operators:", []string{"account", "action", "batch", "inbox", "place", "rail", "submission", "task", "transfer", "webhook"}},
+	{"Payment operators:", []string{
+		"account", "action", "batch", "inbox", "place", "rail", "submission", "task", "transfer", "webhook", "work",
+	}},
 	{"Finance and audit:", []string{"audit", "break", "day", "reconcile", "statement"}},
 	{"Flow authors:", []string{"convert", "decision", "deploy", "dmn", "feel", "flow", "lint", "resource"}},
 	{"Integrators:", []string{"ams", "connector", "mojaloop", "sim"}},

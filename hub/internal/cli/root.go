@@ -101,7 +101,7 @@ func (a *app) root() *cobra.Command {
 		versionCommand(a), configCommand(a), devCommand(a), serverCommand(a),
 		feelCommand(a), dmnCommand(a), lintCommand(a), convertCommand(a), deployCommand(a), decisionCommand(a), resourceCommand(a),
 		transferCommand(a), topologyCommand(a), instanceCommand(a), jobCommand(a), taskCommand(a), incidentCommand(a),
-		messageCommand(a), inboxCommand(a), actionCommand(a), timerCommand(a),
+		messageCommand(a), inboxCommand(a), actionCommand(a), workCommand(a), timerCommand(a),
 		connectorCommand(a), chaosCommand(a), simCommand(a), backupCommand(a), auditCommand(a), clusterCommand(a), rebalanceCommand(a),
 		exporterCommand(a),
 		operationsCommand(a), reconcileCommand(a), statementCommand(a), breakCommand(a), dayCommand(a),
