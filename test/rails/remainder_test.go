@@ -42,9 +42,13 @@ func TestAPayoutThatWasReturnedIsNotUnwoundByItsRail(t *testing.T) {
 			h.run("transfer", "decide", payout, "done", "--reason", "test")
 			h.await(payout, "COMMITTED")
 			time.Sleep(time.Minute)
+			time.Sleep(time.Minute)
+			awaitExceptions(h, 1) // The payer is still owed the rest.
 			h.run("transfer", "return", payout, "--return-id", "RT2", "--amount", "16.00", "--reason", "test")
 			h.expectBooks("green-1 1000.00")
 			h.await(payout, "COMMITTED")
+			time.Sleep(time.Minute)
+			awaitExceptions(h, 0)
 			h.expectSends(1)
 		})
 	}
