@@ -141,3 +141,19 @@ type TransferDetail struct {
 	// Actions are what operators did about it.
 	Actions []ops.Action `json:"actions"`
 }
+
+// Leftover is a webhook, a batch or a payment.
+type Leftover struct {
+	Kind   string `json:"kind"`
+	ID     string `json:"id"`
+	Detail string `json:"detail"`
+
+	target contract.ActionTarget
+}
+
+// Leftovers is what the API keys of a name have set up, and what continues without them.
+type Leftovers struct {
+	Items []Leftover `json:"items"`
+	// More is true if there are further ones, which are listed once these are stopped.
+	More bool `json:"more"`
+}

@@ -2,16 +2,9 @@ package operations
 
 import (
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/action/admin"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 )
-
-// Leftover is something that a stopped API key has left behind.
-type Leftover = admin.Leftover
-
-// Leftovers are all of one key.
-type Leftovers = admin.Leftovers
 
 // Preview says what an action would do.
 type Preview struct {
