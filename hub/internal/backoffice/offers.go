@@ -106,7 +106,9 @@ func (c offerChecker) checkItem(item work.Item) WorkItem {
 
 // isVerdict reports whether a problem means that a request is not possible for its caller now.
 func isVerdict(p *Problem) bool {
-	verdicts := []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusUnprocessableEntity, http.StatusNotImplemented}
+	verdicts := []int{
+		http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusUnprocessableEntity, http.StatusNotImplemented,
+	}
 	return slices.Contains(verdicts, p.status)
 }
 

@@ -89,7 +89,6 @@ func (l *Loaded) validate() error {
 	atLeast("gateway.security.grpcRateLimit", l.Gateway.Security.GRPCRateLimit, 0)
 	atLeast("gateway.security.maxConnections", l.Gateway.Security.MaxConnections, 0)
 	l.validateBackup(refuse)
-	l.validateNotify(refuse)
 	l.validateChoices(refuse)
 	l.validateListeners(refuse)
 	l.validateSecurity(refuse)
@@ -128,6 +127,7 @@ func (l *Loaded) validateBackup(refuse func(key, format string, args ...any)) {
 }
 
 func (l *Loaded) validateChoices(refuse func(key, format string, args ...any)) {
+	l.validateNotify(refuse)
 	oneOf := func(key, have string, choices ...string) {
 		if !slices.Contains(choices, have) {
 			refuse(key, "is %q: must be %s", have, strings.Join(choices, ", "))
