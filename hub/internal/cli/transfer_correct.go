@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// drawCommand returns a command that draws on one leg of a payment. fields are the rest of the request.
+func drawCommand(a *app, name, route, short, example string, fields func(*cobra.Command) map[string]any) *cobra.Command {
+	var o act
+	c := &cobra.Command{
+		Use: name + " TRANSACTION-ID", Short: short, Args: arguments(1, 1, "one transaction id"),
+		Example: "  payhub transfer " + name + " 6f2d0c1e-… " + example,
+		RunE: func(c *cobra.Command, args []string) error {
+			body := map[string]any{"leg": flagText(c, "leg"), "amount": flagText(c, "amount")}
+			maps.Copy(body, fields(c))
+			return a.perform(c.Context(), "transfer "+name, "/api/v1/transfers/"+url.PathEscape(args[0])+"/"+route, o, body)
+		},
+	}
+	o.flags(c)
+	c.Flags().String("amount", "", "a part of the money (default: all that is left)")
+	c.Flags().String("leg", "", "a leg from payhub transfer money (default: the payee's credit, or the first receivable)")
+	return c
+}
+
+func transferCorrectCommand(a *app) *cobra.Command {
+	c := drawCommand(a, "correct", "correct", "move money that a payment has credited to where it belongs",
+		"--account green-1 --reason 'the payer typed another account'",
+		func(c *cobra.Command) map[string]any {
+			return map[string]any{"account": flagText(c, "account"), "to": flagText(c, "to")}
+		})
+	c.Flags().String("account", "", "the account that gets the money")
+	c.Flags().String("to", "", "in place of an account: suspense, or position if the rail's money never came")
+	return c
+}
+
+func transferUndoCommand(a *app) *cobra.Command {
+	return drawCommand(a, "undo", "correct", "undo an assignment, a correction, a recovery or a write-off",
+		"--reason 'it was the wrong account'", func(*cobra.Command) map[string]any { return map[string]any{"to": "source"} })
+}
+
+func transferRecoverCommand(a *app) *cobra.Command {
+	c := drawCommand(a, "recover", "recover", "debit an account for a payment's receivable",
+		"--account green-2 --reason 'the customer has agreed'",
+		func(c *cobra.Command) map[string]any { return map[string]any{"account": flagText(c, "account")} })
+	return required(c, "account", "the account to debit")
+}
+
+func transferWriteOffCommand(a *app) *cobra.Command {
+	return drawCommand(a, "write-off", "write-off", "close a payment's receivable at the tenant's cost",
+		"--reason 'the customer cannot be found'", func(*cobra.Command) map[string]any { return nil })
+}
+
+func transferMoneyCommand(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "money TRANSACTION-ID", Short: "show where a payment's money is now, and every linked payment",
+		Args: arguments(1, 1, "one transaction id"), Example: "  payhub transfer money 6f2d0c1e-…",
+		RunE: func(c *cobra.Command, args []string) error {
+			var found refund.Whereabouts
+			call := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(args[0]) + "/money"}
+			if err := a.callHTTP(c.Context(), "transfer money", call, &found); err != nil {
+				return err
+			}
+			return a.print(found, func(w io.Writer) { printWhereabouts(w, found) })
+		},
+	}
+}
+
+func printWhereabouts(w io.Writer, found refund.Whereabouts) {
+	var parts, links [][]string
+	for _, p := range found.Held {
+		parts = append(parts, []string{p.Account, p.Amount.String(), "", p.TransactionID, p.Leg})
+	}
+	for _, p := range found.Owed {
+		parts = append(parts, []string{p.Account, "", p.Amount.String(), p.TransactionID, p.Leg})
+	}
+	if len(parts) == 0 {
+		fmt.Fprintln(w, "no account has or owes money of this payment")
+	} else {
+		table(w, []string{"ACCOUNT", "HAS", "OWES", "TRANSFER", "LEG"}, parts)
+	}
+	for _, l := range found.Linked {
+		links = append(links, []string{l.TransactionID, string(l.Kind), string(l.State), l.Amount.String(), l.Original})
+	}
+	if len(links) > 0 {
+		fmt.Fprintln(w)
+		table(w, []string{"LINKED TRANSFER", "KIND", "STATE", "AMOUNT", "DRAWS ON"}, links)
+	}
+}
+
+func transferReceivablesCommand(a *app) *cobra.Command {
+	c := listCommand(a, listOf[ops.Receivable]{
+		what: "transfer receivables", short: "list what accounts still owe for money that had to come back, oldest first",
+		example: "  payhub transfer receivables --tenant greenbank", path: "/api/v1/receivables",
+		filters: map[string]filter{"tenant": {"tenant", "the tenant that is owed the money"}},
+		heading: []string{"TRANSFER", "LEG", "DEBTOR", "OWED", "OF", "SINCE"},
+		row: func(r *ops.Receivable) []string {
+			return []string{r.TransactionID, r.Leg, r.Account, r.Owed.String(), r.Amount.String(), timeText(r.Since)}
+		},
+	})
+	c.Use = "receivables"
+	return c
+}
