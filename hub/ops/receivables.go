@@ -55,6 +55,31 @@ func OpenReceivables(ctx context.Context, s *Store, started Period, p Page) (Lis
 	}
 }
 
+// ReceivableRows lists the open receivables of each payment that has some.
+func (o OpenWork) ReceivableRows(ctx context.Context, p WorkPage) (open []WorkRow[[]Receivable], err error) {
+	for {
+		found, err := oldest(ctx, o.store, transferList, "started_at", p, hasReceivable)
+		if err != nil {
+			return open, err
+		}
+		for _, t := range found {
+			owed, err := receivablesOf(ctx, o.store, &t.Row)
+			if err != nil {
+				return open, err
+			}
+			if len(owed) > 0 {
+				open = append(open, WorkRow[[]Receivable]{Row: owed, At: t.At, Seq: t.Seq})
+			}
+			if p.At, p.Seq = t.At, t.Seq; len(open) == p.Limit {
+				return open, nil
+			}
+		}
+		if len(found) < p.Limit {
+			return open, nil
+		}
+	}
+}
+
 func receivablesOf(ctx context.Context, s *Store, t *Transfer) (open []Receivable, err error) {
 	if t.Payment == nil {
 		return nil, nil

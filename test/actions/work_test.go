@@ -52,6 +52,11 @@ var workCases = []workCase{
 		name: "refunded", kind: "suspense", rail: payingRail, offers: "refund assign",
 		open: func(s *scene) string { return s.receive("zq-mistyped") },
 	},
+	{
+		name: "recovered", kind: "receivables", rail: payingRail, offers: "recover write-off", inputs: map[string]any{"account": "green-1"},
+		open: (*scene).receivable,
+	},
+	{name: "written-off", kind: "receivables", rail: payingRail, offers: "write-off recover", open: (*scene).receivable},
 	{name: "draft", kind: "batches", offers: "approve-batch reject-batch", open: func(s *scene) string { return s.draft("1") }},
 	{
 		name: "duplicate", kind: "batches", offers: "reject-batch approve-batch approve-new-rows",

@@ -3995,7 +3995,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files or statements"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements or receivables"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}

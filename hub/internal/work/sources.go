@@ -27,6 +27,7 @@ func sources(d Dependencies) []source {
 		submissions(d),
 		files(d),
 		statements(d),
+		receivables(d),
 	}
 }
 

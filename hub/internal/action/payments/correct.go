@@ -36,7 +36,14 @@ func (k *Kinds) Correct() action.Kind[Correction] {
 		Plan:   k.planCorrection,
 		Effect: k.drawEffect,
 		Run:    k.runDraw,
-		Inputs: k.correctionInputs,
+		Inputs: correctionInputs,
+		Outline: func(ctx context.Context, r Correction) (action.Plan, error) {
+			d, err := k.findDrawn(ctx, r.LegOrder, payeeLeg)
+			if err != nil {
+				return action.Plan{}, err
+			}
+			return d.outline(ctx)
+		},
 	}
 }
 
@@ -44,15 +51,11 @@ func payeeLeg(p *payment.Payment) *payment.Leg { return p.Leg(payment.PayeeLeg) 
 
 func (r Correction) namesAccount() bool { return r.To == "" || r.To == ToAccount }
 
-func (k *Kinds) correctionInputs(ctx context.Context, r Correction) ([]string, error) {
+func correctionInputs(_ context.Context, r Correction) ([]string, error) {
 	if !r.namesAccount() || r.Account != "" {
 		return nil, nil
 	}
-	d, err := k.findDrawn(ctx, r.LegOrder, payeeLeg)
-	if err != nil {
-		return nil, err
-	}
-	return []string{"account"}, d.checkLeft(ctx)
+	return []string{"account"}, nil
 }
 
 func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correction) (action.Plan, error) {

@@ -100,6 +100,11 @@ func (d drawn) plan(reason string, other payment.Leg) action.Plan {
 	}
 }
 
+// outline returns the plan of a draw whose other side is not known yet.
+func (d drawn) outline(ctx context.Context) (action.Plan, error) {
+	return d.plan("", payment.Leg{}), d.checkLeft(ctx)
+}
+
 // storedDraw reads back what [drawn.plan] has stored.
 func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (drawn, intake.Correction, error) {
 	t := a.Targets[0]

@@ -27,15 +27,18 @@ func (k *Kinds) RecoverReceivable() action.Kind[Recovery] {
 		Plan:   k.planRecovery,
 		Effect: k.drawEffect,
 		Run:    k.runDraw,
-		Inputs: func(ctx context.Context, r Recovery) ([]string, error) {
+		Inputs: func(_ context.Context, r Recovery) ([]string, error) {
 			if r.Account != "" {
 				return nil, nil
 			}
+			return []string{"account"}, nil
+		},
+		Outline: func(ctx context.Context, r Recovery) (action.Plan, error) {
 			d, err := k.findOwed(ctx, r.LegOrder)
 			if err != nil {
-				return nil, err
+				return action.Plan{}, err
 			}
-			return []string{"account"}, d.checkLeft(ctx)
+			return d.outline(ctx)
 		},
 	}
 }
