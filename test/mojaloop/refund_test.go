@@ -3,8 +3,12 @@ package mojaloop
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
+	"time"
 
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -60,4 +64,32 @@ func testARefundOverTheScheme(t *testing.T, s *scheme) {
 	awaitMoney(t, s, "green 1000.00 (held 0.00), blue 17.00")
 	s.CheckBooks()
 	s.ExpectReconciled(dev.PayeeBank, fmt.Sprintf("id,amount,currency\n%s,10.5,USD\n%s,10.5,USD\n%s,10.5,USD\n", first, second, third), "--covers", "incoming,external")
+}
+
+func TestAReturnUnderTheIDOfAnIncomingTransferCreditsNothingAgain(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, nil)
+		s.addOutside(t)
+		payout := s.Begin("out", strings.Replace(dev.TransferBody("10.5", "USD"), dev.Payee, outsider, 1))
+		s.awaitShown(t, payout, "COMMITTED")
+		back, err := s.hub.Pay("pinkbank", simhub.PaymentOrder{
+			Payer:  fspiop.PartyIDInfo{PartyIDType: "MSISDN", PartyIdentifier: outsider},
+			Payee:  fspiop.PartyIDInfo{PartyIDType: "MSISDN", PartyIdentifier: dev.Payer},
+			Amount: fspiop.Money{Amount: "10.5", Currency: "USD"}, Life: "30s",
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.awaitShown(t, back.TransferID, "COMMITTED")
+		for _, c := range []struct{ amount, want string }{{"4", "with that amount"}, {"10.5", `"state":"booked"`}} {
+			report := fmt.Sprintf(`{"reason":"r","returnId":%q,"amount":%q}`, back.TransferID, c.amount)
+			s.Ask(http.MethodPost, "/api/v1/transfers/"+payout+"/return", report, "Content-Type: application/json", "X-Operator: grace")
+			time.Sleep(time.Minute)
+			if got := s.Ask(http.MethodGet, "/api/v1/transfers/"+payout, "").Body; !strings.Contains(got, c.want) {
+				t.Errorf("after a return of %s, want %s in %s", c.amount, c.want, got)
+			}
+			awaitMoney(t, s, "green 1000.00 (held 0.00), blue 0.00")
+		}
+		s.CheckBooks()
+	})
 }

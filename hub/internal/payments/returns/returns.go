@@ -55,6 +55,9 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 		booking, err = s.findCredit(ctx, p, r)
 	}
 	if err == nil && booking.State == "" {
+		booking, err = s.findSchemeRefund(ctx, p, r)
+	}
+	if err == nil && booking.State == "" {
 		booking, err = s.findSecondCopy(ctx, p, r)
 	}
 	if err == nil && booking.State == "" {
@@ -94,15 +97,20 @@ func (s Service) findCredit(ctx context.Context, p *payment.Payment, r payment.R
 	if !sameMoney || holder.Terms.KindOrDefault() != payment.KindIncoming { // The claim of the return's own payment judges any other.
 		return payment.Booking{}, nil
 	}
+	return bookedAs(holder, p, r), nil
+}
+
+// bookedAs returns the booking of a return whose money an incoming payment has credited.
+func bookedAs(holder, p *payment.Payment, r payment.Return) payment.Booking {
 	id := holder.Terms.TransactionID
 	// Money from suspense has no owner to go back to, so its credit to a customer stands as an assignment would.
 	payer := p.Leg(payment.PayerLeg)
 	isMisplaced := payer.Role != payment.RoleSuspense && holder.Leg(payment.PayeeLeg).Account != payer.Account
 	if isMisplaced && !r.Confirmed {
-		return payment.OpenReturn("the payment %s has credited it to another account than the payer's: move the money there, "+
-			"and report the return again to record it", id), nil
+		return payment.OpenReturn("the payment %s has credited it to another account than the payer's: correct that payment, "+
+			"and report the return again to record it", id)
 	}
-	return payment.Booking{State: payment.ReturnBooked, TransactionID: id}, nil
+	return payment.Booking{State: payment.ReturnBooked, TransactionID: id}
 }
 
 // start starts the payment of a return, once for each of the provider's return ids.
@@ -132,7 +140,7 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 	err := intake.Return(ctx, s.Engine, key, terms)
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount. "+
-			"If it was booked on the wrong payment, move the money between the two customers, and dismiss this", id), nil
+			"If it was booked on the wrong payment, correct it to this payer's account, and dismiss this", id), nil
 	}
 	return payment.Booking{State: payment.ReturnBooked, TransactionID: id}, err
 }
