@@ -37,6 +37,7 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 			w.checkOrder(m)
 			w.checkIDs(m)
 			w.checkHooks(m)
+			w.checkOutcome(m)
 		}
 		found[p] = w
 	}
@@ -192,6 +193,31 @@ func mayGiveID(e *bpmn.Element) bool {
 		}
 	}
 	return false
+}
+
+// checkOutcome finds a payment that is started after a call of a built-in payment flow, which ends in the same way after a rejection.
+func (w *warnings) checkOutcome(m *model) {
+	payingFlows := []string{contract.PaymentBetweenAccounts, contract.PaymentPayout, contract.PaymentCollection, contract.PaymentIncoming}
+	if slices.ContainsFunc(m.elements, testsOutcome) {
+		return
+	}
+	s := m.newSearch(nil)
+	for _, e := range m.elements {
+		if slices.Contains(payingFlows, calledID(e)) {
+			s.leave(e)
+		}
+	}
+	for _, e := range m.with(contract.JobTransferStart) {
+		if s.entered[e] {
+			w.add(e, "it pays even if the called flow's payment has failed: test %s first", contract.VarPaymentOutcome)
+		}
+	}
+}
+
+func testsOutcome(e *bpmn.Element) bool {
+	return slices.ContainsFunc(e.Outgoing, func(flow *bpmn.SequenceFlow) bool {
+		return flow.Condition != nil && slices.Contains(flow.Condition.Variables(), contract.VarPaymentOutcome)
+	})
 }
 
 func (w *warnings) checkHooks(m *model) {

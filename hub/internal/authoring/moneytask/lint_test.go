@@ -103,6 +103,16 @@ func TestLintFindsEachMistakeOnce(t *testing.T) {
 			flow("fee", step("fee", strings.Replace(input("request.amount"), "/>", `/><z:input source="PAYEE" target="request.baerer"/>`, 1))),
 			"has no input request.baerer",
 		},
+		"paying after a call": {
+			flow("call pass", call("payment-collection"), job("pass", "hub.transfer.start")),
+			"element pass: it pays even if",
+		},
+		"paying after a test": {
+			flow("call paid", call("payment-collection"), job("pass", "hub.transfer.start"), `<exclusiveGateway id="paid"/>`,
+				`<sequenceFlow id="yes" sourceRef="paid" targetRef="pass">`+
+					`<conditionExpression>=paymentOutcome.state = "COMMITTED"</conditionExpression></sequenceFlow>`),
+			"",
+		},
 		"nothing catches": {[]*bpmn.Process{process(t, "p", "start prepare", step("prepare"))}, "element prepare: a rejection"},
 		"no hooks":        {[]*bpmn.Process{process(t, "p", "start transfer", transfer, catchAll)}, "process p: hint: it never calls"},
 	} {

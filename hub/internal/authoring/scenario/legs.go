@@ -81,7 +81,12 @@ func (r *run) execute(ctx context.Context, key int64, job *record.Job) error {
 	}
 	r.places.payment = payment.Fold(carried.Entries)
 	verdict, failure := r.newExecutor().Execute(ctx, contract.Step(job.Type), carried)
-	variables, err := document(executor.Output{Report: verdict.Report, Prepared: verdict.Prepared})
+	output := executor.Output{Report: verdict.Report, Prepared: verdict.Prepared}
+	if job.ProcessInstanceKey != carried.Owner {
+		current, _ := job.Variables.Get(contract.VarPaymentOutcome)
+		output.Outcome = verdict.OutcomeForCaller(json.RawMessage(current.Value))
+	}
+	variables, err := document(output)
 	if err = cmp.Or(r.places.err, err); err != nil {
 		return err
 	}

@@ -87,6 +87,9 @@ type Verdict struct {
 	Hooks     []contract.HookCall
 	Rejection *payment.Rejection
 	Wait      *Wait
+
+	// payment is what the step has left. It is nil for the settlement, which no flow calls.
+	payment *payment.Payment
 }
 
 // Wait has the job delivered again.
@@ -141,6 +144,9 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 		return Verdict{}, fmt.Errorf("payment %s: %w", p.Terms.TransactionID, err)
 	}
 	v = withNotes(d, v)
+	if step != contract.StepSettle {
+		v.payment = p
+	}
 	d.delays.handBack(e, v.Wait)
 	decline(ctx, d, v)
 	if v.Report != nil && slices.ContainsFunc(v.Report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundDone }) {

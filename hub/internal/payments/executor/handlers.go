@@ -14,9 +14,10 @@ const lease = 8 * time.Second
 
 // Output is what a money task sends to the engine, which takes the report out before it sets variables.
 type Output struct {
-	Report   *payment.Report     `json:"payhubReport,omitempty"`
-	Prepared *contract.Prepared  `json:"prepared,omitempty"`
-	Hooks    []contract.HookCall `json:"paymentHooks,omitempty"`
+	Report   *payment.Report          `json:"payhubReport,omitempty"`
+	Prepared *contract.Prepared       `json:"prepared,omitempty"`
+	Hooks    []contract.HookCall      `json:"paymentHooks,omitempty"`
+	Outcome  *contract.PaymentOutcome `json:"paymentOutcome,omitempty"`
 }
 
 // Handlers serve every step.
@@ -29,15 +30,20 @@ func (e *Executor) Handlers() []sdk.Handler {
 		}
 		handlers = append(handlers, sdk.HandleWith(string(step), sdk.Handling[input, Output]{
 			Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
-				return outcome(e.execute(ctx, step, job.Variables.Journal, job.Variables.payment))
+				in := job.Variables
+				v, err := e.execute(ctx, step, in.Journal, in.payment)
+				out := Output{Report: v.Report, Prepared: v.Prepared, Hooks: v.Hooks}
+				if job.ProcessInstanceKey != in.Journal.Owner {
+					out.Outcome = v.OutcomeForCaller(in.Outcome)
+				}
+				return outcome(v, out, err)
 			},
 		}, options...))
 	}
 	return handlers
 }
 
-func outcome(v Verdict, err error) sdk.Outcome[Output] {
-	out := Output{Report: v.Report, Prepared: v.Prepared, Hooks: v.Hooks}
+func outcome(v Verdict, out Output, err error) sdk.Outcome[Output] {
 	switch {
 	case err != nil:
 		return sdk.Fatal[Output](err)

@@ -1,10 +1,12 @@
 package executor
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -12,6 +14,8 @@ import (
 // input is the journal of a job, with its fold.
 type input struct {
 	Journal Journal `json:"payhubJournal"`
+	// Outcome is the value that the flow's variable has so far.
+	Outcome json.RawMessage `json:"paymentOutcome"`
 	payment *payment.Payment
 }
 
@@ -20,8 +24,11 @@ type input struct {
 func (in *input) UnmarshalJSON(text []byte) error {
 	var r journalReader
 	for name, value := range fastjson.Members(text) {
-		if string(name) == "payhubJournal" {
+		switch string(name) {
+		case "payhubJournal":
 			in.Journal = r.journal(value)
+		case contract.VarPaymentOutcome:
+			in.Outcome = value
 		}
 	}
 	if r.err != nil {
