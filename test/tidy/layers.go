@@ -60,15 +60,15 @@ var layers = []layer{
 		"engine/partition", "engine/storage", "engine/record", "engine/state", "engine/dataformat", "internal/platform/atomicfile",
 		"internal/platform/retry",
 	}},
-	{"engine/cluster/link", []string{"internal/platform/certificate"}},
+	{"engine/cluster/link", []string{"internal/platform/certificate", "internal/platform/network"}},
 	{"engine/cluster/gossip", []string{"internal/platform/atomicfile", "internal/platform/network"}},
 	{"engine/cluster/placement", []string{"engine/dataformat"}},
 	{"engine/cluster", []string{"engine/partition", "engine/record", "engine/delivery", "engine/nodepb", "internal/platform/retry"}},
-	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat"}},
+	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat", "internal/platform/network"}},
 	{"engine/node", []string{
 		"engine/backup", "engine/cluster", "engine/raftlog", "engine/storage", "engine/partition", "engine/export", "engine/core",
 		"engine/state", "engine/record", "engine/delivery", "engine/dataformat", "engine/nodepb",
-		"internal/platform/atomicfile", "internal/platform/certificate", "internal/platform/periodic",
+		"internal/platform/atomicfile", "internal/platform/certificate", "internal/platform/periodic", "internal/platform/retry",
 	}},
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
 	{"engine/gateway", []string{
