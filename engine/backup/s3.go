@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -18,6 +19,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials/endpointcreds"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // s3Store is a store in a bucket of S3, or of a server that speaks its protocol.
@@ -59,6 +62,9 @@ func openS3(address string, env func(string) string) (Store, error) {
 		// HTTP/2 keeps the connection of an abandoned request, so only a ping finds out that it is dead.
 		HTTPClient: awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
 			t.HTTP2 = &http.HTTP2Config{SendPingTimeout: stallTimeout, PingTimeout: stallTimeout}
+			if network.Replaced() {
+				t.DialContext = network.Dialer(&net.Dialer{})
+			}
 		}),
 		// The store verifies with checksums of its own; servers other than Amazon's may not know these.
 		RequestChecksumCalculation: aws.RequestChecksumCalculationWhenRequired,

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // tlsEverywhere is what to do when one side speaks TLS and the other does not.
@@ -80,7 +82,7 @@ func (l *Link) connect(ctx context.Context, address string, h hello) (*Conn, Ide
 	if wanted == "" {
 		wanted = address
 	}
-	raw, err := (&net.Dialer{KeepAliveConfig: keepAlive}).DialContext(ctx, "tcp", address)
+	raw, err := network.Dialer(&net.Dialer{KeepAliveConfig: keepAlive})(ctx, "tcp", address)
 	if err != nil {
 		return nil, Identity{}, fmt.Errorf("link: %s cannot be reached at %s: %w", wanted, address, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/network"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 )
@@ -54,7 +55,10 @@ func (a *app) httpClient() (client *http.Client, base string, err error) {
 	if err != nil {
 		return nil, "", err
 	}
-	return &http.Client{Transport: authorizing{a, &http.Transport{TLSClientConfig: c, ForceAttemptHTTP2: true, DisableKeepAlives: true}}}, "https://" + host, nil
+	transport := &http.Transport{
+		DialContext: network.Dialer(&net.Dialer{}), TLSClientConfig: c, ForceAttemptHTTP2: true, DisableKeepAlives: true,
+	}
+	return &http.Client{Transport: authorizing{a, transport}}, "https://" + host, nil
 }
 
 // bareAddress is an address without http:// or https:// before it.
