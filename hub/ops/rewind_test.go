@@ -18,7 +18,8 @@ func TestARewindAccountsForEveryTable(t *testing.T) {
 	}
 	kept := []string{
 		"reconciliations", "reconciliation_files", "breaks", "break_cases", "break_notes", "statements", "statement_rows", "statement_layouts",
-		"bookings", "day_items", "day_figures", "day_signatures", "tenant_volumes_start", "topics", "goose_db_version", "work_notices",
+		"bookings", "day_items", "day_figures", "day_signatures", "tenant_volumes_start", "topics", "goose_db_version",
+		"heartbeats", "work_notices",
 	}
 	known := slices.Concat(corrected, kept)
 	for _, table := range slices.Concat(entityTables, partitionTables, progressTables) {

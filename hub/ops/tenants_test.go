@@ -26,7 +26,7 @@ func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
 	defer d.read.Close()
 	known := []string{
 		"definitions", "decisions", "decision_requirements", "forms", "resources", "chains", "topics", "goose_db_version", "sqlite_sequence",
-		"tenant_volumes_start",
+		"tenant_volumes_start", "heartbeats",
 	}
 	for _, v := range tenantViews {
 		known = append(known, v.table)
