@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/payhub/payhub/engine/export"
+	"github.com/payhub/payhub/engine/record"
 )
 
 // Acknowledged is what the log knows of an exporter: how far it has delivered the records of a partition.
@@ -35,4 +38,34 @@ func (x *exporting) acknowledged() (all []Acknowledged) {
 	}
 	slices.SortFunc(all, func(a, b Acknowledged) int { return cmp.Compare(a.ExporterID, b.ExporterID) })
 	return all
+}
+
+// IsDrained reports whether an acknowledgement covers all that its partition had committed before the call. Only the leader can tell.
+func (n *Node) IsDrained(a Acknowledged) bool {
+	h := n.partition(a.PartitionID)
+	if h == nil {
+		return false
+	}
+	works := func(s export.Status) bool { return s.ID == a.ExporterID && s.Failure == "" }
+	if !slices.ContainsFunc(h.Exporters(), works) || h.Replica.Confirm(h.Replica.Term()) != nil {
+		return false
+	}
+	h.exporting.acked.Lock()
+	known := h.exporting.known[a.ExporterID]
+	h.exporting.acked.Unlock()
+	if known.Record != a.Position {
+		return false
+	}
+	_, err := h.Replica.Read(n.ctx, known.Index+1, func(_ uint64, entry []byte) error {
+		batch, err := record.DecodeBatch(entry)
+		if err != nil {
+			return err
+		}
+		isPending := func(r record.Record) bool { return r.Position > a.Position && r.ValueType != record.ExporterValue }
+		if slices.ContainsFunc(batch.Records, isPending) {
+			return errFound
+		}
+		return nil
+	})
+	return err == nil
 }

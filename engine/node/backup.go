@@ -31,14 +31,14 @@ type BackupConfig struct {
 	ThinAfter time.Duration
 	// Archive may be nil.
 	Archive Archive
-	// Jobs runs the periodic backups and their expiry. It may be nil.
+	// Jobs runs the periodic backups and the node's other periodic jobs. It may be nil.
 	Jobs *periodic.Runner
 }
 
 // Archive is the archive of the log, as the node that takes the periodic backups maintains it.
 type Archive interface {
-	// Maintain is called about once a minute with the time of the newest backup. It reports whether the archive cannot continue that
-	// backup, so that another one is needed at once. The next backup waits for it, so long work belongs elsewhere.
+	// Maintain is called about once a minute with the time of the newest backup. It reports whether another one is needed at once,
+	// because a replay would fail or take too long. The next backup waits for it, so long work belongs elsewhere.
 	Maintain(ctx context.Context, newestBackup time.Time) (needsBackup bool, err error)
 }
 

@@ -11,13 +11,16 @@ import (
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
+func (n *Node) jobs() *periodic.Runner {
+	return cmp.Or(n.config.Backups.Jobs, periodic.NewRunner(time.Now, n.config.Logger))
+}
+
 // run makes periodic backups and removes old ones while this node leads partition 1.
 func (b *Backups) run() {
 	defer b.n.tasks.Done()
-	jobs := cmp.Or(b.config.Jobs, periodic.NewRunner(time.Now, b.n.config.Logger))
 	start := func(job periodic.Job, do periodic.Func) {
 		job.Interval = min(job.Interval, b.config.Interval)
-		b.n.tasks.Go(func() { jobs.Run(b.end, job, b.AtCoordinator(do)) })
+		b.n.tasks.Go(func() { b.n.jobs().Run(b.end, job, b.AtCoordinator(do)) })
 	}
 	start(periodic.ScheduledBackup, b.createIfDue)
 	start(periodic.BackupExpiry, b.expire)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/raftlog"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 const (
@@ -16,12 +17,8 @@ const (
 	manageDiffers = "partition.differs"
 )
 
-const (
-	// compareInterval is how often a leader compares the chain hash of its log with those of the members.
-	compareInterval = time.Minute
-	// scanEvery is after how many comparisons all replicas read every row of their state, if the budget of scans allows.
-	scanEvery = 60
-)
+// scanEvery is after how many comparisons all replicas read every row of their state, if the budget of scans allows.
+const scanEvery = 60
 
 // hashRequest asks for the hashes of a partition's replica: of the log up to an entry, and of the rows
 // at the last scan.
@@ -63,14 +60,9 @@ func (h *Hosted) hashesAt(index uint64) hashes {
 // hash of their logs each time, that of all rows now and then.
 func (n *Node) compare() {
 	defer n.tasks.Done()
-	tick := time.NewTicker(compareInterval)
-	defer tick.Stop()
-	for round := 1; ; round++ {
-		select {
-		case <-n.ctx.Done():
-			return
-		case <-tick.C:
-		}
+	round := 0
+	n.jobs().Run(n.ctx, periodic.ReplicaComparison, func(context.Context, time.Time) error {
+		round++
 		for _, h := range n.Hosted() {
 			if !h.Partition.Leads() {
 				continue
@@ -82,7 +74,8 @@ func (n *Node) compare() {
 				}
 			}
 		}
-	}
+		return nil
+	})
 }
 
 // compareMembers asks each member of a partition for its hashes. Those that differ from a majority are

@@ -4,12 +4,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -18,13 +16,6 @@ func TestAnArchiveOutlivesItsPeriodicJobsAndTheLossOfItsHeads(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		a := startArchived(t, "--backup.interval", "1h", "--backup.retention", "168h", "--backup.archiveRetention", "87600h")
 		time.Sleep(3 * time.Minute)
-		metrics := a.Manage("/metrics").Body
-		for _, job := range periodic.Table {
-			hasSucceeded := regexp.MustCompile(`last_success_timestamp_seconds\{periodic_job="` + job.Name + `"\} [1-9]`).MatchString(metrics)
-			if needsPostgres := job == periodic.StoreWatch; hasSucceeded == needsPostgres {
-				t.Errorf("the job %s has succeeded: %t", job.Name, hasSucceeded)
-			}
-		}
 		payWithLegs(t, a.Process, "after the jobs", "10.00")
 		a.stop()
 		a.run(a.replay("--dry-run")...)

@@ -11,30 +11,42 @@ import (
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
-// watchStore restarts a partition's exporters if the store is behind what they have acknowledged. The store's exporter then refills
-// it. A busy partition notices this at its next write.
+// watchStore writes the node's heartbeats to the operations store, which may be nil.
 func watchStore(n *node, engine *enginenode.Node, store *ops.Store) {
-	if store == nil || n.Operations.Store == "sqlite" || n.Operations.Source != "engine" {
-		return
+	if store != nil {
+		w := storeWatch{engine: engine, store: store, refilling: map[int32]bool{}}
+		n.startJob(periodic.StoreHeartbeat, w.run)
 	}
-	refilling := map[int32]bool{}
-	n.startJob(periodic.StoreWatch, func(ctx context.Context, _ time.Time) error {
-		for _, a := range engine.Acknowledged() {
-			if a.ExporterID != opsstore.ID {
-				continue
-			}
-			stored, err := store.Progress(ctx, a.PartitionID)
-			if err != nil {
-				return err
-			}
-			behind := stored.Position < opsstore.Reached(a.Metadata).Position
-			hosted := engine.Hosted()
-			i := slices.IndexFunc(hosted, func(h *enginenode.Hosted) bool { return h.ID == a.PartitionID })
-			if behind && !refilling[a.PartitionID] && i >= 0 {
-				hosted[i].RestartExporters()
-			}
-			refilling[a.PartitionID] = behind
+}
+
+type storeWatch struct {
+	engine    *enginenode.Node
+	store     *ops.Store
+	refilling map[int32]bool
+}
+
+// run also restarts a partition's exporters if the store is behind what they have acknowledged. The store's exporter then refills
+// it. A busy partition notices this at its next write.
+func (w storeWatch) run(ctx context.Context, now time.Time) error {
+	var complete []int32
+	for _, a := range w.engine.Acknowledged() {
+		if a.ExporterID != opsstore.ID {
+			continue
 		}
-		return nil
-	})
+		stored, err := w.store.Progress(ctx, a.PartitionID)
+		if err != nil {
+			return err
+		}
+		behind := stored.Position < opsstore.Reached(a.Metadata).Position
+		hosted := w.engine.Hosted()
+		i := slices.IndexFunc(hosted, func(h *enginenode.Hosted) bool { return h.ID == a.PartitionID })
+		if behind && !w.refilling[a.PartitionID] && i >= 0 {
+			hosted[i].RestartExporters()
+		}
+		w.refilling[a.PartitionID] = behind
+		if !behind && w.engine.IsDrained(a) {
+			complete = append(complete, a.PartitionID)
+		}
+	}
+	return ops.Heartbeat(ctx, w.store, now.UnixMilli(), complete)
 }

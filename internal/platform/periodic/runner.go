@@ -56,8 +56,13 @@ func NewRunner(now func() time.Time, log *slog.Logger) *Runner {
 func (r *Runner) Run(ctx context.Context, job Job, do Func) {
 	status := Status{Job: job, upToDateAt: r.now()}
 	r.publish(status)
+	defer r.withdraw(job)
 	shortPause := min(job.Interval, retryInterval)
-	for pause := shortPause; retry.Sleep(ctx, pause); {
+	pause := shortPause
+	if job.RunsAtStart {
+		pause = 0
+	}
+	for retry.Sleep(ctx, pause) {
 		bounded, cancel := context.WithTimeout(ctx, job.Deadline)
 		err := do(bounded, r.now())
 		cancel()
@@ -85,7 +90,14 @@ func (r *Runner) publish(status Status) {
 	r.byName[status.Name] = status
 }
 
-// Statuses lists the jobs that were started, in the order of their names.
+// withdraw keeps a job that new settings have ended from becoming overdue.
+func (r *Runner) withdraw(job Job) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.byName, job.Name)
+}
+
+// Statuses lists the jobs that are running, in the order of their names.
 func (r *Runner) Statuses() (list []Status) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

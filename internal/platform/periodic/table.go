@@ -14,24 +14,50 @@ type Job struct {
 	Deadline time.Duration
 	// Deletes names all that the job may delete, and is empty if that is nothing.
 	Deletes string
+	// RunsAtStart spares the first run its pause.
+	RunsAtStart bool
 }
 
 // The jobs.
 var (
-	ScheduledBackup = declare("scheduled-backup", time.Minute, 5*time.Minute, "")
-	BackupExpiry    = declare("backup-expiry", time.Minute, 30*time.Minute, "scheduled backups past backup.retention or backup.thinAfter")
-	ArchivePacking  = declare("archive-packing", time.Minute, 30*time.Minute, "segments that a pack has replaced")
-	ArchiveExpiry   = declare("archive-expiry", time.Hour, time.Hour, "segments and packs past backup.archiveRetention")
-	HeadExpiry      = declare("archive-head-expiry", time.Minute, 30*time.Minute, "heads that were superseded a minute ago")
-	StoreWatch      = declare("operations-store-watch", 5*time.Second, time.Minute, "")
-	OpenWork        = declare("open-work", time.Minute, 5*time.Minute, "its record of notices about work that was closed an hour ago")
+	ScheduledBackup = declare(Job{Name: "scheduled-backup", Interval: time.Minute, Deadline: 5 * time.Minute})
+	BackupExpiry    = declare(Job{
+		Name: "backup-expiry", Interval: time.Minute, Deadline: 30 * time.Minute,
+		Deletes: "scheduled backups past backup.retention or backup.thinAfter",
+	})
+	ArchivePacking = declare(Job{
+		Name: "archive-packing", Interval: time.Minute, Deadline: 30 * time.Minute,
+		Deletes: "segments that a pack has replaced",
+	})
+	ArchiveExpiry = declare(Job{
+		Name: "archive-expiry", Interval: time.Hour, Deadline: time.Hour,
+		Deletes: "segments and packs past backup.archiveRetention",
+	})
+	HeadExpiry = declare(Job{
+		Name: "archive-head-expiry", Interval: time.Minute, Deadline: 30 * time.Minute,
+		Deletes: "heads that were superseded a minute ago",
+	})
+	StoreHeartbeat = declare(Job{Name: "operations-store-heartbeat", Interval: 5 * time.Second, Deadline: time.Minute, RunsAtStart: true})
+	StoreRetention = declare(Job{
+		Name: "operations-store-retention", Interval: time.Minute, Deadline: time.Hour, RunsAtStart: true,
+		Deletes: "payments, instances and events past operations.retention",
+	})
+	WebhookRetention = declare(Job{
+		Name: "webhook-retention", Interval: 10 * time.Minute, Deadline: 30 * time.Minute,
+		Deletes: "old deliveries, and webhooks that were deleted or are long disabled",
+	})
+	OpenWork = declare(Job{
+		Name: "open-work", Interval: time.Minute, Deadline: 5 * time.Minute,
+		Deletes: "its record of notices about work that was closed an hour ago",
+	})
+	LegacySweep       = declare(Job{Name: "legacy-payment-sweep", Interval: 5 * time.Second, Deadline: time.Hour})
+	ReplicaComparison = declare(Job{Name: "replica-comparison", Interval: time.Minute, Deadline: 30 * time.Minute})
 )
 
 // Table lists all jobs.
 var Table []Job
 
-func declare(name string, interval, deadline time.Duration, deletes string) Job {
-	job := Job{Name: name, Interval: interval, Deadline: deadline, Deletes: deletes}
+func declare(job Job) Job {
 	Table = append(Table, job)
 	return job
 }
