@@ -2,54 +2,42 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Old instances are deleted in small steps: nobody waits long for one, and a disk that is busy is left alone in between.
 const (
 	retentionStep  = 200 // instances
 	retentionPause = 100 * time.Millisecond
-	retentionEvery = time.Minute
 )
 
-// retain deletes what ended longer ago than is to be kept, until the context ends.
-func (s *Store) retain(ctx context.Context) {
-	for failed, deleted := false, false; ; {
-		before := time.Now().Add(-s.options.retention).UnixMilli()
-		n, err := s.forget(ctx, before)
-		deleted = deleted || n > 0
-		if err == nil && n < retentionStep {
-			n, err = s.forgetEvaluations(ctx, before)
-			deleted = deleted || n > 0
+// retention returns the job that deletes what ended longer ago than is to be kept.
+func (s *Store) retention() periodic.Func {
+	inLog := false // SQLite's write-ahead log still has deleted rows
+	return func(ctx context.Context, now time.Time) (err error) {
+		before := now.Add(-s.options.retention).UnixMilli()
+		forgetTexts := func(ctx context.Context, before int64) (int, error) { return forgetBookingTexts(ctx, s, before) }
+		for _, forget := range []func(context.Context, int64) (int, error){s.forget, s.forgetEvaluations, NewEventLog(s).forget, forgetTexts} {
+			for {
+				count, failure := forget(ctx, before)
+				inLog, err = inLog || count > 0, errors.Join(err, failure)
+				if failure != nil || count < retentionStep {
+					break
+				}
+				if !retry.Sleep(ctx, retentionPause) {
+					return ctx.Err()
+				}
+			}
 		}
-		if err == nil && n < retentionStep {
-			n, err = NewEventLog(s).forget(ctx, before)
-			deleted = deleted || n > 0
+		if inLog {
+			inLog = !s.truncateLog(ctx)
 		}
-		if err == nil && n < retentionStep {
-			n, err = forgetBookingTexts(ctx, s, before)
-			deleted = deleted || n > 0
-		}
-		if err == nil && n < retentionStep && deleted {
-			deleted = !s.truncateLog(ctx)
-		}
-		pause := retentionPause
-		switch {
-		case ctx.Err() != nil:
-			return
-		case err != nil && !failed:
-			s.options.log.Warn("deleting old instances from the operations store failed; retrying every minute", "error", err)
-			pause = retentionEvery
-		case err != nil || n < retentionStep:
-			pause = retentionEvery
-		}
-		failed = err != nil
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pause):
-		}
+		return err
 	}
 }
 

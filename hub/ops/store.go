@@ -5,6 +5,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -17,6 +18,8 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 // ErrUnavailable means that the database gives no answer now; the text says why.
@@ -57,6 +60,7 @@ type Store struct {
 type options struct {
 	retention time.Duration
 	log       *slog.Logger
+	jobs      *periodic.Runner
 }
 
 // Option changes how a store works.
@@ -68,6 +72,9 @@ func Retention(after time.Duration) Option { return func(o *options) { o.retenti
 
 // Log is where the store says what goes wrong beside its calls.
 func Log(log *slog.Logger) Option { return func(o *options) { o.log = log } }
+
+// Jobs makes the retention one of a node's periodic jobs.
+func Jobs(runner *periodic.Runner) Option { return func(o *options) { o.jobs = runner } }
 
 // Open opens the store at an address: the path of a SQLite file, which is made when necessary, or postgres://… . It is brought to
 // this version's schema; at a server that happens when it first answers, so that a node starts without it. Close it.
@@ -88,7 +95,8 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 	}
 	s.life, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	if s.options.retention > 0 {
-		s.running.Go(func() { s.retain(s.life) })
+		jobs := cmp.Or(s.options.jobs, periodic.NewRunner(time.Now, s.options.log))
+		s.running.Go(func() { jobs.Run(s.life, periodic.StoreRetention, s.retention()) })
 	}
 	return s, nil
 }

@@ -21,7 +21,7 @@ func openStore(ctx context.Context, n *node) (*ops.Store, error) {
 		address = filepath.Join(n.Engine.Data, "operations.db")
 		hint = "restore operations.db, or move it away: payments continue without it, and lists lack earlier ones"
 	}
-	store, err := ops.Open(ctx, address, ops.Retention(n.Operations.Retention), ops.Log(n.log))
+	store, err := ops.Open(ctx, address, ops.Retention(n.Operations.Retention), ops.Log(n.log), ops.Jobs(n.telemetry.Jobs))
 	if err != nil {
 		return nil, failed("start", err.Error(), hint)
 	}
