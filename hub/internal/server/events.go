@@ -27,6 +27,7 @@ func startEvents(
 	}}
 	webhooks := webhook.New(webhook.Config{
 		Engine: h.Client, Store: store, Feed: events, Tenants: routes.Tenants, Network: network, Key: key.Seed(), Now: time.Now, Log: h.log,
+		Jobs: h.telemetry.Jobs,
 		Accounts: func(owner, tenant string) []string {
 			return guard.AccountsOf(h.listeners.access.Guard, owner, tenant, time.Now())
 		},

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/notes"
 	"github.com/payhub/payhub/internal/legacy/watch"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 // legacyNotes is where a tenant's adapter records its intents for the payments without legs.
@@ -28,7 +29,7 @@ func legacyNotes(h *Host, tenantID string) guard.Notes {
 
 // sweepLegacyPayments watches for payments without legs that have stalled.
 func sweepLegacyPayments(h *Host, store *ops.Store) {
-	h.background(func(ctx context.Context) { watch.Sweep(ctx, h.Client, store, h.Hub.StallTimeout, h.log) })
+	h.startJob(periodic.LegacySweep, watch.Sweep(h.Client, store, h.Hub.StallTimeout))
 }
 
 // awaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.

@@ -14,18 +14,9 @@ const (
 	logRetention = 7 * 24 * time.Hour
 	// disabledRetention is how long a disabled webhook is listed. Its creator may have no key left to delete it with.
 	disabledRetention = 30 * 24 * time.Hour
-	pruneInterval     = 10 * time.Minute
 )
 
-// retain deletes what has expired, until ctx ends.
-func (s *Service) retain(ctx context.Context) {
-	for sleep(ctx, pruneInterval) {
-		if err := s.prune(ctx); err != nil && ctx.Err() == nil {
-			s.Log.Warn("old webhook deliveries and addresses could not be deleted; retrying", "error", err)
-		}
-	}
-}
-
+// prune deletes what has expired.
 func (s *Service) prune(ctx context.Context) error {
 	queues, err := ops.WebhookQueues(ctx, s.Store)
 	byTenant := map[string][]ops.WebhookQueue{}

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 const (
@@ -36,6 +37,7 @@ type Config struct {
 	Accounts func(owner, tenant string) []string
 	Now      func() time.Time
 	Log      *slog.Logger
+	Jobs     *periodic.Runner
 }
 
 // Service manages webhooks through its routes, and delivers to them while it runs.
@@ -76,7 +78,9 @@ func (s *Service) Run(ctx context.Context) {
 		}
 	}
 	defer s.running.Wait()
-	s.running.Go(func() { s.retain(ctx) })
+	s.running.Go(func() {
+		s.Jobs.Run(ctx, periodic.WebhookRetention, func(ctx context.Context, _ time.Time) error { return s.prune(ctx) })
+	})
 	syncs := time.Tick(syncInterval)
 	s.changed.raise()
 	for {

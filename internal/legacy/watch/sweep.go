@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -15,11 +14,10 @@ import (
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment/entry"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 const (
-	// sweepEvery is how often late changes are recorded. Open payments are visited less often.
-	sweepEvery = 5 * time.Second
 	// holdCheckDelay is how long after a flow's end its open hold is checked. A response that is on its way settles most of them.
 	holdCheckDelay = time.Minute
 	// pausePerOpenPayment spaces the visits out, so that a payroll which is pending overnight does not keep a core busy.
@@ -39,20 +37,12 @@ type paymentSweep struct {
 	open     int             // how many there were
 }
 
-// Sweep runs until the context ends. stall is how long a payment may make no progress; 0 is any time.
-func Sweep(ctx context.Context, client *sdk.Client, store *ops.Store, stall time.Duration, log *slog.Logger) {
+// Sweep returns the periodic job. Each run records late changes, and some visit the open payments. stall is how long a payment may make
+// no progress; 0 is any time.
+func Sweep(client *sdk.Client, store *ops.Store, stall time.Duration) periodic.Func {
 	s := &paymentSweep{client: client, store: store, stall: stall, visited: time.Now()}
-	for failing := false; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(sweepEvery):
-		}
-		err := errors.Join(s.recordLateChanges(ctx), s.visitOpen(ctx))
-		if err != nil && ctx.Err() == nil && !failing {
-			log.Warn("open and late payments could not be checked; this is repeated", "error", err)
-		}
-		failing = err != nil
+	return func(ctx context.Context, _ time.Time) error {
+		return errors.Join(s.recordLateChanges(ctx), s.visitOpen(ctx))
 	}
 }
 
