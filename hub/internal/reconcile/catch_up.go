@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -17,8 +18,8 @@ const catchUpTime = 2 * time.Minute
 // markerMessage is the name of messages that no flow waits for.
 const markerMessage = "reconciliation-marker"
 
-// CatchUp returns when the store has a record from after the call on every partition, and so everything before it. An idle partition
-// writes no records, so marker messages are published under varying correlation keys, which select the partition.
+// CatchUp returns when the store has everything from before the call on every partition. An idle partition shows that with its next
+// heartbeat. Marker messages under varying correlation keys are faster, but reach no added partition.
 func (s *Service) CatchUp(ctx context.Context) error {
 	since, markers := s.Now(), 0
 	for range (retry.Backoff{First: 100 * time.Millisecond, Max: 5 * time.Second}).Polls(ctx) {
@@ -48,12 +49,12 @@ func (s *Service) behind(ctx context.Context, partitions int, since time.Time) e
 		return errors.New("the engine reports no partitions")
 	}
 	for partition := 1; partition <= partitions; partition++ {
-		progress, err := s.store.Progress(ctx, int32(partition))
+		until, err := ops.CompleteUntil(ctx, s.store, int32(partition))
 		if err != nil {
 			return err
 		}
-		if progress.Timestamp <= since.UnixMilli() {
-			return fmt.Errorf("partition %d is at %s", partition, time.UnixMilli(progress.Timestamp).UTC().Format(time.RFC3339))
+		if until <= since.UnixMilli() {
+			return fmt.Errorf("partition %d is at %s", partition, time.UnixMilli(until).UTC().Format(time.RFC3339))
 		}
 	}
 	return nil
