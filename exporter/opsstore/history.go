@@ -70,7 +70,10 @@ func sameLog(stored ops.Progress, r *record.Record) error {
 	return otherLog(stored)
 }
 
+// OtherLog is in the failure of an exporter whose store belongs to another history. Failures reach other nodes as text.
+const OtherLog = "it holds records of another log"
+
 func otherLog(stored ops.Progress) error {
-	return fmt.Errorf("operations store: it holds records of another log up to position %d, so it is not filled any further "+
+	return fmt.Errorf("operations store: "+OtherLog+" up to position %d, so it is not filled any further "+
 		"(the engine was restored or replaced: docs/guides/operate/backup.md explains how to rewind the store)", stored.Position)
 }
