@@ -226,6 +226,15 @@ groups:
           summary: 'Partition {{ $labels.partition }} has failed on {{ $labels.instance }}'
           description: 'The node stopped acknowledging writes and exits after a disk error.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#partitionfailed
+      - alert: ReplicaBehind
+        expr: 'payhub_partition_replica_lag_entries > 1000'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The replica of partition {{ $labels.partition }} on {{ $labels.instance }} lacks {{ $value }} entries'
+          description: 'If another replica fails, payments on this partition wait until this one has caught up.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#replicabehind
       - alert: LeadersChange
         expr: 'max by (partition) (changes(payhub_partition_term[15m])) > 3'
         for: 5m

@@ -26,7 +26,7 @@ func (n *Node) routing() cluster.Config {
 		Partitions: int32(n.config.Cluster.Partitions), MessagePartitions: int32(n.config.Cluster.Partitions), Logger: n.config.Logger,
 	}
 	if !n.config.single() {
-		c.Peers, c.Tell = n.peers, n.tell
+		c.Peers, c.Tell, c.Replica = n.peers, n.tell, n.replicaHealth
 		c.Dial = func(ctx context.Context, server string) (net.Conn, error) { return n.link.DialRPC(ctx, server) }
 	}
 	return c

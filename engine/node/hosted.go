@@ -25,6 +25,7 @@ type Hosted struct {
 	Partition *partition.Partition
 
 	exporting *exporting
+	lag       replicaLag
 	disks     atomic.Pointer[diskReports] // of the members, as last heard; nil: never
 	roles     chan role                   // the newest one only
 	changes   chan func()                 // of exporters, by operators

@@ -29,6 +29,8 @@ type PartitionStatus struct {
 	Term, LastIndex uint64
 	// Applied is the last entry in the state.
 	Applied uint64
+	// Lag is how many entries of the leader's log the replica lacks.
+	Lag uint64
 	// Exported are the positions that exporters have delivered, by exporter; at the leader only.
 	Exported map[string]int64
 	// Failure is why the replica does not work; "": it does.
@@ -42,7 +44,7 @@ func (n *Node) PartitionStatuses() []PartitionStatus {
 	for _, h := range n.Hosted() {
 		s := PartitionStatus{
 			ID: h.ID, Leads: h.Partition.Leads(), ProcessingPaused: h.Partition.Paused(), ExportingPaused: paused.Exporting,
-			Applied: h.Replica.Store().AppliedIndex(), Exported: map[string]int64{},
+			Applied: h.Replica.Store().AppliedIndex(), Lag: h.Lag(), Exported: map[string]int64{},
 		}
 		s.Term, s.LastIndex = h.Replica.LastIndex()
 		for _, e := range h.Exporters() {

@@ -100,6 +100,7 @@ type Node struct {
 	adopting     sync.Mutex
 	reconfigured chan struct{}
 	rescue       rescue
+	caughtUp     atomic.Bool
 
 	mu     sync.Mutex
 	hosted map[int32]*Hosted
@@ -187,7 +188,8 @@ func (n *Node) start(ctx context.Context) (err error) {
 	if n.config.single() {
 		return n.awaitLeadership(ctx)
 	}
-	n.tasks.Add(5)
+	n.tasks.Add(6)
+	go n.watchLag()
 	go n.compare()
 	go n.watchDisk()
 	go n.align()

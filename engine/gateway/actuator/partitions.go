@@ -14,6 +14,7 @@ type PartitionStatus struct {
 	ExporterPhase        string           `json:"exporterPhase"`
 	ProcessedPosition    uint64           `json:"processedPosition"`
 	LogIndex             uint64           `json:"logIndex"`
+	ReplicationLag       uint64           `json:"replicationLag"`
 	Term                 uint64           `json:"term"`
 	ExportedPositions    map[string]int64 `json:"exportedPositions"`
 	Health               Health           `json:"health"`
@@ -36,7 +37,7 @@ func partitionsOf(c Cluster) map[string]PartitionStatus {
 func partitionOf(p node.PartitionStatus) PartitionStatus {
 	s := PartitionStatus{
 		Role: "FOLLOWER", StreamProcessorPhase: "REPLAY", ExporterPhase: "CLOSED", ProcessedPosition: p.Applied,
-		LogIndex: p.LastIndex, Term: p.Term, ExportedPositions: p.Exported, Health: Health{Status: up},
+		LogIndex: p.LastIndex, ReplicationLag: p.Lag, Term: p.Term, ExportedPositions: p.Exported, Health: Health{Status: up},
 	}
 	if p.Leads {
 		s.Role, s.StreamProcessorPhase, s.ExporterPhase = "LEADER", "PROCESSING", "EXPORTING"

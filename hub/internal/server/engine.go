@@ -86,10 +86,16 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	}
 	watchStore(n, engine, store)
 	startArchiveJobs(n, engine, c.Backups.Store)
+	reportEngine(n, engine)
+	return store, nil
+}
+
+// reportEngine adds the engine to the node's health and metrics.
+func reportEngine(n *node, engine *enginenode.Node) {
 	n.onReady("engine", engine.Ready)
+	n.onceStarted("replicas", engine.CaughtUp)
 	n.onWarnings(func() []string { return engineWarnings(engine) })
 	n.telemetry.WatchEngine(engine)
-	return store, nil
 }
 
 func program(n *node) enginenode.Program {

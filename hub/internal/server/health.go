@@ -22,7 +22,14 @@ func (l *lifecycle) starting(phase string) { l.phase.Store(&phase) }
 func (l *lifecycle) onReady(what string, do func() error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.checks = append(l.checks, check{what, do})
+	l.checks = append(l.checks, check{what: what, do: do})
+}
+
+// onceStarted registers a readiness check that the start does not wait for. It may take longer than a startup probe allows.
+func (l *lifecycle) onceStarted(what string, do func() error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.checks = append(l.checks, check{what: what, do: do, afterStart: true})
 }
 
 // onWarnings registers a source of problems that do not stop payments.
@@ -33,7 +40,12 @@ func (l *lifecycle) onWarnings(list func() []string) {
 }
 
 // notReady lists the reasons why the node is not ready.
-func (l *lifecycle) notReady() (reasons []string) {
+func (l *lifecycle) notReady() []string { return l.failedChecks(true) }
+
+// notStarted lists those of the reasons that the start waits for.
+func (l *lifecycle) notStarted() []string { return l.failedChecks(false) }
+
+func (l *lifecycle) failedChecks(afterStart bool) (reasons []string) {
 	l = cmp.Or(l.parent, l)
 	if l.leaving.Load() {
 		return []string{"the node is shutting down"}
@@ -45,6 +57,9 @@ func (l *lifecycle) notReady() (reasons []string) {
 	checks := l.checks
 	l.mu.Unlock()
 	for _, c := range checks {
+		if c.afterStart && !afterStart {
+			continue
+		}
 		if err := c.do(); err != nil {
 			reasons = append(reasons, c.what+": "+err.Error())
 		}
@@ -61,13 +76,13 @@ func (l *lifecycle) serveLive(w http.ResponseWriter, _ *http.Request) {
 	writeHealth(w, h)
 }
 
-// serveStarted responds with 200 once the node has been ready.
-func (l *lifecycle) serveStarted(w http.ResponseWriter, r *http.Request) {
+// serveStarted responds with 200 once the node has served, even if its replicas still catch up.
+func (l *lifecycle) serveStarted(w http.ResponseWriter, _ *http.Request) {
 	if l.started.Load() {
 		writeHealth(w, Health{})
 		return
 	}
-	l.serveReady(w, r)
+	writeHealth(w, Health{Reasons: l.notStarted(), Warnings: l.listWarnings()})
 }
 
 // serveReady responds with 200 while the node accepts work.

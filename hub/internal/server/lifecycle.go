@@ -45,8 +45,9 @@ type stop struct {
 }
 
 type check struct {
-	what string
-	do   func() error
+	what       string
+	do         func() error
+	afterStart bool
 }
 
 func newLifecycle() *lifecycle {

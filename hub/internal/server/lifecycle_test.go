@@ -38,6 +38,23 @@ func runNode(t *testing.T, ctx context.Context, start func(context.Context, proc
 	return addresses, ended
 }
 
+func TestANodeThatCatchesUpHasStartedAndIsNotReady(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	addresses, done := runNode(t, ctx, func(_ context.Context, n process) error {
+		n.onceStarted("replicas", func() error { return errors.New("catching up") })
+		return nil
+	})
+	for probe, want := range map[string]int{"started": http.StatusOK, "ready": http.StatusServiceUnavailable} {
+		if code, body := get(t, "http://"+addresses[listenManagement]+"/health/"+probe); code != want {
+			t.Errorf("%s: %d %s", probe, code, body)
+		}
+	}
+	cancel()
+	if err := <-done; err != nil {
+		t.Error(err)
+	}
+}
+
 func TestANodeIsReadyWhenItsPartsAreAndEndsThemInReverse(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()

@@ -10,8 +10,8 @@ import (
 // managementHandler serves health, metrics and profiles of a node. auth.ManagementRules has the access rules:
 //
 //	GET /health/live    200 while the process works
-//	GET /health/started 200 once the node has been ready
-//	GET /health/ready   200 while the node accepts work, else 503 with the reasons
+//	GET /health/started 200 once the node has accepted work
+//	GET /health/ready   200 while the node accepts work, once its replicas have caught up, else 503 with the reasons
 //	GET /health/connectors 200 while every target of the connectors responds to a read, else 503 with the reasons
 //	GET /metrics        Prometheus
 //	/actuator/…         management endpoints, see engine/gateway/actuator

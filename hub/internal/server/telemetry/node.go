@@ -3,6 +3,7 @@ package telemetry
 import (
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/payhub/payhub/engine/export"
@@ -62,6 +63,17 @@ func clockMetrics(engine *enginenode.Node) prometheus.Collector {
 	})
 }
 
+func replicaLagMetric(engine *enginenode.Node) prometheus.Collector {
+	return newCollector("partition", nil, []metric{{
+		"payhub_partition_replica_lag_entries", "Entries of the leader's log that this node's replica lacks.", prometheus.GaugeValue,
+	}}, func() (samples []sample) {
+		for _, h := range engine.Hosted() {
+			samples = append(samples, sample{strconv.Itoa(int(h.ID)), []float64{float64(h.Lag())}})
+		}
+		return samples
+	})
+}
+
 func pauseMetric(engine *enginenode.Node) prometheus.Collector {
 	return newCollector("activity", nil, []metric{{
 		"payhub_node_paused", "1 while an administrator has paused processing, exporting or log compaction on this node.", prometheus.GaugeValue,
@@ -116,5 +128,5 @@ func spaceMetrics(engine *enginenode.Node) prometheus.Collector {
 // WatchEngine registers the metrics of a running engine that belong to no partition.
 func (t *Telemetry) WatchEngine(engine *enginenode.Node) {
 	t.Metrics.MustRegister(logMetrics(engine, t.config.Engine.Data), spaceMetrics(engine), backupMetric(engine), clockMetrics(engine))
-	t.Metrics.MustRegister(pauseMetric(engine))
+	t.Metrics.MustRegister(pauseMetric(engine), replicaLagMetric(engine))
 }
