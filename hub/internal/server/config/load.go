@@ -46,6 +46,8 @@ type Sources struct {
 	Simulators bool
 	// AccountSystems are the kinds of account system that a custom binary adds.
 	AccountSystems []string
+	// Drill is the folder of a drill, or empty.
+	Drill string
 	// Warn is told what works but should be changed; nil means nobody is told.
 	Warn func(text string)
 }
@@ -53,6 +55,8 @@ type Sources struct {
 // Loaded is a configuration with the origin of each value.
 type Loaded struct {
 	Config
+	IsDrill bool
+
 	values     map[string]any
 	origin     map[string]string
 	simulators bool
@@ -82,6 +86,9 @@ func Load(sources Sources) (*Loaded, error) {
 	}
 	if len(wrong) > 0 {
 		return nil, errors.Join(wrong...)
+	}
+	if sources.Drill != "" {
+		loaded.restrictToDrill(sources.Drill)
 	}
 	if err := loaded.decode(); err != nil {
 		return nil, err
