@@ -167,6 +167,7 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 	}
 	timed(t, "the payments end", func() { day.End().Expect(t) })
 	timed(t, "the consumer catches up", consumer.Expect)
+	timed(t, "the drill", func() { s.rehearse(bucket) })
 	if !testkit.Torturing() {
 		s.killAll()
 		restore()

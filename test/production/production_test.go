@@ -18,15 +18,33 @@ import (
 type procedure struct{ replay, restoreNode, requestRecovery, approveRecovery, check string }
 
 func readProcedure(t *testing.T) procedure {
+	blocks := readCommands(t, "Restore", 5)
+	return procedure{blocks[0], blocks[1], blocks[2], blocks[3], blocks[4]}
+}
+
+// readCommands returns the blocks of commands in a section of the backup guide.
+func readCommands(t *testing.T, heading string, count int) (blocks []string) {
 	page, err := os.ReadFile(filepath.Join(dev.Root(), "docs/guides/operate/backup.md"))
 	must(t, err)
-	_, section, _ := strings.Cut(string(page), "\n## Restore\n")
+	_, section, _ := strings.Cut(string(page), "\n## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
-	blocks := regexp.MustCompile("(?s)```sh\n(.*?) *```").FindAllStringSubmatch(section, -1)
-	if len(blocks) != 5 {
-		t.Fatalf("the procedure has %d blocks of commands, and this test follows 5", len(blocks))
+	for _, match := range regexp.MustCompile("(?s)```sh\n(.*?) *```").FindAllStringSubmatch(section, -1) {
+		blocks = append(blocks, match[1])
 	}
-	return procedure{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[4][1]}
+	if len(blocks) != count {
+		t.Fatalf("the section %s has %d blocks of commands, and this test follows %d", heading, len(blocks), count)
+	}
+	return blocks
+}
+
+// rehearse follows the guide's drill beside the running cluster.
+func (s *site) rehearse(backups string) {
+	s.t.Helper()
+	blocks := readCommands(s.t, "Rehearse a restore", 2)
+	const await = "trap 'kill $!; wait' EXIT\nuntil [ -e drill/drill.env ]; do kill -0 $!; sleep 0.2; done\n"
+	if out := s.sh("", "BACKUPS='"+backups+"'\n"+blocks[0]+await+blocks[1]); !strings.Contains(out, "COMMITTED") {
+		s.t.Errorf("the drill lists no payment:\n%s", out)
+	}
 }
 
 func (s *site) backUp() {

@@ -18,18 +18,22 @@ import (
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-const replayName = "backup replay"
+const (
+	replayName    = "backup replay"
+	stillRunsHint = "shut the old cluster down, or rehearse with --drill"
+)
 
 type backupReplay struct {
 	archiveSource
 	client             *backupClient
 	base               int64
-	to, work           string
+	to, work, drill    string
 	store, tail        string
 	acceptLoss, dryRun bool
 
 	// stored is how far the operations store is. It is read before the heads, because the cluster may run during a dry run.
-	stored []ops.PartitionProgress
+	stored      []ops.PartitionProgress
+	storeUsedAt int64
 }
 
 // replayOutput is the output of backup replay.
@@ -38,6 +42,8 @@ type replayOutput struct {
 	Backup int64            `json:"backupId,omitempty"`
 	Base   int64            `json:"replayedFrom"`
 	Cuts   []logarchive.Cut `json:"partitions"`
+	// Drill is the folder of a drill.
+	Drill string `json:"drill,omitempty"`
 }
 
 func (b *backupClient) replayCommand() *cobra.Command {
@@ -55,11 +61,15 @@ func (b *backupClient) replayCommand() *cobra.Command {
 	flags.Int64Var(&r.base, "backup", 0, "the backup to start from; default: the newest complete one")
 	flags.StringVar(&r.store, "store", "", "the cluster's operations store: the path of a SQLite file, or postgres://…; none if it has none")
 	flags.StringVar(&r.tail, "tail", "", "the store in operations.previousStore, which gets what the recovery reads")
-	flags.StringVar(&r.to, "to", "", "for a drill: write the new backup to this other store, while the cluster may be running")
+	flags.StringVar(&r.to, "to", "", "write the new backup to this other store, while the cluster may be running")
+	flags.StringVar(&r.drill, "drill", "", "rehearse: restore one node into this new folder, for payhub server --drill; changes nothing else")
 	flags.StringVar(&r.work, "work", "", "a folder with room for the backup and the log after it; default: the temporary folder")
 	flags.BoolVar(&r.acceptLoss, "accept-loss", false, "if the archive is damaged or incomplete, end at its last good time")
 	flags.BoolVar(&r.withoutHeads, "without-heads", false, "if a partition's signed heads are lost, trust its segments up to the last one")
 	flags.BoolVar(&r.dryRun, "dry-run", false, "verify the backup and the archive, show the plan, and change nothing")
+	for _, other := range []string{"tail", "to", "dry-run"} {
+		c.MarkFlagsMutuallyExclusive("drill", other)
+	}
 	return c
 }
 
@@ -69,6 +79,11 @@ func (r *backupReplay) progress(format string, args ...any) {
 
 func (r *backupReplay) run(c *cobra.Command) error {
 	ctx := c.Context()
+	if c.Flags().Changed("drill") {
+		if err := r.prepareDrill(); err != nil {
+			return err
+		}
+	}
 	if !r.dryRun && r.store != "none" && (r.store == "" || r.tail == "" || r.store == r.tail) {
 		return usage(replayName, "--store and another store as --tail are needed", "see docs/guides/operate/backup.md")
 	}
@@ -79,6 +94,9 @@ func (r *backupReplay) run(c *cobra.Command) error {
 		return err
 	}
 	if err := r.awaitSilence(ctx); err != nil {
+		return err
+	}
+	if err := r.awaitUnusedStore(ctx); err != nil {
 		return err
 	}
 	base, err := logarchive.ChooseBase(ctx, r.backups, r.heads, r.base)
@@ -104,6 +122,12 @@ func (r *backupReplay) run(c *cobra.Command) error {
 			return err
 		}
 	}
+	if r.drill != "" {
+		if err := r.restoreDrill(ctx, result.Backup); err != nil {
+			return err
+		}
+		result.Drill = r.drill
+	}
 	return r.a.print(result, result.print)
 }
 
@@ -125,8 +149,7 @@ func (r *backupReplay) awaitSilence(ctx context.Context) error {
 	case err != nil:
 		return failed(replayName, err.Error(), "")
 	case heads.LastWritten() != written:
-		return failed(replayName, "a node still writes to the archive",
-			"shut the old cluster down; for a drill, use --to and a copy of the store")
+		return failed(replayName, "a node still writes to the archive", stillRunsHint)
 	}
 	return nil
 }
@@ -184,6 +207,10 @@ func (r replayOutput) print(w io.Writer) {
 	table(w, []string{"PARTITION", "ENTRIES APPLIED", "LAST POSITION", "COMPLETE UNTIL"}, rows)
 	if r.Backup == 0 {
 		fmt.Fprintf(w, "this is what a replay of backup %d would give\n", r.Base)
+		return
+	}
+	if r.Drill != "" {
+		fmt.Fprintf(w, "this is a drill: backup %d and its archive are restored; start a node with --drill %s\n", r.Base, r.Drill)
 		return
 	}
 	fmt.Fprintf(w, "backup %d is backup %d with its archive; run payhub backup restore on each node\n", r.Backup, r.Base)

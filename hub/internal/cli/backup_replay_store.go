@@ -8,9 +8,12 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // checkStores finds a store that cannot be reached, and two that were swapped, before the long work begins.
@@ -19,7 +22,7 @@ func (r *backupReplay) checkStores(ctx context.Context) error {
 		return nil
 	}
 	store, err := inspectStore(ctx, r.store)
-	r.stored = store.partitions
+	r.stored, r.storeUsedAt = store.partitions, store.usedAt
 	if r.tail == "" { // Only a dry run may lack it, and that works without the stores.
 		if err != nil {
 			r.a.warn("the archive is not compared with --store: " + err.Error())
@@ -40,7 +43,29 @@ func (r *backupReplay) checkStores(ctx context.Context) error {
 	return nil
 }
 
+// awaitUnusedStore fails if a running hub uses --store, which the replay would rewind. The archive does not show that hub if --from
+// is a copy, or if the hub cannot reach it.
+func (r *backupReplay) awaitUnusedStore(ctx context.Context) error {
+	silence := 2 * periodic.StoreHeartbeat.Interval
+	if r.dryRun || r.storeUsedAt == 0 {
+		return nil
+	}
+	if wait := min(silence, time.Until(time.UnixMilli(r.storeUsedAt).Add(silence))); wait > 0 {
+		r.progress("waiting %.0f s to see that no hub uses the operations store", wait.Seconds())
+		retry.Sleep(ctx, wait)
+	}
+	store, err := inspectStore(ctx, r.store)
+	switch {
+	case err != nil:
+		return failed(replayName, "--store: "+err.Error(), "")
+	case store.usedAt != r.storeUsedAt:
+		return failed(replayName, "a running hub uses --store", stillRunsHint)
+	}
+	return nil
+}
+
 type storeContents struct {
+	usedAt     int64
 	partitions []ops.PartitionProgress
 	isTail     bool
 }
@@ -59,8 +84,12 @@ func inspectStore(ctx context.Context, address string) (storeContents, error) {
 	if err != nil {
 		return storeContents{}, err
 	}
+	usedAt, err := ops.LastUsed(ctx, store)
+	if err != nil {
+		return storeContents{}, err
+	}
 	mark, err := ops.TailMark(ctx, store)
-	return storeContents{partitions: overview.Partitions, isTail: mark != 0}, err
+	return storeContents{usedAt: usedAt, partitions: overview.Partitions, isTail: mark != 0}, err
 }
 
 // moveStore takes the operations store to the end of a replay. The store cannot go back to any point, so it is rewound to the base and

@@ -9,16 +9,20 @@ import (
 )
 
 func serverCommand(a *app) *cobra.Command {
-	var file, addressesFile string
+	var file, addressesFile, drill string
 	c := &cobra.Command{
 		Use: "server", Short: "run a production node", Args: noArguments,
 		Example: "  payhub server --config payhub.yaml\n  payhub server --roles '[engine, gateway]' --engine.data /var/lib/payhub",
 		RunE: func(c *cobra.Command, _ []string) error {
-			return runNode(a, c, config.Sources{File: file}, addressesFile, nil)
+			if c.Flags().Changed("drill") && drill == "" { // An unset variable must not start the real node.
+				return usage("server", "--drill is empty", "name the folder that payhub backup replay --drill has made")
+			}
+			return runNode(a, c, config.Sources{File: file, Drill: drill}, addressesFile, nil)
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
 	c.Flags().StringVar(&addressesFile, "addresses-file", "", "file to write the bound addresses to, once everything is ready")
+	c.Flags().StringVar(&drill, "drill", "", "rehearse: serve the folder of payhub backup replay --drill, and reach nothing else")
 	config.AddFlags(c.Flags())
 	return c
 }

@@ -70,6 +70,10 @@ func clusterFacts(ctx context.Context, p process) backoffice.Cluster {
 		NotReady: p.notReady(), OwnStore: p.Operations.Store == "sqlite",
 	}
 	facts.Findings = p.listeners.access.Findings()
+	if p.IsDrill {
+		drill := backoffice.Finding{Level: backoffice.Wait, What: drillNotice, Cure: "Stop it and delete its folder when you are done."}
+		facts.Findings = append(facts.Findings, drill)
+	}
 	m := p.cluster.member()
 	if m == nil {
 		return facts

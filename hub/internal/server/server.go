@@ -88,6 +88,9 @@ func newProcess(o Options) process {
 
 // Run runs a node until ctx ends or a fatal error occurs.
 func Run(ctx context.Context, o Options) error {
+	if err := checkDrill(o.Config); err != nil {
+		return err
+	}
 	if err := checkRoles(o.Config); err != nil {
 		return err
 	}
@@ -150,7 +153,7 @@ func serve(ctx context.Context, n *node, addresses map[string]string) error {
 	poll := time.NewTicker(10 * time.Millisecond)
 	defer poll.Stop()
 	started, logged := time.Now(), time.Now()
-	for reasons := n.notReady(); len(reasons) > 0; reasons = n.notReady() {
+	for reasons := n.notStarted(); len(reasons) > 0; reasons = n.notStarted() {
 		if time.Since(started) > time.Minute && !n.Clustered() {
 			return failed("start", fmt.Sprintf("not ready after a minute: %v", reasons), "see the log above")
 		}
@@ -165,6 +168,9 @@ func serve(ctx context.Context, n *node, addresses map[string]string) error {
 			return err
 		case <-poll.C:
 		}
+	}
+	if err := announceDrill(n, addresses); err != nil {
+		return err
 	}
 	n.started.Store(true)
 	if err := WriteAddresses(n.options.AddressesFile, addresses); err != nil {

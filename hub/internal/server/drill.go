@@ -1,0 +1,62 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
+)
+
+const (
+	// drillMark is the file that makes a data folder a drill's.
+	drillMark = "DRILL"
+	// drillEnvironment is the file that points payhub's commands at a running drill.
+	drillEnvironment = "drill.env"
+	drillNotice      = "This is a drill. It pays nothing, and reaches no account system, rail, webhook or production store."
+)
+
+// MarkDrill creates the data folder of a drill. It must be absent or empty, but for the mark of an attempt that failed early.
+func MarkDrill(folder string) error {
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != drillMark }) {
+		return fmt.Errorf("%s is not empty", folder)
+	}
+	return atomicfile.Write(filepath.Join(folder, drillMark), []byte(drillNotice+"\n"))
+}
+
+// checkDrill keeps a drill off a real node's data, and a real node off a drill's, whose payments the real cluster also makes.
+func checkDrill(c *config.Loaded) error {
+	_, err := os.Stat(filepath.Join(c.Engine.Data, drillMark))
+	switch {
+	case c.IsDrill && errors.Is(err, fs.ErrNotExist):
+		return failed("start", c.Engine.Data+" is not the folder of a drill", "payhub backup replay --drill makes one")
+	case c.IsDrill:
+		return startFailure(err)
+	case err == nil:
+		return failed("start", c.Engine.Data+" is the folder of a drill", "start it with --drill")
+	}
+	return nil
+}
+
+// announceDrill says that the node is a drill, and where it listens.
+func announceDrill(n *node, addresses map[string]string) error {
+	if !n.IsDrill {
+		return nil
+	}
+	n.log.Warn(drillNotice)
+	n.onWarnings(func() []string { return []string{drillNotice} })
+	text := fmt.Sprintf("export PAYHUB_ADDRESS='%s'\nexport PAYHUB_HTTP_ADDRESS='%s'\nexport PAYHUB_MANAGEMENT_ADDRESS='%s'\n",
+		addresses[listenGRPC], addresses[listenHTTP], addresses[listenManagement])
+	return startFailure(atomicfile.Write(filepath.Join(n.Engine.Data, drillEnvironment), []byte(text)))
+}
