@@ -19,6 +19,8 @@ const (
 	maxEmptyRanges = 16
 	// packStep is how long segments are read before they are written as a pack, and so the most work that an interruption loses.
 	packStep = 2 * time.Minute
+	// maxReplayRecords are those of about 200,000 payments, whose replay takes a quarter of an hour.
+	maxReplayRecords = 20_000_000
 )
 
 // Maintainer has the archive's periodic jobs, which may run at the same time.
@@ -29,16 +31,50 @@ type Maintainer struct {
 	Now       func() time.Time
 }
 
-// Maintain reports whether a partition's archive begins after the newest backup, as it does after a gap.
+// Maintain reports whether a partition's archive begins after the newest backup, as it does after a gap, or whether so much has
+// followed that backup that a replay would take too long.
 func (m *Maintainer) Maintain(ctx context.Context, newestBackup time.Time) (needsBackup bool, err error) {
 	heads, err := ReadHeads(ctx, m.Store, nil)
+	if err != nil {
+		return false, err
+	}
 	for _, head := range heads {
 		// A partition whose time is ahead would otherwise ask for a backup each minute.
 		if head.Since > newestBackup.UnixMilli() && head.Since <= m.Now().UnixMilli() {
 			return true, nil
 		}
 	}
-	return false, err
+	records, err := m.recordsAfter(ctx, heads, newestBackup)
+	return records > maxReplayRecords, err
+}
+
+// recordsAfter counts the archive's records after the backup of a time. It returns 0 while that backup is not complete.
+func (m *Maintainer) recordsAfter(ctx context.Context, heads Heads, taken time.Time) (records int64, err error) {
+	ids, err := backup.IDs(ctx, m.Store)
+	if err != nil {
+		return 0, err
+	}
+	for _, id := range slices.Backward(ids) {
+		status, err := backup.ReadStatus(ctx, m.Store, id, backup.Working{})
+		if err != nil {
+			return 0, err
+		}
+		if status.State != backup.Completed {
+			continue
+		}
+		c, err := backup.ReadCluster(ctx, m.Store, id)
+		if err != nil || c.Created < taken.UnixMilli() {
+			return 0, err
+		}
+		for _, head := range heads {
+			records += head.End.Position
+		}
+		for _, partition := range status.Details {
+			records -= partition.CheckpointPosition
+		}
+		break
+	}
+	return records, nil
 }
 
 // Pack joins the many small segments of each finished range.

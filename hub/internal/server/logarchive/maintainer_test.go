@@ -34,6 +34,22 @@ func (l *fakeLog) backUp(firstKept int64) {
 	l.must(backup.Upload(l.t.Context(), l.store, backup.Manifest{ID: 1, Partition: 1}, l.t.TempDir(), func() int64 { return created }))
 }
 
+func TestALongArchiveCountsFromTheNewestCompleteBackup(t *testing.T) {
+	l := &fakeLog{t: t, store: backup.Folder(t.TempDir())}
+	taken := time.UnixMilli(5000)
+	l.must(backup.Begin(t.Context(), l.store, backup.Cluster{ID: 1, Partitions: 1, Created: taken.UnixMilli()}))
+	l.must(backup.Upload(t.Context(), l.store, backup.Manifest{ID: 1, Partition: 1, Position: 100}, t.TempDir(), taken.UnixMilli))
+	var first, added Head
+	first.End.Position, added.End.Position = 150, 7
+	heads := Heads{1: first, 2: added}
+	m := Maintainer{Store: l.store}
+	for newest, want := range map[time.Time]int64{taken: 57, taken.Add(time.Second): 0} { // The later backup is under way.
+		if got, err := m.recordsAfter(t.Context(), heads, newest); err != nil || got != want {
+			t.Errorf("%d records follow the backup of %s, want %d: %v", got, newest, want, err)
+		}
+	}
+}
+
 func TestPackingAndExpiryDeleteOnlySegments(t *testing.T) {
 	l := &fakeLog{t: t, store: backup.Folder(t.TempDir())}
 	l.grow(14, "own")
