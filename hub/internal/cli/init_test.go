@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -73,6 +75,24 @@ func TestInitWritesValidFilesForEachTarget(t *testing.T) {
 		var compose struct{ Services map[string]any }
 		if err := yaml.Unmarshal([]byte(readInitFile(t, dir, "compose.yaml")), &compose); err != nil || len(compose.Services) != 4 {
 			t.Errorf("the Compose file: %v, %v", compose, err)
+		}
+	}
+}
+
+// The script's id is replaced, and so is install, which ends it before it changes this machine.
+func TestInstallRejectsABackupFolderOfAnotherUID(t *testing.T) {
+	backups, tools := t.TempDir(), t.TempDir()
+	owner := cmp.Or(os.Getuid(), 990)
+	if err := os.Chown(backups, owner, -1); err != nil {
+		t.Fatal(err)
+	}
+	dir := initInto(t, initDatabase+" --target systemd --hosts a.invalid,b.invalid --backups "+backups)
+	script := strings.ReplaceAll(readInitFile(t, dir, "node-1/install.sh"), "/etc/payhub", tools+"/etc")
+	for uid, want := range map[int]string{owner: "installing", owner + 1: fmt.Sprint("usermod --uid ", owner, " payhub")} {
+		commands := fmt.Sprintf("id() { echo %d; }\ninstall() { echo installing; exit 1; }\n", uid)
+		out, _ := exec.Command("sh", "-c", commands+script).CombinedOutput()
+		if !strings.Contains(string(out), want) || uid != owner && strings.Contains(string(out), "installing") {
+			t.Errorf("with the uid %d: %s", uid, out)
 		}
 	}
 }
