@@ -76,6 +76,15 @@ storage:
   # The size of a volume for file exporters at /var/lib/payhub/streams, so that they cannot fill the data volume. Empty is none.
   streams: ""
 
+# While this is enabled, no node runs, and each install or upgrade restores all data volumes from config.backup.store.
+# docs/guides/operate/backup.md has the steps.
+restore:
+  enabled: false
+  # A Secret with audit.pub and, for encrypted backups, backup-key.txt.
+  existing: payhub-restore
+  # Further flags of payhub backup replay, such as [--accept-loss].
+  replayFlags: []
+
 resources:
   requests: {cpu: "2", memory: 2Gi}
   limits: {memory: 4Gi}

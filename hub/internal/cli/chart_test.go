@@ -22,8 +22,10 @@ type manifest struct {
 	Kind string
 	Data map[string]string
 	Spec struct {
+		Replicas int
 		Template struct {
 			Spec struct {
+				InitContainers     []container `yaml:"initContainers"`
 				Containers         []container
 				EnableServiceLinks *bool `yaml:"enableServiceLinks"`
 			}

@@ -67,3 +67,47 @@ exec:
   command: [payhub, health, {{ . }}, --cert, /etc/payhub/tls/tls.crt, --key, /etc/payhub/tls/tls.key, --ca, /etc/payhub/tls/ca.crt]
 timeoutSeconds: 5
 {{- end }}
+
+{{/* What the pods of the nodes and of a restore share. */}}
+{{- define "payhub.pod" -}}
+serviceAccountName: {{ include "payhub.name" . }}
+automountServiceAccountToken: false
+# Service links would add PAYHUB_* variables that are not settings.
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* What their containers share. */}}
+{{- define "payhub.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+envFrom:
+  - secretRef: {name: {{ .Values.secrets.existing }}}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{- define "payhub.restoreContainer" -}}
+{{ include "payhub.container" . }}
+volumeMounts:
+  - {name: data, mountPath: /var/lib/payhub}
+  - {name: restore, mountPath: /etc/payhub/restore, readOnly: true}
+{{- end }}

@@ -8,7 +8,7 @@ metadata:
   labels: {{- include "payhub.labels" . | nindent 4 }}
 spec:
   serviceName: {{ include "payhub.name" . }}-nodes
-  replicas: {{ .Values.replicas }}
+  replicas: {{ (.Values.restore | default dict).enabled | default false | ternary 0 .Values.replicas }}
   # Nodes wait for each other when the cluster is new, so all start at once. An upgrade goes one by one.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
@@ -24,28 +24,9 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ include "payhub.name" . }}
-      automountServiceAccountToken: false
-      # Service links would add PAYHUB_* variables that are not settings.
-      enableServiceLinks: false
+      {{- include "payhub.pod" . | nindent 6 }}
       # A node drains within 10 seconds.
       terminationGracePeriodSeconds: 30
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
       {{- if ne (.Values.zoneSpread | default "none") "none" }}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
@@ -71,11 +52,8 @@ spec:
           {{- end }}
       containers:
         - name: payhub
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "payhub.container" . | nindent 10 }}
           args: [server, --config, /etc/payhub/config/payhub.yaml]
-          envFrom:
-            - secretRef: {name: {{ .Values.secrets.existing }}}
           env:
             - name: PAYHUB_ENGINE_NODE_ID
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
@@ -105,11 +83,6 @@ spec:
             {{- include "payhub.probe" "--live" | nindent 12 }}
             periodSeconds: 10
             failureThreshold: 6
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/payhub}
             {{- if .Values.storage.streams }}
