@@ -20,7 +20,7 @@ var (
 	// sequential gains nothing from the race detector: it has no goroutines, or tests another process. The kit amstest runs with the
 	// race detector in the tests of the adapters, and a history takes one step at a time.
 	sequential = anyPackage(`adapters/ams/amstest`, `engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)`,
-		`internal/payment`, `test/(bench|clients|dist|docs|gate|histories|keycloak|node|production)`)
+		`internal/payment`, `test/(bench|clients|dist|docs|gate|histories|keycloak|node|production|years)`)
 	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
 	// scenarios through the same code, and `make torture` runs these packages with the race detector.
 	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|ops|internal/(backoffice|reconcile))`,
@@ -38,7 +38,7 @@ var longest = []string{
 	"./test/rails", "./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/badday", "./test/mojaloop",
 	"./engine/core", "./hub/internal/cli", "./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim",
 	"./engine/raftlog", "./exporter/kafka", "./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle",
-	"./hub/internal/payments/executor", "./test/histories",
+	"./hub/internal/payments/executor", "./test/histories", "./test/years",
 }
 
 // raceScenarios are the whole hubs of `make test-race`, by package. They send concurrent requests through the API, the executor,
