@@ -86,6 +86,10 @@ type Stream struct {
 	// From and To are the first and the last sequence that are proven; 0 if none is.
 	From int64 `json:"from"`
 	To   int64 `json:"to"`
+	// Since is the time of the first record that is verified, in ms since the epoch.
+	Since int64 `json:"since,omitempty"`
+	// Unverified counts the records before From that were read. Nothing shows that they are complete or unaltered.
+	Unverified int64 `json:"unverified,omitempty"`
 	// Head is the last sequence that the engine knows to be delivered; 0 if it was not asked.
 	Head int64 `json:"head,omitempty"`
 	// Items counts what was read, repeats too.

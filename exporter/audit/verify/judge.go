@@ -15,6 +15,7 @@ func (s *stream) judge(until int, end bool) {
 		at = 1
 	}
 	for ; at < until; at++ {
+		s.count(at)
 		if s.low+int64(at) >= s.begin {
 			s.judgeRow(at, top, end)
 		}
@@ -43,7 +44,7 @@ func (s *stream) open() {
 	if s.options.From > 0 || s.begin == 0 {
 		s.begin = max(1, s.options.From)
 	}
-	s.answer.From = s.begin
+	s.answer.From, s.answer.Since, s.answer.Unverified = s.begin, 0, s.passed
 	if s.begin > 1 {
 		s.answer.From++ // nothing is left that the text of the first item could be checked against
 	}
@@ -282,8 +283,9 @@ func (s *stream) finish() Stream {
 	}
 	a := &s.answer
 	if a.To < a.From {
-		a.From, a.To = 0, 0
+		a.From, a.To, a.Since = 0, 0, 0
 	}
+	s.checkSince()
 	if a.To == 0 && a.Items > 0 && (!s.asked || s.head.Sequence > 0) {
 		a.find(Finding{Kind: Rewritten, Detail: "there is no seal of payhub at all"})
 	}

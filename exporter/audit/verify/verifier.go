@@ -112,6 +112,9 @@ type Options struct {
 	// From is the sequence from which on the streams should be complete; 0 is where they begin: at 1, or at what is
 	// left where the beginning was deleted because of its age.
 	From int64
+	// Since demands every record from this time on, in ms since the epoch. Older records are not verified, and an expiry excuses
+	// no missing one. From takes precedence.
+	Since int64
 	// Counts is told each item that counts, in order within its stream, once nothing can change that; nil: nobody.
 	Counts func(partition int32, link audit.Link)
 	// Window is how many items are kept in memory for each stream, at least, to compare what comes again after a

@@ -56,6 +56,7 @@ type stream struct {
 	path     []int32         // for each row the node that counts, or unlinked
 	order    map[int32]int64 // the last place on each track of what was judged
 	restored restored
+	passed   int64 // records that have left the window
 	reach    int64 // up to here there may be unproven items of a run that ended
 }
 
@@ -86,16 +87,13 @@ func (s *stream) add(item *Item) {
 		return
 	}
 	s.places[item.Track]++
-	if item.Cut && !s.cut[item.Track] {
-		s.cut[item.Track] = true
-		s.begin = max(s.begin, sequence)
-		s.cutTime = max(s.cutTime, item.Time)
-	}
+	s.noteBeginning(item)
 	sealed := s.seal(item)
 	if len(s.rows) == 0 {
 		s.start(sequence)
 	}
 	if !s.within(item, sealed != 0) {
+		s.passed++
 		return
 	}
 	s.grow(sequence)
@@ -135,7 +133,7 @@ func (s *stream) seal(item *Item) int32 {
 	if seal.Restored != nil {
 		s.restore(item)
 	}
-	if g := seal.Gap; g != nil && sequence > s.options.From {
+	if g := seal.Gap; g != nil && sequence > s.options.From && item.Time >= s.options.Since {
 		s.answer.find(Finding{
 			Kind: Gap, From: sequence, To: sequence,
 			Detail: fmt.Sprintf("the records before it, at positions %d to %d, were never exported", g.From, g.To),

@@ -24,6 +24,18 @@ type auditVerify struct {
 	management []string
 	heads      string
 	from       int64
+	since      time.Time
+}
+
+// timeFormats are those of the flags that take a time. A date stands for its midnight in UTC.
+var timeFormats = []string{time.RFC3339, time.DateOnly}
+
+// millisOf returns the time of such a flag in ms since the epoch, and 0 if it was not given.
+func millisOf(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return max(1, t.UnixMilli())
 }
 
 func auditVerifyCommand(a *app) *cobra.Command {
@@ -39,6 +51,8 @@ func auditVerifyCommand(a *app) *cobra.Command {
 		"management listeners of the nodes, to query their last deliveries (default 127.0.0.1:9600, if it responds; PAYHUB_MANAGEMENT_ADDRESS)")
 	c.Flags().StringVar(&v.heads, "heads", "", "file with a saved response of GET /actuator/exporters/acknowledged")
 	c.Flags().Int64Var(&v.from, "from", 0, "first sequence to require; default: the oldest retained record")
+	c.Flags().TimeVar(&v.since, "since", time.Time{}, timeFormats, "require every record from this time on, and verify no older one")
+	c.MarkFlagsMutuallyExclusive("from", "since")
 	return c
 }
 
@@ -52,7 +66,7 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 		return err
 	}
 	check := func(reader auditReader) (verify.Report, error) {
-		verifier := verify.New(verify.Options{Keys: keys, Exporter: v.exporter, Heads: heads, From: v.from})
+		verifier := verify.New(verify.Options{Keys: keys, Exporter: v.exporter, Heads: heads, From: v.from, Since: millisOf(v.since)})
 		err := v.read(c.Context(), reader, verifier.Add)
 		return verifier.Report(), err
 	}
@@ -192,6 +206,12 @@ func printReport(w io.Writer, r *verify.Report) {
 			fmt.Fprintf(w, ", %d known to be delivered", s.Head)
 		}
 		fmt.Fprintf(w, " (%d records read)\n", s.Items)
+		if s.Since > 0 {
+			fmt.Fprintln(w, "  verified since", logarchive.FormatTime(s.Since))
+		}
+		if s.Unverified > 0 {
+			fmt.Fprintf(w, "  not verified: %d older records\n", s.Unverified)
+		}
 		for j := range s.Findings {
 			fmt.Fprintln(w, "  "+s.Findings[j].String())
 		}
