@@ -66,6 +66,20 @@ func (s *Settings) client() (*sarama.Config, error) {
 	return c, c.Validate()
 }
 
+// dial connects a client, whose connections end with ctx.
+func (s *Settings) dial(ctx context.Context) (sarama.Client, error) {
+	config, err := s.client()
+	if err != nil {
+		return nil, err
+	}
+	config.Net.Proxy.Enable, config.Net.Proxy.Dialer = true, dialer{ctx, s.Timeout}
+	client, err := sarama.NewClient(s.Brokers, config)
+	if err != nil {
+		return nil, fmt.Errorf("brokers %v: %w", s.Brokers, err)
+	}
+	return client, nil
+}
+
 func (t *TLS) config() (*tls.Config, error) {
 	c := &tls.Config{ServerName: t.ServerName, MinVersion: tls.VersionTLS12}
 	if t.CA != "" {

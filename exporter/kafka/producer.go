@@ -41,6 +41,7 @@ type lane struct {
 	largest   int                 // what size may be, if more records than one go together
 	number    int32               // Kafka's own of the next record
 	end       int64               // the offset behind the last record that was acknowledged
+	truncated bool                // a batch was written before end, so the partition has lost records
 }
 
 // lane finds or makes the way to a partition.
@@ -193,6 +194,7 @@ func (p *producer) settle(l *lane, answer *sarama.ProduceResponseBlock) error {
 	switch answer.Err {
 	case sarama.ErrNoError, sarama.ErrDuplicateSequenceNumber: // the second: an earlier answer was lost
 		if answer.Err == sarama.ErrNoError {
+			l.truncated = l.truncated || answer.Offset < l.end
 			l.end = answer.Offset + int64(count)
 		}
 		l.number = int32((int64(l.number) + int64(count)) & math.MaxInt32)
@@ -219,6 +221,9 @@ var errForgotten = errors.New("kafka does not know this producer any more")
 // shorten makes a record smaller that its topic does not take, so that those behind it do not wait for ever.
 func (p *producer) shorten(l *lane, refused error) error {
 	m := l.waiting[0]
+	if m.item == nil { // a Publisher's message is written whole
+		return fmt.Errorf("%w (fix: raise max.message.bytes of the topic)", l.failed(refused))
+	}
 	omitted, ok := m.shorten()
 	if !ok {
 		return l.failed(refused)

@@ -63,6 +63,37 @@ type Create struct {
 	Replication int16 `koanf:"replication"`
 	// Retention is how long records are kept: the brokers' default.
 	Retention time.Duration `koanf:"retention"`
+	// Forever keeps records without a time limit, in place of Retention.
+	Forever bool `koanf:"forever"`
+	// MinInSyncReplicas is how many replicas must have a record before it is acknowledged: the brokers' default.
+	MinInSyncReplicas int16 `koanf:"minInSyncReplicas"`
+}
+
+func (c Create) validate() error {
+	switch {
+	case c.Forever && c.Retention != 0:
+		return errors.New("create.forever and create.retention contradict each other: set one of them")
+	case c.MinInSyncReplicas < 0:
+		return errors.New("create.minInSyncReplicas cannot be negative")
+	case c.Replication > 0 && c.MinInSyncReplicas > c.Replication:
+		return errors.New("create.minInSyncReplicas exceeds create.replication, so no write would succeed")
+	}
+	return nil
+}
+
+// configs returns the settings of a new topic that differ from the brokers' defaults.
+func (c Create) configs() map[string]*string {
+	configs := map[string]*string{}
+	if c.Forever {
+		configs[retentionMs] = new("-1")
+	}
+	if c.Retention > 0 {
+		configs[retentionMs] = new(fmt.Sprint(c.Retention.Milliseconds()))
+	}
+	if c.MinInSyncReplicas > 0 {
+		configs[minInSyncReplicas] = new(fmt.Sprint(c.MinInSyncReplicas))
+	}
+	return configs
 }
 
 // The words of the settings.
@@ -159,6 +190,7 @@ func (s *Settings) complete() error {
 		return fmt.Errorf("format is %q, but the consumers that profile %s is for read json", s.Format, s.Profile)
 	}
 	return errors.Join(
+		s.Create.validate(),
 		oneOf("format", s.Format, formatJSON, formatProtobuf, formatAvro),
 		oneOf("key", s.Key, byInstance, byPosition, byCommunity), oneOf("partitioner", s.Partitioner, byKey, byPartition),
 		oneOf("delivery", s.Delivery, atLeastOnce, exactlyOnce), second(choose("compression", s.Compression, codecs)),

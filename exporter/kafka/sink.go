@@ -5,7 +5,6 @@ package kafka
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 
 	"github.com/IBM/sarama"
@@ -26,6 +25,7 @@ type sink struct {
 	topics      map[string]*topic
 	producer    *producer
 	transaction *transaction // nil: at least once
+	resumes     bool         // the sink is being opened for a stream that has records already
 
 	queued   int64     // sequence of the last item that was given to the producer
 	messages []message // of the last delivery; the next one uses their memory once all are acknowledged
@@ -39,32 +39,23 @@ func (s *sink) Open(ctx context.Context, stream audit.Stream, acknowledged audit
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
+	s.resumes = acknowledged.Sequence > 0
 	head, err := s.open(ctx, acknowledged)
+	s.resumes = false
 	if err != nil && s.client != nil {
 		_ = s.Close() // what counts is why it did not open
 	}
 	return head, err
 }
 
-func (s *sink) open(ctx context.Context, acknowledged audit.Head) (audit.Head, error) {
-	config, err := s.settings.client()
-	if err != nil {
-		return acknowledged, err
-	}
+func (s *sink) open(ctx context.Context, acknowledged audit.Head) (_ audit.Head, err error) {
 	if s.fronts, err = s.form.fronts(ctx, s.settings.recordTopics()); err != nil {
 		return acknowledged, err
 	}
-	life, hangUp := context.WithCancel(context.Background())
-	s.hangUp = hangUp
-	defer context.AfterFunc(ctx, hangUp)()
-	config.Net.Proxy.Enable, config.Net.Proxy.Dialer = true, dialer{life, s.settings.Timeout}
-	client, err := sarama.NewClient(s.settings.Brokers, config)
-	if err != nil {
-		hangUp()
-		return acknowledged, fmt.Errorf("brokers %v: %w", s.settings.Brokers, err)
+	if err := s.connect(ctx); err != nil {
+		return acknowledged, err
 	}
-	s.client, s.topics = client, map[string]*topic{}
-	s.producer = &producer{client: client, settings: &s.settings, log: s.log, id: -1}
+	defer context.AfterFunc(ctx, s.hangUp)()
 	if _, err := s.topic(s.settings.Topic); err != nil {
 		return acknowledged, err
 	}
@@ -87,6 +78,20 @@ func (s *sink) open(ctx context.Context, acknowledged audit.Head) (audit.Head, e
 	return head, err
 }
 
+// connect opens a client, whose connections outlive ctx and end with hangUp.
+func (s *sink) connect(ctx context.Context) error {
+	life, hangUp := context.WithCancel(context.Background())
+	defer context.AfterFunc(ctx, hangUp)()
+	client, err := s.settings.dial(life)
+	if err != nil {
+		hangUp()
+		return err
+	}
+	s.client, s.hangUp, s.topics = client, hangUp, map[string]*topic{}
+	s.producer = &producer{client: client, settings: &s.settings, log: s.log, id: -1}
+	return nil
+}
+
 // Pack gives a record the form that the settings name.
 func (s *sink) Pack(dst []byte, valueType record.ValueType, json []byte) []byte {
 	if s.form.append == nil {
@@ -96,8 +101,9 @@ func (s *sink) Pack(dst []byte, valueType record.ValueType, json []byte) []byte 
 }
 
 // Deliver returns when all replicas have the items. After an error it goes on with what they have not.
-func (s *sink) Deliver(ctx context.Context, items []audit.Item) error {
+func (s *sink) Deliver(ctx context.Context, items []audit.Item) (err error) {
 	defer context.AfterFunc(ctx, s.hangUp)()
+	defer func() { s.checkTopics(err) }()
 	if s.transaction != nil {
 		return s.transaction.deliver(ctx, items)
 	}

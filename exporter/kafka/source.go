@@ -30,12 +30,7 @@ func (s Settings) Sources(ctx context.Context, reading verify.Reading) ([]verify
 	if err != nil {
 		return nil, err
 	}
-	config, err := s.client()
-	if err != nil {
-		return nil, err
-	}
-	config.Net.Proxy.Enable, config.Net.Proxy.Dialer = true, dialer{ctx, s.Timeout}
-	client, err := sarama.NewClient(s.Brokers, config)
+	client, err := s.dial(ctx)
 	if err != nil {
 		return nil, err
 	}

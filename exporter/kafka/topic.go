@@ -3,7 +3,6 @@ package kafka
 import (
 	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/IBM/sarama"
 )
@@ -59,10 +58,7 @@ func (s *sink) create(name string) error {
 		return err
 	}
 	detail := &sarama.TopicDetail{NumPartitions: s.settings.Create.Partitions, ReplicationFactor: s.settings.Create.Replication}
-	if keep := s.settings.Create.Retention; keep > 0 {
-		text := strconv.FormatInt(keep.Milliseconds(), 10)
-		detail.ConfigEntries = map[string]*string{"retention.ms": &text}
-	}
+	detail.ConfigEntries = s.settings.Create.configs()
 	err = admin.CreateTopic(name, detail, false)
 	if errors.Is(err, sarama.ErrTopicAlreadyExists) {
 		return nil
@@ -70,7 +66,10 @@ func (s *sink) create(name string) error {
 	if err != nil {
 		return fmt.Errorf("it cannot be created (fix: create it yourself and set create.never): %w", err)
 	}
-	s.log.Info("created a Kafka topic", "topic", name, "partitions", detail.NumPartitions, "replication", detail.ReplicationFactor, "retention", s.settings.Create.Retention)
+	s.log.Info("created a Kafka topic", "topic", name, "partitions", detail.NumPartitions, "replication", detail.ReplicationFactor)
+	if name == s.settings.Topic && s.resumes {
+		s.reportLoss(name, "it did not exist when the exporter resumed")
+	}
 	return nil
 }
 
@@ -86,23 +85,17 @@ func (s *sink) compare(name string, partitions int) {
 	if replicas, err := s.client.Replicas(name, 0); err == nil && want.Replication > 0 && len(replicas) != int(want.Replication) {
 		s.log.Warn("the Kafka topic has another number of replicas than create.replication; it is used as it is", "topic", name, "replicas", len(replicas), "setting", want.Replication)
 	}
-	if want.Retention == 0 {
+	retention := want.configs()[retentionMs]
+	if retention == nil {
 		return
 	}
-	admin, err := sarama.NewClusterAdminFromClient(s.client)
-	if err != nil {
-		return
-	}
-	found, err := admin.DescribeConfigs([]*sarama.ConfigResource{{Type: sarama.TopicResource, Name: name, ConfigNames: []string{"retention.ms"}}}, sarama.DescribeConfigsOptions{})
+	found, err := topicConfigs(s.client, name)
 	if err != nil { // it may be forbidden to ask; writing is not
 		s.log.Info("the retention of the Kafka topic cannot be read", "topic", name, "error", err)
 		return
 	}
-	for _, topic := range found {
-		for _, entry := range topic.Configs {
-			if entry.Name == "retention.ms" && entry.Value != strconv.FormatInt(want.Retention.Milliseconds(), 10) {
-				s.log.Warn("the Kafka topic has another retention than create.retention; it is used as it is", "topic", name, "retention.ms", entry.Value, "setting", want.Retention)
-			}
-		}
+	if found[retentionMs] != *retention {
+		s.log.Warn("the Kafka topic has another retention than create.retention; it is used as it is",
+			"topic", name, retentionMs, found[retentionMs], "setting", *retention)
 	}
 }
