@@ -41,6 +41,9 @@ func initCommand(a *app) *cobra.Command {
 			if c.Flags().Changed("nodes") && len(o.Hosts) > 0 && o.Nodes != len(o.Hosts) {
 				return usage("init", fmt.Sprintf("--nodes is %d, and --hosts names %d machines", o.Nodes, len(o.Hosts)), "leave --nodes out")
 			}
+			if err := readKafkaFiles(c.Flags(), &o.Kafka); err != nil {
+				return usage("init", err.Error(), "")
+			}
 			return writeInstallation(a, args[0], o)
 		},
 	}
@@ -56,7 +59,7 @@ func initCommand(a *app) *cobra.Command {
 	f.StringVar(&o.Backups, "backups", "", "folder that all nodes share, or s3://…; default: DIR/backups, and /mnt/backups for systemd")
 	f.StringVar(&o.Streams, "streams", "",
 		"folder of the audit streams; default: DIR/streams, /mnt/streams for systemd, a pod's volume for helm")
-	f.StringSliceVar(&o.Kafka, "kafka", nil, "brokers that get the audit streams instead of --streams")
+	addKafkaFlags(f, &o.Kafka)
 	f.StringSliceVar(&o.Users.Operators, "operators", []string{"operator"}, "users who request actions")
 	f.StringSliceVar(&o.Users.Approvers, "approvers", []string{"approver"}, "users who approve actions")
 	f.StringSliceVar(&o.Users.Administrators, "administrators", []string{"admin"}, "users who manage the cluster and deploy flows")

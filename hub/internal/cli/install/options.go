@@ -40,7 +40,7 @@ type Options struct {
 	Postgres string
 	// Backups is a folder or an s3:// address. The audit streams go to the brokers of Kafka, or else to the folder Streams.
 	Backups, Streams string
-	Kafka            []string
+	Kafka            Kafka
 	// FirstPort begins five consecutive ports for each node of Local and Compose; 0 takes the usual ones.
 	FirstPort        int
 	Image, Namespace string
@@ -78,6 +78,7 @@ var (
 
 // withDefaults fills in what the target implies.
 func (o Options) withDefaults() Options {
+	o.Kafka.Retention = cmp.Or(o.Kafka.Retention, archiveRetention)
 	switch o.Target {
 	case Local, Compose:
 		o.Backups, o.Streams = cmp.Or(o.Backups, filepath.Join(o.Dir, "backups")), cmp.Or(o.Streams, filepath.Join(o.Dir, "streams"))
@@ -124,6 +125,7 @@ func (o Options) validate() error {
 		checkNames("folder", folders, pathForm.MatchString, "an absolute path without spaces, quotes or other special characters"),
 		checkNames("tenant", o.Tenants, tenantForm.MatchString, "1 to 31 letters, digits, '_', '.' or '-'"),
 		o.AccountSystems.validate(o.Tenants),
+		o.Kafka.validate(),
 		checkNames("user", append(o.Users.all(), gatewayName), userForm.MatchString, "1 to 64 letters, digits, '_', '.', '@' or '-'"),
 		checkNames("host", o.Hosts, isHost, "a host name or an IP address, without a port"),
 	)

@@ -78,6 +78,9 @@ func Plan(o Options) (Installation, error) {
 		Options: o, All: o.nodes(), Factor: min(o.Nodes, replicas), Partitions: o.Nodes, Store: "sqlite", InS3: o.inS3(),
 		GossipKey: newGossipKey(), made: Installation{Files: map[string][]byte{}},
 	}
+	for name, content := range o.Kafka.Files() {
+		p.share(name, content)
+	}
 	for _, step := range []func() error{p.addTenants, p.addBackupKey, p.addSigningKeys, p.addCertificates, p.addAPIKeys, p.addTexts} {
 		if err := errors.Join(step(), p.err); err != nil {
 			return Installation{}, err
