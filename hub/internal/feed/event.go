@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // Event is an item of the feed and the body of a webhook. It has the shape that Standard Webhooks recommends.
@@ -44,10 +45,24 @@ func (f Feed) show(ctx context.Context, stored *ops.PaymentEvent, viewer public.
 	if !slices.Contains(stored.Tenants, viewer.Tenant) {
 		return Event{}, false, nil
 	}
-	p := &payment.Payment{}
-	if err := json.Unmarshal(stored.Snapshot, p); err != nil {
-		return Event{}, false, fmt.Errorf("decode an event of instance %d: %w", stored.InstanceKey, err)
+	p, err := decodePayment(stored)
+	if err != nil {
+		return Event{}, false, err
 	}
+	return f.showPayment(ctx, stored, p, viewer)
+}
+
+func decodePayment(stored *ops.PaymentEvent) (*payment.Payment, error) {
+	p, err := fastjson.Decode[payment.Payment](stored.Snapshot)
+	if err != nil {
+		return nil, fmt.Errorf("decode an event of instance %d: %w", stored.InstanceKey, err)
+	}
+	return &p, nil
+}
+
+func (f Feed) showPayment(
+	ctx context.Context, stored *ops.PaymentEvent, p *payment.Payment, viewer public.Viewer,
+) (e Event, visible bool, err error) {
 	if !viewer.Sees(p) {
 		return Event{}, false, nil
 	}

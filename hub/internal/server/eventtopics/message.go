@@ -1,0 +1,85 @@
+package eventtopics
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/hub/internal/feed"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/public"
+	"github.com/payhub/payhub/internal/platform/mask"
+)
+
+// envelope is that of a [feed.Event]. It has no personal data, and is not masked.
+type envelope struct {
+	ID        string    `json:"id"`
+	Type      string    `json:"type"`
+	Timestamp time.Time `json:"timestamp"`
+}
+
+// The masker treats a value by the member that holds it. These make it treat all of the data as a payment, or as the variables of a flow.
+const (
+	asPayment   = "instruction"
+	asVariables = "variables"
+)
+
+type encoder struct {
+	masker *mask.Masker // nil masks nothing
+}
+
+func (c encoder) event(topic string, e feed.TenantEvent) (kafka.Message, error) {
+	subject, data := e.Data.ID, any(&e.Data)
+	if e.Batch != nil {
+		subject, data = e.Batch.ID, e.Batch
+	}
+	c.maskParty(&e.Data.From)
+	c.maskParty(&e.Data.To)
+	value, err := c.encode(envelope{e.ID, e.Type, e.Timestamp}, asPayment, data)
+	return kafka.Message{Topic: topic, Key: []byte(e.Tenant + "/" + subject), Value: value}, err
+}
+
+// maskParty gives a party's identifiers the treatment that they have in records. The masker takes a field named id for harmless.
+func (c encoder) maskParty(p *public.Party) {
+	if c.masker != nil {
+		p.ID, p.SubID = c.masker.Value("partyIdentifier", p.ID), c.masker.Value("partySubIdOrType", p.SubID)
+	}
+}
+
+// action masks an action as the audit stream masks the variables that it consists of.
+func (c encoder) action(topic string, a ops.Action) (kafka.Message, error) {
+	id := uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "action %s %d %s", a.Action.ID, a.ChangedAt, a.State))
+	head := envelope{id.String(), "action." + strings.ToLower(string(a.State)), time.UnixMilli(a.ChangedAt).UTC()}
+	value, err := c.encode(head, asVariables, a)
+	return kafka.Message{Topic: topic, Key: []byte(a.Action.ID), Value: value}, err
+}
+
+func (c encoder) encode(head envelope, maskAs string, data any) ([]byte, error) {
+	text, err := json.Marshal(data)
+	if err == nil && c.masker != nil {
+		text, err = c.mask(maskAs, text)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("encode the event %s: %w", head.ID, err)
+	}
+	value, err := json.Marshal(head)
+	if err != nil {
+		return nil, err
+	}
+	return fmt.Appendf(nil, `%s,"data":%s}`, value[:len(value)-1], text), nil
+}
+
+func (c encoder) mask(member string, text []byte) ([]byte, error) {
+	start := []byte(`{"` + member + `":`)
+	masked, ok := bytes.CutPrefix(c.masker.JSON(fmt.Appendf(nil, "%s%s}", start, text)), start)
+	if !ok {
+		return nil, errors.New("it is nested too deeply to be masked")
+	}
+	return masked[:len(masked)-1], nil
+}
