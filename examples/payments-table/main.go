@@ -1,7 +1,8 @@
-// Command payments-table reads payhub's payment events from Kafka and prints the current state and the legs of every payment.
+// Command payments-table reads payhub's events topic from Kafka and prints each tenant's payments.
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"flag"
@@ -15,60 +16,86 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// row is what the table keeps of an event's data.
-type row struct {
-	TransactionID      string
-	ProcessInstanceKey string
-	Sequence           int
-	TenantID           string
-	State              string
-	Amount             amount
-	Legs               []leg
+// payment is what the table keeps of the payment object of /v1.
+type payment struct {
+	ID, Kind, State  string
+	Version          int
+	Amount, Currency string
+	Returned         struct{ Amount string }
+	Links            struct{ Original, Transfer string }
 }
 
-type amount struct{ Amount, Currency string }
+// table has the newest version of each payment, by the key of its messages: TENANT/ID.
+type table map[string]payment
 
-// leg is one debit or credit of a payment.
-type leg struct {
-	ID, Side, Tenant, State string
-	Amount                  amount
-}
-
-// table has the newest event of each payment, by process instance.
-type table map[string]row
-
-// add applies an event. Events can come twice, so one that is not newer is ignored.
-func (t table) add(value []byte) error {
-	var event struct{ Data row }
+// add applies a message. A repeat has no higher version, so it changes nothing.
+func (t table) add(key, value []byte) error {
+	var event struct {
+		Type string
+		Data payment
+	}
 	if err := json.Unmarshal(value, &event); err != nil {
 		return err
 	}
-	if r := event.Data; r.Sequence > t[r.ProcessInstanceKey].Sequence {
-		t[r.ProcessInstanceKey] = r
+	if strings.HasPrefix(event.Type, "payment.") && event.Data.Version > t[string(key)].Version {
+		t[string(key)] = event.Data
 	}
 	return nil
 }
 
-func (t table) print(w io.Writer) {
-	for _, key := range slices.Sorted(maps.Keys(t)) {
-		r := t[key]
-		fmt.Fprintln(w, r.TransactionID, r.TenantID, r.Amount.Amount, r.Amount.Currency, r.State)
-		for _, l := range r.Legs {
-			fmt.Fprintln(w, " ", l.ID, l.Side, l.Tenant, l.Amount.Amount, l.Amount.Currency, l.State)
+// refunded sums the committed refunds by the key of their original. A refund is a payment of its own, and gives its original no event.
+func (t table) refunded() (map[string]money.Amount, error) {
+	sums := map[string]money.Amount{}
+	for key, p := range t {
+		if p.Kind != "refund" || p.State != "COMMITTED" {
+			continue
 		}
+		amount, err := money.Parse(p.Amount, p.Currency)
+		if err != nil {
+			return nil, fmt.Errorf("refund %s: %w", key, err)
+		}
+		tenant, _, _ := strings.Cut(key, "/")
+		original := tenant + "/" + p.Links.Original
+		amount.Minor += sums[original].Minor
+		sums[original] = amount
 	}
+	return sums, nil
+}
+
+func (t table) print(w io.Writer) error {
+	refunded, err := t.refunded()
+	if err != nil {
+		return err
+	}
+	for _, key := range slices.Sorted(maps.Keys(t)) {
+		p := t[key]
+		tenant, _, _ := strings.Cut(key, "/")
+		line := []any{tenant, p.ID, p.Kind, p.Amount, p.Currency, p.State}
+		if sum, ok := refunded[tenant+"/"+cmp.Or(p.Links.Transfer, p.ID)]; ok {
+			line = append(line, "refunded", sum.Decimal())
+		}
+		if p.Returned.Amount != "" {
+			line = append(line, "returned", p.Returned.Amount)
+		}
+		fmt.Fprintln(w, line...)
+	}
+	_, err = fmt.Fprintln(w)
+	return err
 }
 
 // follow reads the topic from its start and calls changed after each fetch, until the context ends.
-func follow(ctx context.Context, brokers []string, topic string, changed func(table)) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+func follow(ctx context.Context, brokers []string, topic string, changed func(table) error) error {
+	client, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.ConsumeTopics(topic))
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	for payments := (table{}); ; changed(payments) {
+	payments := table{}
+	for {
 		fetches := client.PollFetches(ctx)
 		if ctx.Err() != nil {
 			return nil
@@ -77,21 +104,22 @@ func follow(ctx context.Context, brokers []string, topic string, changed func(ta
 			return err
 		}
 		for _, r := range fetches.Records() {
-			if err := payments.add(r.Value); err != nil {
+			if err := payments.add(r.Key, r.Value); err != nil {
 				return fmt.Errorf("partition %d, offset %d: %w", r.Partition, r.Offset, err)
 			}
+		}
+		if err := changed(payments); err != nil {
+			return err
 		}
 	}
 }
 
 func main() {
-	brokers, topic := flag.String("brokers", "localhost:9092", "comma-separated host:port"), flag.String("topic", "payhub-payments", "the exporter's paymentsTopic")
+	brokers := flag.String("brokers", "localhost:9092", "comma-separated host:port")
+	topic := flag.String("topic", "payhub-events", "the exporter's eventsTopic")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := follow(ctx, strings.Split(*brokers, ","), *topic, func(t table) {
-		t.print(os.Stdout)
-		fmt.Println()
-	})
+	err := follow(ctx, strings.Split(*brokers, ","), *topic, func(t table) error { return t.print(os.Stdout) })
 	stop()
 	if err != nil {
 		log.Fatal(err)

@@ -3,57 +3,60 @@ package main
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/kafka"
 )
 
-// The events go through payhub's Kafka sink to a broker in this process, one of them twice.
-func TestTheTableHasTheNewestStateOfEachPayment(t *testing.T) {
+func message(id, eventType, fields string) kafka.Message {
+	value := fmt.Appendf(nil, `{"type":%q,"data":{"id":%q,"currency":"USD",%s}}`, eventType, id, fields)
+	return kafka.Message{Topic: "payhub-events", Key: []byte("green/" + id), Value: value}
+}
+
+// The events go through payhub's publisher to a broker in this process, two of them twice.
+func TestTheTableHasTheNewestVersionOfEachPayment(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer cluster.Close()
-	sinks, err := kafka.Sinks(kafka.Settings{Brokers: cluster.ListenAddrs(), Payments: true, Format: "protobuf", Create: kafka.Create{Partitions: 1}})
+	settings := kafka.Settings{Brokers: cluster.ListenAddrs(), Create: kafka.Create{Partitions: 1}}
+	publisher, err := settings.OpenPublisher(t.Context(), slog.New(slog.DiscardHandler), "payhub-events")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var items []audit.Item
-	for i, e := range []struct {
-		id, state string
-		sequence  int
-	}{{"a", "RECEIVED", 1}, {"a", "COMMITTED", 9}, {"a", "RECEIVED", 1}, {"b", "ABORTED", 3}} {
-		items = append(items, audit.Item{ValueType: audit.PaymentEvent, PaymentID: e.id, Link: audit.Link{Sequence: int64(i + 1)}, JSON: fmt.Appendf(nil,
-			`{"data":{"transactionId":%q,"processInstanceKey":%[1]q,"sequence":%d,"state":%q,"tenantId":"green",
-			"amount":{"amount":"1.00","currency":"USD"},
-			"legs":[{"id":"payer","side":"debit","tenant":"green","state":"idle","amount":{"amount":"1.50","currency":"USD"}}]}}`,
-			e.id, e.sequence, e.state)})
-	}
-	sink := sinks()
-	defer sink.Close()
-	if _, err = sink.Open(t.Context(), audit.Stream{Exporter: "kafka", Partition: 1}, audit.Head{}); err == nil {
-		err = sink.Deliver(t.Context(), items)
-	}
+	defer publisher.Close()
+	received := message("a", "payment.received", `"kind":"transfer","amount":"10.00","state":"RECEIVED","version":1`)
+	refund := message("b", "payment.committed", `"kind":"refund","amount":"1.50","state":"COMMITTED","version":9,"links":{"original":"a"}`)
+	err = publisher.Publish(t.Context(), []kafka.Message{
+		received, message("a", "payment.committed", `"kind":"transfer","amount":"10.00","state":"COMMITTED","version":9`),
+		refund, received, refund, message("payroll", "batch.accepted", `"version":1`),
+		message("c", "payment.updated", `"kind":"payout","amount":"3.00","state":"COMMITTED","version":12,"returned":{"amount":"3.00"}`),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	var printed strings.Builder
-	err = follow(ctx, cluster.ListenAddrs(), "payhub-payments", func(payments table) {
-		if len(payments) == 2 {
-			payments.print(&printed)
-			stop()
+	err = follow(ctx, cluster.ListenAddrs(), "payhub-events", func(payments table) error {
+		if _, hasLast := payments["green/c"]; !hasLast {
+			return nil
 		}
+		stop()
+		return payments.print(&printed)
 	})
-	const leg = "  payer debit green 1.50 USD idle\n"
-	if want := "a green 1.00 USD COMMITTED\n" + leg + "b green 1.00 USD ABORTED\n" + leg; err != nil || printed.String() != want {
+	const want = `green a transfer 10.00 USD COMMITTED refunded 1.50
+green b refund 1.50 USD COMMITTED
+green c payout 3.00 USD COMMITTED returned 3.00
+
+`
+	if err != nil || printed.String() != want {
 		t.Errorf("the table is %q, %v", printed.String(), err)
 	}
 }

@@ -37,6 +37,7 @@ func TestAPaymentReachesItsConsumers(t *testing.T) {
 	settings := fmt.Sprintf(`exporters:
   - {kind: kafka, brokers: [%q], topic: records, payments: true, mask: true, create: {partitions: 3}}
   - {kind: kafka, id: phee, brokers: [%[1]q], topic: phee, profile: phee}
+  - {kind: kafka-events, brokers: [%[1]q], eventsTopic: payhub-events, create: {partitions: 3, forever: true}}
 `, address)
 	if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
@@ -108,7 +109,7 @@ func paymentsTable(t *testing.T, address string) {
 	}
 	found := false
 	for lines := bufio.NewScanner(out); !found && lines.Scan(); {
-		found = strings.HasSuffix(lines.Text(), " greenbank 10.50 USD COMMITTED")
+		found = strings.HasPrefix(lines.Text(), "greenbank ") && strings.HasSuffix(lines.Text(), " transfer 10.50 USD COMMITTED")
 	}
 	stop()
 	if err := table.Wait(); !found {

@@ -20,13 +20,14 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 	"github.com/spf13/cobra"
 )
 
 func auditCommand(a *app) *cobra.Command {
-	return group("audit", "tail, verify and replay the audit stream",
+	return group("audit", "tail, verify, replay and export the audit stream",
 		"  payhub audit verify /var/lib/payhub/audit\n  payhub audit replay --payment 6f2d0c1e-… --config payhub.yaml --exporter kafka",
-		auditTailCommand(a), auditVerifyCommand(a), auditReplayCommand(a), auditKeyCommand(a))
+		auditTailCommand(a), auditVerifyCommand(a), auditReplayCommand(a), auditExportCommand(a), auditKeyCommand(a))
 }
 
 // auditReader reads back what a sink was sent.
@@ -65,6 +66,8 @@ type auditSource struct {
 	data     string
 	exporter string
 	keys     []string
+	// topic is that of an export.
+	topic string
 }
 
 // placesHelp says what a PLACE is.
@@ -74,10 +77,15 @@ const placesHelp = "PLACE is a file exporter's folder (list one per node), kafka
 
 func (s *auditSource) addFlags(c *cobra.Command) {
 	c.Long = c.Short + ". " + placesHelp
+	s.addConfigFlags(c)
+	c.Flags().StringVar(&s.topic, "topic", "", "read this topic of payhub audit export, with the connection of the configured exporter")
+	c.Flags().StringArrayVar(&s.keys, "public-key", nil, "public keys that payhub audit key prints, or a file with them; may be repeated; default: the keys of the configured node")
+}
+
+func (s *auditSource) addConfigFlags(c *cobra.Command) {
 	c.Flags().StringVar(&s.config, "config", "", "configuration file, for the exporter's destination and the audit key (PAYHUB_CONFIG)")
 	c.Flags().StringVar(&s.data, "data", "", "data folder of a node, for its audit key; default: engine.data of the configuration")
 	c.Flags().StringVar(&s.exporter, "exporter", "", "id of the exporter; required if there are several")
-	c.Flags().StringArrayVar(&s.keys, "public-key", nil, "public keys that payhub audit key prints, or a file with them; may be repeated; default: the keys of the configured node")
 }
 
 // open finds the place that the command line means, and what its seals are verified with.
@@ -92,6 +100,9 @@ func (s *auditSource) open(c *cobra.Command, places []string) (reader auditReade
 func (s *auditSource) reader(c *cobra.Command, places []string) (auditReader, error) {
 	if len(places) == 0 {
 		return s.configured(c)
+	}
+	if s.topic != "" {
+		return nil, usage(s.what, "--topic takes no PLACE", "name the configuration with --config")
 	}
 	if !strings.Contains(places[0], "://") {
 		return folders(places, s.exporter), nil
@@ -162,17 +173,36 @@ func (s *auditSource) withPaymentEvents(places []string) (auditReader, bool) {
 
 // configured gives the place of an exporter of the configuration.
 func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
-	loaded, err := s.a.loadConfig(c, s.config, nil)
+	_, entry, err := s.configuredEntry(c)
 	if err != nil {
 		return nil, err
+	}
+	if s.topic == "" {
+		return s.make(entry.Kind, entry.Settings())
+	}
+	settings, err := exportTopicSettings(entry, s.topic)
+	if err != nil {
+		return nil, usage(s.what, err.Error(), "")
+	}
+	s.exporter += exportSuffix
+	return settings.Sources, nil
+}
+
+// configuredEntry finds an exporter of the audit stream in the configuration.
+func (s *auditSource) configuredEntry(c *cobra.Command) (loaded *config.Loaded, entry server.ExporterEntry, err error) {
+	loaded, err = s.a.loadConfig(c, s.config, nil)
+	if err != nil {
+		return nil, entry, err
 	}
 	found := map[string]server.ExporterEntry{}
 	for _, settings := range loaded.Exporters {
 		entry, err := server.ReadExporterEntry(c.Context(), loaded, settings)
 		if err != nil {
-			return nil, usage(s.what, "exporters: "+err.Error(), "see docs/reference/exporters.md")
+			return nil, entry, usage(s.what, "exporters: "+err.Error(), "see docs/reference/exporters.md")
 		}
-		found[entry.ID] = entry
+		if entry.Kind != eventtopics.Kind {
+			found[entry.ID] = entry
+		}
 	}
 	ids := slices.Sorted(maps.Keys(found))
 	if s.exporter == "" && len(ids) == 1 {
@@ -181,13 +211,14 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 	entry, ok := found[s.exporter]
 	switch {
 	case len(ids) == 0:
-		return nil, usage(s.what, "no source was given, and the configuration has no exporter", "name a place, or the configuration with --config")
+		return nil, entry, usage(s.what, "no source was given, and the configuration has no exporter",
+			"name a place, or the configuration with --config")
 	case s.exporter == "":
-		return nil, usage(s.what, "the configuration has several exporters: "+strings.Join(ids, ", "), "name one with --exporter")
+		return nil, entry, usage(s.what, "the configuration has several exporters: "+strings.Join(ids, ", "), "name one with --exporter")
 	case !ok:
-		return nil, usage(s.what, "there is no exporter "+s.exporter, "there is "+strings.Join(ids, ", "))
+		return nil, entry, usage(s.what, "there is no exporter "+s.exporter, "there is "+strings.Join(ids, ", "))
 	}
-	return s.make(entry.Kind, entry.Settings())
+	return loaded, entry, nil
 }
 
 // publicKeys are what seals are verified with.

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/spf13/cobra"
 )
@@ -152,6 +153,10 @@ func (v *auditVerify) knownHeads(ctx context.Context) (map[int32]audit.Head, err
 		}
 		return v.headsOf(all)
 	}
+	if v.topic != "" {
+		v.a.warn("the nodes do not know where an export ends, so a truncated one is not detected: pass its --heads")
+		return nil, nil
+	}
 	addresses := v.management
 	if len(addresses) == 0 {
 		addresses = strings.Split(v.a.or("127.0.0.1:9600", "PAYHUB_MANAGEMENT_ADDRESS"), ",")
@@ -176,7 +181,8 @@ func (v *auditVerify) headsOf(all []actuator.Acknowledged) (map[int32]audit.Head
 	heads := map[int32]audit.Head{}
 	exporter := v.exporter
 	for _, one := range all {
-		if one.ExporterID == opsstore.ID || one.ExporterID == logarchive.ID || v.exporter != "" && one.ExporterID != v.exporter {
+		hasNoChain := one.ExporterID == opsstore.ID || one.ExporterID == logarchive.ID || eventtopics.IsProgress(one.Metadata)
+		if hasNoChain || v.exporter != "" && one.ExporterID != v.exporter {
 			continue
 		}
 		if exporter != "" && exporter != one.ExporterID {

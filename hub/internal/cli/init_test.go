@@ -140,6 +140,29 @@ func TestInitWritesFurtherAccountSystems(t *testing.T) {
 	}
 }
 
+func TestInitWritesTheOptionsOfKafka(t *testing.T) {
+	other := initInto(t, "--nodes 1")
+	password := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(password, []byte("canary\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	dir := initInto(t, "--nodes 1 --kafka a.invalid:1,b.invalid:1,c.invalid:1 --kafka-retention forever --kafka-ca "+other+"/ca.crt "+
+		"--kafka-sasl SCRAM-SHA-512 --kafka-user payhub --kafka-password-file "+password)
+	text := readInitFile(t, dir, "node-0/payhub.yaml")
+	checkInitConfig(t, text)
+	for _, want := range []string{
+		"forever: true", "replication: 3", "minInSyncReplicas: 2", dir + "/node-0/kafka-ca.crt", `password: "{{secrets.KAFKA_PASSWORD}}"`,
+	} {
+		if strings.Count(text, want) != 2 {
+			t.Errorf("want %s for both exporters in\n%s", want, text)
+		}
+	}
+	if !strings.Contains(readInitFile(t, dir, "node-0/secrets.env"), "PAYHUB_SECRET_KAFKA_PASSWORD='canary'\n") ||
+		readInitFile(t, dir, "node-0/kafka-ca.crt") != readInitFile(t, other, "ca.crt") {
+		t.Error("the node lacks the password or the CA")
+	}
+}
+
 func TestInitNamesWhatIsWrongAndWritesNothing(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--tenants a":                                                   "--postgres is missing",
@@ -154,6 +177,10 @@ func TestInitNamesWhatIsWrongAndWritesNothing(t *testing.T) {
 		"--tenants a --nodes 1 --account-systems a/x=http://u:canary@x": "without a password",
 		"--tenants ../a --nodes 1":                                      `the tenant "../a"`,
 		"--tenants a --nodes 1 --approvers operator":                    `the user "operator" occurs twice`,
+		"--tenants a --nodes 1 --kafka-tls":                             "--kafka is missing",
+		"--tenants a --nodes 1 --kafka k:1 --kafka-retention 7d":        "or forever",
+		"--tenants a --nodes 1 --kafka k:1 --kafka-sasl PLAIN":          "needs --kafka-user",
+		"--tenants a --nodes 1 --kafka k:1 --kafka-ca init_test.go":     "has no certificate",
 		"--tenants a --nodes 1 --backups relative/folder":               "an absolute path",
 	} {
 		dir := filepath.Join(t.TempDir(), "hub")

@@ -159,6 +159,9 @@ func (x examiner) readExporters(ctx context.Context, f *doctor.Facts) error {
 		return err
 	}
 	for _, c := range configured {
+		if c.eventTopics != nil {
+			continue
+		}
 		accepts := func(t record.ValueType, intent record.Intent) bool {
 			return c.accept(&record.Record{Type: record.Event, ValueType: t, Intent: intent, Value: record.NewValue(t)})
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 )
 
 // kafkaTopics checks the topics of each exporter to Kafka. The check of the exporters reports an invalid entry.
@@ -14,12 +15,23 @@ func (x examiner) kafkaTopics(ctx context.Context) (findings []doctor.Finding) {
 	}
 	for _, settings := range x.Exporters {
 		entry, err := ReadExporterEntry(ctx, x.Loaded, settings)
-		if err != nil || entry.Kind != "kafka" {
+		if err != nil {
 			continue
 		}
-		exporter := doctor.KafkaExporter{ID: entry.ID, Chained: true}
-		if exporter.Failure = config.Object(entry.Settings(), &exporter.Settings); exporter.Failure == nil {
-			exporter.Topics, exporter.Failure = exporter.Settings.Inspect(ctx)
+		exporter := doctor.KafkaExporter{ID: entry.ID}
+		var topics []string
+		switch entry.Kind {
+		case "kafka":
+			exporter.Chained, err = true, config.Object(entry.Settings(), &exporter.Settings)
+		case eventtopics.Kind:
+			var s eventtopics.Settings
+			err = config.Object(entry.Settings(), &s)
+			exporter.Settings, topics = s.Kafka(), s.Topics()
+		default:
+			continue
+		}
+		if exporter.Failure = err; err == nil {
+			exporter.Topics, exporter.Failure = exporter.Settings.Inspect(ctx, topics...)
 		}
 		findings = append(findings, doctor.KafkaTopics(&x.Config, exporter)...)
 	}

@@ -52,7 +52,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		if exporters, err = storeExporters(ctx, n, store); err != nil {
 			return nil, err
 		}
-		audit, err := auditExporters(n, keys, sinks)
+		audit, err := configuredExporters(n, keys, store, sinks)
 		return slices.Concat(exporters, audit, archiveExporters(n, keys, c.Backups.Store)), err
 	}
 	partitions, err := n.telemetry.WatchPartitions()

@@ -15,7 +15,9 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment/entry"
 )
 
@@ -56,6 +58,8 @@ type configuredExporter struct {
 	updates  bool
 	required bool // it is never given up
 	sink     func() audit.Sink
+	// eventTopics is set for the kind kafka-events, which has no accept and no sink.
+	eventTopics *eventtopics.Settings
 }
 
 // readExporters validates the entries of exporters. It starts nothing.
@@ -89,9 +93,22 @@ func readExporter(ctx context.Context, c *config.Loaded, settings map[string]any
 	if err != nil {
 		return one, err
 	}
+	return configureExporter(c, entry)
+}
+
+func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExporter, err error) {
+	one.id, one.required, one.payments = entry.ID, entry.Required, entry.Payments
+	if one.masks = c.Mask.Mode == "on"; entry.Mask != nil {
+		one.masks = *entry.Mask
+	}
+	if entry.Kind == eventtopics.Kind {
+		one.eventTopics, err = readEventTopics(c, entry)
+		return one, err
+	}
 	kind, ok := sinkKinds[entry.Kind]
 	if !ok {
-		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, strings.Join(sinkKinds.names(), ", "))
+		kinds := strings.Join(append(sinkKinds.names(), eventtopics.Kind), ", ")
+		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, kinds)
 	}
 	if entry.Kind == "kafka" && entry.Rest["profile"] == "phee" && len(entry.Filter.Include) == 0 {
 		entry.Filter.Include = pheeValueTypes
@@ -105,16 +122,33 @@ func readExporter(ctx context.Context, c *config.Loaded, settings map[string]any
 	if one.updates = entry.PaymentUpdates; one.updates && !entry.Payments {
 		return one, errors.New("paymentUpdates needs payments: true")
 	}
-	if one.masks = c.Mask.Mode == "on"; entry.Mask != nil {
-		one.masks = *entry.Mask
-	}
-	one.id, one.required, one.payments = entry.ID, entry.Required, entry.Payments
 	one.sink, err = kind(entry.Settings())
 	return one, err
 }
 
-// auditExporters returns the engine's exporters for the entries. It opens the audit key, so the data folder must be locked.
-func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]enginenode.Exporter, error) {
+// NewAuditExporter returns an exporter that feeds a sink with the stream of an entry. It may be given all records of the log.
+func NewAuditExporter(c *config.Loaded, entry ExporterEntry, sink audit.Sink, key ed25519.PrivateKey) (*audit.Exporter, error) {
+	one, err := configureExporter(c, entry)
+	if err != nil {
+		return nil, err
+	}
+	return one.auditExporter(c.Mask, sink, key)
+}
+
+func (one configuredExporter) auditExporter(masking config.Mask, sink audit.Sink, key ed25519.PrivateKey) (*audit.Exporter, error) {
+	options := audit.Options{Key: key, Version: gatewayVersion, Payments: one.payments, Updates: one.updates, Keep: one.accept}
+	if one.masks {
+		masker, err := auditMasker(masking, key.Seed())
+		if err != nil {
+			return nil, err
+		}
+		options.Mask = masker.Record
+	}
+	return audit.New(sink, options), nil
+}
+
+// configuredExporters returns the engine's exporters for the entries. It opens the audit key, so the data folder must be locked.
+func configuredExporters(n *node, keys *auditKeys, store *ops.Store, list []configuredExporter) ([]enginenode.Exporter, error) {
 	if err := keys.open(n, len(list) > 0 || n.Backup.ArchivesLog()); err != nil {
 		return nil, failed("start", "audit.key: "+err.Error(), "")
 	}
@@ -123,16 +157,12 @@ func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]engi
 	}
 	var exporters []enginenode.Exporter
 	for _, one := range list {
+		if one.eventTopics != nil {
+			exporters = append(exporters, eventTopicsExporter(n, keys, store, one))
+			continue
+		}
 		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
-			options := audit.Options{Key: key, Version: gatewayVersion, Payments: one.payments, Updates: one.updates, Keep: one.accept}
-			if one.masks {
-				masker, err := auditMasker(n.Mask, key.Seed())
-				if err != nil {
-					return nil, err
-				}
-				options.Mask = masker.Record
-			}
-			return audit.New(one.sink(), options), nil
+			return one.auditExporter(n.Mask, one.sink(), key)
 		}
 		exporters = append(exporters, enginenode.Exporter{
 			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && entry.IsRecord(r) }, Required: one.required,

@@ -71,7 +71,7 @@ var secretName = regexp.MustCompile(`(?i)(passw|secret|token|credential|key)`)
 var notSecret = regexp.MustCompile(`^(publicKey|signKey|verifyKeys|tokenUrl|collectionKeys)$`)
 
 // builtInKinds are the account systems and exporters whose secrets secretName finds.
-var builtInKinds = append([]string{"elasticsearch", "file", "kafka"}, builtInAccountSystems...)
+var builtInKinds = append([]string{"elasticsearch", "file", "kafka", "kafka-events"}, builtInAccountSystems...)
 
 // masked copies a value with the secrets in it covered: fields with a secret's name and
 // passwords in addresses.
