@@ -62,7 +62,30 @@ func measureExporters(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// measureExportedTasks does the same with one-task instances.
+// measureEventTopics compares payments with and without the masked events and actions topics.
+func measureEventTopics(ctx context.Context, b *bench) error {
+	broker, err := kafka.Start(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
+	const exporter = `[{kind: kafka-events, brokers: ["%s"], eventsTopic: events, actionsTopic: actions, mask: true}]`
+	r, err := b.inTurns(
+		func() (result, error) { return b.payOnDev(ctx, "without-event-topics", to(bank.PayeePhone)) },
+		func() (result, error) {
+			return b.payOnDev(ctx, "event-topics", to(bank.PayeePhone), "--exporters", fmt.Sprintf(exporter, broker.Address))
+		},
+	)
+	if err == nil {
+		b.table.add(figure{
+			name: "local payment, events and actions topics: CPU", unit: "ms", value: r[1].cpu, baseline: r[0].cpu, against: "no exporter",
+			target: ratioAtMost(1.05),
+		})
+	}
+	return err
+}
+
+// measureExportedTasks does what measureExporters does with one-task instances.
 func measureExportedTasks(ctx context.Context, b *bench) error {
 	m, err := b.oneTask("benchmark")
 	if err != nil {

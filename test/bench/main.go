@@ -40,6 +40,7 @@ var groups = []group{
 	{"operations", "the highest rate the operations store keeps up with", measureOperations},
 	{"lists", "how far lists are behind at 50 payments/s, filled by the engine and through a real Kafka", measureLists},
 	{"exporters", "payments/s that are kept with an exporter to a real Kafka", measureExporters},
+	{"event-topics", "the CPU that the events and actions topics add to a payment, with a real Kafka", measureEventTopics},
 	{"exported-tasks", "one-task instances/s that are kept with an exporter to a real Kafka", measureExportedTasks},
 	{"backlog", "records/s to a real Kafka after an outage", measureBacklog},
 	{"payments", "payments over HTTP on the built-in ledgers, against the last release and a bare process", measurePayments},
