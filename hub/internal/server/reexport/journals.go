@@ -67,7 +67,8 @@ func (j *journals) dropPartition(ctx context.Context, partition int32) error {
 
 // read returns a journal from its first entry up to the first one that is missing.
 func (j *journals) read(ctx context.Context, owner int64) (entries []record.JournalEntry, err error) {
-	rows, err := j.db.QueryContext(ctx, "SELECT sequence, at, kind, name, ref, variables FROM entries WHERE owner = ? ORDER BY sequence", owner)
+	const query = "SELECT sequence, at, kind, name, ref, variables FROM entries WHERE owner = ? ORDER BY sequence"
+	rows, err := j.db.QueryContext(ctx, query, owner)
 	if err != nil {
 		return nil, err
 	}

@@ -60,10 +60,11 @@ func (a *Archive) Scan(ctx context.Context, head logarchive.Head, period Period)
 		from := s.position + 1
 		err := logarchive.Read(ctx, a.store, head, logarchive.Mark{Position: from}, func(e logarchive.Entry) error { return s.visit(ctx, e) })
 		broken := (*logarchive.BreakError)(nil)
-		isBeforePeriod := errors.As(err, &broken) && s.position >= from && broken.LastGood < period.Since
-		if !isBeforePeriod {
+		isBeforePeriod := errors.As(err, &broken) && broken.LastGood < period.Since && s.span.First.Index == 0
+		if !isBeforePeriod || s.position < from {
 			return s.span, err
 		}
+		s.afterBreak = true
 		// The head does not vouch for what precedes a break.
 		if err := a.journals.dropPartition(ctx, head.Partition); err != nil {
 			return s.span, err
@@ -76,15 +77,17 @@ type scan struct {
 	period   Period
 	span     Span
 	position int64
+	// afterBreak is true until the first entry behind a break is visited.
+	afterBreak bool
 }
 
 func (s *scan) visit(ctx context.Context, e logarchive.Entry) error {
-	followsHole := e.Batch.FirstPosition > s.position+1
+	followsHole := s.afterBreak || e.Batch.FirstPosition > s.position+1
 	if followsHole && s.period.Since > 0 && e.Time >= s.period.Since {
 		const text = "the archive of partition %d lacks records before %s: export from a later time"
 		return fmt.Errorf(text, s.span.Head.Partition, logarchive.FormatTime(e.Time))
 	}
-	s.position = e.Position
+	s.position, s.afterBreak = e.Position, false
 	s.report(e.Mark)
 	if s.period.Until > 0 && e.Time >= s.period.Until {
 		return nil
@@ -122,7 +125,7 @@ func (a *Archive) Export(ctx context.Context, span Span, id string, to export.Ex
 		}
 		last = e.Mark
 		a.report(last)
-		if last.Position >= span.Last.Position {
+		if last.Index >= span.Last.Index {
 			return logarchive.ErrStop
 		}
 		return nil
