@@ -8,34 +8,31 @@ import (
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
-// TenantEvent is an event as the callers of one tenant see it.
-type TenantEvent struct {
-	Tenant string
-	Event
-}
+// Visitor gets an event as the callers of one tenant see it.
+type Visitor func(tenant string, e Event) error
 
-// ReadPartition returns the next events of all tenants in one partition, after a log position and through another. The store must have
+// ReadPartition visits the next events of all tenants in one partition, after a log position and through another. The store must have
 // reached the latter. next is the position to continue after, and equals through at the end.
-func (f Feed) ReadPartition(ctx context.Context, partition int32, after, through int64) (events []TenantEvent, next int64, err error) {
+func (f Feed) ReadPartition(ctx context.Context, partition int32, after, through int64, visit Visitor) (next int64, err error) {
 	blocks, err := f.Log.Blocks(ctx, partition, after+1, blocksPerQuery)
 	if err != nil {
-		return nil, 0, err
+		return 0, err
 	}
 	for _, block := range blocks {
 		stored, err := block.Events()
 		if err != nil {
-			return nil, 0, err
+			return 0, err
 		}
 		for i := range stored {
 			e := &stored[i]
 			if e.Position > through {
-				return events, through, nil
+				return through, nil
 			}
 			if e.Position <= after {
 				continue
 			}
-			if events, err = f.appendForTenants(ctx, events, e); err != nil {
-				return nil, 0, err
+			if err := f.showToTenants(ctx, e, visit); err != nil {
+				return 0, err
 			}
 			next = e.Position
 		}
@@ -43,27 +40,30 @@ func (f Feed) ReadPartition(ctx context.Context, partition int32, after, through
 	if len(blocks) < blocksPerQuery {
 		next = through
 	}
-	return events, next, nil
+	return next, nil
 }
 
-// appendForTenants appends a stored event once for each tenant that sees it.
-func (f Feed) appendForTenants(ctx context.Context, events []TenantEvent, stored *ops.PaymentEvent) ([]TenantEvent, error) {
+// showToTenants visits a stored event once for each tenant that sees it.
+func (f Feed) showToTenants(ctx context.Context, stored *ops.PaymentEvent, visit Visitor) error {
 	if tenant := stored.BatchOf; tenant != "" {
 		e, _, err := showBatch(stored, public.Viewer{Tenant: tenant})
-		return append(events, TenantEvent{tenant, e}), err
+		if err != nil {
+			return err
+		}
+		return visit(tenant, e)
 	}
 	p, err := decodePayment(stored)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for _, tenant := range slices.Compact(slices.Sorted(slices.Values(stored.Tenants))) {
 		e, visible, err := f.showPayment(ctx, stored, p, public.Viewer{Tenant: tenant})
-		if err != nil {
-			return nil, err
+		if err == nil && visible {
+			err = visit(tenant, e)
 		}
-		if visible {
-			events = append(events, TenantEvent{tenant, e})
+		if err != nil {
+			return err
 		}
 	}
-	return events, nil
+	return nil
 }

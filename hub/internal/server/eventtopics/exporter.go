@@ -213,15 +213,14 @@ func (e *Exporter) publishEvents(ctx context.Context) error {
 		e.eventsRead = e.seen.Position
 	}
 	for e.eventsRead < e.seen.Position {
-		events, next, err := e.feed.ReadPartition(ctx, e.partition, e.eventsRead, e.seen.Position)
+		var messages []kafka.Message
+		next, err := e.feed.ReadPartition(ctx, e.partition, e.eventsRead, e.seen.Position, func(tenant string, event feed.Event) error {
+			message, err := e.encoder.event(topic, tenant, event)
+			messages = append(messages, message)
+			return err
+		})
 		if err = cmp.Or(err, e.checkStore(ctx)); err != nil {
 			return err
-		}
-		messages := make([]kafka.Message, len(events))
-		for i, event := range events {
-			if messages[i], err = e.encoder.event(topic, event); err != nil {
-				return err
-			}
 		}
 		e.eventsRead = max(e.eventsRead, next)
 		if err := e.publish(ctx, messages); err != nil {

@@ -1,6 +1,7 @@
 package eventtopics
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -148,10 +150,32 @@ func TestFieldsThatNoPatternFindsAreMasked(t *testing.T) {
 		t.Fatal(err)
 	}
 	const private = "private"
-	e := feed.TenantEvent{Tenant: "green"}
+	var e feed.Event
 	e.Data.ID, e.Data.From.ID, e.Data.To.SubID, e.Data.To.Name, e.Data.Description = "p-1", private, private, private, private
-	message, err := encoder{masker}.event(topic, e)
+	message, err := (&encoder{masker: masker}).event(topic, "green", e)
 	if text := string(message.Value); err != nil || strings.Contains(text, private) || !strings.Contains(text, `"id":"p-1"`) {
 		t.Errorf("got %s, %v", text, err)
+	}
+}
+
+func TestATypedEffectIsMaskedAndMatchesTheSchema(t *testing.T) {
+	const action = `{"processInstanceKey":"1","state":"WAITING","changedAt":1800000000000,"action":{"id":"a","kind":"assign",
+		"by":"ada@bank.example","reason":"ticket 1","at":"2027-01-01T00:00:00Z","targets":[],"approval":true,"effect":"pays private",
+		"typedEffect":{"movements":[{"from":{"role":"suspense","tenantId":"green"},"to":{"account":"private","holder":"private"},
+		"amount":{"amount":"1.00","currency":"USD"}}],"attempts":["credit"],"warnings":[{"code":"PAID_TWICE","transactionId":"p-1"}]}}}`
+	masker, err := mask.New(mask.Options{Fields: []string{"usual", "unlisted"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := (&encoder{masker: masker}).encode(envelope{ID: "1", Type: "action.waiting"}, asVariables, json.RawMessage(action))
+	var value any
+	schema := jsonschema.NewCompiler().MustCompile("../../../../docs/reference/action-event.schema.json")
+	if err := errors.Join(err, json.Unmarshal(text, &value), schema.Validate(value)); err != nil {
+		t.Fatal(err)
+	}
+	for _, readable := range []string{"ada@bank.example", "ticket 1", "suspense", "green", "1.00", "PAID_TWICE", "p-1"} {
+		if !strings.Contains(string(text), readable) || strings.Contains(string(text), "private") {
+			t.Fatalf("%s is masked, or personal data is not: %s", readable, text)
+		}
 	}
 }

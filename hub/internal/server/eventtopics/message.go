@@ -3,8 +3,8 @@ package eventtopics
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,9 +32,10 @@ const (
 
 type encoder struct {
 	masker *mask.Masker // nil masks nothing
+	buffer bytes.Buffer
 }
 
-func (c encoder) event(topic string, e feed.TenantEvent) (kafka.Message, error) {
+func (c *encoder) event(topic, tenant string, e feed.Event) (kafka.Message, error) {
 	subject, data := e.Data.ID, any(&e.Data)
 	if e.Batch != nil {
 		subject, data = e.Batch.ID, e.Batch
@@ -42,44 +43,43 @@ func (c encoder) event(topic string, e feed.TenantEvent) (kafka.Message, error) 
 	c.maskParty(&e.Data.From)
 	c.maskParty(&e.Data.To)
 	value, err := c.encode(envelope{e.ID, e.Type, e.Timestamp}, asPayment, data)
-	return kafka.Message{Topic: topic, Key: []byte(e.Tenant + "/" + subject), Value: value}, err
+	return kafka.Message{Topic: topic, Key: []byte(tenant + "/" + subject), Value: value}, err
 }
 
 // maskParty gives a party's identifiers the treatment that they have in records. The masker takes a field named id for harmless.
-func (c encoder) maskParty(p *public.Party) {
+func (c *encoder) maskParty(p *public.Party) {
 	if c.masker != nil {
 		p.ID, p.SubID = c.masker.Value("partyIdentifier", p.ID), c.masker.Value("partySubIdOrType", p.SubID)
 	}
 }
 
 // action masks an action as the audit stream masks the variables that it consists of.
-func (c encoder) action(topic string, a ops.Action) (kafka.Message, error) {
+func (c *encoder) action(topic string, a ops.Action) (kafka.Message, error) {
 	id := uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "action %s %d %s", a.Action.ID, a.ChangedAt, a.State))
 	head := envelope{id.String(), "action." + strings.ToLower(string(a.State)), time.UnixMilli(a.ChangedAt).UTC()}
 	value, err := c.encode(head, asVariables, a)
 	return kafka.Message{Topic: topic, Key: []byte(a.Action.ID), Value: value}, err
 }
 
-func (c encoder) encode(head envelope, maskAs string, data any) ([]byte, error) {
-	text, err := json.Marshal(data)
-	if err == nil && c.masker != nil {
-		text, err = c.mask(maskAs, text)
-	}
-	if err != nil {
+func (c *encoder) encode(head envelope, maskAs string, data any) ([]byte, error) {
+	start := `{"` + maskAs + `":`
+	c.buffer.Reset()
+	c.buffer.WriteString(start)
+	if err := json.NewEncoder(&c.buffer).Encode(data); err != nil {
 		return nil, fmt.Errorf("encode the event %s: %w", head.ID, err)
+	}
+	c.buffer.WriteByte('}')
+	text := c.buffer.Bytes()
+	if c.masker != nil {
+		text = c.masker.JSON(text)
+	}
+	text, isObject := bytes.CutPrefix(text, []byte(start))
+	if !isObject {
+		return nil, fmt.Errorf("the event %s is nested too deeply to be masked", head.ID)
 	}
 	value, err := json.Marshal(head)
 	if err != nil {
 		return nil, err
 	}
-	return fmt.Appendf(nil, `%s,"data":%s}`, value[:len(value)-1], text), nil
-}
-
-func (c encoder) mask(member string, text []byte) ([]byte, error) {
-	start := []byte(`{"` + member + `":`)
-	masked, ok := bytes.CutPrefix(c.masker.JSON(fmt.Appendf(nil, "%s%s}", start, text)), start)
-	if !ok {
-		return nil, errors.New("it is nested too deeply to be masked")
-	}
-	return masked[:len(masked)-1], nil
+	return slices.Concat(value[:len(value)-1], []byte(`,"data":`), bytes.TrimSuffix(text, []byte("\n}")), []byte("}")), nil
 }
