@@ -49,12 +49,13 @@ func (e *examination) deniedTopic(x KafkaExporter, t kafka.TopicState) {
 
 func (e *examination) topicRetention(x KafkaExporter, t kafka.TopicState) {
 	wanted, setting := wantedRetention(e.Config, x.Settings.Create)
-	millis, period := wanted.Milliseconds(), wanted.String()
+	// The shell computes the milliseconds, because so long a number would be masked as a phone number.
+	millis, period := fmt.Sprintf("$((%d*3600*1000))", (wanted+time.Hour-1)/time.Hour), wanted.String()
 	if wanted == 0 {
-		millis, period = -1, "forever"
+		millis, period = "-1", "forever"
 	}
-	if t.RetentionMillis >= 0 && (wanted == 0 || t.RetentionMillis < millis) {
-		e.find("kafka", Warning, alterTopic(x, t, fmt.Sprint("retention.ms=", millis)),
+	if t.RetentionMillis >= 0 && (wanted == 0 || t.RetentionMillis < wanted.Milliseconds()) {
+		e.find("kafka", Warning, alterTopic(x, t, "retention.ms="+millis),
 			"The Kafka topic %s deletes records after %s, but %s is %s.", t.Name, time.Duration(t.RetentionMillis)*time.Millisecond, setting, period)
 	}
 	if t.RetentionBytes >= 0 {

@@ -7,13 +7,15 @@ import (
 
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 func TestEachLossySettingOfATopicHasItsCommand(t *testing.T) {
-	c := &config.Config{Backup: config.Backup{Store: "/backups", Archive: "log", ArchiveRetention: time.Hour}}
+	const retention = 87600 * time.Hour
+	c := &config.Config{Backup: config.Backup{Store: "/backups", Archive: "log", ArchiveRetention: retention}}
 	for want, change := range map[string]func(*KafkaExporter, *kafka.TopicState){
 		"":                             func(x *KafkaExporter, s *kafka.TopicState) { x.Chained, s.Compacted = false, true },
-		"retention.ms=3600000":         func(_ *KafkaExporter, s *kafka.TopicState) { s.RetentionMillis-- },
+		"ms=$((87600*3600*1000))":      func(_ *KafkaExporter, s *kafka.TopicState) { s.RetentionMillis-- },
 		"retention.ms=-1":              func(x *KafkaExporter, _ *kafka.TopicState) { x.Settings.Create.Forever = true },
 		"retention.bytes=-1":           func(_ *KafkaExporter, s *kafka.TopicState) { s.RetentionBytes = 1 << 30 },
 		"cleanup.policy=delete":        func(_ *KafkaExporter, s *kafka.TopicState) { s.Compacted = true },
@@ -22,10 +24,11 @@ func TestEachLossySettingOfATopicHasItsCommand(t *testing.T) {
 		"DescribeConfigs --topic t":    func(_ *KafkaExporter, s *kafka.TopicState) { *s = kafka.TopicState{Name: "t", Denied: true} },
 	} {
 		x := KafkaExporter{ID: "audit", Chained: true, Settings: kafka.Settings{Brokers: []string{"broker.invalid:9092"}}}
-		x.Topics = []kafka.TopicState{{Name: "t", Replicas: 3, MinInSyncReplicas: 2, RetentionMillis: 3_600_000, RetentionBytes: -1}}
+		x.Topics = []kafka.TopicState{{Name: "t", Replicas: 3, MinInSyncReplicas: 2, RetentionBytes: -1}}
+		x.Topics[0].RetentionMillis = retention.Milliseconds()
 		change(&x, &x.Topics[0])
 		got := KafkaTopics(c, x)
-		if want == "" && len(got) > 0 || want != "" && (len(got) != 1 || !strings.Contains(got[0].Fix, want)) {
+		if want == "" && len(got) > 0 || want != "" && (len(got) != 1 || !strings.Contains(mask.Text(got[0].Fix), want)) {
 			t.Errorf("want %q, got %+v", want, got)
 		}
 	}
