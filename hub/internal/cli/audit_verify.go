@@ -212,7 +212,7 @@ func printReport(w io.Writer, r *verify.Report) {
 			fmt.Fprintf(w, ", %d known to be delivered", s.Head)
 		}
 		fmt.Fprintf(w, " (%d records read)\n", s.Items)
-		if s.Since > 0 {
+		if s.Complete && s.Since > 0 {
 			fmt.Fprintln(w, "  verified since", logarchive.FormatTime(s.Since))
 		}
 		if s.Unverified > 0 {
