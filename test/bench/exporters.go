@@ -62,24 +62,31 @@ func measureExporters(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// measureEventTopics compares payments with and without the masked events and actions topics.
+// measureEventTopics compares what `payhub init --kafka` sets up with the same without the events and actions topics.
 func measureEventTopics(ctx context.Context, b *bench) error {
 	broker, err := kafka.Start(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
-	const exporter = `[{kind: kafka-events, brokers: ["%s"], eventsTopic: events, actionsTopic: actions, mask: true}]`
-	r, err := b.inTurns(
-		func() (result, error) { return b.payOnDev(ctx, "without-event-topics", to(bank.PayeePhone)) },
-		func() (result, error) {
-			return b.payOnDev(ctx, "event-topics", to(bank.PayeePhone), "--exporters", fmt.Sprintf(exporter, broker.Address))
-		},
-	)
+	const removeTopics = `/^  - id: events$/,/^      retention:/d`
+	var rounds []variant
+	for _, edit := range []string{removeTopics, ""} {
+		s, err := install(ctx, b, setup{flags: "--kafka " + broker.Address, edit: edit})
+		if err != nil {
+			return err
+		}
+		defer s.end()
+		if _, err := s.round(ctx); err != nil { // The first round only warms up.
+			return err
+		}
+		rounds = append(rounds, func() (result, error) { return s.round(ctx) })
+	}
+	r, err := b.inTurns(rounds...)
 	if err == nil {
 		b.table.add(figure{
-			name: "local payment, events and actions topics: CPU", unit: "ms", value: r[1].cpu, baseline: r[0].cpu, against: "no exporter",
-			target: ratioAtMost(1.05),
+			name: "production with the events and actions topics: CPU of all nodes", unit: "ms", value: r[1].cpu, baseline: r[0].cpu,
+			against: "without them", target: ratioAtMost(1.05),
 		})
 	}
 	return err

@@ -29,11 +29,15 @@ type installation struct {
 	dir      string
 	database *ledgertest.Postgres
 	made     float64 // payments of all rounds
+	setup    setup
 }
 
+// setup has further flags of init, and a sed script that edits each node's configuration.
+type setup struct{ flags, edit string }
+
 // install starts a new installation in which each caller has an account at both banks. The caller ends it.
-func install(ctx context.Context, b *bench) (_ *installation, err error) {
-	s := &installation{bench: b}
+func install(ctx context.Context, b *bench, with setup) (_ *installation, err error) {
+	s := &installation{bench: b, setup: with}
 	if s.dir, err = os.MkdirTemp(b.folder, "init-"); err != nil {
 		return nil, err
 	}
@@ -74,11 +78,11 @@ func (s *installation) writeFiles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	const script = `"$HUB" init . --first-port %d --tenants %s --postgres '%s' >/dev/null
-		sed -i 's/^    kind: file$/&\n    fileMiB: 2/' node-*/payhub.yaml
+	const script = `"$HUB" init . --first-port %d --tenants %s --postgres '%s' %s >/dev/null
+		sed -i -e 's/^    kind: file$/&\n    fileMiB: 2/' -e '%s' node-*/payhub.yaml
 		ln -s "$HUB" payhub
 		cat schemas.sql`
-	schemas, err := s.shell(ctx, fmt.Sprintf(script, port, strings.Join(banks[:], ","), s.database.URL("")))
+	schemas, err := s.shell(ctx, fmt.Sprintf(script, port, strings.Join(banks[:], ","), s.database.URL(""), s.setup.flags, s.setup.edit))
 	if err != nil {
 		return err
 	}

@@ -56,7 +56,7 @@ func payOnInstallations(ctx context.Context, b *bench) ([]result, error) {
 	var before [2]usage
 	var rounds []variant
 	for i, side := range []*bench{b, release} {
-		s, err := install(ctx, side)
+		s, err := install(ctx, side, setup{})
 		if err != nil {
 			return nil, err
 		}
