@@ -141,6 +141,7 @@ func TestInitWritesFurtherAccountSystems(t *testing.T) {
 }
 
 func TestInitWritesTheOptionsOfKafka(t *testing.T) {
+	t.Setenv("PAYHUB_SECRET_KAFKA_PASSWORD", "canary")
 	other := initInto(t, "--nodes 1")
 	password := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(password, []byte("canary\n"), 0o600); err != nil {
