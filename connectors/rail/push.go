@@ -24,6 +24,11 @@ type Push struct {
 	Amount *money.Amount
 	// ReturnedInFull goes with Returned, in place of the return's amount.
 	ReturnedInFull bool
+	// Payee goes with Done in a [Response], and is the account that the provider says it has paid. It may be empty.
+	Payee string
+	// Implied goes with Done in a [Response], if the member has that status only as a part of the whole. It then pays no member that
+	// was ever rejected or put in doubt.
+	Implied bool
 }
 
 // Validate returns an error if payhub cannot use the push.

@@ -14,6 +14,12 @@ type StatementReader interface {
 	Statement(ctx context.Context, from, to time.Time) (Statement, error)
 }
 
+// StatementFinder is a [StatementReader] whose statements are among the files of its [Mailbox]. Many providers give a file out only
+// once, so payhub calls FindStatement in place of Statement, with the copies that it has stored.
+type StatementFinder interface {
+	FindStatement(ctx context.Context, files Mailbox, from, to time.Time) (Statement, error)
+}
+
 // Statement is what has moved in a period.
 type Statement struct {
 	Movements []Movement
@@ -30,6 +36,10 @@ type Movement struct {
 	Original string
 	// Amount is negative for money that has left the account.
 	Amount money.Amount
+	// Submission is set in place of Reference if the provider has debited one sum for the members of a [Submission].
+	Submission string
+	// Payee is the account that a debit has paid. It may be empty.
+	Payee string
 }
 
 // MovementKind says why money has moved.

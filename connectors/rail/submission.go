@@ -108,10 +108,16 @@ type Response struct {
 	// Submission is the id. It is empty if the file names only members, as a statement or a return may. Only Members counts then.
 	Submission string
 	SubmissionResult
+	// Booked is true if Members are entries of the tenant's account, and not statuses. The debit of a rejected member then waits for
+	// its credit, because some providers debit each member first.
+	Booked bool
+	// Movements are the entries that Members does not describe in full: one debit for a submission, and each credit that has a
+	// member as its Reference.
+	Movements []Movement
 }
 
 // Mailbox is a [FileExchanger] that fetches the provider's files. payhub polls it at [Capabilities.PollEvery], by default each minute,
-// and handles each content once. It never deletes a file.
+// stores each file before it reads it, and handles each content once. It never deletes a file.
 type Mailbox interface {
 	// ListFiles returns the names of the complete files, oldest first. A name must keep its content.
 	ListFiles(ctx context.Context) (names []string, err error)
