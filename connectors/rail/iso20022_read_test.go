@@ -98,7 +98,15 @@ func describeResponses(responses []rail.Response) string {
 			if m.Amount != nil {
 				part += " " + m.Amount.String()
 			}
-			parts = append(parts, part)
+			if m.Implied {
+				part += " implied"
+			}
+			parts = append(parts, strings.TrimSpace(part+" "+m.Payee))
+		}
+		for _, m := range r.Movements {
+			if m.Submission != "" {
+				parts = append(parts, fmt.Sprint("sum of ", m.Submission, " ", m.ProviderReference, " ", m.Amount))
+			}
 		}
 	}
 	return strings.Join(parts, "; ")
@@ -122,6 +130,8 @@ func zipOf(t *testing.T, files ...string) string {
 
 func TestTheResponsesOfABankAreRead(t *testing.T) {
 	const tenFifty = `<Amt Ccy="EUR">10.50</Amt>`
+	const instructed = `<OrgnlTxRef><Amt><InstdAmt Ccy="EUR">9</InstdAmt></Amt></OrgnlTxRef>`
+	const creditor = "<RltdPties><CdtrAcct><Id><Othr><Id>12 34</Id></Othr></Id></CdtrAcct></RltdPties>"
 	paid := camtEntry("10.50 DBIT BOOK B1", camtDetails(endToEnd(1), ""))
 	own := func(entries ...string) string { return camt("Ntfctn", ownIBAN, entries...) }
 	batch := own(camtEntry("21.00 DBIT BOOK B1", camtDetails(endToEnd(1), tenFifty), camtDetails(endToEnd(2), tenFifty)))
@@ -157,6 +167,11 @@ func TestTheResponsesOfABankAreRead(t *testing.T) {
 		{camt("Stmt", payeeIBAN, camtEntry("10.50 CRDT BOOK B1", camtDetails(endToEnd(1), returnInfo))), ""},
 		// The two reports of one partial return are equal, so that payhub books it once.
 		{own(camtEntry("4.00 CRDT BOOK B9", camtDetails(endToEnd(1), returnInfo))), "1 returned 4.00 EUR AC04"},
+		{strings.Replace(pain002("ACSC", "", "", ""), "</TxInfAndSts>", instructed+"</TxInfAndSts>", 1), "S1 done; 1 done 9.00 EUR implied"},
+		{own(camtEntry("21.00 DBIT BOOK B1", "<Btch><MsgId>M7</MsgId><PmtInfId> S1 </PmtInfId></Btch>")), "sum of S1 B1 -21.00 EUR"},
+		{own(camtEntry("21.50 DBIT BOOK B1", "<TxDtls><Refs><MsgId>S1</MsgId></Refs>"+feeOf50+"</TxDtls>")), "sum of S1 B1 -21.00 EUR"},
+		{own(camtEntry("10.50 DBIT BOOK B1", "<Btch><MsgId>S1</MsgId></Btch>", camtDetails("CUT", ""))), ""},
+		{own(camtEntry("10.50 DBIT BOOK B1", camtDetails(endToEnd(1), creditor))), "1 done B1 10.50 EUR 1234"},
 		{pacs004(returnOf1), "1 returned 4.00 EUR AC04"},
 		{zipOf(t, pain002("ACCP", ""), own(paid)), "S1 pending; 1 done B1 10.50 EUR"},
 	} {
@@ -175,6 +190,7 @@ func TestAnUnclearStatusReportPutsItsSubmissionInDoubt(t *testing.T) {
 		{pain002("RJCT NARR", "", "RJCT"), `reason "NARR", which may mean a duplicate: about …`},
 		{pain002("RJCT", ""), "without a reason code"},
 		{unparsed("", "Cannot parse in/S1.xml"), "Cannot parse"},
+		{unparsed("S1.xml", "Payee Zoë van Dijk is unknown."), "OrgnlMsgId: Payee … is unknown."},
 		{unparsed("NOTPROVIDED", "acme_S1.XML"), "RJCT FF01"},
 		{unparsed("S1.xml", ""), "without its OrgnlMsgId"},
 		{pain002("RJCT FF01", "", "ACSC"), "contradicts"},

@@ -18,15 +18,20 @@ const longestDay = 25 * time.Hour
 // indexed has the pages of a file without their movements.
 type indexed []message.Page
 
-// Statement implements rail.StatementReader. It returns the camt.053 of the bank's day that is in the middle of the period.
+// Statement implements rail.StatementReader.
 func (c *connected) Statement(ctx context.Context, from, to time.Time) (rail.Statement, error) {
+	return c.FindStatement(ctx, c, from, to)
+}
+
+// FindStatement implements rail.StatementFinder. It returns the camt.053 of the bank's day that is in the middle of the period.
+func (c *connected) FindStatement(ctx context.Context, files rail.Mailbox, from, to time.Time) (rail.Statement, error) {
 	zone, err := time.LoadLocation(c.rules.Calendar.Zone)
 	if err != nil || to.Sub(from) > longestDay {
 		return rail.Statement{}, errors.Join(err, errors.New("the bank has statements only for single days"))
 	}
 	noon := from.Add(to.Sub(from) / 2).In(zone)
 	day := noon.Format(time.DateOnly)
-	pages, others, err := c.pagesOf(ctx, day)
+	pages, others, err := c.pagesOf(ctx, files, day)
 	switch {
 	case err != nil:
 		return rail.Statement{}, err
@@ -39,8 +44,8 @@ func (c *connected) Statement(ctx context.Context, from, to time.Time) (rail.Sta
 }
 
 // pagesOf returns the distinct pages of a day, and the balances of other days. It fetches each file of another day only once.
-func (c *connected) pagesOf(ctx context.Context, day string) (pages, others []message.Page, _ error) {
-	names, err := c.transport.List(ctx)
+func (c *connected) pagesOf(ctx context.Context, files rail.Mailbox, day string) (pages, others []message.Page, _ error) {
+	names, err := files.ListFiles(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -55,7 +60,7 @@ func (c *connected) pagesOf(ctx context.Context, day string) (pages, others []me
 			others = append(others, known...)
 			continue
 		}
-		file, err := c.transport.Fetch(ctx, name)
+		file, err := files.FetchFile(ctx, name)
 		if err != nil {
 			return nil, nil, err
 		}

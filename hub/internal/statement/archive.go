@@ -31,9 +31,9 @@ func readArchive(content []byte, budget *filelimit.Budget, visit func(Row) error
 		if f.FileInfo().IsDir() || strings.HasPrefix(path.Base(f.Name), ".") { // macOS adds hidden files
 			continue
 		}
-		var rows []Row
+		var rows []*Row
 		one, err := readMember(f, budget, func(r Row) error {
-			rows = append(rows, r)
+			rows = append(rows, &r)
 			return nil
 		})
 		if err != nil {
@@ -50,7 +50,7 @@ func readArchive(content []byte, budget *filelimit.Budget, visit func(Row) error
 		ofPage := !isCopy && slices.ContainsFunc(one.pages, func(a *account) bool { return a.isPage })
 		for _, r := range rows {
 			r.File, r.OfPage = f.Name, ofPage
-			if err := visit(r); err != nil {
+			if err := visit(*r); err != nil {
 				return all, err
 			}
 		}
@@ -85,7 +85,7 @@ type member struct {
 
 // add reports whether a file repeats an earlier one, in the same or in another format. Two pages with the same balances and other rows
 // are no copies.
-func (c copies) add(file Summary, rows []Row) (isCopy bool) {
+func (c copies) add(file Summary, rows []*Row) (isCopy bool) {
 	m, balances, digest := member{format: file.Format}, "", sha256.New()
 	for _, a := range file.pages {
 		m.isPage = m.isPage || a.isPage

@@ -174,8 +174,9 @@ func (c *camtReader) readEntry(e isoxml.Entry, line int) error {
 		return err
 	}
 	c.summary.check(line, "amount of the batch entry", booking.Amount, booking.Sum)
-	if len(booking.Parts) > 1 { // Each row gets a copy of the entry's text.
-		const recordBytes = 500
+	if len(booking.Parts) > 1 {
+		entry.PartOf = firstReference(e.ServicerReference)
+		const recordBytes = 500 // Each row gets a copy of the entry's text.
 		if err := c.budget.AddRecords(len(booking.Parts) * (len(e.Text) / recordBytes)); err != nil {
 			return err
 		}
@@ -202,6 +203,10 @@ func camtRow(r Row, e isoxml.Entry, part isoxml.Part) Row {
 	r.Receipt = cmp.Or(r.EntryID, firstReference(r.References...))
 	if own := rail.ExpandReference(strings.TrimSpace(refs.EndToEnd)); r.Kind == Reversal && own != strings.TrimSpace(refs.EndToEnd) {
 		r.addReferences(rail.ReturnReference(own))
+	}
+	r.addReferences(part.Batch)
+	if r.Amount.Minor < 0 {
+		r.Payee = d.Creditor.ID()
 	}
 	r.addText(strings.TrimSpace(strings.Join(append(d.Texts, e.Text), " ")))
 	r.suggest(kindOf(Camt, e.Text, r.Amount))

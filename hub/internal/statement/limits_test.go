@@ -42,7 +42,9 @@ func TestAFileBeyondALimitIsRejectedWithinACapOnMemory(t *testing.T) {
 	const worksheet = "xl/worksheets/sheet1.xml"
 	longString := "<sst><si/><si><t>" + many("x", 1<<20) + "</t></si></sst>"
 	for _, c := range [][2]string{
-		{packed(t, "a", "<Stmt><Ntry>"+many("<NtryDtls>"+many("<TxDtls/>", 1000)+"</NtryDtls>", 2000)), "500000 records"},
+		{packed(t, "a", "<Stmt>"+many("<Ntry>"+many("<TxDtls/>", 1000)+"</Ntry>", 2000)), "500000 records"},
+		{packed(t, "a", "<Stmt><Ntry>"+many("<NtryDtls>"+many("<TxDtls/>", 1000)+"</NtryDtls>", 2000)), "100000 elements TxDtls"},
+		{packed(t, "a", "<Stmt><Ntry>"+many("<Ustrd/>", 1_000_000)), "500000 elements Ustrd"},
 		{packed(t, "a", many("<Stmt/>", 30_000), "b", many("<Stmt/>", 30_000)), "500000 records"},
 		{many("<a/>", 7_000_000), "6500000 XML elements"},
 		{packed(t, strings.Split(many("a/,,", 10_000)+"a/,", ",")...), "10000 parts"},

@@ -29,9 +29,9 @@ func ReadRail(s rail.Statement, date string, visit func(Row) error) (Summary, er
 				return summary, fmt.Errorf("statement: movement %d: %w", i+1, err)
 			}
 		}
-		row := Row{Line: i + 1, Amount: m.Amount, Directed: true, Kind: kind, Date: date}
+		row := Row{Line: i + 1, Amount: m.Amount, Directed: true, Kind: kind, Date: date, Parties: Parties{Payee: m.Payee}}
 		row.Receipt, row.EntryID = firstReference(m.ProviderReference, m.Reference, m.Original), m.ProviderReference
-		row.addReferences(m.Original, m.ProviderReference, m.Reference)
+		row.addReferences(m.Original, m.ProviderReference, m.Reference, m.Submission)
 		if err := visit(row); err != nil {
 			return summary, err
 		}

@@ -30,6 +30,8 @@ type Row struct {
 	// Receipt is the reference that the file declares as the row's own. EntryID is set if the provider gives each entry an id.
 	Receipt string `json:"receipt,omitempty"`
 	EntryID string `json:"entryId,omitempty"`
+	// PartOf is the id of the batch entry that it is a transaction of. Another file may list that entry as one sum.
+	PartOf string `json:"partOf,omitempty"`
 	// Account is the one at the provider, if the file names it.
 	Account string `json:"account,omitempty"`
 	// Amount is positive for money that the holder of the statement received. Unless Directed is set, the file does not say so, and
@@ -49,13 +51,20 @@ type Row struct {
 	// Date is as the file writes it.
 	Date string `json:"date,omitempty"`
 
-	// Sender and Receiver are institutions, in a scheme's report.
-	Sender   string `json:"-"`
-	Receiver string `json:"-"`
+	Parties
 	// Text is the description. It may hold personal data.
 	Text string `json:"text,omitempty"`
 	// order is that of its file's dates.
 	order DateOrder
+}
+
+// Parties are those of a row, as far as its file names them.
+type Parties struct {
+	// Sender and Receiver are institutions, in a scheme's report.
+	Sender   string `json:"-"`
+	Receiver string `json:"-"`
+	// Payee is the account that a debit has paid.
+	Payee string `json:"payee,omitempty"`
 }
 
 // Status is what a statement says became of a movement.

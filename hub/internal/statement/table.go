@@ -262,7 +262,8 @@ func (t *table) currencyOf(row sheet.Row) (money.Currency, error) {
 }
 
 func (t *table) parse(row sheet.Row) (r Row, err error) {
-	r = Row{Line: row.Line, Date: t.date(row), order: t.order, Sender: t.cell(row, "sender"), Receiver: t.cell(row, "receiver")}
+	r = Row{Line: row.Line, Date: t.date(row), order: t.order}
+	r.Sender, r.Receiver = t.cell(row, "sender"), t.cell(row, "receiver")
 	beyond := row.Cells[min(len(row.Cells), len(t.header.Cells)):]
 	if t.format.Separator != 0 && strings.Join(beyond, "") != "" {
 		return r, errors.New("it has more cells than the header: put values that contain the separator into quotes")

@@ -15,6 +15,9 @@ type Account struct {
 	Other string `xml:"Id>Othr>Id"`
 }
 
+// ID returns the account's IBAN or number without spaces.
+func (a Account) ID() string { return strings.Join(strings.Fields(cmp.Or(a.IBAN, a.Other)), "") }
+
 // Balance is the element Bal.
 type Balance struct {
 	Type      string `xml:"Tp>CdOrPrtry>Cd"`
@@ -35,17 +38,28 @@ type Entry struct {
 		Text string `xml:",chardata"` // before version 7
 		Code string `xml:"Cd"`
 	} `xml:"Sts"`
-	Date      string        `xml:"BookgDt>Dt"`
-	Time      string        `xml:"BookgDt>DtTm"`
-	SubFamily string        `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
-	Charges   []Charges     `xml:"Chrgs"`
-	Details   []Transaction `xml:"NtryDtls>TxDtls"`
-	Text      string        `xml:"AddtlNtryInf"`
+	Date      string         `xml:"BookgDt>Dt"`
+	Time      string         `xml:"BookgDt>DtTm"`
+	SubFamily string         `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
+	Charges   []Charges      `xml:"Chrgs"`
+	Batch     Batch          `xml:"NtryDtls>Btch"`
+	Details   []*Transaction `xml:"NtryDtls>TxDtls"`
+	Text      string         `xml:"AddtlNtryInf"`
 }
+
+// Batch has the ids that the account's holder has given to a file of payments, and to its block.
+type Batch struct {
+	Message string `xml:"MsgId"`
+	Block   string `xml:"PmtInfId"`
+}
+
+// id prefers that of the block, because a bank may put its own into MsgId.
+func (b Batch) id() string { return cmp.Or(strings.TrimSpace(b.Block), strings.TrimSpace(b.Message)) }
 
 // Transaction is the element TxDtls.
 type Transaction struct {
 	References struct {
+		Batch
 		EndToEnd    string `xml:"EndToEndId"`
 		UETR        string `xml:"UETR"`
 		Instruction string `xml:"InstrId"`
@@ -58,6 +72,7 @@ type Transaction struct {
 	Instructed Amount    `xml:"AmtDtls>InstdAmt>Amt"`
 	Indicator  string    `xml:"CdtDbtInd"`
 	Charges    []Charges `xml:"Chrgs"`
+	Creditor   Account   `xml:"RltdPties>CdtrAcct"`
 	Structured []string  `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
 	Texts      []string  `xml:"RmtInf>Ustrd"`
 	Return     *struct {
@@ -132,8 +147,10 @@ type Part struct {
 	Fee int64
 	// IDs are the bank's references for this part alone, best first. They may be empty or placeholders.
 	IDs     []string
-	Details Transaction
-	// SharedCharge is true for the charge of a whole batch entry, which has no Details.
+	Details *Transaction
+	// Batch is the id of a file of payments, if the part names that and no payment of its own.
+	Batch string
+	// SharedCharge is true for the charge of a whole batch entry, whose Details are empty.
 	SharedCharge bool
 }
 
@@ -149,18 +166,19 @@ func (e Entry) Read() (b Booking, err error) {
 	default:
 		return b, fmt.Errorf("the status %.20q of the entry is unknown", status)
 	}
-	lacksAmount := func(d Transaction) bool { return cmp.Or(d.Amount, d.OldAmount).Currency != e.Amount.Currency }
+	lacksAmount := func(d *Transaction) bool { return cmp.Or(d.Amount, d.OldAmount).Currency != e.Amount.Currency }
 	if len(e.Details) > 1 && !slices.ContainsFunc(e.Details, lacksAmount) {
 		return e.split(b)
 	}
 	var only Transaction
 	if len(e.Details) == 1 {
-		only = e.Details[0]
+		only = *e.Details[0]
 	}
 	if len(only.Charges) == 0 {
 		only.Charges = e.Charges
 	}
-	whole, err := e.part(only, b.Amount, e.ServicerReference, only.References.Servicer)
+	only.References.Batch = cmp.Or(e.Batch, only.References.Batch)
+	whole, err := e.part(&only, b.Amount, e.ServicerReference, only.References.Servicer)
 	b.Parts, b.Sum = []Part{whole}, b.Amount
 	return b, err
 }
@@ -192,15 +210,19 @@ func (e Entry) split(b Booking) (Booking, error) {
 			b.Parts[i].Amount.Minor -= b.Parts[i].Fee
 		}
 	case shared:
-		b.Parts = append(b.Parts, Part{Kind: Charge, Amount: money.Amount{Minor: -shared, Currency: sum.Currency}, SharedCharge: true})
+		charge := money.Amount{Minor: -shared, Currency: sum.Currency}
+		b.Parts = append(b.Parts, Part{Kind: Charge, Amount: charge, Details: &Transaction{}, SharedCharge: true})
 	default:
 		b.Sum = sum
 	}
 	return b, err
 }
 
-func (e Entry) part(d Transaction, amount money.Amount, ids ...string) (p Part, err error) {
+func (e Entry) part(d *Transaction, amount money.Amount, ids ...string) (p Part, err error) {
 	p = Part{Kind: kinds[strings.TrimSpace(e.SubFamily)], Amount: amount, IDs: ids, Details: d}
+	if own := strings.TrimSpace(d.References.EndToEnd); own == "" || own == "NOTPROVIDED" || own == d.References.id() {
+		p.Batch = d.References.id()
+	}
 	if d.Return != nil || e.Reversal && p.Kind == Payment {
 		p.Kind = Reversal
 	}

@@ -1,6 +1,9 @@
 package isoxml
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // IBANPattern is the form of an IBAN without spaces.
 const IBANPattern = `[A-Z]{2}[0-9]{2}[A-Z0-9]{11,30}`
@@ -22,4 +25,15 @@ func ValidIBAN(iban string) bool {
 		}
 	}
 	return rest == 1
+}
+
+var separators = strings.NewReplacer(" ", "", "-", "", ".", "")
+
+// AreOtherAccounts reports whether two texts have the same form, and name different accounts. The forms are a valid IBAN, and a number
+// of one length. Banks also mask, pad and convert an account's number, and such a text proves nothing.
+func AreOtherAccounts(a, b string) bool {
+	a, b = strings.ToUpper(separators.Replace(a)), strings.ToUpper(separators.Replace(b))
+	areIBANs := ValidIBAN(a) && ValidIBAN(b)
+	areNumbers := len(a) == len(b) && strings.Trim(a+b, "0123456789") == ""
+	return a != b && (areIBANs || areNumbers)
 }

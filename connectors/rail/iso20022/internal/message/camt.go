@@ -2,6 +2,7 @@ package message
 
 import (
 	"cmp"
+	"encoding/xml"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +18,60 @@ type accountReport struct {
 	Account  isoxml.Account   `xml:"Acct"`
 	Until    string           `xml:"FrToDt>ToDtTm"`
 	Balances []isoxml.Balance `xml:"Bal"`
-	Entries  []isoxml.Entry   `xml:"Ntry"`
+	Entries  entries          `xml:"Ntry"`
+}
+
+// entries has what the booked entries in a currency say. It keeps no entry itself, which would take several times the memory.
+type entries struct {
+	currency  money.Currency
+	count     int
+	movements []rail.Movement
+	news      rail.Response
+	// debitsPayout is true if an entry in any currency does.
+	debitsPayout bool
+	// err is that of the first wrong entry. It counts only for the tenant's account, which may follow the entries.
+	err error
+}
+
+// UnmarshalXML adds one entry.
+func (all *entries) UnmarshalXML(decoder *xml.Decoder, start xml.StartElement) error {
+	var entry isoxml.Entry
+	if err := decoder.DecodeElement(&entry, &start); err != nil {
+		return err
+	}
+	all.count++
+	all.debitsPayout = all.debitsPayout || debitsPayout(entry)
+	if all.err == nil {
+		all.err = all.add(entry)
+	}
+	return nil
+}
+
+func (all *entries) add(entry isoxml.Entry) error {
+	booking, err := entry.Read()
+	switch {
+	case err != nil:
+		return fmt.Errorf("entry %d: %w", all.count, err)
+	case !booking.Booked, booking.Amount.Currency != all.currency:
+		return nil
+	case booking.Sum != booking.Amount:
+		return fmt.Errorf("entry %d is for %s, and its transactions add up to %s", all.count, booking.Amount, booking.Sum)
+	}
+	for _, part := range booking.Parts {
+		movements := movementsOf(part)
+		all.movements = append(all.movements, movements...)
+		if push, found := newsOf(part); found {
+			all.news.Members = append(all.news.Members, push)
+		}
+		switch m, reference := movements[0], referenceOf(part.Details); {
+		case m.Submission != "":
+			all.news.Movements = append(all.news.Movements, m)
+		case reference != "" && m.Amount.IsPositive():
+			m.Reference = reference
+			all.news.Movements = append(all.news.Movements, m)
+		}
+	}
+	return nil
 }
 
 // Page is a camt.053 statement of the tenant's account, or one page of it. A balance that it lacks is the zero value.
@@ -34,37 +88,19 @@ var movementKinds = map[isoxml.Kind]rail.MovementKind{
 
 // readAccountReport adds the booked entries of the tenant's account. Those of other accounts are no news about its payouts.
 func (r Reader) readAccountReport(report accountReport, isStatement bool, into *Content) error {
-	account := strings.Join(strings.Fields(cmp.Or(report.Account.IBAN, report.Account.Other)), "")
-	if !strings.EqualFold(account, r.Account) {
-		into.hasForeignPayouts = into.hasForeignPayouts || slices.ContainsFunc(report.Entries, debitsPayout)
+	if !strings.EqualFold(report.Account.ID(), r.Account) {
+		into.hasForeignPayouts = into.hasForeignPayouts || report.Entries.debitsPayout
 		return nil
 	}
 	into.hasOwnAccount = true
-	var response rail.Response
 	page, err := r.pageOf(report)
-	if err != nil {
+	if err = cmp.Or(err, report.Entries.err); err != nil {
 		return err
 	}
-	for i, entry := range report.Entries {
-		booking, err := entry.Read()
-		if err != nil {
-			return fmt.Errorf("entry %d: %w", i+1, err)
-		}
-		if !booking.Booked || booking.Amount.Currency != r.Currency {
-			continue
-		}
-		if booking.Sum != booking.Amount {
-			return fmt.Errorf("entry %d is for %s, and its transactions add up to %s", i+1, booking.Amount, booking.Sum)
-		}
-		for _, part := range booking.Parts {
-			page.Movements = append(page.Movements, movementsOf(part)...)
-			if push, found := newsOf(part); found {
-				response.Members = append(response.Members, push)
-			}
-		}
-	}
-	if len(response.Members) > 0 {
-		into.Responses = append(into.Responses, response)
+	page.Movements = report.Entries.movements
+	if news := report.Entries.news; len(news.Members)+len(news.Movements) > 0 {
+		news.Booked = true
+		into.Responses = append(into.Responses, news)
 	}
 	if isStatement {
 		into.Pages = append(into.Pages, page)
@@ -97,11 +133,11 @@ func (r Reader) pageOf(report accountReport) (page Page, err error) {
 }
 
 func debitsPayout(e isoxml.Entry) bool {
-	isOwn := func(d isoxml.Transaction) bool { return referenceOf(d) != "" }
+	isOwn := func(d *isoxml.Transaction) bool { return referenceOf(d) != "" }
 	return strings.TrimSpace(e.Indicator) == "DBIT" && slices.ContainsFunc(e.Details, isOwn)
 }
 
-func referenceOf(d isoxml.Transaction) string {
+func referenceOf(d *isoxml.Transaction) string {
 	return ownReference(d.References.EndToEnd, d.References.Instruction)
 }
 
@@ -126,7 +162,8 @@ func newsOf(part isoxml.Part) (push rail.Push, found bool) {
 		if instructed, err := part.Details.Instructed.Parse(); err == nil && instructed == part.Amount.Neg() {
 			paid = instructed // The bank lists a charge that it books separately.
 		}
-		return rail.Push{Reference: reference, Amount: &paid, Result: rail.Result{State: rail.Done, ProviderReference: bankReference(part)}}, true
+		done := rail.Result{State: rail.Done, ProviderReference: bankReference(part)}
+		return rail.Push{Reference: reference, Amount: &paid, Payee: part.Details.Creditor.ID(), Result: done}, true
 	case part.Kind == isoxml.Reversal && part.Amount.Minor > 0:
 		r := rail.Return{Amount: part.Amount}
 		if part.Details.Return != nil {
@@ -137,22 +174,27 @@ func newsOf(part isoxml.Part) (push rail.Push, found bool) {
 	return push, false
 }
 
-// movementsOf separates a payout from the charge that its amount includes.
+// movementsOf separates a payout, or the sum of a submission, from the charge that its amount includes.
 func movementsOf(part isoxml.Part) []rail.Movement {
 	m := rail.Movement{Kind: movementKinds[part.Kind], ProviderReference: bankReference(part), Amount: part.Amount}
 	reference := cmp.Or(referenceOf(part.Details), strings.TrimSpace(part.Details.References.EndToEnd))
 	push, found := newsOf(part)
+	isSum := !found && part.Batch != "" && part.Amount.Minor < 0
 	switch {
 	case found && push.Result.State == rail.Returned:
 		m.Original, m.Reference = reference, rail.ReturnReference(reference)
 	case part.Kind != isoxml.Payment:
 		m.Original = reference
-	case found && push.Amount.Neg() != part.Amount:
-		m.Reference, m.Amount = reference, push.Amount.Neg()
-		fee := money.Amount{Minor: -part.Fee, Currency: m.Amount.Currency}
-		return []rail.Movement{m, {Kind: rail.MovementCharge, Original: reference, Amount: fee}}
+	case found:
+		m.Reference, m.Amount, m.Payee = reference, push.Amount.Neg(), push.Payee
+	case isSum:
+		m.Submission, m.Amount.Minor = part.Batch, part.Amount.Minor+part.Fee
 	default:
 		m.Reference = reference
 	}
-	return []rail.Movement{m}
+	if m.Amount == part.Amount {
+		return []rail.Movement{m}
+	}
+	fee := money.Amount{Minor: -part.Fee, Currency: m.Amount.Currency}
+	return []rail.Movement{m, {Kind: rail.MovementCharge, Original: cmp.Or(m.Reference, m.Submission), Amount: fee}}
 }

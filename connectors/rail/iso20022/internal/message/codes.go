@@ -2,7 +2,6 @@ package message
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
@@ -20,11 +19,8 @@ var states = map[string]rail.State{
 // otherPayeeStatuses are those of a Verification of Payee that has not confirmed a name.
 var otherPayeeStatuses = []string{"RVNA", "RVMC", "RVNM", "RVCM"}
 
-// fileCopyCodes are the duplicateCodes that a bank may repeat in each row of a file that it has got twice.
+// fileCopyCodes are the codes of duplicates that a bank may repeat in each row of a file that it has got twice.
 var fileCopyCodes = []string{"DUPL", "DU01", "DU02"}
-
-// duplicateCodes mean that the bank has an earlier copy, which it may pay.
-var duplicateCodes = []string{"DUPL", "AM05", "DU01", "DU02", "DU03", "DU04", "DU05", "RF01"}
 
 // shortageCode is about the tenant's own account, and not about the payment.
 const shortageCode = "AM04"
@@ -83,8 +79,6 @@ var reasons = map[string]reason{
 	"TD03": {contract.CodeInvalidRequest, "the structure of the file is wrong"},
 	"TM01": {contract.CodeOther, "it arrived after the cut-off time"},
 }
-
-func isDuplicate(code string) bool { return slices.Contains(duplicateCodes, code) }
 
 // returned is the news that a payout has come back. It has no id of the return: pacs.004 and camt name one return differently, so
 // payhub would book it twice. A credit transfer comes back at most once.

@@ -22,6 +22,7 @@ func readReturn(message paymentReturn) (response rail.Response, _ error) {
 	if len(message.Transactions) == 0 {
 		return response, errors.New("the return names no transaction: ask the bank which payouts have come back")
 	}
+	response.Booked = true
 	for _, t := range message.Transactions {
 		reference, err := t.reference()
 		if err != nil {

@@ -166,8 +166,9 @@ func (j *judgement) addRow(row rowStatus, v verdict) {
 	isPaidByName := v.state() == rail.Done && strings.TrimSpace(row.Status) != ""
 	repeatsWhole := v.status == j.whole.status && len(row.Reasons) == 0 && !isPaidByName
 	push, err := j.member(row, v)
+	push.Implied = push.Result.State == rail.Done && !isPaidByName
 	switch {
-	case repeatsWhole:
+	case repeatsWhole && push.Amount == nil: // An amount is news, because it may not be the payout's.
 	case push.Result.State == rail.Pending && j.whole.state() != rail.Done:
 	case err == nil:
 		j.members = append(j.members, push)

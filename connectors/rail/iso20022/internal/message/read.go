@@ -142,7 +142,7 @@ func (r Reader) readMessage(decoder *xml.Decoder, start xml.StartElement, into *
 		into.Responses = append(into.Responses, response)
 		return true, err
 	case "Stmt", "Rpt", "Ntfctn":
-		var report accountReport
+		report := accountReport{Entries: entries{currency: r.Currency}}
 		if err = decoder.DecodeElement(&report, &start); err != nil {
 			return true, err
 		}

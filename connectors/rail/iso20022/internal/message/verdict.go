@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/isoxml"
 )
 
 // statusReason is the element StsRsnInf.
@@ -25,19 +26,19 @@ type verdict struct {
 	status string
 	// code is that of the first reason, unlisted the first that proves no rejection, and duplicate the first that means a duplicate.
 	code, unlisted, duplicate string
-	// text is the bank's own.
+	// text is what viewers may read of the bank's own.
 	text string
 }
 
 // refine returns the verdict on a part. A part without a status has that of the whole, and one with the same status also its reasons.
 func (r Reader) refine(whole verdict, status string, given []statusReason) verdict {
-	part := verdict{status: cmp.Or(strings.TrimSpace(status), whole.status), text: quotable(textOf(given))}
+	part := verdict{status: cmp.Or(strings.TrimSpace(status), whole.status), text: listedWords(textOf(given))}
 	for _, reason := range given {
 		one := verdict{code: reason.code()}
 		if _, listed := reasons[one.code]; !listed && !slices.Contains(r.RejectionCodes, one.code) {
 			one.unlisted = one.code
 		}
-		if isDuplicate(one.code) {
+		if isoxml.IsDuplicateReason(one.code) {
 			one.duplicate = one.code
 		}
 		part.addCodes(one)
