@@ -180,3 +180,13 @@ func suspect(ctx context.Context, d *delivery, o *payment.Operation) (found *pay
 func hasOpenMember(p *payment.Payment) bool {
 	return slices.ContainsFunc(p.Operations, func(o *payment.Operation) bool { return payment.IsMember(o) && o.Unresolved() })
 }
+
+// PaidMember returns a rejected attempt that its submission has since reported as paid; nil if there is none.
+func PaidMember(p *payment.Payment) *payment.Operation {
+	for _, o := range p.Operations {
+		if payment.IsMember(o) && o.State == payment.Rejected && o.Notice != nil && o.Notice.Finding == payment.FoundDone {
+			return o
+		}
+	}
+	return nil
+}

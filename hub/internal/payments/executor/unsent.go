@@ -83,6 +83,10 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 			return result(o, payment.FoundPending, answer)
 		}
 	}
+	if earlier := PaidMember(u.payment); earlier != nil && o.Kind == payment.Payout { // Its success voids this attempt.
+		answer, _ := noticed(earlier)
+		return result(earlier, payment.FoundDone, answer)
+	}
 	rules, known := submissionRules(ctx, u.at, o)
 	submits := rules != nil || !known && o.Rail == u.payment.Lookups.Submitter
 	if answer, proved := noticed(o); proved && submits { // a submission has released it, and has reached the provider after all
