@@ -14,23 +14,20 @@ import (
 
 // findSecondCopy opens a return that may undo only the second execution of a payout, because the payee then keeps the first. The state
 // is empty for any other return, and for one that an operator has reported.
-func (s Service) findSecondCopy(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
+func (s Service) findSecondCopy(ctx context.Context, p *payment.Payment, r payment.Return) (_ payment.Booking, err error) {
 	const advice = "so the payee may still have the money. If the payer is owed it, report the return with the id %s. Then dismiss this"
 	payout, id := p.Operation(r.Operation), cmp.Or(r.ID, rail.ReturnReference(r.Operation))
-	switch {
-	case payout.Kind != payment.Payout, r.By != "":
-		return payment.Booking{}, nil
-	case submission.IsDuplicateCode(r.Code):
-		return payment.OpenReturn("the rail has returned it as a duplicate (%s), "+advice, r.Code, id), nil
-	case !payment.IsMember(payout):
+	if payout.Kind != payment.Payout || r.By != "" {
 		return payment.Booking{}, nil
 	}
-	view, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms))
-	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-		return payment.Booking{}, err
+	var view sdk.InstanceView
+	if payment.IsMember(payout) {
+		if view, err = s.Engine.Lookup(ctx, journal.KeyOf(p.Terms)); err != nil && !errors.Is(err, sdk.ErrNotFound) {
+			return payment.Booking{}, err
+		}
 	}
-	if submission.WasDebitedTwice(payout, view.Journal) {
-		return payment.OpenReturn("the rail has debited the payout under two references, "+advice, id), nil
+	if reason := submission.WhyReturnWaits(payout, r, view.Journal); reason != "" {
+		return payment.OpenReturn("%s, "+advice, reason, id), nil
 	}
 	return payment.Booking{}, nil
 }

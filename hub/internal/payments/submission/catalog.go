@@ -10,10 +10,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/payments/register"
 )
 
-// Each day has a register that lists the submissions which were opened then, so that no register grows without a bound.
+// An index has a register for each day, which lists what was added then, so that no register grows without a bound.
 const (
 	day = 24 * time.Hour
 	// indexDays is how far a node looks back at its start. The members of an older submission are in doubt by themselves.
@@ -26,27 +25,40 @@ const (
 // idPattern matches the ids that [Queue.open] makes.
 var idPattern = regexp.MustCompile(`^S\d{6}[A-Z2-7]{14}$`)
 
+// OpenedOn returns the start of the day, in UTC, on which a submission was opened. isID is false for any other text than its id.
+func OpenedOn(id string) (start time.Time, isID bool) {
+	if !idPattern.MatchString(id) {
+		return start, false
+	}
+	start, err := time.Parse(idPrefix, id[:len(idPrefix)])
+	return start, err == nil
+}
+
 // listing is an entry of the index.
 type listing struct {
 	ID    string `json:"submission"`
 	Group Group  `json:"group"`
 }
 
-// catalog is what this node has read of the index.
-type catalog struct {
-	mu     sync.Mutex
-	all    []listing
-	known  map[string]bool
-	readAt time.Time
+// catalog is what this node has read of an index.
+type catalog[T comparable] struct {
+	api string
+
+	mu       sync.Mutex
+	all      []T
+	listedAt map[T]time.Time
+	readAt   time.Time
 }
 
-func (q *Queue) index(t time.Time) register.Register {
-	return q.register(apiIndex, t.UTC().Format(time.DateOnly))
+// add lists an item, unless today's register has an entry with that name.
+func (c *catalog[T]) add(ctx context.Context, q *Queue, name string, item T) error {
+	today := q.register(c.api, q.on.Now().UTC().Format(time.DateOnly))
+	return today.Append(ctx, sdk.Append{Name: entryListed + name, Variables: item, Unique: true})
 }
 
-// listings returns the rail's submissions, oldest first. The caller must not change them.
-func (q *Queue) listings(ctx context.Context) ([]listing, error) {
-	c, now := &q.catalog, q.on.Now()
+// read returns the items, oldest first. The caller must not change them.
+func (c *catalog[T]) read(ctx context.Context, q *Queue) ([]T, error) {
+	now := q.on.Now()
 	c.mu.Lock()
 	from := c.readAt.Add(-maxSkew)
 	c.mu.Unlock()
@@ -55,7 +67,7 @@ func (q *Queue) listings(ctx context.Context) ([]listing, error) {
 	}
 	var entries []sdk.JournalEntry
 	for t := from.Truncate(day); !t.After(now); t = t.Add(day) {
-		more, err := q.index(t).Read(ctx)
+		more, err := q.register(c.api, t.UTC().Format(time.DateOnly)).Read(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -63,18 +75,28 @@ func (q *Queue) listings(ctx context.Context) ([]listing, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.known == nil {
-		c.known = map[string]bool{}
+	if c.listedAt == nil {
+		c.listedAt = map[T]time.Time{}
 	}
 	for _, e := range entries {
-		var l listing
-		if strings.HasPrefix(e.Name, entryListed) && json.Unmarshal(e.Variables, &l) == nil && !c.known[l.ID] {
-			c.all, c.known[l.ID] = append(c.all, l), true
+		var item T
+		if strings.HasPrefix(e.Name, entryListed) && json.Unmarshal(e.Variables, &item) == nil && c.listedAt[item].IsZero() {
+			c.all, c.listedAt[item] = append(c.all, item), e.At
 		}
 	}
 	c.readAt = now
 	return c.all, nil
 }
+
+// since returns when an item was first listed; zero if this node has not read that.
+func (c *catalog[T]) since(item T) time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.listedAt[item]
+}
+
+// listings returns the rail's submissions, oldest first. The caller must not change them.
+func (q *Queue) listings(ctx context.Context) ([]listing, error) { return q.catalog.read(ctx, q) }
 
 // open lists a new submission, unless another call has listed the successor of the same one. previous may be empty.
 func (q *Queue) open(ctx context.Context, group Group, previous string) error {
@@ -84,8 +106,7 @@ func (q *Queue) open(ctx context.Context, group Group, previous string) error {
 	if err := q.register(apiState, id).Append(ctx, first); err != nil {
 		return err
 	}
-	name := entryListed + digest(fmt.Append(nil, group, previous))
-	err := q.index(now).Append(ctx, sdk.Append{Name: name, Variables: listing{ID: id, Group: group}, Unique: true})
+	err := q.catalog.add(ctx, q, digest(fmt.Append(nil, group, previous)), listing{ID: id, Group: group})
 	q.opened.ring()
 	return err
 }

@@ -4,54 +4,179 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// debitPrefix begins the name of a journal entry, which ends with the digest of a debit's reference. An operation keeps only the
-// reference of its first success, so each other one gets such an entry.
-func debitPrefix(o *payment.Operation) string { return "debit " + o.Reference + " " }
+// These begin the names of entries in a member's journal, which end with its reference and the digest of the provider's. An operation
+// keeps only the reference of its first success, so each further debit gets an entry, and so does each credit of the whole amount.
+const (
+	entryDebit  = "debit "
+	entryCredit = "credit "
+)
 
-// WasDebitedTwice reports whether the provider has reported a member as paid under two of its references.
-func WasDebitedTwice(o *payment.Operation, entries []sdk.JournalEntry) bool {
+// notedReferences returns the digests in the entries of one kind.
+func notedReferences(kind string, o *payment.Operation, entries []sdk.JournalEntry) map[string]bool {
 	references := map[string]bool{}
-	if o.Notice != nil && o.Notice.ProviderReference != "" {
-		references[digest([]byte(o.Notice.ProviderReference))] = true
-	}
 	for _, entry := range entries {
-		if reference, isDebit := strings.CutPrefix(entry.Name, debitPrefix(o)); isDebit {
+		if reference, isOfKind := strings.CutPrefix(entry.Name, kind+o.Reference+" "); isOfKind {
 			references[reference] = true
 		}
+	}
+	return references
+}
+
+// wasDebitedTwice reports whether the provider has reported a member as paid under two of its references.
+func wasDebitedTwice(o *payment.Operation, entries []sdk.JournalEntry) bool {
+	references := notedReferences(entryDebit, o, entries)
+	if o.Notice != nil && o.Notice.ProviderReference != "" {
+		references[digest([]byte(o.Notice.ProviderReference))] = true
 	}
 	return len(references) > 1
 }
 
-// IsDuplicateCode reports whether a reason of ISO 20022 calls a payment a duplicate.
-func IsDuplicateCode(code string) bool {
-	return slices.Contains([]string{"DUPL", "AM05", "DU01", "DU02", "DU03", "DU04", "DU05", "RF01"}, code)
+func wasCreditedTwice(o *payment.Operation, entries []sdk.JournalEntry) bool {
+	references := notedReferences(entryCredit, o, entries)
+	delete(references, digest(nil))
+	return len(references) > 1
 }
 
-func wasReportedPaid(o *payment.Operation) bool {
-	return o.Notice != nil && o.Notice.Finding == payment.FoundDone
+func wasCredited(o *payment.Operation, entries []sdk.JournalEntry) bool {
+	return len(notedReferences(entryCredit, o, entries)) > 0
 }
 
-// isFurtherDebit reports whether a push has a reference that its operation will not keep.
-func isFurtherDebit(o *payment.Operation, push rail.Push) bool {
-	isDebit := push.Result.State == rail.Done && push.Result.ProviderReference != ""
-	return isDebit && wasReportedPaid(o) && push.Result.ProviderReference != o.Notice.ProviderReference
+// note records a debit or a credit in the journal of a payout, up to a few of each.
+func (q *Queue) note(ctx context.Context, to payout, kind, reference string, h *handling) error {
+	const most = 3
+	name := kind + to.operation.Reference + " " + digest([]byte(reference))
+	if h.preview {
+		h.draftEntry(to.operation, name)
+		return nil
+	}
+	hasLeftEngine := to.view.Key == 0
+	if hasLeftEngine || len(notedReferences(kind, to.operation, to.view.Journal)) >= most {
+		return nil
+	}
+	entry := sdk.Append{Instance: to.view.Key, Name: name, Unique: true, Variables: map[string]string{"providerReference": reference}}
+	_, _, err := q.on.Engine.AppendJournal(ctx, entry)
+	return err
 }
 
-// noteDebit records a reference, unless the journal shows two already.
-func (q *Queue) noteDebit(ctx context.Context, c candidate, reference string) error {
-	found, err := q.look(ctx, c)
-	if found.operation == nil || WasDebitedTwice(found.operation, found.view.Journal) {
+func (q *Queue) noteCredit(ctx context.Context, m rail.Movement, h *handling) error {
+	to, err := q.peek(ctx, rail.Push{Reference: m.Reference}, h)
+	if err != nil || to.operation == nil || to.payment.Leg(to.operation.Leg).Amount != m.Amount {
 		return err
 	}
-	_, _, err = q.on.Engine.AppendJournal(ctx, sdk.Append{
-		Instance: found.view.Key, Name: debitPrefix(found.operation) + digest([]byte(reference)), Unique: true,
-		Variables: map[string]string{"providerReference": reference},
+	if to, err = q.withJournal(ctx, to, h); err != nil {
+		return err
+	}
+	return q.note(ctx, to, entryCredit, m.ProviderReference, h)
+}
+
+// peek returns the payout that a push is about, without its journal. It also finds one that has left the engine.
+func (q *Queue) peek(ctx context.Context, push rail.Push, h *handling) (found payout, err error) {
+	_, err = q.callbacks.Apply(ctx, q.on, push, func(p *payment.Payment, o *payment.Operation) bool {
+		found = payout{payment: p, operation: o}
+		return false
 	})
+	return h.withDraft(found), err
+}
+
+// withJournal adds the journal to a payout from [Queue.peek].
+func (q *Queue) withJournal(ctx context.Context, to payout, h *handling) (payout, error) {
+	found, err := q.look(ctx, candidate{Reference: to.operation.Reference, Key: journal.KeyOf(to.payment.Terms)})
+	to.view = found.view
+	return h.withDraft(to), err
+}
+
+// draft is what a preview would have added to a member's journal.
+type draft struct {
+	notice  *payment.Result
+	entries []sdk.JournalEntry
+}
+
+func (h *handling) changeDraft(o *payment.Operation, change func(*draft)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.drafts == nil {
+		h.drafts = map[string]draft{}
+	}
+	d := h.drafts[o.Reference]
+	change(&d)
+	h.drafts[o.Reference] = d
+}
+
+func (h *handling) draftEntry(o *payment.Operation, name string) {
+	h.changeDraft(o, func(d *draft) { d.entries = append(d.entries, sdk.JournalEntry{Name: name}) })
+}
+
+func (h *handling) draftNotice(o *payment.Operation, notice *payment.Result) {
+	if o.IsNews(notice) {
+		h.changeDraft(o, func(d *draft) { d.notice = notice })
+	}
+}
+
+func (h *handling) withDraft(to payout) payout {
+	if to.operation == nil || !h.preview {
+		return to
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	d := h.drafts[to.operation.Reference]
+	if to.operation.IsNews(d.notice) {
+		to.operation = new(*to.operation)
+		to.operation.Notice = d.notice
+	}
+	to.view.Journal = slices.Concat(to.view.Journal, d.entries)
+	return to
+}
+
+// heldDebit is the debit of a rejected member, which waits for its credit.
+type heldDebit struct {
+	Reference         string `json:"reference"`
+	ProviderReference string `json:"providerReference,omitempty"`
+}
+
+const (
+	// creditDays are the further banking days that a debit waits. The credit may be on the next day's statement, which comes a day later.
+	creditDays     = 2
+	heldDebitsPoll = 5 * time.Minute
+)
+
+// watchHeldDebits makes a late success of each debit whose credit has not come: the provider has paid the member after all.
+func (q *Queue) watchHeldDebits(ctx context.Context, calendar rail.Calendar) {
+	// The first pause lets the mailbox read the credits that have come while the node was down.
+	for ended := 0; retry.Sleep(ctx, heldDebitsPoll); {
+		all, err := q.heldDebits.read(ctx, q)
+		for err == nil && ended < len(all) && q.on.Now().After(calendar.EndOfBankingDay(q.heldDebits.since(all[ended]), creditDays)) {
+			if err = q.endWait(ctx, all[ended]); err == nil {
+				ended++
+			}
+		}
+		if err != nil && ctx.Err() == nil {
+			q.on.Log.Warn("the debits of rejected payouts cannot be checked yet", "error", err)
+		}
+	}
+}
+
+func (q *Queue) endWait(ctx context.Context, d heldDebit) error {
+	if err := restored.Check(ctx, q.on.Engine, time.Time{}); err != nil {
+		return err
+	}
+	push := rail.Push{Reference: d.Reference, Result: rail.Result{State: rail.Done, ProviderReference: d.ProviderReference}}
+	to, err := q.peek(ctx, push, &handling{})
+	if err != nil || to.operation == nil {
+		return err
+	}
+	if to, err = q.withJournal(ctx, to, &handling{}); err != nil || wasCredited(to.operation, to.view.Journal) {
+		return err
+	}
+	_, err = q.callbacks.Apply(ctx, q.on, push, func(_ *payment.Payment, o *payment.Operation) bool { return wasReportedRejected(o) })
 	return err
 }

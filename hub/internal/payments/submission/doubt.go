@@ -3,13 +3,12 @@ package submission
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -99,24 +98,26 @@ func (q *Queue) announceReceipt(ctx context.Context, s *state) error {
 	return q.announce(ctx, s, members)
 }
 
-// payeeOf returns the name of the payee that a push is about, and does not apply the push.
-func (q *Queue) payeeOf(ctx context.Context, push rail.Push) (name string, err error) {
-	_, err = q.callbacks.Apply(ctx, q.on, push, func(p *payment.Payment, o *payment.Operation) bool {
-		name = executor.RailOperation(0, p, o).Name
-		return false
-	})
-	return name, err
-}
-
-var wordPattern = regexp.MustCompile(`\pL{2,}`)
-
-// withoutName removes the words of a payee's name from a reason that quotes the provider, because viewers read it.
-func withoutName(reason, name string) string {
-	words := wordPattern.FindAllString(strings.ToLower(name), -1)
-	return wordPattern.ReplaceAllStringFunc(reason, func(word string) string {
-		if slices.Contains(words, strings.ToLower(word)) {
-			return "…"
+// contestOpen is for a file that cannot be read. It may reject members of any submission that the provider had at that time.
+func (q *Queue) contestOpen(ctx context.Context, before time.Time, h *handling) error {
+	all, err := q.listings(ctx)
+	if err != nil {
+		return err
+	}
+	for _, l := range all {
+		_, err := q.update(ctx, l.ID, func(s *state) (*event, error) {
+			switch {
+			case !s.isOpen(), s.neverSent(), s.isContested(), s.sealed.At.After(before):
+				return nil, nil
+			case h.preview:
+				h.effects = append(h.effects, "no later status of the whole submission "+s.id+" pays its members")
+				return nil, nil
+			}
+			return &event{Kind: contested, Contested: true, Reason: "a file that may reject its members cannot be read"}, nil
+		})
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return err
 		}
-		return word
-	})
+	}
+	return nil
 }

@@ -16,8 +16,6 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // MessageResponse is the name in the inbox of a response that is unreadable, or that has parts which fit nothing.
@@ -43,9 +41,13 @@ func (q *Queue) readFile(ctx context.Context, file rail.File, h *handling) error
 	responses, err := parse(exchanger, file)
 	if err != nil {
 		h.complain("it cannot be read: %s", shorten(err.Error()))
-		return nil
+		return q.contestOpen(ctx, q.on.Now(), h)
 	}
-	for _, r := range responses {
+	h.isFile = true
+	isBooked := func(r rail.Response) bool { return r.Booked }
+	statuses := slices.DeleteFunc(slices.Clone(responses), isBooked)
+	entries := slices.DeleteFunc(responses, func(r rail.Response) bool { return !r.Booked })
+	for _, r := range append(statuses, entries...) { // What an entry means depends on the rejections.
 		if slices.ContainsFunc(r.Members, isMismatch) { // A reason has only a part of what the operator needs.
 			h.complain("it has results that are not understood")
 		}
@@ -148,17 +150,9 @@ func (q *Queue) checkEffect(ctx context.Context, action string, file rail.File, 
 
 var outcomeTexts = map[string]string{
 	"done": "paid", "rejected": "rejected", "returned": "returned", "mismatch": "in doubt, because the provider reports something else",
-	"contradicted": "paid as before, and each opens an exception",
-}
-
-// outcomeOf returns the key in outcomeTexts of what a result does to a payout.
-func outcomeOf(o *payment.Operation, result rail.Result) string {
-	isTooLate := wasReportedPaid(o) && isObjection(rail.Push{Result: result})
-	returnsCopy := result.Return != nil && IsDuplicateCode(result.Return.Code)
-	if isTooLate || returnsCopy {
-		return "contradicted"
-	}
-	return result.State.String()
+	contradicted: "paid as before, and each opens an exception",
+	creditedBack: "rejected as before, because their debits are credited back",
+	awaitsCredit: "rejected as before, until their debits have waited two banking days for their credits",
 }
 
 func (h *handling) effect() string {
@@ -196,114 +190,4 @@ func effectOf(s *state, e event) string {
 		return "the submission " + s.id + " is refused, and its " + all + " are sent again later"
 	}
 	return "the submission " + s.id + " is refused, and its " + all + " count as rejected"
-}
-
-// auditTime is how long the payments of a restored hub get to find the payouts that their journals lack.
-const auditTime = 3 * time.Minute
-
-// fetchGrace is how long a file that cannot be fetched holds up the settlements, because it may reject some of their members.
-const fetchGrace = time.Hour
-
-// fetched is a file whose responses are handled, apart from their settlements.
-type fetched struct {
-	file rail.File
-	handling
-}
-
-// mailbox polls a rail's files.
-type mailbox struct {
-	*Queue
-	rail.Mailbox
-	handled map[string]bool
-	// retryAt has the files that did not fit at first after a restore.
-	retryAt map[string]time.Time
-	// settling has the files that call a submission done, until all others are read. failedAt has the first failure of each file.
-	settling map[string]*fetched
-	failedAt map[string]time.Time
-}
-
-func (q *Queue) pollMailbox(ctx context.Context, box rail.Mailbox, every time.Duration) {
-	m := mailbox{Queue: q, Mailbox: box, handled: map[string]bool{}, retryAt: map[string]time.Time{}}
-	m.settling, m.failedAt = map[string]*fetched{}, map[string]time.Time{}
-	for {
-		if err := contain(func() error { return m.poll(ctx) }); err != nil && ctx.Err() == nil {
-			q.on.Gate.NoteError("its responses cannot be fetched: " + shorten(err.Error()))
-			q.on.Log.Warn("a rail's responses cannot be fetched", "error", err)
-		}
-		if !retry.Sleep(ctx, every) {
-			return
-		}
-	}
-}
-
-func (m mailbox) poll(ctx context.Context) error {
-	restore, err := restored.Last(ctx, m.on.Engine)
-	if err != nil || restore.AwaitsRecovery { // the recovery may replace what a response would add to a journal
-		return err
-	}
-	listing, cancel := context.WithTimeout(ctx, sendTimeout)
-	defer cancel()
-	names, err := m.ListFiles(listing)
-	wasRestored, hasReadAll := !restore.At.IsZero(), err == nil
-	for _, name := range names {
-		isDue := !m.handled[name] && m.settling[name] == nil && !m.on.Now().Before(m.retryAt[name])
-		if !isDue || ctx.Err() != nil {
-			continue
-		}
-		if failure := m.fetch(ctx, name, wasRestored); failure != nil { // one bad file must not hold up the others
-			err, m.failedAt[name] = cmp.Or(err, failure), cmp.Or(m.failedAt[name], m.on.Now())
-			hasReadAll = hasReadAll && m.on.Now().Sub(m.failedAt[name]) > fetchGrace
-		}
-	}
-	if !hasReadAll {
-		return err
-	}
-	for _, name := range slices.Sorted(maps.Keys(m.settling)) {
-		err = cmp.Or(err, m.finish(ctx, name, m.settling[name], wasRestored))
-		delete(m.settling, name)
-	}
-	return err
-}
-
-func (m mailbox) marker(name string) register.Register {
-	return m.register(apiFetched, digest([]byte(name)))
-}
-
-func (m mailbox) fetch(ctx context.Context, name string, wasRestored bool) error {
-	entries, err := m.marker(name).Read(ctx)
-	if m.handled[name] = len(entries) > 0; m.handled[name] || err != nil {
-		return err
-	}
-	request, cancel := context.WithTimeout(ctx, sendTimeout)
-	defer cancel()
-	file, err := m.FetchFile(request, name)
-	if err != nil {
-		return fmt.Errorf("%.100q: %w", name, err)
-	}
-	file.Name = cmp.Or(file.Name, name)
-	f := &fetched{file: file}
-	if err := m.readFile(ctx, file, &f.handling); err != nil {
-		return err
-	}
-	if len(f.settlements) > 0 {
-		m.settling[name] = f
-		return nil
-	}
-	return m.finish(ctx, name, f, wasRestored)
-}
-
-func (m mailbox) finish(ctx context.Context, name string, f *fetched, wasRestored bool) error {
-	if err := m.settle(ctx, &f.handling); err != nil {
-		return err
-	}
-	if len(f.problems) > 0 {
-		if wasRestored && m.retryAt[name].IsZero() {
-			m.retryAt[name] = m.on.Now().Add(auditTime)
-			return nil
-		}
-		if err := m.keep(ctx, f.file, f.problem()); err != nil {
-			return err
-		}
-	}
-	return m.marker(name).Append(ctx, register.Pin())
 }

@@ -56,8 +56,11 @@ func (q *Queue) Run(ctx context.Context) {
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
-	if box, polls := q.on.Rail.(rail.Mailbox); polls {
-		running.Go(func() { q.pollMailbox(ctx, box, cmp.Or(can.PollEvery, time.Minute)) })
+	if q.files != nil {
+		running.Go(func() { q.pollMailbox(ctx, cmp.Or(can.PollEvery, time.Minute)) })
+	}
+	if _, exchanges := q.on.Rail.(rail.FileExchanger); exchanges {
+		running.Go(func() { q.watchHeldDebits(ctx, can.Submissions.Calendar) })
 	}
 	for seen := 0; ; {
 		all, err := q.listings(ctx)

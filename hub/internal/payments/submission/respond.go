@@ -14,12 +14,13 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // handling is what has come of some responses, or with preview what would.
 type handling struct {
 	preview bool
+	// isFile is false for the result of a request.
+	isFile bool
 
 	mu sync.Mutex
 	// effects concern whole submissions, and outcomes has the amounts of the members by what is said of them.
@@ -27,10 +28,14 @@ type handling struct {
 	outcomes map[string][]money.Amount
 	// problems are what an operator has to look at.
 	problems []string
-	// settlements are the responses that call a whole submission done. [Queue.settle] applies them after all others.
-	settlements []rail.Response
+	// settlements are what pays a whole submission. [Queue.settle] applies them after all other responses.
+	settlements []settlement
 	// exempted has the members and submissions that no settlement pays. A preview cannot find that in their journals.
 	exempted map[string]bool
+	// drafts has what a preview would have added to the journals, by the references of the members.
+	drafts map[string]draft
+	// debits has the sums that the responses have booked, by submission.
+	debits map[string][]debit
 }
 
 func (h *handling) exempt(name string) {
@@ -59,16 +64,14 @@ func (h *handling) problem() string {
 	return text
 }
 
-func (h *handling) count(o *payment.Operation, result rail.Result, amount money.Amount) {
+// count takes a key of outcomeTexts.
+func (h *handling) count(outcome string, amount money.Amount) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if result.State == rail.Returned && result.Return != nil {
-		amount = result.Return.Amount
-	}
 	if h.outcomes == nil {
 		h.outcomes = map[string][]money.Amount{}
 	}
-	key := outcomeOf(o, result) + " " + string(amount.Currency)
+	key := outcome + " " + string(amount.Currency)
 	h.outcomes[key] = append(h.outcomes[key], amount)
 }
 
@@ -79,8 +82,13 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 		if whole == rail.Mismatch {
 			h.complain("%s", shorten(r.Result.Reason))
 		}
+		if err := q.handleMovements(ctx, r.Movements, h); err != nil {
+			return err
+		}
 		return q.push(ctx, r, r.Members, h)
 	}
+	implied := slices.DeleteFunc(slices.Clone(r.Members), func(p rail.Push) bool { return !p.Implied })
+	r.Members = slices.DeleteFunc(slices.Clone(r.Members), func(p rail.Push) bool { return p.Implied })
 	isPaid := func(p rail.Push) bool { return p.Result.State != rail.Rejected && hasOutcome(p) }
 	isReceipt := r.Duplicate || slices.Contains([]rail.State{rail.Pending, rail.Done, rail.Rejected, rail.Mismatch}, whole)
 	if !isReceipt && !slices.ContainsFunc(r.Members, hasOutcome) {
@@ -120,8 +128,13 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 	if s.isContested() {
 		h.exempt(s.id)
 	}
-	if whole == rail.Done {
-		h.settlements = append(h.settlements, r)
+	if whole == rail.Done || len(implied) > 0 {
+		h.settlements = append(h.settlements, settlement{s.id, report{r, implied}.paid})
+	}
+	if s.isOpen() && !s.isContested() && slices.ContainsFunc(pushes, isObjection) {
+		for _, d := range s.debits() { // It may have come before the rejections that explain its amount.
+			h.settlements = append(h.settlements, settlement{s.id, sum{q, d, true}.paid})
+		}
 	}
 	return q.recordDoubt(ctx, s, r, h)
 }
@@ -139,13 +152,18 @@ func (q *Queue) record(ctx context.Context, r rail.Response, hasPaid bool, h *ha
 	if len(r.Submission) > 35 {
 		return nil, ErrNotFound
 	}
-	return q.update(ctx, r.Submission, func(s *state) (*event, error) {
+	return q.update(ctx, r.Submission, func(s *state) (_ *event, err error) {
 		if !s.isOpen() {
 			return nil, nil
 		}
 		e := receiptOf(s, r, can, q.on.Now())
 		if r.Result.State == rail.Rejected && !r.Duplicate {
 			e = refusalOf(s, r, hasPaid)
+		}
+		if e != nil && e.Kind == refused && e.Refusal.Halted {
+			if e.Refusal.Blamed, err = q.storeBlamed(ctx, r, h); err != nil {
+				return nil, err
+			}
 		}
 		if e != nil && h.preview {
 			h.effects = append(h.effects, effectOf(s, *e))
@@ -177,7 +195,7 @@ func receiptOf(s *state, r rail.Response, can rail.Capabilities, now time.Time) 
 // refusalOf rejects the members only if the provider can have had no other copy.
 func refusalOf(s *state, response rail.Response, hasPaid bool) *event {
 	r := response.Result
-	e := &event{Kind: doubted, Final: true, Contested: !r.Halted && slices.ContainsFunc(response.Members, isObjection)}
+	e := &event{Kind: doubted, Final: true, Contested: len(blamedBy(response)) > 0}
 	switch {
 	case hasPaid:
 		e.Reason = "its provider has refused it, and also reports members as paid: " + r.Reason
@@ -187,7 +205,8 @@ func refusalOf(s *state, response rail.Response, hasPaid bool) *event {
 		e.Reason = "its provider has refused a copy, and may have executed another one: " + r.Reason
 	default:
 		cause := &refusal{Code: r.Code, Halted: r.Halted, Scope: string(r.Scope)}
-		return &event{Kind: refused, Reason: r.Reason, Refusal: cause, Contested: e.Contested}
+		// If the provider takes a halted refusal back, the members that are not blamed must count as paid, or they are sent again.
+		return &event{Kind: refused, Reason: r.Reason, Refusal: cause, Contested: e.Contested && !r.Halted}
 	}
 	isRepeat := s.final && strings.HasPrefix(s.doubt, "its provider has refused")
 	if isRepeat && (s.isContested() || !e.Contested) {
@@ -196,22 +215,47 @@ func refusalOf(s *state, response rail.Response, hasPaid bool) *event {
 	return e
 }
 
+// blamedBy returns the members that a refusal rejects for reasons of their own.
+func blamedBy(r rail.Response) (references []string) {
+	for _, push := range r.Members {
+		sharesHalt := r.Result.Halted && push.Result.Halted
+		if isObjection(push) && !sharesHalt {
+			references = append(references, rail.ExpandReference(push.Reference))
+		}
+	}
+	return references
+}
+
+// storeBlamed returns the id of a blob, or "" if a refusal blames no member.
+func (q *Queue) storeBlamed(ctx context.Context, r rail.Response, h *handling) (string, error) {
+	blamed := blamedBy(r)
+	for _, reference := range blamed {
+		h.exempt(reference)
+	}
+	if len(blamed) == 0 || h.preview {
+		return "", nil
+	}
+	return q.putBlob(ctx, []byte(strings.Join(blamed, "\n")))
+}
+
 // inRounds orders the pushes that have an outcome, because one file may have a payment, its second debit and its return.
 func inRounds(pushes []rail.Push) [][]rail.Push {
-	var first, repeats, returns []rail.Push
-	seen := map[string]bool{}
+	var first, repeats, returns, furtherReturns []rail.Push
+	seen, returned := map[string]bool{}, map[string]bool{}
 	for _, push := range pushes {
 		switch {
 		case !hasOutcome(push):
+		case push.Result.State == rail.Returned && returned[push.Reference]:
+			furtherReturns = append(furtherReturns, push)
 		case push.Result.State == rail.Returned:
-			returns = append(returns, push)
+			returns, returned[push.Reference] = append(returns, push), true
 		case seen[push.Reference]:
 			repeats = append(repeats, push)
 		default:
 			first, seen[push.Reference] = append(first, push), true
 		}
 	}
-	return [][]rail.Push{first, repeats, returns}
+	return [][]rail.Push{first, repeats, returns, furtherReturns}
 }
 
 // push gives members their outcomes.
@@ -219,7 +263,7 @@ func (q *Queue) push(ctx context.Context, r rail.Response, pushes []rail.Push, h
 	for _, round := range inRounds(pushes) {
 		err := each(ctx, round, func(ctx context.Context, _ int, push rail.Push) error {
 			h.exempt(rail.ExpandReference(push.Reference))
-			return q.pushOne(ctx, push, h, func(_ *payment.Payment, o *payment.Operation) bool {
+			return q.pushOne(ctx, push, r.Booked, h, func(_ *payment.Payment, o *payment.Operation) bool {
 				// A released payout keeps its reference, and the rejection of its old submission says nothing about the new one.
 				isOwn := r.Submission == "" || o.Member.Submission == r.Submission || o.Member.Restored
 				return isOwn || push.Result.State != rail.Rejected
@@ -233,105 +277,31 @@ func (q *Queue) push(ctx context.Context, r rail.Response, pushes []rail.Push, h
 	return nil
 }
 
-func (q *Queue) pushOne(ctx context.Context, push rail.Push, h *handling, takes places.Filter) error {
+// pushOne reviews a push, and gives its payout what follows from it. isBooked is as in rail.Response.
+func (q *Queue) pushOne(ctx context.Context, push rail.Push, isBooked bool, h *handling, takes places.Filter) error {
 	if err := push.Validate(); err != nil {
 		h.complain("a result is invalid: %v", err)
 		return nil
 	}
-	if isMismatch(push) {
-		name, err := q.payeeOf(ctx, push)
-		if err != nil {
+	to, err := q.peek(ctx, push, h)
+	matched := to.operation != nil
+	if err == nil && matched && takes(to.payment, to.operation) {
+		op := executor.RailOperation(0, to.payment, to.operation)
+		news := &review{
+			Queue: q, h: h, to: to, op: op, isBooked: isBooked, payee: push.Payee, wasSuccess: push.Result.State == rail.Done,
+			result: push.ResultFor(op),
+		}
+		if err := news.run(ctx); err != nil || news.result.State == rail.Unknown {
 			return err
 		}
-		push.Result.Reason = withoutName(push.Result.Reason, name)
-	}
-	var debited *candidate
-	matched, err := q.callbacks.Apply(ctx, q.on, push, func(p *payment.Payment, o *payment.Operation) bool {
-		if !takes(p, o) {
-			return false
+		if h.preview {
+			h.draftNotice(to.operation, executor.Notice(to.operation, news.result))
+			return nil
 		}
-		op := executor.RailOperation(0, p, o)
-		result := push.ResultFor(op)
-		if result.State == rail.Rejected && o.Unresolved() && hasOwnDoubt(o) { // In a journal, the doubt outranks the rejection.
-			result.State = rail.Mismatch
-		}
-		h.count(o, result, op.Amount)
-		if !h.preview && isFurtherDebit(o, push) {
-			debited = &candidate{Reference: o.Reference, Key: journal.KeyOf(p.Terms)}
-		}
-		return !h.preview
-	})
-	if err == nil && debited != nil {
-		err = q.noteDebit(ctx, *debited, push.Result.ProviderReference)
+		matched, err = q.callbacks.Apply(ctx, q.on, rail.Push{Reference: op.Reference, Result: news.result}, takes)
 	}
 	if err == nil && !matched {
 		h.complain("%s %q fits no payout", push.Result.State, push.Reference+push.Result.ProviderReference)
 	}
 	return err
-}
-
-// settle pays the other members of the submissions that the handled responses call done. It is idempotent.
-func (q *Queue) settle(ctx context.Context, h *handling) error {
-	for _, r := range h.settlements {
-		can, err := q.capabilities(ctx)
-		if err != nil {
-			return err
-		}
-		s, err := q.current(ctx, r.Submission)
-		switch {
-		case err != nil:
-		case s.isContested(), h.exempted[s.id]:
-			h.complain("the submission %s is done, but any of its members may have been rejected, so that pays none", s.id)
-		case s.restored && s.isOpen() && can.Submissions.Manual: // The hub polls other rails again, but only an operator repeats an upload.
-			h.complain("the submission %s is done, but a restore may have lost a report that rejects members, so that pays none", s.id)
-		default:
-			if s.isGivenUp() { // The refusal may have been handled after this response.
-				h.complain("the submission %s is done, although it was refused or given up", s.id)
-			}
-			err = q.payUnlisted(ctx, s, r, h)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (q *Queue) payUnlisted(ctx context.Context, s *state, r rail.Response, h *handling) error {
-	members, err := q.members(ctx, s)
-	if err != nil {
-		return err
-	}
-	unlisted := referencesOf(members)
-	for _, push := range r.Members {
-		if _, isMember := unlisted[rail.ExpandReference(push.Reference)]; !isMember && push.Result.State != rail.Done {
-			h.complain("the submission %s is done with exceptions that name no member, so no other member counts as paid", s.id)
-			return nil
-		}
-		unlisted[rail.ExpandReference(push.Reference)] = false
-	}
-	err = each(ctx, members, func(ctx context.Context, _ int, m member) error {
-		if !unlisted[m.Reference] || h.exempted[m.Reference] {
-			return nil
-		}
-		push := rail.Push{Reference: m.Reference, Result: rail.Result{State: rail.Done}}
-		return q.pushOne(ctx, push, h, func(_ *payment.Payment, o *payment.Operation) bool {
-			hasOwnOutcome := o.Notice != nil && o.Notice.Finding != payment.FoundPending // an earlier response has listed it
-			return !hasOwnOutcome || s.isItsRefusal(o.Notice)
-		})
-	})
-	q.wake(s.id)
-	return err
-}
-
-// isItsRefusal reports whether a member's notice only passes on the refusal of the submission, which the provider may take back.
-func (s *state) isItsRefusal(notice *payment.Result) bool {
-	if s.verdict == nil || s.verdict.Kind != refused || notice.Finding != payment.FoundRejected {
-		return false
-	}
-	if notice.Halted { // The member would otherwise be sent again.
-		return true
-	}
-	beginning, isCut := strings.CutSuffix(notice.Reason, "…") // A journal keeps less of a reason.
-	return notice.Reason == s.verdict.Reason || isCut && strings.HasPrefix(s.verdict.Reason, beginning)
 }

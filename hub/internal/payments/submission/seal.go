@@ -164,7 +164,7 @@ func (q *Queue) take(ctx context.Context, s *state, c candidate) (_ member, expi
 			return memberOf(c, executor.RailOperation(0, p, o)), expiry, nil
 		}
 		isExpiring := !expiry.IsZero() && expiry.Sub(q.on.Now()) < expiryMargin
-		if s.group.Suspect || isExpiring || !payment.MaySeal(p, o) {
+		if s.group.Suspect || isExpiring || !payment.MaySeal(p, o) || executor.PaidMember(p) != nil {
 			return member{}, time.Time{}, nil
 		}
 		if payment.DependsOnOthers(p.Terms) && p.MayVoid(o) {

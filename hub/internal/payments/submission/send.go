@@ -171,7 +171,10 @@ func (f *follower) checkDeadline(ctx context.Context, s *state) (next time.Time,
 	if s.doubt != "" || s.isInFlight(now) {
 		return time.Time{}, nil
 	}
-	if now.Before(next) && !hasMoved {
+	// The hub sends no copy after a download, but on such a rail nobody may know that the operator has to deliver it.
+	rules := f.can.Submissions
+	isStalled := s.wasTakenOver && !s.due && !s.received && !rules.Manual && !rules.DropsDuplicates
+	if now.Before(next) && !hasMoved && !isStalled {
 		return next, nil
 	}
 	e := &event{Kind: doubted, Reason: "its provider has not confirmed that it has it"}
@@ -180,6 +183,9 @@ func (f *follower) checkDeadline(ctx context.Context, s *state) (next time.Time,
 		e = &event{Kind: withdrawn, Reason: "it could not be sent in time"}
 	case s.received:
 		e.Reason, e.Final = "its provider has not reported all outcomes in time", true
+	case isStalled:
+		e.Reason = "it was downloaded before the hub had delivered it, so the hub has stopped sending it. " +
+			"Decide received if the download went to the provider, and otherwise resend"
 	case f.queried == rail.None:
 		e.Reason = "its provider has no trace of it"
 	case s.problem != "":

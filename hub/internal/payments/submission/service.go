@@ -32,6 +32,9 @@ const (
 	apiJoined  = "submission.joined"
 	apiBlob    = "submission.blob"
 	apiFetched = "submission.fetched"
+	apiFiles   = "submission.files"
+	apiStored  = "submission.stored"
+	apiDebits  = "submission.debits"
 )
 
 // ErrNoSubmissions means that a rail takes its payouts one by one.
@@ -57,7 +60,10 @@ type Queue struct {
 	// callbacks is nil on a node without the role hub.
 	callbacks *places.Callbacks
 
-	catalog catalog
+	catalog    catalog[listing]
+	heldDebits catalog[heldDebit]
+	// files is nil unless the rail is a rail.Mailbox.
+	files *storedFiles
 	// gatherings are those that this node has last joined.
 	gatherings   map[Group]*gathering
 	gatheringsMu sync.Mutex
@@ -71,10 +77,19 @@ func New(rails places.Set, batches Batches) *Service {
 	s := &Service{}
 	for _, on := range rails {
 		if _, submits := on.Rail.(rail.Submitter); submits {
-			s.queues = append(s.queues, &Queue{on: on, batches: batches, node: newToken(), gatherings: map[Group]*gathering{}, opened: newAlarm()})
+			s.queues = append(s.queues, newQueue(on, batches))
 		}
 	}
 	return s
+}
+
+func newQueue(on *places.Configured, batches Batches) *Queue {
+	q := &Queue{on: on, batches: batches, node: newToken(), gatherings: map[Group]*gathering{}, opened: newAlarm()}
+	q.catalog.api, q.heldDebits.api = apiIndex, apiDebits
+	if provider, fetches := on.Rail.(rail.Mailbox); fetches {
+		q.files = &storedFiles{queue: q, provider: provider, names: catalog[fileName]{api: apiFiles}, unsaved: map[string]rail.File{}}
+	}
+	return q
 }
 
 // Connect lets the queues reach payments and the inbox. It must precede [Queue.Run] and the requests of operators.

@@ -47,6 +47,9 @@ const (
 	decided    kind = "decided"
 	withdrawn  kind = "withdrawn"
 	wasRestore kind = "restored"
+	// contested only sets Contested, and debited records one sum that the provider has booked for the members.
+	contested kind = "contested"
+	debited   kind = "debited"
 	// announced means that the members have the news up to an entry.
 	announced kind = "announced"
 	ended     kind = "ended"
@@ -65,6 +68,7 @@ type event struct {
 	Group   *Group   `json:"group,omitempty"`
 	Sealing *sealing `json:"sealing,omitempty"`
 	Refusal *refusal `json:"refusal,omitempty"`
+	Debit   *debit   `json:"debit,omitempty"`
 	// Until is the deadline of the step that the event begins.
 	Until      time.Time `json:"until,omitzero"`
 	ExpectedBy time.Time `json:"expectedBy,omitzero"`
@@ -84,6 +88,8 @@ type refusal struct {
 	Code   contract.Code `json:"code,omitempty"`
 	Halted bool          `json:"halted,omitempty"`
 	Scope  string        `json:"scope,omitempty"`
+	// Blamed is a blob with the members that a halted refusal rejects for reasons of their own. Their journals have only the refusal.
+	Blamed string `json:"blamed,omitempty"`
 }
 
 // transmission is what is known of a submission's way to its provider.
@@ -98,6 +104,8 @@ type transmission struct {
 	lastAt   time.Time
 	wasDue   bool
 	inFlight bool
+	// wasTakenOver is true if an operator has downloaded the copy that the hub owed, or was sending.
+	wasTakenOver bool
 	// failures counts the requests that were not sent since the last one that was, and problem is the latest cause.
 	failures int
 	problem  string
@@ -176,6 +184,7 @@ func (t *transmission) apply(e event, sequence int32) {
 			t.until = e.Until
 		}
 		t.copies++
+		t.wasTakenOver = e.By != "" && (t.due || t.inFlight || t.wasTakenOver)
 		t.last, t.lastAt, t.wasDue, t.due = sequence, e.at, t.due, false
 		t.inFlight = t.inFlight || e.By == ""
 	case notSent:
