@@ -92,6 +92,9 @@ func statementRails(h *Host, tenant string) map[string]reconcile.StatementRail {
 	for _, c := range all {
 		if reader, reads := c.Rail.(reconcile.StatementRail); reads && c.Place.Tenant == tenant {
 			found[c.Place.Rail] = reader
+			if stored := h.submissions().Statements(c.Place); stored != nil {
+				found[c.Place.Rail] = stored
+			}
 		}
 	}
 	return found
