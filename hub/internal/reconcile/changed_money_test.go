@@ -12,6 +12,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/testkit"
@@ -19,7 +20,12 @@ import (
 
 const chargeLimit = 5_00
 
-// agreeing returns two payouts and a collection, and their rows.
+// withoutRows are payouts of 10.00 that have no row on a statement which agrees.
+var withoutRows = map[string]contract.State{
+	"FT26REJECTED1": contract.Aborted, "FT26DOUBT1": contract.InDoubt, "FT26OPEN1": contract.Reserved,
+}
+
+// agreeing returns two payouts and a collection with their rows, and the payouts of withoutRows.
 func agreeing(random *rand.Rand) (*world, []providerRow) {
 	w := &world{rail: releasedScheme, limits: typeLimits{"charge": {"USD": usd(chargeLimit).Decimal()}}}
 	var rows []providerRow
@@ -36,6 +42,10 @@ func agreeing(random *rand.Rand) (*world, []providerRow) {
 			Operation: contract.OpBook, Key: row.reference + ":book", Result: contract.Result{Outcome: contract.Done, Source: contract.SourceScheme},
 		}}}
 		w.post(row.reference+":credit", "a", row.cents, "1h")
+	}
+	for reference, state := range withoutRows {
+		p := w.pay(reference, state, "1h", "1h")
+		p.PayeeTenant, p.Details.Payee = "", ops.TransferParty{}
 	}
 	return w, rows
 }
@@ -60,7 +70,14 @@ func changesOf(rows []providerRow, random *rand.Rand) map[string][]providerRow {
 		add("a further amount as "+kind, providerRow{row.reference, -large, kind})
 		add("unknown money out as "+kind, providerRow{"UNKNOWN77", -large, kind})
 		add("unknown money in as "+kind, providerRow{"UNKNOWN77", large, kind})
+		for reference, state := range withoutRows {
+			add(fmt.Sprint("money out for ", state, " as ", kind), providerRow{reference, -10_00 - large, kind})
+			add(fmt.Sprint("a credit for ", state, " as ", kind), providerRow{reference, 10_00, kind})
+		}
 	}
+	add("the debit of a rejected payout", providerRow{"FT26REJECTED1", -10_00, ""})
+	add("the debit of a payout in doubt", providerRow{"FT26DOUBT1", -10_00, ""})
+	add("two debits of an open payout", providerRow{"FT26OPEN1", -10_00, ""}, providerRow{"FT26OPEN1", -10_00, ""})
 	for _, reference := range []string{"000000", "UNKNOWN77", row.reference} {
 		add("a pair under "+reference, providerRow{reference, -large, ""}, providerRow{reference, large, ""})
 	}
@@ -68,7 +85,7 @@ func changesOf(rows []providerRow, random *rand.Rand) map[string][]providerRow {
 }
 
 // fileWriters returns a writer for each format. The balances of its files follow from their rows, as on a real statement.
-func fileWriters(t *testing.T) map[string]func([]providerRow) string {
+func fileWriters(t *testing.T, offered *rail.Statement) map[string]func([]providerRow) string {
 	const opening = 9_000_000_00
 	writers := map[string]func([]providerRow) string{}
 	for name := range statementFormats {
@@ -87,6 +104,18 @@ func fileWriters(t *testing.T) map[string]func([]providerRow) string {
 			must(t, archive.Close())
 			return content.String()
 		}
+	}
+	writers["camt.052"] = func(rows []providerRow) string {
+		return strings.NewReplacer("BkToCstmrStmt", "BkToCstmrAcctRpt", "Stmt", "Rpt").Replace(writers["camt.053"](rows))
+	}
+	writers["a rail's"] = func(rows []providerRow) string {
+		kinds := map[string]rail.MovementKind{"": "payment", "charge": "charge", "sweep": "transfer", "reversal": "reversal"}
+		*offered = rail.Statement{Opening: usd(opening), Closing: usd(opening)}
+		for _, r := range rows {
+			offered.Movements = append(offered.Movements, rail.Movement{Kind: kinds[r.kind], Reference: r.reference, Amount: usd(r.cents)})
+			offered.Closing.Minor += r.cents
+		}
+		return fromRail
 	}
 	writers["xlsx"] = func(rows []providerRow) string {
 		records, err := csv.NewReader(strings.NewReader(writers["debit and credit"](rows))).ReadAll()
@@ -113,10 +142,12 @@ func TestManyStatementsWithChangedMoneyAreNeverClean(t *testing.T) {
 }
 
 func changeMoney(t *testing.T, round uint64) {
-	random, writers := rand.New(rand.NewPCG(testkit.Seed(t), round)), fileWriters(t)
+	var offered rail.Statement
+	random, writers := rand.New(rand.NewPCG(testkit.Seed(t), round)), fileWriters(t, &offered)
 	for _, format := range slices.Sorted(maps.Keys(writers)) {
 		w, rows := agreeing(random)
 		expectClean := func(want bool, change, content string) {
+			w.offered = offered
 			r, err := w.try(t, content)
 			if clean := err == nil && r.result.Breaks == 0; clean != want {
 				t.Errorf("%s with %s has the breaks %q and the error %v:\n%.2000q", format, change, w.found, err, content)
@@ -124,6 +155,9 @@ func changeMoney(t *testing.T, round uint64) {
 		}
 		write := writers[format]
 		expectClean(true, "no change", write(rows))
+		expectClean(true, "a payout in transit", write(append(slices.Clone(rows), providerRow{"FT26OPEN1", -10_00, ""})))
+		expectClean(true, "a rejected payout that is credited back",
+			write(slices.Concat(rows, []providerRow{{"FT26REJECTED1", -10_00, ""}, {"FT26REJECTED1", 10_00, "reversal"}})))
 		if !strings.HasPrefix(format, "mojaloop") { // a switch takes no charges
 			charges := []providerRow{{rows[0].reference, -chargeLimit, "charge"}, {"CH001", -1, "charge"}}
 			expectClean(true, "charges within the limit", write(slices.Concat(rows, charges)))

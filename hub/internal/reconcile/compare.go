@@ -69,6 +69,8 @@ type verdict struct {
 	entries                       []entry
 	rows                          []accountedRow
 	inFlight, atCutoff, uncovered bool
+	// changing is true if a payment is in flight because it has changed during the run.
+	changing bool
 }
 
 // rules compare a group. They are a pure function of it.
@@ -95,9 +97,9 @@ type rules struct {
 }
 
 func (r *rules) judge(g *group) (v verdict) {
-	changing := slices.ContainsFunc(g.payments, func(p payment) bool { return p.Changed > r.began.UnixMilli() })
-	v.inFlight = changing || slices.ContainsFunc(g.payments, func(p payment) bool { return !p.State.Final() && p.concerns(r.tenant) })
-	if !changing {
+	v.changing = slices.ContainsFunc(g.payments, func(p payment) bool { return p.Changed > r.began.UnixMilli() })
+	v.inFlight = v.changing || slices.ContainsFunc(g.payments, func(p payment) bool { return !p.State.Final() && p.concerns(r.tenant) })
+	if !v.changing {
 		r.judgeHolds(g, &v)
 	}
 	if !v.inFlight {

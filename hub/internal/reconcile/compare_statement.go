@@ -32,12 +32,12 @@ type accountedRow struct {
 // unbookedRows accounts for the rows that bookings and rules explain, and returns the others. p may be nil.
 func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 	for _, l := range g.lines {
-		if l.Discrepancy != nil {
+		if l.Discrepancy != nil || r.hasDetail(g, l) {
 			continue
 		}
 		l.booked = r.bookings.amounts[l.ID]
 		l.Amount.Minor -= l.booked
-		l.inBalance = len(r.statementOf(l).Summary.Balances) > 0
+		l.inBalance, l.includesFee = len(r.statementOf(l).Summary.Balances) > 0, r.statementOf(l).FeesIncluded
 		if p != nil && !r.limits.mayAccompany(l, p) {
 			l.Kind = statement.Payment
 		}
@@ -47,6 +47,8 @@ func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 			rule = r.bookings.ruleFor(l, r.statementOf(l))
 		}
 		switch {
+		case l.Itemised:
+			v.rows = append(v.rows, accountedRow{l, rowMatched, ""})
 		case l.Elsewhere, l.booked != 0 && l.Amount.Minor == 0:
 			v.rows = append(v.rows, accountedRow{l, rowBooked, ""})
 		case rule != nil && rule.Kind == contract.BookCharge:
@@ -88,17 +90,25 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 
 // judgeRows accounts for the rows of a payment. If p is nil, no payment has them.
 func (r *rules) judgeRows(g *group, p *payment, s rowSet, v *verdict) {
-	fate, found := rowCarried, len(v.findings)
 	if !v.inFlight {
-		fate = rowMatched
-		if p == nil {
-			r.reportStrays(g, &s, v)
-		} else if kind, detail := r.compareRows(p, &s, v); kind != "" {
-			v.findings = append(v.findings, r.statementFinding(g, p, &s, kind, detail))
+		for _, l := range s.takeFurtherDebits(p) {
+			v.rows = append(v.rows, accountedRow{l, rowReported, ""})
+			v.findings = append(v.findings, r.itemOfItsOwn(g, l, "the statement has a further amount under the reference of "+p.ID))
 		}
 	}
-	if len(v.findings) > found {
+	fate, found := rowMatched, len(v.findings)
+	switch {
+	case v.changing, v.inFlight && p == nil:
+	case p == nil:
+		r.reportStrays(g, &s, v)
+	default:
+		r.reportRemainder(g, p, &s, v)
+	}
+	switch {
+	case len(v.findings) > found:
 		fate = rowReported
+	case v.inFlight:
+		fate = rowCarried
 	}
 	account := func(rows []line, explained rowFate) {
 		for _, l := range rows {
@@ -134,6 +144,9 @@ func (r *rules) reportStrays(g *group, s *rowSet, v *verdict) {
 		}
 		if p := r.principal(g); p != nil {
 			detail = "the statement shows money for an attempt of " + p.ID + ", which the hub has booked at another rail"
+		}
+		if isSubmission(g.key) {
+			detail = "the row names a submission, and is a second debit of it, or not its total with or without the rejected payouts"
 		}
 		v.findings = append(v.findings, r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail))
 	}
@@ -189,38 +202,6 @@ func (r *rules) subjectOf(g *group, l line, p *payment) string {
 		return ""
 	}
 	return l.ID
-}
-
-// compareRows returns the kind and the detail of a break, or nothing if the rows agree with the payment.
-func (r *rules) compareRows(p *payment, s *rowSet, v *verdict) (ops.BreakKind, string) {
-	writtenOff := r.bookings.amounts[p.Key] != 0
-	onlyPending := !slices.ContainsFunc(s.ofPayment(), func(l line) bool { return l.Status != statement.Pending })
-	switch {
-	case writtenOff && len(s.paid) > 0:
-		return ops.BreakDuplicate, "the payment was written off as missing, but is on the statement now"
-	case writtenOff, p.State == contract.Aborted && len(s.paid) == 0:
-	case p.State == contract.Aborted:
-		return ops.BreakDifferentState, "the payment is ABORTED, but the statement shows it as paid"
-	case onlyPending && !r.due(p):
-		if r.current != nil && p.Today && p.Transit.Place != "" {
-			v.atCutoff, v.uncovered = covers(r.current, p), !covers(r.current, p)
-		}
-	case len(s.ofPayment()) == 0:
-		return ops.BreakMissingInStatement, "the payment is COMMITTED, but is not on the statement"
-	case len(s.orphans) > 0, len(s.paid) == 0 && len(s.reversed) > 0:
-		return ops.BreakDifferentState, "the payment is COMMITTED, but the statement shows a reversal of it"
-	case len(s.paid) == 0:
-		return ops.BreakDifferentState, "the payment is COMMITTED, but the statement shows it as failed or pending"
-	case len(s.paid) > 1:
-		return ops.BreakDuplicate, fmt.Sprintf("the payment is on the statement %d times", len(s.paid))
-	case p.opposes(s.paid[0]) && p.Transit.Incoming:
-		return ops.BreakDifferentDirection, "the payment brought money in, but the statement shows it as money out"
-	case p.opposes(s.paid[0]):
-		return ops.BreakDifferentDirection, "the payment sent money out, but the statement shows it as money in"
-	case !p.matches(s.paid[0]):
-		return ops.BreakDifferentAmount, "the statement has another amount than the payment"
-	}
-	return "", ""
 }
 
 func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.BreakKind, detail string) finding {
@@ -331,5 +312,8 @@ func (p *payment) matches(l line) bool {
 	}
 	difference := got.Minor - want.Minor
 	explained := difference == 0 || difference == l.Fee || difference == -l.Fee
+	if l.includesFee && l.Directed { // The fee is money out, so it cannot explain that less has left.
+		explained = difference == 0 || amount{Minor: l.Amount.Minor + l.Fee}.abs().Minor == want.Minor
+	}
 	return want.Currency == "" || want.Currency == got.Currency && explained
 }

@@ -161,3 +161,41 @@ func TestTheBreakOfAPartialReturnShowsWhatStaysPaid(t *testing.T) {
 		expect(t, m.openBreaks()[0].Break.FoundAmount, "6.00")
 	})
 }
+
+func TestARowThatIsCorrectedToAnotherReferenceIsNotCreditedAgain(t *testing.T) {
+	withBank(t, "a deposit", false, func(t *testing.T, m *month) {
+		deposit := func(reference string) upload {
+			return upload{day: 5, file: "Date,Reference,Debit,Credit\n2000-01-05," + reference + ",,13.00\n", replace: true}
+		}
+		openOf := func(hasPayment bool) ops.BreakCase {
+			open := m.openBreaks()
+			return open[slices.IndexFunc(open, func(c ops.BreakCase) bool { return (c.Break.InstanceKey != 0) == hasPayment })]
+		}
+		check := func() string {
+			item := openOf(false).Break.Item
+			problem, err := NewCredit(m.service, contract.ActionTarget{Tenant: "green", Booking: &contract.Booking{
+				Kind: contract.BookCredit, Row: item.Row, Key: item.Key, Place: item.Place, Day: item.Day, Amount: model.Wire(usd(13_00)),
+				Reference: item.Receipt,
+			}}).Check(t.Context())
+			must(t, err)
+			return problem
+		}
+		m.upload(deposit("FT003AAA"))
+		expect(t, check(), "")
+		p := &journaled{key: 1, receipt: "FT003AAA"}
+		p.append(record.JournalClient, model.EntryTerms, model.Terms{
+			TransactionID: "first", PayeeTenant: "green", Amount: model.Wire(usd(13_00)), PayerRail: "bank", Received: "FT003AAA",
+			Legs: []model.Leg{m.leg("payer", "green/bank", -13_00), m.leg("payee", "green/a", 13_00)},
+		})
+		m.step(p, contract.StepPrepare, model.FoundDone)
+		m.step(p, contract.StepReserve, model.FoundDone)
+		m.settle(p)
+		m.decide(openOf(false), &contract.Booking{Kind: contract.BookCredit, Reference: "FT003AAA"})
+
+		m.upload(deposit("FT003BBB"))
+		expect(t, check(), "the payment first has credited this amount for the row FT003AAA, whose statement was replaced or withdrawn: "+
+			"if it is the same money, match this row to that payment, and otherwise book that payment's own break first")
+		m.decide(openOf(true), &contract.Booking{Kind: contract.BookWriteOff})
+		expect(t, check(), "")
+	})
+}

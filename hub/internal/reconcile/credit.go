@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -75,7 +76,54 @@ func (c Credit) Check(ctx context.Context) (problem string, err error) {
 			return "the break " + o.Break + " was credited with that reference, so it is not this row's receipt", nil
 		}
 	}
-	return c.findPayment(ctx, indexBookings(all))
+	booked := indexBookings(all)
+	if problem, err = c.findWithdrawnCredit(ctx, booked); problem != "" || err != nil {
+		return problem, err
+	}
+	return c.findPayment(ctx, booked)
+}
+
+// findWithdrawnCredit looks for the credit of a row that no statement has any more. A corrected one may have the same money under
+// another reference.
+func (c Credit) findWithdrawnCredit(ctx context.Context, booked bookings) (problem string, err error) {
+	b := c.target.Booking
+	r := &rules{tenant: c.target.Tenant, rails: c.service.Rails[c.target.Tenant]}
+	for _, row := range slices.Sorted(maps.Keys(booked.links)) {
+		credit := booked.links[row]
+		sameMoney := parseAmount(credit.Amount.Value, credit.Amount.Currency) == parseAmount(b.Amount.Value, b.Amount.Currency)
+		if credit.Kind != contract.BookCredit || credit.Place != b.Place || !sameMoney {
+			continue
+		}
+		if isStored, err := c.hasRow(ctx, credit); err != nil {
+			return "", err
+		} else if isStored {
+			continue
+		}
+		err := ops.NewPaymentRecords(c.service.store).Named(ctx, []string{credit.Reference}, func(t *ops.PaymentRecord) error {
+			p := r.paymentOf(t)
+			isItsPayment := t.Payment != nil && t.Payment.Terms.Received == credit.Reference && p.Transit.Place == b.Place
+			if !isItsPayment || !p.concerns(r.tenant) || p.State == contract.Aborted {
+				return nil
+			}
+			lacksRow, err := c.lacksRow(ctx, t, p, booked)
+			if lacksRow {
+				problem = fmt.Sprintf("the payment %s has credited this amount for the row %s, whose statement was replaced or withdrawn: "+
+					"if it is the same money, match this row to that payment, and otherwise book that payment's own break first",
+					p.ID, credit.Reference)
+			}
+			return err
+		})
+		if problem != "" || err != nil {
+			return problem, err
+		}
+	}
+	return "", nil
+}
+
+// hasRow reports whether a statement still has the row of a booking.
+func (c Credit) hasRow(ctx context.Context, b ops.Booking) (bool, error) {
+	rows, err := storedLines(ctx, c.service.store, b.Key)
+	return slices.ContainsFunc(rows, func(l line) bool { return l.is(b.Row) }), err
 }
 
 // findPayment looks for a payment that has credited the row's money, or may still do so.
@@ -166,20 +214,27 @@ func (c Credit) isForAccount(t *ops.PaymentRecord) bool {
 
 // checkCommitted covers a payment that no row accounts for, such as a collection that was decided without its receipt.
 func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (problem string, err error) {
-	if writtenOff := booked.amounts[p.Key] != 0; writtenOff {
-		return "", nil
-	}
-	names := namesOf(t, p.Key)
-	for _, link := range booked.links {
-		if slices.Contains(names, link.Reference) {
-			return "", nil
-		}
-	}
-	rows, err := storedLines(ctx, c.service.store, names...)
-	if err != nil || slices.ContainsFunc(rows, func(l line) bool { return l.moves() && p.matches(l) }) {
+	if lacksRow, err := c.lacksRow(ctx, t, p, booked); !lacksRow {
 		return "", err
 	}
 	return "the row may be the payment " + p.ID + ", which no statement has: match it to that, or book that payment's own break first", nil
+}
+
+func (c Credit) lacksRow(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (bool, error) {
+	if writtenOff := booked.amounts[p.Key] != 0; writtenOff {
+		return false, nil
+	}
+	names := namesOf(t, p.Key)
+	for _, link := range booked.links {
+		if !slices.Contains(names, link.Reference) {
+			continue
+		}
+		if isStored, err := c.hasRow(ctx, link); isStored || err != nil {
+			return false, err
+		}
+	}
+	rows, err := storedLines(ctx, c.service.store, names...)
+	return err == nil && !slices.ContainsFunc(rows, func(l line) bool { return l.moves() && p.matches(l) }), err
 }
 
 // storedLines returns the rows that are stored under some keys.
@@ -196,4 +251,4 @@ func storedLines(ctx context.Context, store *ops.Store, keys ...string) ([]line,
 }
 
 // is reports whether a stored row may have an id. One of data format 3 has none.
-func (l line) is(id string) bool { return l.ID == id || l.ID == "" }
+func (l line) is(id string) bool { return l.ID == storedID(id) || l.ID == "" }

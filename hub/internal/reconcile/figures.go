@@ -66,10 +66,13 @@ func (f *figures) add(g *group, v *verdict) {
 		}
 		item := ops.OpenItem{Place: at.place, Currency: string(at.currency), Reference: g.key}
 		item.Amount = amount{minor, at.currency}.money().Decimal()
+		if p != nil && p.Transit.Undoes != "" { // the two items cancel
+			item.Reference = p.Transit.Undoes
+		}
 		if i := slices.IndexFunc(v.findings, func(o finding) bool { return o.Source == sourceStatement }); i >= 0 {
 			item.Break = fingerprint(f.tenant, v.findings[i])
 		}
-		if p != nil && p.State == contract.Committed && item.Break == "" && p.moved().Minor == minor {
+		if p != nil && p.State == contract.Committed && !p.Transit.Void && item.Break == "" && p.moved().Minor == minor {
 			item.PaidOn = f.day.dateOf(p.Started)
 		}
 		f.open = append(f.open, item)

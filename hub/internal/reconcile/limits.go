@@ -39,6 +39,11 @@ func (t typeLimits) mayAccompany(l line, p *payment) bool {
 func (r *rules) aboveLimit(g *group, l line) finding {
 	detail := fmt.Sprintf("the statement declares this row as %s, but reconciliation.maxExplained does not allow that much", l.Kind)
 	l.Hint = l.Kind
+	return r.itemOfItsOwn(g, l, detail)
+}
+
+// itemOfItsOwn returns the break of a row that is no part of a payment, even if it names one.
+func (r *rules) itemOfItsOwn(g *group, l line, detail string) finding {
 	f := r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail)
 	if l.Amount.Minor < 0 { // money out under a payment's reference is no return of it
 		f.Item.Bookings = slices.DeleteFunc(f.Item.Bookings, func(kind contract.BookingKind) bool {

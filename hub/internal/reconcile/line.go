@@ -32,10 +32,16 @@ type line struct {
 	Listed int64 `json:",omitempty"`
 	// Elsewhere reports that it is booked to a payment which the run has not loaded.
 	Elsewhere bool `json:",omitempty"`
+	// Itemised reports that it is one sum, whose money other lines have. Member is set for those that the run has derived from it,
+	// and is the key of their payment.
+	Itemised bool   `json:",omitempty"`
+	Member   string `json:",omitempty"`
 	// booked is the part of its amount that bookings account for, and that Amount lacks.
 	booked int64
 	// inBalance reports that its statement has balances, which the row has changed if it moves.
 	inBalance bool
+	// includesFee reports that its amount is known to be all that it has moved.
+	includesFee bool
 }
 
 // part names the rows of its statement that cannot repeat each other: those of one file in an archive, or of all its pages.
@@ -50,7 +56,7 @@ func (l line) size() amount { return amount(l.Amount).abs() }
 
 // moves reports whether the row has changed the balance.
 func (l line) moves() bool {
-	return l.Discrepancy == nil && l.Status != statement.Failed && l.Status != statement.Pending
+	return l.Discrepancy == nil && !l.Itemised && l.Status != statement.Failed && l.Status != statement.Pending
 }
 
 func digest(parts ...any) string {

@@ -32,6 +32,12 @@ type transit struct {
 	Incoming bool   `json:",omitempty"`
 	// Left has the places of the other rails that a payout has tried.
 	Left []string `json:",omitempty"`
+	// Payee is the account that a payout was sent to.
+	Payee string `json:",omitempty"`
+	// Void is true for a payout that its rail has rejected after it was paid, and for the return that books this. Together they have
+	// moved nothing there. Undoes is the key of that payout, and is set for the return.
+	Void   bool   `json:",omitempty"`
+	Undoes string `json:",omitempty"`
 }
 
 // signedLegs keeps the recorded roles, so that a later configuration changes no past day.

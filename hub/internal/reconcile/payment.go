@@ -90,6 +90,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 		p.addLegs(t.Payment)
 		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
 		p.Transit.Left = slices.Sorted(maps.Keys(otherAttempts(t.Payment, p.Transit.Place)))
+		p.Transit.addPayout(t.Payment)
 	} else {
 		p.addResults(t)
 		p.addMoves(r.tenant, p.releasedLegs(t, releasedRail(r.rails)), t.Details.Original != "")

@@ -154,7 +154,7 @@ func (r *intake) loadDependents(ctx context.Context, s *ops.StoredStatement) err
 		for _, row := range rows {
 			after, keys = row.Number, append(keys, row.Key)
 		}
-		if err := r.compareAgain(ctx, keys); err != nil {
+		if err := errors.Join(r.compareAgain(ctx, keys), r.compareMembersAgain(ctx, keys)); err != nil {
 			return err
 		}
 		if err := r.eachStored(ctx, keys, func(l line) { r.outcome.changedDays[r.statementOf(l).Date] = r.began.UnixMilli() }); err != nil {

@@ -20,6 +20,22 @@ type rowSet struct {
 
 func (s *rowSet) ofPayment() []line { return slices.Concat(s.paid, s.reversed, s.orphans, s.unsettled) }
 
+// takeFurtherDebits removes the rows that take other amounts out beside the row of a payout, as a charge without a type does. p may
+// be nil.
+func (s *rowSet) takeFurtherDebits(p *payment) (further []line) {
+	isPayout := p != nil && p.State == contract.Committed && !p.Transit.Incoming
+	if !isPayout || !slices.ContainsFunc(s.paid, p.isMovedBy) {
+		return nil
+	}
+	isFurther := func(l line) bool { return l.Directed && l.Amount.Minor < 0 && !p.matches(l) }
+	if slices.ContainsFunc(s.paid, p.opposes) { // They may belong together, and the payment's break shows them all.
+		return nil
+	}
+	further = slices.DeleteFunc(slices.Clone(s.paid), func(l line) bool { return !isFurther(l) })
+	s.paid = slices.DeleteFunc(s.paid, isFurther)
+	return further
+}
+
 // sortRows pairs each reversal with the row that it undoes. p may be nil.
 func sortRows(rows []line, p *payment) (s rowSet) {
 	hasPayment := slices.ContainsFunc(rows, func(l line) bool { return l.Kind == statement.Payment })

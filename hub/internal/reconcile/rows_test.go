@@ -41,6 +41,7 @@ func TestSignedLegsAreMatchedAndEveryRowIsAccountedFor(t *testing.T) {
 		clean + "x,3,,\nx,-3,,\n":               "2 matched, reversal 0.00",
 		clean + "000,3,,\n000,-3,,\n":           "000 missing-in-hub, 000 missing-in-hub, 2 matched",
 		clean + "out,3,,\nout,,3,\n":            "out duplicate, 1 matched",
+		clean + "out,3,,RTGS CHARGES\n":         "out missing-in-hub, 2 matched",
 		clean + "f,2.50,,Monthly ledger fee\n":  "f missing-in-hub, 2 matched",
 		clean + "x,50,,school fees\n":           "x missing-in-hub, 2 matched",
 		bank + "out,10,,Service fee\nin,,10,\n": "2 matched",

@@ -81,6 +81,8 @@ type run struct {
 	lifetimes period
 	// currencies are those of the day's payments.
 	currencies []money.Currency
+	// submissions has the ids of those that the payments in the scratch file were members of.
+	submissions map[string]bool
 	// allHolds reports that every hold was listed.
 	allHolds bool
 
@@ -111,7 +113,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	}
 	defer func() { err = errors.Join(err, rows.stage.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
-	r.outcome.changedDays = map[string]int64{}
+	r.outcome.changedDays, r.submissions, rows.members = map[string]int64{}, map[string]bool{}, map[string]*members{}
 	r.openSystems()
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
 	for _, step := range []func(context.Context) error{
@@ -184,6 +186,9 @@ func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 			r.scratch.addAliases(names, alias{Key: p.Key, transit: transit{Place: place}, Started: p.Started, Completed: p.Completed})
 		}
 		r.scratch.addAliases(namesOf(t, p.Key), alias{p.Key, p.Transit, p.Started, p.Completed, t.Details.Original != ""})
+	}
+	for _, o := range memberships(t) {
+		r.submissions[o.Member.Submission] = true
 	}
 	legs := []leg{p.Debit, p.Credit, {Tenant: t.HookFee.Tenant, Account: t.HookFee.Account}}
 	for _, l := range p.Legs {

@@ -10,6 +10,7 @@ import (
 	_ "time/tzdata"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
@@ -40,6 +41,8 @@ type world struct {
 	// rail is the declared rail of a statement.
 	rail   string
 	limits typeLimits
+	// offered is the statement that the rail returns for the content fromRail.
+	offered rail.Statement
 }
 
 // pay adds a payment of 10.00 USD from green to blue.
@@ -189,7 +192,23 @@ func (w *world) try(t *testing.T, statement string) (*run, error) {
 	if statement != "" {
 		r.options = &ops.StatementOptions{Currency: "USD", Rail: w.rail}
 	}
+	if statement == fromRail {
+		r.rail, statement = offering(w.offered), ""
+	}
 	return r, r.execute(t.Context(), t.TempDir(), []byte(statement))
+}
+
+const fromRail = "from the rail"
+
+// offering is a rail with a statement.
+type offering rail.Statement
+
+func (o offering) Statement(context.Context, time.Time, time.Time) (rail.Statement, error) {
+	return rail.Statement(o), nil
+}
+
+func (offering) Capabilities(context.Context) (rail.Capabilities, error) {
+	return rail.Capabilities{Statement: true}, nil
 }
 
 // reconcile sums up a run with the rows of a plain list.

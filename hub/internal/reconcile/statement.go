@@ -111,6 +111,9 @@ type intake struct {
 	layout *ops.StatementOptions
 	// removed are the statements that the run replaces or withdraws.
 	removed []ops.StoredStatement
+	// members has those of the submissions that rows name, by id. hasParts is true if a row is a transaction of a batch entry.
+	members  map[string]*members
+	hasParts bool
 }
 
 // readOptions returns how a tenant's file is read.
@@ -234,10 +237,19 @@ func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 		if refund, ok := refundMadeBy(row, r.scratch); ok {
 			matches[i], row.Kind = refund, statement.Payment
 		}
-		r.survey.add(row, matches[i])
+		match := matches[i]
+		if id := submissionNamedBy(row); match.Key == "" && id != "" {
+			sent, err := r.loadMembers(ctx, id)
+			if err != nil {
+				return err
+			}
+			match = sent.alias
+		}
+		r.survey.add(row, match)
+		r.hasParts = r.hasParts || row.PartOf != ""
 		l := line{Row: row, Number: r.survey.rows, Day: row.Day(r.day.from)}
 		r.survey.hasRowOfDay = r.survey.hasRowOfDay || l.Day == r.date
-		l.Key = cmp.Or(matches[i].Key, r.keyOf(l))
+		l.Key = cmp.Or(match.Key, r.keyOf(l))
 		l.Text = strings.ToValidUTF8(l.Text[:min(len(l.Text), maxText)], "")
 		lines[i] = l
 	}

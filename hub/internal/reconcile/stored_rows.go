@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -88,6 +89,11 @@ func (r *intake) loadRowsOfDay(ctx context.Context) error {
 			if _, err := r.loadNamed(ctx, unknown); err != nil {
 				return err
 			}
+			for _, id := range slices.DeleteFunc(unknown, func(key string) bool { return !isSubmission(key) }) {
+				if _, err := r.loadMembers(ctx, id); err != nil {
+					return err
+				}
+			}
 			if err := r.stageStored(rows); err != nil {
 				return err
 			}
@@ -119,6 +125,11 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 			return err
 		}
 	}
+	for ids := range slices.Chunk(slices.Sorted(maps.Keys(r.submissions)), batchSize) {
+		if err := load(ids); err != nil {
+			return err
+		}
+	}
 	return errors.Join(r.stage.eachName(load), r.scratch.eachName(load))
 }
 
@@ -128,7 +139,7 @@ func (r *intake) stageStored(rows []ops.StatementRow) error {
 		if err := json.Unmarshal(row.Record, &l); err != nil {
 			return fmt.Errorf("row %d of the statement of run %s: %w", row.Number, row.Run, err)
 		}
-		l.Run, l.Key = row.Run, row.Key
+		l.Run, l.Key, r.hasParts = row.Run, row.Key, r.hasParts || l.PartOf != ""
 		if l.ID == "" {
 			day, _ := time.Parse(time.DateOnly, r.statementOf(l).Date) // it was validated
 			l.Day = l.Row.Day(day)
@@ -142,21 +153,31 @@ func (r *intake) stageStored(rows []ops.StatementRow) error {
 func (r *intake) merge(ctx context.Context) error {
 	moved, booked, newAccount := accountSums{}, map[string]bool{}, r.hasNewAccount()
 	var fresh []ops.StatementRow
-	err := r.stage.eachGroup(func(g *group) error {
+	details, err := r.addUpDetails()
+	if err != nil {
+		return err
+	}
+	err = r.stage.eachGroup(func(g *group) error {
 		rows := r.distinctRows(g)
 		if newAccount {
 			if err := r.checkSpelling(g.key, rows); err != nil {
 				return err
 			}
 		}
-		for _, s := range rows {
+		counted, err := r.itemise(ctx, g.key, rows, details)
+		if err != nil {
+			return err
+		}
+		for _, s := range counted {
 			if r.bookings.amounts[s.ID] != 0 {
 				booked[s.ID] = true
 			}
 			if s.from.Date == r.date {
 				moved.add(s)
 			}
-			r.place(g.key, s)
+			r.place(cmp.Or(s.Member, g.key), s)
+		}
+		for _, s := range rows {
 			if s.Run != "" && s.Listed > 0 && !slices.Contains(r.current.Repeats, s.Run) {
 				r.current.Repeats = append(r.current.Repeats, s.Run)
 			}
@@ -173,7 +194,7 @@ func (r *intake) merge(ctx context.Context) error {
 		if len(fresh) < 4*batchSize {
 			return ctx.Err()
 		}
-		err := r.storeRows(ctx, fresh)
+		err = r.storeRows(ctx, fresh)
 		fresh = fresh[:0]
 		return err
 	})

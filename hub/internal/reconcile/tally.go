@@ -33,7 +33,7 @@ func (r *run) compare(ctx context.Context) error {
 		t.figures.add(g, &v)
 		for _, row := range v.rows {
 			r.addTyped(t.typed, row)
-			if row.Listed > 0 {
+			if row.Listed > 0 && row.Member == "" {
 				t.countRow(&r.current.Summary, row)
 			}
 		}

@@ -17,7 +17,7 @@ func (r *intake) findWithdrawn(ctx context.Context, present map[string]bool) err
 			continue
 		}
 		onOtherDay := false
-		if err := r.eachStored(ctx, []string{b.Key}, func(l line) { onOtherDay = onOtherDay || l.ID == row }); err != nil {
+		if err := r.eachStored(ctx, []string{b.Key}, func(l line) { onOtherDay = onOtherDay || l.ID == storedID(row) }); err != nil {
 			return err
 		}
 		if !onOtherDay {
