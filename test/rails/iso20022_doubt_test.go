@@ -28,7 +28,8 @@ func withISOPayroll(t *testing.T, transport string, test func(p isoPayroll), arg
 			const https = `https: {url: %q, uploadPath: /in, listPath: /out, fetchPath: "/out/{id}"}`
 			settings = fmt.Sprintf(https, hubtest.NewServer(t, p.bank).URL)
 		}
-		p.v1Client, _ = v1Clients(startDev(t, append(args, "--hub.tenants", fmt.Sprintf(isoRail, bankAccount, settings, "sunday"))...))
+		p.tenants = fmt.Sprintf(isoRail, bankAccount, settings, "sunday")
+		p.v1Client, _ = v1Clients(startDev(t, append(args, "--hub.tenants", p.tenants)...))
 		const payee = `{"type":"IBAN","id":"NL30MOCK0000000005","name":"Ada Obi","institution":"acme"}`
 		for _, amount := range []string{"100", "200", "300"} {
 			p.payments = append(p.payments, p.payment(createPayment, v1Order(greenParty, payee, amount, "")).ID)
@@ -91,9 +92,10 @@ func TestTheAcceptanceOfAFileWaitsForTheOtherReports(t *testing.T) {
 		p.expectAt("/api/v1/actions", "payouts of 500.00 USD (2) count as paid")
 
 		p.deliver(p.statusReport("PART", isoRejection(p.reference(1), "NARR"))) // It comes too late.
-		p.expectAt("/api/v1/inbox", "rail.other-amount")
+		p.expectAt("/api/v1/inbox", "rail.return")
 		p.expectAt("/api/v1/actions", "payouts of 200.00 USD (1) count as paid as before")
-		p.run("transfer", "return", p.payments[1], "--return-id", "R1", "--reason", "test")
+		p.expectReturns(p.payments[1], "[{open}]")
+		p.run("transfer", "return", p.payments[1], "--return-id", p.payments[1]+":payout:rejection", "--reason", "test")
 		p.expectBooks("green-1 700.00 (held 100.00)")
 	})
 	withISOPayroll(t, "https", func(p isoPayroll) {
@@ -183,7 +185,7 @@ func TestTheReturnOfASecondCopyWaitsForAnOperator(t *testing.T) {
 			p.expectBooks("green-1 700.00")
 			exceptions := awaitExceptions(p.hub, 2)
 			if transport == "portal" {
-				p.expectAt("/api/v1/actions", "payouts of 100.00 USD (1) count as paid as before")
+				p.expectAt("/api/v1/actions", "payouts of 300.00 USD (2) count as paid as before")
 			}
 
 			p.run("transfer", "return", p.payments[0], "--return-id", p.payments[0]+":payout:return", "--reason", "test")

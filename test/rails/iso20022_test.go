@@ -12,10 +12,12 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 const (
@@ -28,6 +30,8 @@ const (
 type isoBank struct {
 	mu               sync.Mutex
 	uploads, mailbox []string
+	// givenOut has the files that it no longer lists. It is nil if the bank keeps them.
+	givenOut map[int]bool
 }
 
 func (b *isoBank) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -40,13 +44,19 @@ func (b *isoBank) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "/out":
 		ids := []int{}
 		for id := range b.mailbox {
-			ids = append(ids, id)
+			if !b.givenOut[id] {
+				ids = append(ids, id)
+			}
 		}
 		_ = json.NewEncoder(w).Encode(ids) // The rail reports a broken response.
 	default:
 		id, _ := strconv.Atoi(filepath.Base(r.URL.Path))
-		if b.mailbox[id] == "" {
+		if b.mailbox[id] == "" || b.givenOut[id] {
 			w.WriteHeader(http.StatusInternalServerError)
+			return
+		}
+		if b.givenOut != nil {
+			b.givenOut[id] = true
 		}
 		fmt.Fprint(w, b.mailbox[id])
 	}
@@ -108,6 +118,13 @@ func (w isoWay) deliver(content string) []string {
 	return []string{"--statement", file}
 }
 
+// restartAfter lets time pass while the hub is stopped, because an idle day of it takes half a minute.
+func (w isoWay) restartAfter(pause time.Duration) {
+	w.End(syscall.SIGTERM)
+	time.Sleep(pause)
+	w.hub.Process = dev.StartCommand(w.t, w.Data, "dev", "--data", w.Data, "--hub.tenants", w.tenants)
+}
+
 func (w isoWay) expectClean(statement []string) {
 	w.t.Helper()
 	args := []string{"reconcile", "--tenant", "greenbank", "--date", time.Now().UTC().Format(time.DateOnly), "--rail", "acme"}
@@ -135,10 +152,10 @@ func TestAPayrollGoesThroughABankAsISO20022Files(t *testing.T) {
 	}
 }
 
-func payOverTheWeekend(w isoWay, awaited string, bankingDay time.Time) {
+// approvePayroll takes rows with a name, an IBAN and an amount. It returns the id of their batch.
+func (w isoWay) approvePayroll(rows string) string {
 	sheet := filepath.Join(w.t.TempDir(), "staff.csv")
-	rows := "Name,IBAN,Pay\nAda,NL30MOCK0000000005,10.00\nBen,NL14MOCK0000000002,10.00\nCy,NL84MOCK0000000003,10.00\n"
-	if err := os.WriteFile(sheet, []byte(rows), 0o600); err != nil {
+	if err := os.WriteFile(sheet, []byte("Name,IBAN,Pay\n"+rows), 0o600); err != nil {
 		w.t.Fatal(err)
 	}
 	w.run("batch", "upload", sheet, "--tenant", "greenbank", "--payer", "MSISDN:27710101999", "--currency", "USD", "--rail", "acme",
@@ -153,7 +170,11 @@ func payOverTheWeekend(w isoWay, awaited string, bankingDay time.Time) {
 		w.t.Fatal(out, err)
 	}
 	w.approveAction(approval.ActionID, "DONE")
+	return batches.Items[0].ID
+}
 
+func payOverTheWeekend(w isoWay, awaited string, bankingDay time.Time) {
+	w.approvePayroll("Ada,NL30MOCK0000000005,10.00\nBen,NL14MOCK0000000002,10.00\nCy,NL84MOCK0000000003,10.00\n")
 	id := w.awaitSubmission(awaited)
 	var sent struct {
 		Date string   `xml:"CstmrCdtTrfInitn>PmtInf>ReqdExctnDt>Dt"`
