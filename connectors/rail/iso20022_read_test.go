@@ -240,3 +240,13 @@ func TestASmallArchiveOfEmptyElementsIsRejectedWithinACapOnMemory(t *testing.T) 
 		t.Errorf("got the error %v with %d MiB", err, allocated>>20)
 	}
 }
+
+func TestThePayoutsOfAFileCountTowardsItsLimit(t *testing.T) {
+	const records = 500_000
+	paid := camtEntry("10.50 DBIT BOOK B1", camtDetails(endToEnd(1), ""))
+	file := camt("Stmt", payeeIBAN, "<X>"+strings.Repeat("<Stmt/>", records/10-3)+"</X>") + camt("Ntfctn", ownIBAN, strings.Repeat(paid, 3))
+	_, err := openBank(t, iso20022.Options{}, nil).ReadFile(rail.File{Content: []byte(file)})
+	if !strings.Contains(fmt.Sprint(err), "records") {
+		t.Errorf("got the error %v", err)
+	}
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/filelimit"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 )
 
@@ -24,6 +25,7 @@ type accountReport struct {
 // entries has what the booked entries in a currency say. It keeps no entry itself, which would take several times the memory.
 type entries struct {
 	currency  money.Currency
+	budget    *filelimit.Budget
 	count     int
 	movements []rail.Movement
 	news      rail.Response
@@ -61,6 +63,10 @@ func (all *entries) add(entry isoxml.Entry) error {
 		movements := movementsOf(part)
 		all.movements = append(all.movements, movements...)
 		if push, found := newsOf(part); found {
+			const pushRecords = 2 // A push is larger than the transaction that it comes from.
+			if err := all.budget.AddRecords(pushRecords); err != nil {
+				return err
+			}
 			all.news.Members = append(all.news.Members, push)
 		}
 		switch m, reference := movements[0], referenceOf(part.Details); {

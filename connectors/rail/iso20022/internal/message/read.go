@@ -142,7 +142,7 @@ func (r Reader) readMessage(decoder *xml.Decoder, start xml.StartElement, into *
 		into.Responses = append(into.Responses, response)
 		return true, err
 	case "Stmt", "Rpt", "Ntfctn":
-		report := accountReport{Entries: entries{currency: r.Currency}}
+		report := accountReport{Entries: entries{currency: r.Currency, budget: into.budget}}
 		if err = decoder.DecodeElement(&report, &start); err != nil {
 			return true, err
 		}
