@@ -147,8 +147,6 @@ type Leftover struct {
 	Kind   string `json:"kind"`
 	ID     string `json:"id"`
 	Detail string `json:"detail"`
-
-	target contract.ActionTarget
 }
 
 // Leftovers is what the API keys of a name have set up, and what continues without them.
