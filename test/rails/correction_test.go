@@ -229,10 +229,24 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 		h.expectJournal(map[string]int{"suspense": 0, "customers": -100})
 	})
 	withHub(t, "the money never came", setup{}, func(h *hub) {
-		h.approved(h.deposit("green-shop", "100"), "correct", `,"to":"position"`)
-		h.expectBooks("green-1 1000.00")
+		never, inPart := h.deposit("green-shop", "100"), h.deposit("green-shop", "50")
+		expectBreaks := func(want int) {
+			h.t.Helper()
+			time.Sleep(5 * time.Second)
+			got := h.Reconcile("greenbank", "id,amount,currency\n"+inPart+",40,USD\n", "--rail", "acme")
+			if len(got.Breaks) != want {
+				h.t.Errorf("the breaks are %+v, want %d", got.Breaks, want)
+			}
+		}
+		expectBreaks(2)
+		correction := h.approved(h.approved(never, "correct", `,"to":"suspense"`), "correct", `,"to":"position"`)
+		h.approved(inPart, "correct", `,"to":"position","amount":"10"`)
+		h.expectBooks("green-1 1000.00, green-shop 40.00")
 		h.expectSends(0)
-		h.expectJournal(map[string]int{"rail:acme": 0, "customers": 0})
+		expectBreaks(0)
+		h.expectJournal(map[string]int{"rail:acme": 40, "customers": -40})
+		h.approved(correction, "correct", `,"to":"source"`)
+		expectBreaks(1)
 	})
 }
 

@@ -85,6 +85,7 @@ type rules struct {
 	statements []ops.StoredStatement
 	current    *ops.StoredStatement
 	bookings   bookings
+	neverCame  neverCame
 	// limits bound each row that its type explains, and dayLimits their sum.
 	limits, dayLimits typeLimits
 	// suspense has the suspense accounts that are compared, by currency.

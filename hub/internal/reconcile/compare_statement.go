@@ -295,7 +295,7 @@ func (p *payment) opposes(l line) bool {
 func (p *payment) moved() amount {
 	for _, m := range p.Moves {
 		if m.Place == p.Transit.Place && m.Category != ops.CategoryCharges {
-			return m.Amount
+			return amount{m.Amount.Minor - p.Transit.NeverCame, m.Amount.Currency}
 		}
 	}
 	return amount{}

@@ -83,6 +83,8 @@ func (r *rules) nameDifference(p *payment, s *rowSet) (ops.BreakKind, string) {
 		return ops.BreakDuplicate, "the payment was written off as missing, but is on the statement now"
 	case p.State == contract.InDoubt:
 		return ops.BreakDifferentState, is + "the statement shows money for it: decide it"
+	case p.Transit.Void && p.Transit.NeverCame != 0:
+		return ops.BreakDifferentState, "a correction says that the money never came, but the statement shows it: undo the correction"
 	case p.Transit.Void:
 		return ops.BreakDifferentState, "the rail has rejected the payout after it was paid, but the statement shows money for it"
 	case p.State == contract.Aborted && len(s.paid) > 0:

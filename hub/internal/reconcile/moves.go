@@ -38,6 +38,8 @@ type transit struct {
 	// moved nothing there. Undoes is the key of that payout, and is set for the return.
 	Void   bool   `json:",omitempty"`
 	Undoes string `json:",omitempty"`
+	// NeverCame is what corrections have taken back of money that a rail has reported. If that is all of it, the payment is Void too.
+	NeverCame int64 `json:",omitempty"`
 }
 
 // signedLegs keeps the recorded roles, so that a later configuration changes no past day.

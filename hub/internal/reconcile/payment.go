@@ -91,6 +91,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
 		p.Transit.Left = slices.Sorted(maps.Keys(otherAttempts(t.Payment, p.Transit.Place)))
 		p.Transit.addPayout(t.Payment)
+		r.neverCame.apply(&p)
 	} else {
 		p.addResults(t)
 		p.addMoves(r.tenant, p.releasedLegs(t, releasedRail(r.rails)), t.Details.Original != "")

@@ -118,6 +118,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
 	for _, step := range []func(context.Context) error{
 		r.catchUp,
+		r.loadNeverCame,
 		r.loadPayments,
 		r.loadOpenBreaks,
 		rows.loadHistory, // after the breaks, so that it has the statement of each
