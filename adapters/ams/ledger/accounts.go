@@ -34,10 +34,14 @@ func (l *Ledger) OpenAccount(ctx context.Context, spec AccountSpec) error {
 		return rejection(ams.CodeInvalidRequest, "account %q: the opening balance %s is not zero or more of a currency", id, spec.Opening)
 	}
 	op := operation{
-		reference: ams.Reference(string(operationOpen) + ":" + id), operation: operationOpen,
+		reference: openingReference(spec.Account), operation: operationOpen,
 		body: fmt.Sprintf("%q for %q with %s known as %q", id, spec.Holder, spec.Opening, spec.Aliases),
 	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) { return b.open(spec) }).Err()
+}
+
+func openingReference(id ams.Account) ams.Reference {
+	return ams.Reference(string(operationOpen) + ":" + string(id))
 }
 
 // accountID is the type of the alias by which a payment names an account's id.

@@ -13,7 +13,7 @@ import (
 // clearing account still shows only payments. A reference funds once; with another account or amount it is CodeReferenceConflict.
 // The error is an ams.Rejection, or means that the outcome is unknown and the call can be repeated.
 func (l *Ledger) Fund(ctx context.Context, reference string, id ams.Account, amount money.Amount) error {
-	op := operation{reference: ams.Reference("fund:" + reference), operation: operationOpen, body: fmt.Sprintf("%s to account %q", amount, id)}
+	op := operation{reference: fundingReference(reference), operation: operationOpen, body: fmt.Sprintf("%s to account %q", amount, id)}
 	if err := op.reference.Check(); err != nil || reference == "" || !amount.IsPositive() {
 		return *rejection(ams.CodeInvalidRequest, "funding needs a positive amount and a reference of at most %d bytes", ams.MaxReference-len("fund:"))
 	}
@@ -31,7 +31,7 @@ func (l *Ledger) Fund(ctx context.Context, reference string, id ams.Account, amo
 		if err != nil {
 			return none, err
 		}
-		if no := usable(id, to, amount); no != nil {
+		if no := b.usable(id, to, amount); no != nil {
 			return refused(*no), nil
 		}
 		from, err := b.internal(opening, amount.Currency)
@@ -48,6 +48,8 @@ func (l *Ledger) Fund(ctx context.Context, reference string, id ams.Account, amo
 		return ams.Done(op.receipt()), nil
 	}).Err()
 }
+
+func fundingReference(reference string) ams.Reference { return ams.Reference("fund:" + reference) }
 
 // Customers returns up to limit customer accounts whose names sort after a name, with their aliases and without their holds.
 func (l *Ledger) Customers(ctx context.Context, after ams.Account, limit int) ([]AccountState, error) {

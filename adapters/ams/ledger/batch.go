@@ -25,6 +25,8 @@ type batch struct {
 	prefetched *prefetched
 	// found is set by a request whose own reference is in the books.
 	found bool
+	// reposting is true during a request of [Ledger.Repost].
+	reposting bool
 }
 
 func newBatch(w *writer, now time.Time) *batch {

@@ -13,11 +13,19 @@ func (w *writer) transactInFile(requests []request, now time.Time) error {
 	if w.failed != nil {
 		return fmt.Errorf("the ledger stopped writing after a failed commit (check the disk, then restart): %w", w.failed)
 	}
+	check, err := w.beginCheck(requests)
+	if err != nil {
+		return err
+	}
 	ctx := context.Background() // a caller that gives up must not tear its neighbours' transaction
 	if _, err := w.begin.ExecContext(ctx); err != nil {
 		return fmt.Errorf("begin: %w", err)
 	}
-	if err := w.runInFile(ctx, requests, now); err != nil {
+	if err := w.checkInFile(ctx, check); err != nil {
+		return errors.Join(err, w.undo())
+	}
+	newest, err := w.runInFile(ctx, requests, now)
+	if err != nil {
 		return errors.Join(err, w.undo())
 	}
 	if _, err := w.end.ExecContext(ctx); err != nil {
@@ -28,31 +36,36 @@ func (w *writer) transactInFile(requests []request, now time.Time) error {
 		}
 		return uncertain{err}
 	}
-	return nil
+	return check.end(Observation{Newest: newest})
 }
 
-// runInFile writes the rows of each request before it decides the next one, and the accounts at the end.
-func (w *writer) runInFile(ctx context.Context, requests []request, now time.Time) error {
-	var lastSeq int64
-	if err := w.lastSeq.QueryRowContext(ctx).Scan(&lastSeq); err != nil {
-		return fmt.Errorf("read the last operation: %w", err)
+// runInFile writes the rows of each request before it decides the next one, and the accounts at the end. It returns the last
+// operation in the books.
+func (w *writer) runInFile(ctx context.Context, requests []request, now time.Time) (newest Mark, err error) {
+	err = w.newest.QueryRowContext(ctx).Scan(&newest.Seq, &newest.Reference, &newest.At)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return Mark{}, fmt.Errorf("read the last operation: %w", err)
 	}
+	lastSeq := newest.Seq
 	b := newBatch(w, now)
 	for _, r := range requests {
 		if err := r.decide(ctx, b); err != nil {
-			return err
+			return Mark{}, err
 		}
 		if err := w.writeRows(ctx, b.changes, lastSeq); err != nil {
-			return fmt.Errorf("write the books: %w", err)
+			return Mark{}, fmt.Errorf("write the books: %w", err)
+		}
+		for _, o := range b.changes.Operations {
+			newest = Mark{Seq: lastSeq + o.Seq, Reference: o.Reference, At: o.At}
 		}
 		b.changes = changes{}
 	}
 	for _, a := range b.touched {
 		if _, err := w.setAccount.ExecContext(ctx, a.standing, a.balance.Minor, a.held.Minor, a.id); err != nil {
-			return fmt.Errorf("write account %q: %w", a.id, err)
+			return Mark{}, fmt.Errorf("write account %q: %w", a.id, err)
 		}
 	}
-	return nil
+	return newest, nil
 }
 
 func (w *writer) writeRows(ctx context.Context, c changes, lastSeq int64) (err error) {

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"context"
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,9 +34,9 @@ const beginSnapshot = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCA
 // The two statements that commit. They do nothing in other books than the writer's, and have the server send its warning about a
 // cancelled wait even if it is configured not to.
 const (
-	postStatement = `SELECT post_changes($2), set_config('client_min_messages', 'warning', true) FROM ledger_identity WHERE id = $1`
+	postStatement = `SELECT post_after_marks($2, $3), set_config('client_min_messages', 'warning', true) FROM ledger_identity WHERE id = $1`
 	// A row lock is written to the log, so its commit waits for the standby. This kind blocks no other node.
-	confirmStatement = `SELECT set_config('client_min_messages', 'warning', true) FROM ledger_identity WHERE id = $1 FOR KEY SHARE`
+	confirmStatement = postStatement + ` FOR KEY SHARE`
 )
 
 var (
@@ -69,7 +70,11 @@ func (w *writer) transactOnServer(requests []request, now time.Time) error {
 	if err := errors.Join(err, w.failed); err != nil {
 		return err
 	}
-	return w.postChanges(b)
+	check, err := w.beginCheck(requests)
+	if err != nil {
+		return err
+	}
+	return w.postChanges(b, check)
 }
 
 // takeSnapshot returns all the rows that the requests need, or else begins a transaction in which they can query.
@@ -100,9 +105,9 @@ func decideAll(requests []request, b *batch) error {
 }
 
 // postChanges commits a batch. It returns nil only once the synchronous standbys, if any, have all that the batch has read and written.
-func (w *writer) postChanges(b *batch) error {
+func (w *writer) postChanges(b *batch, check markCheck) error {
 	if len(b.changes.Operations) == 0 && len(b.touched) == 0 {
-		return w.confirmReads()
+		return w.confirmReads(check)
 	}
 	for _, a := range b.touched {
 		b.changes.Balances = append(b.changes.Balances, a.change())
@@ -111,9 +116,9 @@ func (w *writer) postChanges(b *batch) error {
 	if err != nil {
 		return err
 	}
-	switch err = w.commitOnServer(postStatement, string(argument)); {
-	case err == nil:
-		return nil
+	switch err = w.commitOnServer(postStatement, check, string(argument)); {
+	case err == nil, errors.Is(err, errUnexpected):
+		return err
 	case hasState(err, "40"): // a serialization failure, as for an account that another session has locked
 		return fmt.Errorf("%w: %w: %w", errConflict, amscall.ErrAccountBusy, err)
 	case hasState(err, "22", "23"): // a value out of range, or a constraint
@@ -131,30 +136,43 @@ func (w *writer) postChanges(b *batch) error {
 
 // confirmReads makes sure that what a batch has read survives a failover. A commit whose wait for the standby was cancelled is visible
 // without being replicated. The log is replicated in order, so a later write that is confirmed proves it.
-func (w *writer) confirmReads() error {
-	if err := w.commitOnServer(confirmStatement); err != nil {
-		w.failed = fmt.Errorf("confirm that the books are replicated: %w", err)
+func (w *writer) confirmReads(check markCheck) error {
+	err := w.commitOnServer(confirmStatement, check, nil)
+	if err == nil || errors.Is(err, errUnexpected) {
+		return err
 	}
+	w.failed = fmt.Errorf("confirm that the books are replicated: %w", err)
 	return w.failed
 }
 
-// commitOnServer runs a statement that is a transaction of its own. Its first parameter is the id of the books.
-func (w *writer) commitOnServer(statement string, args ...any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
-	defer cancel()
-	cancelled := w.store.server.cancelledWaits.Load()
-	result, err := w.conn.ExecContext(ctx, statement, append([]any{*w.identity.Load()}, args...)...)
+// commitOnServer runs a statement that is a transaction of its own. changes is their JSON text, or nil.
+func (w *writer) commitOnServer(statement string, check markCheck, changes any) error {
+	expected, err := json.Marshal(check.Expectation)
 	if err != nil {
 		return err
 	}
-	if w.store.server.cancelledWaits.Load() != cancelled {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	cancelled := w.store.server.cancelledWaits.Load()
+	var result []byte
+	// Scan returns only after the commit, and with its error.
+	err = w.conn.QueryRowContext(ctx, statement, *w.identity.Load(), string(expected), changes).Scan(&result, new(string))
+	if hasState(err, "42883") { // The function is missing, so the books were restored from before its migration.
+		w.migrated = false
+	}
+	switch {
+	case errors.Is(err, sql.ErrNoRows):
+		return errOtherBooks
+	case err != nil:
+		return err
+	case w.store.server.cancelledWaits.Load() != cancelled:
 		return errWaitCancelled
 	}
-	rows, err := result.RowsAffected()
-	if err == nil && rows == 0 {
-		return errOtherBooks
+	var observed Observation
+	if err := json.Unmarshal(result, &observed); err != nil {
+		return err
 	}
-	return err
+	return check.end(observed)
 }
 
 // call has its own deadline, because a caller that gives up must not end its neighbours' transaction.

@@ -22,7 +22,7 @@ func (l *Ledger) Credit(ctx context.Context, request ams.CreditRequest) ams.Outc
 		if err != nil {
 			return effect{}, nil, err
 		}
-		if no := usable(request.Account, to, request.Amount); no != nil {
+		if no := b.usable(request.Account, to, request.Amount); no != nil {
 			return effect{}, no, nil
 		}
 		from, err := b.internal(clearing, request.Amount.Currency)

@@ -26,7 +26,7 @@ func (l *Ledger) Hold(ctx context.Context, request ams.HoldRequest) ams.Outcome[
 		if err != nil {
 			return effect{}, nil, err
 		}
-		if no := usable(request.Account, a, request.Amount); no != nil {
+		if no := b.usable(request.Account, a, request.Amount); no != nil {
 			return effect{}, no, nil
 		}
 		if no := affordable(a, request.Amount); no != nil {

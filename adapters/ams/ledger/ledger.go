@@ -49,6 +49,7 @@ type Ledger struct {
 	writes   *sql.DB
 	reads    *reader
 	identity *atomic.Pointer[string]
+	witness  *atomic.Pointer[Witness]
 	store    store
 	queue    chan request
 	stop     chan struct{}
@@ -96,7 +97,7 @@ func Open(ctx context.Context, options Options) (*Ledger, error) {
 	} else if err != nil {
 		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), w.close(), l.writes.Close())
 	}
-	l.identity = &w.identity
+	l.identity, l.witness = &w.identity, &w.witness
 	if l.reads, err = l.store.openReader(cmp.Or(options.Connections, DefaultConnections) - 1); err != nil {
 		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), w.close(), l.writes.Close())
 	}
@@ -137,6 +138,7 @@ func (l *Ledger) Capabilities() ams.Capabilities {
 }
 
 // Health goes the way of a write: it fails when the books cannot be written any more, or a synchronous standby is missing.
+// It checks the marks of a [Witness], but does not fail because that has stopped the ledger.
 func (l *Ledger) Health(ctx context.Context) error {
-	return query(ctx, l, func(*batch) (ams.Outcome[struct{}], error) { return ams.Done(struct{}{}), nil }).Err()
+	return query(withoutAdmission(ctx), l, doNothing).Err()
 }

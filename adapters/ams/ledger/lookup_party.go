@@ -16,6 +16,9 @@ func (l *Ledger) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[am
 		Scan(&party.Account, &party.Name, &party.Currency, &party.Standing)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
+		if err := l.checkMarks(ctx); err != nil {
+			return ams.NotSent[ams.Party](err)
+		}
 		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "no party has the %s %s", id.Type, id.Identifier)
 	case err != nil:
 		return ams.NotSent[ams.Party](err)

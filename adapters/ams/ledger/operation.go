@@ -55,6 +55,9 @@ func (l *Ledger) once(ctx context.Context, op operation, decide decide) ams.Outc
 	if op.target == op.reference {
 		return ams.Rejected[ams.Receipt](ams.CodeInvalidRequest, "%s: reference and target are both %s", op.operation, op.reference)
 	}
+	if record := recordOf(ctx); record != nil {
+		op.reads, decide = nil, record.force(decide)
+	}
 	return enqueue(ctx, l, false, op.reads, func(b *batch) (ams.Outcome[ams.Receipt], error) {
 		var none ams.Outcome[ams.Receipt]
 		op := op // a second run must not inherit the verdict of the first

@@ -10,7 +10,7 @@ import (
 // statements are the writer's statements, prepared once: parsing SQL costs more than running it.
 type statements struct {
 	begin, end                          *sql.Stmt
-	lastSeq                             *sql.Stmt
+	newest, referenceAt                 *sql.Stmt
 	account, addAccount, setAccount     *sql.Stmt
 	addAlias, aliasOwner                *sql.Stmt
 	operation, addOperation, reversalOf *sql.Stmt
@@ -33,7 +33,8 @@ func (s *statements) prepare(ctx context.Context, conn *sql.Conn, store store) e
 	inFile := []statement{
 		{&s.begin, `BEGIN IMMEDIATE`},
 		{&s.end, `COMMIT`},
-		{&s.lastSeq, `SELECT coalesce(max(seq), 0) FROM operations`},
+		{&s.newest, `SELECT seq, reference, at FROM operations ORDER BY seq DESC LIMIT 1`},
+		{&s.referenceAt, `SELECT reference FROM operations WHERE seq = ?`},
 		{&s.addAccount, `INSERT INTO accounts (id, kind, holder, currency, standing, balance, held) VALUES (?, ?, ?, ?, 'OPEN', 0, 0)`},
 		{&s.setAccount, `UPDATE accounts SET standing = ?, balance = ?, held = ? WHERE id = ?`},
 		{&s.addAlias, `INSERT INTO aliases (type, identifier, sub_id, account) VALUES (?, ?, ?, ?)`},
@@ -58,8 +59,8 @@ func (s *statements) prepare(ctx context.Context, conn *sql.Conn, store store) e
 func (s *statements) close() error {
 	var all error
 	for _, stmt := range []*sql.Stmt{
-		s.begin, s.end, s.lastSeq, s.account, s.addAccount, s.setAccount, s.addAlias, s.aliasOwner, s.operation, s.addOperation,
-		s.reversalOf, s.hold, s.addHold, s.endHold, s.addEntry,
+		s.begin, s.end, s.newest, s.referenceAt, s.account, s.addAccount, s.setAccount, s.addAlias, s.aliasOwner, s.operation,
+		s.addOperation, s.reversalOf, s.hold, s.addHold, s.endHold, s.addEntry,
 	} {
 		if stmt != nil {
 			all = errors.Join(all, stmt.Close())

@@ -93,7 +93,7 @@ func (b *batch) checkTransfer(entries []transferEntry) ([]effect, *ams.Rejection
 		if err != nil {
 			return nil, nil, err
 		}
-		if no := usable(e.Account, customer, e.Amount); no != nil {
+		if no := b.usable(e.Account, customer, e.Amount); no != nil {
 			return nil, no, nil
 		}
 		scheme, err := b.internal(clearing, e.Amount.Currency)

@@ -37,5 +37,8 @@ func (l *Ledger) judge(ctx context.Context, op ams.Operation, request ams.Valida
 	if a != nil && a.internal {
 		a = nil
 	}
-	return a, usable(request.Account, a, request.Amount), nil
+	if no := usable(request.Account, a, request.Amount); no != nil {
+		return a, no, l.checkMarks(ctx)
+	}
+	return a, nil, nil
 }

@@ -23,7 +23,9 @@ type request struct {
 	barrier bool
 	// reads is nil unless it is known beforehand what run may read.
 	reads *readSet
-	state *atomic.Int32
+	// exempt is true if it runs also while the witness has stopped the ledger.
+	exempt bool
+	state  *atomic.Int32
 }
 
 // The states of a request. The first of the writer and the caller moves it out of waiting, so a withdrawn request has no effect.
@@ -64,15 +66,25 @@ func query[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[
 }
 
 func enqueue[T any](ctx context.Context, l *Ledger, barrier bool, reads *readSet, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
+	exempt, err := l.admit(ctx)
+	if err != nil {
+		return ams.NotSent[T](err)
+	}
+	record := recordOf(ctx)
 	var outcome ams.Outcome[T]
 	var found bool // a posting that has been seen is never reported as not sent
 	r := newRequest(func(b *batch) (err error) {
-		b.found = false
+		now := b.now
+		b.found, b.reposting = false, record != nil
+		if b.reposting && !record.At.IsZero() {
+			b.now = record.At
+		}
 		outcome, err = run(b)
+		b.now = now
 		found = found || b.found
 		return err
 	})
-	r.barrier, r.reads = barrier, reads
+	r.barrier, r.reads, r.exempt = barrier, reads, exempt
 	select {
 	case <-l.stop:
 		return ams.NotSent[T](ErrClosed)
@@ -117,6 +129,7 @@ type writer struct {
 	migrated bool
 	// identity is the id of the books at the last connection. Any goroutine may read it.
 	identity atomic.Pointer[string]
+	witness  atomic.Pointer[Witness]
 }
 
 func newWriter(ctx context.Context, db *sql.DB, store store) (*writer, error) {

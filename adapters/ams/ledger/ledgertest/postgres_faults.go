@@ -3,7 +3,10 @@ package ledgertest
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"syscall"
+	"testing"
 	"time"
 )
 
@@ -36,4 +39,24 @@ func (p *Postgres) Start(ctx context.Context) error {
 func (p *Postgres) Exec(ctx context.Context, text string) error {
 	_, err := p.admin.ExecContext(ctx, text)
 	return err
+}
+
+// BackUp copies the server's files, for which it restarts the server. restore restarts it on that copy, and can be called once.
+func (p *Postgres) BackUp(t testing.TB) (restore func()) {
+	data, backup := filepath.Join(p.folder, "data"), filepath.Join(p.folder, "backup")
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(p.Kill())
+	must(p.command(t.Context(), "cp", "-a", data, backup).Run())
+	must(p.Start(t.Context()))
+	return func() {
+		must(p.Kill())
+		must(os.RemoveAll(data))
+		must(os.Rename(backup, data))
+		must(p.Start(t.Context()))
+	}
 }
