@@ -39,6 +39,10 @@ func (l *Ledger) Transfer(ctx context.Context, request ams.TransferRequest) ams.
 	}
 	op := operation{
 		reference: request.Reference, operation: ams.OperationTransfer, body: fmt.Sprintf("from %q to %q", request.Debits, request.Credits),
+		reads: &readSet{References: []ams.Reference{request.Reference}},
+	}
+	for _, e := range entries {
+		op.reads.Accounts = append(op.reads.Accounts, e.Account, clearingOf(e.Amount))
 	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) {
 		movements, no, err := b.checkTransfer(entries)
