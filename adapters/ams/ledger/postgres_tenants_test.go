@@ -38,7 +38,8 @@ func releasedBooks(t *testing.T, address string) {
 	must(t, err)
 	defer db.Close()
 	_, err = db.ExecContext(t.Context(),
-		`ALTER TABLE ledger_identity DROP COLUMN owner, DROP COLUMN exclusive; DELETE FROM goose_db_version WHERE version_id > 4`)
+		`ALTER TABLE ledger_identity DROP COLUMN owner, DROP COLUMN exclusive; DROP FUNCTION post_after_marks;
+		DELETE FROM goose_db_version WHERE version_id > 4`)
 	must(t, err)
 }
 
