@@ -8,7 +8,7 @@ const (
 	ActionUnblockAccount ActionKind = "unblock-account"
 )
 
-var accountActions = []ActionKind{ActionOpenAccount, ActionFund, ActionBlockAccount, ActionUnblockAccount}
+var accountActions = []ActionKind{ActionOpenAccount, ActionFund, ActionBlockAccount, ActionUnblockAccount, ActionResumeLedger}
 
 // AccountDetails describe an account of a built-in ledger. The JSON names are those that masking treats as personal data.
 type AccountDetails struct {

@@ -1,0 +1,10 @@
+package contract
+
+// ActionResumeLedger ends the stop of a built-in ledger that was set back. Its ActionDetails.Reference is the number of that stop.
+const ActionResumeLedger ActionKind = "resume-ledger"
+
+// The decisions of [ActionResumeLedger].
+const (
+	DecideRepair     Decision = "repair"      // what the hub has recorded is written to the ledger again
+	DecideAcceptLoss Decision = "accept-loss" // the ledger stays as it is
+)
