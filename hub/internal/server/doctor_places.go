@@ -18,6 +18,12 @@ func (x examiner) troubledPlaces(ctx context.Context) (findings []doctor.Finding
 	}
 	directory, _ := x.places() // the node would not have started after an error
 	for _, p := range directory.All {
+		if reason := p.WhyStopped(ctx); reason != "" {
+			findings = append(findings, doctor.Finding{
+				Check: "places", Level: doctor.Error, Problem: fmt.Sprintf("The ledger of %s is stopped: %s.", p.Place, reason),
+				Fix: "Restore its database to the latest time if you can. The action's --dry-run shows what is still missing.",
+			})
+		}
 		// A place that responds to reads again is shown as down until its next send. That needs no fix while nothing waits.
 		status := p.Gate.Status()
 		holdsBack := p.Gate.Down() || status.Backlog > 0

@@ -51,7 +51,7 @@ func systemPlace(h *Host, t config.Tenant) *places.Place {
 	at, kind := payment.Place{Tenant: t.ID}, cmp.Or(t.AccountSystem.Kind, "ledger")
 	identity := identityOf(t.AccountSystem)
 	return &places.Place{
-		Place: at, Kind: kind, Host: places.HostOf(t.AccountSystem.URL), Gate: newGate(h, at),
+		Place: at, Kind: kind, Host: places.HostOf(t.AccountSystem.URL), Gate: newGate(h, at), Witness: ledgerWitness(h, t),
 		Identify: func(ctx context.Context) (string, error) {
 			if kind != "ledger" {
 				return identity, nil
@@ -81,7 +81,7 @@ func moneyTaskHandlers(h *Host, e *executor.Executor) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.Gates, e.Identities = directory.Gate, directory
+	e.Gates, e.Identities, e.CheckLedger = directory.Gate, directory, directory.CheckLedger
 	h.telemetry.WatchPlaces(directory)
 	for _, p := range directory.All {
 		h.background(func(ctx context.Context) { p.Gate.Watch(ctx, p.Probe) })

@@ -33,6 +33,8 @@ type Executor struct {
 	// Gates finds the queue and the health of a place. Identities tell whether a place is still the system that a payment began on.
 	Gates      func(place payment.Place) *gate.Gate
 	Identities Identities
+	// CheckLedger returns an error while a place is a built-in ledger that is stopped, and when its last stop was lifted.
+	CheckLedger func(ctx context.Context, at payment.Place) (liftedAt time.Time, err error)
 	// Journals keep the memos of adapters, which they write only after a failure.
 	Journals Journals
 	// Suspense returns a tenant's suspense account for a currency; empty if it has none.
@@ -109,6 +111,7 @@ type delivery struct {
 	memos   *memos
 	put     putMemos
 	delays  delays
+	stop    ledgerStop
 	// claims are those that this delivery has made.
 	claims []payment.Claim
 	// payer returns the lookup of the payer's account that this delivery makes. It is nil if it makes none.
@@ -133,6 +136,7 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 		return Verdict{}, errors.New("the payment's journal cannot be read: " + p.Unreadable)
 	}
 	d := &delivery{Executor: e, Journal: journal, step: step, payment: p, memos: newMemos(e.Journals, journal), began: e.now()}
+	d.stop = e.ledgerStopOf(ctx, p)
 	reopened := p.History.Reopened
 	if reopened > 0 {
 		if err := d.announceReopening(ctx); err != nil {

@@ -18,14 +18,19 @@ const queuedDeadlines = 4
 // sealingTime keeps a payout from expiring at the cut-off that seals it.
 const sealingTime = 15 * time.Minute
 
-// expiresAt returns when work that has waited since a time is given up unsent, in ms since the epoch.
+// expiresAt returns when work that has waited since a time is given up unsent, in ms since the epoch. The time in which a ledger
+// was stopped does not count.
 func expiresAt(ctx context.Context, d *delivery, since int64, queued bool) int64 {
 	p := d.payment
 	limit := p.Terms.Timeout()
+	waitsLong := canWait(p, since)
+	since = max(since, d.stop.liftedAt)
 	switch {
+	case d.stop.reason != "":
+		return never
 	case p.Terms.ExpiresAt != 0:
 		return p.Terms.ExpiresAt
-	case canWait(p, since):
+	case waitsLong:
 		traits := d.placeAt(p.Leg(payment.PayeeLeg).Place).traits(ctx)
 		limit = traits.MaxPending
 		if rules := traits.Submissions; rules != nil {

@@ -89,7 +89,10 @@ func shortageTerms(p *payment.Payment, o *payment.Operation) (kind string, amoun
 
 // enter takes a slot for a call, or notes and returns why the call must wait.
 func (g gated) enter(ctx context.Context, call gate.Call) (slot *gate.Slot, wait *gate.Wait) {
-	if g.adapter == nil {
+	readsRail := call.Effect == gate.Read && g.at.OnRail() // A payout that is on its way still gets its outcome.
+	if stopped := g.delivery.stopped(); stopped != nil && !readsRail {
+		wait = stopped
+	} else if g.adapter == nil {
 		wait = &gate.Wait{Reason: g.missing()}
 	} else if slot, wait = g.gate.Enter(ctx, call); wait == nil {
 		wait = g.checkIdentity(ctx, slot)

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/setback"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -365,6 +366,9 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	}
 	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), ams.ErrNonWorkingDay) {
 		return nonWorkingDay
+	}
+	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), setback.ErrStopped) {
+		return rail.Result{State: rail.NotSent, Busy: true, Reason: setback.ErrStopped.Error()}
 	}
 	if errors.Is(outcome.Err(), amscall.ErrOtherEffect) {
 		reason := amscall.WithCauseOf(outcome.Err(), amscall.ErrOtherEffect.Error())

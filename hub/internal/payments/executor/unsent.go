@@ -125,6 +125,9 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 // obstacle returns what holds the operation back before it asks for a slot; nil if nothing does.
 func (u unsent) obstacle(ctx context.Context) *gate.Wait {
 	o := u.o
+	if wait := u.stopped(); wait != nil {
+		return wait
+	}
 	if o.Kind == payment.Payout && u.at.payoutsPaused(ctx) {
 		return &gate.Wait{Reason: "the rail is paused"}
 	}

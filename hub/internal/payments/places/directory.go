@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/internal/payments/setback"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -23,6 +24,8 @@ type Place struct {
 	Identify func(ctx context.Context) (string, error)
 	// Probe makes a read while the place is down.
 	Probe func(ctx context.Context) gate.Response
+	// Witness is nil unless the place is a built-in ledger of this node.
+	Witness *setback.Witness
 
 	// rail is nil for an account system.
 	rail  *Configured
@@ -61,6 +64,14 @@ func (d *Directory) Gate(at payment.Place) *gate.Gate {
 	return nil
 }
 
+// CheckLedger is [setback.Witness.Check] for any place.
+func (d *Directory) CheckLedger(ctx context.Context, at payment.Place) (liftedAt time.Time, err error) {
+	if p := d.Find(at); p != nil {
+		return p.Witness.Check(ctx)
+	}
+	return time.Time{}, nil
+}
+
 // Available returns an error if a new payment has no way past the places that are down. Its caller reads the text.
 func (d *Directory) Available(t payment.Terms) error {
 	for _, at := range slices.Compact([]payment.Place{t.PayerPlace(), t.PayeePlace()}) {
@@ -84,7 +95,7 @@ func (d *Directory) Available(t payment.Terms) error {
 	return fmt.Errorf("the rail %s is down, and the payment has no other way", rails[0])
 }
 
-// Status is the state of a place. A pause is that of all nodes, and the rest is what this node has seen.
+// Status is the state of a place. A pause or the stop of a ledger is that of all nodes, and the rest is what this node has seen.
 type Status struct {
 	Tenant string `json:"tenantId"`
 	// Rail is empty for an account system.
@@ -101,5 +112,14 @@ func (p *Place) Status(ctx context.Context) Status {
 	if p.rail != nil && p.rail.KnownToBePaused(ctx) {
 		s.State = gate.StatePaused
 	}
+	if reason := p.WhyStopped(ctx); reason != "" {
+		s.State, s.LastError, s.LastErrorAt = gate.StateDown, reason, time.Time{}
+	}
 	return s
+}
+
+// WhyStopped returns "" unless the place is a built-in ledger that was set back.
+func (p *Place) WhyStopped(ctx context.Context) string {
+	_, _ = p.Witness.Check(ctx) // It reads the log. Its error also covers the short wait after a restart, which is no stop.
+	return p.Witness.Reason()
 }

@@ -20,6 +20,8 @@ var (
 		"Payments that wait for an account system or a rail.", placeLabels, nil)
 	placeOldestMetric = prometheus.NewDesc("payhub_place_oldest_waiting_seconds",
 		"Age of the oldest payment that waits for an account system or a rail.", placeLabels, nil)
+	ledgerStoppedMetric = prometheus.NewDesc("payhub_ledger_stopped",
+		"1 while a built-in ledger is stopped because it was set back.", placeLabels, nil)
 )
 
 type placeMetrics struct{ *places.Directory }
@@ -29,6 +31,7 @@ func (placeMetrics) Describe(to chan<- *prometheus.Desc) {
 	to <- placeDownMetric
 	to <- placeBacklogMetric
 	to <- placeOldestMetric
+	to <- ledgerStoppedMetric
 }
 
 // Collect implements prometheus.Collector.
@@ -46,5 +49,12 @@ func (m placeMetrics) Collect(to chan<- prometheus.Metric) {
 		to <- prometheus.MustNewConstMetric(placeDownMetric, prometheus.GaugeValue, down, p.Tenant, p.String())
 		to <- prometheus.MustNewConstMetric(placeBacklogMetric, prometheus.GaugeValue, float64(status.Backlog), p.Tenant, p.String())
 		to <- prometheus.MustNewConstMetric(placeOldestMetric, prometheus.GaugeValue, oldest.Seconds(), p.Tenant, p.String())
+		if p.Witness != nil {
+			var stopped float64
+			if p.Witness.Reason() != "" {
+				stopped = 1
+			}
+			to <- prometheus.MustNewConstMetric(ledgerStoppedMetric, prometheus.GaugeValue, stopped, p.Tenant, p.String())
+		}
 	}
 }
