@@ -35,6 +35,16 @@ func (b submittedBatches) IsFed(ctx context.Context, tenant, id string) (bool, e
 }
 
 func (b submittedBatches) MaySend(ctx context.Context, t payment.Terms) (bool, error) {
+	directory, err := b.host.places()
+	if err != nil {
+		return false, err
+	}
+	if _, err := directory.CheckLedger(ctx, t.PayerPlace()); err != nil {
+		return false, err
+	}
+	if !payment.DependsOnOthers(t) {
+		return true, nil
+	}
 	reason, err := whyNotSend(ctx, b.host, t)
 	if errors.Is(err, batch.ErrUnconfirmed) {
 		return false, nil

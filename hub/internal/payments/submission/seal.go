@@ -167,7 +167,7 @@ func (q *Queue) take(ctx context.Context, s *state, c candidate) (_ member, expi
 		if s.group.Suspect || isExpiring || !payment.MaySeal(p, o) || executor.PaidMember(p) != nil {
 			return member{}, time.Time{}, nil
 		}
-		if payment.DependsOnOthers(p.Terms) && p.MayVoid(o) {
+		if p.MayVoid(o) {
 			if maySend, err := q.batches.MaySend(ctx, p.Terms); err != nil {
 				return member{}, expiry, err
 			} else if !maySend {

@@ -44,7 +44,7 @@ var ErrNoSubmissions = errors.New("the rail takes no submissions")
 type Batches interface {
 	// IsFed reports whether each row of a batch has joined, is pending elsewhere, or has ended.
 	IsFed(ctx context.Context, tenant, id string) (bool, error)
-	// MaySend reports whether a row or a refund may be sent now.
+	// MaySend reports whether a payout may be sent now. It fails while the payer's ledger is stopped.
 	MaySend(ctx context.Context, terms payment.Terms) (bool, error)
 }
 
