@@ -243,6 +243,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/webhooks/{tenant}/{id}/disable": operations.Repair,
 		"POST /api/v1/api-keys/{tenant}/{key}/stop":   operations.Repair,
 
+		"POST /api/v1/ledgers/{tenant}/resume":        operations.Money,
 		"POST /api/v1/places/{tenant}/confirm-move":   operations.Money,
 		"POST /api/v1/rails/{tenant}/{rail}/pause":    operations.Repair,
 		"POST /api/v1/rails/{tenant}/{rail}/resume":   operations.Repair,

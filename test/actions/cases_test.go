@@ -27,6 +27,7 @@ const (
 	idleHub        hubKind = "idle" // It has no payments and no rails.
 	hubWithoutLegs hubKind = "without-legs"
 	restoredHub    hubKind = "restored"
+	setBackHub     hubKind = "set-back"
 )
 
 var table = []actionCase{
@@ -161,6 +162,12 @@ var table = []actionCase{
 		account := s.account()
 		s.act(withReason(account + "/block"))
 		return withReason(account + "/unblock")
+	}},
+	{name: "resume-ledger", kind: contract.ActionResumeLedger, hub: setBackHub, prepare: func(s *scene) request {
+		s.setLedgerBack(func() {
+			s.act(withReason(s.account()+"/fund", `"amount":{"amount":"50","currency":"USD"}`, `"reference":"DEPOSIT-1"`))
+		})
+		return withReason("/api/v1/ledgers/greenbank/resume", `"decision":"repair"`)
 	}},
 
 	// Rails.

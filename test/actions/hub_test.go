@@ -334,3 +334,17 @@ func (s *scene) restore() {
 	h.start(data, "--operations.previousStore", filepath.Join(old, "operations.db"))
 	catchUp()
 }
+
+// setLedgerBack makes the ledger of greenbank lose what a function does.
+func (s *scene) setLedgerBack(lost func()) {
+	h := s.hub
+	h.End(syscall.SIGTERM)
+	file := filepath.Join(h.Data, "ledger-greenbank.db")
+	earlier, err := os.ReadFile(file)
+	s.must(err)
+	h.start(h.Data)
+	lost()
+	h.End(syscall.SIGTERM)
+	s.must(os.WriteFile(file, earlier, 0o600))
+	h.start(h.Data)
+}

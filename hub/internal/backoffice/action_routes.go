@@ -212,6 +212,9 @@ func (k kinds) placeActions() []actionRoute {
 		}),
 		post("/api/v1/ledgers/{tenant}/accounts/{account}/block", k.places.BlockAccount().With, account),
 		post("/api/v1/ledgers/{tenant}/accounts/{account}/unblock", k.places.UnblockAccount().With, account),
+		post("/api/v1/ledgers/{tenant}/resume", k.places.ResumeLedger().With, func(r *placeactions.Resumption, p *pathValues) {
+			r.Tenant = p.text("tenant")
+		}).slowly(),
 		post("/api/v1/places/{tenant}/confirm-move", k.places.ConfirmMove().With, func(r *placeactions.Relocation, p *pathValues) {
 			r.Tenant = p.text("tenant")
 		}),

@@ -152,6 +152,9 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.places = &placeactions.Kinds{
 		Directory: &d.Places.Directory, Rails: d.Places.Rails, Submissions: d.Places.Submissions, Ledgers: d.Places.Ledgers, Log: d.Log,
 	}
+	if d.Store != nil && d.Payments.Reconciler != nil {
+		k.places.Store, k.places.CatchUp = d.Store, d.Payments.Reconciler.CatchUp
+	}
 	k.admin = &admin.Kinds{
 		Actions: actions, Tenants: d.Tenants, Settings: d.Admin.Settings, Webhooks: d.Admin.Webhooks, Orders: d.Admin.Orders,
 		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore,

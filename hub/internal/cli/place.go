@@ -8,13 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 func placeCommand(a *app) *cobra.Command {
-	return group("place", "watch account systems and rails, and confirm that one has moved", "  payhub place list",
-		placeListCommand(a), placeConfirmMoveCommand(a))
+	return group("place", "watch account systems and rails, confirm that one has moved, and resume a ledger", "  payhub place list",
+		placeListCommand(a), placeConfirmMoveCommand(a), placeResumeLedgerCommand(a))
 }
 
 func placeListCommand(a *app) *cobra.Command {
@@ -31,11 +32,12 @@ func placeRow(p *backoffice.Place) []string {
 	if p.Partial {
 		backlog += " or more"
 	}
-	var oldest, accepted, lastError string
+	var oldest, accepted string
 	if p.Oldest != nil {
 		oldest, accepted = p.Oldest.TransactionID, p.Oldest.AcceptedAt.Format(time.RFC3339)
 	}
-	if p.LastError != "" {
+	lastError := p.LastError
+	if !p.LastErrorAt.IsZero() {
 		lastError = p.LastErrorAt.Format(time.RFC3339) + " " + p.LastError
 	}
 	at := payment.Place{Tenant: p.Tenant, Rail: p.Rail, System: p.System}
@@ -59,5 +61,27 @@ func placeConfirmMoveCommand(a *app) *cobra.Command {
 		},
 	}
 	o.flags(c)
+	return c
+}
+
+func placeResumeLedgerCommand(a *app) *cobra.Command {
+	var o act
+	var acceptLoss bool
+	c := &cobra.Command{
+		Use: "resume-ledger TENANT", Short: "repair a built-in ledger that was set back, and let its payments continue",
+		Args: arguments(1, 1, "one tenant"),
+		Example: "  payhub place resume-ledger greenbank --reason 'the database was restored' --dry-run\n" +
+			"  payhub place resume-ledger greenbank --accept-loss --reason 'the rest was posted by hand'",
+		RunE: func(c *cobra.Command, args []string) error {
+			decision := contract.DecideRepair
+			if acceptLoss {
+				decision = contract.DecideAcceptLoss
+			}
+			path := "/api/v1/ledgers/" + url.PathEscape(args[0]) + "/resume"
+			return a.perform(c.Context(), "place resume-ledger", path, o, map[string]any{"decision": decision})
+		},
+	}
+	o.flags(c)
+	c.Flags().BoolVar(&acceptLoss, "accept-loss", false, "write nothing, and continue with the ledger as it is")
 	return c
 }

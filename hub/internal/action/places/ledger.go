@@ -3,11 +3,14 @@ package places
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/setback"
 )
 
 // LedgerOf returns a tenant's built-in ledger.
@@ -52,6 +55,8 @@ func (k *Kinds) onLedger(write ledgerWrite) action.RunFunc {
 		switch {
 		case err == nil:
 			return action.Succeeded("%s", done), nil
+		case errors.Is(err, setback.ErrStopped): // It may last for hours, so it must not use up the job's retries.
+			return contract.ActionItem{}, &sdk.Busy{After: 5 * time.Second, Cause: err}
 		case !errors.As(err, &rejection):
 			return contract.ActionItem{}, action.Retry(err)
 		case rejection.Code == ams.CodeReferenceConflict && a.Kind == contract.ActionOpenAccount: // The ledger's reason names the holder.

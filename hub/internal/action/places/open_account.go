@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/repost"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -91,11 +92,5 @@ func openAccount(ctx context.Context, books *ledger.Ledger, a contract.OperatorA
 	if a.NewAccount == nil {
 		return "", errNoDetails
 	}
-	spec := ledger.AccountSpec{
-		Account: account, Holder: a.NewAccount.Holder, Opening: money.Amount{Currency: money.Currency(a.NewAccount.Currency)},
-	}
-	for _, alias := range a.NewAccount.Aliases {
-		spec.Aliases = append(spec.Aliases, ams.PartyID(alias))
-	}
-	return "the account is open", books.OpenAccount(ctx, spec)
+	return "the account is open", books.OpenAccount(ctx, repost.Opening(account, *a.NewAccount))
 }

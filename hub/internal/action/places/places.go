@@ -2,12 +2,14 @@
 package places
 
 import (
+	"context"
 	"log/slog"
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 // Kinds declares the actions of this package. On a node without tenants its fields are empty, and Submissions is nil.
@@ -17,13 +19,16 @@ type Kinds struct {
 	Submissions *submission.Service
 	// Ledgers are the built-in ledgers by tenant.
 	Ledgers map[string]*ledger.Ledger
+	// Store and CatchUp, which waits until the store has all that the log has now, are nil on a node without the operations store.
+	Store   *ops.Store
+	CatchUp func(context.Context) error
 	Log     *slog.Logger
 }
 
 // All returns the declarations.
 func (k *Kinds) All() []action.Declaration {
 	return []action.Declaration{
-		k.OpenAccount(), k.Fund(), k.BlockAccount(), k.UnblockAccount(),
+		k.OpenAccount(), k.Fund(), k.BlockAccount(), k.UnblockAccount(), k.ResumeLedger(),
 		k.PauseRail(), k.ResumeRail(), k.RegisterRail(), k.ConfirmMove(),
 		k.SealSubmission(), k.DecideSubmission(), k.UploadResponse(),
 	}
