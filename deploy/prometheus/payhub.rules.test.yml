@@ -144,6 +144,16 @@ tests:
         eval_time: 5m
         exp_samples: [{labels: 'ALERTS{alertname="PlaceDown", alertstate="firing", tenant="g", place="g/acme", severity="critical"}', value: 1}]
 
+  - name: a ledger that one node has found set back fires at once
+    interval: 1m
+    input_series:
+      - {series: 'payhub_ledger_stopped{tenant="g", place="g", instance="a"}', values: '0 1 1'}
+      - {series: 'payhub_ledger_stopped{tenant="g", place="g", instance="b"}', values: '0 0 0'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="LedgerStopped", alertstate="firing"}'
+        eval_time: 2m
+        exp_samples: [{labels: 'ALERTS{alertname="LedgerStopped", alertstate="firing", tenant="g", severity="critical"}', value: 1}]
+
   - name: a waiting payment fires after fifteen minutes, although it changes its node
     interval: 1m
     input_series:

@@ -95,6 +95,14 @@ groups:
           summary: 'The account system or rail {{ $labels.place }} is down'
           description: 'Its payments wait, and new ones that have no other way are rejected.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#placedown
+      - alert: LedgerStopped
+        expr: 'max by (tenant) (payhub_ledger_stopped) > 0'
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The ledger of {{ $labels.tenant }} was set back'
+          description: 'It lacks postings that it has confirmed. Its payments wait for an approved repair.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#ledgerstopped
       - alert: PlaceBacklogOld
         # A payment leaves the backlog for a moment whenever it is polled.
         expr: 'max by (tenant, place) (max_over_time(payhub_place_oldest_waiting_seconds[1m])) > 600'
