@@ -32,7 +32,7 @@ func (w *Witness) Run(ctx context.Context) {
 		if err := errors.Join(w.share(ctx, serverFails), w.recordStop(ctx)); err != nil && ctx.Err() == nil {
 			w.slog.Warn("the marks of a ledger cannot be written to the log", "error", err)
 		}
-		w.refresh(ctx)
+		w.refresh(ctx, idleTTL)
 	}
 }
 
@@ -105,7 +105,7 @@ func (w *Witness) recordStop(ctx context.Context) error {
 	if err := w.log.appendStop(ctx, stop); err != nil {
 		return err
 	}
-	if err := w.read(ctx, true); err != nil {
+	if err := w.read(ctx, 0); err != nil {
 		return err
 	}
 	w.mu.Lock()
@@ -115,35 +115,39 @@ func (w *Witness) recordStop(ctx context.Context) error {
 }
 
 // refresh reads the log if that is due. After a failure, a node that has a current view goes on with its own marks.
-func (w *Witness) refresh(ctx context.Context) {
-	if !w.readIsDue() {
+func (w *Witness) refresh(ctx context.Context, ttl time.Duration) {
+	if !w.readIsDue(ttl) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if err := w.read(ctx, false); err != nil && !errors.Is(ctx.Err(), context.Canceled) {
+	if err := w.read(ctx, ttl); err != nil && !errors.Is(ctx.Err(), context.Canceled) {
 		w.slog.Warn("the marks of a ledger cannot be read from the log", "error", err)
 	}
 }
 
-func (w *Witness) readIsDue() bool {
+func (w *Witness) readIsDue(ttl time.Duration) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now, v := w.now(), w.view
+	if v.failing || w.stop.Active {
+		ttl = readTTL
+	}
 	if v.current {
-		return now.Sub(v.readAt) >= readTTL
+		return now.Sub(v.readAt) >= ttl
 	}
 	return !now.Before(v.settledAt) && (!v.failing || now.Sub(v.readAt) >= probeInterval)
 }
 
-func (w *Witness) read(ctx context.Context, always bool) error {
+// read reads the log, unless another caller has done so within a TTL. With a TTL of 0 it always does.
+func (w *Witness) read(ctx context.Context, ttl time.Duration) error {
 	select {
 	case w.reading <- struct{}{}:
 		defer func() { <-w.reading }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if !always && !w.readIsDue() { // another caller has read it meanwhile
+	if ttl > 0 && !w.readIsDue(ttl) {
 		return nil
 	}
 	w.mu.Lock()
@@ -186,7 +190,7 @@ func (w *Witness) adopt(stop Stop, marks []ledger.Mark) bool {
 
 // Last checks the books now, and returns their last stop as the log has it.
 func (w *Witness) Last(ctx context.Context) (Stop, error) {
-	if err := w.read(ctx, true); err != nil {
+	if err := w.read(ctx, 0); err != nil {
 		return Stop{}, err
 	}
 	if err := errors.Join(w.books.Health(ctx), w.recordStop(ctx)); err != nil {

@@ -23,6 +23,8 @@ import (
 const (
 	// readTTL is how long a node may not know of a stop or a lift by another node.
 	readTTL = 10 * time.Second
+	// idleTTL replaces it for the metrics of a ledger that works and has no payments.
+	idleTTL = time.Minute
 	// shareDelay bounds the commands for marks, whatever the number of payments is.
 	shareDelay = 30 * time.Second
 	// probeInterval is how often a node with a mark that it has not shared checks the server, and how long it waits for the response.
@@ -138,7 +140,7 @@ func (w *Witness) Check(ctx context.Context) (liftedAt time.Time, err error) {
 	if inBackground {
 		w.poke()
 	} else {
-		w.refresh(ctx)
+		w.refresh(ctx, readTTL)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
