@@ -108,6 +108,8 @@ type BatchRow struct {
 	PayerName   string `json:"payerName,omitempty"`
 	PayeeName   string `json:"payeeName,omitempty"`
 	BankCode    string `json:"bankCode,omitempty"` // of the payee's bank, on a rail
+	// PayeeAddress has the JSON name that masks cover.
+	PayeeAddress Address `json:"address,omitzero"`
 	// NamesDefault is true if PayeeTenant is a Mojaloop tenant's default payee, and the file has named it.
 	NamesDefault bool `json:"namesDefault,omitempty"`
 	// SupersededBy is the id of a failed payment that the row repeats, and that has succeeded late. The row's own payment must then

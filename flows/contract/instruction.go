@@ -22,6 +22,7 @@ type PartyDetails struct {
 	// BankCode identifies the party's bank on its rail, for example by a sort code or a BIC.
 	BankCode   string            `json:"bankCode,omitempty"`
 	Attributes map[string]string `json:"attributes,omitempty"`
+	Address    Address           `json:"address,omitzero"`
 }
 
 // ProviderReceipt names money that has arrived on a rail.
