@@ -77,6 +77,7 @@ var layers = []layer{
 	}},
 	{"internal/platform", nil},
 	{"internal/platform/isoxml", []string{"flows/contract/money"}},
+	{"internal/platform/postal", []string{"flows/contract"}},
 	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
 	{"flows", nil},
 	{"flows/contract", nil},
