@@ -70,6 +70,7 @@ type Profile struct {
 	// BankCode identifies the party's bank on its rail, for example by a sort code or a BIC.
 	BankCode   string            `json:"bankCode,omitempty"`
 	Attributes map[string]string `json:"attributes,omitempty" personal:"true"`
+	Address    contract.Address  `json:"address,omitzero" personal:"true"`
 	// BankCodeOptional is set by the channel API, which has always let its callers send a bank code that nothing reads.
 	BankCodeOptional bool `json:"bankCodeOptional,omitempty"`
 }
@@ -113,7 +114,7 @@ func (t Terms) Stated() contract.Instruction {
 }
 
 func (p Profile) of(party contract.Party) contract.PartyDetails {
-	return contract.PartyDetails{Party: party, Name: p.Name, BankCode: p.BankCode, Attributes: p.Attributes}
+	return contract.PartyDetails{Party: party, Name: p.Name, BankCode: p.BankCode, Attributes: p.Attributes, Address: p.Address}
 }
 
 // Describe returns the instruction with the names that the lookups have found.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 
@@ -13,6 +14,8 @@ import (
 func fillPersonal(v reflect.Value, name string) {
 	for field, value := range v.Fields() {
 		switch personal := field.Tag.Get("personal") == "true"; {
+		case personal && field.Type == reflect.TypeFor[contract.Address]():
+			value.Set(reflect.ValueOf(contract.Address{Street: name, Building: name, PostCode: name, Town: name, Region: name, Country: name}))
 		case value.Kind() == reflect.Struct:
 			fillPersonal(value, name)
 		case personal && value.Kind() == reflect.Map:

@@ -27,6 +27,8 @@ func Of(p *payment.Payment, v Viewer) Payment {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
 		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
 		shown.NextAction = nextAction(p)
+	} else { // A payee does not learn where its payer lives.
+		shown.From.Address, shown.To.Address = contract.Address{}, contract.Address{}
 	}
 	if payment.StageOf(p) == payment.RequestAwaitsPayer && t.PayerRail == "" && v.Pays(p) {
 		shown.NextAction = &NextAction{Type: ActionConfirm}
@@ -129,6 +131,7 @@ func partyOf(d contract.PartyDetails, l payment.Leg) Party {
 	}
 	return Party{
 		Type: d.Type, ID: d.ID, SubID: d.SubID, Institution: institution, Name: d.Name, BankCode: d.BankCode, Attributes: d.Attributes,
+		Address: d.Address,
 	}
 }
 

@@ -64,6 +64,7 @@ type Party struct {
 	Name        string            `json:"name,omitempty"`
 	BankCode    string            `json:"bankCode,omitempty"`
 	Attributes  map[string]string `json:"attributes,omitempty"`
+	Address     contract.Address  `json:"address,omitzero"`
 }
 
 // Identifier returns the party as terms have it.
