@@ -35,6 +35,8 @@ type SubmissionRules struct {
 	DropsDuplicates bool
 	// Manual is true if operators carry the files of a [FileExchanger]. payhub never calls Submit, and a download counts as the sending.
 	Manual bool
+	// StoresFile has payhub store what [FileExchanger.WriteFile] returns for the first copy, and pass it as [Submission.File] with each copy.
+	StoresFile bool
 }
 
 // Validate returns an error if payhub cannot follow the rules.
@@ -55,6 +57,10 @@ type Submission struct {
 	// Members are at least one payout, all in one currency. Each has its Reference, Kind, Party, Amount, Name, BankCode, Description
 	// and Instruction, and a refund has Refunds.
 	Members []Operation
+	// File is the stored file, with [SubmissionRules.StoresFile]. Submit and WriteFile must use it as it is.
+	File *File
+	// Unstored is true if an earlier release has sent a copy, and has stored no file. Write the file as that release did.
+	Unstored bool
 }
 
 // Total returns the sum of the members' amounts.
@@ -96,7 +102,7 @@ const MaxFileSize = 32 << 20
 
 // FileExchanger is a [Submitter] whose submissions and responses are files. Operators can download the one and upload the other.
 type FileExchanger interface {
-	// WriteFile returns the same bytes for the same submission.
+	// WriteFile returns the same bytes for the same submission, unless the rail sets [SubmissionRules.StoresFile].
 	WriteFile(s Submission) (File, error)
 	// ReadFile does no I/O. payhub keeps and shows a file that gives an error, or that fits no submission. Operators read the error.
 	// It leaves out what is no news about a payout, such as a statement's rows for charges.
