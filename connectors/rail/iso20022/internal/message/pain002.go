@@ -61,17 +61,24 @@ var missingIDs = []string{"", notProvided, "NOT PROVIDED", "NOTAVAILABLE", "NOT 
 // fileName matches the name under which payhub has sent a submission.
 var fileName = regexp.MustCompile(`([A-Z0-9]+)\.(?i:xml)`)
 
+// ownName matches a submission's id within a name that the setting file.name has made.
+var ownName = regexp.MustCompile(`S\d{6}[A-Z2-7]{14}`)
+
 // submission returns the id that a report is about, which may be empty. isDeclared is false if OrgnlMsgId does not have it.
 func (report statusReport) submission() (id string, isDeclared bool) {
 	isID := func(text string) bool {
 		isMissing := slices.Contains(missingIDs, strings.ToUpper(text))
-		return !isMissing && len(text) <= maxID && !fileName.MatchString(text)
+		isName := fileName.MatchString(text) || ownName.MatchString(text) && ownName.FindString(text) != text
+		return !isMissing && len(text) <= maxID && !isName
 	}
 	if id = strings.TrimSpace(report.Submission); isID(id) {
 		return id, true
 	}
 	if len(report.Blocks) == 1 && isID(strings.TrimSpace(report.Blocks[0].ID)) {
 		return strings.TrimSpace(report.Blocks[0].ID), false
+	}
+	if own := ownName.FindString(id + " " + textOf(report.Reasons)); own != "" {
+		return own, false
 	}
 	if name := fileName.FindStringSubmatch(id + " " + textOf(report.Reasons)); name != nil {
 		return name[1], false

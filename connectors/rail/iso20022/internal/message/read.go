@@ -27,6 +27,8 @@ type Reader struct {
 	Currency money.Currency
 	// RejectionCodes are further reasons with which RJCT proves that nothing is paid.
 	RejectionCodes []string
+	// Open decrypts a file and checks its signature.
+	Open func(file []byte) ([]byte, error)
 }
 
 // Content is what a file says.
@@ -43,6 +45,10 @@ type Content struct {
 // Read reads an XML file or a zip archive of them. A file that cannot be read to its end gives no outcome. If it has a status report,
 // which may reject any row, it puts that submission in doubt. Otherwise it is an error.
 func (r Reader) Read(file []byte) (Content, error) {
+	file, unopened := r.Open(file)
+	if unopened != nil {
+		return Content{}, unopened
+	}
 	content := Content{budget: filelimit.NewBudget(filelimit.MaxRecords)}
 	read := r.readXML
 	if bytes.HasPrefix(file, []byte("PK")) {
