@@ -52,7 +52,7 @@ type openSSH struct {
 	cutAfter atomic.Int64
 }
 
-func startOpenSSH(t *testing.T) *openSSH {
+func startOpenSSH(t *testing.T, settings ...string) *openSSH {
 	program, err := exec.LookPath("sshd")
 	if err != nil {
 		program = "/usr/sbin/sshd"
@@ -64,7 +64,7 @@ func startOpenSSH(t *testing.T) *openSSH {
 	writeTo(t, authorized, folder, "authorized")
 	const config = "HostKey %s/host\nAuthorizedKeysFile %[1]s/authorized\nStrictModes no\nUsePAM no\nPasswordAuthentication no\n" +
 		"KbdInteractiveAuthentication no\nDisableForwarding yes\nSubsystem sftp internal-sftp\nForceCommand internal-sftp\n"
-	writeTo(t, fmt.Sprintf(config, folder), folder, "config")
+	writeTo(t, fmt.Sprintf(config, folder)+strings.Join(settings, "\n"), folder, "config")
 	if os.Getuid() == 0 { // As root, sshd needs the empty folder that its service would create.
 		if err := os.MkdirAll("/run/sshd", 0o755); err != nil {
 			t.Fatal(err)
@@ -143,6 +143,25 @@ func TestFilesAreExchangedWithOpenSSH(t *testing.T) {
 		t.Errorf("a rename that fails gives %+v", got)
 	}
 	readsOnlyCompleteFiles(t, bank.(rail.Mailbox), server.DownloadFolder)
+}
+
+func TestAServerWithOnlyGroupExchangeNeedsThatSetting(t *testing.T) {
+	testkit.Integration(t)
+	const groupExchange = "diffie-hellman-group-exchange-sha256"
+	server := startOpenSSH(t, "KexAlgorithms "+groupExchange)
+	got := server.rail(t, nil).Submit(t.Context(), submissionOf(1)).Result
+	if got.State != rail.NotSent || !strings.Contains(got.Reason, groupExchange) {
+		t.Errorf("with the defaults, the result is %+v", got)
+	}
+	bank := server.rail(t, func(s *iso20022.SFTP) { s.KeyExchanges = []string{groupExchange} })
+	stored := submissionOf(1)
+	stored.File = &rail.File{Name: "stored.pgp", Content: []byte("the stored bytes")}
+	if got := bank.Submit(t.Context(), stored).Result; got.State != rail.Pending {
+		t.Fatalf("the result is %+v", got)
+	}
+	if arrived := must(os.ReadFile(filepath.Join(server.UploadFolder, stored.File.Name))); !bytes.Equal(arrived, stored.File.Content) {
+		t.Errorf("the bank has %s", arrived)
+	}
 }
 
 func readsOnlyCompleteFiles(t *testing.T, mailbox rail.Mailbox, folder string) {

@@ -22,7 +22,7 @@ import (
 
 // portal is the rail of a bank whose files operators carry. It is a [rail.FileExchanger].
 type portal struct {
-	debtor message.Debtor
+	writer
 	reader message.Reader
 	rules  rail.SubmissionRules
 }
@@ -42,10 +42,6 @@ type connected struct {
 
 // New validates the settings. It sends no request.
 func New(s Settings, o Options) (rail.Rail, error) {
-	debtor, err := s.debtor()
-	if err != nil {
-		return nil, err
-	}
 	rules, err := s.submissionRules()
 	if err != nil {
 		return nil, err
@@ -53,12 +49,18 @@ func New(s Settings, o Options) (rail.Rail, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
+	files, err := s.writer(o.Now)
+	if err != nil {
+		return nil, err
+	}
+	debtor := files.debtor
 	carrier, err := s.transport(o)
 	if err != nil {
 		return nil, err
 	}
 	account := strings.ReplaceAll(cmp.Or(s.Account.StatementID, debtor.Account.ID), " ", "")
-	p := portal{debtor, message.Reader{Account: account, Currency: debtor.Currency, RejectionCodes: s.RejectionCodes}, rules}
+	p := portal{files, message.Reader{Account: account, Currency: debtor.Currency, RejectionCodes: s.RejectionCodes}, rules}
+	p.reader.Open = files.keys.Open
 	if carrier == nil {
 		return &p, nil
 	}
@@ -115,9 +117,12 @@ func (p *portal) QuerySubmission(ctx context.Context, _ rail.Submission) rail.Su
 
 // WriteFile implements rail.FileExchanger.
 func (p *portal) WriteFile(s rail.Submission) (rail.File, error) {
-	content, err := p.debtor.Write(s)
-	return rail.File{Name: s.ID + ".xml", MediaType: "application/xml", Content: content}, err
+	file, _, err := p.write(s)
+	return file, err
 }
+
+// Preview implements rail.Previewer.
+func (p *portal) Preview(payout rail.Operation) rail.Preview { return p.debtor.Preview(payout) }
 
 // ReadFile implements rail.FileExchanger.
 func (p *portal) ReadFile(file rail.File) ([]rail.Response, error) {
@@ -137,9 +142,9 @@ func (c *connected) Identity() (address, account string) { return c.address, c.d
 
 // Submit implements rail.Submitter.
 func (c *connected) Submit(ctx context.Context, s rail.Submission) rail.SubmissionResult {
-	file, err := c.WriteFile(s)
+	file, state, err := c.write(s)
 	if err != nil {
-		return rail.SubmissionResult{Result: rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: err.Error()}}
+		return rail.SubmissionResult{Result: rail.Result{State: state, Code: contract.CodeInvalidRequest, Reason: err.Error()}}
 	}
 	uploaded, body := c.transport.Upload(ctx, file)
 	result := rail.SubmissionResult{Result: uploaded}

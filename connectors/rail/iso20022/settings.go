@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"golang.org/x/oauth2/clientcredentials"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/platform/postal"
 )
 
 // Settings are the keys of a rail of the kind iso20022. docs/reference/iso20022-rail.md describes them.
@@ -33,6 +35,9 @@ type Settings struct {
 	ClearingSystem string `koanf:"clearingSystem" setting:"public"`
 	// RejectionCodes are the bank's further reasons that never mean a duplicate. "none" stands for a rejection without a reason.
 	RejectionCodes []string `koanf:"rejectionCodes" setting:"public"`
+
+	File File `koanf:"file" setting:"public"`
+	PGP  PGP  `koanf:"pgp"`
 
 	Calendar Calendar `koanf:"calendar" setting:"public"`
 	// MaxSize is the most payouts in one file.
@@ -57,8 +62,24 @@ type Account struct {
 	Currency string `koanf:"currency"`
 	// CustomerID is what the bank calls the tenant as the initiating party, if it wants that.
 	CustomerID string `koanf:"customerId"`
+	// The others describe that id. CustomerIDScheme is a code such as BANK, and CustomerIDProprietaryScheme is the bank's own name instead.
+	CustomerIDIssuer            string `koanf:"customerIdIssuer"`
+	CustomerIDScheme            string `koanf:"customerIdScheme"`
+	CustomerIDProprietaryScheme string `koanf:"customerIdProprietaryScheme"`
 	// StatementID is what the bank's statements call the account, if that is neither its IBAN nor its Number.
 	StatementID string `koanf:"statementId"`
+	// Address is the holder's.
+	Address Address `koanf:"address"`
+}
+
+// Address is a [contract.Address].
+type Address struct {
+	Street   string `koanf:"street"`
+	Building string `koanf:"building"`
+	PostCode string `koanf:"postCode"`
+	Town     string `koanf:"town"`
+	Region   string `koanf:"region"`
+	Country  string `koanf:"country"`
 }
 
 // Calendar is a [rail.Calendar] with the names of days. Without a Weekend, that is Saturday and Sunday.
@@ -81,6 +102,8 @@ type SFTP struct {
 	DownloadFolder string   `koanf:"downloadFolder" setting:"public"`
 	// Pattern selects the files in DownloadFolder, such as *.xml.
 	Pattern string `koanf:"pattern" setting:"public"`
+	// KeyExchanges replaces the default algorithms, in the order of preference.
+	KeyExchanges []string `koanf:"keyExchanges" setting:"public"`
 }
 
 // HTTPS is the bank's API for files.
@@ -113,8 +136,9 @@ func (s Settings) debtor() (message.Debtor, error) {
 	a := s.Account
 	d := message.Debtor{
 		Name: a.Name, Account: contract.Party{Type: message.TypeIBAN, ID: strings.ReplaceAll(a.IBAN, " ", "")}, BankCode: a.BankCode,
-		CustomerID: a.CustomerID, Version: cmp.Or(s.Version, message.Version09), ClearingSystem: s.ClearingSystem,
+		Address: contract.Address(a.Address), Version: cmp.Or(s.Version, message.Version09), ClearingSystem: s.ClearingSystem,
 		ServiceLevel: s.ServiceLevel, CategoryPurpose: s.CategoryPurpose, SEPACharacters: s.CharacterSet == "sepa",
+		BatchBooking: s.File.BatchBooking, RequiresAddresses: s.File.RequiresAddresses,
 	}
 	if a.Number != "" {
 		d.Account = contract.Party{Type: message.TypeAccount, ID: a.Number}
@@ -134,7 +158,13 @@ func (s Settings) debtor() (message.Debtor, error) {
 	case s.ServiceLevel == "SEPA" && a.Currency != "EUR":
 		return d, errors.New("the serviceLevel SEPA needs an account in EUR")
 	}
+	if invalid := postal.Check(d.Address); len(invalid) > 0 {
+		return d, fmt.Errorf("account.address.%s %s", invalid[0].Part.Name, invalid[0].Problem)
+	}
 	var err error
+	if d.Customer, err = a.customer(); err != nil {
+		return d, err
+	}
 	if d.Currency, err = money.ParseCurrency(a.Currency); err == nil {
 		err = d.CheckAccount(d.Account, d.BankCode)
 	}
@@ -144,10 +174,26 @@ func (s Settings) debtor() (message.Debtor, error) {
 	return d, nil
 }
 
+func (a Account) customer() (message.Customer, error) {
+	const maxLength = 35
+	c := message.Customer{
+		ID: a.CustomerID, Issuer: a.CustomerIDIssuer, Scheme: a.CustomerIDScheme, ProprietaryScheme: a.CustomerIDProprietaryScheme,
+	}
+	switch {
+	case c.ID == "" && c != message.Customer{}:
+		return c, errors.New("the issuer and the scheme of an id need account.customerId")
+	case c.Scheme != "" && (!message.IsCode(c.Scheme) || c.ProprietaryScheme != ""):
+		return c, errors.New("account.customerIdScheme must be a code of four capitals, such as BANK, and excludes customerIdProprietaryScheme")
+	case utf8.RuneCountInString(c.Issuer) > maxLength || utf8.RuneCountInString(c.ProprietaryScheme) > maxLength:
+		return c, fmt.Errorf("account.customerIdIssuer and customerIdProprietaryScheme must have at most %d characters", maxLength)
+	}
+	return c, nil
+}
+
 func (s Settings) submissionRules() (rail.SubmissionRules, error) {
 	c := s.Calendar
 	rules := rail.SubmissionRules{
-		MaxSize: s.MaxSize, DropsDuplicates: s.DropsDuplicates, Manual: s.Portal,
+		MaxSize: s.MaxSize, DropsDuplicates: s.DropsDuplicates, Manual: s.Portal, StoresFile: true,
 		Calendar: rail.Calendar{Zone: c.Zone, CutOffs: c.CutOffs, Holidays: c.Holidays},
 	}
 	if c.Weekend == nil {
@@ -186,6 +232,7 @@ func (s Settings) transport(o Options) (transport.Transport, error) {
 func (s SFTP) open(o Options) (transport.Transport, error) {
 	login := transport.Login{
 		Address: s.Address, User: s.User, Password: s.Password, PrivateKey: s.PrivateKey, Passphrase: s.Passphrase, HostKeys: s.HostKeys,
+		KeyExchanges: s.KeyExchanges,
 	}
 	opened, err := transport.NewSFTP(login, transport.Folders{Upload: s.UploadFolder, Download: s.DownloadFolder, Pattern: s.Pattern}, o.Now)
 	if err != nil {

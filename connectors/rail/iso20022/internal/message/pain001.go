@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
@@ -81,8 +80,16 @@ type date struct {
 }
 
 type party struct {
-	Name string  `xml:"Nm"`
-	ID   *string `xml:"Id>OrgId>Othr>Id"`
+	Name    string         `xml:"Nm,omitempty"`
+	Address *postalAddress `xml:"PstlAdr"`
+	ID      *organisation  `xml:"Id>OrgId>Othr"`
+}
+
+type organisation struct {
+	ID                string  `xml:"Id"`
+	Scheme            *string `xml:"SchmeNm>Cd"`
+	ProprietaryScheme *string `xml:"SchmeNm>Prtry"`
+	Issuer            string  `xml:"Issr,omitempty"`
 }
 
 type account struct {
@@ -105,7 +112,7 @@ type transfer struct {
 		Currency money.Currency `xml:"Ccy,attr"`
 		Value    string         `xml:",chardata"`
 	} `xml:"Amt>InstdAmt"`
-	Payer    *string `xml:"UltmtDbtr>Nm"`
+	Payer    *party  `xml:"UltmtDbtr"`
 	Agent    *agent  `xml:"CdtrAgt"`
 	Creditor party   `xml:"Cdtr"`
 	Account  account `xml:"CdtrAcct>Id"`
@@ -118,6 +125,7 @@ func (d Debtor) Write(s rail.Submission) ([]byte, error) {
 	if s.ID == "" || len(s.ID) > maxID || len(s.Members) == 0 {
 		return nil, errors.New("a submission needs members, and an id of at most 35 characters")
 	}
+	d.keepsScripts = s.Unstored
 	b := d.block(s)
 	total := money.Amount{Currency: d.Currency}
 	for i, member := range s.Members {
@@ -131,17 +139,25 @@ func (d Debtor) Write(s rail.Submission) ([]byte, error) {
 		b.Transfers = append(b.Transfers, t)
 	}
 	b.Sum = total.Decimal()
-	h := header{ID: s.ID, Created: s.SealedAt.UTC().Format(time.RFC3339), Count: b.Count, Sum: b.Sum}
-	h.Initiator = party{Name: b.Debtor.Name, ID: optional(d.text(d.CustomerID, maxID))}
+	h := header{ID: s.ID, Created: s.SealedAt.In(d.Created.Zone).Format(d.Created.Layout), Count: b.Count, Sum: b.Sum}
+	h.Initiator = party{Name: b.Debtor.Name, ID: d.organisation()}
 	body, err := xml.MarshalIndent(document{Namespace: "urn:iso:std:iso:20022:tech:xsd:" + d.Version, Header: h, Block: b}, "", " ")
 	return slices.Concat([]byte(xml.Header), body, []byte("\n")), err
 }
 
-// block requests one booking for each transfer, because only an entry with its own reference proves that a payout was made.
+func (d Debtor) organisation() *organisation {
+	c := d.Customer
+	id := d.text(c.ID, maxID)
+	if id == "" {
+		return nil
+	}
+	return &organisation{id, optional(c.Scheme), optional(d.text(c.ProprietaryScheme, maxID)), d.text(c.Issuer, maxID)}
+}
+
 func (d Debtor) block(s rail.Submission) block {
 	b := block{
-		ID: s.ID, Method: "TRF", BatchBooking: false, Count: len(s.Members), Date: date{Of09: s.ExecutionDate},
-		Debtor: party{Name: cmp.Or(d.name(d.Name), notProvided)}, Account: accountOf(d.Account),
+		ID: s.ID, Method: "TRF", BatchBooking: d.BatchBooking, Count: len(s.Members), Date: date{Of09: s.ExecutionDate},
+		Debtor: party{Name: cmp.Or(d.name(d.Name), notProvided), Address: d.address(d.Address)}, Account: accountOf(d.Account),
 		Agent: cmp.Or(d.agent(d.BankCode), &agent{Other: optional(notProvided)}),
 	}
 	if d.Version == Version03 {
@@ -163,12 +179,14 @@ func (d Debtor) transfer(op rail.Operation) (transfer, error) {
 	reference := rail.ShortReference(op.Reference)
 	t := transfer{
 		InstructionID: reference, EndToEndID: reference, Agent: d.agent(op.BankCode),
-		Creditor: party{Name: cmp.Or(d.name(op.Name), notProvided)}, Account: accountOf(op.Party),
+		Creditor: party{Name: cmp.Or(d.name(op.Name), notProvided), Address: d.address(payeeAddress(op))}, Account: accountOf(op.Party),
 		Text: optional(d.text(op.Description, maxText)),
 	}
 	t.Amount.Currency, t.Amount.Value = op.Amount.Currency, op.Amount.Decimal()
 	if in := op.Instruction; in != nil {
-		t.Payer = optional(d.name(in.Payer.Name))
+		if payer := (party{Name: d.name(in.Payer.Name), Address: d.address(in.Payer.Address)}); payer != (party{}) {
+			t.Payer = &payer
+		}
 		if IsCode(in.Purpose) {
 			t.Purpose = &in.Purpose
 		}

@@ -3,6 +3,7 @@ package message
 import (
 	"errors"
 	"regexp"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
@@ -36,14 +37,32 @@ type Debtor struct {
 	Account  contract.Party
 	BankCode string
 	Currency money.Currency
-	// CustomerID identifies the tenant as the initiating party. It may be empty.
-	CustomerID string
+	Address  contract.Address
+	Customer Customer
 
 	Version string
 	// ClearingSystem is the code of the list that bank codes come from. If it is empty, they are BICs.
 	ClearingSystem                string
 	ServiceLevel, CategoryPurpose string
 	SEPACharacters                bool
+	// keepsScripts leaves Greek and Cyrillic untransliterated, for a file that has to equal that of an earlier release.
+	keepsScripts bool
+
+	Created                         TimeForm
+	BatchBooking, RequiresAddresses bool
+}
+
+// Customer identifies the tenant as the initiating party. Each field may be empty.
+type Customer struct {
+	ID, Issuer string
+	// Scheme is a code such as BANK. ProprietaryScheme takes its place.
+	Scheme, ProprietaryScheme string
+}
+
+// TimeForm says how a time is written.
+type TimeForm struct {
+	Layout string
+	Zone   *time.Location
 }
 
 func (d Debtor) isSEPA() bool { return d.ServiceLevel == "SEPA" }

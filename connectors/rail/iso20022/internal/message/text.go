@@ -5,18 +5,15 @@ import (
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/payhub/payhub/internal/platform/latin"
 )
 
 // sepaSigns are the characters of the SEPA set beside letters, digits and the space.
 const sepaSigns = "/-?:().,'+"
 
-// sepaSpellings are for the characters that are not a letter of the SEPA set with an accent.
-var sepaSpellings = map[rune]string{
-	'ß': "ss", 'Æ': "AE", 'æ': "ae", 'Œ': "OE", 'œ': "oe", 'Ø': "O", 'ø': "o",
-	'Ł': "L", 'ł': "l", 'Đ': "D", 'đ': "d", 'Ð': "D", 'ð': "d",
-	'Þ': "TH", 'þ': "th", 'ı': "i", 'Ħ': "H", 'ħ': "h",
-	'&': "+", '’': "'", '‘': "'", '"': "'", '–': "-", '—': "-", '_': "-", '€': "EUR",
-}
+// sepaSpellings are for the signs that the SEPA set lacks.
+var sepaSpellings = map[rune]string{'&': "+", '’': "'", '‘': "'", '"': "'", '–': "-", '—': "-", '_': "-", '€': "EUR"}
 
 // text returns at most limit characters on one line, all of which XML and the character set allow.
 func (d Debtor) text(raw string, limit int) string {
@@ -26,6 +23,9 @@ func (d Debtor) text(raw string, limit int) string {
 		}
 		return c
 	}, raw)
+	if d.SEPACharacters && !d.keepsScripts {
+		visible = latin.Transliterate(visible)
+	}
 	if d.SEPACharacters {
 		visible = inSEPASet(visible)
 	}
@@ -36,7 +36,7 @@ func (d Debtor) text(raw string, limit int) string {
 // inSEPASet removes accents, and writes a full stop for each character that has no spelling.
 func inSEPASet(text string) string {
 	var spelled strings.Builder
-	for _, c := range norm.NFKD.String(text) {
+	for _, c := range latin.WithoutAccents(text) {
 		spelling, listed := sepaSpellings[c]
 		switch {
 		case listed:
@@ -51,4 +51,10 @@ func inSEPASet(text string) string {
 		}
 	}
 	return spelled.String()
+}
+
+// losesLetters reports whether a text has a letter that becomes a full stop.
+func (d Debtor) losesLetters(raw string) bool {
+	isLost := func(c rune) bool { return c > unicode.MaxASCII && unicode.IsLetter(c) }
+	return d.SEPACharacters && strings.ContainsFunc(latin.WithoutAccents(latin.Transliterate(raw)), isLost)
 }

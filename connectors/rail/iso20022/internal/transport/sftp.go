@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -22,8 +23,8 @@ import (
 // quietPeriod is the age at which a file counts as complete although no earlier listing has seen it.
 const quietPeriod = time.Minute
 
-// closingBytes is the end of a document, without which no bank can read it.
-const closingBytes = len("</Document>\n")
+// closingTag is the end of a document, without which no bank can read it.
+const closingTag = "</Document>\n"
 
 var temporaryExtensions = []string{".tmp", ".temp", ".part", ".partial", ".filepart"}
 
@@ -88,7 +89,10 @@ func write(c *sftp.Client, name string, content []byte, completing func()) error
 	if err != nil {
 		return fmt.Errorf("create a file in uploadFolder: %w", err)
 	}
-	end := max(len(content)-closingBytes, 0)
+	end := 0 // A bank may be able to decrypt a PGP message that lacks its end, so any of its bytes may complete it.
+	if bytes.HasSuffix(content, []byte(closingTag)) {
+		end = len(content) - len(closingTag)
+	}
 	if _, err = f.Write(content[:end]); err == nil {
 		completing()
 		_, err = f.Write(content[end:])

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -27,6 +29,8 @@ type Login struct {
 	Password, PrivateKey, Passphrase string
 	// HostKeys are the only keys that the server may have, each as a line of a .pub or known_hosts file.
 	HostKeys []string
+	// KeyExchanges is empty for the defaults of package ssh.
+	KeyExchanges []string
 }
 
 func (l Login) config() (*ssh.ClientConfig, error) {
@@ -37,6 +41,13 @@ func (l Login) config() (*ssh.ClientConfig, error) {
 		return nil, errors.New("user is required, with privateKey or password")
 	}
 	config := &ssh.ClientConfig{User: l.User}
+	supported := ssh.SupportedAlgorithms().KeyExchanges
+	for _, name := range l.KeyExchanges {
+		if !slices.Contains(supported, name) { // Package ssh would skip it in silence.
+			return nil, fmt.Errorf("keyExchanges has %q, which is not one of %s", name, strings.Join(supported, ", "))
+		}
+		config.KeyExchanges = append(config.KeyExchanges, name)
+	}
 	if l.PrivateKey != "" {
 		signer, err := ssh.ParsePrivateKey([]byte(l.PrivateKey))
 		if l.Passphrase != "" {
