@@ -19,6 +19,8 @@ type SubmissionFile struct {
 	Name      string `json:"name"`
 	MediaType string `json:"mediaType"`
 	Content   []byte `json:"content"`
+
+	Checksums submission.Checksums `json:"checksum"`
 	// Warning is set if the provider may already have the file.
 	Warning string `json:"warning,omitempty"`
 }
@@ -89,7 +91,7 @@ func (a *placeAPI) download(r *request) (any, error) {
 		return nil, placeactions.SubmissionError(err)
 	}
 	auth.NoteEffect(r.Context(), "submission %s is downloaded, which counts as a copy", id)
-	shown := SubmissionFile{Name: file.Name, MediaType: file.MediaType, Content: file.Content}
+	shown := SubmissionFile{Name: file.Name, MediaType: file.MediaType, Content: file.Content, Checksums: submission.ChecksumsOf(file.Content)}
 	if mayHave {
 		shown.Warning = "this file was sent or downloaded before: if the provider has it, a second copy may pay everyone twice"
 	}

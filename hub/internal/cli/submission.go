@@ -78,7 +78,15 @@ func submissionShowCommand(a *app) *cobra.Command {
 
 func printSubmission(w io.Writer, d submission.Detail) {
 	fmt.Fprintf(w, "submission %s: %s, %d payouts %s\n", d.ID, d.State, d.Count, submissionTotal(&d.Summary))
-	for _, line := range [][2]string{{"reason", d.Reason}, {"batch", d.Batch}, {"former id", d.Former}, {"execution date", d.ExecutionDate}} {
+	for _, line := range [][2]string{
+		{"reason", d.Reason},
+		{"batch", d.Batch},
+		{"former id", d.Former},
+		{"execution date", d.ExecutionDate},
+		{"file", d.FileName},
+		{"SHA-256", d.Checksums.SHA256},
+		{"SHA-1", d.Checksums.SHA1},
+	} {
 		if line[1] != "" {
 			fmt.Fprintf(w, "  %s: %s\n", line[0], line[1])
 		}
@@ -148,12 +156,13 @@ func submissionDownloadCommand(a *app) *cobra.Command {
 			if _, err := target.Write(file.Content); err != nil {
 				return failed(what, err.Error(), "")
 			}
-			saved := map[string]string{"file": target.Name(), "name": file.Name}
+			saved := map[string]string{"file": target.Name(), "name": file.Name, "sha256": file.Checksums.SHA256, "sha1": file.Checksums.SHA1}
 			if file.Warning != "" {
 				saved["warning"] = file.Warning
 			}
 			return a.print(saved, func(w io.Writer) {
 				fmt.Fprintf(w, "%s is saved as %s\n", file.Name, target.Name())
+				fmt.Fprintf(w, "  SHA-256: %s\n  SHA-1: %s\n", file.Checksums.SHA256, file.Checksums.SHA1)
 				if file.Warning != "" {
 					fmt.Fprintln(w, "WARNING:", file.Warning)
 				}

@@ -46,11 +46,16 @@ func (q *Queue) Download(ctx context.Context, id, by string) (file rail.File, ma
 		if err != nil {
 			return nil, err
 		}
-		if file, err = exchanger.WriteFile(describe(s, members)); err != nil {
+		e := &event{Kind: sending, By: by, Until: deadline(can, q.on.Now())}
+		described, err := q.describeCopy(ctx, s, members, can, e)
+		if err != nil {
+			return nil, err
+		}
+		if file, err = exchanger.WriteFile(described); err != nil {
 			return nil, Conflict("the file cannot be written: " + err.Error())
 		}
 		mayHave = s.copies > 0 || s.received
-		return &event{Kind: sending, By: by, Until: deadline(can, q.on.Now())}, nil
+		return e, nil
 	})
 	return file, mayHave, err
 }

@@ -61,18 +61,21 @@ func (f *follower) transmit(ctx context.Context, s *state) (next time.Time, err 
 	request, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	var mine bool
-	s, err = f.update(request, s.id, func(s *state) (*event, error) {
+	var described rail.Submission
+	s, err = f.update(request, s.id, func(s *state) (e *event, err error) {
 		if mine = maySend(s); !mine {
 			return nil, nil
 		}
-		return &event{Kind: sending, Until: f.on.Now().Add(receiptTime)}, nil
+		e = &event{Kind: sending, Until: f.on.Now().Add(receiptTime)}
+		described, err = f.describeCopy(request, s, f.members, f.can, e)
+		return e, err
 	})
 	if err != nil || !mine {
 		return time.Time{}, err
 	}
 	var result rail.SubmissionResult
 	if result.Result.State = rail.NotSent; request.Err() == nil {
-		result = f.on.Rail.(rail.Submitter).Submit(request, describe(s, f.members))
+		result = f.on.Rail.(rail.Submitter).Submit(request, described)
 	}
 	return time.Time{}, f.conclude(ctx, s, result)
 }

@@ -1,6 +1,7 @@
 package submission
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -65,10 +66,11 @@ type event struct {
 	Decision contract.Decision `json:"decision,omitempty"`
 	Reason   string            `json:"reason,omitempty"`
 
-	Group   *Group   `json:"group,omitempty"`
-	Sealing *sealing `json:"sealing,omitempty"`
-	Refusal *refusal `json:"refusal,omitempty"`
-	Debit   *debit   `json:"debit,omitempty"`
+	Group   *Group      `json:"group,omitempty"`
+	Sealing *sealing    `json:"sealing,omitempty"`
+	Refusal *refusal    `json:"refusal,omitempty"`
+	Debit   *debit      `json:"debit,omitempty"`
+	File    *storedFile `json:"storedFile,omitempty"`
 	// Until is the deadline of the step that the event begins.
 	Until      time.Time `json:"until,omitzero"`
 	ExpectedBy time.Time `json:"expectedBy,omitzero"`
@@ -94,6 +96,8 @@ type refusal struct {
 
 // transmission is what is known of a submission's way to its provider.
 type transmission struct {
+	// file is nil until the first copy, and for a rail that has no file stored.
+	file *storedFile
 	// copies counts the requests and downloads that may have reached the provider.
 	copies int
 	// due is true while the hub owes a copy: the first, or one that an operator has ordered. sendBy ends that, and the repeats.
@@ -185,6 +189,7 @@ func (t *transmission) apply(e event, sequence int32) {
 		}
 		t.copies++
 		t.wasTakenOver = e.By != "" && (t.due || t.inFlight || t.wasTakenOver)
+		t.file = cmp.Or(t.file, e.File)
 		t.last, t.lastAt, t.wasDue, t.due = sequence, e.at, t.due, false
 		t.inFlight = t.inFlight || e.By == ""
 	case notSent:

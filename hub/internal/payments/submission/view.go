@@ -53,6 +53,9 @@ type Summary struct {
 	HasFile   bool                `json:"hasFile"`
 	Manual    bool                `json:"manual"`
 	Decisions []contract.Decision `json:"decisions"`
+	// FileName and Checksums are those of every copy. They are missing until the first.
+	FileName  string    `json:"fileName,omitempty"`
+	Checksums Checksums `json:"checksum,omitzero"`
 }
 
 // Detail is a submission with its history and some of its members.
@@ -113,6 +116,9 @@ func (q *Queue) summarize(ctx context.Context, s *state, can rail.Capabilities) 
 		Manual: can.Submissions.Manual, Decisions: s.decisions(),
 	}
 	_, sum.HasFile = q.on.Rail.(rail.FileExchanger)
+	if s.file != nil {
+		sum.FileName, sum.Checksums = s.file.Name, s.file.Checksums
+	}
 	if s.verdict != nil {
 		sum.Reason = s.verdict.Reason
 	}
