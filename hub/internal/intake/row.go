@@ -41,7 +41,7 @@ func RowOrder(owner tenant.Tenant, order contract.BatchOrder, row contract.Batch
 		},
 		Kind: payment.KindTransfer, Payer: row.Payer, Payee: row.Payee, Amount: row.Amount,
 		Instruction: payment.Instruction{
-			From: payment.Profile{Name: row.PayerName}, To: payment.Profile{Name: row.PayeeName, BankCode: row.BankCode},
+			From: payment.Profile{Name: row.PayerName}, To: payment.Profile{Name: row.PayeeName, BankCode: row.BankCode, Address: row.PayeeAddress},
 			Description: row.Note, Purpose: order.Purpose, BatchID: order.ID, Labels: payment.Labels{Reference: row.RequestID},
 		},
 		Details: Details{

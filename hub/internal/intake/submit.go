@@ -97,6 +97,8 @@ func (o Order) checkParties() (v Violations) {
 			CheckIdentifier(FieldPayeeType, o.Payee.Type, FieldPayeeID, o.Payee.ID), CheckSegment(FieldPayeeSubID, o.Payee.SubID),
 		)
 	}
+	v = append(v, checkAddress(FieldPayerAddress, o.Instruction.From.Address)...)
+	v = append(v, checkAddress(FieldPayeeAddress, o.Instruction.To.Address)...)
 	const notCaller = "must be the caller's tenant, %s"
 	isForeign := func(p contract.Party) bool { return p.FSP != "" && p.FSP != o.Tenant.ID }
 	pays := o.Kind == payment.KindTransfer

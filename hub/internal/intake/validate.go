@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/postal"
 )
 
 // PartyTypes are the types of identifiers.
@@ -84,6 +85,13 @@ func CheckIdentifier(typeField Field, kind string, idField Field, id string) (v 
 		v.Add(Malformed, idField, "must be a phone number: 5 to 15 digits, with or without a leading +")
 	default:
 		v = append(v, CheckSegment(idField, id)...)
+	}
+	return v
+}
+
+func checkAddress(field Field, address contract.Address) (v Violations) {
+	for _, invalid := range postal.Check(address) {
+		v.Add(Malformed, field, "is not valid: its %s %s", invalid.Part.Name, invalid.Problem)
 	}
 	return v
 }
