@@ -98,6 +98,8 @@ func checkRow(r *rest.Request, field string, row public.Order) error {
 		return rest.Invalid(field+".from.institution", "must be the caller's tenant: a batch cannot collect")
 	case row.From.BankCode != "":
 		return rest.Invalid(field+".from.bankCode", "is not available in a batch")
+	case row.From.Address != contract.Address{}:
+		return rest.Invalid(field+".from.address", "is not available in a batch")
 	}
 	return checkAccount(r, field+".from", row.From)
 }

@@ -47,7 +47,7 @@ type BatchRequest struct {
 // Instruction returns the instruction of the order.
 func (o PaymentRequest) Instruction() payment.Instruction {
 	profile := func(p public.Party) payment.Profile {
-		return payment.Profile{Name: p.Name, BankCode: p.BankCode, Attributes: p.Attributes}
+		return payment.Profile{Name: p.Name, BankCode: p.BankCode, Attributes: p.Attributes, Address: p.Address}
 	}
 	return payment.Instruction{
 		From: profile(o.From), To: profile(o.To), Description: o.Description, Purpose: o.Purpose, Attributes: o.Attributes,
@@ -117,7 +117,7 @@ var fieldNames = map[intake.Field]string{
 	intake.FieldPayerInstitution: "from.institution", intake.FieldPayerName: "from.name", intake.FieldPayerBankCode: "from.bankCode",
 	intake.FieldPayee: "to", intake.FieldPayeeType: "to.type", intake.FieldPayeeID: "to.id", intake.FieldPayeeSubID: "to.subId",
 	intake.FieldPayeeInstitution: "to.institution", intake.FieldPayeeName: "to.name", intake.FieldPayeeBankCode: "to.bankCode",
-	intake.FieldVia: "from.institution",
+	intake.FieldVia: "from.institution", intake.FieldPayerAddress: "from.address", intake.FieldPayeeAddress: "to.address",
 }
 
 func fieldName(f intake.Field) string { return cmp.Or(fieldNames[f], string(f)) }

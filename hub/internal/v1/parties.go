@@ -94,6 +94,11 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 // query share one request to the oracle.
 type ConfirmHolder func(ctx context.Context, tenant string, found contract.Party, query int64) (contract.SchemeAnswer, error)
 
+// LookUpAtScheme finds a party over a tenant's Mojaloop scheme.
+func (a *API) LookUpAtScheme(ctx context.Context, tenantID string, party contract.Party) (lookup.Result, error) {
+	return parties{API: a}.atScheme(ctx, tenantID, party)
+}
+
 // atScheme looks a party up over Mojaloop. A lookup that names no DFSP may get the response to one that does, and its caller would then
 // pay a namesake. In that case it is repeated at the DFSP to which the oracle points.
 func (h parties) atScheme(ctx context.Context, tenantID string, party contract.Party) (lookup.Result, error) {

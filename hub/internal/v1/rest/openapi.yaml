@@ -500,6 +500,19 @@ components:
         name: {$ref: '#/components/schemas/Text'}
         bankCode: {$ref: '#/components/schemas/Code'}
         attributes: {$ref: '#/components/schemas/Attributes'}
+        address: {$ref: '#/components/schemas/Address'}
+    Address:
+      type: object
+      additionalProperties: false
+      description: A structured postal address, for a rail that needs one.
+      required: [town, country]
+      properties:
+        street: {type: string, maxLength: 70}
+        building: {type: string, maxLength: 16, description: The number of the house.}
+        postCode: {type: string, maxLength: 16}
+        town: {type: string, minLength: 1, maxLength: 35}
+        region: {type: string, maxLength: 35}
+        country: {type: string, pattern: '^[A-Z]{2}$', description: A code of ISO 3166-1.}
     PaymentRequest:
       type: object
       additionalProperties: false
@@ -548,6 +561,7 @@ components:
         institution: {type: string}
         name: {type: string}
         bankCode: {type: string}
+        address: {$ref: '#/components/schemas/Address'}
         attributes: {$ref: '#/components/schemas/Strings'}
     Balance:
       type: object
@@ -682,7 +696,7 @@ components:
     BatchParty:
       type: object
       additionalProperties: false
-      description: Only a payee on a rail may have a `bankCode`.
+      description: Only a payee on a rail may have a `bankCode`, and only a payee an `address`.
       required: [type, id]
       properties:
         type: {$ref: '#/components/schemas/PartyType'}
@@ -690,6 +704,7 @@ components:
         institution: {type: string, pattern: '^[!-~]{1,64}$', description: 'A tenant, a rail or a DFSP.'}
         name: {$ref: '#/components/schemas/Text'}
         bankCode: {$ref: '#/components/schemas/Code'}
+        address: {$ref: '#/components/schemas/Address'}
     BatchPayment:
       type: object
       additionalProperties: false
