@@ -64,7 +64,7 @@ func readRetry(a *API, r *http.Request) (request batch.Retry, p *Problem) {
 	decoder.DisallowUnknownFields() // a misspelt correction would pay the old payee
 	if decoder.Decode(&body) != nil {
 		in.mistakes.add(codeFormat, "rows", "must be the only field: an array of objects with the number row, "+
-			"and the optional strings payeeType, payeeId, payeeDfspId, payeeName and bankCode")
+			"the optional strings payeeType, payeeId, payeeDfspId, payeeName and bankCode, and the optional object address")
 	}
 	id := r.PathValue("batchId")
 	if len(id) != 36 || !printable(id, 36) {

@@ -1266,6 +1266,7 @@ components:
               payeeDfspId: {type: string}
               payeeName: {type: string}
               bankCode: {type: string}
+              address: {type: object, description: "street, building, postCode, town, region and country", additionalProperties: {type: string}}
     BatchRow:
       type: object
       required: [requestId, debitParty, creditParty, amount, currency]
