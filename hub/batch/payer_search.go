@@ -53,11 +53,31 @@ func startPayerSearch(ctx context.Context, engine fullEngine, tenant string, ord
 // PayerSearchHandler serves contract.JobBatchPayers. A job may be repeated, and the first account that is found for a payer stands.
 // knownPayers returns a tenant's check of that name.
 func PayerSearchHandler(client *sdk.Client, knownPayers func(tenant string) (bool, error), now func() time.Time) sdk.Handler {
-	type input = contract.Request[contract.BatchPayersRequest]
+	return PartySearchHandler(client, knownPayers, nil, now)
+}
+
+// PartySearchHandler is [PayerSearchHandler] that also serves the jobs of [StartPayeeSearch].
+func PartySearchHandler(
+	client *sdk.Client, knownPayers func(tenant string) (bool, error), payees PayeeSearch, now func() time.Time,
+) sdk.Handler {
+	type input struct {
+		Request     contract.BatchPayersRequest `json:"request" required:"handler"`
+		FindsPayees bool                        `json:"findsPayees"`
+	}
 	handling := sdk.Handling[input, struct{}]{
-		Calls: func(in input) string { return "payers of " + in.Request.Tenant },
+		Calls: func(in input) string {
+			if in.FindsPayees {
+				return "payees of " + in.Request.Tenant
+			}
+			return "payers of " + in.Request.Tenant
+		},
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[struct{}] {
-			err := payerSearch{client, knownPayers, now, job.Variables.Request}.run(ctx)
+			var err error
+			if request := job.Variables.Request; job.Variables.FindsPayees && payees != nil {
+				err = payees(ctx, request.Tenant, request.Batch)
+			} else {
+				err = payerSearch{client, knownPayers, now, request}.run(ctx)
+			}
 			switch {
 			case err == nil:
 				return sdk.Done(struct{}{})

@@ -31,6 +31,8 @@ type Correction struct {
 	PayeeFSP  string `json:"payeeDfspId,omitempty"`
 	PayeeName string `json:"payeeName,omitempty"`
 	BankCode  string `json:"bankCode,omitempty"`
+	// Address replaces the payee's whole address.
+	Address contract.Address `json:"address,omitzero"`
 }
 
 // Retry is a request to pay failed rows again.

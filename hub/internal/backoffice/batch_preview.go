@@ -15,7 +15,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // BatchPreview is what an approver reads. It has totals and rows only while the batch is held.
@@ -43,20 +42,13 @@ type PreviewTotal struct {
 	FloatUnchecked bool `json:"floatUnchecked,omitempty"`
 }
 
-// PreviewRow is a row with what its payee's place says. Holder and Code are empty if the place has no lookup or did not respond.
-type PreviewRow struct {
-	batch.HeldRow
-	Holder string `json:"holder,omitempty"`
-	// Code says why the place does not accept the payee.
-	Code string `json:"code,omitempty"`
+// PreviewRow is a row with its marks, and with what its payee's place has.
+type PreviewRow = payroll.Row
 
-	Marks payroll.Marks `json:"marks,omitzero"`
-}
-
-// A preview reads from the places that payments use, so it makes few calls and does not wait long.
+// A preview reads the floats from the rails that payments use, so it makes few calls and does not wait long.
 const (
 	rowsPerPage    = 100
-	previewLookups = 4
+	floatsAtOnce   = 4
 	previewTimeout = 3 * time.Second
 )
 
@@ -95,18 +87,13 @@ func (a *payrollAPI) preview(r *request) (any, error) {
 	if rows, p.Pages, err = rowPage(q, rows); err != nil {
 		return nil, err
 	}
-	for _, row := range rows {
-		p.Rows = append(p.Rows, PreviewRow{HeldRow: row.HeldRow, Marks: row.Marks})
-	}
+	p.Rows = append(p.Rows, rows...)
 	ctx, cancel := context.WithTimeout(r.Context(), previewTimeout)
 	defer cancel()
 	var calls errgroup.Group
-	calls.SetLimit(previewLookups)
+	calls.SetLimit(floatsAtOnce)
 	for i := range p.Totals {
 		calls.Go(func() error { a.readFloat(ctx, s.PayerFSP, &p.Totals[i]); return nil })
-	}
-	for i := range p.Rows {
-		calls.Go(func() error { a.findHolder(ctx, s.PayerFSP, &p.Rows[i]); return nil })
 	}
 	return p, calls.Wait()
 }
@@ -139,7 +126,7 @@ func (a *payrollAPI) review(ctx context.Context, p *BatchPreview) (rows []payrol
 	if err := p.addUp(held); err != nil {
 		return nil, err
 	}
-	reviewer := payroll.Reviewer{Tenant: p.PayerFSP, Engine: a.engine, Now: a.now, Store: a.store, Orders: a.kinds.Intake}
+	reviewer := payroll.Reviewer{Tenant: p.PayerFSP, Engine: a.engine, Now: a.now, Rails: a.rails, Store: a.store, Orders: a.kinds.Intake}
 	if !auth.Masked(ctx) { // a viewer sees no balances
 		if system, known := a.kinds.Systems(p.PayerFSP); known {
 			reviewer.System = system
@@ -184,30 +171,6 @@ func (a *payrollAPI) readFloat(ctx context.Context, tenant string, total *Previe
 	if float.Currency == total.New.Currency {
 		total.Float, total.Short = payment.Wire(float), float.Minor < total.New.Minor
 	}
-}
-
-func (a *payrollAPI) findHolder(ctx context.Context, tenant string, row *PreviewRow) {
-	if ctx.Err() != nil || auth.Masked(ctx) {
-		return
-	}
-	if on := a.rails.Find(tenant, row.PayeeTenant); on != nil {
-		if on.Paused(ctx) { // it may have a credential that further calls would lock
-			return
-		}
-		name, result := on.FindParty(rail.WithBankCode(ctx, row.BankCode), row.Payee)
-		if row.Holder = name; result.State == rail.Rejected {
-			row.Code = string(result.Code)
-		}
-		return
-	}
-	system, known := a.kinds.Systems(row.PayeeTenant)
-	if !known {
-		return
-	}
-	found := amscall.FindParty(ctx, system, row.Payee)
-	party, _ := found.Value()
-	rejection, _ := found.Rejection()
-	row.Holder, row.Code = party.Name, string(rejection.Code)
 }
 
 // failedRows serves GET /api/v1/batches/{batchId}/failed-rows.

@@ -1836,7 +1836,7 @@ paths:
           description: The file.
           content:
             application/json:
-              schema: {type: object, required: [name, mediaType, content], properties: {name: {type: string}, mediaType: {type: string}, content: {type: string, format: byte}, warning: {type: string}}}
+              schema: {type: object, required: [name, mediaType, content], properties: {name: {type: string}, mediaType: {type: string}, content: {type: string, format: byte}, checksum: {$ref: "#/components/schemas/Checksums"}, warning: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/rails/{tenant}/{rail}/responses:
     post:
@@ -2514,7 +2514,7 @@ paths:
       tags: [actions]
       summary: "The warnings, totals and rows of a held batch"
       parameters:
-        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, duplicateUnpaid, paidBefore, payeeTwice, changed, corrected, rejected, rulesUnchecked, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
+        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, duplicateUnpaid, paidBefore, payeeTwice, changed, corrected, otherName, payeeUnusable, rejected, noAddress, form, payeePending, payeeUnchecked, rulesUnchecked, nameUnchecked, respelled, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: "of 100 rows; default 1"}
       responses:
@@ -2966,6 +2966,8 @@ components:
         hasFile: {type: boolean}
         manual: {type: boolean, description: "operators carry the rail's files"}
         decisions: {type: array, items: {type: string, enum: [received, resend, done, rejected]}}
+        fileName: {type: string, description: "from the first copy on, as is checksum"}
+        checksum: {$ref: "#/components/schemas/Checksums"}
         history: {type: array, items: {type: object, required: [at, event], properties: {at: {type: string, format: date-time}, event: {type: string}, by: {type: string}, decision: {type: string}, reason: {type: string}}}}
         members:
           type: array
@@ -3354,6 +3356,26 @@ components:
               payeeDfspId: {type: string}
               payeeName: {type: string}
               bankCode: {type: string}
+              address: {$ref: "#/components/schemas/Address"}
+    Address:
+      type: object
+      required: [town, country]
+      additionalProperties: false
+      properties:
+        street: {type: string}
+        building: {type: string}
+        postCode: {type: string}
+        town: {type: string}
+        region: {type: string}
+        country: {type: string, description: "a code of ISO 3166-1"}
+    Checksums:
+      type: object
+      required: [sha256, sha1]
+      additionalProperties: false
+      description: "of the file's bytes, in hexadecimal"
+      properties:
+        sha256: {type: string}
+        sha1: {type: string}
     BatchUpload:
       type: object
       required: [tenantId, content]
@@ -3395,6 +3417,7 @@ components:
         payee: {$ref: "#/components/schemas/PartyId"}
         payerName: {type: string}
         payeeName: {type: string, description: "as the file has it"}
+        address: {$ref: "#/components/schemas/Address"}
         payeeTenant: {type: string}
         bankCode: {type: string}
         amount: {$ref: "#/components/schemas/Amount"}
@@ -3436,6 +3459,19 @@ components:
         correctedTo: {allOf: [{$ref: "#/components/schemas/RowPayee"}], description: "the payee that a retry of the last payroll has put in the place of this one"}
         rejection: {type: string, description: "the rule of its first rail that the row breaks"}
         rulesUnchecked: {type: boolean}
+        payeeCheck:
+          type: string
+          enum: [matches, differs, unusable, pending, failed, nameless]
+          description: "compares payeeName with holder; unusable goes with code, and nameless means that one of the names is missing"
+        lacksAddress: {type: boolean, description: "the rail needs the payee's address"}
+        form: {type: string, description: "further reasons for which a bank may reject the row"}
+        sent:
+          type: object
+          description: "the texts that the rail changes, as its provider gets them"
+          properties:
+            payeeName: {type: string}
+            note: {type: string}
+            address: {$ref: "#/components/schemas/Address"}
         newPayee: {type: boolean, description: "the payer's last payroll lacks the payee"}
         lastAmount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "what the payee had in the last payroll, if that differs"}
     RowPayee: {type: object, required: [payee], properties: {payee: {$ref: "#/components/schemas/PartyId"}, payeeTenant: {type: string}, bankCode: {type: string}}}
@@ -3498,10 +3534,19 @@ components:
                   floatUnchecked: {type: boolean}
             review:
               type: object
-              required: [rows, rowsWithWarnings, payers]
+              required: [rows, rowsWithWarnings, payers, payees]
               properties:
                 rows: {type: object, additionalProperties: {type: integer}, description: "the number of rows with each mark"}
                 rowsWithWarnings: {type: integer}
+                payees:
+                  type: object
+                  required: [matching, suspect, unchecked, pending]
+                  description: "the rows by their payeeCheck; the lookups are running while pending is above 0"
+                  properties:
+                    matching: {type: integer}
+                    suspect: {type: integer, description: "differs or unusable"}
+                    unchecked: {type: integer, description: "failed or nameless"}
+                    pending: {type: integer}
                 changesUnchecked: {type: boolean, description: "the file of a retry has expired"}
                 payersUnchecked: {type: integer, description: "the payers after the first 50"}
                 payers: {type: array, items: {$ref: "#/components/schemas/BatchPayer"}}

@@ -13,9 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 func batchPreviewCommand(a *app) *cobra.Command {
@@ -29,14 +31,32 @@ func batchPreviewCommand(a *app) *cobra.Command {
 	}
 	c.Flags().IntVar(&page, "page", 1, "the page of 100 rows")
 	c.Flags().String("mark", "", "list only the rows with a mark that the summary names, or with any warning")
+	c.Flags().Bool("wait", false, "wait until every payee is looked up, and print the progress")
 	return optionalTenant(c)
 }
 
+// readPreview repeats the request while payees are pending, if the command has the flag --wait.
+func readPreview(c *cobra.Command, a *app, call httpCall) (backoffice.BatchPreview, error) {
+	const interval = 3 * time.Second
+	waits, _ := c.Flags().GetBool("wait") // It is false for a command without the flag.
+	for {
+		var p backoffice.BatchPreview
+		err := a.callHTTP(c.Context(), "batch "+c.Name(), call, &p)
+		if err != nil || !waits || p.Review == nil || p.Review.Payees.Pending == 0 {
+			return p, err
+		}
+		fmt.Fprintf(a.Err, "%d of %d payees are looked up\n", p.Total-p.Review.Payees.Pending, p.Total)
+		if !retry.Sleep(c.Context(), interval) {
+			return p, c.Context().Err()
+		}
+	}
+}
+
 func previewBatch(c *cobra.Command, a *app, id string, page int, mark string) error {
-	var p backoffice.BatchPreview
 	query := url.Values{"page": {strconv.Itoa(page)}, "mark": {mark}}
 	call := httpCall{method: http.MethodGet, path: batchPath(id, "/preview?"+query.Encode()), timeout: batchTimeout}
-	if err := a.callHTTP(c.Context(), "batch "+c.Name(), call, &p); err != nil {
+	p, err := readPreview(c, a, call)
+	if err != nil {
 		return err
 	}
 	if tenant := flagText(c, "tenant"); tenant != "" && tenant != p.PayerFSP {
@@ -75,11 +95,23 @@ func describeMarks(r backoffice.PreviewRow) string {
 	add(m.SamePayeeAs != 0, "same payee as row %d", m.SamePayeeAs)
 	add(m.ChangedFrom != payroll.Payee{}, "the file had %s", payee(m.ChangedFrom))
 	add(m.CorrectedTo != payroll.Payee{}, "a retry changed this number to %s", payee(m.CorrectedTo))
+	add(m.Payee == payroll.PayeeDiffers, "the account's holder has another name")
+	add(m.Payee == payroll.PayeePending, "the payee has not been looked up yet")
+	add(m.Payee == payroll.PayeeFailed, "the payee could not be looked up")
+	add(m.LacksAddress, "the bank needs the payee's address")
+	add(m.Form != "", "%s", m.Form)
+	add(m.Sent.Name != "", "the name is sent as %q", m.Sent.Name)
+	add(m.Sent.Note != "", "the note is sent as %q", m.Sent.Note)
+	add(m.Sent.Address != contract.Address{}, "the address is sent as %q", describeAddress(m.Sent.Address))
 	add(m.Rejection != "", "%s", m.Rejection)
 	add(m.RulesUnchecked, "the rail's rules were not checked")
 	add(m.NewPayee, "new payee")
 	add(m.LastAmount.IsPositive(), "last payroll: %s", m.LastAmount)
 	return strings.Join(texts, "; ")
+}
+
+func describeAddress(a contract.Address) string {
+	return strings.Join(strings.Fields(strings.Join([]string{a.Street, a.Building, a.PostCode, a.Town, a.Region, a.Country}, " ")), " ")
 }
 
 // printBatchTotals prints the summary of a preview.
@@ -117,6 +149,11 @@ func printBatchTotals(w io.Writer, p backoffice.BatchPreview) {
 }
 
 func printReview(w io.Writer, review *payroll.Review) {
+	payees := review.Payees
+	fmt.Fprintf(w, "  payees: %d match, %d do not, %d could not be checked\n", payees.Matching, payees.Suspect, payees.Unchecked)
+	if payees.Pending > 0 {
+		fmt.Fprintf(w, "    %d more are being looked up; follow that with payhub batch preview --wait\n", payees.Pending)
+	}
 	for _, kind := range payroll.Kinds {
 		if n := review.Rows[kind.Name]; n > 0 && kind.Warning {
 			fmt.Fprintf(w, "  warning: rows %s: %d (--mark %s)\n", kind.Text, n, kind.Name)

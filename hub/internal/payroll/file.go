@@ -63,7 +63,7 @@ func (f File) read(rows *rowList) {
 var orderNames = rowFields{
 	RequestID: "reference", PayerType: "from.type", Payer: "from.id", PayerName: "from.name",
 	PayeeType: "to.type", Payee: "to.id", PayeeName: "to.name", PayeeFSP: "to.institution", BankCode: "to.bankCode",
-	Amount: "amount", Currency: "currency", Note: "description",
+	Amount: "amount", Currency: "currency", Note: "description", Address: addressNames("to.address"),
 }
 
 // readOrders reads the payments of a batch of /v1. One without a reference gets its number.
@@ -72,7 +72,7 @@ func readOrders(orders []public.Order, rows *rowList) {
 		rows.row("payments."+strconv.Itoa(n), &orderNames, rowFields{
 			RequestID: cmp.Or(o.Reference, batch.DefaultRequestID(n+1)), PayerType: o.From.Type, Payer: o.From.ID, PayerName: o.From.Name,
 			PayeeType: o.To.Type, Payee: o.To.ID, PayeeName: o.To.Name, PayeeFSP: o.To.Institution, BankCode: o.To.BankCode,
-			Amount: o.Amount, Currency: o.Currency, Note: o.Description,
+			Amount: o.Amount, Currency: o.Currency, Note: o.Description, Address: o.To.Address,
 		})
 	}
 }

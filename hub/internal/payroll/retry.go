@@ -69,7 +69,11 @@ func (s *Service) HoldRetry(ctx context.Context, r batch.Retry) (id string, crea
 		}
 		return failed, rows.amounts(), nil
 	}
-	return batch.HoldRetry(ctx, s.deps.Engine, r, correct)
+	id, created, err = batch.HoldRetry(ctx, s.deps.Engine, r, correct)
+	if err == nil && created && r.Order.Draft {
+		s.searchPayees(ctx, r.Tenant, id)
+	}
+	return id, created, err
 }
 
 // corrected validates and routes a failed row with its correction.
@@ -79,13 +83,14 @@ func (l *rowList) corrected(row contract.BatchRow, c batch.Correction) contract.
 		Amount: row.Amount.Value, Currency: row.Amount.Currency, Note: row.Note,
 		PayeeType: cmp.Or(c.PayeeType, row.Payee.Type), Payee: cmp.Or(c.PayeeID, row.Payee.ID), PayeeFSP: cmp.Or(c.PayeeFSP, row.PayeeTenant),
 		PayeeName: cmp.Or(intake.OneLine(c.PayeeName), row.PayeeName), BankCode: cmp.Or(c.BankCode, row.BankCode),
+		Address: cmp.Or(c.Address, row.PayeeAddress),
 	}
 	byOracle := l.owner.Scheme == tenant.SchemeMojaloop && row.PayeeTenant == l.owner.DefaultPayee && !row.NamesDefault
 	if byOracle {
 		f.PayeeFSP = c.PayeeFSP
 	}
 	names := jsonNames
-	names.PayeeType, names.Payee = "payeeType", "payeeId"
+	names.PayeeType, names.Payee, names.Address = "payeeType", "payeeId", addressNames("address")
 	where := fmt.Sprintf("row %d", row.Row)
 	if f.Payee != row.Payee.ID {
 		var v violations

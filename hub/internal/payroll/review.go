@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -34,6 +35,12 @@ type Marks struct {
 	// NewPayee is true if the payer's last payroll lacks the payee. LastAmount is what the payee had there, if that differs.
 	NewPayee   bool         `json:"newPayee,omitempty"`
 	LastAmount money.Amount `json:"lastAmount,omitzero"`
+	// Payee compares the row with what its payee's place has.
+	Payee PayeeCheck `json:"payeeCheck,omitempty"`
+	// LacksAddress is true if the row's rail needs an address. Form has further reasons for which a bank may reject the row.
+	LacksAddress bool   `json:"lacksAddress,omitempty"`
+	Form         string `json:"form,omitempty"`
+	Sent         Sent   `json:"sent,omitzero"`
 }
 
 // Payee is where a row's money goes.
@@ -45,10 +52,13 @@ type Payee struct {
 
 func payeeOf(row contract.BatchRow) Payee { return Payee{row.Payee, row.PayeeTenant, row.BankCode} }
 
-// Row is a row with its marks.
+// Row is a row with its marks, as a preview shows it.
 type Row struct {
 	batch.HeldRow
-	Marks Marks
+	// Holder is the name that the payee's place has, and Code says why that place does not accept the payee. Each may be empty.
+	Holder string `json:"holder,omitempty"`
+	Code   string `json:"code,omitempty"`
+	Marks  Marks  `json:"marks,omitzero"`
 }
 
 // Kind is a kind of marks, by which rows are counted and selected.
@@ -69,10 +79,22 @@ var Kinds = []Kind{
 	{"payeeTwice", "with a payee who is in the file more than once", true, func(r *Row) bool { return r.Marks.SamePayeeAs != 0 }},
 	{"changed", "with a number that this retry changes", true, func(r *Row) bool { return r.Marks.ChangedFrom != Payee{} }},
 	{"corrected", "with a number that a retry has changed", true, func(r *Row) bool { return r.Marks.CorrectedTo != Payee{} }},
+	{"otherName", "whose account is held under another name", true, payeeIs(PayeeDiffers)},
+	{"payeeUnusable", "whose payee has no account that can be paid", true, payeeIs(PayeeUnusable)},
 	{"rejected", "that the rail will reject", true, func(r *Row) bool { return r.Marks.Rejection != "" }},
+	{"noAddress", "without the address that the bank needs", true, func(r *Row) bool { return r.Marks.LacksAddress }},
+	{"form", "that a bank may reject for their form", true, func(r *Row) bool { return r.Marks.Form != "" }},
+	{"payeePending", "whose payee has not been looked up yet", true, payeeIs(PayeePending)},
+	{"payeeUnchecked", "whose payee could not be looked up", true, payeeIs(PayeeFailed)},
 	{"rulesUnchecked", "not checked against the rail's rules", true, func(r *Row) bool { return r.Marks.RulesUnchecked }},
+	{"nameUnchecked", "whose name cannot be compared, because the place or the file gives none", false, payeeIs(PayeeNameless)},
+	{"respelled", "with a text that is sent in another spelling", false, func(r *Row) bool { return r.Marks.Sent != Sent{} }},
 	{"newPayee", "with a payee who was not in the last payroll", false, func(r *Row) bool { return r.Marks.NewPayee }},
 	{"otherAmount", "with another amount than in the last payroll", false, func(r *Row) bool { return r.Marks.LastAmount.IsPositive() }},
+}
+
+func payeeIs(verdict PayeeCheck) func(*Row) bool {
+	return func(r *Row) bool { return r.Marks.Payee == verdict }
 }
 
 // HasWarning reports whether a row has a mark that is a warning.
@@ -85,6 +107,8 @@ type Review struct {
 	// Rows counts the rows with each kind of mark, and RowsWithWarnings those with any warning.
 	Rows             map[string]int `json:"rows"`
 	RowsWithWarnings int            `json:"rowsWithWarnings"`
+	// Payees is the progress and the result of the lookups.
+	Payees PayeeCounts `json:"payees"`
 	// Payers has the first payers of the file. PayersUnchecked counts the others.
 	Payers          []*Payer `json:"payers"`
 	PayersUnchecked int      `json:"payersUnchecked,omitempty"`
@@ -97,6 +121,7 @@ type Reviewer struct {
 	Tenant string
 	Engine batch.Engine
 	Now    func() time.Time
+	Rails  places.Set
 	// Store finds earlier payrolls, Orders applies the rails' rules, and System has the payers' accounts. Each may be nil, and its check
 	// is then reported as not made.
 	Store  *ops.Store
@@ -113,6 +138,10 @@ func (r Reviewer) Review(ctx context.Context, id string, held []batch.HeldRow) (
 	rows := make([]Row, len(held))
 	for i := range held {
 		rows[i].HeldRow = held[i]
+		r.checkForm(&rows[i])
+	}
+	if err := r.markPayees(ctx, order, rows); err != nil {
+		return nil, nil, err
 	}
 	markRepeatedPayees(rows)
 	if err := r.markPaidBefore(ctx, id, held, rows); err != nil {
@@ -139,6 +168,7 @@ func (r Reviewer) Review(ctx context.Context, id string, held []batch.HeldRow) (
 
 func (r *Review) count(rows []Row) {
 	for i := range rows {
+		r.Payees.add(rows[i].Marks.Payee)
 		for _, kind := range Kinds {
 			if kind.Has(&rows[i]) {
 				r.Rows[kind.Name]++

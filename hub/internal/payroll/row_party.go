@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/platform/isoxml"
+	"github.com/payhub/payhub/internal/platform/postal"
 )
 
 // writtenPhone matches a phone number with the spaces, hyphens and brackets that people type. An apostrophe in front
@@ -28,6 +29,26 @@ func parseParty(v *violations, typeField, kind, idField, id string) contract.Par
 	}
 	v.checkIdentifier(typeField, party.Type, idField, party.ID)
 	return party
+}
+
+// parseAddress returns an address without the formatting that people add, and validates it. names has the file's names of its parts.
+func parseAddress(v *violations, names, address contract.Address) contract.Address {
+	for _, part := range postal.Parts {
+		*part.Of(&address) = strings.Join(strings.Fields(*part.Of(&address)), " ")
+	}
+	address.Country = strings.ToUpper(address.Country)
+	for _, invalid := range postal.Check(address) {
+		v.add(intake.Malformed, *invalid.Part.Of(&names), "%s", invalid.Problem)
+	}
+	return address
+}
+
+// addressNames returns the names of an address's parts in JSON.
+func addressNames(object string) (names contract.Address) {
+	for _, part := range postal.Parts {
+		*part.Of(&names) = object + "." + part.Name
+	}
+	return names
 }
 
 // phoneDigits returns a phone number without its formatting.

@@ -27,6 +27,7 @@ type rowFields struct {
 	ID, RequestID, Mode, PayerType, Payer, PayeeType, Payee, PayeeFSP, Amount, Currency, Note string
 
 	BankCode, PayerName, PayeeName string
+	Address                        contract.Address
 }
 
 // rowFieldList gives each field of a row, except the names.
@@ -43,6 +44,12 @@ var rowFieldList = []func(*rowFields) *string{
 	func(f *rowFields) *string { return &f.Currency },
 	func(f *rowFields) *string { return &f.Note },
 	func(f *rowFields) *string { return &f.BankCode },
+	func(f *rowFields) *string { return &f.Address.Street },
+	func(f *rowFields) *string { return &f.Address.Building },
+	func(f *rowFields) *string { return &f.Address.PostCode },
+	func(f *rowFields) *string { return &f.Address.Town },
+	func(f *rowFields) *string { return &f.Address.Region },
+	func(f *rowFields) *string { return &f.Address.Country },
 }
 
 // The ways to pay that a row may name.
@@ -138,6 +145,7 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 	row.NamesDefault = l.stored[f.RequestID].NamesDefault
 	if l.stored == nil {
 		row.PayerName, row.PayeeName = f.PayerName, f.PayeeName
+		row.PayeeAddress = parseAddress(&v, names.Address, f.Address)
 		named := f.PayeeFSP != "" || l.payee != ""
 		row.NamesDefault = named && l.owner.Scheme == tenant.SchemeMojaloop && institution == l.owner.DefaultPayee
 	}

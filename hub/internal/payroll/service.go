@@ -153,6 +153,9 @@ func (s *Service) store(ctx context.Context, order contract.BatchOrder, rows *ro
 		return Accepted{}, err
 	}
 	receipt, err := batch.Submit(ctx, s.deps.Engine, submission)
+	if err == nil && receipt.Created && receipt.Held {
+		s.searchPayees(ctx, owner.ID, submission.Order.ID)
+	}
 	return Accepted{ID: submission.Order.ID, Receipt: receipt}, err
 }
 

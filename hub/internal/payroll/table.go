@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
@@ -18,6 +19,10 @@ var csvNames = rowFields{
 	ID: "id", RequestID: "request_id", Mode: "payment_mode", PayerType: "payer_identifier_type", Payer: "payer_identifier",
 	PayeeType: "payee_identifier_type", Payee: "payee_identifier", PayeeFSP: "payee_dfsp_id", Amount: "amount",
 	Currency: "currency", Note: "note", BankCode: "bank_code", PayerName: "payer_name", PayeeName: "payee_name",
+	Address: contract.Address{
+		Street: "payee_street", Building: "payee_building", PostCode: "payee_post_code", Town: "payee_town", Region: "payee_region",
+		Country: "payee_country",
+	},
 }
 
 var (
@@ -249,7 +254,7 @@ func (t *table) cell(row sheet.Row, i int) (string, error) {
 	switch name {
 	case csvNames.Amount:
 		return t.amount(row, t.text(row, csvNames.Currency))
-	case csvNames.Payer, csvNames.Payee, csvNames.PayeeFSP, csvNames.BankCode, t.names.RequestID:
+	case csvNames.Payer, csvNames.Payee, csvNames.PayeeFSP, csvNames.BankCode, t.names.RequestID, csvNames.Address.PostCode:
 		return row.Identifier(i)
 	}
 	if row.Shown != nil && row.Shown[i] != "" {
