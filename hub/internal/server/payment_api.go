@@ -93,9 +93,21 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		return nil, nil, err
 	}
 	h.clients = backoffice.AdminParts{Webhooks: webhooks, Orders: orders}
-	payerSearch := batch.PayerSearchHandler(h.Client, knownPayersOf(h), time.Now)
-	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), payerSearch})
-	return payments, batches, nil
+	return payments, batches, serveBatches(h, orders)
+}
+
+// serveBatches serves the jobs that pay batches and look up their parties.
+func serveBatches(h *Host, orders *v1.API) error {
+	directory, err := h.places()
+	if err != nil {
+		return err
+	}
+	payees := payroll.PayeeSearch{Engine: h.Client, Now: time.Now, Places: payroll.Places{
+		Tenants: h.intake.Tenants, Rails: h.intake.Rails, Gate: directory.Gate, System: orders.AccountSystem, AtScheme: orders.LookUpAtScheme,
+	}}
+	parties := batch.PartySearchHandler(h.Client, knownPayersOf(h), payees.Run, time.Now)
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), parties})
+	return nil
 }
 
 // newBatches returns the service that accepts the batches of every entrance.
