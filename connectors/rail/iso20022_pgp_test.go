@@ -85,7 +85,9 @@ func TestFilesAreExchangedWithGnuPG(t *testing.T) {
 
 func gnuPGReadsOurFiles(g gnuPG, keys iso20022.PGP) {
 	plain := must(withPGP(g.t, keys).WriteFile(submissionOf(50)))
-	for _, c := range []struct{ sign, encrypt, armor bool }{{true, true, false}, {true, true, true}, {true, false, true}, {false, true, false}} {
+	for _, c := range []struct{ sign, encrypt, armor bool }{
+		{true, true, false}, {true, true, true}, {true, false, true}, {false, true, false},
+	} {
 		keys.Sign, keys.Encrypt, keys.Armor = c.sign, c.encrypt, c.armor
 		file := must(withPGP(g.t, keys).WriteFile(submissionOf(50)))
 		content, status := g.run(file.Content, "--decrypt")

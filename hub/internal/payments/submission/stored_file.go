@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 )
 
-// Checksums are those of a file's bytes, in hexadecimal. An approver compares one with that of the bank's portal, which may know only SHA-1.
+// Checksums are those of a file's bytes, in hexadecimal. Some banks' portals show their approvers only SHA-1.
 type Checksums struct {
 	SHA256 string `json:"sha256"`
 	SHA1   string `json:"sha1"`
@@ -29,7 +29,7 @@ type storedFile struct {
 	Checksums Checksums `json:"checksum"`
 }
 
-// describeCopy is [describe] with the file, if the rail has it stored. For the first copy, it stores the file and adds it to the copy's event.
+// describeCopy is [describe] with the file, if the rail has it stored. For the first copy, it stores the file and adds it to e.
 func (q *Queue) describeCopy(ctx context.Context, s *state, members []member, can rail.Capabilities, e *event) (rail.Submission, error) {
 	described := describe(s, members)
 	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
