@@ -37,7 +37,6 @@ func batchPreviewCommand(a *app) *cobra.Command {
 
 // readPreview repeats the request while payees are pending, if the command has the flag --wait.
 func readPreview(c *cobra.Command, a *app, call httpCall) (backoffice.BatchPreview, error) {
-	const interval = 3 * time.Second
 	waits, _ := c.Flags().GetBool("wait") // It is false for a command without the flag.
 	for {
 		var p backoffice.BatchPreview
@@ -46,6 +45,7 @@ func readPreview(c *cobra.Command, a *app, call httpCall) (backoffice.BatchPrevi
 			return p, err
 		}
 		fmt.Fprintf(a.Err, "%d of %d payees are looked up\n", p.Total-p.Review.Payees.Pending, p.Total)
+		interval := min(3*time.Second+time.Duration(p.Total)*2*time.Millisecond, time.Minute) // Each request reviews every row.
 		if !retry.Sleep(c.Context(), interval) {
 			return p, c.Context().Err()
 		}
