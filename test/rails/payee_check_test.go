@@ -48,7 +48,7 @@ func startDirectory(t *testing.T, limits string) (*directory, *hub) {
 	return d, startKenya(t, 0, fmt.Sprintf("{id: mpesa, kind: http, url: %q%s}", hubtest.NewServer(t, d).URL, limits), "")
 }
 
-func staffOf(rows int) string {
+func namedStaff(rows int) string {
 	var text strings.Builder
 	text.WriteString("Name,Phone,Net Pay\n")
 	for i := range rows {
@@ -66,7 +66,7 @@ func TestEveryPayeeIsLookedUpOnce(t *testing.T) {
 		const perSecond = 20
 		d, h := startDirectory(t, fmt.Sprintf(", limits: {perSecond: %d}", perSecond))
 		began, each := time.Now(), max(rows/1000, 1) // of the numbers with each ending
-		id := h.uploadSheet(staffOf(rows), ownColumns...)
+		id := h.uploadSheet(namedStaff(rows), ownColumns...)
 		expectText(t, h.run("batch", "preview", id), "more are being looked up", "--mark payeePending")
 		_, out, progress := h.Command("batch", "preview", id, "--mark", "warning", "--wait")
 		expectText(t, progress, fmt.Sprintf("of %d payees are looked up", rows))
@@ -95,7 +95,7 @@ func TestTheLookupOfPayeesOutlastsAnOutageAndEndsWithItsBatch(t *testing.T) {
 			d.isDown = isDown
 		}
 		setDown(true)
-		kept := h.uploadSheet(staffOf(100), ownColumns...)
+		kept := h.uploadSheet(namedStaff(100), ownColumns...)
 		discarded := h.uploadSheet("Name,Phone,Net Pay\nAda,254733000000,10\n", ownColumns...)
 		expectText(t, h.run("batch", "preview", kept), "100 more are being looked up")
 		h.Ask(http.MethodPost, "/api/v1/batches/"+discarded+"/reject", "{}", asJSON)
