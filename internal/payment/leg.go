@@ -109,6 +109,7 @@ const (
 	// These are accounts of the day's journal.
 	RoleReceivable Role = "receivable" // a debit that no account has paid, or the credit that recovers it
 	RoleWriteOff   Role = "write-off"
+	RoleByHand     Role = "by-hand"  // a debit that staff have posted in an account system which takes none from the hub
 	RolePosition   Role = "position" // of a rail that has reported money which never came
 )
 

@@ -243,7 +243,8 @@ func TestOpenWorkIsAnnouncedMeasuredAndSigned(t *testing.T) {
 			s.command("work", "do", item, "settle:dismiss", "--reason", "a test")
 			s.await(workItems, `"items":[]`)
 			day := s.do(staff, get("/api/v1/day-closes/greenbank/"+today))
-			if got := encode(lookUp(day.Body, "openWork")); got != fmt.Sprintf(`{"count":1,"items":[{"id":%q}]}`, item) {
+			named := fmt.Sprintf(`{"count":1,"items":[{"id":%q,"since":9`, item) // The fake clock is in the year 2000.
+			if got := encode(lookUp(day.Body, "openWork")); !strings.HasPrefix(got, named) {
 				s.Errorf("the signature names %s", got)
 			}
 		})

@@ -192,6 +192,7 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 		h.expectRejected(id, "correct", `,"account":"blue-1"`, "cannot succeed")
 		h.expectRejected(id, "correct", `,"account":"payhub.journal:write-off"`, "id of an account")
 		h.expectRejected(id, "correct", `,"to":"source"`, "can be undone")
+		h.expectRejected(id, "correct", `,"account":"green-1","byHand":true`, "only a loan")
 		const shown = "green-shop of Green Shop (available: 600.00 before, 540.00 after) to the account green-1 of Grace Green"
 		if got := h.onPayment(id, "correct?dryRun=true", `,"account":"green-1","amount":"60"`); !strings.Contains(got.Body, shown) {
 			h.t.Errorf("the preview is %s", got.Body)

@@ -88,7 +88,7 @@ func (a *API) workToSign(ctx context.Context, tenant string) dayclose.OpenWork {
 	page, _ := a.work.List(ctx, work.Filter{Tenant: tenant, Limit: dayclose.MaxOpenWork}) // It fails only for a kind or a cursor.
 	open := dayclose.OpenWork{Count: int64(len(page.Items)), Items: []dayclose.WorkItem{}, Unreadable: page.Unreadable}
 	for _, item := range page.Items {
-		open.Items = append(open.Items, dayclose.WorkItem{ID: item.ID, TransactionID: item.About.TransactionID})
+		open.Items = append(open.Items, dayclose.WorkItem{ID: item.ID, TransactionID: item.About.TransactionID, Since: item.Since})
 	}
 	if page.Next == "" {
 		return open

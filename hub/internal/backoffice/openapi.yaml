@@ -1928,7 +1928,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, to: {type: string, enum: [account, suspense, position, source], default: account}, account: {type: string}}}
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, to: {type: string, enum: [account, suspense, position, source], default: account}, account: {type: string}}}
             example: {reason: the payer typed another account, account: green-1}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -1949,7 +1949,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason, account], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, account: {type: string}}}
+            schema: {type: object, required: [reason, account], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, account: {type: string}}}
             example: {reason: the customer pays from another account, account: green-1}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -4610,5 +4610,5 @@ components:
         items:
           type: array
           description: "the oldest 1000"
-          items: {type: object, required: [id], additionalProperties: false, properties: {id: {type: string}, transactionId: {type: string}}}
+          items: {type: object, required: [id], additionalProperties: false, properties: {id: {type: string}, transactionId: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
         unreadable: {type: array, items: {type: string}, description: "the kinds that count and items may lack"}

@@ -16,17 +16,22 @@ import (
 // drawCommand returns a command that draws on one leg of a payment. fields are the rest of the request.
 func drawCommand(a *app, name, route, short, example string, fields func(*cobra.Command) map[string]any) *cobra.Command {
 	var o act
+	var byHand bool
 	c := &cobra.Command{
 		Use: name + " TRANSACTION-ID", Short: short, Args: arguments(1, 1, "one transaction id"),
 		Example: "  payhub transfer " + name + " 6f2d0c1e-… " + example,
 		RunE: func(c *cobra.Command, args []string) error {
 			body := map[string]any{"leg": flagText(c, "leg"), "amount": flagText(c, "amount")}
 			maps.Copy(body, fields(c))
+			if byHand {
+				body["byHand"] = true
+			}
 			return a.perform(c.Context(), "transfer "+name, "/api/v1/transfers/"+url.PathEscape(args[0])+"/"+route, o, body)
 		},
 	}
 	o.flags(c)
 	c.Flags().String("amount", "", "a part of the money (default: all that is left)")
+	c.Flags().BoolVar(&byHand, "by-hand", false, "record a debit that staff have posted, at a loan or a credit-only system")
 	c.Flags().String("leg", "", "a leg from payhub transfer money (default: the payee's credit, or the first receivable)")
 	return c
 }

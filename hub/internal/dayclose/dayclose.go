@@ -59,6 +59,8 @@ const MaxOpenWork = 1000
 type WorkItem struct {
 	ID            string `json:"id"`
 	TransactionID string `json:"transactionId,omitempty"`
+	// Since is when it arose, in ms since the epoch.
+	Since int64 `json:"since,omitempty"`
 }
 
 // Position is one place and currency. Closing is Opening plus the sums between them.

@@ -24,6 +24,8 @@ type Correction struct {
 	Amount money.Amount
 	// Other is the party that a correction credits, or that a recovery debits.
 	Other payment.Leg
+	// ByHand is true if staff have posted the debit.
+	ByHand bool
 }
 
 // Draw returns what a correction reserves of a payment.
@@ -32,7 +34,8 @@ func (c Correction) Draw(original *payment.Payment) payment.Refund {
 	draw := payment.Refund{TransactionID: id, TransferID: id, Leg: c.Leg, Amount: c.Amount}
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
 	source := original.Leg(payment.PayerLeg)
-	draw.Undoes = original.Terms.PassesOn() && c.Other.Account == source.Account && !source.InJournal()
+	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand
+	draw.Undoes = original.Terms.PassesOn() && c.Other.Account == source.Account && wasHeld
 	draw.ToSuspense = draw.Undoes && source.Role == payment.RoleSuspense
 	return draw
 }
@@ -79,6 +82,10 @@ func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (pa
 		c.Other.Role = payment.RolePayee
 	}
 	terms := payment.CorrectionTerms(book.Original, reserved, c.Other)
+	if debit := &terms.Legs[0]; c.ByHand {
+		posted := payment.JournalLeg(debit.Tenant, payment.RoleByHand, "")
+		debit.Role, debit.Place, debit.Party, debit.Account = posted.Role, posted.Place, posted.Party, posted.Account
+	}
 	terms.CreatedBy = auth.Origin(ctx)
 	return terms, nil, nil
 }

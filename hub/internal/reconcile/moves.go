@@ -156,6 +156,8 @@ func journalMoves(l signedLeg, all []signedLeg) []move {
 	switch {
 	case isWriteOff(l):
 		return nil
+	case l.role == model.RoleByHand:
+		return []move{{ops.PlaceBooks, ops.CategoryRefunds, l.amount}}
 	case l.role == model.RolePosition:
 		return []move{{ops.PlaceRailPrefix + model.PositionOf(l.account), ops.CategoryRefunds, opposite}}
 	case slices.ContainsFunc(all, isWriteOff):

@@ -25,6 +25,8 @@ type LegOrder struct {
 	Leg string `json:"leg"`
 	// Amount is empty for all that is left.
 	Amount string `json:"amount"`
+	// ByHand says that staff have posted the debit in an account system that takes none from the hub.
+	ByHand bool `json:"byHand"`
 }
 
 const hintWhereabouts = "see where the payment's money is with payhub transfer money"
@@ -35,6 +37,7 @@ type drawn struct {
 	book     *refund.Book
 	leg      *payment.Leg
 	amount   money.Amount
+	byHand   bool
 }
 
 // Whereabouts says where the money of a payment is now.
@@ -63,6 +66,7 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 	if err := k.checkHasLegs(d.transfer); err != nil {
 		return d, err
 	}
+	d.byHand = r.ByHand
 	switch raised, err := k.Extensions.WritesFormat(ctx, intake.CorrectionFormat); {
 	case err != nil:
 		return d, err
@@ -94,10 +98,11 @@ func (d drawn) plan(reason string, other payment.Leg) action.Plan {
 	if target.Rail = payment.PositionOf(other.Account); !other.InJournal() {
 		target.Account = other.Account
 	}
-	return action.Plan{
-		Reason: reason, Targets: []contract.ActionTarget{target},
-		Details: contract.ActionDetails{From: d.leg.ID, To: string(other.Role), Amount: new(payment.Wire(d.amount))},
+	details := contract.ActionDetails{From: d.leg.ID, To: string(other.Role), Amount: new(payment.Wire(d.amount))}
+	if d.byHand {
+		details.Decision = decideByHand
 	}
+	return action.Plan{Reason: reason, Targets: []contract.ActionTarget{target}, Details: details}
 }
 
 // outline returns the plan of a draw whose other side is not known yet.
@@ -108,7 +113,8 @@ func (d drawn) outline(ctx context.Context) (action.Plan, error) {
 // storedDraw reads back what [drawn.plan] has stored.
 func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (drawn, intake.Correction, error) {
 	t := a.Targets[0]
-	d, err := k.findDrawn(ctx, LegOrder{Payment: strconv.FormatInt(t.Instance, 10), Leg: a.From, Amount: a.Amount.Value}, nil)
+	order := LegOrder{Payment: strconv.FormatInt(t.Instance, 10), Leg: a.From, Amount: a.Amount.Value, ByHand: a.Decision == decideByHand}
+	d, err := k.findDrawn(ctx, order, nil)
 	if err != nil {
 		return d, intake.Correction{}, err
 	}
@@ -116,7 +122,7 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 	if t.Account != "" {
 		other = k.accountLeg(t.Tenant, payment.Role(a.To), t.Account)
 	}
-	return d, intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other}, nil
+	return d, intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other, ByHand: d.byHand}, nil
 }
 
 func (k *Kinds) accountLeg(tenantID string, role payment.Role, account string) payment.Leg {
@@ -154,7 +160,12 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if d.leg.IsReceivable() {
 		from, to = to, from
 	}
-	debit, err := k.describeSide(ctx, from, ams.DirectionDebit, d.amount)
+	var debit side
+	if d.byHand {
+		debit, err = k.describeByHand(ctx, from, d.amount)
+	} else {
+		debit, err = k.describeSide(ctx, from, ams.DirectionDebit, d.amount)
+	}
 	if err != nil {
 		return action.Effect{}, err
 	}
@@ -167,6 +178,9 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 		e = action.Describe("%s of the receivable is charged to %s, as a separate payment", d.amount, debit.words)
 	}
 	e.Move(debit.party, credit.party, d.amount)
+	if d.byHand {
+		e.Warn(contract.EffectWarning{Code: "debited-by-hand"}, "; the hub posts no debit, so check that staff have posted it")
+	}
 	e.Obstacle = strings.Trim(debit.obstacle+"; "+credit.obstacle, "; ")
 	if e.Obstacle != "" {
 		e.Warn(contract.EffectWarning{Code: "account-rejects"}, "; that will fail: %s", e.Obstacle)
@@ -182,6 +196,11 @@ type side struct {
 
 var journalAccounts = map[payment.Role]string{
 	payment.RoleReceivable: "the receivables", payment.RoleWriteOff: "the write-offs", payment.RolePosition: "the position of the rail ",
+	payment.RoleByHand: "the account that was debited by hand, where staff must take that debit back",
+}
+
+func errSystemSilent() error {
+	return action.Unavailable("see payhub place list", "the account system does not respond, so its accounts cannot be shown")
 }
 
 // describeSide fails if the account system does not respond, because an approver must see whose money moves.
@@ -207,7 +226,7 @@ func (k *Kinds) describeSide(ctx context.Context, l *payment.Leg, direction ams.
 	}
 	holder, valid := outcome.Value()
 	if !valid {
-		return s, action.Unavailable("see payhub place list", "the account system does not respond, so its accounts cannot be shown")
+		return s, errSystemSilent()
 	}
 	if s.party.Holder = holder.Name; holder.Name != "" {
 		s.words += " of " + holder.Name
