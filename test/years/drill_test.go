@@ -77,5 +77,12 @@ func TestADrillReachesNothing(t *testing.T) {
 		if s.files("backups", "streams", "data", "node-0") != production {
 			t.Error("the drill has changed a file of the real hub")
 		}
+
+		must(t, os.RemoveAll(folder))
+		s.run("", s.replayLine(), "--drill", folder, "--store none")
+		s.startDrill()
+		if got := s.listed(operator + inDrill); len(got) > 0 {
+			t.Errorf("a drill without a store lists %v", got)
+		}
 	})
 }
