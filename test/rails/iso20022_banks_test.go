@@ -58,6 +58,10 @@ var bookings = map[string]func(id string, paid, rejected []bankRow) string{
 			return r.entry("DBIT", "D", "<RltdPties><CdtrAcct><Id><IBAN>"+r.IBAN+"</IBAN></Id></CdtrAcct></RltdPties>")
 		})
 	},
+	"also the rejected rows": func(_ string, paid, rejected []bankRow) string {
+		debit := func(r bankRow) string { return r.entry("DBIT", "D", "") }
+		return entriesOf(paid, debit) + entriesOf(rejected, debit) + entriesOf(rejected, bankRow.creditBack)
+	},
 	"the net sum": func(id string, paid, _ []bankRow) string { return isoSum(dollars(totalOf(paid)), "D1", id) },
 	"the whole sum": func(id string, paid, rejected []bankRow) string {
 		return isoSum(dollars(totalOf(paid)+totalOf(rejected)), "D1", id) + entriesOf(rejected, bankRow.creditBack)
