@@ -84,7 +84,9 @@ func (t Terms) PassesOn() bool { return t.Kind == KindAssignment || t.Kind == Ki
 func Left(l *Leg, draws []Refund) money.Amount {
 	left := l.Amount
 	for _, r := range draws {
-		left.Minor -= r.Parts[l.ID]
+		if l.Side == Credit || r.Leg == l.ID { // A refund credits the debtor, and so pays nothing of a receivable.
+			left.Minor -= r.Parts[l.ID]
+		}
 	}
 	left.Minor = max(left.Minor, 0) // A payee may refund more than it got, because a fee stays with its account.
 	return left
@@ -166,7 +168,7 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 
 // checkCorrected rejects a refund that needs money which corrections have taken from a leg.
 func checkCorrected(p *Payment, r Refund, others []Refund, paid money.Amount) *Rejection {
-	whole := p.refundParts(Refund{Amount: paid}, sumOf(nil), paid)
+	whole := p.refundParts(Refund{Amount: paid, Fees: r.Fees, ByRail: r.ByRail}, nil, paid)
 	for _, l := range p.side(Credit) {
 		isCorrected := slices.ContainsFunc(others, func(other Refund) bool { return other.Leg == l.ID })
 		if !isCorrected || r.Parts[l.ID] == 0 {

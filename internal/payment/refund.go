@@ -35,6 +35,8 @@ type Refund struct {
 	// ByRail is true for a rail's reversal, which also returns its share of the payee's fees. Followed is what it takes from later holders.
 	ByRail   bool      `json:"byRail,omitempty"`
 	Followed []Holding `json:"followed,omitempty"`
+	// FollowedParts are the minor units of each leg's share that Parts lacks, because corrections had moved them.
+	FollowedParts map[string]int64 `json:"followedParts,omitempty"`
 }
 
 // BlockedByExcess begins the reason why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
@@ -94,7 +96,8 @@ func Refundable(p *Payment) *Rejection {
 	if r := p.Terms.Refund; r != nil && r.ToSuspense {
 		return refundRejection(contract.CodeNotReversible, "the money is back in suspense: assign or refund the payment that brought it there")
 	}
-	if slices.ContainsFunc(p.side(Debit), func(l *Leg) bool { return l.ID != PayerLeg && l.ID != boughtLeg }) {
+	isFurtherDebit := func(l *Leg) bool { return l.ID != PayerLeg && l.ID != boughtLeg }
+	if slices.ContainsFunc(p.side(Debit), isFurtherDebit) && !undoesExchange(p.Terms) {
 		return refundRejection(contract.CodeNotReversible, "the payment is a refund from several accounts: make a new payment instead")
 	}
 	return nil
@@ -109,13 +112,13 @@ func RefundableAmount(p *Payment, withFees bool) contract.Amount {
 	return p.Terms.Amount
 }
 
-// inSuspense returns the payee's money, and reports whether it is in suspense in the payer's currency.
+// inSuspense returns the payee's money, and reports whether it is in suspense in the currency of the party that has paid it.
 func inSuspense(p *Payment) (money.Amount, bool) {
 	payee := p.Leg(PayeeLeg)
 	if payee == nil || payee.Role != RoleSuspense {
 		return money.Amount{}, false
 	}
-	return payee.Amount, payee.Amount.Currency == p.Leg(PayerLeg).Amount.Currency
+	return payee.Amount, payee.Amount.Currency == p.Leg(PayerLeg).Amount.Currency || undoesExchange(p.Terms)
 }
 
 // PlanRefund sets the parts of a refund. others are the payment's refunds that may have moved money, or may still move it.
@@ -159,7 +162,7 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 		r.Parts = map[string]int64{PayerLeg: r.Amount.Minor, PayeeLeg: r.Amount.Minor}
 		return r, checkCorrected(p, r, others, paid)
 	}
-	r.Parts = p.refundParts(r, before, paid)
+	r.Parts = p.refundParts(r, WithoutCorrections(others), paid)
 	if held.IsPositive() && (r.Parts[PayeeLeg] > held.Minor || before.Amount.Minor > 0) {
 		return r, refundRejection(contract.CodeLimitExceeded, "the refund may exceed the %s that the payment has put in suspense", held)
 	}
@@ -202,11 +205,16 @@ func sumOf(refunds []Refund) Refund {
 		for id, part := range r.Parts {
 			sum.Parts[id] += part
 		}
+		for id, part := range r.FollowedParts {
+			sum.Parts[id] += part
+		}
 	}
 	return sum
 }
 
-func (p *Payment) refundParts(r, before Refund, paid money.Amount) map[string]int64 {
+func (p *Payment) refundParts(r Refund, earlier []Refund, paid money.Amount) map[string]int64 {
+	before := sumOf(earlier)
+	reversed := sumOf(slices.DeleteFunc(slices.Clone(earlier), func(other Refund) bool { return !other.ByRail })).Amount.Minor
 	parts := map[string]int64{PayerLeg: r.Amount.Minor}
 	// open is what the legs that have no part yet must return in each currency.
 	open := map[money.Currency]int64{paid.Currency: r.Amount.Minor}
@@ -218,7 +226,8 @@ func (p *Payment) refundParts(r, before Refund, paid money.Amount) map[string]in
 		feeLeft := l.Amount.Minor - before.Parts[l.ID]
 		switch {
 		case l.Bearer == PayeeBears && r.ByRail && keptFee:
-			parts[l.ID] = min(scale(l.Amount.Minor, r.Amount.Minor, paid.Minor), feeLeft)
+			share := scale(l.Amount.Minor, reversed+r.Amount.Minor, paid.Minor) - scale(l.Amount.Minor, reversed, paid.Minor)
+			parts[l.ID] = min(share, feeLeft)
 			open[l.Amount.Currency] -= parts[l.ID]
 		case l.ID == PayeeLeg, exchanged && l == sold, keptFee:
 		case l.Bearer == PayerBears:

@@ -228,7 +228,8 @@ func ReturnKey(p *Payment, r Return) string {
 }
 
 // ReturnedPayoutTerms returns the terms of the payment that credits the payer of a payout with what came back. Fees stay where they are.
-func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
+// changesBack undoes the payout's exchange, which every node must know.
+func ReturnedPayoutTerms(p *Payment, r Return, id string, changesBack bool) Terms {
 	at := p.PlaceOf(p.Operation(r.Operation))
 	payer, payee := p.Leg(PayerLeg), p.Leg(PayeeLeg)
 	from := Leg{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: r.Amount, Place: at, Party: payee.Party, Name: payee.Name}
@@ -242,7 +243,7 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
 		to.Role = RoleSuspense
 	}
 	legs := []Leg{from, to}
-	if exchange := undoExchange(p, r.Amount); exchange != nil {
+	if exchange := undoExchange(p, r.Amount); exchange != nil && changesBack {
 		legs[1].Amount = exchange[1].Amount
 		legs = append(legs, exchange...)
 	}
@@ -292,8 +293,17 @@ func undoExchange(p *Payment, back money.Amount) []Leg {
 	if parts.Parts[soldLeg] <= 0 {
 		return nil
 	}
-	return []Leg{bought.reversed("returnbought", parts), sold.reversed("returnsold", parts)}
+	return []Leg{bought.reversed(returnBoughtLeg, parts), sold.reversed(returnSoldLeg, parts)}
 }
+
+// The ids of the legs by which a returned payout undoes an exchange.
+const (
+	returnBoughtLeg = "returnbought"
+	returnSoldLeg   = "returnsold"
+)
+
+// undoesExchange reports whether a payment is a returned payout that is changed back into its payer's currency.
+func undoesExchange(t Terms) bool { return t.ReturnOf != "" && findLeg(t.Legs, returnSoldLeg) != nil }
 
 func returnInstruction(p *Payment, r Return, at Place) Instruction {
 	description := "Return"
