@@ -31,6 +31,7 @@ func decodeTerms(text []byte) (Terms, error) {
 	if t.Refund != nil {
 		t.Refund = new(*t.Refund)
 		t.Refund.Parts, t.Refund.Followed = maps.Clone(t.Refund.Parts), slices.Clone(t.Refund.Followed)
+		t.Refund.FollowedParts = maps.Clone(t.Refund.FollowedParts)
 	}
 	return t, err
 }

@@ -50,8 +50,8 @@ func TestChangingAPaymentDoesNotChangeTheCache(t *testing.T) {
 func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 	for kept, copied := range map[reflect.Type][]string{
 		reflect.TypeFor[Terms](): {
-			".Legs", ".Refund", ".Refund.Parts", ".Refund.Followed", ".Key.BodyHash",
-			".Controls.Route", ".Controls.Evidence.Mentions", ".Controls.Details",
+			".Legs", ".Refund", ".Refund.Parts", ".Refund.Followed", ".Refund.FollowedParts",
+			".Key.BodyHash", ".Controls.Route", ".Controls.Evidence.Mentions", ".Controls.Details",
 			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.RetryOf",
 			".Instruction.Labels.Metadata",
 			".Settings.Checks.Screenings",
