@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -26,6 +27,8 @@ type Correction struct {
 	Other payment.Leg
 	// ByHand is true if staff have posted the debit.
 	ByHand bool
+	// By names the actor, if that is not the caller. An automatic collection has the actor of the payment that is owed.
+	By string
 }
 
 // Draw returns what a correction reserves of a payment.
@@ -78,7 +81,7 @@ func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (pa
 	if rejection != nil || err != nil {
 		return payment.Terms{}, rejection, err
 	}
-	if reserved.Undoes { // A credit with the role suspense would be an item of its own.
+	if reserved.ToSuspense { // A credit with the role suspense would be an item of its own.
 		c.Other.Role = payment.RolePayee
 	}
 	terms := payment.CorrectionTerms(book.Original, reserved, c.Other)
@@ -86,7 +89,7 @@ func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (pa
 		posted := payment.JournalLeg(debit.Tenant, payment.RoleByHand, "")
 		debit.Role, debit.Place, debit.Party, debit.Account = posted.Role, posted.Place, posted.Party, posted.Account
 	}
-	terms.CreatedBy = auth.Origin(ctx)
+	terms.CreatedBy = cmp.Or(c.By, auth.Origin(ctx))
 	return terms, nil, nil
 }
 

@@ -76,7 +76,7 @@ func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correctio
 		return action.Plan{}, err
 	case d.leg.Side != payment.Credit:
 		return action.Plan{}, action.Conflict(hintWhereabouts, "the leg %s is a debit, and only a credit can be corrected", d.leg.ID)
-	case d.leg.InJournal() && r.To != ToSource:
+	case d.leg.InJournal() && d.leg.Role != payment.RolePosition && r.To != ToSource: // The source of a position may be closed by now.
 		return action.Plan{}, action.Conflict("undo the payment", "the leg %s is in the day's journal, and at no account", d.leg.ID)
 	case to.Account == d.leg.Account:
 		return action.Plan{}, action.Conflict(hintWhereabouts, "the money is in that account already")

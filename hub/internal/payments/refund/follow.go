@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -20,13 +21,14 @@ type search struct {
 // reserveFollowing reserves a reversal whose money corrections have moved, or that exceeds what refunds have left. It reserves nothing
 // and returns false if some of the money is nowhere, unless an operator has confirmed the reversal. That rest is then a receivable.
 func reserveFollowing(ctx context.Context, b *Book, r payment.Return, wanted payment.Refund, states []State) (payment.Refund, bool, error) {
-	draws := drawsOf(b.lessReturned(states))
+	draws := drawsOf(states)
 	planned, beyond := payment.PlanReversal(b.Original, wanted, draws, r.Amount)
 	if beyond.IsPositive() && !r.Confirmed {
 		return planned, false, nil
 	}
 	s := &search{id: wanted.TransactionID}
 	var shortfalls []money.Amount
+	planned.FollowedParts = map[string]int64{}
 	for i := range b.Original.Legs {
 		l := &b.Original.Legs[i]
 		isCorrected := slices.ContainsFunc(draws, func(d payment.Refund) bool { return d.Leg == l.ID })
@@ -38,7 +40,7 @@ func reserveFollowing(ctx context.Context, b *Book, r payment.Return, wanted pay
 		if err != nil {
 			return planned, false, err
 		}
-		planned.Parts[l.ID] = own
+		planned.Parts[l.ID], planned.FollowedParts[l.ID] = own, planned.Parts[l.ID]-own
 		shortfalls = append(shortfalls, money.Amount{Minor: missing, Currency: l.Amount.Currency})
 	}
 	beyond, err := s.cameBack(ctx, b, beyond)
@@ -105,18 +107,27 @@ func (s *search) take(ctx context.Context, service *Service, p *payment.Payment,
 	return s.passedOn(ctx, b, states, held.ID, minor)
 }
 
-// cameBack takes an amount from the payments by which the rail has returned refunds of money in suspense, and returns the rest.
+// cameBack takes an amount from the payments by which the rail has returned refunds, and returns the rest.
 func (s *search) cameBack(ctx context.Context, b *Book, amount money.Amount) (money.Amount, error) {
-	if !amount.IsPositive() || !b.inSuspense() {
+	if !amount.IsPositive() {
 		return amount, nil
 	}
 	items, err := b.returnedRefunds(ctx)
+	if err != nil {
+		return amount, err
+	}
 	for _, item := range items {
-		if err == nil && item.Leg(payment.PayeeLeg).Amount.Currency == amount.Currency {
-			amount.Minor, err = s.take(ctx, b.service, item, amount.Minor)
+		if payment.IsVoid(item) || item.Leg(payment.PayeeLeg).Amount.Currency != amount.Currency {
+			continue
+		}
+		if item.Status().State != contract.Committed { // Its credit may still go to suspense.
+			return amount, fmt.Errorf("its money is coming back by the payment %s", item.Terms.TransactionID)
+		}
+		if amount.Minor, err = s.take(ctx, b.service, item, amount.Minor); err != nil {
+			return amount, err
 		}
 	}
-	return amount, err
+	return amount, nil
 }
 
 // reserve reserves the holdings. If one of their journals has grown since it was read, the search must start again.

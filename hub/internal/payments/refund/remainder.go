@@ -46,7 +46,7 @@ func (s *Service) wentBack(ctx context.Context, assignment *payment.Payment) (mi
 			continue
 		}
 		credit := r.transfer.Leg(payment.PayeeLeg)
-		isUndone := r.Undoes || !isCorrection(r) // Any other correction of it is a holding of its own.
+		isUndone := r.Undoes || r.Leg == "" // Any other correction of it, and any assignment, is a holding of its own.
 		if isUndone && credit != nil && credit.Account == assignment.Leg(payment.PayerLeg).Account {
 			minor += credit.Amount.Minor
 		}

@@ -21,8 +21,7 @@ type Reversal struct {
 
 // ReserveReversal reserves a rail's reversal of a collection, from the same amount as the payment's refunds and assignments. If the
 // reversal must move no money, it returns a booking with a state instead. follows lets it follow its money through corrections, which
-// every node
-// must know.
+// every node must know.
 func (s *Service) ReserveReversal(
 	ctx context.Context, original *payment.Payment, r payment.Return, id string, follows bool,
 ) (reserved Reversal, booking payment.Booking, err error) {
@@ -45,8 +44,8 @@ func (s *Service) ReserveReversal(
 	return s.reserveFromReturnedRefund(ctx, b, r, id, booking)
 }
 
-// returnedRefunds returns the payments by which the rail has given back refunds of money that is in suspense. An operator may
-// have credited one to a customer, as a statement's row.
+// returnedRefunds returns the payments by which the rail has given back refunds. An operator may have credited one to a
+// customer, as a statement's row.
 func (b *Book) returnedRefunds(ctx context.Context) (items []*payment.Payment, err error) {
 	refunds, err := b.states(ctx)
 	if err != nil {
@@ -67,9 +66,7 @@ func (b *Book) returnedRefunds(ctx context.Context) (items []*payment.Payment, e
 			if err != nil {
 				return nil, err
 			}
-			if item.inSuspense() || item.Original.Terms.KindOrDefault() == payment.KindIncoming {
-				items = append(items, item.Original)
-			}
+			items = append(items, item.Original)
 		}
 	}
 	return items, nil
@@ -97,7 +94,11 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string, 
 	if err == nil && whole && r.Amount.Minor > amount.Minor {
 		wanted.Amount, wanted.Fees = amount, true
 	}
-	planned, rejection := payment.PlanRefund(b.Original, wanted, drawsOf(b.lessReturned(refunds)))
+	draws := drawsOf(refunds)
+	if !follows {
+		draws = drawsOf(b.lessReturned(refunds))
+	}
+	planned, rejection := payment.PlanRefund(b.Original, wanted, draws)
 	if rejection != nil {
 		// Such a refund finds this reversal at its next check, and gives way. It may be unable to read an expired original.
 		if rejection.Code == contract.CodeLimitExceeded && !b.expired && slices.ContainsFunc(refunds, isUnsent) {
@@ -122,21 +123,6 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string, 
 		return wanted, payment.OpenReturn("%s cannot be divided among the payment's legs", r.Amount), nil
 	}
 	return planned, payment.Booking{}, b.put(ctx, entryReserved, planned)
-}
-
-// lessReturned counts what the rail has returned of each refund as back with the payee. Money that came back to suspense is an item of
-// its own, and a refund from several accounts is not divided again, so those count whole.
-func (b *Book) lessReturned(refunds []State) []State {
-	refunds = slices.Clone(refunds)
-	for i, r := range refunds {
-		if b.inSuspense() || r.transfer == nil || r.transfer.Terms.KindOrDefault() != payment.KindRefund {
-			continue
-		}
-		if r.Parts[payment.PayerLeg] == r.Amount.Minor && r.Parts[payment.PayeeLeg] == r.Amount.Minor {
-			refunds[i].back = payment.Returned(r.transfer).Minor
-		}
-	}
-	return refunds
 }
 
 // matchOwnRefund finds the refund that a provider reports as a reversal. Booking that again would debit the payee twice.

@@ -2,7 +2,9 @@ package returns
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -36,23 +38,28 @@ func (c Collector) Collect(ctx context.Context, p *payment.Payment, owed *paymen
 	if err != nil {
 		return false, err
 	}
-	// The key of the nth draw is the same on every node, so two deliveries start one collection.
+	// The key of the nth collection is the same on every node, so two deliveries start one. An operator's draw may come between any two.
 	collection := func(n int, amount money.Amount) intake.Correction {
 		key := fmt.Sprintf("collection %d of leg %s of %s", n, owed.ID, p.Terms.TransactionID)
-		return intake.Correction{Key: key, Leg: owed.ID, Amount: amount, Other: owed.DebtorLeg()}
+		return intake.Correction{Key: key, Leg: owed.ID, Amount: amount, Other: owed.DebtorLeg(), By: p.Terms.CreatedBy}
 	}
-	failed := 0
-	for n, draw := range draws {
-		own := collection(n, draw.Amount)
-		switch isOwn := own.Draw(p).TransactionID == draw.TransactionID; {
-		case draw.Unresolved() && isOwn && !draw.Started(): // A crash came between its reservation and its start.
-			_, _, err := intake.Recover(ctx, c.Engine, book, own)
+	next, failed := 0, 0
+	for ; ; next++ {
+		id := collection(next, money.Amount{}).Draw(p).TransactionID
+		i := slices.IndexFunc(draws, func(draw refund.State) bool { return draw.TransactionID == id })
+		if i < 0 {
+			break
+		}
+		if draws[i].Unresolved() && !draws[i].Started() { // A crash came between its reservation and its start.
+			_, _, err := intake.Recover(ctx, c.Engine, book, collection(next, draws[i].Amount))
 			return false, err
-		case draw.Unresolved():
-			return false, nil
-		case draw.Void() && isOwn:
+		}
+		if draws[i].Void() {
 			failed++
 		}
+	}
+	if slices.ContainsFunc(draws, refund.State.Unresolved) {
+		return false, nil
 	}
 	left, err := book.Left(ctx, owed)
 	if err != nil || !left.IsPositive() || failed >= maxFailedCollections {
@@ -60,7 +67,7 @@ func (c Collector) Collect(ctx context.Context, p *payment.Payment, owed *paymen
 	}
 	amount := collectable(ctx, debtor, owed, left)
 	if amount.IsPositive() {
-		_, _, err = intake.Recover(ctx, c.Engine, book, collection(len(draws), amount))
+		_, _, err = intake.Recover(ctx, c.Engine, book, collection(next, amount))
 	}
 	return false, err
 }
@@ -79,4 +86,31 @@ func collectable(ctx context.Context, system ams.System, owed *payment.Leg, left
 		return money.Amount{}
 	}
 	return left
+}
+
+// checkPayerOwes opens the return of a payout whose receivable was written off, or recovered from another account. Its payer would get
+// money that it has never paid. key is that of the return's payment, and the state is empty if that may start.
+func (s Service) checkPayerOwes(ctx context.Context, p *payment.Payment, r payment.Return, key sdk.OnceKey) (payment.Booking, error) {
+	payer := p.Leg(payment.PayerLeg)
+	if payer.Debtor == "" || r.Confirmed {
+		return payment.Booking{}, nil
+	}
+	if _, err := s.Engine.Lookup(ctx, key); !errors.Is(err, sdk.ErrNotFound) { // An earlier delivery may have started it.
+		return payment.Booking{}, err
+	}
+	book, err := s.Refunds.OfRecorded(ctx, p)
+	if err != nil {
+		return payment.Booking{}, err
+	}
+	draws, err := book.DrawsOnLeg(ctx, payer.ID)
+	if err != nil {
+		return payment.Booking{}, err
+	}
+	for _, draw := range draws {
+		if draw.Started() && !draw.Void() && !draw.Debits(payer.Debtor) {
+			return payment.OpenReturn("the payer has not paid all of the payout, and the payment %s has settled its debt. "+
+				"Report the return again to credit the payer, then undo that payment and recover its amount from the payer", draw.TransferID), nil
+		}
+	}
+	return payment.Booking{}, nil
 }

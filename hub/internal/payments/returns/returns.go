@@ -118,15 +118,18 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 	tenant := p.Terms.Owner()
 	id := uuid.NewSHA1(uuid.Nil, []byte(tenant+"\x00return\x00"+payment.ReturnKey(p, r))).String()
 	key := sdk.OnceKey{Tenant: tenant, API: journal.APICollection, Key: id}
+	isRaised, err := s.Engine.WritesFormat(ctx, intake.CorrectionFormat)
+	if err != nil {
+		return payment.Booking{}, err
+	}
 	var terms payment.Terms
 	if p.Operation(r.Operation).Kind == payment.Payout {
-		terms = payment.ReturnedPayoutTerms(p, r, id)
-	} else {
-		follows, err := s.Engine.WritesFormat(ctx, intake.CorrectionFormat)
-		if err != nil {
-			return payment.Booking{}, err
+		if booking, err := s.checkPayerOwes(ctx, p, r, key); err != nil || booking.State != "" {
+			return booking, err
 		}
-		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, id, follows)
+		terms = payment.ReturnedPayoutTerms(p, r, id, isRaised)
+	} else {
+		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, id, isRaised)
 		if err != nil || booking.State != "" {
 			return booking, err
 		}
@@ -137,7 +140,7 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 		terms.Original = original
 	}
 	terms.TimeoutMillis = p.Terms.TimeoutMillis
-	err := intake.Return(ctx, s.Engine, key, terms)
+	err = intake.Return(ctx, s.Engine, key, terms)
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount. "+
 			"If it was booked on the wrong payment, correct it to this payer's account, and dismiss this", id), nil
