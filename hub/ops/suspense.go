@@ -61,7 +61,7 @@ func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
 		return err
 	}
 	for i := range all {
-		all[i].subtract(exits)
+		all[i].subtract(t.Payment, exits)
 		all[i].Assignable = all[i].Assignable && t.State == string(contract.Committed)
 	}
 	if t.Details.Suspense = all; len(all) > 0 && !inSuspense(t) {
@@ -88,16 +88,41 @@ func drawsOn(ctx context.Context, s *Store, id string) ([]Transfer, error) {
 		if err == nil && t.Payment.Terms.PassesOn() {
 			var refunds []Transfer
 			refunds, err = drawsOn(ctx, s, t.TransactionID)
-			all = append(all, slices.DeleteFunc(refunds, func(r Transfer) bool { return !undoes(r.Payment) })...)
+			all = append(all, slices.DeleteFunc(refunds, func(r Transfer) bool { return !undoes(r.Payment, t.Payment) })...)
 		}
 	}
 	return all, err
 }
 
-// undoes reports whether a draw on an assignment or a correction is meant to put its money back. Every refund of one is.
-func undoes(p *payment.Payment) bool {
+// Corrected returns the minor units that corrections, and reversals that have followed their money, have taken from a payment's payee.
+func Corrected(ctx context.Context, s *Store, id string) (minor int64, err error) {
+	draws, err := drawsOn(ctx, s, id)
+	isCorrection := false
+	for _, d := range draws {
+		draw, isDirect := d.Payment.Terms.DrawOn(id)
+		if isDirect {
+			isCorrection = draw.Leg == payment.PayeeLeg
+		}
+		switch {
+		case isCorrection && isDirect:
+			minor += draw.Amount.Minor
+		case isCorrection && d.State == string(contract.Committed): // It undoes the correction that it follows.
+			minor -= d.Payment.Leg(payment.PayeeLeg).Amount.Minor
+		}
+	}
+	return minor, err
+}
+
+// undoes reports whether a payment is meant to put the money of an assignment or a correction back. Every refund of one is.
+func undoes(p, passedOn *payment.Payment) bool {
 	r := p.Terms.Refund
-	return r == nil || r.Undoes || r.Leg == "" && p.Terms.ReturnOf == ""
+	switch {
+	case p.Terms.RefundOf != passedOn.Terms.TransactionID, p.Terms.ReturnOf != "":
+		return false
+	case p.Terms.PassesOn():
+		return r != nil && r.Undoes
+	}
+	return true
 }
 
 func drawsOnPayment(t *Transfer, id string) bool {
@@ -138,10 +163,31 @@ func (s *Suspense) isAccountOf(l payment.Leg) bool {
 	return l.Tenant == s.Tenant && l.Account == s.Account && l.Amount.Currency == s.Amount.Currency
 }
 
-func (s *Suspense) subtract(exits []Transfer) {
+// legsOf returns the legs of an exit that concern a payment. A reversal may take the money of several payments from one suspense account,
+// so its debits there are merged into this payment's part.
+func (s *Suspense) legsOf(exit, of *payment.Payment) []payment.Leg {
+	draw, _ := exit.Terms.DrawOn(of.Terms.TransactionID)
+	i := slices.IndexFunc(exit.Legs, s.isAccountOf)
+	if exit.Terms.Refund == nil || len(exit.Terms.Refund.Followed) == 0 || i < 0 {
+		return exit.Legs
+	}
+	part := exit.Legs[i]
+	part.Amount.Minor = 0
+	for _, l := range of.Legs {
+		if l.Side == payment.Credit && s.isAccountOf(l) {
+			part.Amount.Minor += draw.Parts[l.ID]
+		}
+	}
+	if part.Amount.Minor == 0 {
+		return nil
+	}
+	return []payment.Leg{part}
+}
+
+func (s *Suspense) subtract(of *payment.Payment, exits []Transfer) {
 	var leaving int64
 	for _, exit := range exits {
-		for _, l := range exit.Payment.Legs {
+		for _, l := range s.legsOf(exit.Payment, of) {
 			if !s.isAccountOf(l) {
 				continue
 			}
