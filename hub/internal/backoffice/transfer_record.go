@@ -24,6 +24,8 @@ type paymentRecord struct {
 	Refunded       string `json:"refunded,omitempty"`
 	Refundable     string `json:"refundable,omitempty"`
 	PartialRefunds bool   `json:"partialRefunds"`
+	// corrected is what corrections have taken from the payee, in minor units.
+	corrected int64
 
 	Callbacks []recordedCallback `json:"callbacks"`
 	Journal   []sdk.JournalEntry `json:"journal"`
@@ -84,6 +86,9 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 			return nil, err
 		}
 		record.PartialRefunds = a.refunds != nil && a.refunds.AllowsPartialRefunds(t.PayeeTenant)
+		if record.corrected, err = ops.Corrected(r.Context(), a.store, t.TransactionID); err != nil {
+			return nil, err
+		}
 		record.sumRefunds(t)
 	}
 	// The engine applies no tenant scope, so it is read only if the store shows the payment's instance to this caller.
@@ -163,6 +168,9 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 	if t.Payment != nil && payment.IsUndeliveredReturn(t.Payment) {
 		allowed = false
 	}
+	if t.Payment != nil && (t.Payment.Terms.Kind == payment.KindCorrection || t.Payment.Terms.Kind == payment.KindRecovery) {
+		allowed = false
+	}
 	for _, l := range t.Details.Legs {
 		if l.ID == payment.PayeeLeg && l.OnRail() { // the hub cannot take a payout back
 			allowed = false
@@ -182,8 +190,8 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 	if refunded.IsPositive() {
 		r.Refunded = refunded.Decimal()
 	}
-	// Assignments and reversals draw on the same money, and what is in suspense may leave in parts.
-	left.Minor -= returned
+	// Corrections and reversals draw on the same money, and what is in suspense may leave in parts.
+	left.Minor -= returned + r.corrected
 	for _, held := range t.Details.Suspense {
 		if held.Account == t.Payment.Leg(payment.PayeeLeg).Account {
 			left, allowed = held.Free, held.Assignable
