@@ -27,7 +27,9 @@ type action struct {
 	fitsWorld func(w *world) bool
 }
 
-var actions = slices.Concat(callerActions, batchActions, operatorActions, railActions, machineActions, submissionActions, systemActions)
+var actions = slices.Concat(
+	callerActions, batchActions, operatorActions, railActions, machineActions, submissionActions, systemActions, correctionActions,
+)
 
 // railResponses decides how the rail responds to the operations that a step causes.
 const railResponses = " rail=||pending|pending|silent|rejected"

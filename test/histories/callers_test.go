@@ -38,7 +38,7 @@ var callerActions = []action{
 		verb: "refund", weight: 6, names: "r", onItem: (*world).refund,
 		options: "amount=||half|0.01 fees=|back by=|shop|shop|channel|operator" + railResponses,
 		fitsItem: func(w *world, it *item) bool {
-			return w.paymentOf(it).State == committed && !isWallet(it.money.payee) && it.kind != "refund"
+			return w.paymentOf(it).State == committed && !isWallet(it.money.payee) && !slices.Contains([]string{"refund", "recovery"}, it.kind)
 		},
 	},
 	{
@@ -175,6 +175,7 @@ func (w *world) refund(original *item, s step) {
 			m.mayDebit[l.Account] = true
 		}
 	}
+	m.mayDebit[partner] = true // A split returns its share.
 	amount := m.amount / 2
 	if s.options["amount"] != "half" {
 		amount = parseCents(s.options["amount"])

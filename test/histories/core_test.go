@@ -44,6 +44,10 @@ type core struct {
 	entries   []entry
 	holds     map[string]entry  // the open ones, by reference
 	rejected  map[string]string // codes by reference
+	// withdrawn is the cash that each customer has taken out, of which the hub knows nothing.
+	withdrawn map[string]cents
+	// hidesFunds lets a planted bug show each account as empty.
+	hidesFunds bool
 	// losesResponse makes it execute the next write without responding.
 	losesResponse bool
 	// stalls makes it fail each write, without executing it.
@@ -54,6 +58,7 @@ type core struct {
 
 func newCore(accounts ...string) *core {
 	c := &core{standings: map[string]string{}, aliases: map[string]string{}, holds: map[string]entry{}, rejected: map[string]string{}}
+	c.withdrawn = map[string]cents{}
 	c.tamper = func(e entry) []entry { return []entry{e} }
 	for _, account := range accounts {
 		c.standings[account] = open
@@ -117,21 +122,39 @@ func (c *core) showAccount(w http.ResponseWriter, account, missing string) {
 		respond(w, http.StatusNotFound, object{"code": missing})
 		return
 	}
-	balance, held := openingBalance, cents(0)
+	available := c.available(account)
+	if c.hidesFunds {
+		available = 0
+	}
+	respond(w, http.StatusOK, object{
+		"account": account, "name": account, "currency": currencyOf(account), "status": c.standings[account],
+		"balance": c.balance(account), "available": available,
+	})
+}
+
+func (c *core) balance(account string) cents {
+	balance := openingBalance - c.withdrawn[account]
 	for _, e := range c.entries {
 		if e.Account == account {
 			balance += e.change()
-			held += c.holds[e.Reference].Amount
 		}
 	}
-	respond(w, http.StatusOK, object{
-		"account": account, "name": account, "currency": "USD", "status": c.standings[account], "balance": balance, "available": balance - held,
-	})
+	return balance
+}
+
+func (c *core) available(account string) cents {
+	available := c.balance(account)
+	for _, hold := range c.holds {
+		if hold.Account == account {
+			available -= hold.Amount
+		}
+	}
+	return available
 }
 
 func (c *core) showStatement(w http.ResponseWriter, r *http.Request) {
 	after, _ := strconv.Atoi(r.FormValue("after")) // without it the statement begins at its first line
-	lines, balance := []object{}, openingBalance
+	lines, balance := []object{}, openingBalance-c.withdrawn[r.PathValue("account")]
 	for i, e := range c.entries {
 		if e.Account != r.PathValue("account") || e.change() == 0 {
 			continue
@@ -143,7 +166,7 @@ func (c *core) showStatement(w http.ResponseWriter, r *http.Request) {
 			})
 		}
 	}
-	respond(w, http.StatusOK, object{"currency": "USD", "lines": lines, "more": false})
+	respond(w, http.StatusOK, object{"currency": currencyOf(r.PathValue("account")), "lines": lines, "more": false})
 }
 
 func (c *core) write(w http.ResponseWriter, r *http.Request) {
@@ -169,7 +192,8 @@ func (c *core) write(w http.ResponseWriter, r *http.Request) {
 	respond(w, http.StatusOK, e)
 }
 
-// execute returns the code of a rejection, or "". No balance is ever too low, so a wrong debit shows in the books.
+// execute returns the code of a rejection, or "". Only a customer who has spent its money has too little, so most wrong debits show in
+// the books.
 func (c *core) execute(e entry) string {
 	if first, repeated := c.find(e.Reference); repeated {
 		if e.At = first.At; e != first {
@@ -187,6 +211,10 @@ func (c *core) execute(e entry) string {
 		code = "ACCOUNT_NOT_FOUND"
 	case c.standings[e.Account] != open:
 		code = "ACCOUNT_" + c.standings[e.Account]
+	case e.Currency != currencyOf(e.Account):
+		code = "CURRENCY_MISMATCH"
+	case e.Direction != "CREDIT" && e.Amount > c.available(e.Account):
+		code = "INSUFFICIENT_FUNDS"
 	}
 	if code != "" {
 		if !e.Retryable {

@@ -74,6 +74,8 @@ type hub struct {
 	running *hubtest.Hub
 	// The addresses stay the same over restarts, because the rail keeps its callback URLs.
 	addresses struct{ GRPC, HTTP, Management string }
+	// gossip is the address of a node that can add partitions, and otherwise empty.
+	gossip string
 	// awaitsRecovery means that a repeat of a request would get 503 too.
 	awaitsRecovery bool
 	// intercept lets a planted bug respond in place of the hub.
@@ -136,7 +138,8 @@ func (h *hub) stop() {
 
 // crash restarts the hub without anything that a graceful stop writes, also to the archive and the audit stream.
 func (h *hub) crash() {
-	must(h.running.Kill(h.dir, h.addresses.GRPC, h.addresses.HTTP, h.addresses.Management))
+	listening := strings.Fields(strings.Join([]string{h.addresses.GRPC, h.addresses.HTTP, h.addresses.Management, h.gossip}, " "))
+	must(h.running.Kill(h.dir, listening...))
 	h.start()
 }
 
@@ -183,13 +186,18 @@ func (h *hub) run(caller string, args ...string) string {
 
 var uuidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
-// setFee deploys the tariff, with an approval if the hub needs one.
-func (h *hub) setFee(fee cents) {
-	const tariff = `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="fees" name="Fees" namespace="histories">
-<decision id="tariff" name="Tariff"><literalExpression><text>if payment.refundOf = null then %s else 0</text></literalExpression></decision>
+// setFee deploys a decision that charges a fee for everything but refunds.
+func (h *hub) setFee(decision string, fee cents) {
+	const tariff = `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="%[1]s-fees" name="Fees" namespace="histories">
+<decision id="%[1]s" name="Fee"><literalExpression><text>if payment.refundOf = null then %s else 0</text></literalExpression></decision>
 </definitions>`
-	file := h.path("tariff.dmn")
-	must(os.WriteFile(file, fmt.Appendf(nil, tariff, fee), 0o600))
+	h.deploy(decision+".dmn", fmt.Sprintf(tariff, decision, fee))
+}
+
+// deploy gets an approval if the hub needs one.
+func (h *hub) deploy(name, model string) {
+	file := h.path(name)
+	must(os.WriteFile(file, []byte(model), 0o600))
 	if output, ok := h.try(deployer, "deploy", file); !ok {
 		h.post(approver, "/api/v1/actions/"+uuidPattern.FindString(output)+"/approve", object{"reason": "checked"})
 		h.run(deployer, "deploy", file)

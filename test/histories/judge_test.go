@@ -16,6 +16,7 @@ const (
 	books     = "books"
 	views     = "views"
 	authority = "authority"
+	ending    = "ending"
 	// running is no check: the history could not be played to its end.
 	running = "run"
 )
@@ -43,6 +44,9 @@ func (w *world) entries() (all []entry) {
 	for _, tenant := range []string{green, blue} {
 		w.cores[tenant].with(func() { all = append(all, w.cores[tenant].entries...) })
 	}
+	for i, e := range all {
+		all[i].Amount = inDollars(e.Amount, e.Currency)
+	}
 	return append(all, w.further.entries()...)
 }
 
@@ -66,9 +70,6 @@ func (w *world) balances(m *money) map[string]cents {
 }
 
 func (w *world) judge() {
-	for _, day := range w.days {
-		w.upload(day, ifChanged)
-	}
 	w.observe()
 	for _, m := range w.monies {
 		w.judgeMoney(m)
@@ -78,6 +79,15 @@ func (w *world) judge() {
 			w.fail(once, "money is refunded that the rail has reversed", it.money, "%s", it.name)
 		}
 	}
+	for _, p := range w.payments {
+		w.judgeOperations(p)
+	}
+	w.closeWork()
+	for _, day := range w.days {
+		w.upload(day, ifChanged)
+	}
+	w.observe()
+	w.judgeEnding()
 	w.judgeAuthority()
 	w.judgeSuspense()
 	w.judgeJournal()
@@ -87,16 +97,13 @@ func (w *world) judge() {
 	}
 }
 
-// exceptions returns the text of what is open before an operator. Breaks do not count, because a reconciliation names one payment only.
+// exceptions returns the text of what is open before an operator.
 func (w *world) exceptions() string {
 	var text strings.Builder
-	type message struct{ Key, Source string }
-	for _, m := range list[message](w.hub, operator, "/api/v1/inbox?open=true&") {
-		if m.Source != "reconciliation" {
-			var whole map[string]json.RawMessage
-			w.hub.read(operator, "/api/v1/inbox/"+m.Key, &whole)
-			fmt.Fprintf(&text, "%s %s\n", whole["message"], whole["status"]) // not the payments that only resemble it
-		}
+	for _, e := range w.openExceptions() {
+		var whole map[string]json.RawMessage
+		w.hub.read(operator, "/api/v1/inbox/"+e.Key, &whole)
+		fmt.Fprintf(&text, "%s %s\n", whole["message"], whole["status"]) // not the payments that only resemble it
 	}
 	for _, p := range w.payments {
 		if p.State == inDoubt {
@@ -138,30 +145,69 @@ func (w *world) failUnless(excuse, check, summary string, m *money) {
 func (w *world) judgeMoney(m *money) {
 	wrong := func(excuse, check, summary string) { w.failUnless(excuse, check, summary, m) }
 	balances := w.balances(m)
-	var sum, received cents
-	for holder, change := range balances {
-		sum += change
-		if holder != m.payer && holder != feeAccount && m.mayCredit[holder] {
-			received += change
-		}
-	}
-	switch {
-	case sum > 0:
+	switch surplus := w.surplus(m); {
+	case surplus > 0:
 		wrong(m.excuse, once, "the accounts have more than the rail has moved")
-	case sum < 0:
+	case surplus < 0:
 		wrong(m.excuse, owed, "the accounts have less than the rail has moved")
-	case received > m.amount*cents(m.orders):
+	case w.received(m) > m.amount*cents(m.orders):
 		wrong(m.doubleExcuse, once, "a debt is paid more often than it was ordered")
 	case balances[m.payer] > 0:
 		wrong(m.excuse, once, "the payer has got back more than it paid")
 	case balances[suspense] != 0:
 		wrong(m.excuse, owed, "money cannot leave suspense")
+	case w.hasLoser(m):
+		wrong(m.excuse, owed, "an account has lost money that it never got")
+	case balances[soldDollars] != -balances[boughtEuros], w.hasExchange() && isWallet(m.payee) && balances[soldDollars] != balances[m.payee]:
+		wrong(m.excuse, books, "the exchange differs from what the rail has paid")
 	}
 	for _, p := range w.paymentsOf(m) {
 		if !p.final() {
 			wrong(m.excuse, owed, fmt.Sprintf("a payment of the kind %s stays %s", p.Kind, p.State))
 		}
 	}
+}
+
+// surplus is what the accounts have beyond what the rail has moved and operators have written off.
+func (w *world) surplus(m *money) cents {
+	sum := -m.writtenOff
+	for _, change := range w.balances(m) {
+		sum += change
+	}
+	return sum
+}
+
+// received is what has reached others than the payer, less what operators have passed on of its fees and of what came back to it.
+func (w *world) received(m *money) (sum cents) {
+	isReceiver := func(holder string) bool {
+		return !slices.Contains([]string{m.payer, feeAccount, soldDollars, boughtEuros}, holder)
+	}
+	for holder, change := range w.balances(m) {
+		if isReceiver(holder) && m.mayCredit[holder] {
+			sum += change
+		}
+	}
+	for _, e := range w.entries() {
+		isItsCorrection := func(p *payment) bool { return p.Kind == "correction" && strings.HasPrefix(e.Reference, p.transfer()) }
+		if !isReceiver(e.Account) && slices.ContainsFunc(w.paymentsOf(m), isItsCorrection) {
+			sum += e.change()
+		}
+	}
+	return sum
+}
+
+// hasLoser reports whether more was taken back from an account than it got. A refund leaves the payee's fee where it is.
+func (w *world) hasLoser(m *money) bool {
+	for holder, change := range w.balances(m) {
+		mayLose := m.charged[holder]
+		if holder == m.payee && w.hasPayeeFee() {
+			mayLose += payeeFee * cents(len(filter(w.paymentsOf(m), func(p *payment) bool { return p.has("credit", "fee") })))
+		}
+		if holder != m.payer && holder != boughtEuros && change < -mayLose {
+			return true
+		}
+	}
+	return false
 }
 
 // mayBePaid reports whether a row that has not failed, or a scheduled batch, has a wage.
@@ -190,7 +236,7 @@ func (w *world) judgeAuthority() {
 		case e.change() == 0:
 		case m == nil:
 			w.fail(authority, "a posting follows from no order", nil, "%+v", e)
-		case e.change() < 0 && !m.mayDebit[e.Account] && !w.undoesCredit(e):
+		case e.change() < 0 && !w.mayBeDebited(m, e.Account) && !w.undoesCredit(e):
 			w.fail(authority, "the account "+e.Account+" is debited without authority", m, "%s", e.Reference)
 		case e.change() > 0 && !m.mayCredit[e.Account]:
 			w.fail(authority, "the account "+e.Account+" is credited with a stranger's money", m, "%s", e.Reference)
@@ -219,70 +265,16 @@ func (w *world) judgeAuthority() {
 	}
 }
 
+// mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is not taken back.
+func (w *world) mayBeDebited(m *money, account string) bool {
+	holdsReversed := m.reversed && m.mayCredit[account] && (account != feeAccount || w.hasPayeeFee())
+	return m.mayDebit[account] || holdsReversed
+}
+
 // undoesCredit reports whether a debit takes back what the same payment has credited, as after a contradicted decision.
 func (w *world) undoesCredit(debit entry) bool {
 	transfer := uuidPattern.FindString(debit.Reference)
 	return slices.ContainsFunc(w.entries(), func(e entry) bool {
 		return strings.HasPrefix(e.Reference, transfer) && e.Account == debit.Account && e.change() == -debit.change()
 	})
-}
-
-func (w *world) judgeSuspense() {
-	var balance, listed cents
-	for _, e := range w.entries() {
-		if e.Account == suspense {
-			balance += e.change()
-		}
-	}
-	for _, s := range w.suspenseItems() {
-		for _, part := range s.Details.Suspense {
-			listed += part.Remaining.Amount
-		}
-	}
-	if balance != listed {
-		w.fail(books, "the suspense account differs from its open items", nil, "it has %s, and they add up to %s", balance, listed)
-	}
-}
-
-// judgeJournal compares the sum of the days' journals with greenbank's ledger. A journal leaves out the payments that are not final.
-func (w *world) judgeJournal() {
-	ledger, journal := map[string]cents{}, map[string]cents{}
-	isOpen := func(reference string) bool {
-		return slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() && strings.HasPrefix(reference, p.transfer()) })
-	}
-	accounts := map[string]string{"ann": "customers", "bob": "customers", "shop": "customers", suspense: "suspense", feeAccount: "fee-income"}
-	accounts[dan], accounts[eve] = "customers", "customers"
-	for _, e := range w.entries() {
-		if !isOpen(e.Reference) {
-			ledger[accounts[e.Account]] += e.change()
-		}
-	}
-	for _, c := range append(slices.Collect(maps.Values(w.cores)), w.further.savings) {
-		var holds map[string]entry
-		c.with(func() { holds = maps.Clone(c.holds) })
-		for _, hold := range holds {
-			if !isOpen(hold.Reference) {
-				w.fail(books, "money stays held for a final payment", w.ownerOf(hold.Reference), "%s", hold.Reference)
-			}
-		}
-	}
-	for _, day := range w.days {
-		var shown struct {
-			Journal []struct {
-				LedgerAccount string
-				Debit, Credit cents
-			}
-		}
-		w.hub.get(operator, "/api/v1/day-closes/greenbank/"+day).into(&shown)
-		for _, line := range shown.Journal {
-			journal[line.LedgerAccount] += line.Credit - line.Debit
-		}
-	}
-	for _, account := range []string{"customers", "suspense", "fee-income"} {
-		if journal[account] != ledger[account] {
-			w.fail(books, "the journal differs from the ledger", nil, "%s has %s in the journal and %s in the ledger",
-				account, journal[account], ledger[account])
-			return
-		}
-	}
 }

@@ -15,13 +15,26 @@ const restoreOptions = "lose=||end|store meanwhile=|reports|repeats|all"
 
 var machineActions = []action{
 	{verb: "freeze", weight: 1, options: "account=ann|shop", onWorld: setStanding(frozen)},
-	{verb: "close", weight: 1, options: "account=shop|bob|cat", onWorld: setStanding(closed)},
+	{verb: "close", weight: 1, options: "account=shop|bob|cat for=|good", onWorld: setStanding(closed)},
+	{verb: "spend", weight: 5, options: "account=shop|shop|bob|ann keep=0|0|5", onWorld: (*world).spend},
+	{
+		verb: "earn", weight: 2, options: "amount=5|200", onWorld: (*world).earn,
+		fitsWorld: func(w *world) bool { return len(w.cores[green].withdrawn) > 0 },
+	},
+	{
+		verb: "pause-rail", weight: 1, onWorld: func(w *world, _ step) { w.setPause(true) },
+		fitsWorld: func(w *world) bool { return !w.rail.paused },
+	},
+	{
+		verb: "resume-rail", weight: 8, options: railResponses, onWorld: func(w *world, _ step) { w.setPause(false) },
+		fitsWorld: func(w *world) bool { return w.rail.paused },
+	},
 	{verb: "stall", weight: 1, onWorld: func(w *world, _ step) { w.cores[green].with(func() { w.cores[green].stalls = true }) }},
 	{
 		verb: "reopen", weight: 4, onWorld: func(w *world, _ step) { w.reopenAccounts() },
 		fitsWorld: func(w *world) bool {
 			c := w.cores[green]
-			return c.stalls || c.standings["ann"] != open || c.standings["shop"] != open
+			return c.stalls || c.standings["ann"] != open || c.standings["shop"] != open && !w.closedForGood["shop"]
 		},
 	},
 	{
@@ -31,7 +44,9 @@ var machineActions = []action{
 	{verb: "lose-response", weight: 1, onWorld: func(w *world, _ step) {
 		w.cores[green].with(func() { w.cores[green].losesResponse = true })
 	}},
-	{verb: "change-fee", weight: 1, options: "to=0|1", onWorld: func(w *world, s step) { w.hub.setFee(parseCents(s.options["to"])) }},
+	{verb: "change-fee", weight: 1, options: "to=0|1", onWorld: func(w *world, s step) {
+		w.hub.setFee("tariff", parseCents(s.options["to"]))
+	}},
 	{verb: "minute-passes", weight: 1, options: railResponses, onWorld: func(*world, step) { time.Sleep(time.Minute) }},
 	{verb: "days-pass", weight: 1, options: "days=1|3", fitsWorld: isYoung, onWorld: func(w *world, s step) {
 		days, err := strconv.Atoi(s.options["days"])
@@ -43,6 +58,10 @@ var machineActions = []action{
 		fitsWorld: func(w *world) bool { return isYoung(w) && w.isQuiet() },
 	},
 	{verb: "restart", weight: 1, onWorld: func(w *world, _ step) { w.restart(func() {}) }},
+	{
+		verb: "add-partition", weight: 10, onWorld: (*world).addPartition,
+		fitsWorld: func(w *world) bool { return w.hub.gossip != "" && !w.isScaled },
+	},
 	{verb: "crash", weight: 1, onWorld: func(w *world, _ step) { w.hub.crash() }},
 	{verb: "backup", weight: 2, fitsWorld: func(w *world) bool { return !w.canRestore }, onWorld: (*world).backUp},
 	{
@@ -51,7 +70,7 @@ var machineActions = []action{
 	},
 	{
 		verb: "rename-rail", weight: 1, onWorld: (*world).rename,
-		fitsWorld: func(w *world) bool { return w.rail.id == firstRail && w.isQuiet() },
+		fitsWorld: func(w *world) bool { return w.rail.id == firstRail && !w.rail.paused && w.isQuiet() },
 	},
 }
 
@@ -71,9 +90,34 @@ func (w *world) isQuiet() bool {
 
 func setStanding(standing string) func(*world, step) {
 	return func(w *world, s step) {
-		c := w.cores[tenantOf(s.options["account"])]
-		c.with(func() { c.standings[s.options["account"]] = standing })
+		account := s.options["account"]
+		if c := w.cores[tenantOf(account)]; !w.closedForGood[account] {
+			c.with(func() { c.standings[account] = standing })
+			w.closedForGood[account] = s.options["for"] == "good" && tenantOf(account) == green
+		}
 	}
+}
+
+// spend has a customer take out its money in cash.
+func (w *world) spend(s step) {
+	c, account := w.cores[green], s.options["account"]
+	c.with(func() { c.withdrawn[account] += max(c.available(account)-parseCents(s.options["keep"]), 0) })
+}
+
+// earn has each customer who has spent its money bring some cash.
+func (w *world) earn(s step) {
+	c := w.cores[green]
+	c.with(func() {
+		for account := range c.withdrawn {
+			c.withdrawn[account] -= parseCents(s.options["amount"])
+		}
+	})
+}
+
+func (w *world) setPause(paused bool) {
+	verb := map[bool]string{true: "/pause", false: "/resume"}[paused]
+	w.hub.act("/rails/"+green+"/"+w.rail.id+verb, object{})
+	w.rail.paused, w.rail.wasPaused = paused, true
 }
 
 func (w *world) reopenAccounts() {
@@ -81,7 +125,9 @@ func (w *world) reopenAccounts() {
 		c.with(func() {
 			c.stalls = false
 			for account := range c.standings {
-				c.standings[account] = open
+				if !w.closedForGood[account] {
+					c.standings[account] = open
+				}
 			}
 		})
 	}
@@ -115,6 +161,11 @@ func (w *world) passRetention(step) {
 	w.era, w.expired = w.era+1, w.payments
 	w.canRestore = false    // the store keeps a savepoint for 14 days
 	time.Sleep(time.Minute) // the engine deletes what has expired
+}
+
+func (w *world) addPartition(step) {
+	w.hub.run(admin, "cluster", "scale", "--partitions", "2", "--management-address", w.hub.addresses.Management)
+	w.isScaled, w.canRestore = true, false // A restore then has a backup of both partitions.
 }
 
 func (w *world) backUp(step) {

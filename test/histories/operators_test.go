@@ -2,6 +2,7 @@ package histories
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -50,7 +51,7 @@ var operatorActions = []action{
 	},
 	{
 		verb: "statement", weight: 1, options: "file=|replaced|short",
-		fitsWorld: func(w *world) bool { return w.rail.statement(today(), false) != "" },
+		fitsWorld: func(w *world) bool { return w.rail.statement(w.rail.id, today(), false) != "" },
 		onWorld:   func(w *world, s step) { w.upload(today(), s.options["file"]) },
 	},
 	{verb: "withdraw", weight: 2, fitsWorld: func(w *world) bool { return len(w.statements) > 0 }, onWorld: (*world).withdraw},
@@ -143,8 +144,7 @@ func (w *world) bookReturn(it *item, _ step) {
 	if o := w.operationOf(it); o.isOpen() {
 		o.bounced = true
 	} else {
-		back := last(w.rail.returnsOf(w.movementOf(it)))
-		body = object{"returnId": back.receipt, "amount": abs(back.amount)}
+		body = last(w.rail.returnsOf(w.movementOf(it))).returnRequest()
 	}
 	w.hub.act("/transfers/"+it.id+"/return", body)
 }
@@ -152,14 +152,21 @@ func (w *world) bookReturn(it *item, _ step) {
 // ifChanged is the kind of file that replaces the day's statement only if the hub has another one.
 const ifChanged = "if-changed"
 
-// upload reconciles a day with the rail's statement, if that has rows.
+// upload reconciles a day with the rails' statements, if they have rows.
 func (w *world) upload(day, file string) {
+	if slices.ContainsFunc(w.rail.movements, func(m *movement) bool { return m.rail == secondRail && m.day == day }) {
+		w.uploadOf(secondRail, day, ifChanged)
+	}
+	w.uploadOf(w.rail.id, day, file)
+}
+
+func (w *world) uploadOf(rail, day, file string) {
 	body := object{"tenantId": green, "date": day}
 	var content string
-	w.rail.with(func() { content = w.rail.statement(day, file == "short") })
-	if content != "" && (file != ifChanged || content != w.uploaded[day]) {
-		w.uploaded[day] = content
-		body["statement"] = object{"rail": w.rail.id, "content": []byte(content), "replace": file != ""}
+	w.rail.with(func() { content = w.rail.statement(rail, day, file == "short") })
+	if content != "" && (file != ifChanged || content != w.uploaded[rail+day]) {
+		w.uploaded[rail+day] = content
+		body["statement"] = object{"rail": rail, "content": []byte(content), "replace": file != ""}
 	}
 	var run struct {
 		ID, State, Error string
@@ -173,7 +180,7 @@ func (w *world) upload(day, file string) {
 		return run.State != "RUNNING"
 	})
 	if body["statement"] != nil {
-		w.statements = append(w.statements, statementFile{run.ID, day})
+		w.statements = append(w.statements, statementFile{run.ID, rail, day})
 	}
 	if run.Held != nil { // it replaces a statement with open breaks
 		if run.Error = w.hub.act("/reconciliations/"+run.ID+"/accept", object{}); run.Error == "" {
@@ -186,14 +193,14 @@ func (w *world) upload(day, file string) {
 }
 
 // statementFile names an uploaded statement by the run that has read it.
-type statementFile struct{ run, day string }
+type statementFile struct{ run, rail, day string }
 
 // withdraw takes the latest statement out by mistake. The next upload of its day sends it again.
 func (w *world) withdraw(step) {
 	latest := w.statements[len(w.statements)-1]
 	w.statements = w.statements[:len(w.statements)-1]
 	w.hub.act("/reconciliations/"+latest.run+"/withdraw", object{})
-	delete(w.uploaded, latest.day)
+	delete(w.uploaded, latest.rail+latest.day)
 }
 
 // difference is a break of a reconciliation.
@@ -242,7 +249,7 @@ func bookRow(as string) func(*world, *item, step) {
 		m := w.rowOf(it)
 		w.upload(m.day, ifChanged)
 		d := first(w.openBreaks(), func(d *difference) bool { return d.Break.Item.Reference == m.reference })
-		if d == nil {
+		if d == nil || as == "credit" && m.inEuros { // No customer has an account in euros.
 			return
 		}
 		body := object{"ids": []string{d.ID}, "as": as}

@@ -2,6 +2,7 @@ package histories
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -21,14 +22,7 @@ var plantedBugs = []struct {
 			return []entry{e, again}
 		}
 	}},
-	{"a failed row cannot be retried", owed + ": no retry pays an unpaid wage", func(w *world) {
-		w.hub.intercept = func(request string) *response {
-			if strings.HasSuffix(request, "/retry") {
-				return &response{http.StatusConflict, "{}"}
-			}
-			return nil
-		}
-	}},
+	{"a failed row cannot be retried", owed + ": no retry pays an unpaid wage", func(w *world) { rejects(w, "/retry") }},
 	{"the suspense list is empty", books + ": the suspense account differs from its open items", respondsWithNoItems("/api/v1/suspense")},
 	{"the feed is empty", views + ": the feed differs from the payment", respondsWithNoItems("/v1/events")},
 	{"a stranger is debited too", authority + ": the account bob is debited without authority", func(w *world) {
@@ -41,13 +35,103 @@ var plantedBugs = []struct {
 	}},
 }
 
-func respondsWithNoItems(path string) func(*world) {
+func respondsWithNoItems(path string) func(*world) { return respondsWith(path, `{"items": []}`) }
+
+func respondsWith(path, body string) func(*world) {
 	return func(w *world) {
 		w.hub.intercept = func(request string) *response {
 			if strings.HasPrefix(request, "GET "+path) {
-				return &response{http.StatusOK, `{"items": []}`}
+				return &response{http.StatusOK, body}
 			}
 			return nil
+		}
+	}
+}
+
+// rejects makes the hub reject the requests with some endings.
+func rejects(w *world, endings ...string) {
+	w.hub.intercept = func(request string) *response {
+		if slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(request, ending) }) {
+			return &response{http.StatusConflict, "{}"}
+		}
+		return nil
+	}
+}
+
+// redirects books the postings of one direction and account on another.
+func redirects(w *world, direction, from, to string) {
+	earlier := w.cores[green].tamper
+	w.cores[green].tamper = func(e entry) []entry {
+		if e.Direction == direction && e.Account == from {
+			e.Account = to
+		}
+		return earlier(e)
+	}
+}
+
+// plantedEndings share a run where they do not hide each other, because each run starts a hub.
+var plantedEndings = []struct {
+	name, script string
+	kinds        []string
+	plant        func(w *world)
+}{
+	{
+		"no work can be closed, and the hub sees no funds", `
+		hub defaults refunds=partial
+		deposit d1 from=zoe to=shop amount=26
+		spend account=shop keep=5
+		rail-returns d1 by=push
+		deposit d2 from=zoe to=shop amount=10 typed=typo
+		collect c6 from=wes to=shop amount=100 rail=pending
+		decide c6 outcome=done
+		refund c6 amount=0.01 as=r7
+		rail-rejects c6 by=callback`,
+		[]string{
+			owed + ": a debtor's funds are not collected", ending + ": a receivable stays open", ending + ": an item stays in suspense",
+			ending + ": a collection stays IN_DOUBT", ending + ": an exception stays open",
+		},
+		func(w *world) {
+			w.cores[green].hidesFunds = true
+			rejects(w, "/recover", "/write-off", "/assign", "/dismiss")
+			rejected := w.hub.intercept
+			w.hub.intercept = func(request string) *response {
+				if strings.HasPrefix(request, "GET /api/v1/inbox?open=true") && len(w.findings) > 0 {
+					return &response{http.StatusOK, `{"items": [{"key": "planted"}]}`}
+				}
+				if strings.HasPrefix(request, "GET /api/v1/inbox/planted") {
+					return &response{http.StatusOK, "{}"}
+				}
+				if c := w.item("c6"); c != nil && w.paymentOf(c).State == inDoubt && strings.HasSuffix(request, "/decide") {
+					return &response{http.StatusConflict, "{}"}
+				}
+				return rejected(request)
+			}
+		},
+	},
+	{
+		"postings go to the wrong accounts, and the journal is empty", `
+		hub defaults exchange=euros
+		deposit d1 from=zoe to=shop amount=26
+		correct-credit d1 to=bob as=k2
+		rail-returns d1 by=push
+		pay p3 from=ann to=wes amount=10`,
+		[]string{
+			owed + ": an account has lost money that it never got", books + ": the exchange differs from what the rail has paid",
+			books + ": the journal differs from the books at rail",
+		},
+		func(w *world) {
+			redirects(w, "DEBIT", "bob", "shop")
+			redirects(w, "CREDIT", soldDollars, feeAccount)
+			respondsWith("/api/v1/day-closes", "{}")(w)
+		},
+	},
+}
+
+func TestPlantedBugsTripTheChecksOfTheEnding(t *testing.T) {
+	for _, bug := range plantedEndings {
+		r := replay(t, parse(bug.script), bug.plant)
+		for _, kind := range filter(bug.kinds, func(kind string) bool { return !r.has(kind) }) {
+			t.Errorf("%s, and the judge does not find %q:\n%s", bug.name, kind, r)
 		}
 	}
 }

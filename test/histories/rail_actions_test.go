@@ -124,11 +124,7 @@ func (w *world) giveBack(it *item, s step) {
 	if s.options["amount"] == "half" {
 		amount = min(amount, (abs(original.amount)+1)/2)
 	}
-	if original.amount > 0 {
-		for account := range it.money.mayCredit { // the rail takes it back from the account that has it
-			it.money.mayDebit[account] = it.money.mayDebit[account] || account != feeAccount
-		}
-	}
+	it.money.reversed = it.money.reversed || original.amount > 0
 	var back *movement
 	w.rail.with(func() { back = w.rail.giveBack(original, amount) })
 	w.report(original.operation, back.report(), s.options["by"])
@@ -150,9 +146,10 @@ func (w *world) report(o *operation, outcome object, by string) {
 			stop("a callback does not reach the hub: %s", got)
 		}
 	default:
+		rail := w.rail.id
 		if o != nil {
-			outcome["reference"] = o.reference
+			outcome["reference"], rail = o.reference, cmp.Or(o.rail, rail)
 		}
-		w.hub.post(adapter, "/rails/results/greenbank/"+w.rail.id, outcome)
+		w.hub.post(adapter, "/rails/results/greenbank/"+rail, outcome)
 	}
 }

@@ -23,10 +23,15 @@ const (
 type operation struct {
 	Kind, CallbackURL, Alias string
 	Party                    struct{ PartyIdentifier string }
-	Amount                   struct{ Amount cents }
-	Refunds                  struct{ ProviderReference string }
+	Amount                   struct {
+		Amount   cents
+		Currency string
+	}
+	Refunds struct{ ProviderReference string }
 
 	reference, state string
+	// rail is empty at the first rail.
+	rail string
 	// submission is the id of the one that had it, if any.
 	submission string
 	// paid is nil until the money has moved.
@@ -42,8 +47,9 @@ type movement struct {
 	// receipt is in the rail's notifications. The statement shows reference and text.
 	receipt, reference, text string
 	day, rail, wallet        string
-	// amount is positive for money that the tenant has received.
-	amount cents
+	// amount is in dollars, and positive for money that the tenant has received. The rail shows it in euros if those have moved.
+	amount  cents
+	inEuros bool
 	// A movement has an operation or, as a deposit, its money. A return has those of the movement that it undoes.
 	operation *operation
 	money     *money
@@ -59,6 +65,8 @@ type provider struct {
 	id string
 	// submits is true if it takes payouts in submissions.
 	submits bool
+	// paused is true while an operator has paused it at the hub. A restore may bring an earlier pause back.
+	paused, wasPaused bool
 	// next has the state that a new operation gets, by wallet. The default is done.
 	next       map[string]string
 	operations []*operation
@@ -76,6 +84,9 @@ func today() string { return time.Now().UTC().Format(time.DateOnly) }
 func (p *provider) move(prefix string, m movement) *movement {
 	m.receipt = fmt.Sprintf("%s%05d", prefix, len(p.movements)+1)
 	m.reference, m.day, m.rail, m.at = m.receipt, today(), p.id, time.Now()
+	if m.operation != nil {
+		m.rail = cmp.Or(m.operation.rail, p.id)
+	}
 	p.movements = append(p.movements, &m)
 	return &m
 }
@@ -89,7 +100,8 @@ func (p *provider) resolve(o *operation, state string) {
 	if o.state = state; state != done {
 		return
 	}
-	m := movement{text: "Collection", wallet: wallets[o.Party.PartyIdentifier], amount: o.Amount.Amount, operation: o}
+	m := movement{text: "Collection", wallet: wallets[o.Party.PartyIdentifier], operation: o}
+	m.amount, m.inEuros = inDollars(o.Amount.Amount, o.Amount.Currency), o.Amount.Currency == "EUR"
 	if o.Kind == "payout" {
 		m.text, m.amount = "Payout", -m.amount
 	}
@@ -125,6 +137,7 @@ func (p *provider) giveBack(original *movement, amount cents) *movement {
 	}
 	return p.move("RET", movement{
 		text: "Returned item", wallet: original.wallet, amount: amount, operation: original.operation, money: original.money, undoes: original,
+		inEuros: original.inEuros,
 	})
 }
 
@@ -133,7 +146,23 @@ func (m *movement) report() object {
 	if m.undoes == nil {
 		return object{"state": done, "providerReference": m.receipt}
 	}
-	return object{"state": "returned", "providerReference": m.undoes.receipt, "returnId": m.receipt, "returnedAmount": usd(abs(m.amount))}
+	amount, currency := m.shown()
+	returned := object{"amount": abs(amount), "currency": currency}
+	return object{"state": "returned", "providerReference": m.undoes.receipt, "returnId": m.receipt, "returnedAmount": returned}
+}
+
+// shown returns the amount as the rail shows it.
+func (m *movement) shown() (amount cents, currency string) {
+	if m.inEuros {
+		return m.amount * eurosPerDollar, "EUR"
+	}
+	return m.amount, "USD"
+}
+
+// returnRequest is the body of an operator's report of a return.
+func (m *movement) returnRequest() object {
+	amount, _ := m.shown()
+	return object{"returnId": m.receipt, "amount": abs(amount)}
 }
 
 // outcome returns the rail's latest word on an operation.
@@ -147,9 +176,13 @@ func (p *provider) outcome(o *operation) object {
 func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	var rail string
+	if rest, isSecond := strings.CutPrefix(r.URL.Path, "/"+secondRail); isSecond {
+		rail, r.URL.Path = secondRail, rest
+	}
 	if r.URL.Path == "/capabilities" {
-		can := object{"operations": []string{"payout", "collect"}, "idempotent": true, "issuer": "acme"}
-		if p.submits {
+		can := object{"operations": []string{"payout", "collect"}, "idempotent": true, "issuer": cmp.Or(rail, firstRail)}
+		if p.submits && rail == "" {
 			can["submissions"] = object{"dropsDuplicates": true}
 		}
 		respond(w, http.StatusOK, can)
@@ -160,9 +193,9 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	reference := strings.TrimPrefix(r.URL.Path, "/operations/")
-	o := first(p.operations, func(o *operation) bool { return o.reference == reference })
+	o := first(p.operations, func(o *operation) bool { return o.reference == reference && o.rail == rail })
 	if o == nil && r.Method == http.MethodPut {
-		o = &operation{reference: reference}
+		o = &operation{reference: reference, rail: rail}
 		if err := json.NewDecoder(r.Body).Decode(o); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
@@ -180,14 +213,17 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// statement returns a day's rows under the rail's present id, or "" if it has none. A short one lacks the last row.
-func (p *provider) statement(day string, short bool) string {
+// statement returns a day's rows under a rail's id, or "" if it has none. A short one lacks the last row.
+func (p *provider) statement(rail, day string, short bool) string {
 	var rows []string
-	balance := openingBalance
+	moved := map[string]cents{}
 	for _, m := range p.movements {
-		balance += m.amount
-		if m.day == day && m.rail == p.id {
-			rows = append(rows, fmt.Sprintf("%s,%s,%s,%s,%s,USD\n", day, m.reference, m.text, m.amount, balance))
+		amount, currency := m.shown()
+		if (m.rail == secondRail) == (rail == secondRail) {
+			moved[currency] += amount
+		}
+		if m.day == day && m.rail == rail {
+			rows = append(rows, fmt.Sprintf("%s,%s,%s,%s,%s,%s\n", day, m.reference, m.text, amount, openingBalance+moved[currency], currency))
 		}
 	}
 	if short && len(rows) > 1 {

@@ -13,6 +13,10 @@ func (w *world) settle() {
 	w.observe()
 	w.rail.with(func() { w.rail.next = nil })
 	w.reopenAccounts()
+	w.cores[green].with(func() { delete(w.cores[green].withdrawn, "ann") }) // She has wages to pay. The others stay empty.
+	if w.rail.wasPaused {
+		w.setPause(false)
+	}
 	for _, o := range slices.Clone(w.rail.operations) {
 		switch {
 		case o.isOpen() && o.bounced:
@@ -27,6 +31,7 @@ func (w *world) settle() {
 	w.awaitLateOutcomes()
 	w.finishPayments()
 	w.awaitFurtherAttempts()
+	w.undoPositionCorrections()
 	w.workStatements()
 	if w.notifyLate() {
 		w.workStatements() // the reversal of a deposit can be booked only after the deposit
@@ -34,6 +39,7 @@ func (w *world) settle() {
 	w.finishPayments() // a booking may have started one that the lists did not show yet
 	w.emptySuspense()
 	w.confirmOpenReturns()
+	w.workReceivables()
 	w.payWages()
 }
 
@@ -67,7 +73,7 @@ func (w *world) awaitLateOutcomes() {
 	isOutdated := func(o *operation) bool {
 		isOwn := func(p *payment) bool { return p.transfer() == w.transferOf(o) }
 		p := first(w.payments, isOwn)
-		if p == nil || !p.final() || slices.ContainsFunc(w.expired, isOwn) {
+		if p == nil || !p.final() || w.hasFailedOver(o) || slices.ContainsFunc(w.expired, isOwn) {
 			return false
 		}
 		if o.paid == nil {
@@ -82,13 +88,17 @@ func (w *world) awaitLateOutcomes() {
 }
 
 // awaitFurtherAttempts waits for the debits that a reopened account can take. After a lost response, the hub first waits until no
-// request of the rejected attempt can still arrive.
+// request of the rejected attempt can still arrive. A debit that stays rejected becomes a receivable after a day.
 func (w *world) awaitFurtherAttempts() {
 	for range 4 {
 		if slices.ContainsFunc(w.payments, isTriedAgain) {
 			time.Sleep(30 * time.Second)
 			w.finishPayments()
 		}
+	}
+	if slices.ContainsFunc(w.payments, isTriedAgain) {
+		w.passDays(2)
+		w.finishPayments()
 	}
 }
 
@@ -164,10 +174,7 @@ func (w *world) isExcused(p *payment) bool {
 
 // workStatements reverses the write-offs, since every row is a customer's money, and books each row that has a break.
 func (w *world) workStatements() {
-	for _, id := range w.writeOffs {
-		w.hub.act("/breaks/reverse", object{"ids": []string{id}})
-	}
-	w.writeOffs = nil
+	w.reverseWriteOffs()
 	reconcile := func() []*difference {
 		for _, day := range w.days {
 			w.upload(day, ifChanged)
@@ -190,6 +197,16 @@ func (w *world) workStatements() {
 	if again := filter(others, awaitsReturn); len(again) > 0 {
 		w.bookRows(reconcile(), again)
 	}
+}
+
+// reverseWriteOffs reports whether any break was written off.
+func (w *world) reverseWriteOffs() bool {
+	ids := w.writeOffs
+	for _, id := range ids {
+		w.hub.act("/breaks/reverse", object{"ids": []string{id}})
+	}
+	w.writeOffs = nil
+	return len(ids) > 0
 }
 
 // auditTime is how long a failed refund may keep its amount after a restore, until no lost request of it can still arrive.
@@ -239,22 +256,14 @@ func (w *world) bookCarefully(d *difference, m *movement, owner *money) (problem
 		body["as"], body["transactionId"] = "match", booked.transfer()
 	case m.undoes != nil && w.bookingOf(m.undoes) != nil:
 		original := w.bookingOf(m.undoes)
-		w.takeBack(original)
-		for _, returned := range filter(w.paymentsOf(owner), func(p *payment) bool { return p.Kind == "return" }) {
-			w.takeBack(returned)
-		}
 		body["as"], body["transactionId"], body["reference"] = "return", original.transfer(), m.receipt
 		if problem = w.hub.act("/breaks/book", body); problem == "" {
 			return ""
 		}
 		w.reportReturnedRefunds(owner)
-		again := w.hub.act("/transfers/"+original.ID+"/return", object{"returnId": m.receipt, "amount": abs(m.amount)})
-		if strings.Contains(again, "Report the reversal in parts") {
-			return w.reverseInParts(original, m)
-		}
-		return problem + again
+		return problem + w.hub.act("/transfers/"+original.ID+"/return", m.returnRequest())
 	case m.undoes == nil && m.amount > 0:
-		body["as"], body["account"] = "credit", owner.payee
+		body["as"], body["account"] = "credit", w.accountFor(owner, owner.payee)
 		return w.creditRow(body)
 	default:
 		return "no booking fits the row " + m.reference
@@ -274,6 +283,7 @@ func (w *world) creditRow(body object) (problem string) {
 		p := first(w.payments, func(p *payment) bool { return p.ID == d.Break.TransactionID })
 		if p != nil && slices.ContainsFunc(p.Legs, isBounce) {
 			w.hub.act("/breaks/book", object{"ids": []string{d.ID}, "as": "write-off"})
+			w.writeOffs = append(w.writeOffs, d.ID)
 		}
 	}
 	return w.hub.act("/breaks/book", body)
@@ -292,6 +302,12 @@ func (w *world) standsFor(p *payment, m *movement) bool {
 }
 
 func (w *world) transferOf(o *operation) string { return uuidPattern.FindString(o.reference) }
+
+// hasFailedOver reports whether the first rail has rejected an operation, and the second has got its payment.
+func (w *world) hasFailedOver(o *operation) bool {
+	isNext := func(next *operation) bool { return next.rail == secondRail && w.transferOf(next) == w.transferOf(o) }
+	return o.rail == "" && o.state == rejected && slices.ContainsFunc(w.rail.operations, isNext)
+}
 
 // suspenseItem is an entry of the suspense list.
 type suspenseItem struct {
@@ -315,7 +331,7 @@ func (w *world) emptySuspense() {
 			if isWallet(account) { // a payout has come back
 				account = m.payer
 			}
-			if problem := w.hub.act("/transfers/"+s.TransactionID+"/assign", object{"account": account}); problem != "" {
+			if problem := w.hub.act("/transfers/"+s.TransactionID+"/assign", object{"account": w.accountFor(m, account)}); problem != "" {
 				m.refusals = append(m.refusals, problem)
 			}
 		}

@@ -59,8 +59,8 @@ func (w *world) judgeViews() {
 func (p *payment) postings() map[string]cents {
 	sums := map[string]cents{}
 	for _, l := range p.Legs {
-		if l.State == done && l.Rail == "" && l.Tenant == green {
-			sums[l.Account] += map[string]cents{"credit": l.Amount, "debit": -l.Amount}[l.Side]
+		if l.State == done && l.Rail == "" && l.Tenant == green && !l.isInJournal() {
+			sums[l.Account] += inDollars(map[string]cents{"credit": l.Amount, "debit": -l.Amount}[l.Side], currencyOf(l.Account))
 		}
 	}
 	maps.DeleteFunc(sums, func(_ string, sum cents) bool { return sum == 0 })
@@ -81,8 +81,16 @@ func (w *world) judgeLegs(p *payment) {
 	if !maps.Equal(posted, p.postings()) || p.State == aborted && len(posted) > 0 {
 		w.fail(views, "a payment's legs differ from the ledger", m, "%+v has posted %v", p, posted)
 	}
+}
+
+// judgeOperations compares a payment's state with what its rail has done.
+func (w *world) judgeOperations(p *payment) {
+	m := w.owners[p.ID]
+	if !p.final() || m == nil || p.onlyBlue {
+		return
+	}
 	for _, o := range w.rail.operations {
-		if w.transferOf(o) != p.transfer() || (o.paid != nil) == (p.State == committed) {
+		if w.transferOf(o) != p.transfer() || w.hasFailedOver(o) || (o.paid != nil) == (p.State == committed) {
 			continue
 		}
 		// A collection whose money another payment has credited stays ABORTED, or it would show that money twice.

@@ -6,10 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -28,6 +26,12 @@ var (
 const (
 	suspense   = "suspense"
 	feeAccount = "fees"
+)
+
+// The partner gets splits, and the heir gets the money of an account that is closed for good.
+const (
+	partner = "partner"
+	heir    = "heir"
 )
 
 // The states of a payment that the suite tells apart.
@@ -54,6 +58,7 @@ type money struct {
 	orders int
 	// mayDebit and mayCredit have the accounts that were authorised.
 	mayDebit, mayCredit map[string]bool
+	debts
 	// excuse names a risk that an approver was shown, or a contract that a place has broken.
 	excuse string
 	// doubleExcuse is the same for paying the debt twice.
@@ -68,6 +73,17 @@ type money struct {
 	steps history
 	// offers has the latest step of each verb that could have touched it.
 	offers map[string]offer
+}
+
+// debts is what has followed from taking a money back.
+type debts struct {
+	// reversed is true once the rail has taken some of it back, which authorises a debit of whoever has it.
+	reversed bool
+	// writtenOff is what operators have given up. charged is what they have recovered from other accounts than the debtor's.
+	writtenOff cents
+	charged    map[string]cents
+	// covered is what an operator has paid into suspense by hand, for a refund that its rail has made twice.
+	covered cents
 }
 
 // item is something that a script can name: an order, a row, a deposit, a refund or an assignment.
@@ -134,8 +150,8 @@ type payment struct {
 }
 
 type leg struct {
-	Side, Tenant, Rail, Account, State, ProviderReference string
-	Amount                                                cents
+	Side, Role, Tenant, Rail, Account, State, ProviderReference string
+	Amount                                                      cents
 }
 
 func (p *payment) final() bool { return p.State == committed || p.State == aborted }
@@ -145,6 +161,9 @@ func (p *payment) transfer() string { return cmp.Or(p.Links.Transfer, p.ID) }
 
 // firstRail is the id of the rail until it is renamed.
 const firstRail = "acme"
+
+// secondRail takes the payouts that the first cannot, with the option rails=two. The same provider keeps its books.
+const secondRail = "orbit"
 
 // world has the places, the hub, and the record of what the history has done.
 type world struct {
@@ -163,6 +182,8 @@ type world struct {
 	// payments is the hub's list after the last step, oldest first. owners has their money, by id and by transfer.
 	payments []*payment
 	owners   map[string]*money
+	// receivables are those that the hub listed then.
+	receivables []*receivable
 
 	// days are those on which the hub has run.
 	days []string
@@ -170,33 +191,48 @@ type world struct {
 	era int
 	// expired has the payments from before the last of them.
 	expired []*payment
+	restoring
+	revoked       bool
+	hasFormerRail bool
+	isScaled      bool
+
+	reconciling
+	// closedForGood has the accounts that never reopen.
+	closedForGood map[string]bool
+
+	played   history
+	findings []finding
+}
+
+// restoring is the state of the backups.
+type restoring struct {
 	// backups counts them, and canRestore is true while the latest one has not been restored.
 	backups       int
 	canRestore    bool
 	restoredAt    time.Time
 	previousStore string
 	archive       archiveState
-	revoked       bool
-	hasFormerRail bool
+}
 
-	// uploaded has the statement that the hub last got for each day.
+// reconciling is the state of the statements.
+type reconciling struct {
+	// uploaded has the statement that the hub last got for each rail and day.
 	uploaded map[string]string
 	// statements has the files that can be withdrawn and sent again, oldest first.
 	statements []statementFile
 	// writeOffs has the breaks that operators have written off.
 	writeOffs []string
-
-	played   history
-	findings []finding
 }
 
 func newWorld(t *testing.T, settings step) *world {
 	time.Sleep(9 * time.Hour) // a payment at midnight may be on either day's statement
 	w := &world{
 		settings: settings, rail: &provider{id: firstRail}, owners: map[string]*money{}, phones: map[string]string{}, days: []string{today()},
-		cores:    map[string]*core{green: newCore("ann", "bob", "shop", suspense, feeAccount), blue: newCore("cat")},
+		cores: map[string]*core{
+			green: newCore("ann", "bob", "shop", partner, heir, suspense, feeAccount, soldDollars, boughtEuros), blue: newCore("cat"),
+		},
 		receiver: &receiver{latest: map[string]payment{}, seen: map[string]bool{}}, played: history{settings},
-		uploaded: map[string]string{},
+		reconciling: reconciling{uploaded: map[string]string{}}, closedForGood: map[string]bool{},
 	}
 	w.urls = map[string]string{"rail": hubtest.NewServer(t, w.rail).URL, "receiver": hubtest.NewServer(t, w.receiver).URL}
 	for tenant, c := range w.cores {
@@ -208,12 +244,15 @@ func newWorld(t *testing.T, settings step) *world {
 	w.rail.submits = settings.options["payouts"] == "submitted"
 	w.further = newFurtherSystems(t)
 	w.hub = newHub(t, w.flags)
+	if settings.options["partitions"] != "" {
+		w.hub.gossip = hubtest.FreeAddress(t)
+	}
 	return w
 }
 
 func (w *world) open() {
 	w.hub.start()
-	w.hub.setFee(2_00)
+	w.deployCharges()
 	if got := w.hub.post(green, "/v1/webhooks", object{"url": w.urls["receiver"]}, "Idempotency-Key", "receiver"); !got.ok() {
 		stop("the webhook is refused: %s", got)
 	}
@@ -253,9 +292,14 @@ func (w *world) flags() []string {
 	if hasSystems(w) {
 		tenants[green]["accountSystems"] = w.further.settings
 	}
-	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": []string{w.rail.id}}}
+	route := []string{w.rail.id}
+	if w.settings.options["rails"] == "two" {
+		second := object{"id": secondRail, "kind": "http", "url": w.urls["rail"] + "/" + secondRail, "incomingKeys": []string{incomingKey}}
+		tenants[green]["rails"], route = append(tenants[green]["rails"].([]object), second), append(route, secondRail)
+	}
+	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": route}}
 	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
-	tenants[green]["hooks"] = object{"payer": object{"fees": object{"decision": "tariff"}, "feeAccount": feeAccount}}
+	w.addCharges(tenants[green])
 	text, err := json.Marshal([]object{tenants[green], tenants[blue]})
 	must(err)
 	flags := []string{
@@ -266,6 +310,9 @@ func (w *world) flags() []string {
 		flags = append(flags, "--operations.fourEyes", "refund,decide,settle,approve-batch,cancel,retry,recover",
 			"--backup.archive", "log", "--operations.previousStore", w.hub.path("previous.db"))
 	}
+	if at := w.hub.gossip; at != "" {
+		flags = append(flags, "--engine.initialContactPoints", "["+at+"]", "--gossip-listen", at, "--node-listen", "127.0.0.1:0")
+	}
 	if w.previousStore != "" {
 		flags = append(flags, "--operations.previousStore", w.previousStore)
 	}
@@ -274,8 +321,12 @@ func (w *world) flags() []string {
 
 func (w *world) newMoney(name, payer, payee string, amount cents) *money {
 	m := &money{name: name, payer: payer, payee: payee, amount: amount, offers: map[string]offer{}}
+	m.charged = map[string]cents{}
 	m.mayDebit = map[string]bool{suspense: true}
-	m.mayCredit = map[string]bool{payer: true, payee: true, suspense: true, feeAccount: true}
+	m.mayCredit = map[string]bool{payer: true, payee: true, suspense: true, feeAccount: true, partner: !isWallet(payee)}
+	for _, position := range []string{soldDollars, boughtEuros} {
+		m.mayDebit[position], m.mayCredit[position] = isWallet(payee), isWallet(payee)
+	}
 	w.monies = append(w.monies, m)
 	return m
 }
@@ -348,7 +399,10 @@ func (w *world) observe() {
 	w.payments = list[*payment](w.hub, green, "/v1/payments?")
 	slices.Reverse(w.payments)
 	w.addBluebanksView()
-	for range 2 { // a recovery may list a payment before its original
+	if slices.ContainsFunc(w.payments, func(p *payment) bool { return p.has("debit", roleReceivable) }) {
+		w.receivables = w.listReceivables()
+	}
+	for range 4 { // a recovery may list a payment before its original
 		for _, p := range w.payments {
 			if m := cmp.Or(w.owners[p.ID], w.owners[p.Links.Original], w.receiptOwner(p)); m != nil {
 				w.owners[p.ID], w.owners[p.transfer()] = m, m
@@ -424,43 +478,6 @@ func (w *world) debt(payee string, amount cents) *money {
 	m := w.newMoney(name, "ann", payee, amount)
 	m.mayDebit["ann"] = true
 	return m
-}
-
-// receiver follows the webhook guide: it deduplicates by the event's id, and keeps the highest version of each payment.
-type receiver struct {
-	mu     sync.Mutex
-	seen   map[string]bool
-	latest map[string]payment
-}
-
-type event struct {
-	ID   string
-	Data payment
-}
-
-func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
-	var e event
-	if err := json.NewDecoder(request.Body).Decode(&e); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	r.add(e)
-}
-
-func (r *receiver) add(e event) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	known, isKnown := r.latest[e.Data.ID]
-	if !r.seen[e.ID] && (!isKnown || e.Data.Version > known.Version) {
-		r.latest[e.Data.ID] = e.Data
-	}
-	r.seen[e.ID] = true
-}
-
-func (r *receiver) payment(id string) *payment {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return new(r.latest[id])
 }
 
 type paymentReturn struct{ State, Payment string }

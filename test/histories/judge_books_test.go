@@ -1,0 +1,90 @@
+package histories
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+)
+
+func (w *world) judgeSuspense() {
+	var balance, listed cents
+	for _, e := range w.entries() {
+		if e.Account == suspense {
+			balance += e.change()
+		}
+	}
+	for _, m := range w.monies {
+		balance += m.covered
+	}
+	for _, s := range w.suspenseItems() {
+		for _, part := range s.Details.Suspense {
+			listed += part.Remaining.Amount
+		}
+	}
+	if balance != listed {
+		w.fail(books, "the suspense account differs from its open items", nil, "it has %s, and they add up to %s", balance, listed)
+	}
+}
+
+// judgeJournal compares the sum of the days' journals with greenbank's ledger. A journal leaves out the payments that are not final.
+func (w *world) judgeJournal() {
+	ledger, journal := map[string]cents{}, map[string]cents{}
+	isOpen := func(reference string) bool {
+		return slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() && strings.HasPrefix(reference, p.transfer()) })
+	}
+	accounts := map[string]string{suspense: "suspense", feeAccount: "fee-income", "cat": "tenant:" + blue}
+	for _, e := range w.entries() {
+		if !isOpen(e.Reference) {
+			ledger[cmp.Or(accounts[e.Account], "customers")] += e.change()
+		}
+	}
+	for _, c := range append(slices.Collect(maps.Values(w.cores)), w.further.savings) {
+		var holds map[string]entry
+		c.with(func() { holds = maps.Clone(c.holds) })
+		for _, hold := range holds {
+			if !isOpen(hold.Reference) {
+				w.fail(books, "money stays held for a final payment", w.ownerOf(hold.Reference), "%s", hold.Reference)
+			}
+		}
+	}
+	for _, day := range w.days {
+		var shown struct {
+			Journal []struct {
+				LedgerAccount, Currency string
+				Debit, Credit           cents
+			}
+		}
+		w.hub.get(operator, "/api/v1/day-closes/greenbank/"+day).into(&shown)
+		for _, line := range shown.Journal {
+			account := line.LedgerAccount
+			if strings.HasPrefix(account, "rail:") { // It may have had two ids.
+				account = "rail"
+			}
+			journal[account] += inDollars(line.Credit-line.Debit, line.Currency)
+		}
+	}
+	if !slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() }) { // The check of the ending reports any other.
+		w.judgePositions(journal, ledger)
+	}
+}
+
+// judgePositions compares each account of the journal with the books of its place. A credit is positive. No receivable may be left.
+func (w *world) judgePositions(journal, ledger map[string]cents) {
+	for _, moved := range w.rail.movements {
+		ledger["rail"] -= moved.amount
+	}
+	for _, m := range w.monies {
+		ledger["write-offs"] -= m.writtenOff
+		if m.excuse != "" { // The hub and the rail may differ about it, which an exception has named.
+			ledger["rail"] -= w.surplus(m)
+		}
+	}
+	accounts := slices.AppendSeq(slices.Collect(maps.Keys(journal)), maps.Keys(ledger))
+	slices.Sort(accounts)
+	for _, account := range slices.Compact(accounts) {
+		if journal[account] != ledger[account] {
+			w.fail(books, "the journal differs from the books at "+account, nil, "it has %s, and they have %s", journal[account], ledger[account])
+		}
+	}
+}
