@@ -249,6 +249,9 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/rails/{tenant}/{rail}/resume":   operations.Repair,
 		"POST /api/v1/rails/{tenant}/{rail}/register": operations.Repair,
 		"POST /api/v1/transfers/{id}/assign":          operations.Money,
+		"POST /api/v1/transfers/{id}/correct":         operations.Money,
+		"POST /api/v1/transfers/{id}/recover":         operations.Money,
+		"POST /api/v1/transfers/{id}/write-off":       operations.Money,
 		"POST /api/v1/transfers/{id}/return":          operations.Money,
 
 		"POST /api/v1/submissions/{tenant}/{rail}/{id}/seal":     operations.Repair,

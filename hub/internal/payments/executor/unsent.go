@@ -72,6 +72,17 @@ func (u unsent) park(ctx context.Context, answer rail.Result) *payment.Result {
 	return cmp.Or(u.leaveRail(ctx, answer), waits)
 }
 
+// contradictedAttempt returns a rejected attempt of a waiting payout that has had a callback since; nil if there is none.
+func (u unsent) contradictedAttempt() *payment.Operation {
+	for _, o := range u.payment.Operations {
+		isRejectedPayout := o.Kind == payment.Payout && o.State == payment.Rejected && !payment.IsMember(o)
+		if isRejectedPayout && o.Unverified && u.o.Kind == payment.Payout {
+			return o
+		}
+	}
+	return nil
+}
+
 // poll looks whether a waiting operation can be sent. It returns nil if the wait goes on.
 func (u unsent) poll(ctx context.Context) *payment.Result {
 	o := u.o
@@ -86,6 +97,14 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	if earlier := PaidMember(u.payment); earlier != nil && o.Kind == payment.Payout { // Its success voids this attempt.
 		answer, _ := noticed(earlier)
 		return result(earlier, payment.FoundDone, answer)
+	}
+	if earlier := u.contradictedAttempt(); earlier != nil {
+		switch answer := u.placeAt(u.payment.PlaceOf(earlier)).query(ctx, earlier); answer.State {
+		case rail.Done:
+			return result(earlier, payment.FoundDone, answer)
+		case rail.Unknown, rail.NotSent:
+			return u.keepWaiting(ctx, gate.Wait{Reason: "an earlier attempt may have succeeded, and its rail does not respond"})
+		}
 	}
 	rules, known := submissionRules(ctx, u.at, o)
 	submits := rules != nil || !known && o.Rail == u.payment.Lookups.Submitter
