@@ -12,18 +12,13 @@ func (l *lender) disbursed() string {
 	return loan
 }
 
-func (l *lender) expectOwed(loan, want string) {
-	l.t.Helper()
-	l.expectAt("/v1/accounts/ACCOUNT_ID/"+loan+"/balance", want)
-}
-
 func TestARepaymentComesBackByHand(t *testing.T) {
 	withLender(t, func(l *lender) {
 		wrong, right := l.disbursed(), l.disbursed()
 		repayment := l.deposit(wrong, "30")
 		l.expectRejected(repayment, "correct", `,"account":"`+right+`"`, "cannot succeed")
 		correction := l.approved(repayment, "correct", `,"account":"`+right+`","byHand":true`)
-		l.expectOwed(right, `"70.00"`)
+		l.expect(right, 70, -30)
 		l.expectMoney(repayment, right+" has 30.00")
 
 		l.reverseDeposit(repayment, "BACK-1", "30")
