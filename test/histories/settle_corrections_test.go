@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// accountFor returns the account that takes a customer's money, and authorises it. That is the heir's, if its own is closed for good.
+// accountFor returns the account that takes a customer's money, and authorises it. That is the heir's, if greenbank has no
+// other that will ever be open.
 func (w *world) accountFor(m *money, customer string) string {
-	if !w.closedForGood[customer] {
+	if !w.closedForGood[customer] && tenantOf(customer) == green {
 		return customer
 	}
 	m.mayCredit[heir] = true
