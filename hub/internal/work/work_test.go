@@ -49,15 +49,26 @@ func openSQLite(t testing.TB) filled {
 	return openStore(t, "sqlite", filepath.Join(t.TempDir(), "operations.db"))
 }
 
-func onEachStore(t *testing.T, test func(filled)) {
-	t.Run("SQLite", func(t *testing.T) { test(openSQLite(t)) })
-	t.Run("PostgreSQL", func(t *testing.T) {
-		testkit.Integration(t)
+func onStore(t *testing.T, open func(testing.TB) filled) {
+	for name, test := range map[string]func(*testing.T, filled){
+		"pages have each item once and oldest first":                  pagesHaveEachItemOnceAndOldestFirst,
+		"money that comes back to suspense is listed after a refresh": moneyThatComesBackToSuspenseIsListedAfterARefresh,
+		"all nodes together announce an item once":                    allNodesTogetherAnnounceAnItemOnce,
+	} {
+		t.Run(name, func(t *testing.T) { test(t, open(t)) })
+	}
+}
+
+func TestWorkOnSQLite(t *testing.T) { onStore(t, openSQLite) }
+
+func TestWorkOnPostgreSQL(t *testing.T) {
+	testkit.Integration(t)
+	onStore(t, func(t testing.TB) filled {
 		address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		test(openStore(t, "pgx", address))
+		return openStore(t, "pgx", address)
 	})
 }
 
@@ -127,42 +138,38 @@ func (f filled) expectIDs(b *Board, filter Filter, want ...string) {
 	}
 }
 
-func TestPagesHaveEachItemOnceAndOldestFirst(t *testing.T) {
-	onEachStore(t, func(f filled) {
-		f.fill(26, 6)
-		f.exec("UPDATE payments SET started_at = %d WHERE instance_key BETWEEN 23 AND 26", start.UnixMilli())
-		f.exec("UPDATE payments SET tenant = 'blue', payee_tenant = 'blue' WHERE instance_key = 24")
-		b := f.board()
-		for _, limit := range []int{1, 2, 3, 50} {
-			f.expectIDs(b, Filter{Limit: limit}, "doubts:24", "doubts:26", "suspense:23", "suspense:25", "suspense:21", "doubts:22")
+func pagesHaveEachItemOnceAndOldestFirst(t *testing.T, f filled) {
+	f.fill(26, 6)
+	f.exec("UPDATE payments SET started_at = %d WHERE instance_key BETWEEN 23 AND 26", start.UnixMilli())
+	f.exec("UPDATE payments SET tenant = 'blue', payee_tenant = 'blue' WHERE instance_key = 24")
+	b := f.board()
+	for _, limit := range []int{1, 2, 3, 50} {
+		f.expectIDs(b, Filter{Limit: limit}, "doubts:24", "doubts:26", "suspense:23", "suspense:25", "suspense:21", "doubts:22")
+	}
+	f.expectIDs(b, Filter{Limit: 1, Tenant: "green", Kind: "doubts"}, "doubts:26", "doubts:22")
+	f.expectIDs(b, Filter{Limit: 1, ID: "suspense:25"}, "suspense:25")
+	for _, c := range b.Counts(f.Context(), "") {
+		if listed := f.ids(b, Filter{Limit: 50, Kind: c.Kind}); c.Unknown || c.Count != int64(len(listed)) {
+			f.Errorf("the count is %+v, and the items are %v", c, listed)
 		}
-		f.expectIDs(b, Filter{Limit: 1, Tenant: "green", Kind: "doubts"}, "doubts:26", "doubts:22")
-		f.expectIDs(b, Filter{Limit: 1, ID: "suspense:25"}, "suspense:25")
-		for _, c := range b.Counts(f.Context(), "") {
-			if listed := f.ids(b, Filter{Limit: 50, Kind: c.Kind}); c.Unknown || c.Count != int64(len(listed)) {
-				f.Errorf("the count is %+v, and the items are %v", c, listed)
-			}
-		}
-	})
+	}
 }
 
-func TestMoneyThatComesBackToSuspenseIsListedAfterARefresh(t *testing.T) {
-	onEachStore(t, func(f filled) {
-		f.fill(22, 2)
-		b, filter := f.board(), Filter{Limit: 50, Kind: "suspense"}
-		refresh := func() {
-			if err := b.Refresh(f.Context(), start.AddDate(0, 0, 1)); err != nil {
-				f.Fatal(err)
-			}
+func moneyThatComesBackToSuspenseIsListedAfterARefresh(t *testing.T, f filled) {
+	f.fill(22, 2)
+	b, filter := f.board(), Filter{Limit: 50, Kind: "suspense"}
+	refresh := func() {
+		if err := b.Refresh(f.Context(), start.AddDate(0, 0, 1)); err != nil {
+			f.Fatal(err)
 		}
-		refresh()
-		f.expectIDs(b, filter, "suspense:21")
-		f.exec("UPDATE payments SET state = 'ABORTED' WHERE instance_key = 11")
-		refresh()
-		f.expectIDs(b, filter, "suspense:10", "suspense:21")
-		f.exec("UPDATE payments SET state = 'COMMITTED' WHERE instance_key = 11")
-		f.expectIDs(b, filter, "suspense:21")
-	})
+	}
+	refresh()
+	f.expectIDs(b, filter, "suspense:21")
+	f.exec("UPDATE payments SET state = 'ABORTED' WHERE instance_key = 11")
+	refresh()
+	f.expectIDs(b, filter, "suspense:10", "suspense:21")
+	f.exec("UPDATE payments SET state = 'COMMITTED' WHERE instance_key = 11")
+	f.expectIDs(b, filter, "suspense:21")
 }
 
 func TestASourceThatCannotBeReadIsNamed(t *testing.T) {
@@ -180,40 +187,38 @@ func TestASourceThatCannotBeReadIsNamed(t *testing.T) {
 	}
 }
 
-func TestAllNodesTogetherAnnounceAnItemOnce(t *testing.T) {
-	onEachStore(t, func(f filled) {
-		f.fill(1000, 1000)
-		var sent []string
-		var outage error
-		channel := Webhook(func(_ context.Context, _, _, _ string, notice any) error {
-			if outage == nil {
-				sent = append(sent, fmt.Sprint(notice))
-			}
-			return outage
-		}, "")
-		// Each run is that of another node, or of one that has restarted.
-		expectAt := func(after time.Duration, want ...string) {
-			f.Helper()
-			sent = nil
-			for range 2 {
-				n := Notifier{Board: f.board(), Sent: ops.NewWorkNotices(f.store), Channels: []Channel{channel}, Link: "L", OverdueAfter: 4 * time.Hour}
-				if err := n.Run(f.Context(), start.Add(after)); err != nil && !errors.Is(err, outage) {
-					f.Fatal(err)
-				}
-			}
-			if !slices.Equal(sent, want) {
-				f.Errorf("after %v the notices are %q, want %q", after, sent, want)
+func allNodesTogetherAnnounceAnItemOnce(t *testing.T, f filled) {
+	f.fill(1000, 1000)
+	var sent []string
+	var outage error
+	channel := Webhook(func(_ context.Context, _, _, _ string, notice any) error {
+		if outage == nil {
+			sent = append(sent, fmt.Sprint(notice))
+		}
+		return outage
+	}, "")
+	// Each run is that of another node, or of one that has restarted.
+	expectAt := func(after time.Duration, want ...string) {
+		f.Helper()
+		sent = nil
+		for range 2 {
+			n := Notifier{Board: f.board(), Sent: ops.NewWorkNotices(f.store), Channels: []Channel{channel}, Link: "L", OverdueAfter: 4 * time.Hour}
+			if err := n.Run(f.Context(), start.Add(after)); err != nil && !errors.Is(err, outage) {
+				f.Fatal(err)
 			}
 		}
-		outage = errors.New("the receiver is down")
-		expectAt(time.Hour)
-		outage = nil
-		expectAt(time.Hour+noticeLease, "{map[doubts:500 suspense:500] map[] L}")
-		expectAt(3 * time.Hour)
-		f.exec("UPDATE payments SET state = 'IN_DOUBT', reason = '' WHERE instance_key = 1") // It is new, although it has started long ago.
-		expectAt(3*time.Hour, "{map[doubts:1] map[] L}")
-		expectAt(5*time.Hour, "{map[] map[doubts:501 suspense:499] L}")
-	})
+		if !slices.Equal(sent, want) {
+			f.Errorf("after %v the notices are %q, want %q", after, sent, want)
+		}
+	}
+	outage = errors.New("the receiver is down")
+	expectAt(time.Hour)
+	outage = nil
+	expectAt(time.Hour+noticeLease, "{map[doubts:500 suspense:500] map[] L}")
+	expectAt(3 * time.Hour)
+	f.exec("UPDATE payments SET state = 'IN_DOUBT', reason = '' WHERE instance_key = 1") // It is new, although it has started long ago.
+	expectAt(3*time.Hour, "{map[doubts:1] map[] L}")
+	expectAt(5*time.Hour, "{map[] map[doubts:501 suspense:499] L}")
 }
 
 // BenchmarkFirstPage reads 50 of 10,000 open items, which are the newest payments. A node refreshes its list once a minute.
