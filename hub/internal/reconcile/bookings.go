@@ -25,6 +25,8 @@ type bookings struct {
 	amounts map[string]int64
 	// ofRows has the latest of these bookings, by row.
 	ofRows map[string]ops.Booking
+	// breaks has the break of the latest one, with the keys of amounts.
+	breaks map[string]string
 	rules  []ops.Booking
 	// reversals counts the reversed bookings, with the keys of amounts. formerMatches has the payments of the reversed matches, by day.
 	reversals     map[string]int
@@ -33,7 +35,7 @@ type bookings struct {
 
 func indexBookings(all []ops.Booking) bookings {
 	x := bookings{links: map[string]ops.Booking{}, amounts: map[string]int64{}, ofRows: map[string]ops.Booking{}}
-	x.reversals, x.formerMatches = map[string]int{}, map[string][]string{}
+	x.reversals, x.formerMatches, x.breaks = map[string]int{}, map[string][]string{}, map[string]string{}
 	for _, b := range all {
 		if b.ReversedAt != 0 {
 			x.reversals[differenceOf(b.Booking)]++
@@ -47,6 +49,7 @@ func indexBookings(all []ops.Booking) bookings {
 			continue
 		}
 		x.amounts[differenceOf(b.Booking)] += signedMinor(b.Amount.Value, b.Amount.Currency)
+		x.breaks[differenceOf(b.Booking)] = b.Break
 		if b.Row != "" {
 			x.ofRows[b.Row] = b
 		}

@@ -64,6 +64,13 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 	if left.isInTransit && !v.inFlight && r.current != nil && p.Today && p.Transit.Place != "" {
 		v.atCutoff, v.uncovered = covers(r.current, p), !covers(r.current, p)
 	}
+	if stale := r.staleBooking(g, p, left); stale != "" && !v.inFlight {
+		detail := "the difference that the break " + stale + " has booked is gone: undo that with payhub break reverse"
+		f := r.statementFinding(g, p, s, ops.BreakDuplicate, detail)
+		f.Item, f.subject = nil, f.subject+" booked by "+stale
+		v.findings = append(v.findings, f)
+		return
+	}
 	if left.agrees() {
 		return
 	}
@@ -73,6 +80,20 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 		f.Item, f.Compensable, f.subject = nil, false, f.subject+" in flight"
 	}
 	v.findings = append(v.findings, f)
+}
+
+// staleBooking returns the break whose booking the payment has made wrong since, so that the journal has that money twice; or "".
+func (r *rules) staleBooking(g *group, p *payment, left remainder) string {
+	if r.isWrittenOff(p) && p.Transit.NeverCame != 0 {
+		return r.bookings.breaks[p.Key]
+	}
+	for _, l := range g.lines {
+		isBookedInFull := l.Amount.Minor != 0 && r.bookings.amounts[l.ID] == l.Amount.Minor
+		if isBookedInFull && (left.isMissing || left.isInTransit) && p.isMovedBy(l) {
+			return r.bookings.breaks[l.ID]
+		}
+	}
+	return ""
 }
 
 // nameDifference returns the kind and the detail of the break of a payment that does not agree with its rows.

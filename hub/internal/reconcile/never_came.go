@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"context"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -54,6 +55,21 @@ func (r *run) loadNeverCame(ctx context.Context) error {
 	}
 	r.neverCame = found
 	return nil
+}
+
+// compareWrittenOff compares each payment again, whatever its day, that is both written off and corrected.
+func (r *run) compareWrittenOff(ctx context.Context) error {
+	var keys []string
+	for key, minor := range r.neverCame.amounts {
+		if minor != 0 && r.bookings.amounts[key] != 0 {
+			keys = append(keys, key)
+		}
+	}
+	return r.lookUp(ctx, keys, func(t *ops.PaymentRecord, p payment) {
+		if slices.Contains(keys, p.Key) {
+			r.addPayment(t, p, true)
+		}
+	})
 }
 
 // firstCredit returns the key of the payment whose money a correction has moved; "" if the store no longer has it.
