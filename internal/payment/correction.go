@@ -151,6 +151,10 @@ func AccountLeg(at Place, role Role, account string) Leg {
 func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	drawn := p.Leg(r.Leg)
 	from, to, kind := AccountLeg(drawn.Place, drawn.Role, drawn.Account), other, KindCorrection
+	// A recovery keeps the debtor, so that undoing it can name that again. Money that goes back to the debtor is not collected again.
+	if drawn.Role == RoleReceivable && (drawn.IsReceivable() || other.Account != drawn.Debtor) {
+		from.Debtor, from.DivertedFrom = drawn.Debtor, drawn.DivertedFrom
+	}
 	if drawn.IsReceivable() {
 		from, to, kind = other, from, KindRecovery
 	}

@@ -75,7 +75,7 @@ func applyReceivables(p *Payment, legs []string) {
 
 // awaitsCollection reports whether the settlement still collects a receivable from its debtor.
 func awaitsCollection(p *Payment) bool {
-	hasDebtor := func(l Leg) bool { return l.Debtor != "" }
+	hasDebtor := func(l Leg) bool { return l.IsReceivable() && l.Debtor != "" }
 	return !p.Remainder.CollectionEnded && slices.ContainsFunc(p.Legs, hasDebtor) && p.allLegs(LegDone)
 }
 

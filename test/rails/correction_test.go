@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -160,7 +161,7 @@ func TestAReversalOfSpentMoneyTakesWhatIsThereAndListsTheRest(t *testing.T) {
 		h.expectRejected(reversal, "recover", `,"account":"green-1","amount":"31"`, "only 30.00 USD left")
 		h.expectRejected(reversal, "recover", `,"account":"green-suspense"`, "other payments")
 		h.expectRejected(reversal, "correct", `,"leg":"payer","account":"green-1"`, "only a credit")
-		h.approved(reversal, "recover", `,"account":"green-1","amount":"10"`)
+		recovery := h.approved(reversal, "recover", `,"account":"green-1","amount":"10"`)
 		writeOff := h.approved(reversal, "write-off", "")
 		h.expectMoney(deposit, "")
 		h.expectJournal(map[string]int{"rail:acme": 0, "receivables": 0, "write-offs": 20, "customers": -20})
@@ -170,8 +171,13 @@ func TestAReversalOfSpentMoneyTakesWhatIsThereAndListsTheRest(t *testing.T) {
 		h.expectBooks("green-1 1020.00, green-shop 5.00")
 
 		h.approved(writeOff, "correct", `,"to":"source"`)
-		h.expectMoney(deposit, "owes 20.00")
-		h.expectJournal(map[string]int{"receivables": 20, "write-offs": 0})
+		h.expectRejected(writeOff, "correct", `,"to":"source"`, "nothing is left")
+		time.Sleep(time.Minute)
+		h.expectMoney(deposit, "green-shop owes 15.00")
+		h.expectJournal(map[string]int{"receivables": 15, "write-offs": 0})
+
+		h.approved(recovery, "correct", `,"to":"source"`)
+		h.expectMoney(deposit, "green-shop owes 10.00, green-shop owes 15.00")
 	})
 	withHub(t, "a write-off lapses if the debtor pays meanwhile", setup{}, func(h *hub) {
 		_, reversal := h.spentAndReversed("30")
@@ -232,13 +238,14 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 	withHub(t, "the money never came", setup{}, func(h *hub) {
 		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		never, inPart := h.deposit("green-shop", "100"), h.deposit("green-shop", "50")
-		expectBreaks := func(want int) {
+		expectBreaks := func(want int) []ops.Break {
 			h.t.Helper()
 			time.Sleep(5 * time.Second)
 			got := h.Reconcile("greenbank", "id,amount,currency\n"+inPart+",40,USD\n", "--rail", "acme")
 			if len(got.Breaks) != want {
-				h.t.Errorf("the breaks are %+v, want %d", got.Breaks, want)
+				h.t.Fatalf("the breaks are %+v, want %d", got.Breaks, want)
 			}
+			return got.Breaks
 		}
 		expectBreaks(2)
 		correction := h.approved(h.approved(never, "correct", `,"to":"suspense"`), "correct", `,"to":"position"`)
@@ -247,8 +254,22 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 		h.expectSends(0)
 		expectBreaks(0)
 		h.expectJournal(map[string]int{"rail:acme": 40, "customers": -40})
+		h.reverseDeposit(never, "BACK-1", "100")
+		h.reverseDeposit(never, "BACK-1", "100") // Not even an operator's confirmation takes the money off the rail twice.
+		h.expectAt("/api/v1/inbox?open=true", correction+" says that this money never came")
+		h.expectAt("/api/v1/receivables", `"items":[]`)
 		h.approved(correction, "correct", `,"to":"source"`)
-		expectBreaks(1)
+		missing := expectBreaks(1)[0].Fingerprint
+
+		h.expectAt("/api/v1/work/items?kind=breaks", `"id":"correct:position"`)
+		var booking struct{ Action struct{ ID string } }
+		h.Ask(http.MethodPost, "/api/v1/breaks/book", `{"reason":"r","as":"write-off","ids":["`+missing+`"]}`, asJSON).JSON(h.t, &booking)
+		h.approveAction(booking.Action.ID, "DONE")
+		expectBreaks(0)
+		h.approved(h.whereabouts(never).Held[0].TransactionID, "correct", `,"to":"position"`)
+		if got := expectBreaks(1); len(got) > 0 && !strings.Contains(got[0].Detail, missing+" has booked is gone") {
+			h.t.Errorf("the write-off is not named in %+v", got)
+		}
 	})
 }
 

@@ -40,6 +40,10 @@ func breakItem(c ops.BreakCase) Item {
 	}
 	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
 	ids := []string{c.ID}
+	if b.Kind == ops.BreakMissingInStatement && b.InstanceKey != 0 { // The next run then clears the break.
+		const label = "Take the money back, because it never came"
+		item.propose(post("correct:position", label, Body{"to": "position"}, "/api/v1/transfers/{id}/correct", decimal(b.InstanceKey)))
+	}
 	if b.Item != nil {
 		for _, as := range b.Item.Bookings {
 			label := cmp.Or(bookingLabels[as], "Book it: "+string(as))

@@ -83,7 +83,9 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 		return d, action.Conflict(hintWhereabouts, "the payment has no such leg")
 	}
 	if r.Amount == "" {
-		d.amount, err = d.book.Left(ctx, d.leg)
+		if d.amount, err = d.book.Left(ctx, d.leg); err == nil && !d.amount.IsPositive() {
+			err = action.Conflict(hintWhereabouts, "nothing is left of the leg %s", d.leg.ID)
+		}
 		return d, err
 	}
 	if d.amount, err = money.Parse(r.Amount, string(d.leg.Amount.Currency)); err != nil || !d.amount.IsPositive() {
@@ -176,6 +178,9 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	e := action.Describe("%s goes from %s to %s, as a separate payment", d.amount, debit.words, credit.words)
 	if d.leg.IsReceivable() {
 		e = action.Describe("%s of the receivable is charged to %s, as a separate payment", d.amount, debit.words)
+	}
+	if d.leg.Role == payment.RoleReceivable && !d.leg.IsReceivable() {
+		e = action.Describe("%s is owed as a receivable again, and goes back to %s, as a separate payment", d.amount, credit.words)
 	}
 	e.Move(debit.party, credit.party, d.amount)
 	if d.byHand {

@@ -16,6 +16,15 @@ type search struct {
 	// found has a book for each holding that must be reserved.
 	found    []*Book
 	holdings []payment.Holding
+	// atPosition is a correction that has given some of the money back to the rail's position.
+	atPosition string
+}
+
+// neverCameError means that a reversal needs money which a correction has taken off the rail's position already.
+type neverCameError struct{ correction string }
+
+func (e neverCameError) Error() string {
+	return "the correction " + e.correction + " says that this money never came. Undo that, and report the reversal again"
 }
 
 // reserveFollowing reserves a reversal whose money corrections have moved, or that exceeds what refunds have left. It reserves nothing
@@ -48,6 +57,9 @@ func reserveFollowing(ctx context.Context, b *Book, r payment.Return, wanted pay
 		return planned, false, err
 	}
 	shortfalls = slices.DeleteFunc(append(shortfalls, beyond), func(a money.Amount) bool { return !a.IsPositive() })
+	if len(shortfalls) > 0 && s.atPosition != "" {
+		return planned, false, neverCameError{s.atPosition}
+	}
 	if len(shortfalls) > 0 && !r.Confirmed {
 		return planned, false, nil
 	}
@@ -103,6 +115,9 @@ func (s *search) take(ctx context.Context, service *Service, p *payment.Payment,
 	if own := min(minor, payment.Left(held, drawsOf(states)).Minor); own > 0 && payment.IsHolding(b.Original, held) {
 		s.found, s.holdings = append(s.found, b), append(s.holdings, payment.HoldingOf(b.Original, held, own))
 		minor -= own
+	}
+	if held.Role == payment.RolePosition && payment.Left(held, drawsOf(states)).IsPositive() {
+		s.atPosition = b.Original.Terms.TransactionID
 	}
 	return s.passedOn(ctx, b, states, held.ID, minor)
 }

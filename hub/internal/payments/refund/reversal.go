@@ -105,7 +105,11 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string, 
 			return wanted, payment.Booking{}, errors.New("a refund that waits for its rail must be cancelled first")
 		}
 		if follows && rejection.Code == contract.CodeLimitExceeded {
-			if followed, found, err := reserveFollowing(ctx, b, r, wanted, refunds); found || err != nil {
+			followed, found, err := reserveFollowing(ctx, b, r, wanted, refunds)
+			if errors.As(err, new(neverCameError)) {
+				return wanted, payment.OpenReturn("%v", err), nil
+			}
+			if found || err != nil {
 				return followed, payment.Booking{}, err
 			}
 		}

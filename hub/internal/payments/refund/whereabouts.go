@@ -86,6 +86,7 @@ func (w *Whereabouts) addParts(p *payment.Payment, draws []payment.Refund) {
 		case l.IsReceivable():
 			part.Account = l.Debtor
 			w.Owed = append(w.Owed, part)
+		case p.Terms.Kind == payment.KindCorrection && p.Leg(payment.PayerLeg).IsReceivable(): // A recovered amount has gone back.
 		case payment.IsHolding(p, l):
 			w.Held = append(w.Held, part)
 		}
