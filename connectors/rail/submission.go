@@ -2,6 +2,7 @@ package rail
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -37,6 +38,8 @@ type SubmissionRules struct {
 	Manual bool
 	// StoresFile has payhub store what [FileExchanger.WriteFile] returns for the first copy, and pass it as [Submission.File] with each copy.
 	StoresFile bool
+	// NoFiles is true if the rail is a [FileExchanger], but this provider has no files. payhub then calls neither method.
+	NoFiles bool
 }
 
 // Validate returns an error if payhub cannot follow the rules.
@@ -61,6 +64,8 @@ type Submission struct {
 	File *File
 	// Unstored is true if an earlier release has sent a copy, and has stored no file. Write the file as that release did.
 	Unstored bool
+	// ProviderReference is set only in a query. It is the first one of at most 128 bytes that a result has given the whole submission.
+	ProviderReference string
 }
 
 // Total returns the sum of the members' amounts.
@@ -104,10 +109,13 @@ const MaxFileSize = 32 << 20
 type FileExchanger interface {
 	// WriteFile returns the same bytes for the same submission, unless the rail sets [SubmissionRules.StoresFile].
 	WriteFile(s Submission) (File, error)
-	// ReadFile does no I/O. payhub keeps and shows a file that gives an error, or that fits no submission. Operators read the error.
-	// It leaves out what is no news about a payout, such as a statement's rows for charges.
+	// ReadFile depends only on the file. payhub keeps and shows a file that gives an error, or that fits no submission. Operators read
+	// the error. It leaves out what is no news about a payout, such as a statement's rows for charges.
 	ReadFile(file File) ([]Response, error)
 }
+
+// ErrReaderUnavailable is wrapped by an error of [FileExchanger.ReadFile] that says nothing about the file. payhub then changes nothing.
+var ErrReaderUnavailable = errors.New("the rail cannot read files now")
 
 // Response is what a file says about one submission.
 type Response struct {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
@@ -43,6 +44,8 @@ func SubmissionError(err error) error {
 		return action.Conflict("see payhub submission show", "%v", err)
 	case errors.Is(err, submission.ErrNotFound), errors.Is(err, submission.ErrNoSubmissions):
 		return action.NotFound("see payhub submission list", "%v", err)
+	case errors.Is(err, rail.ErrReaderUnavailable):
+		return action.Unavailable("upload the file again when the rail's adapter responds", "%v", err)
 	}
 	return err
 }
@@ -71,6 +74,9 @@ func (k *Kinds) onQueue(write queueWrite) action.RunFunc {
 		err := write(ctx, queue, a, *t.Submission)
 		if changed, ok := errors.AsType[*submission.EffectChangedError](err); ok {
 			return action.Failed("%v", changed), nil
+		}
+		if errors.Is(err, rail.ErrReaderUnavailable) {
+			err = action.Retry(err)
 		}
 		return action.Succeeded("%s", t.Submission.Effect), err
 	}

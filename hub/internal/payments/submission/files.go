@@ -24,6 +24,12 @@ const MessageResponse = "rail.response"
 // ErrNoFiles means that a rail's submissions are requests, and not files.
 var ErrNoFiles = errors.New("the rail exchanges no files")
 
+// exchanger returns the rail, and whether it exchanges files.
+func (q *Queue) exchanger(can rail.Capabilities) (rail.FileExchanger, bool) {
+	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
+	return exchanger, exchanges && !can.Submissions.NoFiles
+}
+
 // applyFile handles a file by itself.
 func (q *Queue) applyFile(ctx context.Context, file rail.File, h *handling) error {
 	if err := q.readFile(ctx, file, h); err != nil {
@@ -34,11 +40,18 @@ func (q *Queue) applyFile(ctx context.Context, file rail.File, h *handling) erro
 
 // readFile handles the responses of a file.
 func (q *Queue) readFile(ctx context.Context, file rail.File, h *handling) error {
-	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
+	can, err := q.capabilities(ctx)
+	if err != nil {
+		return err
+	}
+	exchanger, exchanges := q.exchanger(can)
 	if !exchanges {
 		return ErrNoFiles
 	}
 	responses, err := parse(exchanger, file)
+	if errors.Is(err, rail.ErrReaderUnavailable) {
+		return err
+	}
 	if err != nil {
 		h.complain("it cannot be read: %s", shorten(err.Error()))
 		return q.contestOpen(ctx, q.on.Now(), h)

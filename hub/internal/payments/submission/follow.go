@@ -59,7 +59,7 @@ func (q *Queue) Run(ctx context.Context) {
 	if q.files != nil {
 		running.Go(func() { q.pollMailbox(ctx, cmp.Or(can.PollEvery, time.Minute)) })
 	}
-	if _, exchanges := q.on.Rail.(rail.FileExchanger); exchanges {
+	if _, exchanges := q.exchanger(can); exchanges {
 		running.Go(func() { q.watchHeldDebits(ctx, can.Submissions.Calendar) })
 	}
 	for seen := 0; ; {

@@ -25,13 +25,13 @@ func (q *Queue) Seal(ctx context.Context, id, by, action string) error {
 // Download returns the file of a submission. That counts as a copy, because the operator can hand it to the provider. mayHave
 // reports whether the provider may have a copy already.
 func (q *Queue) Download(ctx context.Context, id, by string) (file rail.File, mayHave bool, err error) {
-	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
-	if !exchanges {
-		return file, false, ErrNoFiles
-	}
 	can, err := q.capabilities(ctx)
 	if err != nil {
 		return file, false, err
+	}
+	exchanger, exchanges := q.exchanger(can)
+	if !exchanges {
+		return file, false, ErrNoFiles
 	}
 	_, err = q.update(ctx, id, func(s *state) (*event, error) {
 		switch {

@@ -183,9 +183,14 @@ func receiptOf(s *state, r rail.Response, can rail.Capabilities, now time.Time) 
 	if expected := r.Result.ExpectedBy; expected.After(now) && !r.Duplicate {
 		e.ExpectedBy = earliest(expected, s.sealed.At.Add(rail.MaxExpectation))
 	}
+	const maxReference = 128
+	if reference := r.Result.ProviderReference; s.providerReference == "" && !r.Duplicate && len(reference) <= maxReference {
+		e.ProviderReference = reference
+	}
 	switch {
 	case !s.received, e.ExpectedBy.After(now) && e.ExpectedBy.Sub(s.expectedBy) >= minPostponement:
 		e.Until = deadline(can, latest(now, e.ExpectedBy))
+	case e.ProviderReference != "":
 	case !r.Duplicate || s.copies > 1:
 		return nil
 	}

@@ -124,7 +124,9 @@ func (f *follower) query(ctx context.Context, s *state) (next time.Time, err err
 	f.nextQuery = now.Add(min(max(cmp.Or(f.can.PollEvery, 5*time.Second), age/10), maxBackoff))
 	request, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	result := f.on.Rail.(rail.Submitter).QuerySubmission(request, describe(s, f.members))
+	described := describe(s, f.members)
+	described.ProviderReference = s.providerReference
+	result := f.on.Rail.(rail.Submitter).QuerySubmission(request, described)
 	if err = f.respond(ctx, result); err == nil {
 		f.queried = result.Result.State
 	}
@@ -137,8 +139,10 @@ func (f *follower) mayQuery(s *state) bool {
 
 // respond takes the result of a request. A poll repeats most outcomes, so each is applied once.
 func (f *follower) respond(ctx context.Context, result rail.SubmissionResult) error {
-	seen := digest(fmt.Append(nil, result.Result.State, result.Duplicate, result.Result.ExpectedBy.Unix(), fingerprints(result.Members)))
-	if seen == f.lastResult && result.Result.State != rail.Rejected {
+	whole := result.Result
+	members := fingerprints(result.Members)
+	seen := digest(fmt.Append(nil, whole.State, whole.ProviderReference, result.Duplicate, whole.ExpectedBy.Unix(), members))
+	if seen == f.lastResult && whole.State != rail.Rejected {
 		return nil
 	}
 	var h handling

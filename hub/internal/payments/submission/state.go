@@ -71,6 +71,8 @@ type event struct {
 	Refusal *refusal    `json:"refusal,omitempty"`
 	Debit   *debit      `json:"debit,omitempty"`
 	File    *storedFile `json:"storedFile,omitempty"`
+	// ProviderReference is the provider's name for the submission.
+	ProviderReference string `json:"providerReference,omitempty"`
 	// Until is the deadline of the step that the event begins.
 	Until      time.Time `json:"until,omitzero"`
 	ExpectedBy time.Time `json:"expectedBy,omitzero"`
@@ -119,6 +121,8 @@ type transmission struct {
 	expectedBy time.Time
 	// until is when the submission is in doubt without a receipt, or after one without all outcomes.
 	until time.Time
+	// providerReference is that of the first receipt which had one.
+	providerReference string
 }
 
 // state is the fold of a submission's register.
@@ -203,6 +207,7 @@ func (t *transmission) apply(e event, sequence int32) {
 
 func (s *state) receive(e event) {
 	s.received, s.final, s.due, s.inFlight, s.problem = true, true, false, false, ""
+	s.providerReference = cmp.Or(s.providerReference, e.ProviderReference)
 	s.version++
 	if e.Duplicate {
 		s.copies = max(s.copies, 2)

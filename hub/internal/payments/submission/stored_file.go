@@ -32,7 +32,7 @@ type storedFile struct {
 // describeCopy is [describe] with the file, if the rail has it stored. For the first copy, it stores the file and adds it to e.
 func (q *Queue) describeCopy(ctx context.Context, s *state, members []member, can rail.Capabilities, e *event) (rail.Submission, error) {
 	described := describe(s, members)
-	exchanger, exchanges := q.on.Rail.(rail.FileExchanger)
+	exchanger, exchanges := q.exchanger(can)
 	switch {
 	case !exchanges || !can.Submissions.StoresFile:
 		return described, nil
@@ -45,6 +45,9 @@ func (q *Queue) describeCopy(ctx context.Context, s *state, members []member, ca
 		return described, nil
 	}
 	file, unwritable := exchanger.WriteFile(described)
+	if isDownload := e.By != ""; unwritable != nil && isDownload { // A second attempt may succeed, and its file would not be stored.
+		return described, Conflict("the file cannot be written: " + unwritable.Error())
+	}
 	if unwritable != nil { // The rail meets the same error when it gets the submission, and says what follows from it.
 		return described, nil
 	}

@@ -115,7 +115,7 @@ func (q *Queue) summarize(ctx context.Context, s *state, can rail.Capabilities) 
 		Batch: s.group.Batch, Former: s.group.Former, OpenedAt: s.events[0].at.UTC(), Copies: s.copies,
 		Manual: can.Submissions.Manual, Decisions: s.decisions(),
 	}
-	_, sum.HasFile = q.on.Rail.(rail.FileExchanger)
+	_, sum.HasFile = q.exchanger(can)
 	if s.file != nil {
 		sum.FileName, sum.Checksums = s.file.Name, s.file.Checksums
 	}
