@@ -99,7 +99,7 @@ paths:
         default: {description: payhub repeats the request.}
   /submissions/{id}:
     parameters:
-      - {name: id, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9]{1,35}$"}}
+      - {$ref: "#/components/parameters/SubmissionId"}
     put:
       operationId: submit
       summary: Send a set of payouts
@@ -124,6 +124,59 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/SubmissionResult"}
         default: {description: The outcome is unknown.}
+  /submissions/{id}/query:
+    post:
+      operationId: querySubmissionWithMembers
+      summary: Query a submission, given all that payhub has of it
+      description: payhub calls this in place of the GET if submissions has queryWithMembers. It moves no money.
+      parameters:
+        - {$ref: "#/components/parameters/SubmissionId"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Submission"}
+      responses:
+        "200": {$ref: "#/components/responses/SubmissionResult"}
+        default: {description: The outcome is unknown.}
+  /submissions/{id}/file:
+    post:
+      operationId: writeFile
+      summary: Write the file of a submission
+      description: payhub calls this only if submissions has files, and stores the file for every copy. It sends nothing to the provider.
+      parameters:
+        - {$ref: "#/components/parameters/SubmissionId"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Submission"}
+      responses:
+        "200":
+          description: The file, in a response of at most 16 MiB. Its name has at most 128 letters, digits, dots, hyphens and underscores.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/File"}
+        default: {description: The submission is neither sent nor downloaded.}
+  /responses:
+    post:
+      operationId: readFile
+      summary: Read a provider's file that an operator has uploaded
+      description: >-
+        payhub calls this only if submissions has files, and several times for one upload. It has no effect, and gives the same
+        response for the same file.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/File"}
+      responses:
+        "200":
+          description: What the file says.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Reading"}
+        default: {description: Nothing is applied.}
   /quotes:
     post:
       operationId: quoteCharge
@@ -250,6 +303,7 @@ paths:
         default: {description: Repeat the request.}
 components:
   parameters:
+    SubmissionId: {name: id, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9]{1,35}$"}}
     Kind: {name: Payhub-Operation-Kind, in: header, required: true, schema: {$ref: "#/components/schemas/Kind"}}
     ShortReference: {name: Payhub-Short-Reference, in: header, schema: {$ref: "#/components/schemas/ShortReference"}}
     ProviderReference:
@@ -282,6 +336,40 @@ components:
         cutOffs: {type: array, items: {type: string}, description: "The times at which payhub seals what has gathered, such as 15:00."}
         weekend: {type: array, items: {type: string, enum: [monday, tuesday, wednesday, thursday, friday, saturday, sunday]}}
         holidays: {type: array, items: {type: string, format: date}}
+        files: {type: boolean, description: "The adapter serves POST /submissions/{id}/file and POST /responses."}
+        manual: {type: boolean, description: "With files: operators carry them, and payhub neither sends nor queries a submission."}
+        queryWithMembers: {type: boolean, description: "The adapter serves POST /submissions/{id}/query."}
+    File:
+      type: object
+      required: [name, content]
+      properties:
+        name: {type: string}
+        mediaType: {type: string}
+        content: {type: string, description: The bytes in base64.}
+    Reading:
+      type: object
+      description: It has results, movements or unreadable. If any part is invalid, payhub takes the whole file as unreadable.
+      properties:
+        unreadable: {type: string, description: "Why the file or a part of it cannot be read, without personal data."}
+        results:
+          type: array
+          items:
+            type: object
+            description: With submission it is a SubmissionResult. Without, it has only members. Each member has a state.
+            properties:
+              submission: {type: string, description: The id.}
+              state: {type: string, enum: [done, rejected, pending, mismatch]}
+              members: {type: array, items: {$ref: "#/components/schemas/Push"}}
+        movements:
+          type: array
+          description: The entries of a statement. They complete and return payouts by payhub's reference.
+          items:
+            allOf:
+              - {$ref: "#/components/schemas/Movement"}
+              - type: object
+                properties:
+                  submission: {type: string, description: "In place of reference: the id of a submission that is debited as one sum."}
+                  payee: {type: string, description: The account that a debit has paid.}
     Submission:
       type: object
       required: [sealedAt, executionDate, count, total, members]
@@ -290,6 +378,8 @@ components:
         executionDate: {type: string, format: date}
         count: {type: integer}
         total: {$ref: "#/components/schemas/Amount"}
+        file: {$ref: "#/components/schemas/File", description: "In a PUT, with files: the stored file. Send it as it is."}
+        providerReference: {type: string, description: "In a query: the first one that a result has given the whole submission."}
         members:
           type: array
           items:

@@ -18,13 +18,24 @@ import (
 
 // statementPage is the contract's Statement.
 type statementPage struct {
-	Movements []struct {
-		Kind                                   rail.MovementKind
-		Reference, ProviderReference, Original scalar.Text
-		Amount                                 decimal
-	}
+	Movements        []movement
 	Opening, Closing *decimal
 	Next             scalar.Text
+}
+
+// movement is the contract's Movement.
+type movement struct {
+	Kind                                   rail.MovementKind
+	Reference, ProviderReference, Original scalar.Text
+	Amount                                 decimal
+}
+
+func (m movement) parse() (rail.Movement, error) {
+	amount, err := m.Amount.parse()
+	return rail.Movement{
+		Kind: m.Kind, Reference: rail.ExpandReference(string(m.Reference)), ProviderReference: string(m.ProviderReference),
+		Original: rail.ExpandReference(string(m.Original)), Amount: amount,
+	}, err
 }
 
 // Statement implements rail.StatementReader.
@@ -71,14 +82,11 @@ func (p statementPage) addTo(all *rail.Statement) error {
 		return errors.New("the response has no list of movements")
 	}
 	for _, m := range p.Movements {
-		amount, err := m.Amount.parse()
+		parsed, err := m.parse()
 		if err != nil {
 			return fmt.Errorf("movement %d: %w", len(all.Movements)+1, err)
 		}
-		all.Movements = append(all.Movements, rail.Movement{
-			Kind: m.Kind, Reference: rail.ExpandReference(string(m.Reference)), ProviderReference: string(m.ProviderReference),
-			Original: rail.ExpandReference(string(m.Original)), Amount: amount,
-		})
+		all.Movements = append(all.Movements, parsed)
 	}
 	opening, openingErr := p.Opening.parse()
 	closing, closingErr := p.Closing.parse()
