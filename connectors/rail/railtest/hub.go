@@ -21,6 +21,8 @@ import (
 type Hub struct {
 	// Address is the URL at which the provider reaches the Hub.
 	Address string
+	// Carry plays an operator. It takes the file of a submission to the provider, and returns the provider's results and statements.
+	Carry func(ctx context.Context, submission rail.File) (responses []rail.File, err error)
 
 	mu       sync.Mutex
 	inboxes  map[string]*inbox

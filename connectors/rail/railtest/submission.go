@@ -1,7 +1,6 @@
 package railtest
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -15,10 +14,18 @@ import (
 )
 
 var submissionRules = []rule{
-	{"a submission gives each member its outcome", "list each member that is not paid, by its reference or short reference", membersEnd},
+	{
+		"a submission gives each member its outcome",
+		"list each member that is not paid by its reference or short reference, and never return none without the provider's reference",
+		membersEnd,
+	},
 	{"a submission that was never sent is not known", "return none or an error, and never a refusal", submissionNeverSent},
 	{"a submission's copy is dropped", "return duplicate or the first copy's result, or do not declare dropsDuplicates", copyDropped},
 	{"a submission has one file", "write the same bytes for the same submission, and reject a file that is no response", sameFile},
+	{
+		"the files about a submission give each member its outcome",
+		"name each member by its reference or short reference, and list money that has left the account as negative", filesGiveOutcomes,
+	},
 }
 
 // submitter returns the rail, or why a check of submissions does not apply or has failed.
@@ -87,6 +94,9 @@ func settleSubmission(ctx context.Context, to rail.Submitter, s rail.Submission,
 			return nil, fmt.Errorf("a member has no outcome at the timeout, and the submission is %s", describe(last.Result))
 		case <-time.After(pollEvery):
 		}
+		if !last.Duplicate {
+			s.ProviderReference = cmp.Or(s.ProviderReference, last.Result.ProviderReference)
+		}
 		last = to.QuerySubmission(ctx, s)
 	}
 }
@@ -97,7 +107,23 @@ func membersEnd(ctx context.Context, t trial) error {
 		return err
 	}
 	s := newSubmission(t, t.Paid, t.Rejected)
-	outcomes, err := settleSubmission(ctx, to, s, to.Submit(ctx, s))
+	sent, err := withStoredFile(t, s)
+	if err != nil {
+		return err
+	}
+	outcomes, err := settleSubmission(ctx, to, s, to.Submit(ctx, sent))
+	if err := cmp.Or(err, expectOutcomes(s, outcomes)); err != nil {
+		return err
+	}
+	// After a lost response, payhub queries without the provider's reference.
+	if again := to.QuerySubmission(ctx, s).Result; again.State == rail.None {
+		return errors.New("a query without the provider's reference is none, although the provider has the submission")
+	}
+	return nil
+}
+
+// expectOutcomes takes those of a submission for the parties Paid and Rejected.
+func expectOutcomes(s rail.Submission, outcomes []rail.Result) (err error) {
 	for i, got := range outcomes {
 		err = cmp.Or(err, expect("the member for "+s.Members[i].Party.ID, got, []rail.State{rail.Done, rail.Rejected}[i]))
 	}
@@ -125,11 +151,15 @@ func copyDropped(ctx context.Context, t trial) error {
 		return skip("the provider does not drop duplicates, so payhub repeats no submission")
 	}
 	s := newSubmission(t, t.Paid)
-	first, err := settleSubmission(ctx, to, s, to.Submit(ctx, s))
+	sent, err := withStoredFile(t, s)
 	if err != nil {
 		return err
 	}
-	second, err := settleSubmission(ctx, to, s, to.Submit(ctx, s))
+	first, err := settleSubmission(ctx, to, s, to.Submit(ctx, sent))
+	if err != nil {
+		return err
+	}
+	second, err := settleSubmission(ctx, to, s, to.Submit(ctx, sent))
 	if err == nil && first[0].ProviderReference != second[0].ProviderReference {
 		return fmt.Errorf("one member has the two receipts %s and %s", first[0].ProviderReference, second[0].ProviderReference)
 	}
@@ -137,27 +167,4 @@ func copyDropped(ctx context.Context, t trial) error {
 		return err
 	}
 	return expect("the member of the copy", second[0], rail.Done)
-}
-
-func sameFile(_ context.Context, t trial) error {
-	if _, err := submitter(t); err != nil {
-		return err
-	}
-	exchanger, exchanges := t.Rail.(rail.FileExchanger)
-	if !exchanges {
-		return skip("the rail exchanges no files")
-	}
-	s := newSubmission(t, t.Paid, t.Rejected)
-	first, failed := exchanger.WriteFile(s)
-	second, failedAgain := exchanger.WriteFile(s)
-	if err := cmp.Or(failed, failedAgain); err != nil {
-		return err
-	}
-	if first.Name != second.Name || !bytes.Equal(first.Content, second.Content) {
-		return errors.New("two files of one submission differ")
-	}
-	if _, err := exchanger.ReadFile(rail.File{Name: "noise", Content: []byte("this is no response")}); err == nil {
-		return errors.New("a file that is no response gives no error")
-	}
-	return nil
 }
