@@ -124,6 +124,7 @@ func visitWith(client *http.Client) func(context.Context, string) error {
 type kitHub struct {
 	listen, publicURL, notify, notification string
 	visit                                   bool
+	portals                                 []string
 }
 
 func (k *kitHub) flags(c *cobra.Command) {
@@ -133,6 +134,8 @@ func (k *kitHub) flags(c *cobra.Command) {
 	c.Flags().StringVar(&k.notify, "notify", "", "the adapter's URL for the provider's notification of an incoming payment")
 	c.Flags().StringVar(&k.notification, "notification", "", "file with such a notification in JSON; the adapter must report it to --listen")
 	c.Flags().BoolVar(&k.visit, "visit", false, "play the payer by a GET of each redirectUrl, which a fake provider takes as the payment")
+	c.Flags().StringArrayVar(&k.portals, "portal", nil,
+		"a fake provider's URL that responds to a POST of a submission's file with its results or its statement; may be repeated")
 	c.MarkFlagsRequiredTogether("notify", "notification")
 }
 
@@ -161,6 +164,9 @@ func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop fun
 		return nil, failed("rail test", err.Error(), "choose another address with --listen")
 	}
 	subject.Hub = &railtest.Hub{Address: strings.TrimSuffix(cmp.Or(k.publicURL, "http://"+listener.Addr().String()), "/")}
+	if len(k.portals) > 0 {
+		subject.Hub.Carry = railtest.CarryTo(client, k.portals...)
+	}
 	web := &http.Server{Handler: subject.Hub, ReadHeaderTimeout: 10 * time.Second}
 	go func() { _ = web.Serve(listener) }() // it ends with Close
 	return func() { _ = web.Close() }, nil

@@ -84,12 +84,12 @@ func TestScaffoldedRailsPassTheKit(t *testing.T) {
 					"PROVIDER_SECRET=s", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
 				r := payhub(nil, "rail", "test", adapter, "--timeout", "2m", "--listen", kit,
 					"--notify", adapter+"/provider/payments/s", "--notification", dir+"/notification.json")
-				if r.code != 0 || !strings.Contains(r.out, "0 failed, 15 skipped") { // the fake providers have few optional parts
+				if r.code != 0 || !strings.Contains(r.out, "0 failed, 16 skipped") { // the fake providers have few optional parts
 					t.Errorf("%+v", r)
 				}
 				bank := startAdapter(t, dir, language.Run, "SUBMISSIONS=1")
 				r = payhub(nil, "rail", "test", bank, "--timeout", "2m", "--listen", "", "--run", "submission")
-				if r.code != 0 || !strings.Contains(r.out, "3 passed, 0 failed, 1 skipped") {
+				if r.code != 0 || !strings.Contains(r.out, "3 passed, 0 failed, 2 skipped") {
 					t.Errorf("%+v", r)
 				}
 			})
@@ -127,7 +127,7 @@ func TestTheAirtelExamplePassesTheKit(t *testing.T) {
 		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
 	// It is only polled, is not idempotent and takes no incoming payments.
 	r := payhub(nil, "rail", "test", adapter, "--currency", "ZMW", "--timeout", "2m", "--listen", "")
-	if r.code != 0 || !strings.Contains(r.out, "22 passed, 0 failed, 30 skipped") {
+	if r.code != 0 || !strings.Contains(r.out, "22 passed, 0 failed, 31 skipped") {
 		t.Errorf("%+v", r)
 	}
 }
