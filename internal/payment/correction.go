@@ -153,7 +153,7 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	from, to, kind := AccountLeg(drawn.Place, drawn.Role, drawn.Account), other, KindCorrection
 	// A recovery keeps the debtor, so that undoing it can name that again. Money that goes back to the debtor is not collected again.
 	if drawn.Role == RoleReceivable && (drawn.IsReceivable() || other.Account != drawn.Debtor) {
-		from.Debtor, from.DivertedFrom = drawn.Debtor, drawn.DivertedFrom
+		from.Diversion = drawn.Diversion
 	}
 	if drawn.IsReceivable() {
 		from, to, kind = other, from, KindRecovery

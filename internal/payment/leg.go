@@ -38,15 +38,20 @@ type Leg struct {
 	Checked bool `json:"checked,omitempty"`
 	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
 	Screened string `json:"screened,omitempty"`
-	// DivertedFrom is the further account system that the leg was at before it went to suspense or became a receivable.
-	DivertedFrom string `json:"divertedFrom,omitempty"`
-	// Debtor is the account that owes a receivable, if one does. Its key is one that exports mask.
-	Debtor string `json:"debtorAccountNumber,omitempty"`
+	Diversion
 	// Disbursement is true for a payer that is a loan, and for the credit that would give a returned payout back to that loan.
 	Disbursement bool `json:"disbursement,omitempty"`
 	Provenance
 	// Returns is set in a refund to a payer on a rail.
 	Returns Receipt `json:"returns,omitzero"`
+}
+
+// Diversion says where a leg was before it went to suspense or became a receivable.
+type Diversion struct {
+	// DivertedFrom is the further account system that it was at.
+	DivertedFrom string `json:"divertedFrom,omitempty"`
+	// Debtor is the account that owes a receivable, if one does. Its key is one that exports mask.
+	Debtor string `json:"debtorAccountNumber,omitempty"`
 }
 
 // findLeg returns the leg with an id; nil if there is none.
