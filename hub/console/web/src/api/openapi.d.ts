@@ -38,6 +38,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/work/items": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the open work, oldest first, with the requests that the caller can make now */
+        get: operations["listWorkItems"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/money": {
         parameters: {
             query?: never;
@@ -1616,6 +1633,100 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/transfers/{id}/correct": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Move money that a payment has credited
+         * @description It always needs an approval. Without leg it takes the credit of the payee, and without amount all that is left of it. to is source to undo an assignment, a correction, a recovery or a write-off, and position if the money never came from the rail that reported it.
+         */
+        post: operations["correctTransfer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/transfers/{id}/recover": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Debit an account for a receivable
+         * @description It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed.
+         */
+        post: operations["recoverReceivable"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/transfers/{id}/write-off": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Write off a receivable
+         * @description It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed.
+         */
+        post: operations["writeOffReceivable"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/transfers/{id}/money": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Where a payment's money is now, with every linked payment */
+        get: operations["showWhereabouts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/receivables": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The debits that payments could not make and that are still owed, oldest first */
+        get: operations["listReceivables"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/transfers/{id}/return": {
         parameters: {
             query?: never;
@@ -2423,7 +2534,7 @@ export interface components {
             name?: string;
         };
         /** @enum {string} */
-        Kind: "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key";
+        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key";
         Target: {
             account?: string;
             /** @description assign: the account's holder at the time of the request */
@@ -2650,6 +2761,42 @@ export interface components {
             /** @description the effect of the action */
             effect: string;
             typedEffect?: components["schemas"]["Effect"];
+        };
+        Whereabouts: {
+            /** @description the credits that still have some of the money */
+            held: components["schemas"]["MoneyPart"][];
+            /** @description the receivables */
+            owed: components["schemas"]["MoneyPart"][];
+            /** @description the payments that have drawn on it, or on one of those */
+            linked: {
+                transactionId: string;
+                originalTransactionId: string;
+                kind: string;
+                state: string;
+                tenantId: string;
+                amount: components["schemas"]["Amount"];
+            }[];
+        };
+        MoneyPart: {
+            transactionId: string;
+            leg: string;
+            role: string;
+            tenantId: string;
+            /** @description the holder's or the debtor's */
+            account?: string;
+            amount: components["schemas"]["Amount"];
+        };
+        Receivable: {
+            transactionId: string;
+            processInstanceKey: string;
+            leg: string;
+            tenantId: string;
+            /** @description the debtor's, if an account is known to owe the money */
+            account?: string;
+            amount: components["schemas"]["Amount"];
+            owed: components["schemas"]["Amount"];
+            /** Format: int64 */
+            since: number;
         };
         ActionKind: {
             kind: string;
@@ -3197,7 +3344,7 @@ export interface components {
             batchId?: string;
             /** @description of the file, from 1, when a batch started it */
             batchRow?: number;
-            /** @description transfer, payout, collection, incoming, request, refund, return or assignment */
+            /** @description transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery */
             kind?: string;
             /** @description the key, user or rail that ordered it, such as key:payroll */
             createdBy?: string;
@@ -3599,7 +3746,7 @@ export interface components {
             volumes: components["schemas"]["Volumes"];
         };
         Work: {
-            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused or floatsLow */
+            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements or receivables */
             kind: string;
             count: number;
             oldestAt?: components["schemas"]["Time"];
@@ -3626,7 +3773,7 @@ export interface components {
             steps: string[];
         };
         TransferSummary: {
-            /** @description transfer, payout, collection, incoming, request, refund, return or assignment */
+            /** @description transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery */
             kind: string;
             payerName?: string;
             payeeName?: string;
@@ -4078,6 +4225,7 @@ export interface components {
                 credit?: string;
                 memo: string;
             }[];
+            openWork?: components["schemas"]["SignedWork"];
             openBreaks: number;
             /** @description they add up to the difference of each position */
             openItems?: components["schemas"]["OpenItem"][];
@@ -4141,6 +4289,83 @@ export interface components {
             transactionRequest?: Record<string, unknown>;
             tasks: Record<string, unknown>[];
             variables: Record<string, unknown>[];
+        };
+        WorkList: {
+            items: components["schemas"]["WorkItem"][];
+            next?: string;
+            /** @description the kinds that could not be read, so that their items may be missing */
+            unreadable: string[];
+        };
+        WorkItem: {
+            /** @description the kind, a colon and a name that stays the same while the item is open */
+            id: string;
+            /** @description as in Work */
+            kind: string;
+            /** @description absent if it belongs to no tenant, or to several */
+            tenantId?: string;
+            since?: components["schemas"]["Time"];
+            amounts: components["schemas"]["Amount"][];
+            /** @description what happened, in one English sentence without personal data */
+            summary: string;
+            /** @description A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate. railsPaused: operator or itself. */
+            cause?: string;
+            about: components["schemas"]["WorkSubject"];
+            offers: components["schemas"]["Offer"][];
+            unchecked?: components["schemas"]["UncheckedOffer"][];
+        };
+        WorkSubject: {
+            transactionId?: string;
+            processInstanceKey?: components["schemas"]["Key"];
+            batchId?: string;
+            breakId?: string;
+            inboxKey?: string;
+            actionId?: string;
+            incidentKey?: components["schemas"]["Key"];
+            userTaskKey?: components["schemas"]["Key"];
+            reconciliationId?: string;
+            submissionId?: string;
+            rail?: string;
+            /** @description a further account system */
+            system?: string;
+        };
+        /** @description A request that can be sent as it is, once the inputs, and a reason if it needs one, are added to its body */
+        Offer: {
+            /** @description unique within the item, such as decide:done */
+            id: string;
+            /** @description the kind of action; or approve, refuse, reject-batch, download or complete-task, which start none and have no dry run */
+            kind: string;
+            label: string;
+            /** @enum {string} */
+            method: "POST";
+            path: string;
+            body: {
+                [key: string]: unknown;
+            };
+            /** @description the fields of the body that only the operator knows */
+            inputs: string[];
+            /** @description if false, the body must have no reason */
+            needsReason: boolean;
+            /** @description a second user would have to approve it */
+            approval: boolean;
+            /** @description absent if it depends on the inputs, or if the caller may not see personal data */
+            effect?: string;
+        };
+        /** @description A request that may be possible too, but whose check has failed */
+        UncheckedOffer: {
+            id: string;
+            label: string;
+            error: string;
+        };
+        /** @description The tenant's list of work when the signature was requested */
+        SignedWork: {
+            count: number;
+            /** @description the oldest 1000 */
+            items: {
+                id: string;
+                transactionId?: string;
+            }[];
+            /** @description the kinds that count and items may lack */
+            unreadable?: string[];
         };
     };
     responses: {
@@ -4244,6 +4469,38 @@ export interface operations {
                     "application/json": {
                         items: components["schemas"]["Work"][];
                     };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listWorkItems: {
+        parameters: {
+            query?: {
+                /** @description only what belongs to this tenant */
+                tenant?: string;
+                /** @description only this kind; GET /api/v1/work lists the kinds */
+                kind?: string;
+                /** @description only the item with this id */
+                id?: string;
+                /** @description page size, 1 to 200; default 50 */
+                limit?: number;
+                /** @description the cursor in the previous page's next */
+                after?: components["parameters"]["After"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WorkList"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -7492,6 +7749,179 @@ export interface operations {
         responses: {
             200: components["responses"]["AccountAction"];
             202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    correctTransfer: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "the payer typed another account",
+                 *       "account": "green-1"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                    leg?: string;
+                    amount?: string;
+                    /**
+                     * @default account
+                     * @enum {string}
+                     */
+                    to?: "account" | "suspense" | "position" | "source";
+                    account?: string;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    recoverReceivable: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "the customer pays from another account",
+                 *       "account": "green-1"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                    leg?: string;
+                    amount?: string;
+                    account: string;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    writeOffReceivable: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "the account is closed"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                    leg?: string;
+                    amount?: string;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    showWhereabouts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Whereabouts"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listReceivables: {
+        parameters: {
+            query?: {
+                tenant?: string;
+                /** @description page size, 1 to 1000; default 50 */
+                limit?: components["parameters"]["Limit"];
+                /** @description the cursor in the previous page's next */
+                after?: components["parameters"]["After"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        items: components["schemas"]["Receivable"][];
+                        next?: string;
+                    };
+                };
+            };
             default: components["responses"]["Problem"];
         };
     };
