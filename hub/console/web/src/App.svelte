@@ -22,7 +22,7 @@
 
   let menu = $state(false);
   let open = $state<'keys' | 'settings'>();
-  const work = load(s => payhub.work('', s), c => !!(c.actions || c.incidents), 5000);
+  const work = load(payhub.work, c => !!(c.actions || c.incidents), 5000);
 
   /** The kind of open work that each entry of the menu counts. */
   const counted: Record<string, string> = {

@@ -4,15 +4,10 @@ import type { Work } from './api/types';
 import type { Loaded } from './load.svelte';
 import type { Key } from './texts/index.svelte';
 import Actions from './screens/Actions.svelte';
-import Inbox from './screens/Inbox.svelte';
-import Message from './screens/Message.svelte';
 import Overview from './screens/Overview.svelte';
 import Payment from './screens/Payment.svelte';
 import Payments from './screens/Payments.svelte';
-import Places from './screens/Places.svelte';
 import Search from './screens/Search.svelte';
-import Task from './screens/Task.svelte';
-import Tasks from './screens/Tasks.svelte';
 
 /** What every page is given, beside the parts of its path. */
 export interface Given { work: Loaded<Work[]> }
@@ -36,9 +31,9 @@ export const pages: Page[] = [
   { path: '/payments', title: 'payments', menu: 'operations', shows: Payments },
   { path: '/batches', title: 'batches', menu: 'operations', loads: later('Batches') },
   { path: '/suspense', title: 'suspense', menu: 'operations', loads: later('Suspense') },
-  { path: '/tasks', title: 'tasks', menu: 'operations', shows: Tasks },
-  { path: '/inbox', title: 'inbox', menu: 'operations', shows: Inbox },
-  { path: '/places', title: 'places', menu: 'operations', shows: Places },
+  { path: '/tasks', title: 'tasks', menu: 'operations', loads: later('Tasks') },
+  { path: '/inbox', title: 'inbox', menu: 'operations', loads: later('Inbox') },
+  { path: '/places', title: 'places', menu: 'operations', loads: later('Places') },
   { path: '/actions', title: 'actions', menu: 'operations', shows: Actions },
   { path: '/reconciliations', title: 'reconciliations', menu: 'finance', loads: later('Reconciliations') },
   { path: '/breaks', title: 'breaks', menu: 'finance', loads: later('Breaks') },
@@ -49,16 +44,16 @@ export const pages: Page[] = [
   { path: '/incidents', title: 'incidents', menu: 'platform', loads: later('Incidents') },
   { path: '/workers', title: 'workers', menu: 'platform', loads: later('Workers') },
   { path: '/cluster', title: 'cluster', menu: 'platform', loads: later('Cluster') },
-  { path: '/rails', title: 'places', shows: Places }, // for bookmarks
+  { path: '/rails', title: 'places', loads: later('Places') }, // for bookmarks
   { path: '/payments/:id', title: 'payment', shows: Payment },
   { path: '/batches/:id', title: 'payment.batch', loads: later('Batch') },
-  { path: '/tasks/:id', title: 'task', shows: Task },
+  { path: '/tasks/:id', title: 'task', loads: later('Task') },
   { path: '/reconciliations/:id', title: 'reconciliations', loads: later('Reconciliation') },
   { path: '/breaks/:id', title: 'break', loads: later('Break') },
   { path: '/days/:tenant/:date', title: 'days', loads: later('Day') },
   { path: '/submissions/:tenant/:rail/:id', title: 'submission', loads: later('Submission') },
   { path: '/instances/:id', title: 'instance', loads: later('Instance') },
-  { path: '/inbox/:id', title: 'message', shows: Message },
+  { path: '/inbox/:id', title: 'message', loads: later('Message') },
   { path: '/processes/:id', title: 'process', loads: later('Process') },
   { path: '/decisions/:id', title: 'decision', loads: later('Decision') },
   { path: '/actions/:id', title: 'action', loads: later('Action') },

@@ -4,6 +4,7 @@
   import { post } from '../api/call';
   import { operator } from '../api/operator.svelte';
   import { type Problem, problemOf } from '../api/problem';
+  import { base64 } from '../api/reconciliations';
   import { session } from '../api/session.svelte';
   import type { Action, Preview } from '../api/types';
   import { copy } from '../copy';
@@ -12,7 +13,7 @@
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { to } from '../route.svelte';
-  import { t } from '../texts/index.svelte';
+  import { t, worded } from '../texts/index.svelte';
   import type { Act } from './acts';
   import { once } from './once';
 
@@ -32,16 +33,17 @@
   const body = $derived.by(() => {
     try { return act.body(values); } catch { return undefined; }
   });
-  const complete = $derived(body !== undefined && act.fields.every(f => !f.needed || values[f.name].trim()));
+  const fields = $derived(act.fields.filter(f => f.when?.(values) ?? true));
+  const complete = $derived(body !== undefined && fields.every(f => !f.needed || values[f.name].trim()));
   const checked = $derived(preview && previewed === body ? act.check?.(preview, values) : undefined);
   const ready = $derived(complete && (!act.check || checked?.blocks === false));
-  const why = $derived(['--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]);
+  const why = $derived(act.send ? [] : ['--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]);
   const command = $derived(['payhub', ...act.command(values), ...why]
     .map((w, i) => (i === 0 ? w : quoted(w))).join(' '));
 
   let soon: ReturnType<typeof setTimeout> | undefined;
   $effect(() => {
-    if (act.effect || !complete || result) return;
+    if (act.effect || act.send || !complete || result) return;
     const asked = body;
     soon = setTimeout(async () => {
       try {
@@ -56,22 +58,33 @@
 
   async function submit(e: SubmitEvent) {
     e.preventDefault();
-    if (busy || !ready || !reason.trim()) return;
+    if (busy || !ready || !(act.send || reason.trim())) return;
     clearTimeout(soon); // what would happen is asked no more: it happens
     busy = true;
     problem = undefined;
     try {
-      result = await post<Action>(act.path, { ...body, reason }, {}, { 'X-CorrelationID': id });
+      if (act.send) await act.send(body!);
+      else result = await post<Action>(act.path, { ...body, reason }, {}, { 'X-CorrelationID': id });
       done();
+      if (act.send) close();
     } catch (thrown) {
       problem = problemOf(thrown);
     }
     busy = false;
   }
+
+  async function choose(field: string, file?: File) {
+    values[field] = '';
+    try {
+      if (file) Object.assign(values, { [field]: await base64(file), name: file.name });
+    } catch (thrown) {
+      problem = problemOf(thrown);
+    }
+  }
   const items = $derived(result?.actionResult?.items ?? []);
 </script>
 
-<Dialog title={t(act.title)} {close}>
+<Dialog title={worded(act.title)} {close}>
   <p class="soft wrap subject">{act.subject}</p>
   {#if result}
     <div class="stack" role="status">
@@ -86,28 +99,32 @@
     </div>
   {:else}
     <form onsubmit={submit} class="stack">
-      {#each act.fields as f (f.name)}
+      {#each fields as f (f.name)}
         {#if f.kind === 'choice'}
-          <fieldset><legend class="label">{t(f.label)}</legend>{#each f.options ?? [] as o (o.value)}<label class="choice"><input type="radio" name={f.name} value={o.value} bind:group={values[f.name]} /> {o.label}</label>{/each}</fieldset>
+          <fieldset><legend class="label">{worded(f.label)}</legend>{#each f.options ?? [] as o (o.value)}<label class="choice"><input type="radio" name={f.name} value={o.value} bind:group={values[f.name]} /> {o.label}</label>{/each}</fieldset>
+        {:else if f.kind === 'file'}
+          <label><span>{worded(f.label)}</span><input type="file" onchange={e => choose(f.name, e.currentTarget.files?.[0])} /></label>
         {:else if f.kind === 'check'}
-          <label class="choice"><input type="checkbox" bind:checked={() => values[f.name] === 'yes', on => { values[f.name] = on ? 'yes' : ''; }} /> {t(f.label)}</label>
+          <label class="choice"><input type="checkbox" bind:checked={() => values[f.name] === 'yes', on => { values[f.name] = on ? 'yes' : ''; }} /> {worded(f.label)}</label>
         {:else}
-          <label><span>{t(f.label)}</span>
+          <label><span>{worded(f.label)}</span>
             {#if f.kind === 'json'}<textarea class="mono" rows="3" spellcheck="false" bind:value={values[f.name]}></textarea>{:else}<input type="text" inputmode={f.kind === 'number' ? 'numeric' : undefined} autocomplete="off" spellcheck="false" bind:value={values[f.name]} />{/if}
             {#if f.hint}<span class="soft small">{t(f.hint)}</span>{/if}
           </label>
         {/if}
       {/each}
       {#if body === undefined}<p class="bad" role="alert">{t('act.json')}</p>{/if}
-      <!-- svelte-ignore a11y_autofocus -->
-      <label><span>{t(act.reason ?? 'act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} /></label>
+      {#if !act.send}
+        <!-- svelte-ignore a11y_autofocus -->
+        <label><span>{t(act.reason ?? 'act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} /></label>
+      {/if}
       <div class="effect" aria-live="polite">
-        {#if act.effect}<p>{t(act.effect)}</p>{:else if checked}<p class="wrap" class:bad={checked.blocks}><strong>{checked.text}</strong></p>{#if preview?.approval && ready}<p class="wait">{t('act.approval')}</p>{/if}{:else if act.check && !complete}<p class="soft">{t('act.check')}</p>{:else if preview && !act.check}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !problem}<p class="soft pulse">{t('act.preview')}</p>{/if}
+        {#if act.effect}<p>{worded(act.effect)}</p>{:else if checked}<p class="wrap" class:bad={checked.blocks}><strong>{checked.text}</strong></p>{#if preview?.approval && ready}<p class="wait">{t('act.approval')}</p>{/if}{:else if act.check && !complete}<p class="soft">{t('act.check')}</p>{:else if preview && !act.check}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !problem}<p class="soft pulse">{t('act.preview')}</p>{/if}
       </div>
       {#if problem}<Trouble {problem} />{/if}
       <div class="row buttons">
         <button type="button" onclick={close}>{t(act.dismiss ?? 'cancel')}</button>
-        <button type="submit" class={act.danger ? 'danger' : 'main'} disabled={busy || !ready}>{busy ? t('act.busy') : t(act.button)}</button>
+        <button type="submit" class={act.danger ? 'danger' : 'main'} disabled={busy || !ready}>{busy ? t('act.busy') : worded(act.button)}</button>
       </div>
       <div class="command">
         <span class="label">{t('act.command')}</span>
@@ -119,6 +136,7 @@
 
 <style>
   .subject { margin-bottom: 1rem; }
+  .subject, .effect p { white-space: pre-line; }
   fieldset { border: 0; padding: 0; margin: 0; display: grid; gap: .4rem; }
   .choice { display: flex; gap: .5rem; align-items: baseline; }
   .effect p:first-letter { text-transform: uppercase; }

@@ -4,28 +4,31 @@ import type { Action, Inbound, Incident, PaymentRecord, Preview, Suspense, Trans
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
 import { amount, idOf, nameOf } from '../format';
-import { type Key, t } from '../texts/index.svelte';
+import { type Key, t, type Wording } from '../texts/index.svelte';
 import { holderOf, titleOf } from './effect';
 
 /** A question that an act asks beside the reason. */
 export interface Field {
   name: string;
-  label: Key;
-  kind: 'text' | 'number' | 'json' | 'choice' | 'check'; // a check is 'yes' or empty
+  label: Wording;
+  /** A check is 'yes' or empty. A file is in base64, and also sets the value called name. */
+  kind: 'text' | 'number' | 'json' | 'choice' | 'check' | 'file';
   options?: { value: string; label: string }[];
   initial?: string;
   hint?: Key;
   needed?: boolean;
+  /** The field is left out while this is false. */
+  when?(v: Values): boolean;
 }
 
 export type Values = Record<string, string>;
 
-/** Something that can be done, with a reason. */
+/** Something that an operator can do. */
 export interface Act {
-  title: Key;
+  title: Wording;
   /** What it is done to, for a person. */
   subject: string;
-  button: Key;
+  button: Wording;
   /** The button that closes the dialog without acting. */
   dismiss?: Key;
   danger?: boolean;
@@ -40,12 +43,17 @@ export interface Act {
   /** Words the preview. The act cannot be confirmed before that is shown for the values as they are. */
   check?(p: Preview, v: Values): { text: string; blocks: boolean };
   /** What happens, where payhub gives no preview of it. */
-  effect?: Key;
+  effect?: Wording;
+  /** Sends a request that starts no action, and so has no reason, preview or record. */
+  send?(body: object): Promise<unknown>;
 }
 
+/** The check of an act whose preview payhub words itself. */
+export const serverPreview = (p: Preview) => ({ text: p.effect, blocks: !!p.typedEffect?.warnings?.some(w => w.code === 'account-rejects') });
+
 const enc = encodeURIComponent;
-const given = (o: Record<string, string | undefined>) => Object.fromEntries(Object.entries(o).filter(([, v]) => v));
-const options = (o: Record<string, string | undefined>) => Object.entries(given(o)).flatMap(([k, v]) => ['--' + k, v!]);
+export const given = (o: Record<string, string | undefined>) => Object.fromEntries(Object.entries(o).filter(([, v]) => v));
+export const options = (o: Record<string, string | undefined>) => Object.entries(given(o)).flatMap(([k, v]) => ['--' + k, v!]);
 const money = (x: Transfer) => `${amount(x.amount, x.currency)} ${x.currency}, ${nameOf(x, 'payer')} → ${nameOf(x, 'payee')}`;
 
 export const retry = (x: Transfer): Act => ({

@@ -1,11 +1,9 @@
 // What an operator can do to a submission.
 import { pathOf, type Submission } from '../api/submissions';
-import type { Preview } from '../api/types';
 import { t } from '../texts/index.svelte';
-import type { Act } from './acts';
+import { type Act, serverPreview as check } from './acts';
 
 const onRail = (s: Submission) => ['--tenant', s.tenantId, '--rail', s.rail];
-const check = (p: Preview) => ({ text: p.effect, blocks: false });
 
 export const seal = (s: Submission): Act => ({
   title: 'submission.seal', subject: s.id, button: 'submission.seal', path: `/api/v1${pathOf(s)}/seal`, fields: [], effect: 'submission.seal.effect',

@@ -74,7 +74,8 @@ export const currentUser = () => engine<User>('GET', '/authentication/me');
 
 export const logout = () => call('POST', '/auth/logout');
 
-/** Posts JSON, or a multipart form. */
+/** Posts JSON, or a multipart form. The result is undefined for a 204. */
 export async function post<T>(path: string, body: unknown, query?: Query, headers?: Record<string, string>): Promise<T> {
-  return usable(await (await call('POST', path, query, body, undefined, headers)).text()) as T;
+  const response = await call('POST', path, query, body, undefined, headers);
+  return (response.status === 204 ? undefined : usable(await response.text())) as T;
 }

@@ -8,12 +8,14 @@ const id = encodeURIComponent;
 
 export const overview = (period: string, tenant: string, s: AbortSignal) => get<Result<'overview'>>(v1 + 'overview', { period, tenant }, s);
 export const money = (period: string, tenant: string, s: AbortSignal) => get<Result<'showMoney'>>(v1 + 'money', { period, tenant }, s);
-export const work = async (tenant: string, s: AbortSignal) => (await get<Result<'listWork'>>(v1 + 'work', { tenant }, s)).items;
+export const work = async (s: AbortSignal) => (await get<Result<'listWork'>>(v1 + 'work', {}, s)).items;
+export const workItems = (q: Query, s: AbortSignal) => get<Result<'listWorkItems'>>(v1 + 'work/items', q, s);
 export const search = (q: string, s?: AbortSignal) => get<Result<'search'>>(v1 + 'search', { q }, s);
 
 export const transfers = (q: Query, s: AbortSignal) => get<Result<'listTransfers'>>(v1 + 'transfers', q, s);
 export const transfer = (key: string, s: AbortSignal) => get<Result<'showTransfer'>>(v1 + 'transfers/' + id(key), {}, s);
 export const suspense = (q: Query, s: AbortSignal) => get<Result<'listSuspense'>>(v1 + 'suspense', q, s);
+export const whereabouts = (key: string, s: AbortSignal) => get<Result<'showWhereabouts'>>(v1 + `transfers/${id(key)}/money`, {}, s);
 export const record = (key: string, s: AbortSignal) => get<Result<'showRecord'>>(v1 + `transfers/${id(key)}/record`, {}, s, exactly);
 
 export const batches = (q: Query, s: AbortSignal) => get<Result<'listBatches'>>(v1 + 'batches', q, s);
@@ -46,6 +48,6 @@ export const inbox = (q: Query, s: AbortSignal) => get<Result<'listInbox'>>(v1 +
 export const inbound = (key: string, s: AbortSignal) => get<Result<'showInbox'>>(v1 + 'inbox/' + id(key), {}, s);
 
 export const actions = (q: Query, s: AbortSignal) => get<Result<'listActions'>>(v1 + 'actions', q, s);
-export const action = (key: string, s: AbortSignal) => get<Result<'showAction'>>(v1 + 'actions/' + id(key), {}, s);
+export const action = (key: string, s?: AbortSignal) => get<Result<'showAction'>>(v1 + 'actions/' + id(key), {}, s);
 
 export const cluster = (s: AbortSignal) => get<Result<'showCluster'>>(v1 + 'cluster', {}, s);

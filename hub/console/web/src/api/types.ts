@@ -37,6 +37,9 @@ export type JobType = Schemas['JobType'];
 
 export type Overview = Schemas['Overview'];
 export type Work = Schemas['Work'];
+export type WorkItem = Schemas['WorkItem'];
+export type Offer = Schemas['Offer'];
+export type MoneyPart = Schemas['MoneyPart'];
 export type MoneyFlow = Schemas['MoneyFlow'];
 export type Volume = Schemas['Volume'];
 export type Volumes = Schemas['Volumes'];

@@ -1,27 +1,26 @@
 <script lang="ts">
   import * as finance from '../api/finance';
   import * as payhub from '../api/payhub';
-  import type { Overview, Work } from '../api/types';
+  import type { Overview } from '../api/types';
   import { clockNow } from '../clock.svelte';
   import { clock, count, duration, idOf } from '../format';
-  import { load, type Loaded } from '../load.svelte';
+  import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Bars from '../parts/Bars.svelte';
   import Cash from '../parts/Cash.svelte';
-  import OpenWork from '../parts/OpenWork.svelte';
   import TenantChoice from '../parts/TenantChoice.svelte';
   import Volumes from '../parts/Volumes.svelte';
   import { filter, route, to } from '../route.svelte';
   import type { Given } from '../screens';
   import { t } from '../texts/index.svelte';
+  import WorkList from '../work/WorkList.svelte';
 
-  let { work: allWork }: Given = $props();
+  let { work }: Given = $props();
   const periods = ['1h', '24h', '7d', '30d'] as const;
   const period = $derived(periods.find(p => p === route.query.get('period')) ?? '24h');
   const tenant = $derived(route.query.get('tenant') ?? '');
   const tenants = load(finance.tenants);
-  const ownWork = load(async s => (tenant ? payhub.work(tenant, s) : undefined), c => !!(c.actions || c.incidents), 5000);
   const overview = load(s => payhub.overview(period, tenant, s), () => false, 5000);
   const cluster = load(payhub.cluster, () => false, 10_000);
 
@@ -38,7 +37,7 @@
     {#each periods as p (p)}<option value={p}>{t(`volumes.${p}`)}</option>{/each}
   </select>
 </header>
-<OpenWork work={tenant ? ownWork as Loaded<Work[]> : allWork} {tenant} {findings} />
+<WorkList counts={work.data} {tenant} {findings} />
 <Cash {period} {tenant} />
 <Answer of={overview} lines={10}>
   {#snippet children(o)}

@@ -1,4 +1,4 @@
-// The texts about a payment's kind and status, open work and the overview's money.
+// The texts about a payment's kind and status and the overview's money.
 export const clerkEn = {
   'payment.name': 'Name',
   'payment.receipt': 'Receipt',
@@ -29,20 +29,6 @@ export const clerkEn = {
   'because.payer': 'payer',
   'because.payee': 'payee',
   'because.unsettled': 'still open',
-
-  'work.oldest': 'oldest: {time}',
-  'work.unknown': 'could not be counted',
-  'work.suspense': 'Money in suspense',
-  'work.doubts': 'Payments in doubt',
-  'work.exceptions': 'Exceptions',
-  'work.breaks': 'Open breaks',
-  'work.approvals': 'Pending approvals',
-  'work.batches': 'Held batches',
-  'work.tasks': 'Open tasks',
-  'work.incidents': 'Open incidents',
-  'work.placesDown': 'Places that are down',
-  'work.railsPaused': 'Paused rails',
-  'work.floatsLow': 'Low floats',
 
   'cash': 'Money ({currency})',
   'cash.in': 'Money in',
@@ -85,20 +71,6 @@ export const clerkFr: Record<keyof typeof clerkEn, string> = {
   'because.payer': 'payeur',
   'because.payee': 'bénéficiaire',
   'because.unsettled': 'encore en cours',
-
-  'work.oldest': 'le plus ancien : {time}',
-  'work.unknown': 'décompte impossible',
-  'work.suspense': 'Fonds en compte d’attente',
-  'work.doubts': 'Paiements en suspens',
-  'work.exceptions': 'Exceptions',
-  'work.breaks': 'Écarts ouverts',
-  'work.approvals': 'Approbations en attente',
-  'work.batches': 'Lots en attente',
-  'work.tasks': 'Tâches ouvertes',
-  'work.incidents': 'Incidents ouverts',
-  'work.placesDown': 'Systèmes ou rails indisponibles',
-  'work.railsPaused': 'Rails en pause',
-  'work.floatsLow': 'Provisions faibles',
 
   'cash': 'Fonds ({currency})',
   'cash.in': 'Entrées',

@@ -4,6 +4,8 @@ import { payrollEn } from './payroll';
 import { railsEn } from './rails';
 import { reasonsEn } from './reasons';
 import { statementsEn } from './statements';
+import { correctionsEn } from './corrections';
+import { workEn } from './work';
 
 export const en = {
   ...clerkEn,
@@ -11,6 +13,8 @@ export const en = {
   ...payrollEn,
   ...railsEn,
   ...statementsEn,
+  ...correctionsEn,
+  ...workEn,
   'skip': 'Skip to content',
   'menu': 'Menu',
   'menu.operations': 'Operations',

@@ -5,6 +5,8 @@ import { payrollFr } from './payroll';
 import { railsFr } from './rails';
 import { reasonsFr } from './reasons';
 import { statementsFr } from './statements';
+import { correctionsFr } from './corrections';
+import { workFr } from './work';
 
 export const fr: Texts = {
   ...clerkFr,
@@ -12,6 +14,8 @@ export const fr: Texts = {
   ...payrollFr,
   ...railsFr,
   ...statementsFr,
+  ...correctionsFr,
+  ...workFr,
   'skip': 'Aller au contenu',
   'menu': 'Menu',
   'menu.operations': 'Opérations',

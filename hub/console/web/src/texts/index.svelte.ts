@@ -34,8 +34,13 @@ export function t(key: Key, values: Record<string, string | number> = {}): strin
   return text.replace(/\{(\w+)\}/g, (_, name) => String(values[name] ?? ''));
 }
 
+/** A key, or a text that is already in words. */
+export type Wording = Key | { text: string };
+
+export const worded = (w: Wording): string => (typeof w === 'string' ? t(w) : w.text);
+
 /** A text whose key is made of a value of the API; the value itself, or another text, where the catalogue has none. */
-export function named(prefix: string, value: string, otherwise = value): string {
+export function named(prefix: string, value: string, otherwise = value, values: Record<string, string> = {}): string {
   const key = `${prefix}.${value}`;
-  return key in catalogues[current] ? t(key as Key) : otherwise;
+  return key in catalogues[current] ? t(key as Key, values) : otherwise;
 }
