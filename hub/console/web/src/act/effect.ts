@@ -10,8 +10,14 @@ export const titleOf = ({ action }: Action) => named('action.kind', action.targe
 // The fields that the action's page presents in its own words. It lists every other one as it is, so an approver misses no new field.
 const presented = new Set([
   'id', 'kind', 'by', 'subject', 'reason', 'at', 'targets', 'approval', 'until', 'tenantId', 'variables', 'operation', 'decision', 'pending',
-  'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements', 'effect',
+  'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements', 'effect', 'typedEffect',
 ]);
+
+// The same for the fields of an effect.
+const presentedOfEffect = new Set(['movements', 'attempts', 'warnings']);
+
+// In a correction, a recovery or a write-off, from and to repeat what its movement says.
+const presentedOfDraw = new Set([...presented, 'from', 'to']);
 
 // The same for the fields of a target.
 const presentedOfTarget = new Set([
@@ -32,7 +38,9 @@ export function otherDetails({ action }: Action): [string, string][] {
   const others = (object: object, known: Set<string>, prefix: string) =>
     Object.entries(object).filter(([name]) => !known.has(name)).flatMap(([name, value]) => flat(prefix + name, value));
   const ofTargets = action.targets.flatMap((target, i) => others(target, presentedOfTarget, `targets.${i + 1}.`));
-  return [...others(action, presented, ''), ...ofTargets];
+  const effect = action.typedEffect ?? {};
+  const isDraw = ['correct', 'recover-receivable', 'write-off'].includes(action.kind) && effect.movements?.length;
+  return [...others(action, isDraw ? presentedOfDraw : presented, ''), ...others(effect, presentedOfEffect, 'typedEffect.'), ...ofTargets];
 }
 
 /** What the account system has said of the account of an assignment. */

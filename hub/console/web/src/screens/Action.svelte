@@ -19,6 +19,7 @@
   import StatementBreaks from '../parts/StatementBreaks.svelte';
   import Time from '../parts/Time.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
+  import TypedEffect from '../parts/TypedEffect.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
 
@@ -50,6 +51,7 @@
       <section class="card">
         <dl class="facts pad">
           {#if outcome}<dt>{t('action.effect')}</dt><dd class="wrap"><strong>{outcome}</strong></dd>{/if}
+          {#if a.action.typedEffect}<TypedEffect effect={a.action.typedEffect} />{/if}
           <dt>{t('action.by')}</dt><dd>{a.action.by}, <Time at={a.action.at} /></dd>
           <dt>{t('action.reason')}</dt><dd class="wrap">{a.action.reason}</dd>
           {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{a.action.operation}: {a.action.decision} {a.action.reference ?? ''}{#if a.action.pending}<div class="bad">{t('action.pending')}</div>{/if}</dd>

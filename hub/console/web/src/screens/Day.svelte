@@ -12,6 +12,7 @@
   import Time from '../parts/Time.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
+  import SignedWork from '../work/SignedWork.svelte';
 
   let { tenant, date }: { tenant: string; date: string } = $props();
   const day = load(s => finance.day(tenant, date, s), c => !!c.actions, 5000);
@@ -108,6 +109,8 @@
           {/each}</tbody></table>
         </section>
       {/if}
+
+      {#if d.openWork}<SignedWork work={d.openWork} />{/if}
 
       {#if d.journal.length}
         <section class="card"><details><summary>{t('day.journal')} <span class="count">{d.journal.length}</span></summary>

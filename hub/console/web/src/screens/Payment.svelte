@@ -21,6 +21,7 @@
   import Technical from '../parts/Technical.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import Whereabouts from '../parts/Whereabouts.svelte';
   import { reasonOf } from '../reasons';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
@@ -39,6 +40,8 @@
   /** The flow to look at: where it is stuck, else the last one that runs, else the payment's own. */
   const shown = (x: TransferDetail) => picked || open(x)[0]?.processInstanceKey || x.instances.findLast(i => i.state === 'ACTIVE')?.processInstanceKey || x.processInstanceKey;
   const runs = (x: TransferDetail) => !x.endedAt && x.instances.some(i => i.processInstanceKey === x.processInstanceKey && i.state === 'ACTIVE');
+  /** The legs of a released flow are only inferred, and its operations have no state. */
+  const hasLegs = (x: TransferDetail) => !!x.details?.legs?.length && (x.details.movements ?? []).every(m => m.state);
   const kind = (x: TransferDetail) => (x.request ? 'request' : 'payment');
   const subject = (x: TransferDetail) => `${amount(x.amount, x.currency)} ${x.currency}, ${nameOf(x, 'payer')} → ${nameOf(x, 'payee')}`;
 </script>
@@ -109,7 +112,7 @@
             {#if x.clientCorrelationId}<dt>{t('payment.correlation')}</dt><dd><Id value={x.clientCorrelationId} what={t('payment.correlation')} /></dd>{/if}
             <dt>{t('payment.id')}</dt><dd><Id value={x.transactionId} what={t('payment.id')} /></dd>
             {#if x.details?.transferId}<dt>{t('request.transfer')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.transferId))}>{x.details.transferId}</a></dd>{/if}
-            {#if x.details?.originalTransactionId && !x.details.returnOf}<dt>{t('payment.original')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
+            {#if x.details?.originalTransactionId && !x.details.returnOf}<dt>{t(summary?.kind === 'refund' ? 'payment.original' : 'payment.drawsOn')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
             {#if x.details?.returnOf}<dt>{t('payment.returnOf')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.returnOf))}>{x.details.returnOf}</a></dd>{/if}
             {#if x.details?.quoteId}<dt>{t('payment.quote')}</dt><dd><Id value={x.details.quoteId} what={t('payment.quote')} /></dd>{/if}
             <dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>
@@ -117,6 +120,7 @@
           </dl>
         </div>
       </section>
+      {#if x.state === 'COMMITTED' && hasLegs(x)}<Whereabouts transfer={x} subject={subject(x)} />{/if}
       {#each x.details?.suspense ?? [] as held, i (i)}<SuspenseExits {held} />{/each}
       {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}
       {#if record.data?.refunds.length}<Refunds record={record.data} currency={x.currency} />{/if}

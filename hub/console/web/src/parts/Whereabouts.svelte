@@ -1,0 +1,76 @@
+<script lang="ts">
+  // Who has or owes the money of a paid payment now, and the payments that have moved it since.
+  import { ask } from '../act/ask.svelte';
+  import { correct, recover, undo, writeOff } from '../act/corrections';
+  import * as payhub from '../api/payhub';
+  import type { MoneyPart, Transfer } from '../api/types';
+  import { idOf, money } from '../format';
+  import { load } from '../load.svelte';
+  import { part, to } from '../route.svelte';
+  import { named, t } from '../texts/index.svelte';
+  import Answer from './Answer.svelte';
+  import Badge from './Badge.svelte';
+
+  let { transfer: x, subject }: { transfer: Transfer; subject: string } = $props();
+  const id = $derived(idOf(x));
+  const found = load(s => payhub.whereabouts(id, s), c => !!c.actions, 5000);
+  const isOwn = (p: MoneyPart) => p.transactionId === x.transactionId;
+  /** A part under the id that a request needs for its payment. */
+  const target = (p: MoneyPart): MoneyPart => (isOwn(p) ? { ...p, transactionId: id } : p);
+  // A write-off is a recovery too. It credits no account, so only a linked payment shows that it was undone.
+  const undoable = $derived(
+    ['assignment', 'correction', 'recovery'].includes(x.details?.summary?.kind ?? '') && found.data
+    && (!found.data.linked.length || found.data.held.some(isOwn)),
+  );
+</script>
+
+{#snippet holding(p: MoneyPart, verb: 'whereabouts.has' | 'whereabouts.owes')}
+  <span class="what wrap">
+    {t(p.account ? verb : 'whereabouts.owed', { account: p.account ?? '', amount: money(p.amount.amount, p.amount.currency) })}
+    <span class="soft small">{named('legs.role', p.role)} · {p.tenantId}</span>
+  </span>
+{/snippet}
+
+<section class="card" aria-label={t('whereabouts')}>
+  <header>
+    <h2>{t('whereabouts')}</h2>
+    {#if undoable}<button type="button" onclick={() => ask(undo(id, subject), found.again)}>{t('draw.undo')}</button>{/if}
+  </header>
+  <Answer of={found} lines={1}>
+    {#snippet children({ held, owed, linked })}
+      <ul>
+        {#each held as p, i (i)}
+          <li class="row">
+            {@render holding(p, 'whereabouts.has')}
+            <button type="button" onclick={() => ask(correct(target(p)), found.again)}>{t('draw.correct')}</button>
+          </li>
+        {/each}
+        {#each owed as p, i (i)}
+          <li class="row">
+            {@render holding(p, 'whereabouts.owes')}
+            <button type="button" onclick={() => ask(recover(target(p)), found.again)}>{t('draw.recover')}</button>
+            <button type="button" onclick={() => ask(writeOff(target(p)), found.again)}>{t('draw.write-off')}</button>
+          </li>
+        {/each}
+        {#if !held.length && !owed.length}<li class="soft">{t('whereabouts.none')}</li>{/if}
+      </ul>
+      {#if linked.length}
+        <h3>{t('whereabouts.linked')}</h3>
+        <ul aria-label={t('whereabouts.linked')}>
+          {#each linked as l (l.transactionId)}
+            <li class="row">
+              <a class="what wrap" href={to('/payments/' + part(l.transactionId))}>{named('kind', l.kind)}, {money(l.amount.amount, l.amount.currency)}</a>
+              <Badge kind="payment" value={l.state} />
+            </li>
+          {/each}
+        </ul>
+      {/if}
+    {/snippet}
+  </Answer>
+</section>
+
+<style>
+  li { padding: .5rem 1rem; }
+  .what { flex: 1 1 12rem; }
+  h3 { padding: .6rem 1rem 0; border-top: 1px solid var(--line); }
+</style>
