@@ -17,11 +17,14 @@
   const isOwn = (p: MoneyPart) => p.transactionId === x.transactionId;
   /** A part under the id that a request needs for its payment. */
   const target = (p: MoneyPart): MoneyPart => (isOwn(p) ? { ...p, transactionId: id } : p);
-  // A write-off is a recovery too. It credits no account, so only a linked payment shows that it was undone.
-  const undoable = $derived(
-    ['assignment', 'correction', 'recovery'].includes(x.details?.summary?.kind ?? '') && found.data
-    && (!found.data.linked.length || found.data.held.some(isOwn)),
-  );
+  const undoable = $derived.by(() => {
+    const kind = x.details?.summary?.kind;
+    if (!found.data) return false;
+    if (kind === 'assignment' || kind === 'correction') return found.data.held.some(isOwn);
+    // A recovery, which a write-off is too, credits no account. Only a linked payment shows that all of it was undone.
+    const whole = money(x.amount, x.currency);
+    return kind === 'recovery' && !found.data.linked.some(l => money(l.amount.amount, l.amount.currency) === whole);
+  });
 </script>
 
 {#snippet holding(p: MoneyPart, verb: 'whereabouts.has' | 'whereabouts.owes')}

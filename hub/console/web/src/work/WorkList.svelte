@@ -30,9 +30,15 @@
     return named('work', name) + (n && !tenant ? ` (${count(n)})` : '');
   }
 
+  /** The store lags behind a request, and no event follows one that starts no action. */
+  function refresh() {
+    list.again();
+    setTimeout(list.again, 1000);
+  }
+
   async function take(item: WorkItem, offer: Offer) {
     problem = undefined;
-    try { ask(await actOf(item, offer), list.again); } catch (thrown) { problem = problemOf(thrown); }
+    try { ask(await actOf(item, offer), refresh); } catch (thrown) { problem = problemOf(thrown); }
   }
 </script>
 
