@@ -83,6 +83,14 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
       minutes: Array.from({ length: 60 }, (_, i) => ({ at: now - (59 - i) * minute, started: Math.round(12 + 9 * Math.sin(i / 7) + (i % 5)), ended: 12 })), partitions: [{ partition: 1, position: 918223, timestamp: now, writtenAt: now, lag: 140 }],
     },
     work: list([{ kind: text('kind', 'doubts'), count: 1, oldestAt: now - minute }]),
+    items: {
+      unreadable: [text('kind', 'batches')],
+      items: [{
+        id: 'x', kind: text('kind', 'doubts'), summary: text('summary', 'It waits.'), tenantId: text('tenantId', 'greenbank'), amounts: [], about: { transactionId: text('transactionId', 'x') },
+        offers: [{ id: 'retry', label: text('label', 'Retry it'), inputs: [] }], unchecked: [{ id: 'decide', label: text('label', 'Decide'), error: text('error', 'no response') }],
+      }],
+    },
+    whereabouts: { held: [{ role: text('role', 'payee'), account: text('account', 'B-2002'), amount: { amount: '1', currency: 'USD' } }], owed: [], linked: [] },
     money: { from: now, step: 300_000, unknownSteps: [], currencies: [{ currency: text('currency', 'USD'), in: { total: '1.00', steps: ['1.00'] }, out: { total: '0.00', steps: ['0.00'] } }] },
     rails: list([{ tenantId: text('tenantId', 'greenbank'), id: text('rail', 'acme') }]),
     cluster: {
@@ -125,8 +133,8 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
 /** The answer for a path under /api/v1. */
 export function answerFor(all, path) {
   const [what, key, more] = path.replace('/api/v1/', '').split('/');
-  if (more) return all[more];
-  if (key === 'late' || key === 'held') return all[key];
+  if (more) return all[more === 'money' ? 'whereabouts' : more];
+  if (key === 'late' || key === 'held' || key === 'items') return all[key];
   const single = { transfers: 'transfer', instances: 'instance', definitions: 'definition', inbox: 'message', actions: 'action', batches: 'batch', breaks: 'found' }[what];
   return all[key ? single : what];
 }

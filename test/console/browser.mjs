@@ -1,14 +1,14 @@
 // One browser for the whole test. Each page notes what must never happen: errors, dialogs, breaches of the page's policy.
 import { chromium } from 'playwright-core';
 import assert from 'node:assert/strict';
-import { origin } from './hub.mjs';
+import * as hub from './hub.mjs';
 
 const flags = ['--headless', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
 if (process.getuid?.() === 0) flags.push('--no-sandbox');
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: flags });
 
 /** Opens a page of the console in a session of its own. done() says that nothing bad happened, and closes it. */
-export async function open(path, { dark = false, name = '', width = 1440, height = 900, timezoneId, route, allow } = {}) {
+export async function open(path, { dark = false, name = '', width = 1440, height = 900, timezoneId, route, allow, origin = hub.origin } = {}) {
   const context = await browser.newContext({ viewport: { width, height }, colorScheme: dark ? 'dark' : 'light', locale: 'en', timezoneId, serviceWorkers: 'block' });
   context.setDefaultTimeout(Number(process.env.CONSOLE_TIMEOUT_MS ?? 120_000));
   const bad = [];

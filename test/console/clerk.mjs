@@ -22,9 +22,9 @@ export function clerk() {
 
   test('money in suspense is on the overview, leads its row by name, and is found by its receipt or SMS', async () => {
     const { transactionId } = await arrive('Wanjiru Kamau', 'no such loan', '1234.56');
-    const s = await open('/?tenant=greenbank');
+    const s = await open('/?tenant=greenbank&kind=suspense');
     const work = s.page.getByRole('region', { name: 'Needs attention' });
-    await work.getByRole('link', { name: /^1 Money in suspense oldest: \d/ }).waitFor();
+    await work.getByRole('listitem').filter({ hasText: /Money in suspense · greenbank.*1,234\.56 USD/s }).waitFor();
     await fits(s.page, 'overview');
     await visit(s.page, '/payments');
     await s.page.getByRole('row').filter({ hasText: /^\s*Wanjiru Kamau.*QK123456\s*Incoming.*1,234\.56 USD\s*In suspense/s }).waitFor();
@@ -58,16 +58,6 @@ export function clerk() {
     await call('POST', `/api/v1/actions/${action.id}/refuse`, { reason: 'not today' }, { 'X-Operator': 'grace' });
     await call('POST', `/api/v1/batches/${batchId}/reject`);
     await eventually('the rejected batch is no work', async () => !(await workOf('bluebank')).includes('batches'));
-  });
-
-  test('the overview is not calm while it cannot count', async () => {
-    const items = [{ kind: 'doubts', count: 0 }, { kind: 'batches', count: 0, unknown: true }];
-    const s = await open('/', { route: c => c.route('**/api/v1/work*', r => r.fulfill({ json: { items } })) });
-    await s.page.getByRole('link', { name: 'Held batches could not be counted' }).waitFor();
-    items.pop();
-    await s.page.reload();
-    await s.page.getByText('Nothing needs attention.').waitFor();
-    await s.done();
   });
 
   test('money in less money out is the change of the ledger, and a silent rail has an unknown float', async () => {

@@ -92,6 +92,7 @@ export function finance() {
     await visit(grace.page, `/days/greenbank/${date}`);
     await act(grace.page, 'Countersign', { Reason: 'agreed' });
     await amina.page.getByText('Prepared by amina, signed by grace').waitFor();
+    await amina.page.getByText(/^Open work at the signature \d/).waitFor();
     const [download] = await Promise.all([grace.page.waitForEvent('download'), grace.page.getByRole('link', { name: 'Journal (CSV)' }).click()]);
     assert.match(await readFile(await download.path(), 'utf8'), /^\ufefftenantId,[^]*signed,provider-charges,USD,0\.50,,Provider's charges/);
 

@@ -38,13 +38,15 @@ const wallets = createServer(async (r, w) => {
 await new Promise(listening => wallets.listen(0, '127.0.0.1', listening).unref());
 const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address().port}"}]`;
 
+// Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails are greenbank's.
+const options = new URL(import.meta.url).searchParams;
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a released flow; a refund needs a second person.
-const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}}, {id: bluebank, partialRefunds: true, rails: ${rails}}, `
+const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}, rails: ${options.get('rails') ?? '[]'}}, `
+  + `{id: bluebank, partialRefunds: true, rails: ${rails}}, `
   + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank, reconciliation: {maxExplained: {charge: {USD: "50.00"}}}}, '
   + `{id: kenbank, country: KE, rails: [{id: wallets, kind: http, url: "http://127.0.0.1:${wallets.address().port}"}]}, `
   + '{id: goldbank, flows: {payment-transfer: local-transfer}}]';
-// Importing this module as hub.mjs?fourEyes=… starts a further hub.
-const fourEyes = new URL(import.meta.url).searchParams.get('fourEyes') ?? '[refund]';
+const fourEyes = options.get('fourEyes') ?? '[refund]';
 let log = '';
 const free = ['grpc', 'http', 'management'].flatMap(l => [`--${l}-listen`, '127.0.0.1:0']);
 const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, '--hub.tenants', tenants, '--operations.fourEyes', fourEyes], { env, stdio: ['ignore', 'pipe', 'pipe'] });

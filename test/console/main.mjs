@@ -19,6 +19,7 @@ import { suspense } from './suspense.mjs';
 import { tasks } from './tasks.mjs';
 import { totals } from './totals.mjs';
 import { trouble } from './trouble.mjs';
+import { work } from './work.mjs';
 
 after(async () => { await close(); await stop(); });
 screens();
@@ -36,5 +37,6 @@ places();
 payroll();
 suspense();
 clerk();
+work();
 login();
 docs();

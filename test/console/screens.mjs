@@ -18,7 +18,7 @@ const wages = await batch('wages-may.csv', ['27713803912', '27719999999']);
 const { items: processes } = await call('GET', '/api/v1/definitions?processDefinitionId=stuck-transfer');
 
 const pages = {
-  '/': 'Needs attention', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Retry selected rows', '/incidents': 'account 7 is locked',
+  '/': 'A message matches no payment.', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Retry selected rows', '/incidents': 'account 7 is locked',
   [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer that the test posts',
   [`/processes/${processes[0].processDefinitionKey}`]: 'Active instances', '/workers': 'payhub.payment.deliver', '/actions': 'Audit trail', '/cluster': 'Healthy',
   '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/breaks': 'No breaks match.', '/days': 'No reconciled days.', '/accounts': 'green-1',
@@ -53,7 +53,7 @@ export function screens() {
 
   test('the overview shows each kind of open work with its age', async () => {
     const s = await open('/');
-    for (const kind of ['Exceptions', 'Open incidents']) await s.page.getByRole('link', { name: new RegExp(`^\\d+ ${kind} oldest: \\d`) }).waitFor();
+    for (const kind of ['Exceptions', 'Open incidents']) await s.page.getByRole('listitem').filter({ hasText: `${kind} · ` }).locator('time').first().waitFor();
     await s.done();
   });
 

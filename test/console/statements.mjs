@@ -13,8 +13,7 @@ const openBreaks = async date => (await hub.call('GET', `/api/v1/breaks?tenant=$
 /** Opens the console of a hub on which a dismissal needs an approval. */
 async function enter(name) {
   hub ??= await import('./hub.mjs?fourEyes=[settle]');
-  const session = await open('/', { name });
-  await session.page.goto(`${hub.origin}/console/`);
+  const session = await open('/', { name, origin: hub.origin });
   await session.page.getByRole('heading', { level: 1 }).waitFor();
   return session;
 }
