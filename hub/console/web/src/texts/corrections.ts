@@ -32,7 +32,7 @@ export const correctionsEn = {
   'draw.to.position': 'In the rail’s position: the money never came',
   'draw.amount.hint': 'Leave empty for all that is left.',
 
-  'effect.movements': 'Money moved',
+  'effect.movements': 'Movements',
   'effect.movement': '{amount} from {from} to {to}',
   'effect.risks': 'Warnings',
   'effect.attempts': 'Applies to',
