@@ -6,6 +6,8 @@ import { defineConfig } from 'vite';
 export default defineConfig({
   base: '/console/',
   plugins: [svelte({ compilerOptions: { cssHash: ({ hash, css }) => 's' + hash(css) } })],
+  // The index of this package also exports its editor, which would add CodeMirror to a page that only shows decisions.
+  resolve: { alias: [{ find: /^dmn-js-boxed-expression$/, replacement: 'dmn-js-boxed-expression/lib/Viewer' }] },
   build: {
     outDir: '../dist',
     emptyOutDir: true,
