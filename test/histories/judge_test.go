@@ -87,6 +87,7 @@ func (w *world) judge() {
 		w.upload(day, ifChanged)
 	}
 	w.observe()
+	w.dismissExceptions()
 	w.judgeEnding()
 	w.judgeAuthority()
 	w.judgeSuspense()

@@ -117,8 +117,16 @@ func (w *world) closeWork() {
 	if w.reverseWriteOffs() {
 		w.observe()
 	}
-	for _, e := range w.openExceptions() {
+}
+
+// dismissExceptions comes last, because an unmatched report opens only after 30 s.
+func (w *world) dismissExceptions() {
+	open := w.openExceptions()
+	for _, e := range open {
 		w.hub.act("/inbox/"+e.Key+"/dismiss", object{})
+	}
+	if len(open) > 0 {
+		w.observe()
 	}
 }
 
