@@ -256,7 +256,7 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 		h.expectJournal(map[string]int{"rail:acme": 40, "customers": -40})
 		h.reverseDeposit(never, "BACK-1", "100")
 		h.reverseDeposit(never, "BACK-1", "100") // Not even an operator's confirmation takes the money off the rail twice.
-		h.expectAt("/api/v1/inbox?open=true", correction+" says that this money never came")
+		h.expectAt("/api/v1/transfers/"+never, correction+" says that this money never came")
 		h.expectAt("/api/v1/receivables", `"items":[]`)
 		h.approved(correction, "correct", `,"to":"source"`)
 		missing := expectBreaks(1)[0].Fingerprint

@@ -30,11 +30,12 @@ func awaitExceptions(h *hub, count int) []struct{ Key string } {
 	return open.Items
 }
 
-// withOpenReversal has 60.00 arrive in suspense, of which 10.00 are assigned before the rail takes all of it back.
+// withOpenReversal has 60.00 arrive in suspense, of which 10.00 are refunded before the rail takes all of it back.
 func withOpenReversal(h *hub) (id string) {
 	h.accepted(h.report("RCP1", `"account":"typo"`, "60.00"))
 	id = h.find("RCP1")
-	h.run("transfer", "assign", id, "--account", "green-1", "--amount", "10", "--reason", "test")
+	h.run("transfer", "refund", id, "--amount", "10", "--currency", "USD", "--reason", "test")
+	h.expectBooks("green-1 1000.00, green-shop 50.00")
 	pushReturn(h, "providerReference", "RCP1", "RT1", "60")
 	h.expectReturns(id, "[{open}]")
 	return id
@@ -54,12 +55,12 @@ func TestAnOpenReversalKeepsItsMoney(t *testing.T) {
 		refund := []string{"transfer", "refund", id, "--amount", "50", "--currency", "USD"}
 		expectHeldForReversal(h, refund...)
 		expectHeldForReversal(h, "transfer", "assign", id, "--account", "green-1")
-		h.expectBooks("green-1 1010.00, green-shop 50.00")
+		h.expectBooks("green-1 1000.00, green-shop 50.00")
 
 		dismissal := h.run("inbox", "dismiss", awaitExceptions(h, 1)[0].Key, "--reason", "test", "-o", "json")
 		expectText(h.t, dismissal, "60.00 USD", "a refund can pay its money again")
 		h.run(append(refund, "--reason", "test")...)
-		h.expectBooks("green-1 1010.00")
+		h.expectBooks("green-1 1000.00")
 	})
 	withHub(t, "also if a refund has brought it back", withSuspense, func(h *hub) {
 		h.accepted(h.report("RCP1", `"account":"typo"`, "60.00"))

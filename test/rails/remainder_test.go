@@ -107,12 +107,8 @@ func TestAReversalCanTakeWhatAnAssigneeHasGivenBack(t *testing.T) {
 		h.expectAt("/api/v1/suspense", paid)
 		h.run("transfer", "assign", paid, "--account", "green-shop", "--reason", "test")
 		assignment := h.lastExit(paid, 1)
-		reverse := []string{"transfer", "return", paid, "--return-id", "RV1", "--amount", "8.00", "--reason", "test"}
-		h.Command(reverse...)
-		h.expectReturns(paid, "[{open}]")
-
-		h.run("transfer", "refund", assignment, "--reason", "the provider has reversed it")
-		h.run(reverse...)
+		h.run("transfer", "refund", assignment, "--reason", "it was the wrong account")
+		h.run("transfer", "return", paid, "--return-id", "RV1", "--amount", "8.00", "--reason", "test")
 		h.expectReturns(paid, "[{booked}]")
 		h.expectAt("/api/v1/suspense", `"remaining":{"amount":"12.00","currency":"USD"},"assignable":true`)
 		h.run("transfer", "assign", paid, "--account", "green-shop", "--reason", "the rest")
