@@ -67,7 +67,7 @@ const (
 	Lost           RestoreRule = "lost"             // the recovery lists it, so that an operator can repeat it
 )
 
-// MoneyRule says whether an action can move a customer's money.
+// MoneyRule declares whether an action can move a customer's money.
 type MoneyRule string
 
 // The money rules.
