@@ -1244,6 +1244,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/ledgers/{tenant}/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * End the stop of a built-in ledger that was set back
+         * @description A repair first writes what the ledger has lost. The action always needs an approval.
+         */
+        post: operations["resumeLedger"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/settings": {
         parameters: {
             query?: never;
@@ -2534,7 +2554,7 @@ export interface components {
             name?: string;
         };
         /** @enum {string} */
-        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key";
+        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "resume-ledger" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key";
         Target: {
             account?: string;
             /** @description assign: the account's holder at the time of the request */
@@ -2599,6 +2619,9 @@ export interface components {
             /** @description operators carry the rail's files */
             manual: boolean;
             decisions: ("received" | "resend" | "done" | "rejected")[];
+            /** @description from the first copy on, as is checksum */
+            fileName?: string;
+            checksum?: components["schemas"]["Checksums"];
             history?: {
                 /** Format: date-time */
                 at: string;
@@ -3000,7 +3023,22 @@ export interface components {
                 payeeDfspId?: string;
                 payeeName?: string;
                 bankCode?: string;
+                address?: components["schemas"]["Address"];
             }[];
+        };
+        Address: {
+            street?: string;
+            building?: string;
+            postCode?: string;
+            town: string;
+            region?: string;
+            /** @description a code of ISO 3166-1 */
+            country: string;
+        };
+        /** @description of the file's bytes, in hexadecimal */
+        Checksums: {
+            sha256: string;
+            sha1: string;
         };
         BatchUpload: {
             tenantId: string;
@@ -3050,6 +3088,7 @@ export interface components {
             payerName?: string;
             /** @description as the file has it */
             payeeName?: string;
+            address?: components["schemas"]["Address"];
             payeeTenant: string;
             bankCode?: string;
             amount: components["schemas"]["Amount"];
@@ -3099,6 +3138,21 @@ export interface components {
             /** @description the rule of its first rail that the row breaks */
             rejection?: string;
             rulesUnchecked?: boolean;
+            /**
+             * @description compares payeeName with holder; unusable goes with code, and nameless means that one of the names is missing
+             * @enum {string}
+             */
+            payeeCheck?: "matches" | "differs" | "unusable" | "pending" | "failed" | "nameless";
+            /** @description the rail needs the payee's address */
+            lacksAddress?: boolean;
+            /** @description further reasons for which a bank may reject the row */
+            form?: string;
+            /** @description the texts that the rail changes, as its provider gets them */
+            sent?: {
+                payeeName?: string;
+                note?: string;
+                address?: components["schemas"]["Address"];
+            };
             /** @description the payer's last payroll lacks the payee */
             newPayee?: boolean;
             /** @description what the payee had in the last payroll, if that differs */
@@ -3166,6 +3220,15 @@ export interface components {
                     [key: string]: number;
                 };
                 rowsWithWarnings: number;
+                /** @description the rows by their payeeCheck; the lookups are running while pending is above 0 */
+                payees: {
+                    matching: number;
+                    /** @description differs or unusable */
+                    suspect: number;
+                    /** @description failed or nameless */
+                    unchecked: number;
+                    pending: number;
+                };
                 /** @description the file of a retry has expired */
                 changesUnchecked?: boolean;
                 /** @description the payers after the first 50 */
@@ -3411,7 +3474,7 @@ export interface components {
             /** @enum {string} */
             side: "debit" | "credit";
             /** @enum {string} */
-            role: "payer" | "payee" | "fee" | "split" | "exchange" | "suspense" | "charge";
+            role: "payer" | "payee" | "fee" | "split" | "exchange" | "suspense" | "charge" | "receivable" | "write-off" | "position" | "by-hand";
             amount: components["schemas"]["Amount"];
             tenant: string;
             rail?: string;
@@ -4363,6 +4426,7 @@ export interface components {
             items: {
                 id: string;
                 transactionId?: string;
+                since?: components["schemas"]["Time"];
             }[];
             /** @description the kinds that count and items may lack */
             unreadable?: string[];
@@ -7047,6 +7111,44 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    resumeLedger: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                tenant: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "decision": "repair",
+                 *       "reason": "the database was restored"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                    /** @enum {string} */
+                    decision: "repair" | "accept-loss";
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
     listSettings: {
         parameters: {
             query?: never;
@@ -7613,6 +7715,7 @@ export interface operations {
                         mediaType: string;
                         /** Format: byte */
                         content: string;
+                        checksum?: components["schemas"]["Checksums"];
                         warning?: string;
                     };
                 };
@@ -7781,6 +7884,8 @@ export interface operations {
                     reason: string;
                     leg?: string;
                     amount?: string;
+                    /** @description staff have posted the debit, at a loan or a credit-only system */
+                    byHand?: boolean;
                     /**
                      * @default account
                      * @enum {string}
@@ -7825,6 +7930,8 @@ export interface operations {
                     reason: string;
                     leg?: string;
                     amount?: string;
+                    /** @description staff have posted the debit, at a loan or a credit-only system */
+                    byHand?: boolean;
                     account: string;
                 };
             };
@@ -8813,7 +8920,7 @@ export interface operations {
         parameters: {
             query?: {
                 /** @description only the rows with this mark, or with any warning */
-                mark?: "warning" | "duplicate" | "duplicateUnpaid" | "paidBefore" | "payeeTwice" | "changed" | "corrected" | "rejected" | "rulesUnchecked" | "newPayee" | "otherAmount";
+                mark?: "warning" | "duplicate" | "duplicateUnpaid" | "paidBefore" | "payeeTwice" | "changed" | "corrected" | "otherName" | "payeeUnusable" | "rejected" | "noAddress" | "form" | "payeePending" | "payeeUnchecked" | "rulesUnchecked" | "nameUnchecked" | "respelled" | "newPayee" | "otherAmount";
                 /** @description of 100 rows; default 1 */
                 page?: number;
             };
