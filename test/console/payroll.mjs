@@ -8,7 +8,7 @@ import { approve, call, payhub } from './hub.mjs';
 
 const wages = (second = '27719999999', amount = '3.12') => `w1,msisdn,27710101999,msisdn,27713803912,Thandi Mokoena,bluebank,,3.11,USD,July
 w2,msisdn,27710101999,msisdn,${second},Sipho Dlamini,bluebank,,${amount},USD,July
-w3,msisdn,27710101999,msisdn,254700000111,Wanjiru Kamau,simrail,,3.13,USD,July`;
+w3,msisdn,27710101999,msisdn,254700000111,Sam Simulated,simrail,,3.13,USD,July`;
 
 async function download(page, name) {
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name }).click()]);
@@ -112,7 +112,7 @@ export function payroll() {
         /John.*must be a Kenyan number/, /Mary.*Same payee as row 5/,
       ]) await page.getByRole('row', { name }).waitFor();
     }
-    await grace.getByText('The preview has warnings.').waitFor();
+    await grace.getByText('The preview has warnings. Payees that could not be checked: 6.').waitFor();
     await fits(grace, 'mistakes-approval');
     await grace.getByRole('button', { name: 'Show: Rows that the rail will reject' }).click();
     await grace.getByRole('row', { name: 'Wanjiru' }).waitFor({ state: 'detached' });
@@ -133,6 +133,11 @@ export function payroll() {
     await fits(ada, 'upload');
     await upload(ada, template + wages());
     await ada.getByRole('row', { name: 'Sipho' }).getByText('No account has this number').waitFor();
+    await ada.getByRole('row', { name: /Thandi Mokoena.*Ben Blue.*The holder has another name/ }).waitFor();
+    await ada.getByText('Payees: 1 matching, 2 suspect, 0 unchecked, 0 pending').waitFor();
+    await ada.getByRole('button', { name: 'Show: Rows whose account is held under another name: 1' }).click();
+    await ada.getByRole('row', { name: 'Sipho' }).waitFor({ state: 'detached' });
+    await ada.getByRole('row', { name: 'Thandi' }).waitFor();
     const first = ada.url();
     await act(ada, 'Pay', 'wages for July', 'Pending approval');
     await ada.getByRole('button', { name: 'Approve' }).click();

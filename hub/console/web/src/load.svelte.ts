@@ -10,8 +10,14 @@ export interface Loaded<T> {
   again(): void;
 }
 
-/** Reads something now, when what it depends on changes, and when an event concerns it. For the set-up of a component. */
-export function load<T>(read: (signal: AbortSignal) => Promise<T>, concerns: (change: Change) => boolean = () => false, every = 0): Loaded<T> {
+/**
+ * Reads something now, when what it depends on changes, and when an event concerns it. For the set-up of a component.
+ * With every, it also polls at that interval in milliseconds, while needsPolling holds for the last response.
+ */
+export function load<T>(
+  read: (signal: AbortSignal) => Promise<T>, concerns: (change: Change) => boolean = () => false, every = 0,
+  needsPolling: (data: NoInfer<T> | undefined) => boolean = () => true,
+): Loaded<T> {
   let data = $state.raw<T>();
   let problem = $state.raw<Problem>();
   let busy = $state(true);
@@ -49,7 +55,7 @@ export function load<T>(read: (signal: AbortSignal) => Promise<T>, concerns: (ch
     const stop = listen(change => {
       if (!change || concerns(change)) refresh();
     });
-    const timer = every ? setInterval(() => { if (!document.hidden && !busy) again(); }, every) : undefined;
+    const timer = every ? setInterval(() => { if (!document.hidden && !busy && needsPolling(data)) again(); }, every) : undefined;
     return () => { stop(); clearTimeout(soon); clearInterval(timer); };
   });
   return { get data() { return data; }, get problem() { return problem; }, get busy() { return busy; }, again };

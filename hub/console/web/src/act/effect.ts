@@ -1,7 +1,7 @@
 // What an approval does to money, in a sentence.
 import type { BatchPreview } from '../api/batches';
 import type { Action, Target, Transfer } from '../api/types';
-import { hasWarnings } from '../batch/warnings';
+import { hasWarnings, uncheckedPayees } from '../batch/warnings';
 import { money, party } from '../format';
 import { named, t } from '../texts/index.svelte';
 
@@ -55,7 +55,7 @@ export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPr
     const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
     const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');
     const effect = t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount });
-    return hasWarnings(batch) ? `${effect} ${t('effect.warnings')}` : effect;
+    return [effect, ...(hasWarnings(batch) ? [t('effect.warnings')] : []), ...uncheckedPayees(batch)].join(' ');
   }
   if (action.kind === 'accept-statement') return t('effect.accept-statement');
   const suspended = payment?.details?.legs?.find(l => l.id === 'payee' && l.role === 'suspense')?.amount;

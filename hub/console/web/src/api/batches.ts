@@ -5,6 +5,7 @@ import type { Result, Schemas } from './types';
 export type FailedRow = Schemas['FailedRow'];
 export type HeldRow = Schemas['HeldRow'];
 export type Destination = Schemas['RowPayee'];
+export type Address = Schemas['Address'];
 export type Payer = Schemas['BatchPayer'];
 export type Notes = Schemas['BatchNotes'];
 export type Layout = Schemas['BatchLayout'];
@@ -13,8 +14,13 @@ export type BatchPreview = Schemas['BatchPreview'];
 export type Correction = NonNullable<Schemas['BatchRetry']['rows']>[number];
 
 export const warningKinds = [
-  'rejected', 'duplicate', 'duplicateUnpaid', 'paidBefore', 'payeeTwice', 'changed', 'corrected', 'rulesUnchecked',
+  'rejected', 'payeeUnusable', 'otherName', 'duplicate', 'duplicateUnpaid', 'paidBefore', 'payeeTwice', 'changed', 'corrected',
+  'noAddress', 'form', 'payeePending', 'payeeUnchecked', 'rulesUnchecked',
 ] as const;
+
+/** No event reports the lookups of payees, so a preview is polled during them. Each preview reviews the whole file, hence the long interval. */
+export const lookupPollMs = 5000;
+export const isLookingUp = (b?: BatchPreview) => !!b?.review?.payees.pending;
 
 export const at = (id: string) => '/api/v1/batches/' + encodeURIComponent(id);
 

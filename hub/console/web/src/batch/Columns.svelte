@@ -9,6 +9,7 @@
   let { sheet, tenant, file, busy, send }: { sheet: Sheet; tenant: string; file: string; busy: boolean; send: (layout: Layout) => void } = $props();
   const fields = [
     'ignore', 'payee_identifier', 'amount', 'payee_name', 'request_id', 'note', 'bank_code', 'currency', 'payee_dfsp_id', 'payee_identifier_type',
+    'payee_street', 'payee_building', 'payee_post_code', 'payee_town', 'payee_region', 'payee_country',
     'payer_identifier', 'payer_identifier_type', 'payer_name', 'payment_mode', 'id',
   ] as const;
   const types = ['MSISDN', 'ACCOUNT_ID', 'IBAN', 'EMAIL', 'PERSONAL_ID', 'BUSINESS', 'DEVICE', 'ALIAS'] as const;

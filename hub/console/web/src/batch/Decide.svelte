@@ -10,6 +10,7 @@
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { t } from '../texts/index.svelte';
+  import { uncheckedPayees } from './warnings';
 
   let { batch: b, done }: { batch: batches.BatchPreview; done: () => void } = $props();
   const id = $derived(b.batchId);
@@ -18,8 +19,9 @@
   let problem = $state.raw<Problem>();
 
   function pay(verb: string, label: 'batch.pay' | 'batch.pay.new' | 'batch.pay.all') {
+    const subject = [b.file || b.correlationId, ...uncheckedPayees(b)].join('\n');
     ask({
-      title: label, subject: b.file || b.correlationId, button: label, danger: verb === 'approve', path: `${batches.at(id)}/${verb}`, fields: [],
+      title: label, subject, button: label, danger: verb === 'approve', path: `${batches.at(id)}/${verb}`, fields: [],
       body: () => ({}), command: () => ['batch', verb, id, '--tenant', b.payerFsp],
     }, done);
   }

@@ -3,6 +3,7 @@
   import type { BatchPreview, View } from '../api/batches';
   import { money, words } from '../format';
   import { named, t } from '../texts/index.svelte';
+  import { addressLine } from './address';
   import Marks from './Marks.svelte';
   import Pages from './Pages.svelte';
 
@@ -38,9 +39,12 @@
           <td class="wide wrap" data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
           <td class="wide wrap" data-label={t('payment.payee')}>
             {r.payeeName ?? ''} {r.payee.partyIdentifier} <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
+            {#if r.address}<p class="soft small">{addressLine(r.address)}</p>{/if}
           </td>
-          <td class="wide wrap" class:bad={r.code} class:soft={!r.holder} data-label={t('batch.holder')}>
-            {r.code ? named('reason', r.code, words(r.code.toLowerCase())) : r.holder || t('batch.unchecked')}
+          <td class="wide wrap" data-label={t('batch.holder')}>
+            {r.holder ?? ''}
+            {#if r.code}<span class="bad">{named('reason', r.code, words(r.code.toLowerCase()))}</span>
+            {:else if !r.holder}<span class="soft">{t('batch.unchecked')}</span>{/if}
           </td>
           {#if marked}<td class="wide wrap marks"><Marks row={r} /></td>{/if}
         </tr>

@@ -14,7 +14,8 @@
   const sum = (a?: Amount) => (a ? money(a.amount, a.currency) : '');
   const nameOf = (p: Payer) => (p.holder ? `${p.holder} (${p.payer.partyIdentifier})` : p.payer.partyIdentifier);
   const tones = { covered: 'soft', short: 'bad', unusable: 'bad', shortWithDuplicates: 'wait', unchecked: 'wait' };
-  const unknownPayees = $derived(b.rows.filter(r => r.code).length);
+  const payees = $derived(review.payees);
+  const lookedUp = $derived(payees.matching + payees.suspect + payees.unchecked);
 </script>
 
 {#snippet rows(mark: string, text: string, tone = '')}
@@ -29,11 +30,20 @@
     {:else if !hasWarnings(b)}<span class="good">{t('review.clean')}</span>{/if}
   </header>
   <ul class="wrap">
+    <li>
+      {t('review.payees', {
+        matching: count(payees.matching), suspect: count(payees.suspect), unchecked: count(payees.unchecked), pending: count(payees.pending),
+      })}
+      {#if payees.pending}<progress value={lookedUp} max={lookedUp + payees.pending} aria-label={t('review.payees.progress')}></progress>{/if}
+    </li>
     {#each warningKinds as kind (kind)}
       {@const n = review.rows[kind]}
-      {#if n}{@render rows(kind, t(`review.${kind}`, { rows: count(n) }), kind === 'rejected' ? 'bad' : 'wait')}{/if}
+      {#if n}{@render rows(kind, t(`review.${kind}`, { rows: count(n) }), kind === 'rejected' || kind === 'payeeUnusable' ? 'bad' : 'wait')}{/if}
     {/each}
-    {#if unknownPayees}<li class="bad">{t('review.unknownPayees', { rows: count(unknownPayees) })}</li>{/if}
+    {#each ['nameUnchecked', 'respelled'] as const as kind (kind)}
+      {@const n = review.rows[kind]}
+      {#if n}{@render rows(kind, t(`review.${kind}`, { rows: count(n) }), 'soft')}{/if}
+    {/each}
     {#if review.changesUnchecked}<li class="wait">{t('review.changesUnchecked')}</li>{/if}
     {#each review.payers as p, i (i)}
       <li class={tones[p.cover]}>
@@ -80,6 +90,7 @@
 <style>
   ul, .notes { display: grid; gap: .35rem; padding: .7rem 1rem; }
   ul + ul, .notes { border-top: 1px solid var(--line); }
+  progress { display: block; width: 100%; height: .5rem; margin-top: .35rem; accent-color: var(--link); }
   summary { cursor: pointer; }
   details p { padding-left: 1rem; }
   .link { min-height: 1.5rem; padding: 0 .25rem; border: 0; background: none; color: var(--link); text-decoration: underline; }

@@ -34,7 +34,7 @@
     return instance ? (await payhub.paymentOf(instance, s)).payment : undefined;
   }, c => !!c.actions);
   let view = $state({ page: 1, mark: '' });
-  const batch = load(async s => (batchId ? batches.preview(batchId, view, s) : undefined));
+  const batch = load(async s => (batchId ? batches.preview(batchId, view, s) : undefined), undefined, batches.lookupPollMs, batches.isLookingUp);
   const outcome = $derived(record.data?.state === 'WAITING' ? effectOf(record.data, payment.data, batch.data) : record.data?.action.effect);
   const address = (x: Target) => (x.breakId ? to('/breaks/' + part(x.breakId)) : x.day ? to(`/days/${part(x.tenantId ?? '')}/${part(x.day)}`)
     : x.batchId ? to('/batches/' + part(x.batchId)) : x.inboxKey ? to('/inbox/' + part(x.inboxKey)) : x.transactionId ? to('/payments/' + part(x.transactionId)) : to('/instances/' + part(x.processInstanceKey ?? '')));
@@ -54,7 +54,7 @@
           {#if a.action.typedEffect}<TypedEffect effect={a.action.typedEffect} />{/if}
           <dt>{t('action.by')}</dt><dd>{a.action.by}, <Time at={a.action.at} /></dd>
           <dt>{t('action.reason')}</dt><dd class="wrap">{a.action.reason}</dd>
-          {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{a.action.operation}: {a.action.decision} {a.action.reference ?? ''}{#if a.action.pending}<div class="bad">{t('action.pending')}</div>{/if}</dd>
+          {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{[a.action.operation, a.action.decision].filter(Boolean).join(': ')} {a.action.reference ?? ''}{#if a.action.pending}<div class="bad">{t('action.pending')}</div>{/if}</dd>
           {:else if a.action.reference}<dt>{t('money.reference')}</dt><dd class="wrap">{a.action.reference}</dd>{/if}
           {#if a.action.settle}<dt>{t('action.decision')}</dt><dd class="wrap">{named('queue', a.action.settle)} {a.action.attach?.target ?? ''}</dd>{/if}
           {#if a.action.targetProcessDefinitionKey}<dt>{t('migrate.target')}</dt><dd><a class="mono" href={to('/processes/' + part(a.action.targetProcessDefinitionKey))}>{a.action.targetProcessDefinitionKey}</a></dd>{/if}

@@ -18,8 +18,7 @@
   let view = $state({ page: 1, mark: '' });
   const stored = load(async s => (await payhub.batches({ batchId: id }, s)).data.at(0), c => !!(c.transfers || c.actions), 3000);
   const started = $derived(stored.data);
-  // The preview of a held batch calls the payees' places, so it is not read again until the batch has started.
-  const preview = load(s => batches.preview(id, view, s), c => !!started && !!c.transfers);
+  const preview = load(s => batches.preview(id, view, s), c => !!started && !!c.transfers, batches.lookupPollMs, batches.isLookingUp);
   const running = $derived(started && { ...preview.data, ...started, totals: [], rows: [], pages: 0 });
   const b = $derived(running ?? preview.data);
 </script>
