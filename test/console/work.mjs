@@ -1,5 +1,6 @@
 // The list of work: an item of each kind is closed from it. Also corrections, which a payment's page offers.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { after, before, describe, test } from 'node:test';
@@ -164,8 +165,12 @@ function closing() {
       + '1,msisdn,27710101999,iban,NL30MOCK0000000005,Ada Obi,portal,5.05,USD';
     await hub.call('POST', '/api/v1/batches', { tenantId: 'greenbank', fileName: 'wages.csv', content: btoa(file) });
     await close('batches', '5.05 USD', 'Pay all rows');
+    const id = await hub.eventually('the file waits', async () => (await hub.call('GET', '/api/v1/work/items?kind=files')).items[0]?.about.submissionId);
     const [saved] = await Promise.all([ada.waitForEvent('download'), find(ada, 'files', '5.05 USD').then(item => closeAtOnce(item, 'Download'))]);
     assert.match(await readFile(await saved.path(), 'utf8'), /NL30MOCK0000000005/);
+    await visit(ada, `/submissions/greenbank/portal/${id}`);
+    await ada.getByText(saved.suggestedFilename(), { exact: true }).waitFor();
+    await ada.getByText(createHash('sha256').update(await readFile(await saved.path())).digest('hex')).waitFor();
   });
 
   test('receivables', async () => {
@@ -221,6 +226,18 @@ function correcting() {
     await ada.locator('dt:text-is("Original payment") + dd').getByRole('link').click();
     await money.getByText('wrong-1 has 8.00 USD').waitFor();
     assert.deepEqual([await balance('wrong-1'), await balance('right-1')], ['8.00', '0.00']);
+  });
+
+  test('a debit by hand is rejected for an account that payhub can debit', async () => {
+    await openAccount('plain-1', 'Paul Plain');
+    const s = await open(`/payments/${await receive('plain-1', '9.00')}`, { name: 'ada', origin: hub.origin, allow: /409/ });
+    await s.page.getByRole('button', { name: 'Correct' }).click();
+    const dialog = s.page.getByRole('dialog');
+    await dialog.getByRole('textbox', { name: 'Account' }).fill('green-1');
+    await dialog.getByLabel('Staff have posted the debit').check();
+    await dialog.getByText('a credit-only system is debited by hand').waitFor();
+    assert.match(await dialog.locator('.command code').textContent(), /--account green-1 --by-hand /);
+    await s.done();
   });
 }
 

@@ -6,14 +6,18 @@ import { type Act, type Field, given, options, serverPreview, type Values } from
 
 const amount: Field = { name: 'amount', label: 'payment.amount', kind: 'text', hint: 'draw.amount.hint' };
 const account: Field = { name: 'account', label: 'legs.account', kind: 'text', needed: true };
+const byHand: Field = { name: 'byHand', label: 'draw.byHand', kind: 'check' };
+const byHandMember = (v: Values) => (v.byHand ? { byHand: true } : {});
+const byHandFlag = (v: Values) => (v.byHand ? ['--by-hand'] : []);
 
 /** An act that draws on a part of a payment's money. members returns the rest of its request. */
 function draw(verb: 'correct' | 'recover' | 'write-off', part: MoneyPart, fields: Field[], members: (v: Values) => Values): Act {
   const request = (v: Values) => ({ leg: part.leg, ...members(v), amount: v.amount.trim() });
   return {
     title: `draw.${verb}.title`, button: `draw.${verb}`, subject: [money(part.amount.amount, part.amount.currency), part.account].filter(Boolean).join(', '),
-    path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields: [...fields, amount], check: serverPreview,
-    body: v => given(request(v)), command: v => ['transfer', verb, part.transactionId, ...options(request(v))],
+    path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields, check: serverPreview,
+    body: v => ({ ...given(request(v)), ...byHandMember(v) }),
+    command: v => ['transfer', verb, part.transactionId, ...options(request(v)), ...byHandFlag(v)],
   };
 }
 
@@ -22,17 +26,19 @@ export function correct(part: MoneyPart): Act {
   const fields: Field[] = [
     { name: 'to', label: 'draw.to', kind: 'choice', initial: 'account', options: destinations },
     { ...account, when: v => v.to === 'account' },
+    amount,
+    byHand,
   ];
   return draw('correct', part, fields, (v): Values => (v.to === 'account' ? { account: v.account.trim() } : { to: v.to }));
 }
 
 export const recover = (part: MoneyPart): Act =>
-  draw('recover', part, [{ ...account, initial: part.account }], v => ({ account: v.account.trim() }));
+  draw('recover', part, [{ ...account, initial: part.account }, amount, byHand], v => ({ account: v.account.trim() }));
 
-export const writeOff = (part: MoneyPart): Act => ({ ...draw('write-off', part, [], () => ({})), danger: true });
+export const writeOff = (part: MoneyPart): Act => ({ ...draw('write-off', part, [amount], () => ({})), danger: true });
 
 export const undo = (id: string, subject: string): Act => ({
-  title: 'draw.undo.title', button: 'draw.undo', subject, path: `/api/v1/transfers/${encodeURIComponent(id)}/correct`, fields: [amount],
-  check: serverPreview, body: v => given({ to: 'source', amount: v.amount.trim() }),
-  command: v => ['transfer', 'undo', id, ...options({ amount: v.amount.trim() })],
+  title: 'draw.undo.title', button: 'draw.undo', subject, path: `/api/v1/transfers/${encodeURIComponent(id)}/correct`, fields: [amount, byHand],
+  check: serverPreview, body: v => ({ ...given({ to: 'source', amount: v.amount.trim() }), ...byHandMember(v) }),
+  command: v => ['transfer', 'undo', id, ...options({ amount: v.amount.trim() }), ...byHandFlag(v)],
 });

@@ -53,6 +53,11 @@
           <dt>{t('submission.count')}</dt><dd>{count(s.count)}</dd>
           {#if s.total}<dt>{t('payment.amount')}</dt><dd>{money(s.total.amount, s.total.currency)}</dd>{/if}
           {#if s.executionDate}<dt>{t('submission.date')}</dt><dd>{s.executionDate}</dd>{/if}
+          {#if s.fileName}<dt>{t('batch.file')}</dt><dd class="mono wrap">{s.fileName}</dd>{/if}
+          {#if s.checksum}
+            <dt>{t('submission.checksum', { algorithm: 'SHA-256' })}</dt><dd class="mono wrap">{s.checksum.sha256}</dd>
+            <dt>{t('submission.checksum', { algorithm: 'SHA-1' })}</dt><dd class="mono wrap">{s.checksum.sha1}</dd>
+          {/if}
           <dt>{t('submission.copies')}</dt><dd>{s.copies}</dd>
           {#if s.formerId}<dt>{t('submission.former')}</dt><dd class="mono wrap">{s.formerId}</dd>{/if}
           {#if s.batchId}<dt>{t('payment.batch')}</dt><dd><a class="mono wrap" href={to('/batches/' + part(s.batchId))}>{s.batchId}</a></dd>{/if}
