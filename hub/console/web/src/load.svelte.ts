@@ -16,7 +16,7 @@ export interface Loaded<T> {
  */
 export function load<T>(
   read: (signal: AbortSignal) => Promise<T>, concerns: (change: Change) => boolean = () => false, every = 0,
-  needsPolling: (data: NoInfer<T> | undefined) => boolean = () => true,
+  needsPolling: (data: T | undefined) => boolean = () => true,
 ): Loaded<T> {
   let data = $state.raw<T>();
   let problem = $state.raw<Problem>();

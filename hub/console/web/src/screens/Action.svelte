@@ -34,7 +34,7 @@
     return instance ? (await payhub.paymentOf(instance, s)).payment : undefined;
   }, c => !!c.actions);
   let view = $state({ page: 1, mark: '' });
-  const batch = load(async s => (batchId ? batches.preview(batchId, view, s) : undefined), undefined, batches.lookupPollMs, batches.isLookingUp);
+  const batch = load(async s => (batchId ? batches.preview(batchId, view, s) : undefined), undefined, batches.lookupPollMs, found => batches.isLookingUp(found));
   const outcome = $derived(record.data?.state === 'WAITING' ? effectOf(record.data, payment.data, batch.data) : record.data?.action.effect);
   const address = (x: Target) => (x.breakId ? to('/breaks/' + part(x.breakId)) : x.day ? to(`/days/${part(x.tenantId ?? '')}/${part(x.day)}`)
     : x.batchId ? to('/batches/' + part(x.batchId)) : x.inboxKey ? to('/inbox/' + part(x.inboxKey)) : x.transactionId ? to('/payments/' + part(x.transactionId)) : to('/instances/' + part(x.processInstanceKey ?? '')));
