@@ -1676,7 +1676,7 @@ components:
       properties:
         id: {type: string}
         side: {type: string, enum: [debit, credit]}
-        role: {type: string, enum: [payer, payee, fee, split, exchange, suspense, charge]}
+        role: {type: string, enum: [payer, payee, fee, split, exchange, suspense, charge, receivable, write-off, position, by-hand]}
         amount: {$ref: "#/components/schemas/Amount"}
         tenant: {type: string}
         rail: {type: string, description: "Present if the party is outside the hub."}

@@ -21,14 +21,15 @@ var unmarked = map[string]any{
 	"amount": "1", "currency": "USD", "type": "MSISDN", "from.id": greenPhone, "to.id": bluePhone,
 	"from.institution": "greenbank", "to.institution": "bluebank", "tenantId": "greenbank",
 	"subId": nil, "bankCode": nil, "executeAt": nil, "expiresAt": nil, // these would change where or when the payment goes
-	"purpose": "SALA", "reference": "r-17", "reason": "test",
+	"purpose": "SALA", "reference": "r-17", "reason": "test", "country": "CH",
+	"payments.from.address": nil, // A batch has none.
 }
 
 // marked returns a value of a schema with a mark in every text.
 func (file openAPI) marked(schema map[string]any, path string) any {
 	name := path[strings.LastIndex(path, ".")+1:]
 	for end, value := range unmarked {
-		if strings.HasSuffix(path, "."+end) && file.at(schema)["type"] != "object" {
+		if strings.HasSuffix(path, "."+end) && (value == nil || file.at(schema)["type"] != "object") {
 			return value
 		}
 	}
