@@ -46,7 +46,7 @@ type Fee struct {
 type Leg struct {
 	ID     string          `json:"id"`
 	Side   string          `json:"side"` // debit or credit
-	Role   string          `json:"role"` // payer, payee, fee, split, exchange, suspense or charge
+	Role   string          `json:"role"` // payer, payee, fee, split, exchange, suspense, charge, receivable, write-off, position or by-hand
 	Amount contract.Amount `json:"amount"`
 	Tenant string          `json:"tenant"`
 	Rail   string          `json:"rail,omitempty"`
