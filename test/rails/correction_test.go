@@ -235,7 +235,10 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 		h.expectAt("/api/v1/suspense", `"items":[]`)
 		h.expectJournal(map[string]int{"suspense": 0, "customers": -100})
 	})
-	withHub(t, "the money never came", setup{}, func(h *hub) {
+}
+
+func TestMoneyThatNeverCameGoesBackToItsRailOnce(t *testing.T) {
+	withHub(t, "and needs no row", setup{}, func(h *hub) {
 		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		never, inPart := h.deposit("green-shop", "100"), h.deposit("green-shop", "50")
 		expectBreaks := func(want int) []ops.Break {
