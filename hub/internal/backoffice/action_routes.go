@@ -49,6 +49,18 @@ func (r actionRoute) slowly() actionRoute {
 	return r
 }
 
+// after has a check of the path precede the reading of the body, so that what does not exist gets a 404 whatever the body is.
+func (r actionRoute) after(check func(*request) error) actionRoute {
+	decode := r.decode
+	r.decode = func(request *request) (action.Request, error) {
+		if err := check(request); err != nil {
+			return action.Request{}, err
+		}
+		return decode(request)
+	}
+	return r
+}
+
 // pathValues reads the values of a path, and keeps the first error.
 type pathValues struct {
 	request *request
@@ -85,7 +97,7 @@ func (k kinds) engineActions() []actionRoute {
 	return append(k.placeActions(),
 		post("/api/v1/inbox/{key}/{action}", k.settleMessage, func(r *messageSettlement, p *pathValues) {
 			r.message, r.how = p.text("key"), contract.InboxAction(p.text("action"))
-		}),
+		}).after(func(r *request) error { return breaks.CheckSettlement(contract.InboxAction(r.PathValue("action"))) }),
 		post("/api/v1/recovery", k.admin.Recover().With, nil),
 		post("/api/v1/recovery/skip", k.admin.SkipRecovery().With, nil),
 		postUpTo(maxSettingsBody, "/api/v1/settings", k.admin.ApplySettings().With, nil),
@@ -202,6 +214,10 @@ func (k kinds) placeActions() []actionRoute {
 	named := func(r *placeactions.SubmissionName, p *pathValues) {
 		r.Tenant, r.Rail, r.ID = p.text("tenant"), p.text("rail"), p.text("id")
 	}
+	hasQueue := func(r *request) error {
+		_, err := k.places.QueueOf(r.Context(), placeactions.SubmissionName{Tenant: r.PathValue("tenant"), Rail: r.PathValue("rail")})
+		return err
+	}
 	const maxResponseBody = rail.MaxFileSize/3*4 + maxBody
 	return []actionRoute{
 		post("/api/v1/ledgers/{tenant}/accounts", k.places.OpenAccount().With, func(r *placeactions.Opening, p *pathValues) {
@@ -221,10 +237,10 @@ func (k kinds) placeActions() []actionRoute {
 		post("/api/v1/rails/{tenant}/{rail}/pause", k.places.PauseRail().With, onRail),
 		post("/api/v1/rails/{tenant}/{rail}/resume", k.places.ResumeRail().With, onRail),
 		post("/api/v1/rails/{tenant}/{rail}/register", k.places.RegisterRail().With, onRail),
-		post("/api/v1/submissions/{tenant}/{rail}/{id}/seal", k.places.SealSubmission().With, named),
+		post("/api/v1/submissions/{tenant}/{rail}/{id}/seal", k.places.SealSubmission().With, named).after(hasQueue),
 		post("/api/v1/submissions/{tenant}/{rail}/{id}/decide", k.places.DecideSubmission().With,
-			func(r *placeactions.SubmissionDecision, p *pathValues) { named(&r.SubmissionName, p) }).slowly(),
+			func(r *placeactions.SubmissionDecision, p *pathValues) { named(&r.SubmissionName, p) }).after(hasQueue).slowly(),
 		postUpTo(maxResponseBody, "/api/v1/rails/{tenant}/{rail}/responses", k.places.UploadResponse().With,
-			func(r *placeactions.Response, p *pathValues) { named(&r.SubmissionName, p) }).slowly(),
+			func(r *placeactions.Response, p *pathValues) { named(&r.SubmissionName, p) }).after(hasQueue).slowly(),
 	}
 }

@@ -71,8 +71,8 @@ func (k *Kinds) planMessage(ctx context.Context, r Settlement) (plan action.Plan
 	switch {
 	case k.Exceptions == nil:
 		return plan, action.Unsupported("configure hub.tenants", "this hub has no tenants, so it has no exception queue")
-	case settleEffects[r.How] == "":
-		return plan, action.NotFound("use attach, compensate, refund or dismiss", "unknown action")
+	case CheckSettlement(r.How) != nil:
+		return plan, CheckSettlement(r.How)
 	case r.How == contract.InboxAttach && r.Attach.Target == "":
 		return plan, action.Incomplete("set target to a correlation key or a process instance key", "target is missing")
 	}
@@ -186,4 +186,12 @@ func (k *Kinds) dismissBreak(ctx context.Context, a contract.OperatorAction, t c
 		}
 	}
 	return action.Succeeded("the break is closed"), nil
+}
+
+// CheckSettlement rejects an unknown way to settle a message.
+func CheckSettlement(how contract.InboxAction) error {
+	if settleEffects[how] == "" {
+		return action.NotFound("use attach, compensate, refund or dismiss", "unknown action")
+	}
+	return nil
 }
