@@ -251,6 +251,7 @@ func TestMoneyThatNeverCameGoesBackToItsRailOnce(t *testing.T) {
 			return got.Breaks
 		}
 		expectBreaks(2)
+		h.expectAt("/api/v1/work/items?kind=breaks", `"id":"correct:position"`)
 		correction := h.approved(h.approved(never, "correct", `,"to":"suspense"`), "correct", `,"to":"position"`)
 		h.approved(inPart, "correct", `,"to":"position","amount":"10"`)
 		h.expectBooks("green-1 1000.00, green-shop 40.00")
@@ -264,7 +265,6 @@ func TestMoneyThatNeverCameGoesBackToItsRailOnce(t *testing.T) {
 		h.approved(correction, "correct", `,"to":"source"`)
 		missing := expectBreaks(1)[0].Fingerprint
 
-		h.expectAt("/api/v1/work/items?kind=breaks", `"id":"correct:position"`)
 		var booking struct{ Action struct{ ID string } }
 		h.Ask(http.MethodPost, "/api/v1/breaks/book", `{"reason":"r","as":"write-off","ids":["`+missing+`"]}`, asJSON).JSON(h.t, &booking)
 		h.approveAction(booking.Action.ID, "DONE")
