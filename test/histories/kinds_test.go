@@ -16,6 +16,7 @@ var playedKinds = map[string]string{
 var unplayedKinds = map[string]string{
 	"approve-batch":   "it pays a held batch again on purpose, and equal rows are one debt here",
 	"fund":            "it needs payhub's own ledger, and these account systems keep their own books",
+	"resume-ledger":   "it needs payhub's own ledger too",
 	"settle":          "the operator only dismisses exceptions, and the other settlements are for flows without legs",
 	"skip-recovery":   "it accepts the loss of payments, which the judge never does",
 	"upload-response": "it needs a rail whose files an operator carries",
