@@ -167,5 +167,8 @@ func TestAnAddressReachesTheFileFromTheAPI(t *testing.T) {
 		if seen := w.payment("GET /payments/"+paid.ID, ""); seen.From.Address.Town != "" {
 			t.Error("the payee's tenant sees the payer's address")
 		}
+		if refund := w.withKey("e").payment("POST /payments/"+paid.ID+"/refunds", "{}"); refund.To.Address.Town != "" {
+			t.Error("the payee's tenant sees the payer's address in its refund")
+		}
 	})
 }

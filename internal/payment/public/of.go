@@ -27,7 +27,8 @@ func Of(p *payment.Payment, v Viewer) Payment {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
 		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
 		shown.NextAction = nextAction(p)
-	} else { // A payee does not learn where its payer lives.
+	}
+	if !sight.Order || shown.Links.Original != "" { // A payee does not learn where its payer lives, even by a refund.
 		shown.From.Address, shown.To.Address = contract.Address{}, contract.Address{}
 	}
 	if payment.StageOf(p) == payment.RequestAwaitsPayer && t.PayerRail == "" && v.Pays(p) {
