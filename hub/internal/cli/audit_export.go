@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -79,6 +80,9 @@ func (x *auditExport) run(c *cobra.Command) error {
 	if !x.until.IsZero() && !x.until.After(x.since) {
 		return usage(x.what, "--until must be after --since", "")
 	}
+	if err := checkNewFile(x.headsFile); err != nil {
+		return usage(x.what, "--heads: "+err.Error(), "name a new file in an existing folder")
+	}
 	if err := x.readConfiguration(c); err != nil {
 		return err
 	}
@@ -112,6 +116,18 @@ func (x *auditExport) run(c *cobra.Command) error {
 		}
 		table(w, []string{"PARTITION", "RECORDS", "FROM", "TO"}, rows)
 	})
+}
+
+// checkNewFile fails if a file exists or has no folder. The path may be empty.
+func checkNewFile(path string) error {
+	if path == "" {
+		return nil
+	}
+	if _, err := os.Stat(path); err == nil {
+		return fmt.Errorf("%s exists already", path)
+	}
+	_, err := os.Stat(filepath.Dir(path))
+	return err
 }
 
 func (x *auditExport) readConfiguration(c *cobra.Command) (err error) {

@@ -58,6 +58,9 @@ func auditVerifyCommand(a *app) *cobra.Command {
 }
 
 func (v *auditVerify) run(c *cobra.Command, places []string) error {
+	if v.since.After(time.Now()) {
+		return usage(v.what, "--since is in the future, so no record would be demanded", "check its date")
+	}
 	reader, keys, err := v.open(c, places)
 	if err != nil {
 		return err

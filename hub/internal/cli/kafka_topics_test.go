@@ -217,6 +217,12 @@ func (h kafkaHub) exportsAgain(t *testing.T) {
 	if err := failureOf(h.audit("verify", "--topic", "history", "--heads", heads)); err != nil {
 		t.Error(err)
 	}
+	if failureOf(h.audit("export", "--identity", h.identity, "--dir", t.TempDir(), "--heads", heads)) == nil {
+		t.Error("an export overwrites the heads of an earlier one")
+	}
+	if verifyLive("--since", "2999-01-01").code == 0 {
+		t.Error("a stream verifies since a time in the future")
+	}
 	exported := map[string]bool{}
 	for _, m := range h.messages(t, "history") {
 		exported[string(m.Value)] = true
@@ -227,7 +233,7 @@ func (h kafkaHub) exportsAgain(t *testing.T) {
 		}
 	}
 	testkit.Succeeds(t, "a later period has the later payment", func() error {
-		dir := t.TempDir()
+		dir, heads := t.TempDir(), filepath.Join(t.TempDir(), "heads.json")
 		if err := failureOf(h.audit("export", "--identity", h.identity, "--dir", dir, "--since", deleted, "--heads", heads)); err != nil {
 			return err
 		}
