@@ -131,7 +131,7 @@ func withParties(t payment.Terms, request contract.TransferStartRequest) payment
 	from, to := &t.Legs[0], &t.Legs[1]
 	if request.Payer != t.Payer {
 		t.Payer, t.From = request.Payer, payment.Profile{}
-		from.Party, from.Account, from.Name = request.Payer, "", ""
+		from.Party, from.Account, from.Name, from.Reverses = request.Payer, "", "", ""
 	}
 	otherTenant := request.PayeeTenant != "" && request.PayeeTenant != t.PayeeTenant
 	if otherTenant {

@@ -29,6 +29,8 @@ type Holding struct {
 	Role    Role         `json:"role"`
 	Account string       `json:"account"`
 	Amount  money.Amount `json:"amount"`
+	// Posting is as in [Refund.Postings].
+	Posting string `json:"posting,omitempty"`
 }
 
 // HoldingOf returns a part of the money of a payment's credit leg.
@@ -161,7 +163,7 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	if from.Role == RolePayee {
 		from.Role = RolePayer
 	}
-	from.ID, from.Side, from.Amount = PayerLeg, Debit, r.Amount
+	from.ID, from.Side, from.Amount, from.Reverses = PayerLeg, Debit, r.Amount, r.Postings[r.Leg]
 	to.ID, to.Side, to.Amount = PayeeLeg, Credit, r.Amount
 	return Terms{
 		TransactionID: r.TransferID, Tenant: r.Tenant, PayeeTenant: r.Tenant, Payer: from.Party, Payee: to.Party, Amount: Wire(r.Amount),

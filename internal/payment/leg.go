@@ -41,6 +41,8 @@ type Leg struct {
 	Diversion
 	// Disbursement is true for a payer that is a loan, and for the credit that would give a returned payout back to that loan.
 	Disbursement bool `json:"disbursement,omitempty"`
+	// Reverses is the reference of another payment's credit, if this debit is made by reversing that posting.
+	Reverses string `json:"reverses,omitempty"`
 	Provenance
 	// Returns is set in a refund to a payer on a rail.
 	Returns Receipt `json:"returns,omitzero"`
@@ -202,6 +204,8 @@ func (l Leg) firstKind() Kind {
 	switch {
 	case l.Side == Debit && l.OnRail():
 		return Collect
+	case l.Side == Debit && l.Reverses != "":
+		return Reverse
 	case l.Side == Debit:
 		return Hold
 	case l.OnRail():

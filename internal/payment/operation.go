@@ -160,7 +160,9 @@ func (p *Payment) first(l *Leg) *Operation {
 			return standing
 		}
 	}
-	return p.last(func(o *Operation) bool { return o.Kind == Transfer || o.Leg == l.ID && o.Kind == kind })
+	return p.last(func(o *Operation) bool {
+		return o.Kind == Transfer || o.Leg == l.ID && o.Kind == kind && o.Target == ""
+	})
 }
 
 // follower returns the latest operation of a kind that ends or reverses another one; nil if there is none.

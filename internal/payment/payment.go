@@ -204,12 +204,15 @@ func (p *Payment) allLegs(state LegState) bool {
 	return p.all(p.side(Debit), state) && p.all(p.side(Credit), state)
 }
 
-// MustComplete reports whether the payment is past its point of no return: the payee was paid, or money was taken from a payer on a rail.
+// MustComplete reports whether the payment is past its point of no return: the payee was paid, money was taken from a payer on a rail,
+// or the payer's posting was reversed.
 func (p *Payment) MustComplete() bool { return p.State(p.decidingLeg()) == LegDone }
 
 // decidingLeg is the leg whose outcome decides whether the payment completes or is unwound.
 func (p *Payment) decidingLeg() *Leg {
-	if payer := p.Leg(PayerLeg); payer.OnRail() {
+	payer := p.Leg(PayerLeg)
+	reversesFirst := payer.Reverses != "" && p.Terms.PaidOut == ""
+	if payer.OnRail() || reversesFirst {
 		return payer
 	}
 	return p.Leg(PayeeLeg)

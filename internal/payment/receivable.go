@@ -69,7 +69,8 @@ func applyReceivables(p *Payment, legs []string) {
 		}
 		owed := JournalLeg(l.Tenant, RoleReceivable, "")
 		l.Debtor, l.DivertedFrom = l.Account, l.System
-		l.Role, l.Place, l.Account, l.Route = owed.Role, owed.Place, owed.Account, ""
+		l.Role, l.Place, l.Account = owed.Role, owed.Place, owed.Account
+		l.Route, l.Reverses = "", ""
 	}
 }
 

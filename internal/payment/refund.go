@@ -37,6 +37,8 @@ type Refund struct {
 	Followed []Holding `json:"followed,omitempty"`
 	// FollowedParts are the minor units of each leg's share that Parts lacks, because corrections had moved them.
 	FollowedParts map[string]int64 `json:"followedParts,omitempty"`
+	// Postings are the references of the credits that it takes back by reversing them, by the leg's id.
+	Postings map[string]string `json:"postings,omitempty"`
 }
 
 // BlockedByExcess begins the reason why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
@@ -302,7 +304,10 @@ func (l Leg) reversed(id string, r Refund) Leg {
 		debtor := l.DebtorLeg()
 		l.Role, l.Place, l.Account = debtor.Role, debtor.Place, debtor.Account
 	}
-	return Leg{ID: id, Side: side, Role: l.Role, Amount: amount, Place: l.Place, Party: l.Party, Account: l.Account, Name: l.Name}
+	return Leg{
+		ID: id, Side: side, Role: l.Role, Amount: amount, Place: l.Place, Party: l.Party, Account: l.Account, Name: l.Name,
+		Reverses: r.Postings[l.ID],
+	}
 }
 
 // DependsOnOthers reports whether a payment that waits may lose its reason: a row by its batch or an earlier attempt, and a refund over

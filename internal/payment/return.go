@@ -264,7 +264,7 @@ func ReversedCollectionTerms(p *Payment, r Return, reserved Refund) Terms {
 	t.CorrelationID, t.PaidOut, t.Instruction = "", r.name(), returnInstruction(p, r, p.Leg(PayerLeg).Place)
 	for i, h := range reserved.Followed {
 		l := AccountLeg(h.Place, h.Role, h.Account)
-		l.ID, l.Side, l.Amount = "holder"+strconv.Itoa(i), Debit, h.Amount
+		l.ID, l.Side, l.Amount, l.Reverses = "holder"+strconv.Itoa(i), Debit, h.Amount, h.Posting
 		if l.Role == RolePayee {
 			l.Role = RolePayer
 		}

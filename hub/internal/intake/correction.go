@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
@@ -88,9 +90,22 @@ func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (pa
 	if debit := &terms.Legs[0]; c.ByHand {
 		posted := payment.JournalLeg(debit.Tenant, payment.RoleByHand, "")
 		debit.Role, debit.Place, debit.Party, debit.Account = posted.Role, posted.Place, posted.Party, posted.Account
+		debit.Reverses = ""
 	}
 	terms.CreatedBy = cmp.Or(c.By, auth.Origin(ctx))
 	return terms, nil, nil
+}
+
+// checkPostings rejects a payment that reverses a posting, until every node knows how.
+func checkPostings(ctx context.Context, client *sdk.Client, terms payment.Terms) error {
+	if !slices.ContainsFunc(terms.Legs, func(l payment.Leg) bool { return l.Reverses != "" }) {
+		return nil
+	}
+	isRaised, err := client.WritesFormat(ctx, CorrectionFormat)
+	if err == nil && !isRaised {
+		return &hooks.BindingError{Reason: "taking money back from a loan needs data format 6"}
+	}
+	return err
 }
 
 func drawKey(terms payment.Terms) sdk.OnceKey {

@@ -128,6 +128,9 @@ func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
 	if r.Terms.ExecuteAt != 0 && rules == payment.FirstRules { // a node of the older release would pay at once
 		return sdk.Once{}, &hooks.BindingError{Reason: "a later date needs data format 4"}
 	}
+	if err := checkPostings(ctx, s.Client, r.Terms); err != nil {
+		return sdk.Once{}, err
+	}
 	if err := decideRoute(ctx, s.Client, s.tenants, &r.Terms); err != nil {
 		return sdk.Once{}, err
 	}

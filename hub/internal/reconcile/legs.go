@@ -54,7 +54,7 @@ func (p *payment) addLegs(source *model.Payment) {
 			l.Side = sideFee
 		}
 		for _, o := range source.Operations {
-			postsTheLeg := o.Leg == l.ID && (o.Kind == model.Book || o.Kind == model.Post)
+			postsTheLeg := o.Leg == l.ID && (o.Kind == model.Book || o.Kind == model.Post || o.ReversesPosting())
 			if o.Kind == model.Transfer && !charge || postsTheLeg {
 				l.Reference, l.Atomic = o.Reference, o.Kind == model.Transfer
 			}

@@ -95,3 +95,10 @@ func (s onlyWithLegs) Credit(ctx context.Context, request ams.CreditRequest) ams
 	}
 	return s.System.Credit(ctx, request)
 }
+
+// IsLoan reports whether the account of a leg is a loan.
+func IsLoan(l *payment.Leg) bool {
+	local, _ := payment.LocalAccount(l.System, l.Account)
+	_, isLoan := ams.Account(local).Loan()
+	return isLoan
+}

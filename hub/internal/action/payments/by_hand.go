@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // decideByHand marks an action whose debit staff have posted in the account system.
@@ -31,8 +32,6 @@ func (k *Kinds) takesNoDebit(ctx context.Context, l *payment.Leg, amount money.A
 	if !known || l.InJournal() {
 		return false, nil
 	}
-	local, _ := payment.LocalAccount(l.System, l.Account)
-	_, isLoan := ams.Account(local).Loan()
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	request := ams.ValidateRequest{Account: ams.Account(l.Account), Direction: ams.DirectionDebit, Amount: amount}
@@ -41,5 +40,5 @@ func (k *Kinds) takesNoDebit(ctx context.Context, l *payment.Leg, amount money.A
 	if _, valid := outcome.Value(); !valid && !rejected {
 		return false, errSystemSilent()
 	}
-	return rejected && (rejection.Code == ams.CodeUnsupported || isLoan && rejection.Code != ams.CodeAccountNotFound), nil
+	return rejected && (rejection.Code == ams.CodeUnsupported || amscall.IsLoan(l) && rejection.Code != ams.CodeAccountNotFound), nil
 }

@@ -109,7 +109,8 @@ func (d drawn) plan(reason string, other payment.Leg) action.Plan {
 
 // outline returns the plan of a draw whose other side is not known yet.
 func (d drawn) outline(ctx context.Context) (action.Plan, error) {
-	return d.plan("", payment.Leg{}), d.checkLeft(ctx)
+	_, err := d.check(ctx)
+	return d.plan("", payment.Leg{}), err
 }
 
 // storedDraw reads back what [drawn.plan] has stored.
@@ -140,21 +141,22 @@ func checkAccount(account string) error {
 	return nil
 }
 
-// checkLeft returns the rejection that the reservation of a draw would get now.
-func (d drawn) checkLeft(ctx context.Context) error {
-	_, rejection, err := d.book.PlanLeg(ctx, payment.Refund{Leg: d.leg.ID, Amount: d.amount})
+// check returns the reservation that a draw would get now, or its rejection.
+func (d drawn) check(ctx context.Context) (payment.Refund, error) {
+	planned, rejection, err := d.book.PlanLeg(ctx, payment.Refund{Leg: d.leg.ID, Amount: d.amount})
 	if rejection != nil {
-		return action.Conflict(hintWhereabouts, "%s", rejection.Reason)
+		return planned, action.Conflict(hintWhereabouts, "%s", rejection.Reason)
 	}
-	return err
+	return planned, err
 }
 
 // drawEffect is the Effect of every kind that draws on a leg. It shows each account before and after.
 func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
 	d, c, err := k.storedDraw(ctx, a)
-	if err == nil {
-		err = d.checkLeft(ctx)
+	if err != nil {
+		return action.Effect{}, err
 	}
+	planned, err := d.check(ctx)
 	if err != nil {
 		return action.Effect{}, err
 	}
@@ -163,9 +165,12 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 		from, to = to, from
 	}
 	var debit side
-	if d.byHand {
+	switch {
+	case d.byHand:
 		debit, err = k.describeByHand(ctx, from, d.amount)
-	} else {
+	case planned.Postings[d.leg.ID] != "":
+		debit = describeRepayment(from)
+	default:
 		debit, err = k.describeSide(ctx, from, ams.DirectionDebit, d.amount)
 	}
 	if err != nil {
@@ -206,6 +211,12 @@ var journalAccounts = map[payment.Role]string{
 
 func errSystemSilent() error {
 	return action.Unavailable("see payhub place list", "the account system does not respond, so its accounts cannot be shown")
+}
+
+// describeRepayment is [Kinds.describeSide] for a debit that reverses the posting of a repayment.
+func describeRepayment(l *payment.Leg) side {
+	party := contract.EffectParty{Role: string(l.Role), Tenant: l.Tenant, Account: l.Account}
+	return side{party: party, words: "the account " + l.Account + ", whose repayment is reversed,"}
 }
 
 // describeSide fails if the account system does not respond, because an approver must see whose money moves.

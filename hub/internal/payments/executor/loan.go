@@ -1,13 +1,36 @@
 package executor
 
 import (
+	"slices"
+
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // nonWorkingDay is the result of an operation that waits for the next working day. Its place is healthy.
 var nonWorkingDay = rail.Result{State: rail.NotSent, Reason: ams.ErrNonWorkingDay.Error()}
+
+// repayByHand is the result of an operation that would undo the reversal of a repayment, which no account system can.
+var repayByHand = rail.Result{
+	State:  rail.Mismatch,
+	Reason: "a repayment was reversed, and that cannot be undone. Post the repayment again in the account system, then decide done",
+}
+
+// reversalReason is the note that the books get with a reversal.
+func (s systemPlace) reversalReason() string {
+	if slices.ContainsFunc(s.payment.Operations, (*payment.Operation).ReversesPosting) {
+		return "the money was taken back"
+	}
+	return "the payment failed"
+}
+
+// concernsRepayment reports whether a draw reverses a repayment or makes one. One transfer of all legs could do neither: it takes no
+// money from a loan, and its entries cannot be reversed one by one.
+func concernsRepayment(p *payment.Payment) bool {
+	return p.Terms.Refund != nil && slices.ContainsFunc(p.Legs, func(l payment.Leg) bool { return amscall.IsLoan(&l) })
+}
 
 // disburses reports whether the debit of a leg on an account is the disbursement of a loan. A refund or a reversal never is one.
 func (s systemPlace) disburses(l *payment.Leg, account string) bool {

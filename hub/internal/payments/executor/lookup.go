@@ -47,7 +47,7 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 			lookup.Rejection = lookupRejection(legs[i], answer)
 		}
 	}
-	lookup.Atomic = lookup.Atomic && !hasDisbursement(p, lookup)
+	lookup.Atomic = lookup.Atomic && !hasDisbursement(p, lookup) && !concernsRepayment(p)
 	lookup.Identities = identities(ctx, d, lookup)
 	if silent >= 0 && (lookup.Rejection == nil || p.Restore != nil) {
 		if v, waits := awaitLookup(ctx, d, lookup, legs[silent], answers[silent]); waits {

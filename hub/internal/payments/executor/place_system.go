@@ -111,6 +111,9 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 	if l.Side == payment.Debit && !s.system.Capabilities().Fees { // the hold validates the rest
 		return found
 	}
+	if l.Reverses != "" { // A reversal has no fee, and its loan would reject the quote of a debit.
+		return found
+	}
 	// A system may replay a quote by its reference, and a fee can change the amount.
 	request := ams.QuoteRequest{
 		Reference: ams.Reference(l.QuoteReference(s.payment.Terms.TransactionID)),
@@ -160,6 +163,10 @@ func (s systemPlace) fillsSuspense(l *payment.Leg, account string) bool {
 // recheck rejects only an account that can take no part. Funds and limits are for the operation itself, which may hold them already.
 func (s systemPlace) recheck(ctx context.Context, l *payment.Leg) lookedUp {
 	found := lookedUp{LookedUpLeg: payment.LookedUpLeg{Account: l.Account}}
+	if l.Reverses != "" { // The repayment may have closed its loan, and can be reversed all the same.
+		found.State = rail.Done
+		return found
+	}
 	if l.Account == "" {
 		ctx, cancel := s.call(ctx)
 		defer cancel()
@@ -209,6 +216,9 @@ func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
 	if target := s.payment.Operation(o.Target); target != nil {
 		described.TargetKind, described.Hold = ams.Operation(target.Kind), ams.Reference(target.Target)
 	}
+	if o.ReversesPosting() {
+		described.Target, described.TargetKind = ams.Reference(leg.Reverses), ams.OperationCredit
+	}
 	return described
 }
 
@@ -219,6 +229,9 @@ func (s systemPlace) send(ctx context.Context, o *payment.Operation, deadline ti
 	}
 	if reason := s.whyNotOnLoan(o); reason != "" {
 		return rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
+	}
+	if target := s.payment.Operation(o.Target); target != nil && target.ReversesPosting() {
+		return repayByHand
 	}
 	if o.Kind == payment.Post || o.Kind == payment.Transfer {
 		ctx = ams.WithProviderReceipt(ctx, payment.ProviderReceiptOf(s.payment))
@@ -247,7 +260,7 @@ func (s systemPlace) request(ctx context.Context, op admitted.Operation) ams.Out
 	case ams.OperationCredit:
 		return s.system.Credit(ctx, ams.CreditRequest{Reference: op.Reference, Account: op.Account, Amount: op.Amount})
 	case ams.OperationReverse:
-		return s.system.Reverse(ctx, ams.ReverseRequest{Reference: op.Reference, Original: op.Target, Reason: "the payment failed"})
+		return s.system.Reverse(ctx, ams.ReverseRequest{Reference: op.Reference, Original: op.Target, Reason: s.reversalReason()})
 	}
 	transferer, ok := s.system.(ams.Transferer)
 	if !ok || op.Kind != ams.OperationTransfer {

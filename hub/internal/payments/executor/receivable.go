@@ -41,8 +41,8 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 	var legs []string
 	for _, result := range report.Results {
 		o := d.payment.Operation(result.Reference)
-		isRejectedDebit := o.Kind == payment.Hold && o.State == payment.Rejected
-		if isRejectedDebit && payment.MayBecomeReceivable(d.payment, d.payment.Leg(o.Leg)) {
+		isDebit := o.Kind == payment.Hold || o.ReversesPosting()
+		if isDebit && o.State == payment.Rejected && payment.MayBecomeReceivable(d.payment, d.payment.Leg(o.Leg)) {
 			legs = append(legs, o.Leg)
 		}
 	}

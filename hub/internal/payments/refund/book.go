@@ -266,6 +266,11 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 	if rejection != nil {
 		return r, rejection, nil
 	}
+	if r.ToSuspense { // Any other refund may still fail at its payee, and a reversed posting cannot be restored.
+		if r, err = b.withPostings(ctx, r); err != nil {
+			return r, nil, err
+		}
+	}
 	return r, nil, b.put(ctx, entryReserved, r)
 }
 

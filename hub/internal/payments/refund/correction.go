@@ -41,6 +41,9 @@ func (b *Book) PlanLeg(ctx context.Context, wanted payment.Refund) (payment.Refu
 		return planned, rejection, nil
 	}
 	reversals, err := unbookedReversals(ctx, b)
+	if err == nil {
+		planned, err = b.withPostings(ctx, planned)
+	}
 	if err != nil || !b.Original.Leg(payment.PayerLeg).OnRail() { // The return of a payout takes nothing from its fees and splits.
 		return planned, nil, err
 	}

@@ -63,6 +63,9 @@ func reserveFollowing(ctx context.Context, b *Book, r payment.Return, wanted pay
 	if len(shortfalls) > 0 && !r.Confirmed {
 		return planned, false, nil
 	}
+	if planned, err = b.withPostings(ctx, planned); err != nil {
+		return planned, false, err
+	}
 	if err := s.reserve(ctx, wanted.Tenant); err != nil {
 		return planned, false, err
 	}
@@ -113,7 +116,11 @@ func (s *search) take(ctx context.Context, service *Service, p *payment.Payment,
 	states = slices.DeleteFunc(states, func(draw State) bool { return draw.TransactionID == s.id })
 	held := b.Original.Leg(payment.PayeeLeg)
 	if own := min(minor, payment.Left(held, drawsOf(states)).Minor); own > 0 && payment.IsHolding(b.Original, held) {
-		s.found, s.holdings = append(s.found, b), append(s.holdings, payment.HoldingOf(b.Original, held, own))
+		holding := payment.HoldingOf(b.Original, held, own)
+		if holding.Posting, err = b.reversiblePosting(ctx, s.id, held, own); err != nil {
+			return 0, err
+		}
+		s.found, s.holdings = append(s.found, b), append(s.holdings, holding)
 		minor -= own
 	}
 	if held.Role == payment.RolePosition && payment.Left(held, drawsOf(states)).IsPositive() {

@@ -26,16 +26,16 @@ func drawsOf(states []State) (draws []payment.Refund) {
 	return draws
 }
 
-// wentBack adds up what was undone of an assignment or a correction for good. The sum only grows, so a reservation that relies on
-// it needs no lock on the assignment.
-func (s *Service) wentBack(ctx context.Context, assignment *payment.Payment) (minor int64, err error) {
+// undoingsOf lists the payments that have undone some of an assignment or a correction for good. The list only grows, so a reservation
+// that relies on it needs no lock on the assignment.
+func (s *Service) undoingsOf(ctx context.Context, assignment *payment.Payment) (undoings []*payment.Payment, err error) {
 	book, err := s.OfRecorded(ctx, assignment)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	refunds, err := book.List(ctx)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	for _, r := range refunds {
 		if r.transfer == nil || r.Status.State != contract.Committed {
@@ -48,10 +48,10 @@ func (s *Service) wentBack(ctx context.Context, assignment *payment.Payment) (mi
 		credit := r.transfer.Leg(payment.PayeeLeg)
 		isUndone := r.Undoes || r.Leg == "" // Any other correction of it, and any assignment, is a holding of its own.
 		if isUndone && credit != nil && credit.Account == assignment.Leg(payment.PayerLeg).Account {
-			minor += credit.Amount.Minor
+			undoings = append(undoings, r.transfer)
 		}
 	}
-	return minor, nil
+	return undoings, nil
 }
 
 // Assignable returns what an assignment can take from suspense: its own reservation if it has one, and otherwise all that is left.

@@ -126,6 +126,11 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string, 
 	if planned.Parts[payment.PayerLeg] != r.Amount.Minor {
 		return wanted, payment.OpenReturn("%s cannot be divided among the payment's legs", r.Amount), nil
 	}
+	if follows {
+		if planned, err = b.withPostings(ctx, planned); err != nil {
+			return planned, payment.Booking{}, err
+		}
+	}
 	return planned, payment.Booking{}, b.put(ctx, entryReserved, planned)
 }
 

@@ -31,6 +31,8 @@ type State struct {
 	void bool
 	// back is how many of its minor units have come back to the original's payee.
 	back int64
+	// undoings are the payments that have brought those back.
+	undoings []*payment.Payment
 	// transfer is nil until the refund's payment has started.
 	transfer *payment.Payment
 }
@@ -89,7 +91,10 @@ func (b *Book) transferState(ctx context.Context, r payment.Refund, transfer *pa
 	state = State{Refund: r, Status: transfer.Status(), known: true, transfer: transfer}
 	state.void = payment.IsVoid(transfer) || r.Waived && state.Status.State == contract.Aborted
 	if transfer.Terms.PassesOn() && !state.void {
-		state.back, err = b.service.wentBack(ctx, transfer)
+		state.undoings, err = b.service.undoingsOf(ctx, transfer)
+	}
+	for _, undoing := range state.undoings {
+		state.back += undoing.Leg(payment.PayeeLeg).Amount.Minor
 	}
 	return state, err
 }
