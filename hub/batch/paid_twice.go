@@ -62,16 +62,40 @@ func findRepeat(ctx context.Context, engine fullEngine, key sdk.OnceKey, now tim
 	if p.Contradiction() != nil { // Its rail says that it has not paid.
 		return row, other, nil
 	}
-	if first.state == contract.Committed && p.History.Reopened == 0 { // It has never failed.
+	hasNeverFailed := first.state == contract.Committed && p.History.Reopened == 0
+	if hasNeverFailed && !payment.WasReinstated(p) {
 		return row, other, nil
 	}
 	if other, err = findEarlierAttempt(ctx, engine, p); other.batch != "" || err != nil {
 		return row, other, err
 	}
-	if other, err = row.findRetry(ctx, engine, key.Tenant); other.batch == "" && err == nil {
-		other, err = row.findLaterFile(ctx, engine, key.Tenant, now)
-	}
+	other, err = row.findLater(ctx, engine, key.Tenant, now)
 	return row, other, err
+}
+
+// RepeatOf returns the id of a later batch that pays the row of a payment too, or "".
+func RepeatOf(ctx context.Context, engine Engine, tenant, paymentID string, now time.Time) (string, error) {
+	if tenant == "" {
+		return "", nil
+	}
+	var row rowName
+	var later repeats
+	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiPayment, Key: paymentID})
+	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
+		later, err = row.findLater(ctx, adapt(engine), tenant, now)
+	}
+	if errors.Is(err, sdk.ErrNotFound) {
+		return "", nil
+	}
+	return later.batch, err
+}
+
+// findLater returns the rows of a retry or of a later file that pay the row.
+func (r rowName) findLater(ctx context.Context, engine fullEngine, tenant string, now time.Time) (repeats, error) {
+	if retry, err := r.findRetry(ctx, engine, tenant); retry.batch != "" || err != nil {
+		return retry, err
+	}
+	return r.findLaterFile(ctx, engine, tenant, now)
 }
 
 func isAborted(p *payment.Payment) bool { return p != nil && p.Status().State == contract.Aborted }

@@ -23,7 +23,11 @@ func AddLateReturns(ctx context.Context, s *Store, transfers ...*Transfer) error
 		if !mayBeReturned(t) || len(returns[t.TransactionID]) == 0 {
 			continue
 		}
+		recorded := t.Payment.Status().Reason
 		t.Payment = payment.WithReturnPayments(t.Payment, returns[t.TransactionID])
+		if t.Reason == recorded {
+			t.Reason = t.Payment.Status().Reason
+		}
 		t.Details.Returns = payment.ReturnLines(t.Payment)
 		t.Details.Summary.noteReturned(t.Payment)
 	}

@@ -52,13 +52,16 @@ func factsOf(p *payment.Payment, l labels) facts {
 	}
 }
 
-// drawnNames returns the ids of the payments that one has drawn on. p may be nil.
+// drawnNames returns the ids of the payments that one has drawn on, or whose return it has undone. p may be nil.
 func drawnNames(p *payment.Payment) (ids []string) {
 	if p == nil {
 		return nil
 	}
 	for _, draw := range p.Terms.Draws() {
 		ids = append(ids, draw.Of.ID)
+	}
+	if p.Terms.Unbooks() {
+		ids = append(ids, p.Terms.ReturnOf)
 	}
 	return ids
 }

@@ -87,6 +87,9 @@ func summaryOf(t *Transfer, f *facts) *TransferSummary {
 
 func (s *TransferSummary) noteReturned(p *payment.Payment) {
 	returned := payment.Returned(p)
+	if payment.WasReinstated(p) {
+		s.Undone = ""
+	}
 	if !returned.IsPositive() {
 		return
 	}

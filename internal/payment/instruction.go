@@ -44,6 +44,9 @@ type Instruction struct {
 	RetryOf []string `json:"retryOf,omitempty"`
 	// ReturnOf is the id of the payment that a return undoes.
 	ReturnOf string `json:"returnOf,omitempty"`
+	// RefundReturned is true for the return of a refund, which can be refunded in its turn.
+	RefundReturned bool   `json:"refundReturned,omitempty"`
+	Relink         Relink `json:"relink,omitzero"`
 	// Original is the id that callers know for a refunded payment, if that is not its transaction id.
 	Original string `json:"original,omitempty"`
 	// ExpiresAt is when unsent work expires, in Unix milliseconds; 0 means the default of the payment's kind.

@@ -205,8 +205,10 @@ func (p *Payment) allLegs(state LegState) bool {
 }
 
 // MustComplete reports whether the payment is past its point of no return: the payee was paid, money was taken from a payer on a rail,
-// or the payer's posting was reversed.
-func (p *Payment) MustComplete() bool { return p.State(p.decidingLeg()) == LegDone }
+// or the payer's posting was reversed. A [Relink] begins there.
+func (p *Payment) MustComplete() bool {
+	return p.Terms.IsRelink() || p.State(p.decidingLeg()) == LegDone
+}
 
 // decidingLeg is the leg whose outcome decides whether the payment completes or is unwound.
 func (p *Payment) decidingLeg() *Leg {

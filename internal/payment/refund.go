@@ -88,7 +88,7 @@ func Refundable(p *Payment) *Rejection {
 	if p.Leg(PayerLeg).Disbursement {
 		return refundRejection(contract.CodeNotReversible, "the payment has disbursed a loan: make a repayment instead")
 	}
-	if p.Terms.ReturnOf != "" && p.Leg(PayeeLeg).Role != RoleSuspense {
+	if p.Terms.ReturnOf != "" && !p.Terms.RefundReturned && p.Leg(PayeeLeg).Role != RoleSuspense {
 		return refundRejection(contract.CodeNotReversible, "the payment is a return: make a new payout instead")
 	}
 	// Money in suspense can be assigned, whatever has put it there.
@@ -168,7 +168,11 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	if held.IsPositive() && (r.Parts[PayeeLeg] > held.Minor || before.Amount.Minor > 0) {
 		return r, refundRejection(contract.CodeLimitExceeded, "the refund may exceed the %s that the payment has put in suspense", held)
 	}
-	for _, id := range []string{PayeeLeg, soldLeg, boughtLeg} {
+	essential := []string{PayeeLeg}
+	if sold, bought, exchanged := exchangeOf(p); exchanged {
+		essential = append(essential, sold.ID, bought.ID)
+	}
+	for _, id := range essential {
 		part, needed := r.Parts[id]
 		if needed && part <= 0 {
 			return r, refundRejection(contract.CodeInvalidRequest,
@@ -220,8 +224,7 @@ func (p *Payment) refundParts(r Refund, earlier []Refund, paid money.Amount) map
 	parts := map[string]int64{PayerLeg: r.Amount.Minor}
 	// open is what the legs that have no part yet must return in each currency.
 	open := map[money.Currency]int64{paid.Currency: r.Amount.Minor}
-	sold, bought := p.Leg(soldLeg), p.Leg(boughtLeg)
-	exchanged := sold != nil && bought != nil && bought.Side == Debit
+	sold, bought, exchanged := exchangeOf(p)
 	for _, l := range p.side(Credit) {
 		// A leg that went to suspense has lost its role, so the role cannot tell the kinds apart.
 		keptFee := l.Bearer != "" && !r.Fees
@@ -247,9 +250,9 @@ func (p *Payment) refundParts(r Refund, earlier []Refund, paid money.Amount) map
 		}
 	}
 	if exchanged {
-		parts[soldLeg] = open[paid.Currency]
-		parts[boughtLeg] = scale(bought.Amount.Minor, before.Parts[soldLeg]+parts[soldLeg], sold.Amount.Minor) - before.Parts[boughtLeg]
-		open[bought.Amount.Currency] += parts[boughtLeg]
+		parts[sold.ID] = open[paid.Currency]
+		parts[bought.ID] = scale(bought.Amount.Minor, before.Parts[sold.ID]+parts[sold.ID], sold.Amount.Minor) - before.Parts[bought.ID]
+		open[bought.Amount.Currency] += parts[bought.ID]
 	}
 	parts[PayeeLeg] = open[p.Leg(PayeeLeg).Amount.Currency]
 	return parts
@@ -276,8 +279,9 @@ func RefundTerms(p *Payment, r Refund) Terms {
 	if !payer.OnRail() {
 		t.PayeeTenant = payer.Tenant
 	}
-	if payee.Amount.Currency != r.Amount.Currency { // hooks and fees expect the amount in the currency of the payer's leg
-		t.Amount = Wire(money.Amount{Minor: r.Parts[boughtLeg], Currency: payee.Amount.Currency})
+	// Hooks and fees expect the amount in the currency of the payer's leg.
+	if _, bought, exchanged := exchangeOf(p); exchanged && payee.Amount.Currency != r.Amount.Currency {
+		t.Amount = Wire(money.Amount{Minor: r.Parts[bought.ID], Currency: payee.Amount.Currency})
 	}
 	from, to := payee.reversed(PayerLeg, r), payer.reversed(PayeeLeg, r)
 	from.Role, to.Role, to.Returns = RolePayer, RolePayee, p.receipt()

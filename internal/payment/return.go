@@ -28,6 +28,8 @@ type Return struct {
 	By string `json:"by,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
 	Confirmed bool `json:"confirmed,omitempty"`
+	// Relinks is true if an approver has allowed a [Relink] to this payment.
+	Relinks bool `json:"relinks,omitempty"`
 	// FormerProblems are those that it had when it was confirmed. Each has an exception.
 	FormerProblems []string `json:"formerProblems,omitempty"`
 	Booking
@@ -41,6 +43,8 @@ type Booking struct {
 	TransactionID string `json:"transactionId,omitempty"`
 	// Problem is why the return is open.
 	Problem string `json:"problem,omitempty"`
+	// MovedTo is the payment that has the return, if it was booked here by mistake.
+	MovedTo string `json:"movedTo,omitempty"`
 }
 
 // ReturnState says how a return was dealt with.
@@ -50,7 +54,7 @@ type ReturnState string
 const (
 	ReturnReported ReturnState = "reported" // shown in place of the empty state
 	ReturnBooked   ReturnState = "booked"   // a payment of its own moves the money
-	ReturnMatched  ReturnState = "matched"  // it is our own refund, undoes a surplus payout, or was passed on by a duplicate
+	ReturnMatched  ReturnState = "matched"  // it is our own refund, undoes a surplus payout, or is another payment's
 	ReturnOpen     ReturnState = "open"     // it is in the exception queue, and no money has moved
 )
 
@@ -80,15 +84,21 @@ func noteReturns(p *Payment, reports []Return) {
 		switch {
 		case known == nil:
 			p.Returns = append(p.Returns, r)
-		case known.State == "" && known.Confirmed == r.Confirmed, r.State == ReturnBooked:
+		case known.State == "" && known.Confirmed == r.Confirmed, r.State == ReturnBooked, r.MovedTo != "":
 			known.Booking = r.Booking
-		case known.State == ReturnOpen && r.State == "" && r.By != "":
-			if !slices.Contains(known.FormerProblems, known.Problem) {
+		case r.State == "" && Reopens(r, *known):
+			if known.Problem != "" && !slices.Contains(known.FormerProblems, known.Problem) {
 				known.FormerProblems = append(slices.Clip(known.FormerProblems), known.Problem)
 			}
-			known.By, known.Confirmed, known.Booking = r.By, true, Booking{}
+			known.By, known.Confirmed, known.Relinks, known.Booking = r.By, true, r.Relinks, Booking{}
 		}
 	}
+}
+
+// Reopens reports whether an operator's report has a known return judged again: it confirms an open one, or moves one back.
+func Reopens(report, known Return) bool {
+	movesBack := report.Relinks && known.MovedTo != ""
+	return report.By != "" && (known.State == ReturnOpen || movesBack)
 }
 
 // WithReturns returns a copy of a payment that has left the engine, with the reports and bookings that have come since.
@@ -102,13 +112,26 @@ func WithReturns(p *Payment, reports []Return) *Payment {
 
 // WithReturnPayments returns a copy of a payment with the returns that some payments have booked, unless it has a record of them.
 func WithReturnPayments(p *Payment, bookings []*Payment) *Payment {
+	var undone []string
+	for _, b := range bookings {
+		if !b.Terms.Unbooks() {
+			continue
+		}
+		undone = append(undone, b.Terms.Relink.Booking)
+		if moved, isBooked := MovedReturn(p, b.Terms.Relink); isBooked {
+			p = WithReturns(p, []Return{moved})
+		}
+	}
 	var reports []Return
 	for _, b := range bookings {
 		t := b.Terms
-		r := Return{ID: cmp.Or(t.PaidOut, t.Received), Operation: Returnable(p).Reference}
+		if t.Unbooks() || slices.Contains(undone, t.TransactionID) {
+			continue
+		}
+		r := Return{ID: cmp.Or(t.PaidOut, t.Received, t.Relink.ReturnID), Operation: Returnable(p).Reference}
 		isKnown := func(known Return) bool {
 			// An operator may have confirmed an open return since, and a rail may have repeated a report whose booking a restore has lost.
-			isSettled := known.State != ReturnOpen && known.State != ""
+			isSettled := known.State != ReturnOpen && known.State != "" && known.MovedTo == ""
 			return known.TransactionID == t.TransactionID || known.name() == r.ID && isSettled
 		}
 		if IsVoid(b) || slices.ContainsFunc(p.Returns, isKnown) {
@@ -251,9 +274,11 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string, changesBack bool) Term
 	if payout := p.Operation(r.Operation).ProviderReference; payout != "" && payout != r.name() {
 		mentions = []string{payout}
 	}
+	instruction := returnInstruction(p, r, at)
+	instruction.RefundReturned = p.Terms.RefundOf != ""
 	return Terms{
 		TransactionID: id, PayeeTenant: payer.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, Amount: Wire(r.Amount),
-		PayerRail: at.Rail, Received: r.name(), Legs: legs, Instruction: returnInstruction(p, r, at),
+		PayerRail: at.Rail, Received: r.name(), Legs: legs, Instruction: instruction,
 		Controls: Controls{Evidence: Evidence{Mentions: mentions}},
 	}
 }
@@ -282,18 +307,36 @@ func ReversedCollectionTerms(p *Payment, r Return, reserved Refund) Terms {
 // undoExchange returns the legs that change what came back of a payout into the payer's currency, through the position accounts and at
 // the original rate: a credit and a debit. It returns nil if the payout had no exchange, or if the amount is too small to change.
 func undoExchange(p *Payment, back money.Amount) []Leg {
-	sold, bought := p.Leg(soldLeg), p.Leg(boughtLeg)
-	if sold == nil || bought == nil || bought.Side != Debit || bought.Amount.Currency != back.Currency {
+	sold, bought, exchanged := exchangeOf(p)
+	if !exchanged || bought.Amount.Currency != back.Currency {
 		return nil
 	}
 	// Rounding applies to the sum of all returns, so returns that add up to the payout undo the exchange exactly.
 	changed := func(minor int64) int64 { return scale(sold.Amount.Minor, minor, bought.Amount.Minor) }
 	earlier := Returned(p).Minor
-	parts := Refund{Parts: map[string]int64{boughtLeg: back.Minor, soldLeg: changed(earlier+back.Minor) - changed(earlier)}}
-	if parts.Parts[soldLeg] <= 0 {
+	parts := Refund{Parts: map[string]int64{bought.ID: back.Minor, sold.ID: changed(earlier+back.Minor) - changed(earlier)}}
+	if parts.Parts[sold.ID] <= 0 {
 		return nil
 	}
 	return []Leg{bought.reversed(returnBoughtLeg, parts), sold.reversed(returnSoldLeg, parts)}
+}
+
+// exchangeOf returns the credit and the debit of the position accounts through which a payment changes its payer's currency. A refund or
+// a return that undoes an exchange makes the opposite one.
+func exchangeOf(p *Payment) (sold, bought *Leg, exchanged bool) {
+	sold, bought = p.Leg(soldLeg), p.Leg(boughtLeg)
+	if sold != nil && bought != nil { // A leg that went to suspense has lost its role.
+		return sold, bought, bought.Side == Debit
+	}
+	withRole := func(side Side) *Leg {
+		legs := p.side(side)
+		if i := slices.IndexFunc(legs, func(l *Leg) bool { return l.Role == RoleExchange }); i >= 0 {
+			return legs[i]
+		}
+		return nil
+	}
+	sold, bought = withRole(Credit), withRole(Debit)
+	return sold, bought, sold != nil && bought != nil
 }
 
 // The ids of the legs by which a returned payout undoes an exchange.

@@ -49,7 +49,8 @@ func (p *Payment) finalState() contract.State {
 		return contract.Committed
 	}
 	over := p.Failure != nil || p.Closing || p.Flow.Ended
-	if over && p.Restore == nil && p.allLegs(LegIdle) {
+	mayAbort := p.Restore == nil && !p.Terms.IsRelink()
+	if over && mayAbort && p.allLegs(LegIdle) {
 		return contract.Aborted
 	}
 	return ""

@@ -1949,7 +1949,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason, account], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, account: {type: string}}}
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, account: {type: string}, from: {type: string, description: "in place of account: a payment whose money is in suspense"}}}
             example: {reason: the customer pays from another account, account: green-1}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -2021,7 +2021,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason, returnId], properties: {reason: {type: string}, returnId: {type: string}, amount: {type: string}}}
+            schema: {type: object, required: [reason, returnId], properties: {reason: {type: string}, returnId: {type: string}, amount: {type: string}, relink: {type: boolean, description: "move the return here from the payment on which it was booked by mistake, which always needs an approval"}}}
             example: {reason: it is on the statement, returnId: RT26001, amount: "9.50"}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}

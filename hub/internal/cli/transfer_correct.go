@@ -55,8 +55,13 @@ func transferUndoCommand(a *app) *cobra.Command {
 func transferRecoverCommand(a *app) *cobra.Command {
 	c := drawCommand(a, "recover", "recover", "debit an account for a payment's receivable",
 		"--account green-2 --reason 'the customer has agreed'",
-		func(c *cobra.Command) map[string]any { return map[string]any{"account": flagText(c, "account")} })
-	return required(c, "account", "the account to debit")
+		func(c *cobra.Command) map[string]any {
+			return map[string]any{"account": flagText(c, "account"), "from": flagText(c, "from")}
+		})
+	c.Flags().String("account", "", "the account to debit")
+	c.Flags().String("from", "", "in place of an account: a payment whose money is in suspense")
+	c.MarkFlagsOneRequired("account", "from")
+	return c
 }
 
 func transferWriteOffCommand(a *app) *cobra.Command {

@@ -27,6 +27,8 @@ type Correction struct {
 	Amount money.Amount
 	// Other is the party that a correction credits, or that a recovery debits.
 	Other payment.Leg
+	// Source is set for a recovery that takes what another payment has in suspense. Other is then that suspense account.
+	Source *refund.Book
 	// ByHand is true if staff have posted the debit.
 	ByHand bool
 	// By names the actor, if that is not the caller. An automatic collection has the actor of the payment that is owed.
@@ -78,8 +80,15 @@ func Recover(ctx context.Context, client *sdk.Client, book *refund.Book, c Corre
 	return terms.TransactionID, journal.Read(view).Status(), err
 }
 
+func (c Correction) reserve(ctx context.Context, book *refund.Book) (payment.Refund, *payment.Rejection, error) {
+	if c.Source != nil {
+		return book.ReserveWith(ctx, c.Draw(book.Original), c.Source)
+	}
+	return book.ReserveLeg(ctx, c.Draw(book.Original))
+}
+
 func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (payment.Terms, *payment.Rejection, error) {
-	reserved, rejection, err := book.ReserveLeg(ctx, c.Draw(book.Original))
+	reserved, rejection, err := c.reserve(ctx, book)
 	if rejection != nil || err != nil {
 		return payment.Terms{}, rejection, err
 	}

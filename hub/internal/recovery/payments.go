@@ -180,7 +180,11 @@ func (r *run) appendRecord(ctx context.Context, instance int64, recorded *paymen
 func isUpToDate(current, recorded *payment.Payment) bool {
 	lacks := func(r payment.Return) bool {
 		known := payment.FindReturn(current, r)
-		return known == nil || r.State == payment.ReturnBooked && known.State != r.State
+		if known == nil {
+			return true
+		}
+		isSettled := r.State == payment.ReturnBooked || r.MovedTo != ""
+		return isSettled && known.State != r.State
 	}
 	sameEnd := current.History.Final != "" && current.History.Final == recorded.History.Final
 	// A late success must not use the reference of a credit again that was made and reversed.

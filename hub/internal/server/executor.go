@@ -59,5 +59,8 @@ func newReturns(h *Host, box *inbox.Inbox) returns.Service {
 		Changed: func(ctx context.Context, p *payment.Payment) error {
 			return batch.RecordChange(ctx, h.Client, endedPayment(p.Terms))
 		},
+		Reinstated: func(ctx context.Context, p *payment.Payment) error {
+			return rowChanged(ctx, h.Client, endedPayment(p.Terms))
+		},
 	}
 }

@@ -131,6 +131,17 @@ func archiveOf(h *Host, store *ops.Store) *archive.Archive {
 
 // paymentChanged reports a late change of an ended payment to its batch, its notification hook and its client.
 func paymentChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment, change contract.Change) error {
+	if err := rowChanged(ctx, client, p); err != nil {
+		return err
+	}
+	if err := hooks.NotifyAgain(ctx, client, p); err != nil {
+		return err
+	}
+	return callback.Again(ctx, client, p, change)
+}
+
+// rowChanged reports a late change of a payment to its batch, and opens an exception if another batch has paid the same row.
+func rowChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment) error {
 	if err := batch.RecordChange(ctx, client, p); err != nil {
 		return err
 	}
@@ -138,13 +149,7 @@ func paymentChanged(ctx context.Context, client *sdk.Client, p contract.EndedPay
 	if err == nil && exception != nil {
 		_, err = inbox.New(client).Receive(ctx, *exception)
 	}
-	if err != nil {
-		return err
-	}
-	if err := hooks.NotifyAgain(ctx, client, p); err != nil {
-		return err
-	}
-	return callback.Again(ctx, client, p, change)
+	return err
 }
 
 // batchTotals reads a batch's totals from the operations store. While that is unavailable, they come from the engine.

@@ -64,6 +64,8 @@ func exceptionItem(m ops.Inbound) Item {
 	if id := returnID(m); m.Name == openReturn && id != "" && m.Facts.Amount.Value != "" {
 		body := Body{"returnId": id, "amount": m.Facts.Amount.Value}
 		item.propose(post("return", "Book the return", body, "/api/v1/transfers/{id}/return", paymentOf(m)))
+		relink := Body{"returnId": id, "amount": m.Facts.Amount.Value, "relink": true}
+		item.propose(post("return:relink", "Move the return here from the wrong payment", relink, "/api/v1/transfers/{id}/return", paymentOf(m)))
 	}
 	if !isOwn && m.Status.After != 0 { // It reports the success of a payment that has ended otherwise.
 		item.propose(settle(contract.InboxCompensate, "Post the payment late"), settle(contract.InboxRefund, "Reverse the payee's credit"))

@@ -58,21 +58,27 @@ func (k *Kinds) checkHasLegs(t ops.Transfer) error {
 	return nil
 }
 
+// checkCorrectable is [Kinds.checkHasLegs] for an action that every node must know.
+func (k *Kinds) checkCorrectable(ctx context.Context, t ops.Transfer) error {
+	if err := k.checkHasLegs(t); err != nil {
+		return err
+	}
+	isRaised, err := k.Extensions.WritesFormat(ctx, intake.CorrectionFormat)
+	if err == nil && !isRaised {
+		return action.Conflict("finish the upgrade with payhub cluster raise-format", "this needs data format %d", intake.CorrectionFormat)
+	}
+	return err
+}
+
 // findDrawn resolves an order. defaultLeg chooses the leg of an order that names none, and may return nil.
 func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*payment.Payment) *payment.Leg) (d drawn, err error) {
 	if d.transfer, err = Find(ctx, k.Store, r.Payment); err != nil {
 		return d, err
 	}
-	if err := k.checkHasLegs(d.transfer); err != nil {
+	if err := k.checkCorrectable(ctx, d.transfer); err != nil {
 		return d, err
 	}
 	d.byHand = r.ByHand
-	switch raised, err := k.Extensions.WritesFormat(ctx, intake.CorrectionFormat); {
-	case err != nil:
-		return d, err
-	case !raised:
-		return d, action.Conflict("finish the upgrade with payhub cluster raise-format", "this needs data format %d", intake.CorrectionFormat)
-	}
 	if d.book, err = k.Intake.Refunds().OfRecorded(ctx, d.transfer.Payment); err != nil {
 		return d, err
 	}
@@ -125,7 +131,11 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 	if t.Account != "" {
 		other = k.accountLeg(t.Tenant, payment.Role(a.To), t.Account)
 	}
-	return d, intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other, ByHand: d.byHand}, nil
+	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other, ByHand: d.byHand}
+	if a.Reference != "" {
+		c.Source, err = k.findSuspended(ctx, a.Reference, d.leg)
+	}
+	return d, c, err
 }
 
 func (k *Kinds) accountLeg(tenantID string, role payment.Role, account string) payment.Leg {
@@ -158,6 +168,9 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	}
 	planned, err := d.check(ctx)
 	if err != nil {
+		return action.Effect{}, err
+	}
+	if err := checkSource(ctx, c); err != nil {
 		return action.Effect{}, err
 	}
 	from, to := d.leg, &c.Other

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
@@ -15,9 +16,11 @@ import (
 type Recovery struct {
 	LegOrder
 	Account string `json:"account"`
+	// From is a payment whose money is in suspense, and stands in place of Account. A statement's row becomes one when it is credited.
+	From string `json:"from"`
 }
 
-// RecoverReceivable debits an account for a receivable.
+// RecoverReceivable debits an account for a receivable, or takes money from suspense for it.
 func (k *Kinds) RecoverReceivable() action.Kind[Recovery] {
 	return action.Kind[Recovery]{
 		Rules: action.Rules{
@@ -28,7 +31,7 @@ func (k *Kinds) RecoverReceivable() action.Kind[Recovery] {
 		Effect: k.drawEffect,
 		Run:    k.runDraw,
 		Inputs: func(_ context.Context, r Recovery) ([]string, error) {
-			if r.Account != "" {
+			if r.Account != "" || r.From != "" {
 				return nil, nil
 			}
 			return []string{"account"}, nil
@@ -44,6 +47,9 @@ func (k *Kinds) RecoverReceivable() action.Kind[Recovery] {
 }
 
 func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (action.Plan, error) {
+	if r.From != "" {
+		return k.planRecoveryFromSuspense(ctx, r)
+	}
 	if err := checkAccount(r.Account); err != nil {
 		return action.Plan{}, err
 	}
@@ -52,9 +58,59 @@ func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (
 		return action.Plan{}, err
 	}
 	if r.Account == k.Suspense(d.leg.Tenant, d.amount.Currency) {
-		return action.Plan{}, action.Conflict("assign the money to the debtor first", "the suspense account has the money of other payments")
+		return action.Plan{}, action.Conflict("name the payment that has the money as from", "the suspense account has the money of other payments")
 	}
 	return d.plan(r.Reason, k.accountLeg(d.leg.Tenant, payment.RolePayer, r.Account)), nil
+}
+
+func (k *Kinds) planRecoveryFromSuspense(ctx context.Context, r Recovery) (action.Plan, error) {
+	if r.Account != "" || r.ByHand {
+		return action.Plan{}, action.Invalid("from stands in place of account and byHand")
+	}
+	d, err := k.findOwed(ctx, r.LegOrder)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	source, err := k.findSuspended(ctx, r.From, d.leg)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	held := source.Original.Leg(payment.PayeeLeg)
+	if r.Amount == "" {
+		left, err := source.Left(ctx, held)
+		if err != nil {
+			return action.Plan{}, err
+		}
+		if left.IsPositive() { // Otherwise the effect says that nothing is left.
+			d.amount.Minor = min(d.amount.Minor, left.Minor)
+		}
+	}
+	plan := d.plan(r.Reason, *held)
+	plan.Details.Reference = source.Original.Terms.TransactionID
+	return plan, nil
+}
+
+// findSuspended returns the book of a payment whose payee's money is in suspense, and can pay a receivable.
+func (k *Kinds) findSuspended(ctx context.Context, id string, owed *payment.Leg) (*refund.Book, error) {
+	t, err := Find(ctx, k.Store, id)
+	if err != nil {
+		return nil, err
+	}
+	held := suspenseLeg(t)
+	if held == nil || held.Tenant != owed.Tenant || held.Amount.Currency != owed.Amount.Currency {
+		return nil, action.Conflict("see payhub transfer suspense", "the payment %s has no %s in the tenant's suspense account",
+			t.TransactionID, owed.Amount.Currency)
+	}
+	return k.Intake.Refunds().OfRecorded(ctx, t.Payment)
+}
+
+// checkSource rejects a recovery that needs more than its source has left in suspense.
+func checkSource(ctx context.Context, c intake.Correction) error {
+	if c.Source == nil {
+		return nil
+	}
+	_, err := drawn{book: c.Source, leg: c.Source.Original.Leg(payment.PayeeLeg), amount: c.Amount}.check(ctx)
+	return err
 }
 
 // findOwed resolves an order on a receivable. It rejects one while a collection is unresolved, since that decides what is still owed.

@@ -22,6 +22,8 @@ type ReturnReport struct {
 	Payment  string `json:"-"`
 	ReturnID string `json:"returnId"`
 	Amount   string `json:"amount"`
+	// Relink moves the return here from the payment on which it was booked by mistake. That always needs an approver.
+	Relink bool `json:"relink"`
 }
 
 // Return books what a rail has undone of a payment.
@@ -54,11 +56,15 @@ func (k *Kinds) planReturn(ctx context.Context, _ action.Caller, r ReturnReport)
 	if err != nil || !amount.IsPositive() || amount.Minor > moved.Minor {
 		return action.Plan{}, action.Invalid("amount must be what came back, and at most the %s that has moved", moved)
 	}
-	return action.Plan{
+	plan := action.Plan{
 		Reason:  r.Reason,
 		Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.Payment.Terms.Owner(), Instance: t.InstanceKey}},
 		Details: contract.ActionDetails{Operation: OperationName(t.Payment, o), Reference: id, Amount: new(payment.Wire(amount))},
-	}, nil
+	}
+	if r.Relink {
+		plan.Approval, plan.Details.Decision = true, decideRelink
+	}
+	return plan, nil
 }
 
 // ReturnedOperation returns the operation that the return with an id undoes. An open return names its own, since two rails may have paid.
@@ -91,6 +97,13 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	if err != nil {
 		return action.Effect{}, err
 	}
+	report := payment.Return{ID: a.Reference, Operation: o.Reference, Amount: amount}
+	if a.Decision == decideRelink {
+		return k.relinkEffect(ctx, t, report)
+	}
+	if err := k.checkNotElsewhere(ctx, t.Payment, report); err != nil {
+		return action.Effect{}, err
+	}
 	sentence := "the payer is credited %s that has come back from %s, as a separate payment"
 	if o.Kind == payment.Collect {
 		sentence = "the payee is debited %s that %s has taken back, as a separate payment"
@@ -104,8 +117,7 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 func AddReturn(e *action.Effect, p *payment.Payment, undone *payment.Operation, id string, amount money.Amount) {
 	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), amount)
 	e.Attempts = append(e.Attempts, undone.Reference)
-	e.Sentence += "; that cannot be undone, so if the return is another payment's, the wrong customer's money moves and this one reads as " +
-		"returned"
+	e.Sentence += "; if the return is another payment's, the wrong customer's money moves and this one reads as returned"
 	if payment.HasUnconfirmedSuccess(p) {
 		e.Warn(contract.EffectWarning{Code: "unconfirmed-success"},
 			"; only an operator has decided that the money has moved, and if the rail moves it later, this return is a loss")
@@ -134,7 +146,7 @@ func (k *Kinds) ReportReturn(
 	}
 	report := payment.Return{
 		ID: a.Reference, Operation: contract.Key(t.TransactionID, a.Operation), Amount: amount,
-		By: auth.Origin(auth.WithOperator(ctx, a.By)),
+		By: auth.Origin(auth.WithOperator(ctx, a.By)), Relinks: a.Decision == decideRelink && a.Approval,
 	}
 	_, _, err = k.Extensions.AppendJournal(ctx, sdk.Append{
 		Instance: t.Instance, Name: payment.SignalReturn + a.ID, Unique: true, Signal: true,

@@ -179,6 +179,10 @@ func (b *Book) Unpayable() *payment.Rejection {
 	if b.Original.Terms.Kind == payment.KindCorrection {
 		return &payment.Rejection{Code: contract.CodeNotReversible, Reason: "the payment is a correction: assign its money, or undo it"}
 	}
+	if b.Original.Terms.IsRelink() {
+		const reason = "the payment has moved a return between two payments: assign or correct its money"
+		return &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}
+	}
 	owner, _ := b.service.tenants.Get(b.tenant())
 	payer := b.Original.Leg(payment.PayerLeg)
 	if !payer.OnRail() || owner.MayRouteTo(payer.Rail) {

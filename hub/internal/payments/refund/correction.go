@@ -19,6 +19,9 @@ func (b *Book) ReserveLeg(ctx context.Context, wanted payment.Refund) (r payment
 	err = b.update(ctx, func() error {
 		if own := b.find(wanted.TransactionID); own != nil {
 			r, rejection = own.Refund, nil
+			if own.freed { // Its payment has failed or will not start, and others may have used its money since.
+				rejection = &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: "its reservation has ended"}
+			}
 			return nil
 		}
 		if r, rejection, err = b.PlanLeg(ctx, wanted); rejection != nil || err != nil {
@@ -27,6 +30,31 @@ func (b *Book) ReserveLeg(ctx context.Context, wanted payment.Refund) (r payment
 		return b.put(ctx, entryReserved, r)
 	})
 	return r, rejection, err
+}
+
+// ReserveWith is [Book.ReserveLeg] for a recovery that takes its money from what another payment has in suspense. It reserves both.
+func (b *Book) ReserveWith(ctx context.Context, wanted payment.Refund, source *Book) (payment.Refund, *payment.Rejection, error) {
+	held := source.Original.Leg(payment.PayeeLeg)
+	holding := payment.HoldingOf(source.Original, held, wanted.Amount.Minor)
+	if _, rejection, err := source.ReserveLeg(ctx, holding.Draw(held.Tenant, wanted.TransactionID)); rejection != nil || err != nil {
+		return wanted, rejection, err
+	}
+	wanted.Followed = []payment.Holding{holding}
+	r, rejection, err := b.ReserveLeg(ctx, wanted)
+	if rejection != nil {
+		err = source.Free(ctx, wanted.TransactionID)
+	}
+	return r, rejection, err
+}
+
+// Free ends the reservation of a payment that will not start.
+func (b *Book) Free(ctx context.Context, id string) error {
+	return b.retry(ctx, func() error {
+		if own := b.find(id); own != nil && !own.freed {
+			return b.put(ctx, entryFreed, own.Refund)
+		}
+		return nil
+	})
 }
 
 // PlanLeg returns the reservation that [Book.ReserveLeg] would make now, or why it could not.

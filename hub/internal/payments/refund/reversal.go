@@ -44,8 +44,8 @@ func (s *Service) ReserveReversal(
 	return s.reserveFromReturnedRefund(ctx, b, r, id, booking)
 }
 
-// returnedRefunds returns the payments by which the rail has given back refunds. An operator may have credited one to a
-// customer, as a statement's row.
+// returnedRefunds returns the payments by which the rail has given back refunds, and those that have undone a wrongly booked reversal.
+// An operator may have credited the return of a refund to a customer, as a statement's row.
 func (b *Book) returnedRefunds(ctx context.Context) (items []*payment.Payment, err error) {
 	refunds, err := b.states(ctx)
 	if err != nil {
@@ -55,11 +55,17 @@ func (b *Book) returnedRefunds(ctx context.Context) (items []*payment.Payment, e
 		if refund.transfer == nil {
 			continue
 		}
+		var ids []string
+		if refund.transfer.Terms.ReturnOf != "" {
+			ids = append(ids, followingID("unbook", refund.TransferID))
+		}
 		for _, back := range refund.transfer.Returns {
-			if back.State != payment.ReturnBooked {
-				continue
+			if back.State == payment.ReturnBooked {
+				ids = append(ids, back.TransactionID)
 			}
-			item, err := b.service.find(ctx, b.tenant(), back.TransactionID, []string{b.tenant()})
+		}
+		for _, id := range ids {
+			item, err := b.service.FindReceived(ctx, b.tenant(), id)
 			if errors.Is(err, ErrNoLegs) {
 				continue
 			}

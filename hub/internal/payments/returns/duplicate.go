@@ -45,6 +45,11 @@ func (s Service) noteOpen(ctx context.Context, p *payment.Payment, r payment.Ret
 	if err := s.updateExceptions(ctx, p, r, r.Booking); err != nil {
 		return err
 	}
+	return s.note(ctx, p, r)
+}
+
+// note records a return with its booking in a payment that is not the one being settled.
+func (s Service) note(ctx context.Context, p *payment.Payment, r payment.Return) error {
 	view, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms))
 	if errors.Is(err, sdk.ErrNotFound) {
 		log := register.Register{Engine: s.Engine, Key: refund.LateReturnsKey(p)}

@@ -36,7 +36,7 @@ func (s Service) BookExpired(ctx context.Context, p *payment.Payment, r payment.
 		next := slices.IndexFunc(current.Returns, func(r payment.Return) bool { return r.State == "" })
 		switch {
 		case known == nil:
-		case !reported && r.By != "" && known.State == payment.ReturnOpen: // an operator confirms it
+		case !reported && payment.Reopens(r, *known):
 		case next < 0:
 			return known.Booking, nil
 		default:

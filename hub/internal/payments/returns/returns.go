@@ -9,8 +9,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
@@ -37,8 +35,9 @@ type Service struct {
 	Decide func(ctx context.Context, key string, d contract.InboxDecision) error
 	// Rail finds a rail, and returns nil if it is not configured.
 	Rail func(at payment.Place) (*places.Configured, error)
-	// Changed tells the batch of a payment that some of it has come back. It must be idempotent.
-	Changed func(ctx context.Context, p *payment.Payment) error
+	// Changed tells the batch of a payment that some of it has come back. Reinstated tells it that this was a mistake. Both must be
+	// idempotent.
+	Changed, Reinstated func(ctx context.Context, p *payment.Payment) error
 }
 
 // Book implements executor.BookReturn.
@@ -115,37 +114,52 @@ func bookedAs(holder, p *payment.Payment, r payment.Return) payment.Booking {
 
 // start starts the payment of a return, once for each of the provider's return ids.
 func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
-	tenant := p.Terms.Owner()
-	id := uuid.NewSHA1(uuid.Nil, []byte(tenant+"\x00return\x00"+payment.ReturnKey(p, r))).String()
-	key := sdk.OnceKey{Tenant: tenant, API: journal.APICollection, Key: id}
+	if r.Relinks {
+		return s.relink(ctx, p, r)
+	}
+	key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: journal.APICollection, Key: refund.BookingID(p, r)}
+	if p.Operation(r.Operation).Kind == payment.Collect {
+		key.API = journal.APITransfer
+	}
+	terms, booking, err := s.termsOf(ctx, p, r, key)
+	if err != nil || booking.State != "" {
+		return booking, err
+	}
+	err = intake.Return(ctx, s.Engine, key, terms)
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount. "+
+			"If it was booked on the wrong payment, report it here with relink", key.Key), nil
+	}
+	return payment.Booking{State: payment.ReturnBooked, TransactionID: key.Key}, err
+}
+
+// termsOf returns the terms of the payment that books a return under a key, and reserves what a reversal takes. If the return must move
+// no money, it returns a booking with a state instead.
+func (s Service) termsOf(
+	ctx context.Context, p *payment.Payment, r payment.Return, key sdk.OnceKey,
+) (terms payment.Terms, booking payment.Booking, err error) {
 	isRaised, err := s.Engine.WritesFormat(ctx, intake.CorrectionFormat)
 	if err != nil {
-		return payment.Booking{}, err
+		return terms, booking, err
 	}
-	var terms payment.Terms
 	if p.Operation(r.Operation).Kind == payment.Payout {
-		if booking, err := s.checkPayerOwes(ctx, p, r, key); err != nil || booking.State != "" {
-			return booking, err
+		if booking, err = s.checkPayerOwes(ctx, p, r, key); err != nil || booking.State != "" {
+			return terms, booking, err
 		}
-		terms = payment.ReturnedPayoutTerms(p, r, id, isRaised)
+		terms = payment.ReturnedPayoutTerms(p, r, key.Key, isRaised)
 	} else {
-		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, id, isRaised)
+		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, key.Key, isRaised)
 		if err != nil || booking.State != "" {
-			return booking, err
+			return terms, booking, err
 		}
-		key.API, terms = journal.APITransfer, payment.ReversedCollectionTerms(reserved.From, r, reserved.Refund)
+		terms = payment.ReversedCollectionTerms(reserved.From, r, reserved.Refund)
 		terms.ReturnOf = p.Terms.TransactionID
 	}
 	if original := public.ID(p.Terms); original != p.Terms.TransactionID {
 		terms.Original = original
 	}
 	terms.TimeoutMillis = p.Terms.TimeoutMillis
-	err = intake.Return(ctx, s.Engine, key, terms)
-	if errors.Is(err, sdk.ErrKeyReused) {
-		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount. "+
-			"If it was booked on the wrong payment, correct it to this payer's account, and dismiss this", id), nil
-	}
-	return payment.Booking{State: payment.ReturnBooked, TransactionID: id}, err
+	return terms, payment.Booking{}, nil
 }
 
 // updateExceptions opens the exception of an open return, and closes all of them once it is settled.

@@ -1,0 +1,70 @@
+package payments
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// decideRelink marks a return that moves here from the payment on which it was booked by mistake.
+const decideRelink contract.Decision = "relink"
+
+// relinkEffect shows both halves of a [payment.Relink], and any row that has paid the other payment again.
+func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Return) (action.Effect, error) {
+	if err := k.checkCorrectable(ctx, t); err != nil {
+		return action.Effect{}, err
+	}
+	p := t.Payment
+	if known := payment.FindReturn(p, r); known != nil && known.State == payment.ReturnBooked {
+		return action.Effect{}, action.Conflict(hintWhereabouts, "the return is booked on this payment already")
+	}
+	wrong, err := k.Intake.Refunds().FindWrongBooking(ctx, p, r)
+	if errors.Is(err, refund.ErrNoWrongBooking) {
+		return action.Effect{}, action.Conflict("leave relink out", "%v", err)
+	}
+	if err != nil {
+		return action.Effect{}, err
+	}
+	_, problem, err := wrong.Plan(ctx, p, r)
+	if err != nil {
+		return action.Effect{}, err
+	}
+	if problem != "" {
+		return action.Effect{}, action.Conflict(hintWhereabouts, "the return cannot be moved, because %s", problem)
+	}
+	other := wrong.Returned.Terms.TransactionID
+	e := action.Describe("the return of %s moves here from the payment %s, whose booking is undone. "+
+		"What an account cannot pay becomes a receivable", r.Amount, other)
+	booking := wrong.Original
+	e.Move(action.PartyOf(booking.Leg(payment.PayeeLeg)), action.PartyOf(booking.Leg(payment.PayerLeg)), r.Amount)
+	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), r.Amount)
+	e.Attempts = append(e.Attempts, r.Operation)
+	retry, err := batch.RepeatOf(ctx, k.Client, wrong.Returned.Terms.Tenant, other, time.Now())
+	if retry != "" {
+		e.Warn(contract.EffectWarning{Code: "paid-again", TransactionID: other},
+			"; the batch %s has paid that payment again, so its payee has got the money twice", retry)
+	}
+	return e, err
+}
+
+// checkNotElsewhere rejects the confirmation of an open return whose id is booked on another payment. It would only be open again.
+func (k *Kinds) checkNotElsewhere(ctx context.Context, p *payment.Payment, r payment.Return) error {
+	if known := payment.FindReturn(p, r); k.Intake == nil || known == nil || known.State == payment.ReturnBooked {
+		return nil
+	}
+	wrong, err := k.Intake.Refunds().FindWrongBooking(ctx, p, r)
+	if errors.Is(err, refund.ErrNoWrongBooking) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return action.Conflict("if that was a mistake, add relink", "the return is booked on the payment %s", wrong.Returned.Terms.TransactionID)
+}

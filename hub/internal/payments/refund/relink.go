@@ -1,0 +1,114 @@
+package refund
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// BookingID returns the id of the payment that first books a return. It derives from the provider's id, which is so booked once.
+func BookingID(p *payment.Payment, r payment.Return) string {
+	return uuid.NewSHA1(uuid.Nil, []byte(p.Terms.Owner()+"\x00return\x00"+payment.ReturnKey(p, r))).String()
+}
+
+// WrongBooking is the booking of a return on another payment than its own.
+type WrongBooking struct {
+	// Book is that of the booking, and Returned is the payment that it has made read as returned.
+	*Book
+	Returned *payment.Payment
+	Relink   payment.Relink
+}
+
+// RebookingID returns the id of the payment that books the return anew.
+func (w WrongBooking) RebookingID() string { return followingID("rebook", w.Relink.Booking) }
+
+func followingID(step, booking string) string {
+	return uuid.NewSHA1(uuid.Nil, []byte(step+"\x00"+booking)).String()
+}
+
+// ErrNoWrongBooking means that no other payment has a booking of a return.
+var ErrNoWrongBooking = errors.New("no other payment has a return with this id")
+
+// FindWrongBooking returns the booking from which a return must move to its payment p. It returns the same one after that has begun.
+func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r payment.Return) (WrongBooking, error) {
+	tenant := p.Terms.Owner()
+	var wrong *Book
+	for id := BookingID(p, r); ; id = followingID("rebook", id) {
+		b, err := s.FindReceived(ctx, tenant, id)
+		if errors.Is(err, ErrNoLegs) {
+			break
+		}
+		if err != nil {
+			return WrongBooking{}, err
+		}
+		// The latest booking counts, unless it is the payment's own: the move to it may then be unfinished.
+		if b.Original.Terms.ReturnOf != p.Terms.TransactionID {
+			wrong = b
+		}
+	}
+	if wrong == nil {
+		return WrongBooking{}, ErrNoWrongBooking
+	}
+	terms := wrong.Original.Terms
+	returned, err := s.FindReceived(ctx, tenant, terms.ReturnOf)
+	if err != nil {
+		return WrongBooking{}, fmt.Errorf("find the payment %s, on which the return is booked: %w", terms.ReturnOf, err)
+	}
+	w := WrongBooking{Book: wrong, Relink: payment.Relink{ReturnID: r.ID, Booking: terms.TransactionID, To: p.Terms.TransactionID}}
+	w.Returned, err = s.WithLateReturns(ctx, returned.Original)
+	return w, err
+}
+
+// Plan returns the reservation of the payment that undoes the booking, or why the return cannot move to p.
+func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Return) (draw payment.Refund, problem string, err error) {
+	booking, id := w.Original, w.Relink.Booking
+	atRail, isReversal := payment.RailLeg(booking), p.Operation(r.Operation).Kind == payment.Collect
+	draw, isSingle := payment.UnbookingDraw(booking, followingID("unbook", id))
+	isRecorded := slices.ContainsFunc(w.Returned.Returns, func(known payment.Return) bool { return known.TransactionID == id })
+	switch state := booking.Status().State; {
+	case state != contract.Committed:
+		return draw, fmt.Sprintf("its booking %s is %s", id, state), nil
+	case !isRecorded: // It would be recorded after the move, and that payment would read as returned again.
+		return draw, "its booking " + id + " is not finished", nil
+	case atRail.Amount != r.Amount:
+		return draw, fmt.Sprintf("its booking %s has the amount %s", id, atRail.Amount), nil
+	case isReversal != (atRail.Side == payment.Credit):
+		return draw, "its booking " + id + " has moved money in the other direction", nil
+	case !isSingle:
+		return draw, "its booking " + id + " has several receivables without a debtor: recover them or write them off", nil
+	}
+	states, err := w.all(ctx)
+	if err != nil {
+		return draw, "", err
+	}
+	var others []payment.Refund
+	for _, other := range drawsOf(states) {
+		if other.TransactionID != draw.TransactionID {
+			others = append(others, other)
+		}
+	}
+	if payment.Left(booking.Leg(draw.Leg), others) != draw.Amount {
+		return draw, "other payments have drawn on its booking " + id + ": undo those first", nil
+	}
+	return draw, "", nil
+}
+
+// Reserve reserves the draw of [WrongBooking.Plan], once.
+func (w WrongBooking) Reserve(ctx context.Context, p *payment.Payment, r payment.Return) (draw payment.Refund, problem string, err error) {
+	err = w.update(ctx, func() error {
+		if draw, problem, err = w.Plan(ctx, p, r); problem != "" || err != nil {
+			return err
+		}
+		if own := w.find(draw.TransactionID); own != nil && !own.freed {
+			return nil
+		}
+		return w.put(ctx, entryReserved, draw)
+	})
+	return draw, problem, err
+}

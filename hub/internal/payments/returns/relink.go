@@ -1,0 +1,62 @@
+package returns
+
+import (
+	"context"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// relink moves a return to its payment p from the one on which it was booked by mistake. Every step is idempotent, and the settlement
+// of p repeats them until the last has succeeded.
+func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
+	wrong, err := s.Refunds.FindWrongBooking(ctx, p, r)
+	if errors.Is(err, refund.ErrNoWrongBooking) {
+		return payment.OpenReturn("%v", err), nil
+	}
+	if err != nil {
+		return payment.Booking{}, err
+	}
+	draw, problem, err := wrong.Reserve(ctx, p, r)
+	if err != nil || problem != "" {
+		return payment.OpenReturn("it cannot be moved to this payment, because %s", problem), err
+	}
+	tenant := p.Terms.Owner()
+	key := sdk.OnceKey{Tenant: tenant, API: journal.APITransfer, Key: wrong.RebookingID()}
+	terms, booking, err := s.termsOf(ctx, p, r, key)
+	if err != nil {
+		return booking, err
+	}
+	if booking.State != "" {
+		return booking, wrong.Free(ctx, draw.TransactionID)
+	}
+	// Of two payments that want the return, the one that starts this gets it.
+	err = intake.Return(ctx, s.Engine, key, payment.Relinked(terms, tenant, wrong.Relink))
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return payment.OpenReturn("it has been moved to another payment meanwhile"), nil
+	}
+	if err != nil {
+		return payment.Booking{}, err
+	}
+	return payment.Booking{State: payment.ReturnBooked, TransactionID: key.Key}, s.unbook(ctx, wrong, draw, r.By)
+}
+
+// unbook undoes a wrong booking, and takes the return from the payment that it was booked on.
+func (s Service) unbook(ctx context.Context, wrong refund.WrongBooking, draw payment.Refund, operator string) error {
+	terms := payment.UnbookingTerms(wrong.Original, draw, wrong.Relink)
+	terms.CreatedBy, terms.TimeoutMillis = operator, wrong.Original.Terms.TimeoutMillis
+	key := sdk.OnceKey{Tenant: terms.Tenant, API: journal.APITransfer, Key: terms.TransactionID}
+	if err := intake.Return(ctx, s.Engine, key, terms); err != nil {
+		return err
+	}
+	if moved, isBooked := payment.MovedReturn(wrong.Returned, wrong.Relink); isBooked {
+		if err := s.note(ctx, wrong.Returned, moved); err != nil {
+			return err
+		}
+	}
+	return s.Reinstated(ctx, wrong.Returned)
+}

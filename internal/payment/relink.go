@@ -1,0 +1,99 @@
+package payment
+
+import (
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// Relink marks the two payments that move a return from the payment on which it was booked by mistake to the right one. The first
+// undoes the wrong booking, and the second books the return anew. The rail has moved its money only once, so each has the rail's
+// position in the day's journal in place of the rail, and the two cancel there.
+//
+// Neither can fail: a debit that is rejected becomes a receivable, and a credit goes to suspense.
+type Relink struct {
+	// ReturnID is the provider's. Booking is the payment that has booked the return wrongly, and To is the right original.
+	ReturnID string `json:"returnId"`
+	Booking  string `json:"booking"`
+	To       string `json:"to"`
+}
+
+// IsRelink reports whether a payment is one of the two of a [Relink].
+func (t Terms) IsRelink() bool { return t.Relink.Booking != "" }
+
+// Unbooks reports whether a payment undoes the wrong booking of a return.
+func (t Terms) Unbooks() bool { return t.IsRelink() && t.RefundOf == t.Relink.Booking }
+
+// RailLeg returns the leg by which the booking of a return meets its rail. It is a credit if the rail has reversed a collection.
+func RailLeg(booking *Payment) *Leg {
+	if payer := booking.Leg(PayerLeg); payer.OnRail() || payer.Role == RolePosition {
+		return payer
+	}
+	return booking.Leg(PayeeLeg)
+}
+
+// UnbookingDraw returns what the payment with an id reserves of a wrong booking: the credit of a returned payout, or else the part of a
+// reversal that no account has paid or owes. Nothing else may have drawn on that leg. It reports false if there are several such parts.
+func UnbookingDraw(booking *Payment, id string) (Refund, bool) {
+	drawn := booking.Leg(PayeeLeg)
+	shortfalls := slices.DeleteFunc(Receivables(booking), func(l *Leg) bool { return l.Debtor != "" })
+	if len(shortfalls) > 0 {
+		drawn = shortfalls[0]
+	}
+	return HoldingOf(booking, drawn, drawn.Amount.Minor).Draw(booking.Terms.Owner(), id), len(shortfalls) <= 1
+}
+
+// UnbookingTerms returns the terms of the payment that reverses each leg of a wrong booking.
+func UnbookingTerms(booking *Payment, reserved Refund, relink Relink) Terms {
+	was := booking.Terms
+	t := Terms{
+		TransactionID: reserved.TransferID, Payer: was.Payee, Payee: was.Payer, RefundOf: was.TransactionID, Refund: &reserved,
+		Instruction: Instruction{Kind: KindReturn, ReturnOf: was.ReturnOf, Original: was.Original, Description: "Undo " + was.Description},
+	}
+	for _, l := range booking.Legs {
+		undone := l.reversed(l.ID, Refund{Parts: map[string]int64{l.ID: l.Amount.Minor}})
+		switch undone.Role {
+		case RolePayer:
+			undone.Role = RolePayee
+		case RolePayee:
+			undone.Role = RolePayer
+		}
+		t.Legs = append(t.Legs, undone)
+	}
+	// Every booking begins with its payer and its payee, who change places.
+	t.Legs[0].ID, t.Legs[1].ID = PayeeLeg, PayerLeg
+	t.Legs[0], t.Legs[1] = t.Legs[1], t.Legs[0]
+	t.Amount = Wire(t.Legs[0].Amount)
+	return Relinked(t, was.Owner(), relink)
+}
+
+// Relinked returns the terms of a return's booking with the position of its rail in place of the rail.
+func Relinked(t Terms, tenant string, relink Relink) Terms {
+	t.Tenant, t.PayeeTenant, t.Relink = tenant, tenant, relink
+	t.PayerRail, t.PayeeRail, t.Received, t.PaidOut, t.Evidence = "", "", "", "", Evidence{}
+	t.Legs = slices.Clone(t.Legs)
+	for i, l := range t.Legs {
+		if l.OnRail() {
+			t.Legs[i] = JournalLeg(tenant, RolePosition, l.Rail)
+			t.Legs[i].ID, t.Legs[i].Side, t.Legs[i].Amount = l.ID, l.Side, l.Amount
+		}
+	}
+	return t
+}
+
+// MovedReturn returns the entry that takes a booked return from a payment. It reports false if the payment has no such booking.
+func MovedReturn(p *Payment, relink Relink) (Return, bool) {
+	for _, r := range p.Returns {
+		if r.State == ReturnBooked && r.TransactionID == relink.Booking {
+			r.State, r.MovedTo = ReturnMatched, relink.To
+			return r, true
+		}
+	}
+	return Return{}, false
+}
+
+// WasReinstated reports whether a payment has read as returned by mistake, so that others may have paid it again.
+func WasReinstated(p *Payment) bool {
+	wasMoved := slices.ContainsFunc(p.Returns, func(r Return) bool { return r.MovedTo != "" })
+	return wasMoved && Returned(p) == money.Amount{}
+}
