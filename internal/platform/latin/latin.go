@@ -55,7 +55,7 @@ func Transliterate(text string) string {
 	}
 	var spelled strings.Builder
 	for i, c := range written {
-		spelling, listed := spell(baseOf(at(i-1)), baseOf(c), baseOf(at(i+1)))
+		spelling, listed := spell(func(offset int) rune { return at(i + offset) })
 		amidCapitals := unicode.IsUpper(at(i-1)) || unicode.IsUpper(at(i+1))
 		switch {
 		case !listed:
@@ -80,10 +80,22 @@ func baseOf(c rune) rune {
 	return []rune(norm.NFD.String(string(c)))[0]
 }
 
-func spell(before, c, after rune) (spelling string, listed bool) {
-	endsDiphthong := c == 'υ' && strings.ContainsRune("αεη", before)
+// spell returns the spelling of near(0). near returns the character at a distance from it.
+func spell(near func(offset int) rune) (spelling string, listed bool) {
+	before, c, after := baseOf(near(-1)), baseOf(near(0)), baseOf(near(1))
+	followsStress := strings.ContainsRune("άέήό", unicode.ToLower(near(-1))) // The two vowels are then spoken apart.
+	endsDiphthong := c == 'υ' && strings.ContainsRune("αεη", before) && !followsStress
+	// μπ is b at either end of a word.
+	isB := func(offset int) bool {
+		isWithinWord := unicode.IsLetter(near(offset-1)) && unicode.IsLetter(near(offset+2))
+		return baseOf(near(offset)) == 'μ' && baseOf(near(offset+1)) == 'π' && !isWithinWord
+	}
 	switch {
-	case c == 'υ' && before == 'ο':
+	case isB(0):
+		return "b", true
+	case isB(-1):
+		return "", true
+	case c == 'υ' && before == 'ο' && !followsStress:
 		return "u", true
 	case endsDiphthong && (strings.ContainsRune("θκξπσςτφχψ", after) || !unicode.IsLetter(after)):
 		return "f", true

@@ -8,6 +8,7 @@ func TestGreekAndCyrillicAreSpelledAsInPassports(t *testing.T) {
 		"ΘΕΟΔΩΡΟΣ Θάνου":       "THEODOROS Thanou",
 		"Ευάγγελος Ευθυμίου":   "Evangelos Efthymiou",
 		"Ταΰγετος Χαΐδης":      "Taygetos Chaidis",
+		"Μπάμπης ΜΠΟΜΠ Άυλος":  "Bampis BOB Aylos",
 		"Йордан Щерев":         "Yordan Shterev",
 		"И\u0306ОВКА ЖЕЛЕВА":   "YOVKA ZHELEVA",
 		"Игорь Кольо Пётр":     "Igor Kolyo Petr",
