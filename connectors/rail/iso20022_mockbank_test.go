@@ -17,15 +17,9 @@ import (
 
 // startMockBank installs mock-bank from PyPI, and starts it on a Friday after its cut-off.
 func startMockBank(t *testing.T) (url string, control func(method, path, body string) error) {
-	venv := t.TempDir()
-	for _, command := range [][]string{{"python3", "-m", "venv", venv}, {filepath.Join(venv, "bin", "pip"), "install", "mock-bank==0.9.0"}} {
-		if out, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %v\n%s", command, err, out)
-		}
-	}
+	program := filepath.Join(installFromPyPI(t, "mock-bank==0.9.0"), "mock-bank")
 	address := must(freeport.Address("127.0.0.1"))
 	host, port, _ := net.SplitHostPort(address)
-	program := filepath.Join(venv, "bin", "mock-bank")
 	bank := exec.CommandContext(t.Context(), program, "--host", host, "--port", port, "--clock", "2027-01-08T16:00")
 	if err := bank.Start(); err != nil {
 		t.Fatal(err)
