@@ -26,8 +26,7 @@ func isoSum(amount, id, submission string) string {
 
 func TestAShortageThatIsTakenBackPaysNoRowWithAReasonOfItsOwn(t *testing.T) {
 	withISOPayroll(t, "https", func(p isoPayroll) {
-		refusal := p.statusReport("RJCT", isoRejection(p.reference(0), "AC04"))
-		p.deliver(strings.Replace(refusal, "</GrpSts>", "</GrpSts><StsRsnInf><Rsn><Cd>AM04</Cd></Rsn></StsRsnInf>", 1))
+		p.deliver(p.refusal("AM04", isoRejection(p.reference(0), "AC04")))
 		p.deliver(p.statusReport("ACSC"))
 		time.Sleep(time.Minute) // A payout learns of a late success before its next attempt.
 		p.expectStates(isReserved, isCommitted, isCommitted)
@@ -84,6 +83,40 @@ func TestARejectionAfterTheAcceptanceIsAReturn(t *testing.T) {
 			})
 		})
 	}
+}
+
+func (p isoPayroll) refusal(code string, rows ...string) string {
+	return strings.Replace(p.statusReport("RJCT", rows...), "</GrpSts>", "</GrpSts><StsRsnInf><Rsn><Cd>"+code+"</Cd></Rsn></StsRsnInf>", 1)
+}
+
+func TestARefusalAfterTheAcceptanceOpensAReturnOfEachPaidRow(t *testing.T) {
+	for transport, code := range map[string]string{"portal": "DT01", "https": "NARR"} {
+		withISOPayroll(t, transport, func(p isoPayroll) {
+			p.deliver(p.statusReport("ACSC", isoRejection(p.reference(0), "AC04")))
+			p.deliver(p.refusal("DUPL"))
+			awaitExceptions(p.hub, 0)
+			p.deliver(p.refusal(code))
+			awaitExceptions(p.hub, 3) // the file, and two rows
+			p.deliver(p.refusal(code))
+			p.expectReturns(p.payments[1], "[{open}]")
+			p.expectReturns(p.payments[2], "[{open}]")
+			p.expectBooks("green-1 500.00")
+			p.run("transfer", "return", p.payments[1], "--return-id", p.payments[1]+":payout:rejection", "--reason", "test")
+			p.expectBooks("green-1 700.00")
+		})
+	}
+}
+
+func TestARefusalAfterADecisionNamesEachRow(t *testing.T) {
+	withISOPayroll(t, "portal", func(p isoPayroll) {
+		p.deliver(p.refusal("NARR"))
+		p.operate("decide", p.id, "done")
+		p.deliver(p.refusal("NARR")) // The operator knew this one.
+		awaitExceptions(p.hub, 1)
+		p.deliver(p.refusal("DT01"))
+		awaitExceptions(p.hub, 5)
+		p.expectAt("/api/v1/inbox?open=true", p.payments...)
+	})
 }
 
 func TestAReturnAfterAHeldOneIsNoRepeat(t *testing.T) {

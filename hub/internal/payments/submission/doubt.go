@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -83,6 +84,33 @@ func (q *Queue) recordDoubt(ctx context.Context, s *state, r rail.Response, h *h
 		return &e, nil
 	})
 	return err
+}
+
+// isContradictedBy reports whether a response may reject all members of a submission that no longer waits for one. A report that the
+// submission got while it was open is no news.
+func (s *state) isContradictedBy(r rail.Response) bool {
+	isUnclear := r.Result.State == rail.Mismatch && !slices.ContainsFunc(r.Members, hasOutcome)
+	mayRejectAll := !r.Duplicate && (r.Result.State == rail.Rejected || isUnclear)
+	isRepeat := func(e event) bool {
+		return e.Kind == doubted && r.Result.Reason != "" && strings.Contains(e.Reason, shorten(r.Result.Reason))
+	}
+	return mayRejectAll && !s.isOpen() && !s.isGivenUp() && !slices.ContainsFunc(s.events, isRepeat)
+}
+
+// contradictPaid gives each paid member a return that waits for an operator, because the response may be about another copy.
+func (q *Queue) contradictPaid(ctx context.Context, s *state, r rail.Response, h *handling) error {
+	members, err := q.members(ctx, s)
+	if err != nil {
+		return err
+	}
+	reason := "its submission " + s.id + " may have been refused: " + r.Result.Reason
+	return each(ctx, members, func(ctx context.Context, _ int, m member) error {
+		returned := rail.Result{State: rail.Returned, Return: &rail.Return{ID: m.Reference + rejectionSuffix, Amount: m.Amount, Reason: reason}}
+		return q.pushOne(ctx, rail.Push{Reference: m.Reference, Result: returned}, false, h, func(p *payment.Payment, o *payment.Operation) bool {
+			isPaid := o.Member.Submission == s.id && o.State == payment.Done
+			return isPaid && lateRejection(p, o) == nil && payment.Returned(p) != m.Amount
+		})
+	})
 }
 
 // announceReceipt ends the members' share in the submission's doubt before some get one of their own. A member with a notice ignores

@@ -106,6 +106,11 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 	case whole == rail.Rejected && !r.Duplicate && !s.isOpen() && !s.isGivenUp():
 		h.complain("the provider has refused the submission %s, whose members have their outcomes", s.id)
 	}
+	if s != nil && s.isContradictedBy(r) {
+		if err := q.contradictPaid(ctx, s, r, h); err != nil {
+			return err
+		}
+	}
 	pushes := r.Members
 	isSoleRefusal := s != nil && s.verdict != nil && s.verdict.Kind == refused && whole == rail.Rejected
 	switch {
