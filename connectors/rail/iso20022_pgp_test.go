@@ -126,6 +126,11 @@ func weReadTheFilesOfGnuPG(g gnuPG, keys iso20022.PGP) {
 		"damaged":        {damaged, "PGP message", "PGP message"},
 		"edited":         {bytes.Replace(write("-z 0 -s -u bank@"), []byte("ACCP"), []byte("ACSC"), 1), "not valid", "not valid"},
 	} {
+		keys.Verify = false
+		content, err := withPGP(g.t, keys).(rail.Decrypter).Decrypt(c.file)
+		if isOpened := err == nil && bytes.HasSuffix(content, []byte(acceptance)); isOpened != (c.lax == "") {
+			g.t.Errorf("%s, as a statement, gives %.100q and the error %v", name, content, err)
+		}
 		for verify, want := range map[bool]string{false: c.lax, true: c.withVerify} {
 			keys.Verify = verify
 			got, err := withPGP(g.t, keys).ReadFile(rail.File{Content: c.file})

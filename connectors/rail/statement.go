@@ -20,6 +20,12 @@ type StatementFinder interface {
 	FindStatement(ctx context.Context, files Mailbox, from, to time.Time) (Statement, error)
 }
 
+// Decrypter is a Rail whose provider may encrypt or sign its files. payhub passes it each statement that an operator uploads.
+type Decrypter interface {
+	// Decrypt returns the content of an encrypted or signed file, and any other file as it is. Operators read the error.
+	Decrypt(file []byte) ([]byte, error)
+}
+
 // Statement is what has moved in a period.
 type Statement struct {
 	Movements []Movement

@@ -16,6 +16,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/iso20022/internal/message"
+	"github.com/payhub/payhub/connectors/rail/iso20022/internal/pgp"
 	"github.com/payhub/payhub/connectors/rail/iso20022/internal/transport"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -128,6 +129,14 @@ func (p *portal) Preview(payout rail.Operation) rail.Preview { return p.debtor.P
 func (p *portal) ReadFile(file rail.File) ([]rail.Response, error) {
 	content, err := p.reader.Read(file.Content)
 	return content.Responses, err
+}
+
+// Decrypt implements rail.Decrypter. A plain file needs no signature, because it may be an export from the bank's portal.
+func (p *portal) Decrypt(file []byte) ([]byte, error) {
+	if !pgp.IsMessage(file) {
+		return file, nil
+	}
+	return p.keys.Open(file)
 }
 
 // Capabilities implements rail.Rail.

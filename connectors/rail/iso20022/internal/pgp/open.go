@@ -52,6 +52,24 @@ func (k *Keys) Open(file []byte) ([]byte, error) {
 	return content, nil
 }
 
+// IsMessage reports whether a file begins as an OpenPGP message. The first byte does not tell that from a table which begins with Ü.
+func IsMessage(file []byte) bool {
+	message, err := messageOf(file)
+	if message == nil {
+		return err != nil
+	}
+	first, err := packet.NewOpaqueReader(message).Next()
+	if err != nil {
+		return false
+	}
+	switch first.Tag {
+	case tagSessionKey, tagOnePassSignature, tagCompressed:
+		_, err = first.Parse()
+		return err == nil
+	}
+	return false
+}
+
 // messageOf returns the packets of a file, or nil if it is no OpenPGP message.
 func messageOf(file []byte) (io.Reader, error) {
 	text := bytes.TrimLeft(file, "\ufeff \t\r\n")

@@ -22,11 +22,12 @@ const (
 
 // The tags of RFC 9580, and that of GnuPG's OCB mode.
 const (
-	tagSessionKey  = 1
-	tagCompressed  = 8
-	tagUnprotected = 9
-	tagEncrypted   = 18
-	tagOCB         = 20
+	tagSessionKey       = 1
+	tagOnePassSignature = 4
+	tagCompressed       = 8
+	tagUnprotected      = 9
+	tagEncrypted        = 18
+	tagOCB              = 20
 )
 
 var (
