@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/statement"
@@ -30,6 +31,8 @@ type Tenant struct {
 	Daily string
 	// Statements has the rails that may offer a statement, by their ids.
 	Statements map[string]StatementRail
+	// Decrypters has the rails whose files may be encrypted, by their ids.
+	Decrypters map[string]rail.Decrypter
 	// AccountCodes are its own names for the accounts of the journal.
 	AccountCodes map[string]string
 	// MaxExplained has the largest amount that a row's type explains, by charge, interest or sweep, and by currency. Empty is no limit.
@@ -99,6 +102,12 @@ type InvalidError struct{ error }
 func (s *Service) Start(ctx context.Context, request ops.Reconciliation, statement []byte) (ops.Reconciliation, error) {
 	if err := s.validate(request, statement); err != nil {
 		return request, InvalidError{err}
+	}
+	if request.Statement != nil {
+		var err error
+		if statement, err = s.Tenants[request.Tenant].decrypt(request.Statement.Rail, statement); err != nil {
+			return request, InvalidError{err}
+		}
 	}
 	request.CreatedAt = s.Now().UnixMilli()
 	if err := s.completeEarlierDays(ctx, request); err != nil {
@@ -171,6 +180,10 @@ func (s *Service) repeat(ctx context.Context, request ops.Reconciliation) error 
 // Inspect returns the beginning of a tenant's file, if that cannot be read without naming its columns.
 func (s *Service) Inspect(ctx context.Context, tenant string, o ops.StatementOptions, content []byte) (statement.Preview, error) {
 	if err := layoutOf(o).Validate(); err != nil {
+		return statement.Preview{}, InvalidError{err}
+	}
+	content, err := s.Tenants[tenant].decrypt(o.Rail, content)
+	if err != nil {
 		return statement.Preview{}, InvalidError{err}
 	}
 	saved, err := ops.NewStatements(s.store).Layouts(ctx, tenant)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
@@ -50,6 +51,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
 			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
 			FurtherSystems: furtherOf(t, further), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
+			Decrypters: decrypters(h, t.ID),
 		}
 		rails[t.ID] = railIDs(t)
 		if t.Scheme == tenant.SchemeMojaloop {
@@ -95,6 +97,17 @@ func statementRails(h *Host, tenant string) map[string]reconcile.StatementRail {
 			if stored := h.submissions().Statements(c.Place); stored != nil {
 				found[c.Place.Rail] = stored
 			}
+		}
+	}
+	return found
+}
+
+func decrypters(h *Host, tenant string) map[string]rail.Decrypter {
+	all, _ := h.rails() // the payments have opened them
+	found := map[string]rail.Decrypter{}
+	for _, c := range all {
+		if decrypter, decrypts := c.Rail.(rail.Decrypter); decrypts && c.Place.Tenant == tenant {
+			found[c.Place.Rail] = decrypter
 		}
 	}
 	return found
