@@ -19,6 +19,8 @@ import (
 const (
 	entryDebit  = "debit "
 	entryCredit = "credit "
+	// entryUntraced means that a restore has lost which sums were debited for the payout's submission.
+	entryUntraced = "untraced "
 )
 
 // notedReferences returns the digests in the entries of one kind.

@@ -34,7 +34,7 @@ func isCertain(r payment.Return) bool {
 // secondReturnID names a return that has no id, and the amount of an earlier one which waits.
 func secondReturnID(o *payment.Operation) string { return rail.ReturnReference(o.Reference) + "-2" }
 
-// WhyReturnWaits returns why the payee may still have the money of a returned payout, or "". entries are its journal, if it is a member.
+// WhyReturnWaits returns why the payee may still have the money of a returned payout, or "". entries are its journal.
 func WhyReturnWaits(o *payment.Operation, r payment.Return, entries []sdk.JournalEntry) string {
 	switch {
 	case r.ID == o.Reference+rejectionSuffix && r.Code != certainRejection:
@@ -45,6 +45,8 @@ func WhyReturnWaits(o *payment.Operation, r payment.Return, entries []sdk.Journa
 		return fmt.Sprintf("the rail has returned it as a duplicate (%s)", r.Code)
 	case payment.IsMember(o) && wasDebitedTwice(o, entries):
 		return "the rail has debited the payout under two references"
+	case len(notedReferences(entryUntraced, o, entries)) > 0:
+		return "a restore may have lost that the rail has executed the payout's submission twice"
 	}
 	return ""
 }

@@ -156,8 +156,26 @@ func (r *review) reviewReturn(ctx context.Context) error {
 	}
 	if WhyReturnWaits(o, reported, entries) != "" {
 		r.outcome = contradicted
+		return nil
 	}
-	return nil
+	if !r.h.isFile || payment.FindReturn(p, reported) != nil {
+		return nil
+	}
+	return r.holdIfUntraced(ctx)
+}
+
+// holdIfUntraced makes a return wait if the hub cannot count the debits of the payout's submission, because it may recall a second copy.
+func (r *review) holdIfUntraced(ctx context.Context) error {
+	epoch, err := r.epoch(ctx)
+	if err != nil || epoch == 0 || r.to.view.Key == 0 {
+		return err
+	}
+	s, err := r.submission(ctx)
+	if err != nil || s.sealed != nil && !s.restored && !s.group.Suspect {
+		return err
+	}
+	r.outcome = contradicted
+	return r.note(ctx, r.to, entryUntraced, "", r.h)
 }
 
 // reviewLateObjection turns a file's rejection of a paid member into a return. Any other contradiction only opens an exception.
