@@ -29,6 +29,7 @@ type action struct {
 
 var actions = slices.Concat(
 	callerActions, batchActions, operatorActions, railActions, machineActions, submissionActions, systemActions, correctionActions,
+	bankActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.

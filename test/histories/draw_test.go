@@ -21,6 +21,7 @@ func choose[T any](roll dice, from []T) T { return from[roll(len(from))] }
 func random(t *testing.T, seed int, pairs *coverage, goal *pair) result {
 	g := newGenerator(rand.New(rand.NewPCG(uint64(seed), 0)).IntN, pairs, goal)
 	start := history{g.settings()}
+	maps.Copy(start[0].options, parseStep("hub "+*with).options)
 	if goal != nil {
 		start = pairs.leads[*goal].history()
 	}
@@ -58,7 +59,7 @@ func (g *generator) settings() step {
 	return step{
 		verb: "hub", subject: choose(g.roll, []string{"defaults", "init"}),
 		options: g.options("refunds=|partial rows=|opaque reports=||undated payouts=||submitted systems=||several " +
-			"charges=|||fee|split|fee,split exchange=|||euros rails=|||two partitions=|||||||added"),
+			"charges=|||fee|split|fee,split exchange=|||euros rails=|||two partitions=|||||||added" + bankOption),
 	}
 }
 

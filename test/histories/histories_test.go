@@ -20,6 +20,7 @@ var (
 	count     = flag.Int("histories", 2, "the number of random histories, from $SEED on")
 	shrinkFor = flag.Duration("shrink", 30*time.Second, "the time for shrinking each kind of failure; 0 only surveys")
 	scripts   = flag.String("script", "testdata/*.history", "the files that TestKeptHistories plays")
+	with      = flag.String("with", "", "options of the first step that each random history gets, such as bank=net")
 	trace     = flag.Bool("trace", false, "log each request that changes something, and the payments at the end")
 )
 

@@ -92,6 +92,7 @@ func (w *world) judge() {
 	w.judgeAuthority()
 	w.judgeSuspense()
 	w.judgeJournal()
+	w.judgeBank()
 	w.judgeViews()
 	if log := w.hub.log.String(); strings.Contains(log, "panic") {
 		w.fail(running, "the hub has panicked", nil, "%.2000s", log[strings.Index(log, "panic"):])

@@ -113,6 +113,7 @@ func (w *world) resolve(o *operation, state, by string) {
 	var outcome object
 	w.rail.with(func() {
 		w.rail.resolve(o, state)
+		w.rail.execute(o)
 		outcome, o.unreported = w.rail.outcome(o), by == ""
 	})
 	w.report(o, outcome, by)

@@ -65,6 +65,7 @@ type provider struct {
 	id string
 	// submits is true if it takes payouts in submissions.
 	submits bool
+	bank    bank
 	// paused is true while an operator has paused it at the hub. A restore may bring an earlier pause back.
 	paused, wasPaused bool
 	// next has the state that a new operation gets, by wallet. The default is done.
@@ -183,9 +184,12 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/capabilities" {
 		can := object{"operations": []string{"payout", "collect"}, "idempotent": true, "issuer": cmp.Or(rail, firstRail)}
 		if p.submits && rail == "" {
-			can["submissions"] = object{"dropsDuplicates": true}
+			can["submissions"] = object{"dropsDuplicates": true, "files": p.isBank()}
 		}
 		respond(w, http.StatusOK, can)
+		return
+	}
+	if p.serveFiles(w, r) {
 		return
 	}
 	if id, isSubmission := strings.CutPrefix(r.URL.Path, "/submissions/"); isSubmission {
@@ -217,7 +221,7 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (p *provider) statement(rail, day string, short bool) string {
 	var rows []string
 	moved := map[string]cents{}
-	for _, m := range p.movements {
+	for _, m := range p.bookedRows() {
 		amount, currency := m.shown()
 		if (m.rail == secondRail) == (rail == secondRail) {
 			moved[currency] += amount

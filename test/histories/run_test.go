@@ -71,7 +71,8 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 
 // optionalOptions are those without which a step is simpler.
 var optionalOptions = strings.Fields(
-	"refunds systems reports payouts charges exchange rails partitions via wait only start rail row fees next meanwhile lose approval for",
+	"refunds systems reports payouts charges exchange rails partitions bank " +
+		"via wait only start rail row fees next meanwhile lose approval for",
 )
 
 // shrink deletes steps and then options for as long as a kind of finding stays. It works on the script, because rapid would need

@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"cmp"
 	"encoding/json"
 	"net/http"
 	"slices"
@@ -10,7 +9,7 @@ import (
 
 var submissionActions = []action{
 	{
-		verb: "seal", weight: 25, options: railResponses, onWorld: func(w *world, _ step) { w.seal() },
+		verb: "seal", weight: 25, options: "only=|wes" + railResponses, onWorld: func(w *world, _ step) { w.seal() },
 		fitsWorld: func(w *world) bool { return len(w.submissions("GATHERING")) > 0 },
 	},
 	{
@@ -71,8 +70,8 @@ func (p *provider) serveSubmission(w http.ResponseWriter, r *http.Request, id st
 			o := &m.operation
 			o.reference, o.submission = m.Reference, id
 			p.operations = append(p.operations, o)
-			p.resolve(o, cmp.Or(p.next[wallets[o.Party.PartyIdentifier]], done))
 		}
+		p.receive(members())
 	}
 	var outcomes []object
 	for _, o := range members() {
@@ -80,7 +79,7 @@ func (p *provider) serveSubmission(w http.ResponseWriter, r *http.Request, id st
 			w.WriteHeader(http.StatusBadGateway)
 			return
 		}
-		if o.state != silent {
+		if o.state != silent && !p.showsOnlyAsEntry(o) {
 			outcome := p.outcome(o)
 			outcome["reference"], outcomes = o.reference, append(outcomes, outcome)
 		}

@@ -241,7 +241,8 @@ func newWorld(t *testing.T, settings step) *world {
 	for customer, phone := range firstPhones {
 		w.phones[customer] = phone
 	}
-	w.rail.submits = settings.options["payouts"] == "submitted"
+	w.rail.bank.books = settings.options["bank"]
+	w.rail.submits = settings.options["payouts"] == "submitted" || w.rail.isBank()
 	w.further = newFurtherSystems(t)
 	w.hub = newHub(t, w.flags)
 	if settings.options["partitions"] != "" {
@@ -390,6 +391,7 @@ func (w *world) movementOf(it *item) *movement {
 // observe lets the hub work, and then finds the money of each payment that it lists.
 func (w *world) observe() {
 	time.Sleep(1500 * time.Millisecond) // lists are up to a second behind
+	w.carryEntries()
 	for _, b := range w.batches {
 		mayStart := func(row *item) bool { return row.id == "" && row.status != "SKIPPED" }
 		if b.era == w.era && (len(b.rows) == 0 || slices.ContainsFunc(b.rows, mayStart)) {

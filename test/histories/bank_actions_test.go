@@ -1,0 +1,127 @@
+package histories
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+var bankActions = []action{
+	{verb: "execute-twice", weight: 8, options: "recall=|at-once", fitsItem: mayBeExecutedTwice, onItem: (*world).executeTwice},
+	{
+		verb: "recall-copies", weight: 8, onItem: func(w *world, it *item, _ step) { w.recall(w.operationOf(it).submission) },
+		fitsItem: func(w *world, it *item) bool {
+			o := w.operationOf(it)
+			return o != nil && slices.ContainsFunc(w.rail.copiesOf(o.submission), w.isRecallable)
+		},
+	},
+	{
+		verb: "repeat-entries", weight: 3, fitsWorld: func(w *world) bool { return w.rail.isBank() && len(w.rail.operations) > 0 },
+		onWorld: func(w *world, _ step) {
+			maps.DeleteFunc(w.uploaded, func(key, _ string) bool { return strings.HasPrefix(key, carriedEntry) })
+		},
+	},
+}
+
+// carriedEntry begins the keys of world.uploaded that stand for the bank's entries.
+const carriedEntry = "entry "
+
+// carryEntries has an operator upload the bank's entries that the hub lacks. After a restore that is all of them.
+func (w *world) carryEntries() {
+	if !w.rail.isBank() {
+		return
+	}
+	var entries []object
+	var references []string
+	w.rail.with(func() {
+		for _, m := range w.rail.bookedRows() {
+			if entry := w.rail.entryOf(m); entry != nil && w.isCurrent(m) && w.uploaded[carriedEntry+m.reference] == "" {
+				entries, references = append(entries, entry), append(references, m.reference)
+			}
+		}
+	})
+	if len(entries) == 0 {
+		return
+	}
+	content, err := json.Marshal(object{"movements": entries})
+	must(err)
+	// The hub rejects a file whose effect has changed before its approval. The operator then uploads it again.
+	for range 3 {
+		if w.hub.act("/rails/"+green+"/"+w.rail.id+"/responses", object{"name": "entries.json", "content": content}) == "" {
+			for _, reference := range references {
+				w.uploaded[carriedEntry+reference] = today()
+			}
+			time.Sleep(1500 * time.Millisecond)
+			return
+		}
+	}
+	stop("the bank's entries cannot be uploaded: %s", content)
+}
+
+// isCurrent reports whether a row has the rail's present id, and is from after the last retention.
+func (w *world) isCurrent(m *movement) bool {
+	return m.rail == w.rail.id && time.Since(m.at) < retention
+}
+
+func (w *world) isRecallable(r *bankRow) bool { return !r.isRecalled && w.isCurrent(&r.movement) }
+
+// copiesOf returns the debits of a submission's second execution.
+func (p *provider) copiesOf(submission string) []*bankRow {
+	return filter(p.bank.rows, func(r *bankRow) bool { return r.isCopy && r.amount < 0 && r.submissionID() == submission })
+}
+
+func (r *bankRow) submissionID() string {
+	if r.operation != nil {
+		return r.operation.submission
+	}
+	return r.submission
+}
+
+func mayBeExecutedTwice(w *world, it *item) bool {
+	o := w.operationOf(it)
+	if !w.rail.isBank() || o == nil || o.submission == "" || o.paid == nil || !w.isCurrent(o.paid) {
+		return false
+	}
+	return len(w.rail.copiesOf(o.submission)) == 0 && !slices.ContainsFunc(w.rail.membersOf(o.submission), (*operation).isOpen)
+}
+
+// executeTwice pays the paid members of a submission again. That is the bank's fault, so no customer may gain or lose by it.
+func (w *world) executeTwice(it *item, s step) {
+	p, submission := w.rail, w.operationOf(it).submission
+	p.with(func() {
+		paid := filter(p.membersOf(submission), func(o *operation) bool { return o.paid != nil })
+		if !p.booksSums() {
+			for _, o := range paid {
+				p.addRow("Payout", o, -1).isCopy = true
+			}
+			return
+		}
+		sum := p.addSum(submission)
+		sum.isCopy = true
+		for _, o := range paid {
+			sum.amount, sum.replaces = sum.amount+o.paid.amount, append(sum.replaces, new(*o.paid))
+		}
+	})
+	if s.options["recall"] != "" {
+		w.recall(submission)
+	}
+}
+
+// recall credits each second copy back, as a return without a reason. The payees keep their first ones.
+func (w *world) recall(submission string) {
+	p := w.rail
+	p.with(func() {
+		for _, debit := range p.copiesOf(submission) {
+			debit.isRecalled = true
+			copies := debit.replaces
+			if debit.submission == "" {
+				copies = []*movement{&debit.movement}
+			}
+			for _, m := range copies {
+				p.addRow("Returned item", m.operation, +1).isCopy = true
+			}
+		}
+	})
+}
