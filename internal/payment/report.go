@@ -147,7 +147,7 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 	case FoundJoined: // it has stopped waiting since
 	case FoundSuspect:
 		if auditing && o.Unresolved() {
-			o.Overdue, o.Reason, o.Member = true, r.Reason, Membership{Submission: r.Submission, Restored: true}
+			suspect(o, r)
 		}
 	case FoundUnchanged:
 		if !o.Unresolved() {

@@ -66,7 +66,8 @@ func (r *intake) findMembers(ctx context.Context, id string, before int64, visit
 	add := func(t *ops.PaymentRecord) error {
 		for _, o := range memberships(t) {
 			at := t.Payment.PlaceOf(o)
-			if o.Member.Submission != id || at.Tenant != r.tenant || seen[o.Reference] {
+			isMember := o.Member.Submission == id || o.Member.Former == id
+			if !isMember || at.Tenant != r.tenant || seen[o.Reference] {
 				continue
 			}
 			share := submission.Share{Reference: o.Reference, Amount: t.Payment.Leg(o.Leg).Amount, Standing: submission.StandingOf(t.Payment, o)}
