@@ -122,6 +122,9 @@ func endAudit(ctx context.Context, d *delivery, report payment.Report) Verdict {
 // audit queries one candidate. It returns nil if that never ran, and an obstacle if the place has not said so with authority.
 func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *payment.Result, obstacle string) {
 	p, at := d.payment, d.placeOf(o)
+	if o.Decision != nil || o == p.Contradiction() { // A finding of the audit would discard the operator's decision. Nothing is sent.
+		return d.work(ctx, o), ""
+	}
 	if o.Kind == payment.Transfer && o.State == "" && !transfers(d, p.PlaceOf(o)) {
 		return nil, ""
 	}
