@@ -62,6 +62,7 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	applyScreening(p, r.Screening)
 	applySuspense(p, r.Suspense)
 	applyReceivables(p, r.Receivables)
+	applyUncovered(p, r.Uncovered)
 	p.Remainder.CollectionEnded = p.Remainder.CollectionEnded || r.CollectionEnded
 	p.Blocked = r.Blocked
 	return nil

@@ -81,6 +81,10 @@ func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, 
 	return s.refunds.Recount(ctx, refund)
 }
 
+func (s safeguards) Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error) {
+	return s.refunds.Lacking(ctx, refund)
+}
+
 func (s safeguards) WhyNotSend(ctx context.Context, t payment.Terms) (string, error) {
 	return whyNotSend(ctx, s.host, t)
 }

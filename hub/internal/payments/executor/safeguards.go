@@ -24,6 +24,8 @@ type Safeguards interface {
 	ClaimLateReceipt(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
 	// Recount counts a refund again that has succeeded late, and returns a reason if its original's refunds now exceed the amount paid.
 	Recount(ctx context.Context, refund payment.Terms) (excess string, err error)
+	// Lacking returns the part of such a refund that its original no longer has in suspense.
+	Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error)
 	// WhyNotSend returns why a payment that [payment.DependsOnOthers] must no longer be sent, or "".
 	WhyNotSend(ctx context.Context, terms payment.Terms) (string, error)
 	// Reopened tells those who have learned a payment's final state that it has changed.
@@ -59,6 +61,11 @@ func (Alone) ClaimLateReceipt(_ context.Context, _ payment.Place, collection, _ 
 
 // Recount implements [Safeguards].
 func (Alone) Recount(context.Context, payment.Terms) (string, error) { return "", nil }
+
+// Lacking implements [Safeguards].
+func (Alone) Lacking(context.Context, payment.Terms) (money.Amount, error) {
+	return money.Amount{}, nil
+}
 
 // WhyNotSend implements [Safeguards].
 func (Alone) WhyNotSend(context.Context, payment.Terms) (string, error) { return "", nil }

@@ -17,8 +17,12 @@ func drawsOf(states []State) (draws []payment.Refund) {
 			continue
 		}
 		draw := s.Refund
-		if s.back > 0 {
-			draw.Amount.Minor -= s.back
+		untaken := s.back
+		if s.transfer != nil {
+			untaken += payment.Uncovered(s.transfer)
+		}
+		if untaken > 0 {
+			draw.Amount.Minor -= untaken
 			draw.Parts = map[string]int64{payment.PayerLeg: draw.Amount.Minor, cmp.Or(draw.Leg, payment.PayeeLeg): draw.Amount.Minor}
 		}
 		draws = append(draws, draw)

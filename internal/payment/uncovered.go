@@ -1,0 +1,45 @@
+package payment
+
+import "github.com/payhub/payhub/flows/contract/money"
+
+// uncoveredLeg is the id of the receivable of a late refund whose suspense account still has a part of the money.
+const uncoveredLeg = "uncovered"
+
+// MayBeUncovered reports whether a payment is a late refund from suspense that exceeds what was left of its original. Its debit would
+// take the money of other payments.
+func MayBeUncovered(p *Payment) bool {
+	return p.ExcessAccepted && IsLateRefund(p) && p.Leg(PayerLeg).Role == RoleSuspense && Uncovered(p) == 0
+}
+
+// Uncovered returns the minor units that a late refund has reserved in suspense, and has not taken from there.
+func Uncovered(p *Payment) (minor int64) {
+	if meant := findLeg(p.Terms.Legs, PayerLeg); !p.ExcessAccepted || meant == nil || meant.Role != RoleSuspense {
+		return 0
+	}
+	for _, l := range Receivables(p) {
+		if l.ID == PayerLeg || l.ID == uncoveredLeg {
+			minor += l.Amount.Minor
+		}
+	}
+	return minor
+}
+
+// applyUncovered turns a part of the payer's leg into a receivable without a debtor, once no attempt can still debit that leg.
+func applyUncovered(p *Payment, amount money.Amount) {
+	if !amount.IsPositive() || !MayBeUncovered(p) {
+		return
+	}
+	l := p.Leg(PayerLeg)
+	if p.State(l) != LegIdle || !p.mayRepeat(l) {
+		return
+	}
+	owed := JournalLeg(l.Tenant, RoleReceivable, "")
+	if amount.Minor >= l.Amount.Minor {
+		l.DivertedFrom = l.System
+		l.Role, l.Place, l.Account, l.Route = owed.Role, owed.Place, owed.Account, ""
+		return
+	}
+	l.Amount.Minor -= amount.Minor
+	owed.ID, owed.Side, owed.Amount = uncoveredLeg, Debit, amount
+	p.Legs = append(p.Legs, owed)
+}
