@@ -166,6 +166,8 @@ type Signal struct {
 	Decision  *Decision `json:"decision,omitempty"`
 	// WhilePending is true if the decision was approved for an operation on which the provider is still working.
 	WhilePending bool `json:"whilePending,omitempty"`
+	// Revises is true if the decision is about a final payment. See [Revisable].
+	Revises bool `json:"revises,omitempty"`
 	// Notice is what a callback has proved to its rail. The executor uses it in place of a query.
 	Notice       *Result       `json:"notice,omitempty"`
 	Confirmation *Confirmation `json:"confirmation,omitempty"`

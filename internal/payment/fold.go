@@ -261,6 +261,8 @@ func (p *Payment) applySignal(e Entry) error {
 
 func applyDecision(p *Payment, o *Operation, s Signal, now int64) {
 	switch {
+	case s.Revises:
+		revise(p, o, s.Decision, now)
 	case s.Decision.Decision == contract.DecideResend:
 		resend(o, now)
 	case p.decideClaim(o, *s.Decision):

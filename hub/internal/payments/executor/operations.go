@@ -245,6 +245,8 @@ func (d *delivery) verify(o *payment.Operation, answer rail.Result) *payment.Res
 		return result(o, payment.FoundDone, answer)
 	case answer.State == rail.Rejected:
 		return result(o, payment.FoundRejected, answer)
+	case o.Decision != nil && !answer.Busy: // It revises the outcome.
+		return new(payment.DecisionResult(o))
 	case decidedDone && denies(answer, o):
 		return result(o, payment.FoundMissing, rail.Result{})
 	case isConfirmed(o) && answer.State == rail.None && payment.Age(o.Since, d.Now) < maxQueryLag:
