@@ -41,6 +41,19 @@ func (w *work) payment(ctx context.Context) (variables map[string]json.RawMessag
 	return variables, standingOf(legacy.Of(v), variables), nil
 }
 
+// Obstacle says why a message cannot be compensated or refunded, as far as the instance of its payment shows that; "" if it can.
+func Obstacle(action contract.InboxAction, m contract.Inbound, payment sdk.InstanceView) string {
+	var variables map[string]json.RawMessage
+	if !payment.Ended || json.Unmarshal(payment.Variables, &variables) != nil || variables == nil {
+		return "the payment still runs, or cannot be read"
+	}
+	contract.NameIncoming(variables)
+	if action == contract.InboxRefund && variables[contract.VarPayeeTenant] == nil {
+		return "the payee is at another institution, and its credit cannot be reversed here"
+	}
+	return standingOf(legacy.Of(payment), variables).obstacle(action, m)
+}
+
 // standingOf reads a payment and its variables, named by contract.NameIncoming. What a flow keeps in another shape counts as not set.
 func standingOf(p *legacy.Payment, variables map[string]json.RawMessage) standing {
 	s := standing{Steps: p.Steps(), State: p.Status().State, Decision: p.Decision.Decision}

@@ -89,6 +89,8 @@ type OpenItem struct {
 	Break string `json:"breakId,omitempty"`
 	// PaidOn is the day of the payment, if the item is the matched row of an earlier day's payment.
 	PaidOn string `json:"paidOn,omitempty"`
+	// Returns is the Reference of the payment that the item's payment returns. A day's close leaves it out.
+	Returns string `json:"returns,omitempty"`
 }
 
 // DaySignature is a signed day close.

@@ -94,6 +94,23 @@ func drawsOn(ctx context.Context, s *Store, id string) ([]Transfer, error) {
 	return all, err
 }
 
+// Draws returns the payments that have drawn on one and are not ABORTED, and those that have drawn on its assignments and corrections.
+func Draws(ctx context.Context, s *Store, id string) (all []Transfer, _ error) {
+	draws, err := drawsOn(ctx, s, id)
+	for _, t := range draws {
+		if err != nil || t.Payment.Terms.RefundOf != id {
+			continue
+		}
+		all = append(all, t)
+		if t.Payment.Terms.PassesOn() {
+			var later []Transfer
+			later, err = Draws(ctx, s, t.TransactionID)
+			all = append(all, later...)
+		}
+	}
+	return all, err
+}
+
 // Corrected returns the minor units that corrections, and reversals that have followed their money, have taken from a payment's payee.
 func Corrected(ctx context.Context, s *Store, id string) (minor int64, err error) {
 	draws, err := drawsOn(ctx, s, id)

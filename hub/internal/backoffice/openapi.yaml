@@ -2815,6 +2815,7 @@ components:
         decision: {type: string, enum: [done, rejected, retry, resend], description: "resend sends a credit in doubt to a credit-only account system once more"}
         operation: {type: string, maxLength: 128, description: "what follows the transaction id in the operation's idempotency key, such as credit, payout or fee:credit; default is the operation in doubt; a pending one must be named"}
         reference: {type: string, maxLength: 128}
+        revise: {type: boolean, description: "overturns the outcome of a final payment that its rail's statement contradicts; it always needs an approval"}
     Refund:
       type: object
       additionalProperties: false
@@ -2882,7 +2883,7 @@ components:
         retries: {type: integer}
         variables: {type: object}
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
-        from: {type: string, description: "move: the element that the token left"}
+        from: {type: string, description: "move: the element that the token left; decide: the state that is revised"}
         to: {type: string, description: "move: the element that it went to"}
         settled: {type: boolean, description: "move: the operator had verified the outcome"}
         elements: {type: object, additionalProperties: {type: string}, description: "migrate, move of a batch: target by source element id"}
@@ -4241,6 +4242,7 @@ components:
         place: {type: string, description: "books, tenants or rail:ID"}
         item: {$ref: "#/components/schemas/BreakItem"}
         compensable: {type: boolean, description: "the payer of this ABORTED payment can still be debited"}
+        staleBooking: {type: string, description: "the break whose booking has become wrong, and must be reversed"}
         evidence: {type: string, description: "the postings, the hold or the lines of the statement"}
         detail: {type: string}
         fingerprint: {type: string, description: "the same in every run that finds this break"}

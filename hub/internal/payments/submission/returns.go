@@ -22,6 +22,9 @@ func RejectedPayout(returnID string) (reference string, isRejection bool) {
 	return strings.CutSuffix(returnID, rejectionSuffix)
 }
 
+// RejectionOf is the reverse of [RejectedPayout]. It also serves a collection whose money never came.
+func RejectionOf(reference string) (returnID string) { return reference + rejectionSuffix }
+
 func lateRejection(p *payment.Payment, o *payment.Operation) *payment.Return {
 	return payment.FindReturn(p, payment.Return{ID: o.Reference + rejectionSuffix, Operation: o.Reference, Amount: p.Leg(o.Leg).Amount})
 }
