@@ -139,9 +139,31 @@ func (all floats) book(day *ops.DayFigures) {
 		}
 		earlier := f.open[item.Reference]
 		item.Date, item.Break = cmp.Or(earlier.Date, day.Date), cmp.Or(item.Break, earlier.Break)
+		item.Returns = cmp.Or(item.Returns, earlier.Returns)
 		item.Amount = add(item.Currency, earlier.Amount, item.Amount)
 		f.open[item.Reference] = item
 		if isZero(item.Amount) {
+			delete(f.open, item.Reference)
+		}
+	}
+}
+
+// cancelReturns removes each payment that its returns offset in full. No statement need ever have a row of either.
+func (f *float) cancelReturns() {
+	returns := map[string][]ops.OpenItem{}
+	for _, item := range f.open {
+		returns[item.Returns] = append(returns[item.Returns], item)
+	}
+	for reference, original := range f.open {
+		sum := original.Amount
+		for _, item := range returns[reference] {
+			sum = add(item.Currency, sum, item.Amount)
+		}
+		if !isZero(sum) {
+			continue
+		}
+		delete(f.open, reference)
+		for _, item := range returns[reference] {
 			delete(f.open, item.Reference)
 		}
 	}
@@ -163,11 +185,13 @@ func (f *float) settle(day *Figures, p *Position) {
 	}
 	p.Statement, p.Difference = f.balance, add(p.Currency, f.balance, minus(f.position))
 	delete(f.open, "")
+	f.cancelReturns()
 	items := slices.SortedFunc(maps.Values(f.open), func(a, b ops.OpenItem) int {
 		return cmp.Or(cmp.Compare(a.Date, b.Date), cmp.Compare(a.Reference, b.Reference))
 	})
 	rest := p.Difference
 	for _, item := range items[:min(len(items), maxListed)] {
+		item.Returns = ""
 		day.OpenItems, rest = append(day.OpenItems, item), add(p.Currency, rest, minus(item.Amount))
 	}
 	if !isZero(rest) {

@@ -67,7 +67,7 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 	if stale := r.staleBooking(g, p, left); stale != "" && !v.inFlight {
 		detail := "the difference that the break " + stale + " has booked is gone: undo that with payhub break reverse"
 		f := r.statementFinding(g, p, s, ops.BreakDuplicate, detail)
-		f.Item, f.subject = nil, f.subject+" booked by "+stale
+		f.Item, f.StaleBooking, f.subject = nil, stale, f.subject+" booked by "+stale
 		v.findings = append(v.findings, f)
 		return
 	}
@@ -107,7 +107,7 @@ func (r *rules) nameDifference(p *payment, s *rowSet) (ops.BreakKind, string) {
 	case p.Transit.Void && p.Transit.NeverCame != 0:
 		return ops.BreakDifferentState, "a correction says that the money never came, but the statement shows it: undo the correction"
 	case p.Transit.Void:
-		return ops.BreakDifferentState, "the rail has rejected the payout after it was paid, but the statement shows money for it"
+		return ops.BreakDifferentState, "the payment was undone because its money never moved, but the statement shows money for it"
 	case p.State == contract.Aborted && len(s.paid) > 0:
 		return ops.BreakDifferentState, is + "the statement shows it as paid"
 	case len(s.ofPayment()) == 0:

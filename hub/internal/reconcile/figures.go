@@ -68,6 +68,8 @@ func (f *figures) add(g *group, v *verdict) {
 		item.Amount = amount{minor, at.currency}.money().Decimal()
 		if p != nil && p.Transit.Undoes != "" { // the two items cancel
 			item.Reference = p.Transit.Undoes
+		} else if p != nil {
+			item.Returns = p.Transit.Returns
 		}
 		if i := slices.IndexFunc(v.findings, func(o finding) bool { return o.Source == sourceStatement }); i >= 0 {
 			item.Break = fingerprint(f.tenant, v.findings[i])

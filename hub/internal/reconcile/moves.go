@@ -34,10 +34,12 @@ type transit struct {
 	Left []string `json:",omitempty"`
 	// Payee is the account that a payout was sent to.
 	Payee string `json:",omitempty"`
-	// Void is true for a payout that its rail has rejected after it was paid, and for the return that books this. Together they have
-	// moved nothing there. Undoes is the key of that payout, and is set for the return.
+	// Void is true for a payment that its rail has rejected after it was booked, and for the return that books this. Together they have
+	// moved nothing there. Undoes is the key of that payment, and is set for the return.
 	Void   bool   `json:",omitempty"`
 	Undoes string `json:",omitempty"`
+	// Returns is the key of the original of any return.
+	Returns string `json:",omitempty"`
 	// NeverCame is what corrections have taken back of money that a rail has reported. If that is all of it, the payment is Void too.
 	NeverCame int64 `json:",omitempty"`
 }

@@ -44,12 +44,13 @@ func memberships(t *ops.PaymentRecord) []*model.Operation {
 	return slices.DeleteFunc(slices.Clone(t.Payment.Operations), func(o *model.Operation) bool { return !model.IsMember(o) })
 }
 
-// addPayout adds what only a payout, or the return of one, has.
+// addPayout adds what only a payout, a returned payment or a return has.
 func (t *transit) addPayout(source *model.Payment) {
 	if payee := source.Leg(model.PayeeLeg); payee != nil && payee.OnRail() {
 		t.Payee = payee.Party.ID
 	}
-	if payout, isRejection := submission.RejectedPayout(source.Terms.Received); isRejection && source.Terms.ReturnOf != "" {
+	t.Returns = source.Terms.ReturnOf
+	if payout, isRejection := submission.RejectedPayout(cmp.Or(source.Terms.Received, source.Terms.PaidOut)); isRejection && t.Returns != "" {
 		t.Void = true
 		t.Undoes, _ = splitReference(payout)
 	}
