@@ -114,6 +114,9 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 		return nil
 	}
 	load := func(names []string) error {
+		if len(names) == 0 {
+			return nil
+		}
 		rows, err := r.history.Rows(ctx, names)
 		return errors.Join(err, r.stageStored(slices.DeleteFunc(rows, func(row ops.StatementRow) bool { return !other[row.Run] })))
 	}
@@ -124,6 +127,9 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 		if err := load([]string{b.Key}); err != nil {
 			return err
 		}
+	}
+	if err := load(r.bookings.writtenOffGains()); err != nil {
+		return err
 	}
 	for ids := range slices.Chunk(slices.Sorted(maps.Keys(r.submissions)), batchSize) {
 		if err := load(ids); err != nil {
@@ -175,7 +181,11 @@ func (r *intake) merge(ctx context.Context) error {
 			if s.from.Date == r.date {
 				moved.add(s)
 			}
-			r.place(cmp.Or(s.Member, g.key), s)
+			notified, err := r.notifiedSince(ctx, s.line)
+			if err != nil {
+				return err
+			}
+			r.place(cmp.Or(s.Member, notified, g.key), s)
 		}
 		for _, s := range rows {
 			if s.Run != "" && s.Listed > 0 && !slices.Contains(r.current.Repeats, s.Run) {
