@@ -54,7 +54,7 @@ func Request(a contract.OperatorAction) []string {
 		add("since", a.Since.Format(time.RFC3339))
 	}
 	add("assignee", a.Assignee)
-	add("figures", string(a.DayClose))
+	addFigures(add, a.DayClose)
 	add("operation", string(a.Operation))
 	add("decision", string(a.Decision))
 	if a.Pending {
