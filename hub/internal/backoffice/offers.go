@@ -78,14 +78,14 @@ type offerChecker struct {
 }
 
 func (c offerChecker) checkItem(item work.Item) WorkItem {
-	tenantErr := c.api.work.FindTenant(c.list.Context(), &item)
+	itemErr := c.api.work.Complete(c.list.Context(), &item)
 	checked := WorkItem{Item: item, Offers: []Offer{}}
 	if c.api.engine == nil {
 		return checked
 	}
 	for _, candidate := range item.Candidates {
 		var offer Offer
-		err := tenantErr
+		err := itemErr
 		if err == nil {
 			err = work.Recovering(func() (err error) {
 				offer, err = c.check(candidate, item.Tenant)

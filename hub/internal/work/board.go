@@ -208,12 +208,25 @@ func (s source) read(ctx context.Context, f Filter, page ops.WorkPage) (items []
 	return items, err
 }
 
-// FindTenant sets the tenant of an item that only its instance relates to one. That takes several queries, so List leaves it out.
-func (b *Board) FindTenant(ctx context.Context, item *Item) (err error) {
+// Complete adds what takes further queries, so that List leaves it out: the tenant of an item that only its instance relates to one, and
+// the candidates that depend on its payment. Those come first.
+func (b *Board) Complete(ctx context.Context, item *Item) (err error) {
 	isOfInstance := item.About.Task != 0 || item.About.Incident != 0
 	if item.Tenant == "" && isOfInstance {
 		item.Tenant, err = ops.NewFinder(b.store).TenantOf(ctx, item.About.Instance)
 	}
+	if err != nil || item.further == nil {
+		return err
+	}
+	t, err := b.store.Transfer(ctx, item.About.payment())
+	if errors.Is(err, ops.ErrNotFound) || err == nil && (t.Payment == nil || t.Payment.Inferred != nil) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	further, err := item.further(ctx, b.store, t)
+	item.Candidates = append(further, item.Candidates...)
 	return err
 }
 

@@ -2,6 +2,7 @@ package work
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -40,9 +41,12 @@ func breakItem(c ops.BreakCase) Item {
 	}
 	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
 	ids := []string{c.ID}
-	if b.Kind == ops.BreakMissingInStatement && b.InstanceKey != 0 { // The next run then clears the break.
-		const label = "Take the money back, because it never came"
-		item.propose(post("correct:position", label, Body{"to": "position"}, "/api/v1/transfers/{id}/correct", decimal(b.InstanceKey)))
+	if b.StaleBooking != "" {
+		item.propose(post("reverse-booking", "Reverse the earlier booking", Body{"ids": []string{b.StaleBooking}}, "/api/v1/breaks/reverse"))
+	} else if b.InstanceKey != 0 && b.Source == "statement" {
+		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
+			return remedies(ctx, store, t, b)
+		}
 	}
 	if b.Item != nil {
 		for _, as := range b.Item.Bookings {
@@ -54,4 +58,17 @@ func breakItem(c ops.BreakCase) Item {
 		item.propose(post("settle:"+string(how), settlementLabels[how], Body{"ids": ids}, "/api/v1/breaks/"+string(how)))
 	}
 	return item
+}
+
+// remedies make a payment agree with its statement. The next run then clears the break.
+func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, b ops.Break) ([]Candidate, error) {
+	switch {
+	case b.Kind == ops.BreakMissingInStatement:
+		return append(neverMoved(t), revise(t, contract.DecideRejected, "", "Record that it failed after all")), nil
+	case b.Item == nil:
+		return nil, nil
+	case b.State == string(contract.Aborted):
+		return []Candidate{revise(t, contract.DecideDone, b.Item.Receipt, "Record that it succeeded after all")}, nil
+	}
+	return undoNeverCame(ctx, store, t)
 }

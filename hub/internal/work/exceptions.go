@@ -1,12 +1,12 @@
 package work
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -30,16 +30,20 @@ type ownException struct {
 	isSettled func(*payment.Payment) bool
 }
 
-const openReturn = "rail.return"
+const (
+	openReturn    = "rail.return"
+	contradicted  = "payment.contradicted"
+	creditedTwice = "rail.credited-twice"
+)
 
 // ownExceptions are by the name of the message, whose key is the id of its payment.
 var ownExceptions = map[string]ownException{
-	"payment.contradicted": {
+	contradicted: {
 		"An operator marked a payment as paid, its place denies that, and what is left of it must go back.", isContradictionSettled,
 	},
 	"payment.succeeded-late": {"A rail has executed a payment that its caller had cancelled.", isReturned},
 	"batch.row-paid-twice":   {"A row of a batch may have been paid twice.", isReturned},
-	"rail.credited-twice":    {"Two payments have credited the same receipt.", isReturned},
+	creditedTwice:            {"Two payments have credited the same receipt.", isReturned},
 	"rail.other-outcome":     {"A rail reports that a payment failed after it had succeeded.", isReturned},
 	"rail.other-amount":      {"A rail reports another amount than the payment's.", isReturned},
 	"rail.not-configured":    {"A rail that is no longer configured has reported on a payment.", nil},
@@ -61,16 +65,23 @@ func exceptionItem(m ops.Inbound) Item {
 	default:
 		item.Summary = "A message matches no payment."
 	}
+	switch m.Name {
+	case openReturn:
+		item.further = beforeReturn
+	case contradicted, creditedTwice:
+		item.further = func(_ context.Context, _ *ops.Store, t ops.Transfer) ([]Candidate, error) { return neverMoved(t), nil }
+	}
 	if id := returnID(m); m.Name == openReturn && id != "" && m.Facts.Amount.Value != "" {
 		body := Body{"returnId": id, "amount": m.Facts.Amount.Value}
-		item.propose(post("return", "Book the return", body, "/api/v1/transfers/{id}/return", paymentOf(m)))
+		item.propose(post("return", "Book the return", body, returnRoute, paymentOf(m)))
 		relink := Body{"returnId": id, "amount": m.Facts.Amount.Value, "relink": true}
-		item.propose(post("return:relink", "Move the return here from the wrong payment", relink, "/api/v1/transfers/{id}/return", paymentOf(m)))
+		item.propose(post("return:relink", "Move the return here from the wrong payment", relink, returnRoute, paymentOf(m)))
 	}
 	if !isOwn && m.Status.After != 0 { // It reports the success of a payment that has ended otherwise.
 		item.propose(settle(contract.InboxCompensate, "Post the payment late"), settle(contract.InboxRefund, "Reverse the payee's credit"))
 	}
-	if !isOwn {
+	isForOperation := m.Name == places.MessageCallback || m.Name == places.MessagePush // No flow waits for those.
+	if !isOwn && !isForOperation {
 		item.propose(settle(contract.InboxAttach, "Attach it to a payment"))
 	}
 	item.propose(settle(contract.InboxDismiss, "Dismiss it"))
@@ -79,11 +90,7 @@ func exceptionItem(m ops.Inbound) Item {
 
 // paymentOf returns an id of the payment that one of [ownExceptions] is about.
 func paymentOf(m ops.Inbound) string {
-	var instance string
-	if m.Status.Instance != 0 {
-		instance = decimal(m.Status.Instance)
-	}
-	return cmp.Or(instance, m.Message.Key)
+	return Subject{Instance: m.Status.Instance, TransactionID: m.Message.Key}.payment()
 }
 
 // returnID returns the provider's id of the return that a message is about, or "".

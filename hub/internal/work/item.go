@@ -6,10 +6,12 @@
 package work
 
 import (
+	"context"
 	"hash/fnv"
 	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 // Item is one piece of open work. No field may hold personal data, or text that a caller or a provider has written, because viewers
@@ -30,6 +32,8 @@ type Item struct {
 
 	Candidates []Candidate `json:"-"`
 
+	// further is optional. It proposes what depends on the item's payment, which only [Board.Complete] reads.
+	further func(context.Context, *ops.Store, ops.Transfer) ([]Candidate, error)
 	// key names it within its kind, and seq orders the items of a kind that have the same Since.
 	key string
 	seq int64
@@ -51,6 +55,14 @@ type Subject struct {
 	Submission     string `json:"submissionId,omitempty"`
 	Rail           string `json:"rail,omitempty"`
 	System         string `json:"system,omitempty"`
+}
+
+// payment returns an id of the payment. The two sides of a scheme's payment can share a transaction id.
+func (s Subject) payment() string {
+	if s.Instance != 0 {
+		return decimal(s.Instance)
+	}
+	return s.TransactionID
 }
 
 // Candidate is a POST that may be possible for an item.

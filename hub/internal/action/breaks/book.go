@@ -79,10 +79,24 @@ func (k *Kinds) bookingEffect(ctx context.Context, a contract.OperatorAction) (a
 	default:
 		e.Move(placeOf(first), contract.EffectParty{Role: string(first.Booking.Kind), Tenant: first.Tenant}, sum)
 	}
+	if first.Booking.Kind == contract.BookWriteOff {
+		e.Sentence += lossOrGain(sum)
+	}
 	if rule := first.Booking.Rule; rule != nil {
 		e.Warn(contract.EffectWarning{Code: "rule"}, ", and a rule books later rows with that text, up to %s %s each", rule.Limit, sum.Currency)
 	}
 	return e, err
+}
+
+// lossOrGain words the sum of a write-off, which is what the provider has beyond the hub.
+func lossOrGain(sum money.Amount) string {
+	switch {
+	case sum.Minor < 0:
+		return ", which is a loss"
+	case sum.Minor > 0:
+		return ", which is a gain"
+	}
+	return ", because its losses and gains cancel"
 }
 
 // placeOf returns the party whose statement has a target's row.

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
@@ -26,16 +27,39 @@ const (
 func (k *Kinds) addCredit(ctx context.Context, e *action.Effect, credit contract.ActionTarget, amount money.Amount) error {
 	from := placeOf(credit)
 	e.Move(from, contract.EffectParty{Role: string(payment.RolePayee), Tenant: credit.Tenant, Account: credit.Account}, amount)
+	on := k.Rails.Find(credit.Tenant, from.Rail)
+	if rejection := k.rejectionOfAccount(ctx, on, credit, amount); rejection != "" {
+		follows := "so the money goes to suspense"
+		if k.Payments.Suspense(credit.Tenant, amount.Currency) == "" {
+			follows = "and the tenant has no suspense account for " + string(amount.Currency)
+			e.Obstacle = "the account cannot take the money, " + follows + ": " + rejection
+		}
+		e.Warn(contract.EffectWarning{Code: "account-rejects"}, "; the account cannot take it (%s), %s", rejection, follows)
+	}
 	payout, err := k.likePayout(ctx, credit, amount)
 	if payout != "" { // It is only a warning, because a customer may deposit just what it has withdrawn.
 		e.Warn(contract.EffectWarning{Code: "may-be-return", TransactionID: payout},
 			"; the row may be the return of this account's payout %s, which a credit leaves as paid", payout)
 	}
-	if on := k.Rails.Find(credit.Tenant, from.Rail); on == nil || !on.HoldReportsLikeRows {
+	if on == nil || !on.HoldReportsLikeRows {
 		e.Warn(contract.EffectWarning{Code: "late-report"},
 			"; if the rail also reports this money under a reference that the row lacks, it is credited twice, which holdReportsLikeRows prevents")
 	}
 	return err
+}
+
+// rejectionOfAccount returns why the account that a credit names cannot take its money. It returns "" if the account system does not say,
+// or if only the payment will find the account.
+func (k *Kinds) rejectionOfAccount(ctx context.Context, on *places.Configured, credit contract.ActionTarget, amount money.Amount) string {
+	if on == nil || k.Payments.Suspense == nil || executor.JournalOfAlias(credit.Account) != 0 {
+		return ""
+	}
+	account, party := on.Payee(ctx, rail.Incoming{Payer: contract.Party{Type: "ALIAS"}, Account: credit.Account, Amount: amount})
+	if party.Type != "" {
+		return ""
+	}
+	credit.Account = account
+	return k.Payments.LookUpHolder(ctx, &credit, amount)
 }
 
 // likePayout returns the id of a payout of the account whose return a row may be, or "".

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
@@ -40,17 +41,37 @@ func (k *Kinds) Settle() action.Kind[Settlement] {
 			}
 			return k.settle(ctx, a, t)
 		},
-		Inputs: func(_ context.Context, r Settlement) ([]string, error) {
-			if r.How == contract.InboxAttach && r.Attach.Target == "" {
-				return []string{"target"}, nil
-			}
-			return nil, nil
-		},
+		Inputs: k.settlementInputs,
 		Outline: func(ctx context.Context, r Settlement) (action.Plan, error) {
 			r.Attach.Target = "any" // Only the run looks at it.
 			return k.planMessage(ctx, r)
 		},
 	}
+}
+
+// settlementInputs also keeps a settlement from being offered that the exception queue would reject.
+func (k *Kinds) settlementInputs(ctx context.Context, r Settlement) ([]string, error) {
+	switch {
+	case r.How == contract.InboxAttach && r.Attach.Target == "":
+		return []string{"target"}, nil
+	case r.Message == "", r.How != contract.InboxCompensate && r.How != contract.InboxRefund:
+		return nil, nil
+	}
+	m, err := k.Store.InboundMessage(ctx, r.Message)
+	if err != nil {
+		return nil, err
+	}
+	view, err := k.Payments.Engine.LookupInstance(ctx, m.Status.Instance)
+	if action.IsGone(err) {
+		return nil, action.Conflict("dismiss the message", "the message belongs to no payment that the engine has")
+	}
+	if err != nil {
+		return nil, err
+	}
+	if obstacle := inbox.Obstacle(r.How, *m.Message, view); obstacle != "" {
+		return nil, action.Conflict("see payhub inbox show", "%s", obstacle)
+	}
+	return nil, nil
 }
 
 // settleEffects say what is done about a message from outside.

@@ -54,7 +54,7 @@ func (k *Kinds) planAssignment(ctx context.Context, _ action.Caller, r Assignmen
 	target := contract.ActionTarget{
 		TransactionID: t.TransactionID, Tenant: suspenseLeg(t).Tenant, Instance: t.InstanceKey, Account: r.Account,
 	}
-	k.lookUpHolder(ctx, &target, amount)
+	k.LookUpHolder(ctx, &target, amount)
 	plan := action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{target}}
 	if k.assignsParts(ctx) { // More may be left by the time of the approval, and the approver has seen this amount.
 		plan.Details.Amount = new(payment.Wire(amount))
@@ -133,9 +133,9 @@ func (k *Kinds) assignsParts(ctx context.Context) bool {
 	return raised
 }
 
-// lookUpHolder sets what the account system knows of a target's account, and returns why that cannot take the money, if so. It leaves
+// LookUpHolder sets what the account system knows of a target's account, and returns why that cannot take the money, if so. It leaves
 // the target as it is if the system does not respond.
-func (k *Kinds) lookUpHolder(ctx context.Context, target *contract.ActionTarget, amount money.Amount) (obstacle string) {
+func (k *Kinds) LookUpHolder(ctx context.Context, target *contract.ActionTarget, amount money.Amount) (obstacle string) {
 	system, known := k.Systems(target.Tenant)
 	if !known {
 		return ""
@@ -168,7 +168,7 @@ func (k *Kinds) assignmentEffect(ctx context.Context, a contract.OperatorAction)
 	e := action.Describe("%s goes from the suspense account to the account %s, as a separate payment", amount, target.Account)
 	// An approver who was shown no holder has accepted that.
 	if wasChecked := target.Holder != "" || target.AccountCode != ""; wasChecked {
-		e.Obstacle = k.lookUpHolder(ctx, &target, amount)
+		e.Obstacle = k.LookUpHolder(ctx, &target, amount)
 	}
 	to := contract.EffectParty{Role: string(payment.RolePayee), Tenant: target.Tenant, Account: target.Account, Holder: target.Holder}
 	e.Move(action.PartyOf(suspenseLeg(t)), to, amount)

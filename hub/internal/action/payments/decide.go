@@ -20,6 +20,8 @@ type Decision struct {
 	// Operation is empty for the one that the payment's status names.
 	Operation contract.Operation `json:"operation"`
 	Reference string             `json:"reference"`
+	// Revise is for a final payment that its rail's statement contradicts.
+	Revise bool `json:"revise"`
 }
 
 // Decide records what became of an operation whose outcome is unknown.
@@ -55,9 +57,13 @@ func (k *Kinds) planDecision(ctx context.Context, _ action.Caller, d Decision) (
 		return plan, err
 	}
 	plan = action.Plan{Reason: d.Reason, Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Instance: t.InstanceKey}}}
-	if p := journal.WithLegs(view); p != nil {
+	switch p := journal.WithLegs(view); {
+	case d.Revise:
+		plan.Approval = true
+		plan.Details, err = k.planRevision(ctx, p, d)
+	case p != nil:
 		plan.Details, err = planLegs(p, d)
-	} else {
+	default:
 		plan.Details, err = planWithoutLegs(t, view, d)
 	}
 	return plan, err
@@ -82,6 +88,9 @@ func (k *Kinds) decisionEffect(ctx context.Context, a contract.OperatorAction) (
 	if err != nil {
 		return action.Effect{}, err
 	}
+	if isRevision(a) {
+		return revisionEffect(a, journal.WithLegs(view))
+	}
 	if p := journal.WithLegs(view); p != nil {
 		return effectOnLegs(a, p, k.hasIncident(ctx, view.Key))
 	}
@@ -103,6 +112,9 @@ func (k *Kinds) decide(ctx context.Context, a contract.OperatorAction, t contrac
 	view, err := k.viewOf(ctx, a, t)
 	if err != nil {
 		return contract.ActionItem{}, err
+	}
+	if isRevision(a) {
+		return k.revise(ctx, a, view)
 	}
 	if p := journal.WithLegs(view); p != nil {
 		return k.decideLegs(ctx, a, view, p)

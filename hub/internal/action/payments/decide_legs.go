@@ -78,7 +78,7 @@ func effectOnOperation(a contract.OperatorAction, p *payment.Payment, o *payment
 	if a.Decision == contract.DecideDone && a.Reference == "" && lacksReceipt(p, o) {
 		e.Warn(contract.EffectWarning{Code: "no-receipt"}, riskWithoutReceipt)
 	}
-	if a.Pending || !o.Overdue {
+	if a.Pending || o.Unresolved() && !o.Overdue {
 		e.Warn(contract.EffectWarning{Code: "pending"}, "; the provider has accepted the operation, and may still execute or reject it")
 	}
 	return e
