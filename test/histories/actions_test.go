@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"testing/synctest"
 )
 
 // action is a kind of step. Exactly one of create, onItem, onBatch and onWorld is set.
@@ -95,6 +96,9 @@ func (w *world) play(s step) bool {
 	w.rail.with(func() {
 		w.rail.next = map[string]string{cmp.Or(s.options["only"], "wes"): s.options["rail"], cmp.Or(s.options["only"], "zoe"): s.options["rail"]}
 	})
+	if s.isHurried() {
+		w.hub.isHurried.Store(true)
+	}
 	switch {
 	case a.create != nil:
 		a.create(w, s)
@@ -105,6 +109,7 @@ func (w *world) play(s step) bool {
 	default:
 		a.onWorld(w, s)
 	}
+	synctest.Wait() // What follows must not depend on how far the hub's goroutines have come.
 	if !s.isHurried() {
 		w.observe()
 		w.rail.with(func() { w.rail.next = nil })

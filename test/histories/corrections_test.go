@@ -111,22 +111,28 @@ func (w *world) correctCredit(it *item, s step) {
 	w.adopt(corrected, func() { w.hub.act("/transfers/"+from.TransactionID+"/correct", body) })
 }
 
+// undo puts all that is left of an operator's payment back.
 func (w *world) undo(it *item, s step) {
-	w.adopt(w.newItem(s.options["as"], "correction", it.money), func() { w.undoPayment(w.paymentOf(it)) })
+	p := w.paymentOf(it)
+	it.money.allowUndo(p)
+	w.adopt(w.newItem(s.options["as"], "correction", it.money), func() {
+		if w.hub.act("/transfers/"+p.transfer()+"/correct", object{"to": "source"}) == "" {
+			it.money.noteUndo(p)
+		}
+	})
 }
 
-// undoPayment puts all that is left of an operator's payment back, and reports whether it has.
-func (w *world) undoPayment(p *payment) bool {
-	m := w.owners[p.ID]
+func (m *money) allowUndo(p *payment) {
 	for _, l := range p.Legs {
 		m.mayDebit[l.Account] = m.mayDebit[l.Account] || l.Side == "credit"
 		m.mayCredit[l.Account] = m.mayCredit[l.Account] || l.Side == "debit"
 	}
-	isUndone := w.hub.act("/transfers/"+p.transfer()+"/correct", object{"to": "source"}) == ""
-	if isUndone && p.has("debit", roleWriteOff) {
+}
+
+func (m *money) noteUndo(p *payment) {
+	if p.has("debit", roleWriteOff) {
 		m.writtenOff -= p.Amount
 	}
-	return isUndone
 }
 
 // receivable is an entry of the list of receivables. Account is the debtor's, if it has one.
@@ -146,15 +152,13 @@ func (w *world) receivableOf(m *money) *receivable {
 
 func isOwed(w *world, it *item) bool { return w.receivableOf(it.money) != nil }
 
-func (w *world) recoverDebt(r *receivable, account string, amount cents) (problem string) {
+func (w *world) recoverDebt(r *receivable, account string, amount cents) {
 	w.owners[r.TransactionID].mayDebit[account] = true
-	return w.hub.act("/transfers/"+r.TransactionID+"/recover", object{"leg": r.Leg, "account": account, "amount": amount})
+	w.hub.act("/transfers/"+r.TransactionID+"/recover", object{"leg": r.Leg, "account": account, "amount": amount})
 }
 
-func (w *world) writeOffDebt(r *receivable, amount cents) (problem string) {
-	problem = w.hub.act("/transfers/"+r.TransactionID+"/write-off", object{"leg": r.Leg, "amount": amount})
-	if problem == "" {
+func (w *world) writeOffDebt(r *receivable, amount cents) {
+	if w.hub.act("/transfers/"+r.TransactionID+"/write-off", object{"leg": r.Leg, "amount": amount}) == "" {
 		w.owners[r.TransactionID].writtenOff += amount
 	}
-	return problem
 }

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -78,6 +79,8 @@ type hub struct {
 	gossip string
 	// awaitsRecovery means that a repeat of a request would get 503 too.
 	awaitsRecovery bool
+	// isHurried is true from a hurried step until the hub is next observed.
+	isHurried atomic.Bool
 	// intercept lets a planted bug respond in place of the hub.
 	intercept func(request string) *response
 	trace     func(format string, args ...any)
@@ -95,6 +98,16 @@ func newHub(t *testing.T, flags func() []string) *hub {
 	h.createKey(shopKey, "--tenant", green, "--account", "ACCOUNT_ID/shop,MSISDN/"+firstPhones["shop"])
 	t.Cleanup(h.stop)
 	return h
+}
+
+// afar delays the requests of a hurried step to a place. The next step then meets the hub at the same point of its work in every run.
+func (h *hub) afar(place http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if h.isHurried.Load() {
+			time.Sleep(7 * time.Millisecond)
+		}
+		place.ServeHTTP(w, r)
+	})
 }
 
 func (h *hub) path(name string) string { return filepath.Join(h.dir, name) }
@@ -308,22 +321,34 @@ func (h *hub) act(path string, body object) (problem string) {
 
 // actAtRisk also returns the effect that an approver reads on the action itself.
 func (h *hub) actAtRisk(path string, body object) (shown, problem string) {
-	body["reason"] = "a history"
-	got := h.post(operator, "/api/v1"+path, body)
-	var action struct {
-		State  string
-		Action struct{ ID, Effect string }
-		Result struct{ Items []struct{ Detail string } } `json:"actionResult"`
+	action, refusal := h.request(path, body)
+	return action.Action.Effect, refusal + action.problem()
+}
+
+// operatorAction is the zero value for a request that was refused.
+type operatorAction struct {
+	State  string
+	Action struct{ ID, By, Effect string }
+	Result struct{ Items []struct{ Detail string } } `json:"actionResult"`
+}
+
+func (a operatorAction) problem() string {
+	if a.State == "" || a.State == "DONE" {
+		return ""
 	}
-	if !got.into(&action) {
-		return "", got.String()
+	return fmt.Sprint(a.State, " ", a.Result.Items)
+}
+
+// request returns an action as it has ended, or the response that has refused it.
+func (h *hub) request(path string, body object) (action operatorAction, refusal string) {
+	body["reason"] = "a history"
+	if got := h.post(operator, "/api/v1"+path, body); !got.into(&action) {
+		return action, got.String()
 	}
 	address := "/api/v1/actions/" + action.Action.ID
-	shown = action.Action.Effect
 	if action.State == "WAITING" {
 		action.Action.Effect = ""
 		h.get(approver, address).into(&action)
-		shown = action.Action.Effect
 		h.post(approver, address+"/approve", object{"reason": "checked"}).into(&action)
 	}
 	within(time.Minute, func() bool {
@@ -333,8 +358,5 @@ func (h *hub) actAtRisk(path string, body object) (shown, problem string) {
 		return action.State != "WAITING" && action.State != "RUNNING"
 	})
 	h.trace("    the action is %s %v", action.State, action.Result.Items)
-	if action.State != "DONE" {
-		return shown, fmt.Sprint(action.State, " ", action.Result.Items)
-	}
-	return shown, ""
+	return action, ""
 }

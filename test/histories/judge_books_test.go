@@ -5,7 +5,31 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
+
+// judgeCollections requires the hub to take a debtor's funds by itself. It looks at older receivables too rarely to wait for that.
+func (w *world) judgeCollections() {
+	isDue := func(r *receivable) bool {
+		return !w.uncollected[r.TransactionID] && time.Since(time.UnixMilli(r.Since)) < 10*time.Minute && w.funds(r.Account) > 0
+	}
+	if !slices.ContainsFunc(w.receivables, isDue) {
+		return
+	}
+	within(2*time.Minute, func() bool { return !slices.ContainsFunc(w.listReceivables(), isDue) })
+	w.finishPayments()
+	for _, r := range filter(w.receivables, isDue) {
+		w.uncollected[r.TransactionID] = true
+		w.fail(owed, "a debtor's funds are not collected", w.owners[r.TransactionID], "%s owes %s", r.Account, r.Owed.Amount)
+	}
+}
+
+// suspenseItem is an entry of the suspense list.
+type suspenseItem struct {
+	Details struct {
+		Suspense []struct{ Remaining struct{ Amount cents } }
+	}
+}
 
 func (w *world) judgeSuspense() {
 	var balance, listed cents
@@ -14,10 +38,7 @@ func (w *world) judgeSuspense() {
 			balance += e.change()
 		}
 	}
-	for _, m := range w.monies {
-		balance += m.covered
-	}
-	for _, s := range w.suspenseItems() {
+	for _, s := range list[suspenseItem](w.hub, operator, "/api/v1/suspense?") {
 		for _, part := range s.Details.Suspense {
 			listed += part.Remaining.Amount
 		}
@@ -54,8 +75,13 @@ func (w *world) judgeJournal() {
 				LedgerAccount, Currency string
 				Debit, Credit           cents
 			}
+			OpenItems []struct{ Reference, Amount string }
 		}
 		w.hub.get(operator, "/api/v1/day-closes/greenbank/"+day).into(&shown)
+		// Otherwise a row and its payment may be of different days, or of different ids of the rail.
+		if len(shown.OpenItems) > 0 && len(w.days) == 1 && w.rail.id == firstRail {
+			w.fail(books, "the day's close has open items", nil, "%v", shown.OpenItems)
+		}
 		for _, line := range shown.Journal {
 			account := line.LedgerAccount
 			if strings.HasPrefix(account, "rail:") { // It may have had two ids.
@@ -75,10 +101,7 @@ func (w *world) judgePositions(journal, ledger map[string]cents) {
 		ledger["rail"] -= moved.amount
 	}
 	for _, m := range w.monies {
-		ledger["write-offs"] -= m.writtenOff
-		if m.excuse != "" { // The hub and the rail may differ about it, which an exception has named.
-			ledger["rail"] -= w.surplus(m)
-		}
+		ledger["write-offs"] -= m.loss()
 	}
 	accounts := slices.AppendSeq(slices.Collect(maps.Keys(journal)), maps.Keys(ledger))
 	slices.Sort(accounts)

@@ -1,12 +1,10 @@
 package histories
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 )
 
 // The checks of the judge.
@@ -82,12 +80,6 @@ func (w *world) judge() {
 	for _, p := range w.payments {
 		w.judgeOperations(p)
 	}
-	w.closeWork()
-	for _, day := range w.days {
-		w.upload(day, ifChanged)
-	}
-	w.observe()
-	w.dismissExceptions()
 	w.judgeEnding()
 	w.judgeAuthority()
 	w.judgeSuspense()
@@ -99,26 +91,10 @@ func (w *world) judge() {
 	}
 }
 
-// exceptions returns the text of what is open before an operator.
-func (w *world) exceptions() string {
-	var text strings.Builder
-	for _, e := range w.openExceptions() {
-		var whole map[string]json.RawMessage
-		w.hub.read(operator, "/api/v1/inbox/"+e.Key, &whole)
-		fmt.Fprintf(&text, "%s %s\n", whole["message"], whole["status"]) // not the payments that only resemble it
-	}
-	for _, p := range w.payments {
-		if p.State == inDoubt {
-			fmt.Fprintln(&text, p.ID, p.Failure.Message)
-		}
-	}
-	w.hub.trace("the open exceptions are: %.2000s", &text)
-	return text.String()
-}
-
-// isNamed reports whether the exceptions name two of the payments that have moved some of a money, or the only one. A batch stands for
+// isNamed reports whether items have named two of the payments that have moved some of a money, or the only one. A batch stands for
 // its row. After the retention the hub has no batch that relates payments, so it must name the one that its rail has contradicted.
-func (w *world) isNamed(m *money, exceptions string) bool {
+func (w *world) isNamed(m *money) bool {
+	exceptions := strings.Join(slices.Collect(maps.Values(w.read)), "\n")
 	payments := filter(w.paymentsOf(m), func(p *payment) bool {
 		return p.State != aborted || slices.ContainsFunc(w.rail.movements, func(moved *movement) bool { return w.standsFor(p, moved) })
 	})
@@ -132,14 +108,13 @@ func (w *world) isNamed(m *money, exceptions string) bool {
 	return slices.ContainsFunc(w.expired, isContradicted) || len(named) > 0 && len(named) >= min(2, len(payments))
 }
 
-// failUnless reports a wrong result, unless it has an excuse and an open exception names the payments.
+// failUnless reports a wrong result, unless it has an excuse and an item has named the payments.
 func (w *world) failUnless(excuse, check, summary string, m *money) {
-	refusals := strings.Join(m.refusals, "; ")
 	switch {
 	case excuse == "":
-		w.fail(check, summary, m, "%s", refusals)
-	case !within(40*time.Second, func() bool { return w.isNamed(m, w.exceptions()) }): // an unmatched report opens after 30 s
-		w.fail(check, summary+", and no exception names the payments", m, "It has an excuse: %s. %s", excuse, refusals)
+		w.fail(check, summary, m, "")
+	case !w.isNamed(m):
+		w.fail(check, summary+", and no item has named the payments", m, "It has an excuse: %s", excuse)
 	}
 }
 
@@ -147,32 +122,33 @@ func (w *world) failUnless(excuse, check, summary string, m *money) {
 func (w *world) judgeMoney(m *money) {
 	wrong := func(excuse, check, summary string) { w.failUnless(excuse, check, summary, m) }
 	balances := w.balances(m)
+	paid := balances[m.payee] + m.writtenOff - m.loss() // A row that is written off has had no exchange.
 	switch surplus := w.surplus(m); {
 	case surplus > 0:
-		wrong(m.excuse, once, "the accounts have more than the rail has moved")
+		wrong("", once, "the accounts have more than the rail has moved")
 	case surplus < 0:
-		wrong(m.excuse, owed, "the accounts have less than the rail has moved")
+		wrong("", owed, "the accounts have less than the rail has moved")
 	case w.received(m) > m.amount*cents(m.orders):
 		wrong(m.doubleExcuse, once, "a debt is paid more often than it was ordered")
 	case balances[m.payer] > 0:
 		wrong(m.excuse, once, "the payer has got back more than it paid")
 	case balances[suspense] != 0:
-		wrong(m.excuse, owed, "money cannot leave suspense")
+		wrong("", owed, "money cannot leave suspense")
 	case w.hasLoser(m):
-		wrong(m.excuse, owed, "an account has lost money that it never got")
-	case balances[soldDollars] != -balances[boughtEuros], w.hasExchange() && isWallet(m.payee) && balances[soldDollars] != balances[m.payee]:
-		wrong(m.excuse, books, "the exchange differs from what the rail has paid")
+		wrong("", owed, "an account has lost money that it never got")
+	case balances[soldDollars] != -balances[boughtEuros], w.hasExchange() && isWallet(m.payee) && balances[soldDollars] != paid:
+		wrong("", books, "the exchange differs from what the rail has paid")
 	}
 	for _, p := range w.paymentsOf(m) {
 		if !p.final() {
-			wrong(m.excuse, owed, fmt.Sprintf("a payment of the kind %s stays %s", p.Kind, p.State))
+			wrong("", owed, fmt.Sprintf("a payment of the kind %s stays %s", p.Kind, p.State))
 		}
 	}
 }
 
 // surplus is what the accounts have beyond what the rail has moved and operators have written off.
 func (w *world) surplus(m *money) cents {
-	sum := -m.writtenOff
+	sum := -m.loss()
 	for _, change := range w.balances(m) {
 		sum += change
 	}
@@ -259,7 +235,6 @@ func (w *world) judgeAuthority() {
 			w.fail(authority, "a payment names another actor than its caller", it.money, "%s names %s", it.name, by)
 		}
 	}
-	type operatorAction struct{ Action struct{ ID, By string } }
 	for _, a := range list[operatorAction](w.hub, operator, "/api/v1/actions?") {
 		if a.Action.By != operator && a.Action.By != deployer {
 			w.fail(authority, "an action names another actor than its operator", nil, "%+v", a)

@@ -117,7 +117,7 @@ func (w *world) earn(s step) {
 func (w *world) setPause(paused bool) {
 	verb := map[bool]string{true: "/pause", false: "/resume"}[paused]
 	w.hub.act("/rails/"+green+"/"+w.rail.id+verb, object{})
-	w.rail.paused, w.rail.wasPaused = paused, true
+	w.rail.paused = paused
 }
 
 func (w *world) reopenAccounts() {
@@ -204,7 +204,7 @@ func (w *world) restore(s step) {
 	if problem := w.hub.act("/recovery", object{}); problem != "" {
 		stop("the recovery fails: %s", problem)
 	}
-	w.canRestore, w.restoredAt = false, time.Now()
+	w.canRestore = false
 	clear(w.uploaded)
 	time.Sleep(5 * time.Second) // the recreated payments settle
 }
@@ -297,7 +297,11 @@ func (w *world) restoreBackup() {
 
 // rename gives the rail another id. The operator first books its statements, which the new id does not cover.
 func (w *world) rename(step) {
-	w.workStatements()
+	w.reconcile()
+	for w.takeTurn(atOnce, "doubts", "breaks") {
+		w.finishPayments()
+		w.reconcile()
+	}
 	w.restart(func() { w.rail.id = "apex" })
 	w.canRestore, w.statements = false, nil // they have the old id
 }

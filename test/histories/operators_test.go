@@ -2,6 +2,7 @@ package histories
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -211,6 +212,9 @@ type difference struct {
 		Item                        struct {
 			Row       string `json:"id"`
 			Reference string
+			// Amount is what the provider has beyond the hub.
+			Amount   cents
+			Currency string
 		}
 	}
 }
@@ -249,7 +253,7 @@ func bookRow(as string) func(*world, *item, step) {
 		m := w.rowOf(it)
 		w.upload(m.day, ifChanged)
 		d := first(w.openBreaks(), func(d *difference) bool { return d.Break.Item.Reference == m.reference })
-		if d == nil || as == "credit" && m.inEuros { // No customer has an account in euros.
+		if d == nil {
 			return
 		}
 		body := object{"ids": []string{d.ID}, "as": as}
@@ -269,7 +273,22 @@ func bookRow(as string) func(*world, *item, step) {
 		it.money.creditedAsNew = it.money.creditedAsNew || warned
 		it.booked = d.ID
 		if as == "write-off" {
-			w.writeOffs = append(w.writeOffs, d.ID)
+			it.money.noteWriteOff(d)
 		}
+	}
+}
+
+func (m *money) noteWriteOff(d *difference) {
+	m.rowsWrittenOff[d.ID] = inDollars(d.Break.Item.Amount, d.Break.Item.Currency)
+}
+
+// forgetReversedWriteOffs keeps those that no operator has reversed, and that no restore has lost.
+func (w *world) forgetReversedWriteOffs() {
+	for _, m := range w.monies {
+		maps.DeleteFunc(m.rowsWrittenOff, func(id string, _ cents) bool {
+			var shown struct{ Booked, Reversed bool }
+			w.hub.get(operator, "/api/v1/breaks/"+id).into(&shown)
+			return !shown.Booked || shown.Reversed
+		})
 	}
 }

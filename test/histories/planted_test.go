@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -77,34 +78,51 @@ var plantedEndings = []struct {
 }{
 	{
 		"no work can be closed, and the hub sees no funds", `
-		hub defaults refunds=partial
+		hub defaults refunds=partial rows=opaque
 		deposit d1 from=zoe to=shop amount=26
 		spend account=shop keep=5
 		rail-returns d1 by=push
 		deposit d2 from=zoe to=shop amount=10 typed=typo
+		deposit d3 from=zoe to=shop amount=11 row=other notified=no
 		collect c6 from=wes to=shop amount=100 rail=pending
 		decide c6 outcome=done
 		refund c6 amount=0.01 as=r7
 		rail-rejects c6 by=callback`,
 		[]string{
-			owed + ": a debtor's funds are not collected", ending + ": a receivable stays open", ending + ": an item stays in suspense",
-			ending + ": a collection stays IN_DOUBT", ending + ": an exception stays open",
+			owed + ": a debtor's funds are not collected", ending + ": an item stays open: receivables",
+			ending + ": an item stays open: suspense", ending + ": an item stays open: doubts DECISION_CONTRADICTED",
+			ending + ": an item stays open: exceptions payment.contradicted", ending + ": an item stays open: breaks missing-in-hub",
 		},
 		func(w *world) {
 			w.cores[green].hidesFunds = true
-			rejects(w, "/recover", "/write-off", "/assign", "/dismiss")
+			rejects(w, "/recover", "/write-off", "/assign", "/dismiss", "/book")
 			rejected := w.hub.intercept
 			w.hub.intercept = func(request string) *response {
-				if strings.HasPrefix(request, "GET /api/v1/inbox?open=true") && len(w.findings) > 0 {
-					return &response{http.StatusOK, `{"items": [{"key": "planted"}]}`}
-				}
-				if strings.HasPrefix(request, "GET /api/v1/inbox/planted") {
-					return &response{http.StatusOK, "{}"}
-				}
 				if c := w.item("c6"); c != nil && w.paymentOf(c).State == inDoubt && strings.HasSuffix(request, "/decide") {
 					return &response{http.StatusConflict, "{}"}
 				}
 				return rejected(request)
+			}
+		},
+	},
+	{
+		"an offer changes nothing, a break is hidden, and the close has a leftover", `
+		hub defaults rows=opaque
+		deposit d1 from=zoe to=shop amount=26 row=other notified=no`,
+		[]string{
+			ending + ": an item of incidents needs more than three actions", owed + ": the accounts have less than the rail has moved",
+			books + ": the day's close has open items",
+		},
+		func(w *world) {
+			const items = `{"items": [{"id": "i", "kind": "incidents", "offers": [{"id": "retry", "path": "/planted", "body": {"n": %d}}]}]}`
+			w.hub.intercept = func(request string) *response {
+				switch {
+				case strings.HasPrefix(request, "GET /api/v1/work/items"):
+					return &response{http.StatusOK, fmt.Sprintf(items, len(w.taken["i"]))}
+				case strings.HasSuffix(request, "/planted"):
+					return &response{http.StatusOK, `{"state": "DONE"}`}
+				}
+				return nil
 			}
 		},
 	},

@@ -33,6 +33,15 @@ var railActions = []action{
 		onItem:   func(w *world, it *item, s step) { w.resolve(w.operationOf(it), rejected, s.options["by"]) },
 	},
 	{
+		verb: "rail-keeps-quiet", weight: 2, options: "outcome=done|rejected", onItem: (*world).keepQuiet,
+		fitsItem: func(w *world, it *item) bool {
+			// Without a statement of that day, nothing could show that the money has not moved.
+			hasStatement := len(w.days) == 1 && w.rail.statement(w.rail.id, today(), false) != ""
+			o := w.operationOf(it)
+			return o.isOpen() && !o.bounced && o.rail == "" && w.paymentOf(it).final() && hasStatement
+		},
+	},
+	{
 		verb: "succeed-late", weight: 3, options: reports,
 		fitsItem: func(w *world, it *item) bool {
 			o := w.operationOf(it)
@@ -40,7 +49,7 @@ var railActions = []action{
 		},
 		onItem: func(w *world, it *item, s step) {
 			it.money.excuse = "the rail has executed an operation that it had rejected"
-			it.money.doubleExcuse = it.money.excuse
+			it.money.doubleExcuse, w.unmatchedAt = it.money.excuse, time.Now()
 			w.resolve(w.operationOf(it), done, s.options["by"])
 		},
 	},
@@ -119,6 +128,15 @@ func (w *world) resolve(o *operation, state, by string) {
 	w.report(o, outcome, by)
 }
 
+// keepQuiet ends an operation that an operator has decided, and never reports how.
+func (w *world) keepQuiet(it *item, s step) {
+	o := w.operationOf(it)
+	w.rail.with(func() {
+		w.rail.resolve(o, s.options["outcome"])
+		o.isMute = true
+	})
+}
+
 func (w *world) giveBack(it *item, s step) {
 	original := w.movementOf(it)
 	amount := w.rail.left(original)
@@ -151,6 +169,8 @@ func (w *world) report(o *operation, outcome object, by string) {
 		if o != nil {
 			outcome["reference"], rail = o.reference, cmp.Or(o.rail, rail)
 		}
-		w.hub.post(adapter, "/rails/results/greenbank/"+rail, outcome)
+		if w.hub.post(adapter, "/rails/results/greenbank/"+rail, outcome).status == http.StatusAccepted {
+			w.unmatchedAt = time.Now()
+		}
 	}
 }

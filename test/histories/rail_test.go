@@ -38,6 +38,8 @@ type operation struct {
 	paid *movement
 	// bounced means that an operator has seen the money come back, so the rail can only reject the operation.
 	bounced bool
+	// isMute means that the rail calls it pending for good, so that only its statement has the outcome.
+	isMute bool
 	// unreported means that the rail has not called back or pushed since the state changed.
 	unreported bool
 }
@@ -65,9 +67,9 @@ type provider struct {
 	id string
 	// submits is true if it takes payouts in submissions.
 	submits bool
-	bank    bank
-	// paused is true while an operator has paused it at the hub. A restore may bring an earlier pause back.
-	paused, wasPaused bool
+	bank bank
+	// paused is true while an operator has paused it at the hub.
+	paused bool
 	// next has the state that a new operation gets, by wallet. The default is done.
 	next       map[string]string
 	operations []*operation
@@ -168,6 +170,9 @@ func (m *movement) returnRequest() object {
 
 // outcome returns the rail's latest word on an operation.
 func (p *provider) outcome(o *operation) object {
+	if o.isMute {
+		return object{"state": pending}
+	}
 	if o.paid == nil {
 		return object{"state": o.state, "code": map[string]string{rejected: "LIMIT_EXCEEDED"}[o.state]}
 	}

@@ -39,7 +39,7 @@ var submissionActions = []action{
 		},
 	},
 	{
-		verb: "decide-submissions", weight: 10, onWorld: func(w *world, _ step) { w.decideSubmissions() },
+		verb: "decide-submissions", weight: 10, onWorld: func(w *world, _ step) { w.takeTurn(atOnce, "submissions") },
 		fitsWorld: func(w *world) bool { return len(w.submissions(inDoubt)) > 0 },
 	},
 }
@@ -109,31 +109,25 @@ func (w *world) seal() bool {
 	return len(gathering) > 0
 }
 
-// decideSubmissions asks the rail about each member of the submissions in doubt, and has only those sent again that the rail lacks.
-func (w *world) decideSubmissions() bool {
-	doubtful := w.submissions(inDoubt)
-	for _, s := range doubtful {
-		var shown struct {
-			Members []struct{ TransactionID, State string }
-		}
-		w.hub.read(operator, "/api/v1"+w.pathOf(s), &shown)
-		mayResend := true
-		for _, m := range shown.Members {
-			var o *operation
-			w.rail.with(func() {
-				o = first(w.rail.operations, func(o *operation) bool { return w.transferOf(o) == m.TransactionID })
-			})
-			switch {
-			case o.isOpen() && slices.Contains([]string{"open", pending}, m.State):
-				mayResend = false
-			case o != nil && !o.isOpen():
-				w.report(o, nil, "push")
-			}
-		}
-		time.Sleep(time.Second)
-		if mayResend {
-			w.hub.act(w.pathOf(s)+"/decide", object{"decision": "resend"})
+// askRailAbout has the rail report each member of a submission that it has ended. It reports whether the rest can be sent again.
+func (w *world) askRailAbout(s submission) (mayResend bool) {
+	var shown struct {
+		Members []struct{ TransactionID, State string }
+	}
+	w.hub.read(operator, "/api/v1"+w.pathOf(s), &shown)
+	mayResend = true
+	for _, m := range shown.Members {
+		var o *operation
+		w.rail.with(func() {
+			o = first(w.rail.operations, func(o *operation) bool { return w.transferOf(o) == m.TransactionID })
+		})
+		switch {
+		case o.isOpen() && slices.Contains([]string{"open", pending}, m.State):
+			mayResend = false
+		case o != nil && !o.isOpen():
+			w.report(o, nil, "push")
 		}
 	}
-	return len(doubtful) > 0
+	time.Sleep(time.Second)
+	return mayResend
 }

@@ -128,38 +128,24 @@ func (w *world) settleLostCredit(it *item, s step) {
 		w.observe()
 		return w.paymentOf(it).final() || w.paymentOf(it).State == inDoubt
 	})
-	w.decideAtLoans(w.paymentOf(it), s.options["missing"])
-}
-
-// decideAtLoans settles a payment that is in doubt at the credit-only system by that system's books, and reports whether it is one.
-// missing is the decision about a credit that the books lack, and resend by default.
-func (w *world) decideAtLoans(p *payment, missing string) bool {
-	debits := strings.Contains(p.Failure.Message, "Debit the account there by hand")
-	if p.State != inDoubt || !debits && !strings.Contains(p.Failure.Message, "the account system cannot be queried") {
-		return false
-	}
-	var posted cents
-	for _, e := range w.further.entries() {
-		if e.Account == eve && strings.HasPrefix(e.Reference, p.transfer()) {
-			posted += e.change()
+	for _, doubt := range filter(w.workItems(), func(doubt *workItem) bool { return doubt.About.TransactionID == w.paymentOf(it).transfer() }) {
+		for _, c := range filter(w.doubtChoices(doubt, it.money), func(c choice) bool { return c.when == atOnce }) {
+			if c.offer == "decide:resend" && s.options["missing"] != "" {
+				c.offer = "decide:" + s.options["missing"]
+			}
+			w.take(doubt, c)
 		}
 	}
-	decision := done
-	switch {
-	case debits:
-		w.debitByHand(p, posted)
-	case posted == 0 && missing != "":
-		decision = missing
-	case posted == 0:
-		decision = "resend"
-	}
-	w.hub.act("/transfers/"+p.ID+"/decide", object{"decision": decision})
-	return true
 }
 
 // debitByHand takes a credit back, or makes the debit of a reversal, unless the operator has done so before a restore.
-func (w *world) debitByHand(p *payment, posted cents) {
-	amount := posted
+func (w *world) debitByHand(p *payment) {
+	var amount cents
+	for _, e := range w.further.entries() {
+		if e.Account == eve && strings.HasPrefix(e.Reference, p.transfer()) {
+			amount += e.change()
+		}
+	}
 	for _, l := range p.Legs {
 		if l.Account == eve && l.Side == "debit" {
 			amount += l.Amount

@@ -161,7 +161,7 @@ func (w *world) judgeCounts(b *batch) {
 	w.readResult(b)
 	for _, row := range b.rows {
 		states[w.paymentOf(row).State]++
-		if m := w.movementOf(row); m != nil && w.rail.left(m) == 0 && !row.money.creditedAsNew {
+		if m := w.movementOf(row); m != nil && w.rail.left(m) == 0 && !row.money.isUnlinked() {
 			returned++
 			if row.status == committed && row.reason != "RETURNED" {
 				w.fail(views, "a result file hides a returned row", row.money, "%s has the reason %q", row.name, row.reason)

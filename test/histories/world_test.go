@@ -5,10 +5,10 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -67,8 +67,6 @@ type money struct {
 	creditedAsNew bool
 	// sentFrom is the payer's number in the last file that had this wage.
 	sentFrom string
-	// refusals has what the hub responded when the careful operator tried to put it right.
-	refusals []string
 	// steps are those that have touched it.
 	steps history
 	// offers has the latest step of each verb that could have touched it.
@@ -82,8 +80,8 @@ type debts struct {
 	// writtenOff is what operators have given up. charged is what they have recovered from other accounts than the debtor's.
 	writtenOff cents
 	charged    map[string]cents
-	// covered is what an operator has paid into suspense by hand, for a refund that its rail has made twice.
-	covered cents
+	// rowsWrittenOff has the amounts of the rows that operators have written off, by break.
+	rowsWrittenOff map[string]cents
 }
 
 // item is something that a script can name: an order, a row, a deposit, a refund or an assignment.
@@ -192,11 +190,11 @@ type world struct {
 	// expired has the payments from before the last of them.
 	expired []*payment
 	restoring
-	revoked       bool
-	hasFormerRail bool
-	isScaled      bool
+	revoked  bool
+	isScaled bool
 
 	reconciling
+	working
 	// closedForGood has the accounts that never reopen.
 	closedForGood map[string]bool
 
@@ -209,7 +207,6 @@ type restoring struct {
 	// backups counts them, and canRestore is true while the latest one has not been restored.
 	backups       int
 	canRestore    bool
-	restoredAt    time.Time
 	previousStore string
 	archive       archiveState
 }
@@ -220,8 +217,6 @@ type reconciling struct {
 	uploaded map[string]string
 	// statements has the files that can be withdrawn and sent again, oldest first.
 	statements []statementFile
-	// writeOffs has the breaks that operators have written off.
-	writeOffs []string
 }
 
 func newWorld(t *testing.T, settings step) *world {
@@ -232,11 +227,12 @@ func newWorld(t *testing.T, settings step) *world {
 			green: newCore("ann", "bob", "shop", partner, heir, suspense, feeAccount, soldDollars, boughtEuros), blue: newCore("cat"),
 		},
 		receiver: &receiver{latest: map[string]payment{}, seen: map[string]bool{}}, played: history{settings},
-		reconciling: reconciling{uploaded: map[string]string{}}, closedForGood: map[string]bool{},
+		reconciling: reconciling{uploaded: map[string]string{}}, closedForGood: map[string]bool{}, working: newWorking(),
 	}
-	w.urls = map[string]string{"rail": hubtest.NewServer(t, w.rail).URL, "receiver": hubtest.NewServer(t, w.receiver).URL}
+	w.hub = newHub(t, w.flags)
+	w.urls = map[string]string{"rail": hubtest.NewServer(t, w.hub.afar(w.rail)).URL, "receiver": hubtest.NewServer(t, w.receiver).URL}
 	for tenant, c := range w.cores {
-		w.urls[tenant] = hubtest.NewServer(t, c.handler()).URL
+		w.urls[tenant] = hubtest.NewServer(t, w.hub.afar(c.handler())).URL
 	}
 	for customer, phone := range firstPhones {
 		w.phones[customer] = phone
@@ -244,7 +240,6 @@ func newWorld(t *testing.T, settings step) *world {
 	w.rail.bank.books = settings.options["bank"]
 	w.rail.submits = settings.options["payouts"] == "submitted" || w.rail.isBank()
 	w.further = newFurtherSystems(t)
-	w.hub = newHub(t, w.flags)
 	if settings.options["partitions"] != "" {
 		w.hub.gossip = hubtest.FreeAddress(t)
 	}
@@ -285,11 +280,6 @@ func (w *world) flags() []string {
 		rail["holdReportsLikeRows"] = true
 	}
 	tenants[green]["rails"] = []object{rail}
-	if w.hasFormerRail {
-		former := maps.Clone(rail)
-		former["id"] = firstRail
-		tenants[green]["rails"] = []object{rail, former}
-	}
 	if hasSystems(w) {
 		tenants[green]["accountSystems"] = w.further.settings
 	}
@@ -322,7 +312,7 @@ func (w *world) flags() []string {
 
 func (w *world) newMoney(name, payer, payee string, amount cents) *money {
 	m := &money{name: name, payer: payer, payee: payee, amount: amount, offers: map[string]offer{}}
-	m.charged = map[string]cents{}
+	m.charged, m.rowsWrittenOff = map[string]cents{}, map[string]cents{}
 	m.mayDebit = map[string]bool{suspense: true}
 	m.mayCredit = map[string]bool{payer: true, payee: true, suspense: true, feeAccount: true, partner: !isWallet(payee)}
 	for _, position := range []string{soldDollars, boughtEuros} {
@@ -390,8 +380,10 @@ func (w *world) movementOf(it *item) *movement {
 
 // observe lets the hub work, and then finds the money of each payment that it lists.
 func (w *world) observe() {
+	w.hub.isHurried.Store(false)
 	time.Sleep(1500 * time.Millisecond) // lists are up to a second behind
 	w.carryEntries()
+	synctest.Wait()
 	for _, b := range w.batches {
 		mayStart := func(row *item) bool { return row.id == "" && row.status != "SKIPPED" }
 		if b.era == w.era && (len(b.rows) == 0 || slices.ContainsFunc(b.rows, mayStart)) {

@@ -1,0 +1,231 @@
+package histories
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// kindOfWork has what the operator would do about an item, best first. m may be nil.
+type kindOfWork struct {
+	name    string
+	choices func(w *world, it *workItem, m *money) []choice
+}
+
+// kindsOfWork are in the order in which the operator works on them.
+var kindsOfWork = []kindOfWork{
+	{"railsPaused", always("resume-rail")},
+	{"incidents", always("retry")},
+	{"batches", always("approve-new-rows", "approve-batch")}, // Equal rows are one debt here.
+	{"submissions", (*world).submissionChoices},
+	{"doubts", (*world).doubtChoices},
+	{"breaks", (*world).breakChoices},
+	{"suspense", (*world).suspenseChoices},
+	{"exceptions", (*world).exceptionChoices},
+	{"receivables", (*world).receivableChoices},
+}
+
+const dismiss = "settle:dismiss"
+
+func (w *world) choicesFor(it *workItem, m *money) []choice {
+	for _, k := range kindsOfWork {
+		if k.name == it.Kind {
+			return k.choices(w, it, m)
+		}
+	}
+	return nil
+}
+
+// always chooses the first of some offers that an item has.
+func always(offers ...string) func(*world, *workItem, *money) []choice {
+	return func(_ *world, it *workItem, _ *money) []choice {
+		if i := slices.IndexFunc(offers, func(id string) bool { return it.offer(id) != nil }); i >= 0 {
+			return []choice{{offer: offers[i]}}
+		}
+		return nil
+	}
+}
+
+func (w *world) submissionChoices(it *workItem, _ *money) []choice {
+	if !w.askRailAbout(submission{ID: it.About.SubmissionID}) {
+		return nil
+	}
+	return []choice{{offer: "decide-submission:resend"}}
+}
+
+// doubtChoices looks the operation in doubt up in the books of its place.
+func (w *world) doubtChoices(it *workItem, _ *money) []choice {
+	p, reference := w.paymentNamed(it.About.TransactionID), w.operationInDoubt(it)
+	decide := func(decision string) choice { return choice{offer: "decide:" + decision, about: reference} }
+	isAtLoans := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve })
+	switch {
+	case p == nil || reference == "":
+		return []choice{{offer: "decide:retry", about: it.Cause}}
+	case it.Cause == "POSSIBLE_DUPLICATE" && w.isCreditedByAnother(p):
+		return []choice{decide(rejected)}
+	case it.Cause == "POSSIBLE_DUPLICATE", w.isExecuted(reference), it.offer("decide:rejected") == nil:
+		return []choice{decide(done)}
+	case strings.HasSuffix(reference, ":reverse"), strings.HasSuffix(reference, ":hold") && isAtLoans: // The hub cannot take that back.
+		byHand := decide(done)
+		byHand.prepare = func() { w.debitByHand(p) }
+		return []choice{byHand}
+	case it.offer("decide:resend") != nil:
+		return []choice{decide("resend")}
+	}
+	return []choice{{offer: "decide:retry", about: it.Cause}, {offer: "decide:rejected", about: reference, when: afterAWhile}}
+}
+
+// operationInDoubt returns the reference that the preview of a decision names, or "".
+func (w *world) operationInDoubt(it *workItem) string {
+	var preview struct{ TypedEffect struct{ Attempts []string } }
+	if o := it.offer("decide:done"); o != nil {
+		w.hub.post(operator, o.Path+"?dryRun=true", object{"decision": done, "reason": "a history"}).into(&preview)
+	}
+	return strings.Join(preview.TypedEffect.Attempts, " ")
+}
+
+func (w *world) isCreditedByAnother(p *payment) bool {
+	return slices.ContainsFunc(w.rail.movements, func(m *movement) bool {
+		hasCredited := func(other *payment) bool {
+			isBegun := other.State == committed || creditsLoan(other) && other.State != aborted
+			return other.ID != p.ID && isBegun && w.standsFor(other, m)
+		}
+		return w.standsFor(p, m) && slices.ContainsFunc(w.payments, hasCredited)
+	})
+}
+
+// breakChoices writes a row off only if a place or an approver has made that necessary.
+func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
+	p, row := w.paymentNamed(it.About.TransactionID), w.rowAt(it)
+	all = append(all, choice{offer: "reverse-booking"})
+	switch {
+	case m == nil:
+	case row != nil:
+		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(row, p, m))
+	case p != nil:
+		all = append(all, w.takeBackChoices(p, m)...)
+	}
+	switch {
+	case w.isTrue(m):
+		all = append(all, choice{offer: dismiss, when: afterAWhile})
+	case m == nil || it.difference == nil:
+	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.isUnlinked()), row == nil && len(m.rowsWrittenOff) > 0:
+		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: func() { m.noteWriteOff(it.difference) }})
+	}
+	return all
+}
+
+// rowChoices give a row the payment that its money needs. compared is the one that the hub has compared it with, and may be nil.
+func (w *world) rowChoices(row *movement, compared *payment, m *money) (all []choice) {
+	match := func(p *payment) choice {
+		return choice{offer: "book:match", inputs: object{"transactionId": p.transfer()}}
+	}
+	if booked := w.bookingOf(row); booked != nil {
+		if booked == compared {
+			return nil
+		}
+		return []choice{match(booked)}
+	}
+	if row.undoes != nil {
+		if original := w.bookingOf(row.undoes); original != nil {
+			all = append(all, choice{offer: "book:return", inputs: object{"transactionId": original.transfer(), "reference": row.receipt}})
+		}
+		return all
+	}
+	if row.amount > 0 {
+		all = append(all, choice{offer: "book:credit", inputs: object{"account": w.accountFor(m, m.payee)}})
+	}
+	if row.operation == nil {
+		return all
+	}
+	switch failed := w.paymentNamed(w.transferOf(row.operation)); {
+	case failed == nil || failed.State != aborted:
+	case failed == compared:
+		all = append(all, choice{offer: "decide:done"})
+	default:
+		all = append(all, match(failed))
+	}
+	return all
+}
+
+// takeBackChoices undo a payment whose money its rail has not moved.
+func (w *world) takeBackChoices(p *payment, m *money) (all []choice) {
+	if w.isTrue(m) || w.hasOwnMovement(p) || p.State != committed || p.Kind == "return" {
+		return nil
+	}
+	for _, offer := range []string{"decide:rejected", "reverse", "correct:position"} {
+		all = append(all, choice{offer: offer, when: afterRows, prepare: func() { m.reversed = true }})
+	}
+	return all
+}
+
+// undoChoices take back the corrections and write-offs that an item names. Money whose account is closed goes to its heir.
+func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
+	for _, o := range it.Offers {
+		verb, id, _ := strings.Cut(o.ID, ":")
+		switch p := w.paymentNamed(id); {
+		case p == nil:
+		case verb == "undo":
+			all = append(all, choice{offer: o.ID, prepare: func() { m.allowUndo(p) }, record: func() { m.noteUndo(p) }})
+		case verb == "correct" && it.offer("undo:"+id) == nil:
+			all = append(all, choice{offer: o.ID, inputs: object{"account": heir}, prepare: func() { m.mayCredit[heir] = true }})
+		}
+	}
+	return all
+}
+
+// suspenseChoices give the money to those whom it was meant for.
+func (w *world) suspenseChoices(_ *workItem, m *money) []choice {
+	if m == nil {
+		return nil
+	}
+	account := m.payee
+	if isWallet(account) { // A payout has come back.
+		account = m.payer
+	}
+	inputs := object{"account": w.accountFor(m, account)}
+	return []choice{{offer: "assign", inputs: inputs, about: w.balances(m)[suspense].String()}}
+}
+
+func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
+	if p := w.paymentNamed(it.About.TransactionID); p != nil && m != nil {
+		all = w.takeBackChoices(p, m)
+	}
+	if o := it.offer("return"); o != nil && m != nil && w.lacksReturn(o.Body["returnId"].(string), m) {
+		all = slices.Concat(all, w.undoChoices(it, m), []choice{{offer: "return", when: afterRows}})
+	}
+	if w.isTrue(m) {
+		all = append(all, choice{offer: dismiss, when: afterRows})
+	}
+	return all
+}
+
+// lacksReturn reports whether the hub has yet to record the return with an id. One that the rail lacks is an operator's own.
+func (w *world) lacksReturn(id string, m *money) bool {
+	row := w.rail.byReceipt(id)
+	if row == nil {
+		return !w.isTrue(m)
+	}
+	booked := w.bookingOf(row)
+	return booked == nil || booked.Kind == "incoming"
+}
+
+// receivableChoices recover a receivable from the accounts that have its money and can pay, and write the rest off.
+func (w *world) receivableChoices(it *workItem, m *money) (all []choice) {
+	r := first(w.receivables, func(r *receivable) bool { return r.TransactionID == it.About.TransactionID })
+	if r == nil || m == nil {
+		return nil
+	}
+	held, owes := w.balances(m), r.Owed.Amount
+	if r.Account == m.payer || r.Account == m.payee {
+		held[r.Account] = owes
+	}
+	for _, account := range slices.Sorted(maps.Keys(held)) {
+		if amount := min(owes, held[account], w.funds(account)); amount > 0 {
+			allow := func() { m.mayDebit[account] = true }
+			inputs := object{"account": account, "amount": amount}
+			all = append(all, choice{offer: "recover", inputs: inputs, about: owes.String(), when: afterRows, prepare: allow})
+		}
+	}
+	return append(all, choice{offer: "write-off", inputs: object{"amount": owes}, when: afterRows, record: func() { m.writtenOff += owes }})
+}

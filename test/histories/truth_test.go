@@ -1,0 +1,108 @@
+package histories
+
+import "slices"
+
+// This file relates the hub's payments to the books of the places. The operator and the judge both use it.
+
+// bookingOf returns the payment that stands for a movement, or nil.
+func (w *world) bookingOf(m *movement) *payment {
+	return first(w.payments, func(p *payment) bool { return p.State != aborted && w.standsFor(p, m) })
+}
+
+func (w *world) standsFor(p *payment, m *movement) bool {
+	names := func(m *movement) bool {
+		return slices.ContainsFunc(p.Legs, func(l leg) bool { return l.ProviderReference == m.receipt || l.ProviderReference == m.reference })
+	}
+	isAttempt := func(m *movement) bool {
+		return m.undoes == nil && m.operation != nil && w.transferOf(m.operation) == p.transfer()
+	}
+	namesAnAttempt := func(other *movement) bool { return isAttempt(other) && names(other) } // Two rails may have paid it.
+	return names(m) || isAttempt(m) && !slices.ContainsFunc(w.rail.movements, namesAnAttempt)
+}
+
+// hasOwnMovement reports whether the rail has moved the money of a payment, and no other payment has booked that too.
+func (w *world) hasOwnMovement(p *payment) bool {
+	return slices.ContainsFunc(w.rail.movements, func(m *movement) bool {
+		isRival := func(other *payment) bool {
+			return other.ID != p.ID && other.State == committed && w.standsFor(other, m)
+		}
+		return w.standsFor(p, m) && !slices.ContainsFunc(w.payments, isRival)
+	})
+}
+
+// isExecuted reports whether a place has the effect of an operation.
+func (w *world) isExecuted(reference string) (executed bool) {
+	w.rail.with(func() {
+		executed = slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.reference == reference && o.paid != nil })
+	})
+	return executed || slices.ContainsFunc(w.entries(), func(e entry) bool { return e.Reference == reference })
+}
+
+// paymentNamed returns the payment with an id of /v1 or of /api/v1, or nil.
+func (w *world) paymentNamed(id string) *payment {
+	return first(w.payments, func(p *payment) bool { return p.ID == id || p.transfer() == id })
+}
+
+// isTrue reports whether the accounts have what the rail has moved of a money. nil stands for every money.
+func (w *world) isTrue(m *money) bool {
+	if m == nil {
+		return !slices.ContainsFunc(w.monies, func(m *money) bool { return !w.isTrue(m) })
+	}
+	return w.surplus(m) == 0 && !slices.ContainsFunc(w.paymentsOf(m), func(p *payment) bool { return !p.final() })
+}
+
+// isUnlinked reports whether an approver has booked a row of a money as something else, so that the hub cannot know its whole story.
+func (m *money) isUnlinked() bool { return m.creditedAsNew || len(m.rowsWrittenOff) > 0 }
+
+// loss is what operators have written off of a money. A gain is negative.
+func (m *money) loss() cents {
+	sum := m.writtenOff
+	for _, amount := range m.rowsWrittenOff {
+		sum -= amount
+	}
+	return sum
+}
+
+func (w *world) transferOf(o *operation) string { return uuidPattern.FindString(o.reference) }
+
+// hasFailedOver reports whether the first rail has rejected an operation, and the second has got its payment.
+func (w *world) hasFailedOver(o *operation) bool {
+	isNext := func(next *operation) bool { return next.rail == secondRail && w.transferOf(next) == w.transferOf(o) }
+	return o.rail == "" && o.state == rejected && slices.ContainsFunc(w.rail.operations, isNext)
+}
+
+// accountFor returns the account that takes a customer's money, and authorises it. That is the heir's, if greenbank has no
+// other that will ever be open.
+func (w *world) accountFor(m *money, customer string) string {
+	if !w.closedForGood[customer] && tenantOf(customer) == green {
+		return customer
+	}
+	m.mayCredit[heir] = true
+	return heir
+}
+
+// funds returns what a customer's account at greenbank can pay now.
+func (w *world) funds(account string) (available cents) {
+	c := w.cores[green]
+	c.with(func() {
+		if c.standings[account] == open && (firstPhones[account] != "" || account == partner || account == heir) {
+			available = c.available(account)
+		}
+	})
+	return available
+}
+
+// left is the part of a payment that no refund, return, assignment or correction has taken.
+func (w *world) left(p *payment) cents {
+	left := p.Amount
+	for _, drawn := range w.payments {
+		isDraw := drawn.Links.Original == p.ID || drawn.Links.Original == p.transfer()
+		if !isDraw || drawn.State != committed || drawn.Kind == "recovery" {
+			continue
+		}
+		if role := drawn.Legs[0].Role; drawn.Kind != "correction" || role != "fee" && role != "split" {
+			left -= w.left(drawn)
+		}
+	}
+	return left
+}

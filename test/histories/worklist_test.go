@@ -1,0 +1,245 @@
+package histories
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// maxActions is how many actions an item may need.
+const maxActions = 3
+
+// workItem is an entry of the list of work.
+type workItem struct {
+	ID, Kind, Cause string
+	About           struct{ TransactionID, BreakID, InboxKey, SubmissionID string }
+	Offers          []*workOffer
+	// difference is set for a break.
+	difference *difference
+}
+
+type workOffer struct {
+	ID, Path string
+	Body     object
+}
+
+func (it *workItem) offer(id string) *workOffer {
+	return first(it.Offers, func(o *workOffer) bool { return o.ID == id })
+}
+
+// urgency says when the operator resorts to a choice.
+type urgency int
+
+const (
+	atOnce      urgency = iota
+	afterRows           // once every row that can be booked is
+	afterAWhile         // once waiting has not helped
+)
+
+// choice is an offer that would agree with what has happened. The item may not have that offer.
+type choice struct {
+	offer  string
+	inputs object
+	when   urgency
+	// about tells two equal requests apart.
+	about string
+	// prepare is what the operator does outside the hub first. record notes an action that is done. Both are optional.
+	prepare, record func()
+}
+
+// working is what the operator remembers.
+type working struct {
+	// taken has the requests that the hub has accepted, by item. refusals has the last one that it has not.
+	taken    map[string][]string
+	refusals map[string]string
+	// read has the text of each exception and doubt, by item.
+	read map[string]string
+	// uncollected has the payments whose receivables the hub has failed to collect.
+	uncollected map[string]bool
+	// isReconciled is false once money may have moved since the last reconciliation.
+	isReconciled bool
+	// unmatchedAt is when the hub last got a report that it may have no payment for.
+	unmatchedAt time.Time
+}
+
+func newWorking() working {
+	return working{taken: map[string][]string{}, refusals: map[string]string{}, read: map[string]string{}, uncollected: map[string]bool{}}
+}
+
+// unmatchedTime is how long the hub keeps such a report from the list.
+const unmatchedTime = 32 * time.Second
+
+// workItems returns the list in the order in which the operator works on it.
+func (w *world) workItems() []*workItem {
+	items := list[*workItem](w.hub, operator, "/api/v1/work/items?")
+	var breaks []*difference
+	for _, it := range items {
+		if it.Kind == "breaks" && breaks == nil {
+			breaks = w.openBreaks()
+		}
+		it.difference = first(breaks, func(d *difference) bool { return d.ID == it.About.BreakID })
+		w.readItem(it)
+	}
+	slices.SortStableFunc(items, func(a, b *workItem) int { return slices.Compare(w.rankOf(a), w.rankOf(b)) })
+	return items
+}
+
+// readItem keeps what an item has told the operator, for the judge's excuses.
+func (w *world) readItem(it *workItem) {
+	switch p := w.paymentNamed(it.About.TransactionID); {
+	case it.Kind == "doubts" && p != nil:
+		w.read[it.ID] = fmt.Sprintln(p.ID, p.Failure.Message)
+	case it.Kind == "breaks" && p != nil && (p.State == aborted || it.Cause == "missing-in-statement"):
+		w.read[it.ID] = p.ID
+	case it.Kind == "exceptions" && w.read[it.ID] == "":
+		var whole map[string]json.RawMessage
+		w.hub.get(operator, "/api/v1/inbox/"+it.About.InboxKey).into(&whole)
+		w.read[it.ID] = fmt.Sprintf("%s %s", whole["message"], whole["status"]) // not the payments that only resemble it
+	}
+}
+
+// rankOf puts the rows that a payment has booked first, and the others in the order in which their money has moved.
+func (w *world) rankOf(it *workItem) []int {
+	rank := []int{slices.IndexFunc(kindsOfWork, func(k kindOfWork) bool { return k.name == it.Kind })}
+	if row := w.rowAt(it); row != nil && w.bookingOf(row) == nil {
+		rank = append(rank, slices.Index(w.rail.movements, row))
+	}
+	return rank
+}
+
+// rowAt returns the movement that a break is about, or nil.
+func (w *world) rowAt(it *workItem) *movement {
+	if it.difference == nil || it.difference.Break.Item.Row == "" {
+		return nil
+	}
+	return w.rail.byReceipt(it.difference.Break.Item.Reference)
+}
+
+// moneyAt returns the money that an item is about, or nil.
+func (w *world) moneyAt(it *workItem) *money {
+	if row := w.rowAt(it); row != nil {
+		return w.moneyOf(row)
+	}
+	return w.owners[it.About.TransactionID]
+}
+
+// emptyList works until the list is empty, or until neither an offer nor waiting helps.
+func (w *world) emptyList() {
+	w.isReconciled = false
+	if w.hasOpaqueRows() && slices.ContainsFunc(w.monies, (*money).isUnlinked) {
+		clear(w.uploaded) // Only a statement that is newer than a notification shows that its row is missing.
+	}
+	for w.takeTurn(atOnce, "doubts") { // A row whose payment is in doubt cannot be booked.
+		w.finishPayments()
+	}
+	w.judgeSuspense()
+	pauses := []time.Duration{30 * time.Second, 30 * time.Second, 2 * time.Minute} // The last one outlasts the audit after a restore.
+	for waited, mayPassDays := 0, true; ; {
+		if !w.isReconciled && waited == 0 {
+			w.reconcile()
+		}
+		w.judgeCollections()
+		items := w.workItems()
+		switch {
+		case w.workOn(items, atOnce), w.workOn(items, afterRows):
+			waited = 0
+		case time.Since(w.unmatchedAt) < unmatchedTime:
+			time.Sleep(time.Until(w.unmatchedAt.Add(unmatchedTime)))
+		case len(items) == 0 && w.isReconciled:
+			return
+		case len(items) == 0:
+			waited = 0
+			continue
+		case waited < len(pauses):
+			time.Sleep(pauses[waited])
+			waited, w.isReconciled = waited+1, false
+		case !w.isReconciled:
+			w.reconcile()
+			continue
+		case mayPassDays && slices.ContainsFunc(items, func(it *workItem) bool { return it.Kind == "doubts" && it.Cause == "POSTING_REJECTED" }):
+			w.passDays(2) // A rejected debit becomes a receivable after a day.
+			mayPassDays, w.isReconciled = false, false
+		case !w.workOn(items, afterAWhile):
+			return
+		}
+		w.finishPayments()
+	}
+}
+
+// reconcile compares every day with its statement.
+func (w *world) reconcile() {
+	for _, day := range w.days {
+		w.upload(day, ifChanged)
+	}
+	w.isReconciled = true
+	w.forgetReversedWriteOffs()
+}
+
+// takeTurn works on the items of some kinds, and reports whether it has done anything.
+func (w *world) takeTurn(when urgency, kinds ...string) bool {
+	return w.workOn(filter(w.workItems(), func(it *workItem) bool { return slices.Contains(kinds, it.Kind) }), when)
+}
+
+// workOn takes at most one offer for each money, because that may close its other items.
+func (w *world) workOn(items []*workItem, when urgency) (acted bool) {
+	touched := map[*money]bool{}
+	for _, it := range items {
+		m := w.moneyAt(it)
+		if m != nil && touched[m] {
+			continue
+		}
+		if slices.ContainsFunc(w.choicesFor(it, m), func(c choice) bool { return c.when == when && w.take(it, c) }) {
+			acted, touched[m] = true, true
+		}
+	}
+	return acted
+}
+
+// take requests an offer, unless the item lacks it or has had it. It reports whether the hub has accepted the request.
+func (w *world) take(it *workItem, c choice) bool {
+	o := it.offer(c.offer)
+	if o == nil {
+		return false
+	}
+	body := maps.Clone(o.Body)
+	maps.Copy(body, c.inputs)
+	request := fmt.Sprint(c.offer, body, c.about)
+	if slices.Contains(w.taken[it.ID], request) || len(w.taken[it.ID]) > maxActions {
+		return false
+	}
+	if c.prepare != nil {
+		c.prepare()
+	}
+	w.hub.trace("  the operator takes %s of %s (%s)", c.offer, it.ID, it.Cause)
+	action, refusal := w.hub.request(strings.TrimPrefix(o.Path, "/api/v1"), body)
+	if w.refusals[it.ID] = refusal + action.problem(); refusal != "" {
+		return false
+	}
+	if c.record != nil && action.problem() == "" {
+		c.record()
+	}
+	w.isReconciled = w.isReconciled && c.offer == dismiss
+	if w.taken[it.ID] = append(w.taken[it.ID], request); len(w.taken[it.ID]) > maxActions {
+		w.fail(ending, "an item of "+it.Kind+" needs more than three actions", w.moneyAt(it), "%q", w.taken[it.ID])
+	}
+	return true
+}
+
+// judgeEnding requires that nothing waits for a person any longer.
+func (w *world) judgeEnding() {
+	for _, it := range w.workItems() {
+		var offers []string
+		for _, o := range it.Offers {
+			offers = append(offers, o.ID)
+		}
+		text := w.read[it.ID]
+		if it.difference != nil {
+			text = it.difference.Break.Detail
+		}
+		w.fail(ending, strings.TrimSpace("an item stays open: "+it.Kind+" "+it.Cause), w.moneyAt(it),
+			"%.600s. It offers %v, and has had %q. %s", text, offers, w.taken[it.ID], w.refusals[it.ID])
+	}
+}
