@@ -190,8 +190,6 @@ type Break struct {
 	Place string `json:"place,omitempty"`
 	// Compensable reports that the payee of an ABORTED payment was paid, and that the payer can still be debited for it.
 	Compensable bool `json:"compensable,omitempty"`
-	// StaleBooking is the break whose booking has become wrong, and must be reversed.
-	StaleBooking string `json:"staleBooking,omitempty"`
 	// Account is the one in the books.
 	Account string `json:"account,omitempty"`
 	// Evidence locates the postings, the hold or the lines of the statement.
@@ -224,6 +222,8 @@ type BreakItem struct {
 	Receipt string `json:"reference,omitempty"`
 	// Bookings are those that fit, the likeliest first.
 	Bookings []contract.BookingKind `json:"bookings"`
+	// StaleBooking is the break whose booking has become wrong, and must be reversed.
+	StaleBooking string `json:"staleBooking,omitempty"`
 	// Reversals counts the earlier bookings of the difference that were reversed.
 	Reversals int `json:"reversals,omitempty"`
 }

@@ -4242,7 +4242,6 @@ components:
         place: {type: string, description: "books, tenants or rail:ID"}
         item: {$ref: "#/components/schemas/BreakItem"}
         compensable: {type: boolean, description: "the payer of this ABORTED payment can still be debited"}
-        staleBooking: {type: string, description: "the break whose booking has become wrong, and must be reversed"}
         evidence: {type: string, description: "the postings, the hold or the lines of the statement"}
         detail: {type: string}
         fingerprint: {type: string, description: "the same in every run that finds this break"}
@@ -4372,6 +4371,7 @@ components:
         descriptionText: {type: string}
         account: {type: string}
         reference: {type: string, description: "the row's own"}
+        staleBooking: {type: string, description: "the break whose booking has become wrong, and must be reversed"}
         bookings: {type: array, items: {$ref: "#/components/schemas/BookingKind"}}
     OpenItem:
       type: object

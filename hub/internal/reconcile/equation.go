@@ -67,7 +67,10 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 	if stale := r.staleBooking(g, p, left); stale != "" && !v.inFlight {
 		detail := "the difference that the break " + stale + " has booked is gone: undo that with payhub break reverse"
 		f := r.statementFinding(g, p, s, ops.BreakDuplicate, detail)
-		f.Item, f.StaleBooking, f.subject = nil, stale, f.subject+" booked by "+stale
+		f.subject += " booked by " + stale
+		if f.Item != nil {
+			f.Item.Bookings, f.Item.StaleBooking = []contract.BookingKind{}, stale
+		}
 		v.findings = append(v.findings, f)
 		return
 	}

@@ -41,8 +41,9 @@ func breakItem(c ops.BreakCase) Item {
 	}
 	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
 	ids := []string{c.ID}
-	if b.StaleBooking != "" {
-		item.propose(post("reverse-booking", "Reverse the earlier booking", Body{"ids": []string{b.StaleBooking}}, "/api/v1/breaks/reverse"))
+	if b.Item != nil && b.Item.StaleBooking != "" {
+		stale := Body{"ids": []string{b.Item.StaleBooking}}
+		item.propose(post("reverse-booking", "Reverse the earlier booking", stale, "/api/v1/breaks/reverse"))
 	} else if b.InstanceKey != 0 && b.Source == "statement" {
 		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
 			return remedies(ctx, store, t, b)
