@@ -219,6 +219,9 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	if hasRow {
 		f.Item, f.subject = r.itemOf(l, p, kind), r.subjectOf(g, l, p)
 	}
+	if l.booked != 0 && kind == ops.BreakDifferentAmount { // The break that was booked is closed, and would hide this new difference.
+		f.subject += fmt.Sprint(" after booking ", l.booked)
+	}
 	if p == nil {
 		return f
 	}
