@@ -18,6 +18,7 @@ var kindsOfWork = []kindOfWork{
 	{"incidents", always("retry")},
 	{"batches", always("approve-new-rows", "approve-batch")}, // Equal rows are one debt here.
 	{"submissions", (*world).submissionChoices},
+	{"statements", (*world).statementChoices},
 	{"doubts", (*world).doubtChoices},
 	{"breaks", (*world).breakChoices},
 	{"suspense", (*world).suspenseChoices},
@@ -51,6 +52,11 @@ func (w *world) submissionChoices(it *workItem, _ *money) []choice {
 		return nil
 	}
 	return []choice{{offer: "decide-submission:resend"}}
+}
+
+// statementChoices accept a statement that a restore has held again. The rail's present one then replaces it.
+func (w *world) statementChoices(*workItem, *money) []choice {
+	return []choice{{offer: "accept-statement", record: func() { clear(w.uploaded) }}}
 }
 
 // doubtChoices looks the operation in doubt up in the books of its place.
@@ -109,7 +115,7 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	case w.isTrue(m):
 		all = append(all, choice{offer: dismiss, when: afterAWhile})
 	case m == nil || it.difference == nil:
-	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.isUnlinked()), row == nil && len(m.rowsWrittenOff) > 0:
+	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.creditedAsNew), len(m.rowsWrittenOff) > 0:
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: func() { m.noteWriteOff(it.difference) }})
 	}
 	return all

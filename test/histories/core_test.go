@@ -11,6 +11,14 @@ import (
 
 const openingBalance cents = 10_000_00
 
+// openingOf is zero for the suspense account, which has only the money of its open items.
+func openingOf(account string) cents {
+	if account == suspense {
+		return 0
+	}
+	return openingBalance
+}
+
 // The standings of an account.
 const (
 	open   = "OPEN"
@@ -133,7 +141,7 @@ func (c *core) showAccount(w http.ResponseWriter, account, missing string) {
 }
 
 func (c *core) balance(account string) cents {
-	balance := openingBalance - c.withdrawn[account]
+	balance := openingOf(account) - c.withdrawn[account]
 	for _, e := range c.entries {
 		if e.Account == account {
 			balance += e.change()
@@ -154,7 +162,7 @@ func (c *core) available(account string) cents {
 
 func (c *core) showStatement(w http.ResponseWriter, r *http.Request) {
 	after, _ := strconv.Atoi(r.FormValue("after")) // without it the statement begins at its first line
-	lines, balance := []object{}, openingBalance-c.withdrawn[r.PathValue("account")]
+	lines, balance := []object{}, openingOf(r.PathValue("account"))-c.withdrawn[r.PathValue("account")]
 	for i, e := range c.entries {
 		if e.Account != r.PathValue("account") || e.change() == 0 {
 			continue

@@ -210,8 +210,8 @@ type difference struct {
 	Break struct {
 		Kind, TransactionID, Detail string
 		Item                        struct {
-			Row       string `json:"id"`
-			Reference string
+			Row            string `json:"id"`
+			Reference, Key string
 			// Amount is what the provider has beyond the hub.
 			Amount   cents
 			Currency string

@@ -128,7 +128,10 @@ func (w *world) settleLostCredit(it *item, s step) {
 		w.observe()
 		return w.paymentOf(it).final() || w.paymentOf(it).State == inDoubt
 	})
-	for _, doubt := range filter(w.workItems(), func(doubt *workItem) bool { return doubt.About.TransactionID == w.paymentOf(it).transfer() }) {
+	isOwn := func(doubt *workItem) bool {
+		return doubt.Kind == "doubts" && doubt.About.TransactionID == w.paymentOf(it).transfer()
+	}
+	for _, doubt := range filter(w.workItems(), isOwn) {
 		for _, c := range filter(w.doubtChoices(doubt, it.money), func(c choice) bool { return c.when == atOnce }) {
 			if c.offer == "decide:resend" && s.options["missing"] != "" {
 				c.offer = "decide:" + s.options["missing"]

@@ -93,6 +93,10 @@ func (w *world) judgeOperations(p *payment) {
 		if w.transferOf(o) != p.transfer() || w.hasFailedOver(o) || (o.paid != nil) == (p.State == committed) {
 			continue
 		}
+		isReversed := slices.ContainsFunc(p.Returns, func(r paymentReturn) bool { return r.State == "booked" })
+		if o.isMute && o.paid == nil && isReversed { // Its money has gone back, and only an operator has ever said why.
+			continue
+		}
 		// A collection whose money another payment has credited stays ABORTED, or it would show that money twice.
 		if o.paid == nil || w.bookingOf(o.paid) == nil {
 			w.failUnless(m.excuse, views, "a "+p.Kind+" is "+p.State+", and "+o.state+" at the rail", m)

@@ -92,7 +92,7 @@ func (w *world) readItem(it *workItem) {
 	switch p := w.paymentNamed(it.About.TransactionID); {
 	case it.Kind == "doubts" && p != nil:
 		w.read[it.ID] = fmt.Sprintln(p.ID, p.Failure.Message)
-	case it.Kind == "breaks" && p != nil && (p.State == aborted || it.Cause == "missing-in-statement"):
+	case it.Kind == "breaks" && p != nil && p.State == aborted:
 		w.read[it.ID] = p.ID
 	case it.Kind == "exceptions" && w.read[it.ID] == "":
 		var whole map[string]json.RawMessage
@@ -123,7 +123,14 @@ func (w *world) moneyAt(it *workItem) *money {
 	if row := w.rowAt(it); row != nil {
 		return w.moneyOf(row)
 	}
-	return w.owners[it.About.TransactionID]
+	if it.difference == nil || it.About.TransactionID != "" {
+		return w.owners[it.About.TransactionID]
+	}
+	key := it.difference.Break.Item.Key // It is that of a booked row which no statement has any more.
+	if withdrawn := w.rail.byReceipt(key); withdrawn != nil {
+		return w.moneyOf(withdrawn)
+	}
+	return w.owners[key]
 }
 
 // emptyList works until the list is empty, or until neither an offer nor waiting helps.
@@ -159,7 +166,7 @@ func (w *world) emptyList() {
 		case !w.isReconciled:
 			w.reconcile()
 			continue
-		case mayPassDays && slices.ContainsFunc(items, func(it *workItem) bool { return it.Kind == "doubts" && it.Cause == "POSTING_REJECTED" }):
+		case mayPassDays && slices.ContainsFunc(items, func(it *workItem) bool { return it.Cause == "POSTING_REJECTED" }):
 			w.passDays(2) // A rejected debit becomes a receivable after a day.
 			mayPassDays, w.isReconciled = false, false
 		case !w.workOn(items, afterAWhile):
