@@ -23,6 +23,8 @@ type Evidence struct {
 	HoldIfLikeRow bool `json:"holdIfLikeRow,omitempty"`
 	// BeforeRecords is true if no operations store keeps the payments of the time at which the money was paid.
 	BeforeRecords bool `json:"beforeRecords,omitempty"`
+	// RefundedTransfer is the scheme's id of the payout that the sender of an incoming transfer says it refunds. It needs data format 6.
+	RefundedTransfer string `json:"refundedTransferId,omitempty"`
 }
 
 // Claim is the result of claiming the receipt of money that a rail has delivered. No credit is admitted before there is one.

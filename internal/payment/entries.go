@@ -61,6 +61,8 @@ type Report struct {
 	Uncovered money.Amount `json:"uncovered,omitzero"`
 	// Returns have their bookings.
 	Returns []Return `json:"returns,omitempty"`
+	// RefundReported follows [Plan.ReportRefund].
+	RefundReported bool `json:"refundReported,omitempty"`
 	// Claims follow [Plan.Claim].
 	Claims []Claim `json:"claims,omitempty"`
 	// Blocked is why the executor cannot continue without an operator.

@@ -22,6 +22,8 @@ type Remainder struct {
 	Contradicted string `json:"contradicted,omitempty"`
 	// CollectionEnded is true once the settlement has stopped collecting the payment's receivables.
 	CollectionEnded bool `json:"collectionEnded,omitempty"`
+	// RefundReported is true once the payout of [Evidence.RefundedTransfer], or else the exception queue, has learned of the payment.
+	RefundReported bool `json:"refundReported,omitempty"`
 }
 
 // IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an

@@ -64,6 +64,7 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	applyReceivables(p, r.Receivables)
 	applyUncovered(p, r.Uncovered)
 	p.Remainder.CollectionEnded = p.Remainder.CollectionEnded || r.CollectionEnded
+	p.Remainder.RefundReported = p.Remainder.RefundReported || r.RefundReported
 	p.Blocked = r.Blocked
 	return nil
 }

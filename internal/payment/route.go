@@ -22,7 +22,7 @@ type Controls struct {
 	Unverified bool `json:"unverified,omitempty"`
 	// PinnedPayer is set for a row whose payer was found before its start.
 	PinnedPayer PinnedPayer `json:"payerAtAcceptance,omitzero"`
-	// Evidence goes with [Terms.Received].
+	// Evidence goes with money that a rail brings.
 	Evidence Evidence `json:"evidence,omitzero"`
 	// AssignedReceipt is that of the payment whose money an assignment takes out of suspense.
 	AssignedReceipt contract.ProviderReceipt `json:"assignedReceipt,omitzero"`

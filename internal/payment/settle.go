@@ -31,7 +31,15 @@ func (p *Payment) planSettle() Plan {
 			operations = append(operations, o)
 		}
 	}
+	if len(operations) == 0 && isUnreportedRefund(p) {
+		return Plan{ReportRefund: true}
+	}
 	return Plan{Operations: operations, Collect: len(operations) == 0 && awaitsCollection(p)}
+}
+
+// isUnreportedRefund keeps the journal of a scheme's refund open until its payout knows of it, so that no crash can lose that report.
+func isUnreportedRefund(p *Payment) bool {
+	return p.Terms.Evidence.RefundedTransfer != "" && !p.Remainder.RefundReported && p.finalState() == contract.Committed
 }
 
 // Closed reports whether the settlement would have nothing to do if the flow ended now.
