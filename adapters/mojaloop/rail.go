@@ -17,6 +17,9 @@ import (
 // railID is the name of the scheme among a tenant's rails.
 const railID = "mojaloop"
 
+// issuer is the same for every scheme, because the id of a transfer is a UUID or a ULID.
+const issuer = "mojaloop"
+
 // The defaults of times.graceSeconds and times.transferTimeout, in seconds.
 const (
 	defaultGrace           = 30
@@ -64,7 +67,8 @@ func (r *Rail) Identity() (address, account string) { return r.Hub, r.FSPID }
 
 // Capabilities implements rail.Rail. The switch is idempotent, but a transfer expires, so only the rail knows when to send it again.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Quotes: true, PollEvery: r.pollEvery()}, nil
+	kinds := []rail.Kind{rail.Payout, rail.Collect}
+	return rail.Capabilities{Operations: kinds, Quotes: true, PollEvery: r.pollEvery(), Issuer: issuer}, nil
 }
 
 // Quote implements rail.Quoter.

@@ -29,6 +29,8 @@ type PaymentOrder struct {
 	Amount     fspiop.Money       `json:"amount"`
 	AmountType string             `json:"amountType,omitempty"` // SEND (default) or RECEIVE
 	Note       string             `json:"note,omitempty"`
+	// RefundOf makes it a REFUND of the transaction with this id.
+	RefundOf string `json:"refundOf,omitempty"`
 	// Life is how long the transfer may take, such as 20s (the default).
 	Life string `json:"life,omitempty"`
 }
@@ -161,11 +163,14 @@ func (p *Peer) askTerms(now time.Time, pay *Payment, payee fspiop.Party, initiat
 	payee.SupportedCurrencies = nil
 	who := pay.Order.Payer
 	payer := p.partyOf(p.account(who.PartyIDType, who.PartyIdentifier, who.PartySubIDOrType))
+	kind := fspiop.TransactionType{Scenario: "TRANSFER", Initiator: initiator, InitiatorType: "CONSUMER"}
+	if pay.Order.RefundOf != "" {
+		kind.Scenario, kind.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: pay.Order.RefundOf}
+	}
 	pay.State = PaymentQuoting
 	p.send(now, http.MethodPost, "/quotes", p.version, pay.PayeeFSP, fspiop.QuotesPost{
 		QuoteID: pay.QuoteID, TransactionID: pay.TransferID, TransactionRequestID: pay.RequestID, Payee: payee, Payer: payer,
-		AmountType: pay.Order.AmountType, Amount: pay.Order.Amount, Note: pay.Order.Note,
-		TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: initiator, InitiatorType: "CONSUMER"},
+		AmountType: pay.Order.AmountType, Amount: pay.Order.Amount, Note: pay.Order.Note, TransactionType: kind,
 	})
 	p.giveUp(now, pay)
 }

@@ -27,6 +27,15 @@ func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms paymen
 	if err != nil {
 		return false, err
 	}
+	if terms.Evidence.RefundedTransfer != "" {
+		isRaised, err := s.Client.WritesFormat(ctx, CorrectionFormat)
+		if err != nil {
+			return false, err
+		}
+		if !isRaised { // A node of the last release would close the payment without recording it.
+			terms.Evidence.RefundedTransfer = ""
+		}
+	}
 	terms.CreatedBy = payment.CreatedByRail(terms.PayerRail)
 	_, created, err = s.Start(ctx, Request{Once: once, Terms: terms, callerFallsBack: true})
 	return created, err

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
@@ -33,6 +34,8 @@ type Host struct {
 	ledgers map[string]*ledger.Ledger
 	// refunds also reads those that have left the engine, if this node has the operations store.
 	refunds *refund.Service
+	// archive is nil without that store.
+	archive *archive.Archive
 
 	// Several parts call the same outside systems. Each client is opened on first use.
 	accountSystems func() (systemsByTenant, error)

@@ -35,7 +35,8 @@ func startRoles(ctx context.Context, p process) error {
 		return err
 	}
 	return startGenerations(ctx, p, store, func(ctx context.Context, h *Host) (err error) {
-		h.refunds = refund.New(h.Client, nil, archiveOf(h, store), time.Now)
+		h.archive = archiveOf(h, store)
+		h.refunds = refund.New(h.Client, nil, h.archive, time.Now)
 		h.ledgers, err = openLedgers(ctx, h.node)
 		if err == nil && h.HasRole("connectors") {
 			err = startConnectors(ctx, h)

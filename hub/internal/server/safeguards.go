@@ -106,6 +106,12 @@ func endedPayment(t payment.Terms) contract.EndedPayment {
 	return contract.EndedPayment{TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID}
 }
 
+func (s safeguards) ReportRefund(ctx context.Context, transfer *payment.Payment) error {
+	service := newReturns(s.host, inbox.New(s.host.Client))
+	service.Archive = s.host.archive
+	return service.ReportRefund(ctx, transfer)
+}
+
 func (s safeguards) OpenException(ctx context.Context, p *payment.Payment, name, reason string) error {
 	t := p.Terms
 	variables, err := json.Marshal(map[string]string{"reason": reason})

@@ -31,6 +31,17 @@ func runReturn(ctx context.Context, d *delivery, r payment.Return) (Verdict, err
 	return d.again(payment.Report{Returns: []payment.Return{r}}), nil
 }
 
+// reportRefund reports an incoming transfer to the payout that it refunds.
+func reportRefund(ctx context.Context, d *delivery) Verdict {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if err := d.safeguards.ReportRefund(ctx, d.payment); err != nil {
+		d.warn("a refund cannot be recorded at its payout yet", "error", err)
+		return d.wait(nil, returnBackoff, "the refund cannot be recorded at its payout yet: "+err.Error())
+	}
+	return d.again(payment.Report{RefundReported: true})
+}
+
 // ReturnOf converts a rail's report of a return to the form that a journal keeps.
 func ReturnOf(o *payment.Operation, reported rail.Return) payment.Return {
 	return payment.Return{

@@ -30,6 +30,8 @@ type Safeguards interface {
 	WhyNotSend(ctx context.Context, terms payment.Terms) (string, error)
 	// Reopened tells those who have learned a payment's final state that it has changed.
 	Reopened(ctx context.Context, p *payment.Payment) error
+	// ReportRefund reports a COMMITTED incoming transfer as a return of the payout that it refunds.
+	ReportRefund(ctx context.Context, transfer *payment.Payment) error
 	// OpenException puts a message about a payment into the exception queue.
 	OpenException(ctx context.Context, p *payment.Payment, name, reason string) error
 }
@@ -72,6 +74,9 @@ func (Alone) WhyNotSend(context.Context, payment.Terms) (string, error) { return
 
 // Reopened implements [Safeguards].
 func (Alone) Reopened(context.Context, *payment.Payment) error { return nil }
+
+// ReportRefund implements [Safeguards].
+func (Alone) ReportRefund(context.Context, *payment.Payment) error { return nil }
 
 // OpenException implements [Safeguards].
 func (Alone) OpenException(context.Context, *payment.Payment, string, string) error { return nil }

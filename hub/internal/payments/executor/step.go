@@ -53,6 +53,8 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return d.awaitConfirmation(), nil
 	case plan.Return != nil:
 		return runReturn(ctx, d, *plan.Return)
+	case plan.ReportRefund:
+		return reportRefund(ctx, d), nil
 	case plan.Collect:
 		return d.runCollection(ctx)
 	case len(plan.Suspense) > 0:

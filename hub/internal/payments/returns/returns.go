@@ -27,7 +27,7 @@ import (
 type Service struct {
 	Engine  *sdk.Client
 	Refunds *refund.Service
-	// Archive is required only by [Service.BookExpired].
+	// Archive is required only for payments that have left the engine.
 	Archive *archive.Archive
 	// Receive stores a message in the inbox.
 	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
@@ -50,11 +50,11 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 	if booking.State == payment.ReturnOpen {
 		booking, err = s.passToHolder(ctx, p, r, booking)
 	}
-	if booking.State == "" {
-		booking, err = s.findCredit(ctx, p, r)
-	}
 	if err == nil && booking.State == "" {
 		booking, err = s.findSchemeRefund(ctx, p, r)
+	}
+	if err == nil && booking.State == "" {
+		booking, err = s.findCredit(ctx, p, r)
 	}
 	if err == nil && booking.State == "" {
 		booking, err = s.findSecondCopy(ctx, p, r)
@@ -146,6 +146,9 @@ func (s Service) termsOf(
 		if booking, err = s.checkPayerOwes(ctx, p, r, key); err != nil || booking.State != "" {
 			return terms, booking, err
 		}
+		if booking, err = s.checkSchemeReturn(ctx, p, r, key); err != nil || booking.State != "" {
+			return terms, booking, err
+		}
 		terms = payment.ReturnedPayoutTerms(p, r, key.Key, isRaised)
 	} else {
 		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, key.Key, isRaised)
@@ -165,8 +168,7 @@ func (s Service) termsOf(
 // updateExceptions opens the exception of an open return, and closes all of them once it is settled.
 func (s Service) updateExceptions(ctx context.Context, p *payment.Payment, r payment.Return, booking payment.Booking) error {
 	if booking.State == payment.ReturnOpen {
-		_, err := s.Receive(ctx, refund.ExceptionOf(p, r, booking.Problem))
-		return err
+		return s.openException(ctx, p, r, booking.Problem)
 	}
 	for _, problem := range r.FormerProblems {
 		key := inboxkey.Of(refund.ExceptionOf(p, r, problem)).Key

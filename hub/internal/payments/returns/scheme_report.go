@@ -1,0 +1,90 @@
+package returns
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// ReportRefund reports a COMMITTED incoming transfer as a return of the payout that it refunds, where [Service.Book] judges it. If there
+// is no such payout, it opens an exception. It is idempotent.
+func (s Service) ReportRefund(ctx context.Context, transfer *payment.Payment) error {
+	if err := restored.Check(ctx, s.Engine, time.Time{}); err != nil { // A restore may have lost the payout.
+		return err
+	}
+	arrived, named := transfer.Leg(payment.PayerLeg), transfer.Terms.Evidence.RefundedTransfer
+	p, instance, err := s.findPayout(ctx, arrived.Place, named)
+	if err != nil {
+		return err
+	}
+	r := payment.Return{ID: transfer.Terms.TransactionID, Amount: arrived.Amount, Reason: "refunded over the scheme"}
+	if p == nil {
+		problem := "the transfer has been credited as the refund of " + named + ", and no payout over the scheme was found for that id"
+		return s.receiveWith(ctx, refund.ExceptionOf(transfer, r, problem), SchemeRefund{Transfer: r.ID, Payout: named})
+	}
+	r.Operation = payoutNamed(p, named).Reference
+	if instance == 0 {
+		_, err := s.BookExpired(ctx, p, r)
+		return err
+	}
+	_, _, err = s.Engine.AppendJournal(ctx, sdk.Append{
+		Instance: instance, Name: payment.SignalReturn + r.ID, Unique: true, Signal: true,
+		Variables: payment.Signal{Returns: []payment.Return{r}},
+	})
+	return err
+}
+
+// findPayout returns the payment that has sent a transfer from a place; nil if there is none. instance is 0 if it has left the engine.
+func (s Service) findPayout(ctx context.Context, at payment.Place, id string) (_ *payment.Payment, instance int64, err error) {
+	hasSent := func(p *payment.Payment) bool {
+		payout := payoutNamed(p, id)
+		return payout != nil && p.PlaceOf(payout) == at
+	}
+	// The first transfer has the id of its payment, and the id of a later attempt is bound to it.
+	for _, api := range []string{journal.APITransfer, contract.APISchemeQuotesSent} {
+		view, err := s.Engine.Lookup(ctx, sdk.OnceKey{Tenant: at.Tenant, API: api, Key: id})
+		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+			return nil, 0, err
+		}
+		if p := journal.WithLegs(view); p != nil && hasSent(p) {
+			return p, view.Key, nil
+		}
+	}
+	stored, err := s.Archive.Named(ctx, id)
+	i := slices.IndexFunc(stored, hasSent)
+	if i < 0 {
+		return nil, 0, err
+	}
+	view, err := s.Engine.Lookup(ctx, journal.KeyOf(stored[i].Terms))
+	if errors.Is(err, sdk.ErrNotFound) {
+		return stored[i], 0, nil
+	}
+	return stored[i], view.Key, err
+}
+
+// payoutNamed returns the payout that a scheme knows by an id; nil if the payment has none. The payment's own id stands for its latest
+// attempt, because the journal lacks the scheme's id while the outcome is unknown.
+func payoutNamed(p *payment.Payment, id string) *payment.Operation {
+	var latest *payment.Operation
+	for _, o := range p.Operations {
+		if o.Kind != payment.Payout {
+			continue
+		}
+		if id != "" && o.ProviderReference == id {
+			return o
+		}
+		latest = o
+	}
+	if p.Terms.TransactionID != id {
+		return nil
+	}
+	return latest
+}
