@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -71,11 +72,8 @@ func exceptionItem(m ops.Inbound) Item {
 	case contradicted, creditedTwice:
 		item.further = func(_ context.Context, _ *ops.Store, t ops.Transfer) ([]Candidate, error) { return neverMoved(t), nil }
 	}
-	if id := returnID(m); m.Name == openReturn && id != "" && m.Facts.Amount.Value != "" {
-		body := Body{"returnId": id, "amount": m.Facts.Amount.Value}
-		item.propose(post("return", "Book the return", body, returnRoute, paymentOf(m)))
-		relink := Body{"returnId": id, "amount": m.Facts.Amount.Value, "relink": true}
-		item.propose(post("return:relink", "Move the return here from the wrong payment", relink, returnRoute, paymentOf(m)))
+	if m.Name == openReturn {
+		item.propose(returnCandidates(m)...)
 	}
 	if !isOwn && m.Status.After != 0 { // It reports the success of a payment that has ended otherwise.
 		item.propose(settle(contract.InboxCompensate, "Post the payment late"), settle(contract.InboxRefund, "Reverse the payee's credit"))
@@ -93,11 +91,30 @@ func paymentOf(m ops.Inbound) string {
 	return Subject{Instance: m.Status.Instance, TransactionID: m.Message.Key}.payment()
 }
 
-// returnID returns the provider's id of the return that a message is about, or "".
-func returnID(m ops.Inbound) string {
-	var variables struct {
+// returnCandidates returns the requests that put an open return right. Only booking it also dismisses its exception.
+func returnCandidates(m ops.Inbound) (candidates []Candidate) {
+	var about struct {
 		ID string `json:"providerReference"`
+		returns.SchemeRefund
 	}
-	_ = json.Unmarshal(m.Message.Variables, &variables) // Another message has other variables.
-	return variables.ID
+	_ = json.Unmarshal(m.Message.Variables, &about) // Without them, it can only be dismissed.
+	if about.ID != "" && m.Facts.Amount.Value != "" {
+		body := Body{"returnId": about.ID, "amount": m.Facts.Amount.Value}
+		payout := cmp.Or(about.Payout, paymentOf(m))
+		relink := Body{"returnId": about.ID, "amount": m.Facts.Amount.Value, "relink": true}
+		candidates = append(candidates,
+			post("return", "Book the return", body, returnRoute, payout),
+			post("return:relink", "Move the return here from the wrong payment", relink, returnRoute, payout))
+	}
+	if about.EarlierReturn != "" {
+		const label = "Take the operator's earlier return back, because it was this money"
+		body := Body{"to": "position", "amount": about.Overlap}
+		candidates = append(candidates, post("correct:position", label, body, correctRoute, about.EarlierReturn))
+	}
+	if about.Transfer != "" {
+		candidates = append(candidates,
+			post("correct", "Move the refund to another account", nil, correctRoute, about.Transfer),
+			post("refund", "Send the refund back", nil, "/api/v1/transfers/{id}/refund", about.Transfer))
+	}
+	return candidates
 }
