@@ -126,7 +126,7 @@ func PlanCorrection(p *Payment, r Refund, others []Refund) (Refund, *Rejection) 
 		return r, refundRejection(contract.CodeInvalidRequest, "the payment has no leg %q", r.Leg)
 	case l.ID == PayeeLeg && WentBack(p):
 		return r, refundRejection(contract.CodeNotReversible, "the money is back where it was: correct the payment that brought it there")
-	case !IsHolding(p, l) && !l.IsReceivable() && !undoesJournalEntry(p, l):
+	case !IsHolding(p, l) && !l.IsReceivable() && !undoesJournalEntry(p, l) && !IsSoldForPayout(p, l):
 		return r, refundRejection(contract.CodeNotReversible, "the leg %s is no credit to an account of the tenant", l.ID)
 	case r.Amount.Currency != l.Amount.Currency:
 		return r, refundRejection(contract.CodeCurrencyMismatch, "the leg is in %s, and not in %s", l.Amount.Currency, r.Amount.Currency)

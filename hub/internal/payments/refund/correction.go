@@ -68,6 +68,10 @@ func (b *Book) PlanLeg(ctx context.Context, wanted payment.Refund) (payment.Refu
 	if rejection != nil || b.Original.Leg(wanted.Leg).IsReceivable() {
 		return planned, rejection, nil
 	}
+	if l := b.Original.Leg(wanted.Leg); payment.IsSoldForPayout(b.Original, l) {
+		rejection, err = b.checkExchange(ctx, l, append(others, planned))
+		return planned, rejection, err
+	}
 	reversals, err := unbookedReversals(ctx, b)
 	if err == nil {
 		planned, err = b.withPostings(ctx, planned)
