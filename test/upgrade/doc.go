@@ -6,4 +6,6 @@
 // entrance in testdata/entrances. To record them for a release:
 //
 //	go test ./test/upgrade -release /path/to/the/released/payhub
+//
+// testdata/stranded5.tar.gz has the money that a03b6996 could not put right. The flag -stranded-by records it.
 package upgrade

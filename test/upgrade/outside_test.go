@@ -27,6 +27,8 @@ type outside struct {
 	// state is that of every operation at the rail.
 	state string
 	sends atomic.Int32
+	// lender is nil unless a tenant has its accounts at Fineract.
+	lender *lender
 
 	mu         sync.Mutex
 	deliveries []delivery
@@ -53,6 +55,8 @@ func (o *outside) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		o.mu.Lock()
 		defer o.mu.Unlock()
 		o.deliveries = append(o.deliveries, delivery{r.Header, body})
+	case r.Host == fineractHost && o.lender != nil:
+		o.lender.ServeHTTP(w, r)
 	case r.Host != railHost:
 		http.Error(w, "the test has no such host", http.StatusBadGateway)
 	case r.URL.Path == "/capabilities":
