@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -13,7 +12,6 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/hub/internal/server/config"
@@ -26,8 +24,7 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	for _, t := range h.Hub.Tenants {
 		reserved[t.ID] = slices.Collect(maps.Values(comparedSuspense(t)))
 	}
-	refunds := refund.New(h.Client, nil, nil, time.Now)
-	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewBarrier(h.Client), refunds: refunds})
+	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewBarrier(h.Client)})
 	e.Retention, e.Log = h.Engine.Idempotency.Retention, h.log
 	e.Screen = newScreener(h).Screen
 	e.Suspense = suspenseAccounts(h.Hub.Tenants)

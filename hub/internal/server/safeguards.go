@@ -27,8 +27,6 @@ import (
 type safeguards struct {
 	host    *Host
 	barrier *restored.Barrier
-	// refunds has no operations store, because a connector has none. The late refund of an expired payment always needs an operator.
-	refunds *refund.Service
 }
 
 func (s safeguards) Recovered(ctx context.Context, accepted time.Time) error {
@@ -78,7 +76,7 @@ func findRail(h *Host, at payment.Place) (*places.Configured, error) {
 }
 
 func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, error) {
-	return s.refunds.Recount(ctx, refund)
+	return s.host.refunds.Recount(ctx, refund)
 }
 
 func (s safeguards) Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error) {
