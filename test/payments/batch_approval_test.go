@@ -37,6 +37,9 @@ func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
 			t.Errorf("the maker approved: %d %s", a.Status, a.Body)
 		}
 		is(again, "HELD")
+		if a := p.Ask(http.MethodGet, "/api/v1/batches/"+path.Base(again)+"/result.csv", ""); !strings.Contains(a.Body, "has no result yet") {
+			t.Errorf("the result of a held batch: %d %s", a.Status, a.Body)
+		}
 		act(t, p, approval, `{"reason":"a second wage run"}`, "checker")
 		is(again, "COMPLETED")
 		decide(again, "approve", http.StatusOK) // a repeat

@@ -2,7 +2,9 @@ package backoffice
 
 import (
 	"context"
+	"errors"
 	"math/big"
+	"net/http"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -269,6 +271,10 @@ func (a *batchAPI) downloadBatch(r *request) (any, error) {
 		return nil, err
 	}
 	b, err := a.findBatch(r, r.PathValue("batchId"))
+	if errors.Is(err, ops.ErrNotFound) {
+		const cure = "a batch that is held or scheduled has no result yet: see GET /api/v1/batches/held, or its /preview"
+		return nil, refuse(http.StatusNotFound, cure, "no batch with this id has started")
+	}
 	if err != nil {
 		return nil, err
 	}
