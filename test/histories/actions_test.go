@@ -31,6 +31,7 @@ type action struct {
 var actions = slices.Concat(
 	callerActions, batchActions, operatorActions, railActions, machineActions, submissionActions, systemActions, correctionActions,
 	bankActions,
+	schemeActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.

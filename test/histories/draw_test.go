@@ -58,8 +58,8 @@ func newGenerator(roll dice, pairs *coverage, goal *pair) *generator {
 func (g *generator) settings() step {
 	return step{
 		verb: "hub", subject: choose(g.roll, []string{"defaults", "init"}),
-		options: g.options("refunds=|partial rows=|opaque reports=||undated payouts=||submitted systems=||several " +
-			"charges=|||fee|split|fee,split exchange=|||euros rails=|||two partitions=|||||||added" + bankOption),
+		options: withScheme(g.options("refunds=|partial rows=|opaque reports=||undated payouts=||submitted systems=||several " +
+			"charges=|||fee|split|fee,split exchange=|||euros rails=|||two partitions=|||||||added scheme=|||||mojaloop" + bankOption)),
 	}
 }
 

@@ -74,7 +74,7 @@ type hub struct {
 	log     logBuffer
 	running *hubtest.Hub
 	// The addresses stay the same over restarts, because the rail keeps its callback URLs.
-	addresses struct{ GRPC, HTTP, Management string }
+	addresses struct{ GRPC, HTTP, Management, Scheme string }
 	// gossip is the address of a node that can add partitions, and otherwise empty.
 	gossip string
 	// awaitsRecovery means that a repeat of a request would get 503 too.
@@ -152,7 +152,7 @@ func (h *hub) stop() {
 // crash restarts the hub without anything that a graceful stop writes, also to the archive and the audit stream.
 func (h *hub) crash() {
 	listening := strings.Fields(strings.Join([]string{h.addresses.GRPC, h.addresses.HTTP, h.addresses.Management, h.gossip}, " "))
-	must(h.running.Kill(h.dir, listening...))
+	must(h.running.Kill(h.dir, append(listening, strings.Fields(h.addresses.Scheme)...)...))
 	h.start()
 }
 

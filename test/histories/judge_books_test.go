@@ -97,7 +97,7 @@ func (w *world) judgeJournal() {
 
 // judgePositions compares each account of the journal with the books of its place. A credit is positive. No receivable may be left.
 func (w *world) judgePositions(journal, ledger map[string]cents) {
-	for _, moved := range w.rail.movements {
+	for _, moved := range w.allMovements() {
 		ledger["rail"] -= moved.amount
 	}
 	for _, m := range w.monies {

@@ -56,13 +56,11 @@ func (w *world) balances(m *money) map[string]cents {
 			sums[e.Account] += e.change()
 		}
 	}
-	w.rail.with(func() {
-		for _, moved := range w.rail.movements {
-			if w.moneyOf(moved) == m {
-				sums[moved.wallet] -= moved.amount
-			}
+	for _, moved := range w.allMovements() {
+		if w.moneyOf(moved) == m {
+			sums[moved.wallet] -= moved.amount
 		}
-	})
+	}
 	maps.DeleteFunc(sums, func(_ string, sum cents) bool { return sum == 0 })
 	return sums
 }
@@ -80,6 +78,7 @@ func (w *world) judge() {
 	for _, p := range w.payments {
 		w.judgeOperations(p)
 	}
+	w.judgeScheme()
 	w.judgeEnding()
 	w.judgeAuthority()
 	w.judgeSuspense()

@@ -51,6 +51,7 @@ func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) 
 		}
 		w.open()
 		steps(w)
+		w.awaitScheme()
 		w.settle()
 		w.judge()
 		for _, p := range w.payments {

@@ -18,8 +18,9 @@ import (
 var (
 	firstPhones = map[string]string{
 		"ann": "27710000001", "bob": "27710000002", "shop": "27710000003", "cat": "27710000004", "wes": "254700000001", "zoe": "254700000002",
+		pia: "27730000001",
 	}
-	wallets = map[string]string{firstPhones["wes"]: "wes", firstPhones["zoe"]: "zoe"}
+	wallets = map[string]string{firstPhones["wes"]: "wes", firstPhones["zoe"]: "zoe", firstPhones[pia]: pia}
 )
 
 // The tenant's own accounts.
@@ -170,6 +171,7 @@ type world struct {
 	cores    map[string]*core // by tenant
 	further  *furtherSystems
 	rail     *provider
+	scheme   *scheme
 	urls     map[string]string // of the places
 	phones   map[string]string // the customers' present numbers
 	receiver *receiver
@@ -240,6 +242,7 @@ func newWorld(t *testing.T, settings step) *world {
 	w.rail.bank.books = settings.options["bank"]
 	w.rail.submits = settings.options["payouts"] == "submitted" || w.rail.isBank()
 	w.further = newFurtherSystems(t)
+	w.scheme = newScheme(t, settings)
 	if settings.options["partitions"] != "" {
 		w.hub.gossip = hubtest.FreeAddress(t)
 	}
@@ -291,6 +294,7 @@ func (w *world) flags() []string {
 	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": route}}
 	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
 	w.addCharges(tenants[green])
+	ofScheme := w.scheme.join(tenants[green])
 	text, err := json.Marshal([]object{tenants[green], tenants[blue]})
 	must(err)
 	flags := []string{
@@ -307,7 +311,7 @@ func (w *world) flags() []string {
 	if w.previousStore != "" {
 		flags = append(flags, "--operations.previousStore", w.previousStore)
 	}
-	return flags
+	return append(flags, ofScheme...)
 }
 
 func (w *world) newMoney(name, payer, payee string, amount cents) *money {
