@@ -71,7 +71,7 @@ func (s *scheme) join(tenant object) []string {
 	if s == nil {
 		return nil
 	}
-	tenant["scheme"], tenant["mojaloop"] = "mojaloop", object{"hub": s.url, "version": "1.1"}
+	tenant["scheme"], tenant["mojaloop"] = "mojaloop", object{"hub": s.url, "version": "1.1", "secret": incomingKey}
 	return []string{"--scheme-listen", s.listener}
 }
 
