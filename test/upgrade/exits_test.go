@@ -54,7 +54,8 @@ func TestStrandedMoneyOfTheReleaseHasAnExit(t *testing.T) {
 	h.useRail("done").lender = newLender(t, s.OpenedAt, s.Fineract)
 	h.startStranded()
 	h.raiseFormat()
-	h.kill() // A running hub learns of the format up to a second later.
+	// A running hub learns of the format up to a second later. A killed one would leave its reconciliation leased for a minute.
+	h.process.End(os.Interrupt)
 	h.startStranded()
 
 	for _, exit := range []struct {
