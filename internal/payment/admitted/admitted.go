@@ -26,6 +26,8 @@ type Operation struct {
 	// Quoted is the fee that the system has quoted for the debit.
 	Quoted money.Amount
 	Since  time.Time
+	// PaidAt is when the payer paid on a rail. It is zero for any other payer.
+	PaidAt time.Time
 	// Rejections counts how often the system has rejected this booking or release.
 	Rejections int
 	// Routes are those of the legs that the operation executes; see [Call].

@@ -205,7 +205,7 @@ func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
 	described := admitted.Operation{
 		Kind: ams.Operation(o.Kind), Reference: ams.Reference(o.Reference), Target: ams.Reference(o.Target),
 		Account: s.local(o.Account), Amount: leg.Amount, Quoted: leg.Quoted, Since: time.UnixMilli(o.Since).UTC(), Rejections: o.Rejections,
-		Routes: []string{leg.Route}, Restored: s.payment.Restore != nil,
+		Routes: []string{leg.Route}, Restored: s.payment.Restore != nil, PaidAt: payment.PaidAt(s.payment),
 	}
 	if o.Kind == payment.Transfer {
 		described.Transfer, described.Routes = s.transfer(described.Reference)
