@@ -78,6 +78,8 @@ type Options struct {
 	NeedsReceipt bool
 	// Disburses is [ams.Capabilities.Disburses].
 	Disburses bool
+	// Backdates dates the repayment of a rail's money on the day on which the borrower paid, if Fineract accepts that day.
+	Backdates bool
 }
 
 // New makes the account system. It sends nothing. The error says which option is missing.

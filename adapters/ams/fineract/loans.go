@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // The actions on loans, as Fineract's permissions name them.
@@ -209,25 +210,39 @@ func (c *core) repayable(ctx context.Context, l loan, account ams.Account, id st
 	})
 }
 
-// repay makes a repayment on the business date. Fineract stores the rejection of a later date under the key, so that date is read afresh.
+// repay makes a repayment on the day on which the borrower paid, or else on the business date. Fineract stores the rejection of a later
+// date under the key, so the business date is read afresh. The external id prevents a second repayment under another key.
 func (c *core) repay(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
 	today, err := c.refreshBusinessDate(ctx, loanTemplate(l.ID))
 	if err != nil {
 		return ams.NotSent[time.Time](err)
 	}
-	body := withProviderReceipt(loanBody(m, today, json.Number(m.Amount.Decimal())), m)
-	c.addPaymentDetails(ctx, body, m)
-	s, path := step{action: actionRepay, move: m}, l.transactions()+"?command=repayment"
-	outcome := c.loanCommand(ctx, l, s, path, body)
+	send := func(day time.Time, key string) ams.Outcome[time.Time] {
+		body := withProviderReceipt(loanBody(m, day, json.Number(m.Amount.Decimal())), m)
+		c.addPaymentDetails(ctx, body, m)
+		return c.loanCommand(ctx, l, step{action: actionRepay, role: key, move: m}, l.transactions()+"?command=repayment", body)
+	}
+	if paid, known := c.dayPaid(ctx); known && paid.Before(today) {
+		// A closed period, a holiday, a later disbursement and a later transaction each have their own code.
+		if outcome := send(paid, "backdated"); outcome.Kind() != ams.KindRejected {
+			return outcome
+		}
+	}
+	outcome := send(today, "")
 	if !m.Admitted || !onNonWorkingDay(outcome.Err()) {
 		return outcome
 	}
 	// Fineract replays that rejection for ever, so each further day has a key of its own.
-	s.role = today.Format(time.DateOnly)
-	if outcome = c.loanCommand(ctx, l, s, path, body); onNonWorkingDay(outcome.Err()) {
+	if outcome = send(today, today.Format(time.DateOnly)); onNonWorkingDay(outcome.Err()) {
 		return ams.NotSent[time.Time](ams.ErrNonWorkingDay)
 	}
 	return outcome
+}
+
+// dayPaid returns the day on which the borrower paid, if repayments are backdated.
+func (c *core) dayPaid(ctx context.Context) (day time.Time, known bool) {
+	op, _ := admitted.From(ctx)
+	return c.dayOf(op.PaidAt), c.options.Backdates && !op.PaidAt.IsZero()
 }
 
 // onNonWorkingDay reports whether an error is the rejection of a repayment for its date alone.

@@ -59,6 +59,27 @@ func (s *Server) Outstanding(tenant, number string) money.Amount {
 	return money.Amount{}
 }
 
+// RepaymentDates returns the dates of a loan's repayments that stand, in the order in which they were posted.
+func (s *Server) RepaymentDates(tenant, number string) (dates []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, l := range s.banks[tenant].loans {
+		for _, t := range l.transactions {
+			if l.number == number && t.kind == typeRepayment && t.reversedOn.IsZero() {
+				dates = append(dates, t.day.Format(time.DateOnly))
+			}
+		}
+	}
+	return dates
+}
+
+// disbursedAfter reports whether the loan's disbursement is dated after a day.
+func (l *loan) disbursedAfter(day time.Time) bool {
+	return slices.ContainsFunc(l.transactions, func(t *loanTransaction) bool {
+		return t.kind == typeDisbursement && t.reversedOn.IsZero() && t.day.After(day)
+	})
+}
+
 // onLoan serves a path that names a loan: by its id in the loans API, by its account number in the interoperation API.
 func onLoan(serve func(*call, *loan) answer) func(*call) answer {
 	return func(c *call) answer {
@@ -197,6 +218,8 @@ func (s *Server) repayLoan(c *call, l *loan) answer {
 		return failed(400, "error.msg.loan.must.be.active.fully.paid.or.overpaid", "The loan is not disbursed", "")
 	case c.bank.holidays[r.day.Format(time.DateOnly)]:
 		return failed(403, "error.msg.loan.application.repayment.date.on.holiday", "Repayment date cannot be on a holiday", "")
+	case l.disbursedAfter(r.day):
+		return failed(403, "error.msg.loan.transaction.cannot.be.before.disbursement.date", "The loan was disbursed later", "")
 	case c.bank.hasExternalID(r.external):
 		return failed(400, "validation.msg.loan.transaction.externalId.value.must.be.unique", "The external id is used", "externalId")
 	}
