@@ -159,6 +159,9 @@ func (a AccountSystem) validate(name string, reject func(format string, args ...
 	if a.Kind != "fineract" && a.DisburseLoans {
 		reject("with %s.disburseLoans, which only the kind fineract reads", name)
 	}
+	if a.Kind != "fineract" && a.BackdateRepayments {
+		reject("with %s.backdateRepayments, which only the kind fineract reads", name)
+	}
 	if a.Timeout != 0 && (a.Timeout < time.Millisecond || a.Kind == "" || a.Kind == "ledger") {
 		reject("with %s.timeout %s: it is a duration such as 20s, and not for a ledger", name, a.Timeout)
 	}

@@ -223,6 +223,8 @@ type AccountSystem struct {
 	ClearingAccounts map[string]int64 `koanf:"clearingAccounts" setting:"public"`
 	// DisburseLoans is for the kind fineract: an approved loan can be the payer of a payment, which then disburses it.
 	DisburseLoans bool `koanf:"disburseLoans"`
+	// BackdateRepayments is for the kind fineract: a loan's repayment gets the day on which the borrower paid, if Fineract accepts it.
+	BackdateRepayments bool `koanf:"backdateRepayments"`
 	// Timeout bounds one request to the kinds fineract, blnk and http; 8 s.
 	Timeout time.Duration `koanf:"timeout"`
 	// Precision is for the kind blnk: that of all its balances, such as 10000. 0 is each currency's minor unit.
