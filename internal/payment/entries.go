@@ -96,6 +96,8 @@ type LookedUpLeg struct {
 	Institution string       `json:"institution,omitempty"`
 	Markup      money.Amount `json:"markup,omitzero"`
 	Deferred    bool         `json:"deferred,omitempty"`
+	// CentsAccount gets a negative Markup that has rounded a loan's payout down. Its key is one that exports mask.
+	CentsAccount string `json:"centsAccountNumber,omitempty"`
 	// Submits is true if the payee's rail takes submissions.
 	Submits bool `json:"submits,omitempty"`
 	// Disbursement is as in [Leg].

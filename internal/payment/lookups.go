@@ -13,6 +13,8 @@ type Lookups struct {
 	ByParty []string `json:"byParty,omitempty"`
 	// Submitter is the rail that has found the payee, if it takes submissions.
 	Submitter string `json:"submitter,omitempty"`
+	// Rounded is true if the payee's markup is the cents of a loan's payout.
+	Rounded bool `json:"rounded,omitempty"`
 	// At is the time of the oldest result in use, in ms since the epoch. FlowWaited is true if the flow has stopped since, as for a review.
 	At         int64 `json:"at,omitempty"`
 	FlowWaited bool  `json:"flowWaited,omitempty"`

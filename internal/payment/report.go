@@ -96,7 +96,7 @@ func (p *Payment) applyLookup(found *Lookup) {
 		}
 	}
 	if payee, ok := found.Legs[PayeeLeg]; ok && !payee.Rejected {
-		p.Failure = cmp.Or(p.Failure, applyCost(p, payee.Cost), applyMarkup(p, payee.Markup))
+		p.Failure = cmp.Or(p.Failure, applyCost(p, payee.Cost), applyMarkup(p, payee.Markup, payee.CentsAccount))
 	}
 	if found.Partial {
 		return

@@ -37,10 +37,7 @@ type Executor struct {
 	CheckLedger func(ctx context.Context, at payment.Place) (liftedAt time.Time, err error)
 	// Journals keep the memos of adapters, which they write only after a failure.
 	Journals Journals
-	// Suspense returns a tenant's suspense account for a currency; empty if it has none.
-	Suspense func(tenant string, currency money.Currency) string
-	// Reserved reports whether an account has only money in suspense, so that no other payment may debit it. It may be nil.
-	Reserved func(tenant, account string) bool
+	OwnAccounts
 	// CallbackURL returns the address at which a rail reports news about an operation. owner is the key of the journal.
 	CallbackURL func(owner int64, p *payment.Payment, o *payment.Operation) string
 	// Screen is required for payments with screening hooks, or with a split at a further tenant.
@@ -59,6 +56,16 @@ type Executor struct {
 	// Clock ends a request at its deadline; nil is time.Now.
 	Clock func() time.Time
 	Log   *slog.Logger
+}
+
+// OwnAccounts finds the accounts that tenants keep for the hub.
+type OwnAccounts struct {
+	// Suspense returns a tenant's suspense account for a currency; empty if it has none.
+	Suspense func(tenant string, currency money.Currency) string
+	// Reserved reports whether an account has only money in suspense, so that no other payment may debit it. It may be nil.
+	Reserved func(tenant, account string) bool
+	// LoanCents returns the account that gets the cents of a loan's payout; empty if there is none. It may be nil.
+	LoanCents func(ctx context.Context, tenant string, currency money.Currency) (string, error)
 }
 
 // New returns an executor for payments between account systems. Its other fields add rails, hooks and limits.

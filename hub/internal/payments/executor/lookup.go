@@ -48,6 +48,9 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 		}
 	}
 	lookup.Atomic = lookup.Atomic && !hasDisbursement(p, lookup) && !concernsRepayment(p)
+	if err := roundDisbursement(ctx, d, lookup); err != nil {
+		return d.wait(nil, payment.PollBackoff(p.Draft.Since, d.Now), "the loan's payout cannot be rounded: "+err.Error()), nil
+	}
 	lookup.Identities = identities(ctx, d, lookup)
 	if silent >= 0 && (lookup.Rejection == nil || p.Restore != nil) {
 		if v, waits := awaitLookup(ctx, d, lookup, legs[silent], answers[silent]); waits {
