@@ -94,6 +94,7 @@ func checkFineract(ctx context.Context, n *node, t config.Tenant) ([]Finding, er
 		return nil, err
 	}
 	named := slices.Concat(slices.Collect(maps.Values(t.Fees.Accounts)), slices.Collect(maps.Values(t.SuspenseAccounts)))
+	named = slices.AppendSeq(named, maps.Values(t.LoanCentsAccounts))
 	var accounts []ams.Account
 	for _, account := range append(named, t.Hooks.Payer.FeeAccount) {
 		accounts = append(accounts, ams.Account(account))

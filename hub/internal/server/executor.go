@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
@@ -29,6 +30,7 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Screen = newScreener(h).Screen
 	e.Suspense = suspenseAccounts(h.Hub.Tenants)
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
+	e.LoanCents = loanCentsAccounts(h)
 	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
 	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds}
 	return e
@@ -41,6 +43,24 @@ func suspenseAccounts(tenants []config.Tenant) func(string, money.Currency) stri
 		accounts[t.ID] = t.SuspenseAccounts
 	}
 	return func(tenant string, currency money.Currency) string { return accounts[tenant][string(currency)] }
+}
+
+// loanCentsAccounts returns the lookup of a tenant's account for the cents of loans. It finds none until every node can read that leg.
+func loanCentsAccounts(h *Host) func(context.Context, string, money.Currency) (string, error) {
+	accounts := map[string]map[string]string{}
+	for _, t := range h.Hub.Tenants {
+		accounts[t.ID] = t.LoanCentsAccounts
+	}
+	return func(ctx context.Context, tenant string, currency money.Currency) (string, error) {
+		account := accounts[tenant][string(currency)]
+		if account == "" {
+			return "", nil
+		}
+		if raised, err := h.Client.WritesFormat(ctx, intake.CorrectionFormat); !raised {
+			return "", err
+		}
+		return account, nil
+	}
 }
 
 func newReturns(h *Host, box *inbox.Inbox) returns.Service {

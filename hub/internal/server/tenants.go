@@ -60,6 +60,11 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 				return nil, fmt.Errorf("tenant %q: suspenseAccounts: %w", t.ID, err)
 			}
 		}
+		for currency := range t.LoanCentsAccounts {
+			if _, err := money.ParseCurrency(currency); err != nil {
+				return nil, fmt.Errorf("tenant %q: loanCentsAccounts: %w", t.ID, err)
+			}
+		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)
 		list[i].Flows = withMobileFlows(list[i].Flows, t, dev)

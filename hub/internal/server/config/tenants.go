@@ -29,6 +29,8 @@ type Tenant struct {
 	Checks Checks `koanf:"checks" setting:"public"`
 	// SuspenseAccounts maps currencies to the accounts that get money which has arrived and cannot be credited, e.g. USD: suspense-usd.
 	SuspenseAccounts map[string]string `koanf:"suspenseAccounts" setting:"public"`
+	// LoanCentsAccounts maps currencies to the accounts that get the cents of a loan's payout on a rail that pays only whole units.
+	LoanCentsAccounts map[string]string `koanf:"loanCentsAccounts" setting:"public"`
 	// DefaultPayee is the tenant that is paid when a caller names no institution.
 	DefaultPayee string `koanf:"defaultPayee" setting:"public"`
 	// ConflictStatus is the HTTP status for an idempotency key reused with a different request: 409 (the default) or 400.
