@@ -31,10 +31,13 @@ type lender struct {
 
 const acmePaymentType = 2
 
-func withLender(t *testing.T, test func(l *lender)) {
+func withLender(t *testing.T, test func(l *lender)) { withLenderOf(t, setup{}, "", test) }
+
+// withLenderOf takes further keys of the tenant and of its account system, each with a leading comma.
+func withLenderOf(t *testing.T, s setup, system string, test func(l *lender)) {
 	hubtest.Test(t, func(t *testing.T) {
 		l := &lender{fineract: fineractdouble.New(fineractdouble.Options{Tenants: []string{"default"}, User: "u", Password: "p"})}
-		for _, id := range []string{"savings", "suspense"} {
+		for _, id := range []string{"savings", "suspense", "cents"} {
 			account := fineractdouble.Account{
 				Tenant: "default", ExternalID: id, Holder: "Holder", Opening: money.Amount{Currency: "USD"},
 				Aliases: []ams.PartyID{{Type: "ACCOUNT_ID", Identifier: id}},
@@ -44,8 +47,9 @@ func withLender(t *testing.T, test func(l *lender)) {
 			}
 		}
 		l.url = hubtest.NewServer(t, l).URL + fineractdouble.Root
-		l.hub = start(t, setup{tenant: fmt.Sprintf(`, suspenseAccounts: {USD: suspense}, accountSystem: {kind: fineract, url: %q, `+
-			`tenant: default, user: u, password: p, disburseLoans: true, paymentTypes: {default: 1, acme: 2, internal: 3}}`, l.url)})
+		s.tenant += fmt.Sprintf(`, suspenseAccounts: {USD: suspense}, accountSystem: {kind: fineract, url: %q, `+
+			`tenant: default, user: u, password: p, disburseLoans: true, paymentTypes: {default: 1, acme: 2, internal: 3}%s}`, l.url, system)
+		l.hub = start(t, s)
 		l.green, _ = v1Clients(l.hub)
 		test(l)
 	})
