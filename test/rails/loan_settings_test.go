@@ -18,7 +18,6 @@ func TestARepaymentGetsTheDayOnWhichItWasPaid(t *testing.T) {
 				l.pay(loan, accountParty("savings"), "98", "COMMITTED")
 				l.fineract.SetBusinessDate("default", day(0))
 				l.fineract.AddHoliday("default", day(-3))
-				l.losesResponses.Store(true)
 
 				var want []string
 				for i, c := range []struct{ paid, dated time.Time }{
@@ -27,6 +26,7 @@ func TestARepaymentGetsTheDayOnWhichItWasPaid(t *testing.T) {
 					{day(-6), day(0)},                  // before the disbursement
 					{day(2), day(0)},
 				} {
+					l.losesResponses.Store(i == 0)
 					payee := fmt.Sprintf(`"account":%q,"paidAt":%q`, loan, c.paid.Format(time.RFC3339))
 					l.await(l.accepted(l.report(fmt.Sprint("RCP", i), payee, "10")), "COMMITTED")
 					if !backdates {

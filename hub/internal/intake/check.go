@@ -82,8 +82,8 @@ func checkOnRail(ctx context.Context, on *places.Configured, t payment.Terms) er
 	defer cancel()
 	var rules rail.Rules
 	can, err := on.Capabilities(ctx)
-	if declarer, declares := on.Rail.(rail.RuleDeclarer); declares && err == nil {
-		rules, err = declarer.Rules(ctx)
+	if err == nil {
+		rules, err = on.Rules(ctx)
 	}
 	if err != nil {
 		return &UnavailableError{Cause: fmt.Errorf("the rules of the rail %s cannot be read", on.Place.Rail)}
