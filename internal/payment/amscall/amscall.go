@@ -48,6 +48,9 @@ var reasons = map[contract.Code]string{
 	contract.CodeUnknownTenant:     "no account system is configured for this tenant",
 }
 
+// LoanReversedBefore is the system code for a repayment that staff or another payment have reversed.
+const LoanReversedBefore = "loan.reversedBefore"
+
 // loanReasons are by system code.
 var loanReasons = map[string]string{
 	ams.LoanNotApproved: "the loan is not approved, or is already disbursed",
@@ -56,6 +59,7 @@ var loanReasons = map[string]string{
 	ams.LoanOtherAmount: "the amount, with the payer's fees, is not the loan's net amount, which the loan's balance shows",
 	ams.LoanNetUnknown:  "the loan's net amount is not its principal less the charges that the disbursement pays",
 	ams.LoanRepaid:      "the loan has a repayment or another transaction, which undoing its disbursement would reverse",
+	LoanReversedBefore:  "the repayment was reversed before. If staff did that, record it with --by-hand",
 }
 
 // Reason explains a rejection from its codes. A system's own text may have names, numbers and balances of its customers, and the
