@@ -167,7 +167,7 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	to.ID, to.Side, to.Amount = PayeeLeg, Credit, r.Amount
 	return Terms{
 		TransactionID: r.TransferID, Tenant: r.Tenant, PayeeTenant: r.Tenant, Payer: from.Party, Payee: to.Party, Amount: Wire(r.Amount),
-		RefundOf: p.Terms.TransactionID, Refund: &r, Legs: []Leg{from, to},
+		RefundOf: p.Terms.TransactionID, Refund: &r, Legs: []Leg{from, to}, Controls: Controls{Origin: OriginOf(p, drawn)},
 		Instruction: Instruction{Kind: kind, From: p.Terms.From, Description: p.Terms.Description},
 	}
 }

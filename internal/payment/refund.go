@@ -279,6 +279,9 @@ func RefundTerms(p *Payment, r Refund) Terms {
 	if !payer.OnRail() {
 		t.PayeeTenant = payer.Tenant
 	}
+	if r.ToSuspense {
+		t.Origin = p.Terms.Origin
+	}
 	// Hooks and fees expect the amount in the currency of the payer's leg.
 	if _, bought, exchanged := exchangeOf(p); exchanged && payee.Amount.Currency != r.Amount.Currency {
 		t.Amount = Wire(money.Amount{Minor: r.Parts[bought.ID], Currency: payee.Amount.Currency})

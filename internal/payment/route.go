@@ -26,6 +26,8 @@ type Controls struct {
 	Evidence Evidence `json:"evidence,omitzero"`
 	// AssignedReceipt is that of the payment whose money an assignment takes out of suspense.
 	AssignedReceipt contract.ProviderReceipt `json:"assignedReceipt,omitzero"`
+	// Origin is set in a draw on money that came from a rail or another place. It is the [Counterparty] of that money's first credit.
+	Origin string `json:"origin,omitempty"`
 	// PaidAt is the provider's time of the money in [Terms.Received], in ms since the epoch; 0 if its report had none.
 	PaidAt int64 `json:"paidAt,omitempty"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.

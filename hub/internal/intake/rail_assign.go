@@ -69,7 +69,7 @@ func (s *Service) AssignPart(ctx context.Context, a Assignment) (id string, stat
 	terms := payment.Terms{
 		TransactionID: id, Tenant: tenantID, PayeeTenant: tenantID, Payer: from.Party, Payee: to.Party, Amount: payment.Wire(held.Amount),
 		RefundOf: paymentID, Refund: &reserved, Legs: []payment.Leg{from, to},
-		Controls: payment.Controls{AssignedReceipt: payment.ProviderReceiptOf(book.Original)},
+		Controls: payment.Controls{AssignedReceipt: payment.ProviderReceiptOf(book.Original), Origin: payment.OriginOf(book.Original, &held)},
 		Instruction: payment.Instruction{
 			Kind: payment.KindAssignment, From: book.Original.Terms.From, Description: book.Original.Terms.Description, CreatedBy: auth.Origin(ctx),
 		},

@@ -32,6 +32,15 @@ func concernsRepayment(p *payment.Payment) bool {
 	return p.Terms.Refund != nil && slices.ContainsFunc(p.Legs, func(l payment.Leg) bool { return amscall.IsLoan(&l) })
 }
 
+// repaymentOrigin returns the counterparty of a draw that moves money to or from a loan, or "". Reversing a repayment also reverses its
+// entry on a clearing account. So every repayment of the same money, and the credit after each reversal, must use the same one.
+func repaymentOrigin(p *payment.Payment) string {
+	if concernsRepayment(p) || p.Leg(payment.PayerLeg).Role == payment.RoleByHand {
+		return p.Terms.Origin
+	}
+	return ""
+}
+
 // disburses reports whether the debit of a leg on an account is the disbursement of a loan. A refund or a reversal never is one.
 func (s systemPlace) disburses(l *payment.Leg, account string) bool {
 	t := s.payment.Terms

@@ -50,12 +50,7 @@ func (s systemPlace) call(ctx context.Context) (context.Context, context.CancelF
 
 // counterparty names the place of the payer or payee that is not at this account system.
 func (s systemPlace) counterparty() string {
-	for _, id := range []string{payment.PayeeLeg, payment.PayerLeg} {
-		if l := s.payment.Leg(id); l != nil && l.Place != s.at {
-			return cmp.Or(l.Rail, l.Tenant)
-		}
-	}
-	return admitted.Internal
+	return cmp.Or(repaymentOrigin(s.payment), payment.Counterparty(s.payment, s.at), admitted.Internal)
 }
 
 func (s systemPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
