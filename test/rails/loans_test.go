@@ -1,6 +1,7 @@
 package rails
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -70,7 +71,22 @@ func (l *lender) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // staff sends a command to Fineract.
 func (l *lender) staff(path, body string) {
 	l.t.Helper()
-	r, _ := http.NewRequest(http.MethodPost, l.url+path, strings.NewReader(body))
+	l.request(http.MethodPost, path, body)
+}
+
+// lastTransaction returns the id of a loan's latest transaction.
+func (l *lender) lastTransaction(loan int) string {
+	l.t.Helper()
+	var page struct{ Content []struct{ ID int } }
+	if err := json.Unmarshal(l.request(http.MethodGet, fmt.Sprintf("/loans/%d/transactions", loan), ""), &page); err != nil {
+		l.t.Fatal(err)
+	}
+	return fmt.Sprint(page.Content[len(page.Content)-1].ID)
+}
+
+func (l *lender) request(method, path, body string) []byte {
+	l.t.Helper()
+	r, _ := http.NewRequest(method, l.url+path, strings.NewReader(body))
 	r.SetBasicAuth("u", "p")
 	r.Header.Set("Fineract-Platform-TenantId", "default")
 	response, err := http.DefaultClient.Do(r)
@@ -78,9 +94,11 @@ func (l *lender) staff(path, body string) {
 		l.t.Fatal(err)
 	}
 	defer response.Body.Close()
-	if text, _ := io.ReadAll(response.Body); response.StatusCode != http.StatusOK {
+	text, _ := io.ReadAll(response.Body)
+	if response.StatusCode != http.StatusOK {
 		l.t.Fatalf("%s: %s", path, text)
 	}
+	return text
 }
 
 // approve returns the account of a new loan of 100.00, whose borrower gets 98.00. more has further members, with a leading comma.

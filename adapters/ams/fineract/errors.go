@@ -27,6 +27,12 @@ const codeMissing = "error.msg.interop.onhold.transfer.missing"
 // The misspelling is Fineract's.
 const codeTermDeposit = "error.msg.fixeddepositaccount.account.trasaction."
 
+// These codes for the reversal of a repayment come with 503 too: its loan is written off, or it has a chargeback.
+const (
+	codeWrittenOff    = "error.msg.loan.written.off.update.not.allowed"
+	codeNotAdjustable = "error.msg.loan.transaction.update.not.allowed"
+)
+
 // codeRepaymentDate begins the codes for a repayment that the calendar forbids.
 const codeRepaymentDate = "error.msg.loan.application.repayment.date.on."
 
@@ -64,6 +70,8 @@ var meanings = []struct {
 	{"validation.msg.savingsaccount.insufficient.balance", ams.CodeInsufficientFunds},
 	{"validation.msg.savingsaccount.not.in.active.state", ams.CodeAccountClosed},
 	{codeTermDeposit, ams.CodeUnsupported},
+	{codeWrittenOff, ams.CodeNotReversible},
+	{codeNotAdjustable, ams.CodeNotReversible},
 	{codeMissing, ams.CodeHoldNotFound},
 	{codeOnHold, ams.CodeReferenceConflict},
 	{codeCommitted, ams.CodeReferenceConflict},
@@ -123,7 +131,7 @@ func refusal(reply wire.Reply) (no ams.Rejection, definite bool) {
 	switch reply.Status {
 	case http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound:
 	case http.StatusServiceUnavailable:
-		if !has(reply, codeTermDeposit+"withdraw.notallowed", codeTermDeposit+"deposit.notallowed") {
+		if !has(reply, codeTermDeposit+"withdraw.notallowed", codeTermDeposit+"deposit.notallowed", codeWrittenOff, codeNotAdjustable) {
 			return no, false
 		}
 	default:

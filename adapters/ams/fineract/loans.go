@@ -62,6 +62,8 @@ type loanTransaction struct {
 	// An adjustment sets both of these, and the undoing of a disbursement only the date.
 	Adjusted   bool `json:"manuallyReversed"`
 	ReversedOn day  `json:"reversedOnDate"`
+	// ReversalID is set only by a reversal that takes money back.
+	ReversalID string `json:"reversalExternalId"`
 	Currency   struct {
 		Code string `json:"code"`
 	} `json:"currency"`
@@ -71,6 +73,9 @@ func (t loanTransaction) reversed() bool { return t.Adjusted || !t.ReversedOn.Is
 
 // shows reports whether the transaction proves a move.
 func (t loanTransaction) shows(m guard.Move) bool {
+	if takesBack(m) {
+		return t.ReversalID == reversalID(m.Reference)
+	}
 	switch m.Operation {
 	case ams.OperationRelease, ams.OperationReverse:
 		return t.reversed()
@@ -258,17 +263,6 @@ func (c *core) addPaymentDetails(ctx context.Context, body map[string]any, m gua
 	if paymentType := cmp.Or(c.route(ctx, m, m.Account).PaymentType, c.options.PaymentTypes[Default]); paymentType != 0 {
 		body["paymentTypeId"] = paymentType
 	}
-}
-
-// undoRepayment adjusts a repayment to nothing, which is how Fineract reverses one.
-func (c *core) undoRepayment(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
-	return then(c.transactionOf(ctx, l, m), func(r loanTransaction) ams.Outcome[time.Time] {
-		if r.ID == 0 {
-			return ams.Rejected[time.Time](ams.CodeOriginalNotFound, "account %q has no repayment %s", m.Account, externalID(m))
-		}
-		day := time.Date(r.Date[0], time.Month(r.Date[1]), r.Date[2], 0, 0, 0, 0, time.UTC)
-		return c.loanCommand(ctx, l, step{action: actionAdjust, move: m}, fmt.Sprint(l.transactions(), "/", r.ID), loanBody(m, day, "0"))
-	})
 }
 
 func loanBody(m guard.Move, day time.Time, amount json.Number) map[string]any {

@@ -42,7 +42,10 @@ func (c *core) Postings(ctx context.Context, from, to time.Time, visit func(ams.
 	if err := l.ofLoans(ctx, actionDisburse); err != nil {
 		return err
 	}
-	return l.ofLoans(ctx, actionRepay)
+	if err := l.ofLoans(ctx, actionRepay); err != nil {
+		return err
+	}
+	return l.ofLoanReversals(ctx)
 }
 
 // postingList is one run of Postings.
@@ -67,6 +70,7 @@ type sent struct {
 	Receipt    string        `json:"receiptNumber"`
 	Routing    string        `json:"routingCode"`
 	ExternalID string        `json:"externalId"`
+	ReversalID string        `json:"reversalExternalId"`
 	Reference  string        `json:"referenceNumber"`
 	Note       string        `json:"note"`
 	Debits     []journalLine `json:"debits"`
@@ -222,7 +226,8 @@ func (l postingList) visitTransaction(s savings, t transaction, note string, at 
 	return l.visit(p)
 }
 
-// ofLoans lists the disbursements or the repayments that have not been undone.
+// ofLoans lists the disbursements or the repayments that have not been undone. A repayment that another payment has taken back is
+// listed, because its reversal is too.
 func (l postingList) ofLoans(ctx context.Context, action string) error {
 	seen := map[string]bool{}
 	return l.posted(ctx, "LOAN", action, func(body sent) error {
@@ -238,7 +243,7 @@ func (l postingList) ofLoans(ctx context.Context, action string) error {
 		seen[body.ExternalID] = true
 		read := l.loanTransaction(ctx, loan{ID: a.LoanID}, body.ExternalID)
 		t, _ := read.Value()
-		if t.ID == 0 || t.reversed() {
+		if t.ID == 0 || t.reversed() && !t.takenBack() {
 			return read.Err()
 		}
 		amount, err := wire.Amount(t.Amount, t.Currency.Code)

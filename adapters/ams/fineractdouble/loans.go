@@ -17,6 +17,7 @@ type loan struct {
 	number, holder string
 	outstanding    money.Amount
 	transactions   []*loanTransaction
+	writtenOff     bool
 	// application is set for a loan that was opened through the API.
 	application
 }
@@ -37,6 +38,10 @@ type loanTransaction struct {
 	// reversedOn is zero while it stands. adjusted is true if it was reversed by itself, and not with the disbursement.
 	reversedOn time.Time
 	adjusted   bool
+	// reversalID is the external id that its adjustment was given.
+	reversalID string
+	// replays is the id of the transaction that it has replaced.
+	replays int64
 }
 
 // OpenLoan adds a loan with an account number to one of Options.Tenants.
@@ -144,6 +149,20 @@ func showLoanTransaction(c *call, l *loan) answer {
 	return answer{200, l.shownTransaction(t)}
 }
 
+func showLoanTransactionByID(c *call, l *loan) answer {
+	if t := l.byID(c.PathValue("transaction")); t != nil {
+		return answer{200, l.shownTransaction(t)}
+	}
+	return noRepayment()
+}
+
+func (l *loan) byID(id string) *loanTransaction {
+	if at := slices.IndexFunc(l.transactions, func(t *loanTransaction) bool { return strconv.FormatInt(t.id, 10) == id }); at >= 0 {
+		return l.transactions[at]
+	}
+	return nil
+}
+
 // listLoanTransactions lists a page of all transactions by id, also those that were undone with a disbursement.
 func listLoanTransactions(c *call, l *loan) answer {
 	size := number(c.URL.Query(), "size", 50)
@@ -163,6 +182,12 @@ func (l *loan) shownTransaction(t *loanTransaction) map[string]any {
 	if l.principal.IsPositive() {
 		shown["netDisbursalAmount"] = decimal(l.net())
 	}
+	if t.replays != 0 {
+		shown["transactionRelations"] = []any{map[string]any{"toLoanTransaction": t.replays, "relationType": "REPLAYED"}}
+	}
+	if t.reversalID != "" {
+		shown["reversalExternalId"] = t.reversalID
+	}
 	if !t.reversedOn.IsZero() {
 		shown["reversedOnDate"] = date(t.reversedOn)
 	}
@@ -180,7 +205,7 @@ func (s *Server) loanTransaction(c *call, l *loan, dateField string, least int64
 	var day, format string
 	if no := c.fields(map[string]any{
 		"transactionAmount": &amount, dateField: &day, "locale": nil, "dateFormat": &format, "paymentTypeId": &r.paymentType,
-		"externalId": &r.external, "note": nil, "checkNumber": nil,
+		"externalId": &r.external, "note": nil, "checkNumber": nil, "reversalExternalId": &r.reversalID,
 	}); no != nil {
 		return r, no
 	}
@@ -203,10 +228,14 @@ func (l *loan) processed(resource int64) answer {
 }
 
 func (s *Server) commandLoan(c *call, l *loan) answer {
-	if c.URL.Query().Get("command") != "repayment" {
-		return failed(400, "error.msg.unrecognized.command", "The command is not supported", "command")
+	switch c.URL.Query().Get("command") {
+	case "repayment":
+		return s.repayLoan(c, l)
+	case "writeoff":
+		l.writtenOff, l.outstanding.Minor = true, 0
+		return l.processed(l.id)
 	}
-	return s.repayLoan(c, l)
+	return failed(400, "error.msg.unrecognized.command", "The command is not supported", "command")
 }
 
 func (s *Server) repayLoan(c *call, l *loan) answer {
@@ -214,7 +243,7 @@ func (s *Server) repayLoan(c *call, l *loan) answer {
 	switch {
 	case no != nil:
 		return *no
-	case l.awaits != "":
+	case l.awaits != "", l.writtenOff:
 		return failed(400, "error.msg.loan.must.be.active.fully.paid.or.overpaid", "The loan is not disbursed", "")
 	case c.bank.holidays[r.day.Format(time.DateOnly)]:
 		return failed(403, "error.msg.loan.application.repayment.date.on.holiday", "Repayment date cannot be on a holiday", "")
@@ -231,21 +260,38 @@ func (s *Server) repayLoan(c *call, l *loan) answer {
 // adjustRepayment reverses a repayment, and makes another one in its place unless the amount is zero.
 func (s *Server) adjustRepayment(c *call, l *loan) answer {
 	instead, no := s.loanTransaction(c, l, "transactionDate", 0)
-	at := slices.IndexFunc(l.transactions, func(t *loanTransaction) bool {
-		return strconv.FormatInt(t.id, 10) == c.PathValue("transaction")
-	})
+	t := l.byID(c.PathValue("transaction"))
 	switch {
 	case no != nil:
 		return *no
-	case at < 0:
+	case t == nil:
 		return noRepayment()
-	case !l.transactions[at].reversedOn.IsZero():
-		return failed(403, "error.msg.loan.transaction.update.not.allowed", "The transaction is reversed", "")
+	case l.writtenOff:
+		return failed(503, "error.msg.loan.written.off.update.not.allowed", "The loan is written off", "")
+	case !t.reversedOn.IsZero():
+		return failed(403, "error.msg.loan.transaction.adjustment.is.only.allowed.to.repayment.or.waiver", "The transaction is reversed", "")
 	}
-	l.transactions[at].reversedOn, l.transactions[at].adjusted = s.today(c.bank), true
-	l.outstanding.Minor += l.transactions[at].amount.Minor - instead.amount.Minor
+	t.reversedOn, t.adjusted, t.reversalID = s.today(c.bank), true, instead.reversalID
+	l.outstanding.Minor += t.amount.Minor - instead.amount.Minor
+	s.replayAfter(c.bank, l, t)
 	if instead.amount.Minor > 0 {
+		instead.reversalID = ""
 		l.transactions = append(l.transactions, &instead)
 	}
-	return l.processed(l.transactions[at].id)
+	return l.processed(t.id)
+}
+
+// replayAfter posts the later repayments again, as Fineract does when their shares of interest change. Each new transaction takes the
+// external id of the old one.
+func (s *Server) replayAfter(b *bank, l *loan, reversed *loanTransaction) {
+	for _, t := range slices.Clone(l.transactions) {
+		if t.kind != typeRepayment || t.id < reversed.id || !t.reversedOn.IsZero() {
+			continue
+		}
+		replayed := *t
+		b.sequence++
+		replayed.id, replayed.replays = b.sequence, t.id
+		t.external, t.reversedOn = "", s.today(b)
+		l.transactions = append(l.transactions, &replayed)
+	}
 }

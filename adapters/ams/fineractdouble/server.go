@@ -133,6 +133,7 @@ func (s *Server) routes() {
 		"GET " + Root + "/audits":                                             listAudits,
 		"GET " + Root + "/loans":                                              s.listLoans,
 		"GET " + Root + "/loans/{id}/transactions/external-id/{external}":     onLoan(showLoanTransaction),
+		"GET " + Root + "/loans/{id}/transactions/{transaction}":              onLoan(showLoanTransactionByID),
 		"GET " + Root + "/loans/{id}/transactions":                            onLoan(listLoanTransactions),
 		"GET " + Root + "/loans/{id}":                                         onLoan(showLoan),
 		"GET " + Root + "/clients/{id}":                                       s.showClient,
