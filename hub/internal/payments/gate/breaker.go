@@ -42,7 +42,7 @@ type state int
 const (
 	closed   state = iota // calls pass, and failures are counted
 	open                  // only trials pass
-	halfOpen              // reads work, so calls pass; a success closes it, and one failure opens it again
+	halfOpen              // reads work, so calls pass, unrepeatable ones as trials; a success closes it, and one failure opens it again
 )
 
 // breaker is the circuit breaker of one scope.
@@ -62,11 +62,14 @@ type breaker struct {
 	from   money.Amount
 	// othersWork is true once a send of another kind has succeeded during the failures of a kind.
 	othersWork bool
+	// cautious is true once an unrepeatable call has failed. Only a probe then makes the breaker half-open, its rests are longer, and
+	// only a send that gets a response closes it.
+	cautious bool
 }
 
 // stateAt applies the TTL. A place has none before it is half-open: its probes decide, and a quiet one must be able to go down.
 func (b *breaker) stateAt(now time.Time) state {
-	expires := b.level != wholePlace || b.state == halfOpen
+	expires := b.level != wholePlace || b.state == halfOpen && !b.cautious
 	if expires && now.Sub(b.failedAt) >= policies[b.level].ttl {
 		*b = breaker{level: b.level, failedAt: b.failedAt, from: b.from}
 	}
@@ -89,7 +92,11 @@ func (b *breaker) fail(now time.Time) {
 	if before == closed {
 		b.openedAt = now
 	}
-	b.rest = min(max(2*b.rest, time.Second), maxRest)
+	shortest, longest := time.Second, maxRest
+	if b.cautious {
+		shortest, longest = policies[b.level].trialEvery, rareTrialEvery
+	}
+	b.rest = min(max(2*b.rest, shortest), longest)
 	b.state, b.restUntil, b.triedAt, b.invitedAt = open, now.Add(b.rest), now, now
 }
 

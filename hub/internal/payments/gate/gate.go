@@ -46,6 +46,8 @@ type Call struct {
 	Payout bool
 	// AccountLookup is true for the lookup of a leg at an account system.
 	AccountLookup bool
+	// Unrepeatable is true for a credit that can be neither queried nor repeated, so that each failure needs an operator.
+	Unrepeatable bool
 }
 
 func (c Call) isQuery() bool { return c.Effect == Read && c.Kind != lookups }

@@ -41,9 +41,14 @@ func (h *health) breaker(l level, kind string) *breaker {
 	return h.narrow[s]
 }
 
-// opposing returns the open breakers that cover a call, the widest first. Only that of the place holds back more than unsent operations.
+// onProbation reports whether a call is unrepeatable, and its place has not proved that it works again.
+func (h *health) onProbation(call Call, now time.Time) bool {
+	return call.Unrepeatable && h.place.stateAt(now) != closed
+}
+
+// opposing returns the breakers that hold a call back, the widest first. Only that of the place holds back more than unsent operations.
 func (h *health) opposing(call Call, now time.Time) (found []*breaker) {
-	if h.place.state == open && !h.exempts(call) {
+	if h.place.state == open && !h.exempts(call) || h.onProbation(call, now) {
 		found = append(found, &h.place)
 	}
 	for _, l := range []level{oneKind, shortage} {
@@ -74,8 +79,11 @@ func (h *health) trialInterval(b *breaker, call Call) time.Duration {
 	return rareTrialEvery
 }
 
-// trialIsDue reports whether an open breaker lets a call through.
+// trialIsDue reports whether an opposing breaker lets a call through.
 func (h *health) trialIsDue(b *breaker, call Call, now time.Time) bool {
+	if call.Unrepeatable {
+		return b.state == halfOpen && now.Sub(b.triedAt) >= b.rest
+	}
 	if call.Effect != Begin {
 		return now.Sub(h.probedAt) >= probeEvery
 	}
@@ -95,7 +103,7 @@ func (h *health) obstacle(call Call, now time.Time) *Wait {
 // noteTrial presumes that a trial fails, so that no further ones follow while it hangs.
 func (h *health) noteTrial(call Call, now time.Time) {
 	for _, b := range h.opposing(call, now) {
-		if call.Effect == Begin {
+		if call.Effect == Begin || call.Unrepeatable {
 			b.triedAt = now
 		} else {
 			h.probedAt = now
@@ -148,8 +156,9 @@ func (h *health) fail(call Call, response Response, reason string, now time.Time
 	if !call.isQuery() {
 		h.failing[call.Kind] = true
 	}
+	h.place.cautious = h.place.cautious || call.Unrepeatable
 	switch {
-	case response == Unavailable:
+	case response == Unavailable, call.Unrepeatable:
 		h.place.fail(now)
 	case slices.Contains(h.suspects, call.Payment):
 		h.place.failedAt = now
@@ -166,7 +175,11 @@ func (g *Gate) observe(call Call, response Response, reason string) {
 	wasDown := h.place.state == open
 	switch response {
 	case Responded:
-		if !wasDown || !h.exempts(call) { // Only the paced probes may end an outage.
+		switch {
+		case wasDown && h.exempts(call): // Only the paced probes may end an outage.
+		case wasDown && h.place.cautious && call.AccountLookup: // An adapter may respond to a lookup without its system.
+			delete(h.failing, lookups)
+		default:
 			h.succeed(call, now)
 		}
 	case NoEvidence:

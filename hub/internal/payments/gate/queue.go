@@ -67,6 +67,9 @@ func (g *Gate) hasRoom(l *lane, call Call) bool {
 	if call.Batch && g.claims.cover(call, now) {
 		return false
 	}
+	if l.running > 0 && g.health.onProbation(call, now) { // The last trial has not ended.
+		return false
+	}
 	free := l.window - l.running
 	switch {
 	case free <= 0:
