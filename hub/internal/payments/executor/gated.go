@@ -56,6 +56,7 @@ func (g gated) sending(o *payment.Operation) gate.Call {
 	call.Invited = first && o.ParkedAt != 0
 	call.Payout = o.Kind == payment.Payout
 	call.NoLinger = first && g.at.OnRail()
+	call.Unrepeatable = g.creditOnly()
 	if g.writesSerially() {
 		return call.OnAccounts(accountsOf(d.payment, o)...)
 	}
