@@ -25,6 +25,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/platform/oauth"
 )
 
@@ -43,6 +44,8 @@ type Options struct {
 	DebitHolds bool
 	// SendInstruction adds the parties and the description to each write. The adapter must ignore them when it compares two bodies.
 	SendInstruction bool
+	// SendCustomData adds the caller's customData to each validation and credit. It is no part of a comparison of two bodies either.
+	SendCustomData bool
 	// Validate has POST /validations check each credit beforehand, with its amount and its payer.
 	Validate bool
 	// NeedsReceipt is [ams.Capabilities.NeedsReceipt].
@@ -106,7 +109,7 @@ func (c *core) Can() ams.Capabilities {
 func (c *core) call(ctx context.Context, method, path string, body any) (response, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	header := receiptHeader(ctx)
+	header := paymentHeader(ctx)
 	token, err := c.bearer(ctx)
 	if err != nil {
 		return response{}, wire.NotSent{Cause: fmt.Errorf("get an OAuth2 token: %w", err)}
@@ -127,9 +130,13 @@ func (c *core) call(ctx context.Context, method, path string, body any) (respons
 	return response{Reply: reply, request: method + " /" + route}, err
 }
 
-// receiptHeader has the provider's receipt of a credit. It is outside the body, which adapters compare when a reference is repeated.
-func receiptHeader(ctx context.Context) http.Header {
+// paymentHeader has the payment's id, and the provider's receipt of a credit. They are outside the body, which adapters compare when a
+// reference is repeated.
+func paymentHeader(ctx context.Context) http.Header {
 	header, receipt := http.Header{}, ams.ProviderReceiptOf(ctx)
+	if id := admitted.PaymentOf(ctx).TransactionID; id != "" {
+		header.Set("Payhub-Transaction-Id", url.PathEscape(id))
+	}
 	if receipt.Rail != "" {
 		header.Set("Payhub-Rail", url.PathEscape(receipt.Rail))
 	}
@@ -137,6 +144,19 @@ func receiptHeader(ctx context.Context) http.Header {
 		header.Set("Payhub-Receipt", url.PathEscape(receipt.Number))
 	}
 	return header
+}
+
+// customData returns the caller's data, if the tenant has opted in. No request may go out without it, because it can name the loan.
+func (c *core) customData(ctx context.Context) (json.RawMessage, error) {
+	read := admitted.PaymentOf(ctx).CustomData
+	if !c.SendCustomData || read == nil {
+		return nil, nil
+	}
+	data, err := read(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the caller's customData: %w", err)
+	}
+	return data, nil
 }
 
 // bearer returns a valid token, or nil without OAuth.

@@ -17,6 +17,8 @@ info:
     `/accounts/{account}` without balances, and credits to `/postings`. payhub sends each credit once, and an operator settles an
     unknown outcome.
 
+    Each request that belongs to a payment has its id in the header `Payhub-Transaction-Id`, percent-encoded.
+
     Amounts are decimal strings in major units. Trailing zeros do not matter. Ignore unknown fields in requests.
 security: [{}, {oauth2: []}]
 paths:
@@ -24,6 +26,7 @@ paths:
     get:
       operationId: health
       summary: Check that the core can be read
+      description: Call the core. After an outage, payhub risks a credit of a credit-only system only once this check passes.
       responses:
         "200": {description: Healthy. The body is ignored.}
         default: {description: Not healthy.}
@@ -112,6 +115,7 @@ paths:
                 amount: {$ref: "#/components/schemas/Amount"}
                 currency: {$ref: "#/components/schemas/Currency"}
                 instruction: {$ref: "#/components/schemas/Instruction"}
+                customData: {$ref: "#/components/schemas/CustomData"}
       responses:
         "200": {$ref: "#/components/responses/Account"}
         "422":
@@ -237,6 +241,11 @@ components:
         original: {type: string, description: "The reference of the operation that this posting undoes, for information."}
         retryable: {type: boolean, description: Do not store a rejection. payhub sends the reference again until it is accepted.}
         instruction: {$ref: "#/components/schemas/Instruction"}
+        customData: {$ref: "#/components/schemas/CustomData"}
+    CustomData:
+      type: array
+      description: The caller's own data. A credit has it with sendCustomData. Ignore it when you compare the bodies of a reference.
+      items: {type: object, required: [key], properties: {key: {type: string}, value: {description: Any JSON value.}}}
     Instruction:
       type: object
       description: Who pays whom, and why. It is sent with sendInstruction. Ignore it when you compare the bodies of a reference.

@@ -37,6 +37,7 @@ type request struct {
 	Retryable bool           `json:"retryable,omitempty"`
 
 	Instruction contract.Instruction `json:"instruction,omitzero"`
+	CustomData  json.RawMessage      `json:"customData,omitempty"`
 }
 
 // receipt describes an executed operation.
@@ -91,6 +92,12 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	path, body := c.route(m)
 	if c.SendInstruction {
 		body.Instruction = ams.InstructionOf(ctx)
+	}
+	if m.Operation == ams.OperationCredit {
+		var err error
+		if body.CustomData, err = c.customData(ctx); err != nil {
+			return ams.NotSent[time.Time](err)
+		}
 	}
 	r, err := c.call(ctx, http.MethodPost, path, body)
 	switch {

@@ -2,6 +2,7 @@ package http
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 
@@ -17,6 +18,7 @@ type validation struct {
 	Amount      string               `json:"amount"`
 	Currency    money.Currency       `json:"currency"`
 	Instruction contract.Instruction `json:"instruction,omitzero"`
+	CustomData  json.RawMessage      `json:"customData,omitempty"`
 }
 
 // invalid are the only codes that reject a validation.
@@ -32,6 +34,10 @@ func (c *core) PartyFor(ctx context.Context, r ams.ValidateRequest) ams.Outcome[
 		return c.Party(ctx, r.Account)
 	}
 	body := validation{Account: r.Account, Amount: r.Amount.Decimal(), Currency: r.Amount.Currency, Instruction: ams.InstructionOf(ctx)}
+	var err error
+	if body.CustomData, err = c.customData(ctx); err != nil {
+		return ams.NotSent[ams.Party](err)
+	}
 	response, err := c.call(ctx, http.MethodPost, "/validations", body)
 	if err != nil {
 		return ams.NotSent[ams.Party](err)

@@ -7,10 +7,13 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/google/uuid"
+
 	"github.com/payhub/payhub/adapters/ams"
 	amshttp "github.com/payhub/payhub/adapters/ams/http"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 var sampleInstruction = contract.Instruction{
@@ -44,6 +47,9 @@ func CreditChecks(account string, validates bool) []Check {
 			}),
 		check("a credit with a receipt is confirmed", "repeat the reference, account, amount and currency in the response of POST /postings",
 			func(ctx context.Context, system ams.System, r ams.ValidateRequest) error {
+				if err := system.Validate(ctx, r).Err(); err != nil { // A system may take only a credit that it has validated.
+					return err
+				}
 				name := "KIT" + rand.Text()[:7]
 				ctx = ams.WithProviderReceipt(ctx, contract.ProviderReceipt{Rail: "kit", Number: name})
 				return system.Credit(ctx, ams.CreditRequest{Reference: ams.Reference(name + ":credit"), Account: r.Account, Amount: r.Amount}).Err()
@@ -64,6 +70,7 @@ func runOnAccount(t Target, account string, validates bool, steps func(context.C
 		return err
 	}
 	ctx := ams.WithInstruction(context.Background(), sampleInstruction)
+	ctx = admitted.WithPayment(ctx, admitted.Payment{TransactionID: uuid.NewString()})
 	found := system.LookupParty(ctx, ams.PartyID{Type: "ACCOUNT_ID", Identifier: account})
 	party, ok := found.Value()
 	if !ok {
