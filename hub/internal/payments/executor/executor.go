@@ -73,9 +73,10 @@ func New(systems func(tenant string) (ams.System, bool), journals Journals, safe
 	return &Executor{Systems: systems, Journals: journals, safeguards: safeguards}
 }
 
-// Journals appends to journals; *sdk.Client is one.
+// Journals appends to journals, and reads the instances that own them; *sdk.Client is one.
 type Journals interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
+	LookupInstance(ctx context.Context, key int64) (sdk.InstanceView, error)
 }
 
 // Journal is the journal that a job carries.

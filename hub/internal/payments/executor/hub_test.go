@@ -115,6 +115,10 @@ var errNoNotes = errors.New("a payment with legs used a note")
 
 func (noNotes) Once(context.Context, string, []byte) ([]byte, bool, error) { panic(errNoNotes) }
 func (noNotes) Read(context.Context, string) ([]byte, error)               { panic(errNoNotes) }
+func (noNotes) LookupInstance(context.Context, int64) (sdk.InstanceView, error) {
+	return sdk.InstanceView{}, sdk.ErrNotFound
+}
+
 func (noNotes) AppendJournal(context.Context, sdk.Append) ([]byte, bool, error) {
 	panic(errNoNotes)
 }
