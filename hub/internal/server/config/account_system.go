@@ -148,6 +148,9 @@ func (a AccountSystem) validate(name string, reject func(format string, args ...
 	if a.Kind != "http" && (a.CreditOnly || a.Validate || len(a.Attributes) > 0) {
 		reject("with %s.creditOnly, validate or attributes, which only the kind http reads", name)
 	}
+	if a.Kind != "http" && a.SendCustomData {
+		reject("with %s.sendCustomData, which only the kind http reads", name)
+	}
 	if a.RequireReceipt && a.Kind != "http" && a.Kind != "fineract" {
 		reject("with %s.requireReceipt, which only the kinds http and fineract read", name)
 	}

@@ -244,6 +244,8 @@ type AccountSystem struct {
 	Holds string `koanf:"holds" setting:"public"`
 	// SendInstruction is for the kind http: each write also has the payment's parties and description.
 	SendInstruction bool `koanf:"sendInstruction"`
+	// SendCustomData is for the kind http: each validation and credit also has the customData of the tenant's own caller.
+	SendCustomData bool `koanf:"sendCustomData"`
 	// CreditOnly is for the kind http: the system takes only credits, has no status query, and may post a repeated request again.
 	// Each credit is sent once, and an operator settles a lost response.
 	CreditOnly bool `koanf:"creditOnly"`
