@@ -8,6 +8,8 @@ info:
 
     Only a response with the status 200 and a listed state says anything about an operation. After any other response, and
     after none, the outcome is unknown and payhub queries it. Both sides ignore members that they do not know.
+
+    An error response may have the body `{"reason": "…"}` with the provider's own words, which callers and operators read.
 paths:
   /capabilities:
     get:
@@ -278,6 +280,33 @@ paths:
         "401": {description: "The key is not one of the rail's incomingKeys, or there is no such rail."}
         "409": {description: "The providerReference was reported before with another amount, or by another rail with other parties."}
         default: {description: Repeat the request.}
+  /rails/validations/{tenant}/{rail}:
+    description: payhub serves this path, and the adapter calls it.
+    servers: [{url: "https://hub.bank.example"}]
+    post:
+      operationId: validateIncoming
+      summary: Check an account before the provider takes the customer's money
+      description: It stores nothing.
+      security: [{incomingKey: []}]
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Validation"}
+            example: {providerReference: RKTQDM7W6S, account: green-1, amount: {currency: USD}}
+      responses:
+        "200":
+          description: The account was checked.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ValidationResult"}
+              example: {valid: true, name: Amina Otieno}
+        "400": {description: The request is invalid.}
+        "401": {description: "The key is not one of the rail's incomingKeys, or there is no such rail."}
+        default: {description: It is not known whether the account can be credited.}
   /rails/results/{tenant}/{rail}:
     description: payhub serves this path, and the adapter calls it.
     servers: [{url: "https://hub.bank.example"}]
@@ -618,6 +647,28 @@ components:
         state: {type: string, enum: [done, rejected]}
         name: {type: string}
         code: {type: string, default: PARTY_NOT_FOUND}
+        reason: {type: string}
+    Validation:
+      type: object
+      required: [account]
+      properties:
+        providerReference: {type: string, maxLength: 128, description: "That of the later report, so that both have one transaction id."}
+        payer: {$ref: "#/components/schemas/Party"}
+        payerName: {type: string}
+        account: {type: string, maxLength: 128, description: What the customer typed.}
+        amount:
+          type: object
+          required: [currency]
+          properties:
+            amount: {type: string, description: "Without it, the account is only looked up."}
+            currency: {type: string}
+    ValidationResult:
+      type: object
+      required: [valid]
+      properties:
+        valid: {type: boolean}
+        name: {type: string, description: "The holder of a valid account, if the account system has a name."}
+        code: {type: string, description: "Why it is not valid, such as ACCOUNT_NOT_FOUND, PARTY_NOT_FOUND or LIMIT_EXCEEDED."}
         reason: {type: string}
     Incoming:
       type: object

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/connectors/rail"
+	railhttp "github.com/payhub/payhub/connectors/rail/http"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 )
@@ -55,6 +56,8 @@ const (
 	IncomingPath = "/rails/incoming/"
 	// ResultsPath is where it takes the results that an HTTP adapter pushes.
 	ResultsPath = "/rails/results/"
+	// validationsPath is where it accepts every payment that an HTTP adapter validates.
+	validationsPath = "/rails/validations/"
 )
 
 // ServeHTTP implements http.Handler.
@@ -73,6 +76,10 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if strings.HasPrefix(r.URL.Path, ResultsPath) {
 		h.takePush(w, r, body)
+		return
+	}
+	if strings.HasPrefix(r.URL.Path, validationsPath) {
+		takeValidation(w, r, body)
 		return
 	}
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, callbackPath), "/")
@@ -103,6 +110,18 @@ func (h *Hub) takeReport(w http.ResponseWriter, r *http.Request, body []byte) {
 		return
 	}
 	_, _ = io.WriteString(w, `{"transactionId":"00000000-0000-0000-0000-000000000000"}`) // the caller is gone if this fails
+}
+
+func takeValidation(w http.ResponseWriter, r *http.Request, body []byte) {
+	if !strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") {
+		w.WriteHeader(http.StatusUnauthorized)
+		return
+	}
+	if _, err := railhttp.ReadValidation(body); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	_, _ = io.WriteString(w, `{"valid":true,"name":"Test Customer"}`) // the caller is gone if this fails
 }
 
 // newInbox returns the callback address of a new operation.

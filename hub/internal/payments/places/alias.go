@@ -82,7 +82,10 @@ func (c Collections) match(view sdk.InstanceView, at payment.Place, in rail.Inco
 		return collection{}
 	}
 	for _, o := range p.Operations {
-		if o.Kind != payment.Collect || p.Leg(o.Leg).Amount != in.Amount {
+		if o.Kind != payment.Collect {
+			continue
+		}
+		if in.Amount.IsPositive() && p.Leg(o.Leg).Amount != in.Amount { // Only a validation can lack an amount.
 			continue
 		}
 		renamed := p.PlaceOf(o).Tenant == at.Tenant && o.ProviderReference == in.ProviderReference

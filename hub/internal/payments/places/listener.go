@@ -22,9 +22,9 @@ const EventsPath = "/rails/events/"
 
 // Intake starts incoming payments.
 type Intake struct {
-	// Receive stores a payment once. Accepts reports whether its account can be credited, and true if that is not known.
-	Receive func(ctx context.Context, on *Configured, in rail.Incoming) error
-	Accepts func(ctx context.Context, on *Configured, in rail.Incoming) bool
+	// Receive stores a payment once.
+	Receive   func(ctx context.Context, on *Configured, in rail.Incoming) error
+	Validator Validator
 	// URL is the hub's public address; empty if it has none.
 	URL string
 }
@@ -36,6 +36,18 @@ func (c *Configured) HasKey(key string) bool {
 		want := sha256.Sum256([]byte(own))
 		return subtle.ConstantTimeCompare(given[:], want[:]) == 1
 	})
+}
+
+// authenticate returns the rail that a request's path names. Without one of its keys, it rejects the request and returns nil.
+func (s Set) authenticate(w http.ResponseWriter, r *http.Request) *Configured {
+	on := s.Find(r.PathValue("tenant"), r.PathValue("rail"))
+	scheme, key, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	if on == nil || !strings.EqualFold(scheme, "Bearer") || !on.HasKey(key) {
+		w.Header().Set("WWW-Authenticate", `Bearer realm="payhub"`)
+		httpguard.Reject(w, http.StatusUnauthorized, "this needs one of the rail's incomingKeys as a bearer token")
+		return nil
+	}
+	return on
 }
 
 // Listen connects the rails that have keys and a handler of their own, and adds their route to a mux.
@@ -85,8 +97,10 @@ func (h hub) URL() string {
 	return strings.TrimSuffix(h.intake.URL, "/") + EventsPath + url.PathEscape(h.on.Keys[0])
 }
 
+// Accepts reports true if the account cannot be checked, because suspense takes money that turns out to have none.
 func (h hub) Accepts(ctx context.Context, in rail.Incoming) bool {
-	return h.intake.Accepts(ctx, h.on, in)
+	result, err := h.intake.Validator.Validate(ctx, h.on, in)
+	return err != nil || result.Valid
 }
 
 func (h hub) Receive(ctx context.Context, in rail.Incoming) error {

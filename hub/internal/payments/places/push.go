@@ -12,7 +12,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
 	railhttp "github.com/payhub/payhub/connectors/rail/http"
@@ -33,11 +32,8 @@ const MessagePush = "rail.result"
 type pushes struct{ Callbacks }
 
 func (c pushes) serve(w http.ResponseWriter, r *http.Request) {
-	on := c.Rails.Find(r.PathValue("tenant"), r.PathValue("rail"))
-	scheme, key, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	if on == nil || !strings.EqualFold(scheme, "Bearer") || !on.HasKey(key) {
-		w.Header().Set("WWW-Authenticate", `Bearer realm="payhub"`)
-		httpguard.Reject(w, http.StatusUnauthorized, "this needs one of the rail's incomingKeys as a bearer token")
+	on := c.Rails.authenticate(w, r)
+	if on == nil {
 		return
 	}
 	body, unread := io.ReadAll(http.MaxBytesReader(w, r.Body, maxCallbackBytes))
