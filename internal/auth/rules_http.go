@@ -19,6 +19,7 @@ var HTTPRules = map[string]Rule{
 	"PUT /rails/callbacks/probe/{kind}":                          public,
 	"/rails/events/{key}/{path...}":                              public,
 	"POST /rails/results/{tenant}/{rail}":                        public,
+	"POST /rails/validations/{tenant}/{rail}":                    public,
 	"POST /rails/incoming/{tenant}/{rail}":                       public,
 
 	// Login and documentation.

@@ -9,12 +9,10 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/secret"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -32,15 +30,11 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	intake := places.Intake{
-		URL: publicAddress(h), Receive: h.intake.ReceiveIncoming,
-		Accepts: func(ctx context.Context, on *places.Configured, in rail.Incoming) bool {
-			return acceptsIncoming(ctx, h, on, in)
-		},
-	}
+	intake := places.Intake{URL: publicAddress(h), Receive: h.intake.ReceiveIncoming, Validator: newValidator(h)}
 	routes := h.listeners.routes
 	payments.RegisterIncoming(routes, all)
 	all.Listen(routes, intake)
+	all.ServeValidations(routes, intake.Validator)
 	h.telemetry.WatchRails(all)
 	for _, c := range all {
 		if !c.NeedsChecks() {
@@ -62,44 +56,24 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 			}
 		})
 	}
-	return []string{api.IncomingPath, places.CallbackPath, places.EventsPath, places.ResultsPath}, nil
+	return []string{api.IncomingPath, places.CallbackPath, places.EventsPath, places.ResultsPath, places.ValidationsPath}, nil
 }
 
-// acceptsIncoming reports false only if the account system says that it cannot credit a payment. A node without the role connectors
-// has no account system to ask.
-func acceptsIncoming(ctx context.Context, h *Host, on *places.Configured, in rail.Incoming) bool {
-	if !h.HasRole("connectors") {
-		return true
+// newValidator returns the check of incoming payments against the account systems of this node.
+func newValidator(h *Host) places.Validator {
+	return places.Validator{
+		Collections: places.Collections{Engine: h.Client, WithLegs: journal.WithLegs},
+		System: func(tenant string) (ams.System, error) {
+			if !h.HasRole("connectors") {
+				return nil, places.ErrNoSystems
+			}
+			return reachableSystem(h, tenant)
+		},
+		TransactionID: func(ctx context.Context, on *places.Configured, in rail.Incoming) (string, error) {
+			key, err := receipts.Receipt{On: on, Reference: in.ProviderReference}.Key(ctx)
+			return key.Key, err
+		},
 	}
-	collection, _, err := places.Collections{Engine: h.Client, WithLegs: journal.WithLegs}.Find(ctx, on.Place, in)
-	if collection != nil || err != nil {
-		return true
-	}
-	systems, err := readableSystems(h)
-	if err != nil {
-		return true
-	}
-	system, known := systems(on.Place.Tenant)
-	if !known {
-		return true
-	}
-	ctx = ams.WithInstruction(ctx, contract.Instruction{
-		Kind: string(payment.KindIncoming), Description: in.Description,
-		Payer: contract.PartyDetails{Party: in.Payer, Name: in.PayerName, BankCode: in.PayerBankCode},
-		Payee: contract.PartyDetails{Party: contract.Party{Type: "ACCOUNT_ID", ID: in.Account}},
-	})
-	account, party := on.Payee(ctx, in)
-	if party.ID != "" {
-		outcome := amscall.FindParty(ctx, system, party)
-		found, ok := outcome.Value()
-		if _, rejected := outcome.Rejection(); !ok {
-			return !rejected
-		}
-		account = string(found.Account)
-	}
-	request := ams.ValidateRequest{Account: ams.Account(places.AsTyped(account)), Direction: ams.DirectionCredit, Amount: in.Amount}
-	_, rejected := system.Validate(ctx, request).Rejection()
-	return !rejected
 }
 
 const minIncomingKey = 32
