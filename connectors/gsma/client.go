@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // Config says where a provider is and how a client shows who it is.
@@ -112,7 +113,7 @@ func (c *Client) call(ctx context.Context, method, path string, header http.Head
 func (c *Client) failure(method, path string, response *http.Response, text []byte) error {
 	said := &Error{}
 	known := json.Unmarshal(text, said) == nil && said.Code != ""
-	what := fmt.Errorf("gsma: %s %s returned %d", method, path, response.StatusCode)
+	what := providertext.Wrap(fmt.Errorf("gsma: %s %s returned %d", method, path, response.StatusCode), said.Code+" "+said.Description)
 	switch status := response.StatusCode; {
 	case status == http.StatusTooManyRequests || said.is("rateLimitError"):
 		after, _ := limit.RetryAfter(response.Header, c.config.Now())

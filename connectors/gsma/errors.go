@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // rejections is the allow-list of error codes that reject a request, in lower case: the specification writes them in both camel
@@ -47,5 +48,6 @@ func refusal(e *Error) contract.Result {
 	if !listed {
 		code = contract.CodeOther
 	}
-	return contract.Result{Outcome: contract.Rejected, Code: code, Source: "scheme", Reason: "the provider rejected the request: " + e.Code}
+	reason := providertext.Append("the provider rejected the request: "+e.Code, e.Description)
+	return contract.Result{Outcome: contract.Rejected, Code: code, Source: "scheme", Reason: reason}
 }

@@ -82,6 +82,8 @@ type Answer struct {
 	// Reversed goes with Rejected if the money had moved, under the reference Receipt, and has come back.
 	Reversed bool
 	Receipt  string
+	// Cause is why the outcome is unknown. It may be nil.
+	Cause error `json:"-"`
 }
 
 // judge says what a transaction's status means.

@@ -86,7 +86,8 @@ func accountID(p contract.Party) AccountID {
 }
 
 func doubt(cause error) Answer {
-	return Answer{Result: contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the provider gave no reliable response: " + cause.Error()}}
+	reason := "the provider gave no reliable response: " + cause.Error()
+	return Answer{Result: contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: reason}, Cause: cause}
 }
 
 // Became asks what became of a request: by the provider's correlation id when it is known (requeststates), else by the client's

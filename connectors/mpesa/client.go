@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/oauth2"
@@ -21,6 +22,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // Config says where M-PESA is and who asks.
@@ -53,6 +55,8 @@ type Client struct {
 	config Config
 	http   *http.Client
 	tokens TokenSource
+	// skipV2Until is when Query tries version 2 again, in Unix seconds.
+	skipV2Until atomic.Int64
 }
 
 // New makes a client. URLs must be absolute, and nothing of who asks may be missing.
@@ -98,9 +102,9 @@ type Fault struct {
 	Message   string `json:"errorMessage"`
 }
 
-// Error gives the status and the code; the message may name the customer.
+// Error gives the status, the code and the message, in which long numbers are masked.
 func (f *Fault) Error() string {
-	return "mpesa: status " + strconv.Itoa(f.Status) + ", error code " + f.Code
+	return providertext.Append("mpesa: status "+strconv.Itoa(f.Status)+", error code "+f.Code, f.Message)
 }
 
 // Post calls any other endpoint of Daraja with the client's token, which a second client of the same app would invalidate. The error
@@ -198,10 +202,12 @@ func (c *Client) fetchToken(ctx context.Context) (*oauth2.Token, time.Duration, 
 	var made struct {
 		Token   string `json:"access_token"`
 		Expires digits `json:"expires_in"` // seconds, as text
+		Message string `json:"errorMessage"`
 	}
 	err = json.NewDecoder(io.LimitReader(response.Body, maxAnswer)).Decode(&made)
 	if response.StatusCode != http.StatusOK || err != nil || made.Token == "" {
-		return nil, 0, fmt.Errorf("mpesa: the token request returned %d (check the consumer key and secret)", response.StatusCode)
+		err = fmt.Errorf("mpesa: the token request returned %d (check the consumer key and secret)", response.StatusCode)
+		return nil, 0, providertext.Wrap(err, made.Message)
 	}
 	seconds, _ := strconv.Atoi(string(made.Expires))
 	return &oauth2.Token{AccessToken: made.Token}, time.Duration(seconds) * time.Second, nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/http"
 	"regexp"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // PushRequest asks a customer to pay.
@@ -67,8 +69,8 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 		body.Note = "Payment"
 	}
 	var said struct {
-		CheckoutRequestID string
-		ResponseCode      digits
+		CheckoutRequestID, ResponseDescription string
+		ResponseCode                           digits
 	}
 	err := c.post(ctx, "/mpesa/stkpush/v1/processrequest", body, &said)
 	fault, busy := (*Fault)(nil), (*sdk.Busy)(nil)
@@ -77,15 +79,14 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 		return Answer{}, err
 	case errors.As(err, &fault):
 		if d, _ := fault.declined(); d.code != "" {
-			return refused(d.code, "M-PESA rejected the push with error code "+fault.Code+": "+d.reason), nil
+			reason := "M-PESA rejected the push with error code " + fault.Code + ": " + d.reason
+			return refused(d.code, providertext.Append(reason, fault.Message)), nil
 		}
-		answer := doubt(err.Error())
-		answer.Fault = fault
-		return answer, nil
+		return doubtOf(err), nil
 	case err != nil:
 		return doubt(err.Error()), nil
 	case said.ResponseCode != "0" || said.CheckoutRequestID == "":
-		return doubt("the push returned response code " + strconv.Quote(string(said.ResponseCode))), nil
+		return doubtOf(&Fault{Status: http.StatusOK, Code: string(said.ResponseCode), Message: said.ResponseDescription}), nil
 	}
 	return Answer{Result: pending, Accepted: true, CheckoutRequestID: said.CheckoutRequestID}, nil
 }

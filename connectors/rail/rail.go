@@ -104,6 +104,8 @@ type Operation struct {
 	CallbackURL string
 	// ProviderReference is that of an earlier result, if there was one.
 	ProviderReference string
+	// ProviderRequestID is that of an earlier result with NoReceipt. It stays when a receipt replaces ProviderReference.
+	ProviderRequestID string
 	// Alias names a collection in at most 12 letters and digits. If the provider also reports the collection as an incoming payment,
 	// send it as the account that is paid: payhub then credits the money once.
 	Alias string

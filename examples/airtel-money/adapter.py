@@ -5,6 +5,7 @@ Errors come with HTTP 200, and status.success is unreliable. The transaction's o
 
 import hashlib
 import os
+import re
 from typing import Any
 
 import provider
@@ -19,7 +20,7 @@ PAYOUTS = f"/standard/{os.environ.get('AIRTEL_PAYOUT_VERSION', 'v2')}/disburseme
 CAPABILITIES: Json = {
     "operations": ["payout", "collect"],
     "idempotent": False,
-    "partyLookup": True,
+    "partyLookup": os.environ.get("AIRTEL_NAME_LOOKUP") != "off",
     "balance": True,
     "issuer": "airtel-money",
 }
@@ -97,10 +98,10 @@ def send(reference: str, operation: Json) -> Json:
         return {"state": "notSent", "reason": str(cause)}
     code = response_code(response)
     if response.get("status_code") == "ROUTER116":
-        return {"state": "notSent", "halted": True, "reason": "Airtel cannot decrypt the PIN"}
+        return explained({"state": "notSent", "halted": True, "reason": "Airtel cannot decrypt the PIN"}, response)
     if code in DUPLICATE:  # an earlier request has arrived, so this is not a failure
         return query(reference, operation["kind"])
-    return outcome(response) or REFUSALS.get(code) or unlisted(response)
+    return explained(outcome(response) or REFUSALS.get(code) or unlisted(response), response)
 
 
 def query(reference: str, kind: str) -> Json:
@@ -110,11 +111,22 @@ def query(reference: str, kind: str) -> Json:
     response = provider.call("GET", path)
     if response_code(response) in NOT_FOUND:
         return {"state": "none"}
-    return outcome(response) or unlisted(response)
+    return explained(outcome(response) or unlisted(response), response)
 
 
 def response_code(response: Json) -> str:
     return str((response.get("status") or {}).get("response_code", ""))
+
+
+def own_words(response: Json) -> str:
+    """Returns Airtel's message as the end of a reason. Callers read it, so long numbers are left out."""
+    transaction = (response.get("data") or {}).get("transaction") or {}
+    message = transaction.get("message") or (response.get("status") or {}).get("message") or response.get("status_message")
+    return ": " + re.sub(r"\d{7,}", "…", str(message)) if message else ""
+
+
+def explained(result: Json, response: Json) -> Json:
+    return {**result, "reason": result["reason"] + own_words(response)} if "reason" in result else result
 
 
 def outcome(response: Json) -> Json | None:
@@ -140,7 +152,7 @@ def paid(transaction: Json) -> Json:
 
 
 def unlisted(response: Json) -> Json:
-    raise LookupError(f"Airtel's code {response_code(response) or response.get('status_code')} is not listed")
+    raise LookupError(f"Airtel's code {response_code(response) or response.get('status_code')} is not listed{own_words(response)}")
 
 
 def find_party(kind: str, identifier: str) -> Json:

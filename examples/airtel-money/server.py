@@ -84,7 +84,8 @@ class Handler(BaseHTTPRequestHandler):
             result = call()
         except Exception as error:  # payhub treats any status but 200 as an unknown outcome
             logging.warning("the outcome of a %s is unknown: %r", self.command, error)
-            self.respond(502, {"error": "the outcome is unknown"})
+            # A LookupError names the provider's unlisted code. Callers read the reason, and other errors may name an address.
+            self.respond(502, {"reason": str(error) if isinstance(error, LookupError) else "the outcome is unknown"})
         else:
             self.respond(200, result)
 

@@ -50,7 +50,10 @@ func respond[T any](handle func(*http.Request) (T, error)) http.HandlerFunc {
 		result, err := handle(r)
 		if err != nil {
 			slog.Warn("request failed", "route", r.Pattern, "reference", r.PathValue("reference"), "error", err)
-			http.Error(w, err.Error(), http.StatusBadGateway)
+			w.WriteHeader(http.StatusBadGateway)
+			if refusal, ok := errors.AsType[bankError](err); ok { // Callers read the reason, and other errors may name an address.
+				_ = json.NewEncoder(w).Encode(map[string]string{"reason": refusal.Error()})
+			}
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")

@@ -25,6 +25,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // Settings are the keys of a rail of the kind gsma.
@@ -112,7 +113,7 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the provider's rate limit, or the rail's, is reached"}
 	}
 	if err != nil {
-		return rail.Result{State: rail.NotSent, Reason: "the provider cannot be reached, or rejects the credentials"}
+		return rail.Result{State: rail.NotSent, Reason: explain("the provider cannot be reached, or rejects the credentials", err)}
 	}
 	return result(op, answer)
 }
@@ -142,7 +143,7 @@ func result(op rail.Operation, a api.Answer) rail.Result {
 	case a.Outcome == contract.Done:
 		return rail.Result{State: rail.Done, ProviderReference: a.Reference}
 	case a.Outcome == contract.Rejected && op.Kind == rail.Payout && a.Code == contract.CodeInsufficientFunds:
-		const reason = "the tenant's account at the provider is short"
+		reason := "the tenant's account at the provider is short: " + a.Reason
 		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Halted: true, Scope: rail.ScopeAmount, Reason: reason}
 	case a.Outcome == contract.Rejected:
 		return rail.Result{State: rail.Rejected, Code: a.Code, Reason: a.Reason}
@@ -151,7 +152,15 @@ func result(op rail.Operation, a api.Answer) rail.Result {
 	case a.Accepted:
 		return rail.Result{State: rail.Pending, ProviderReference: a.ServerCorrelationID}
 	}
-	return rail.Result{Reason: "the provider gave no response, or one with an unlisted code"}
+	return rail.Result{Reason: explain("the provider gave no response, or one with an unlisted code", a.Cause)}
+}
+
+// explain adds the provider's own words to a reason. The rest of an error may name an address.
+func explain(reason string, cause error) string {
+	if said, ok := errors.AsType[*api.Error](cause); ok {
+		return providertext.Append(reason, said.Code+" "+said.Description)
+	}
+	return providertext.Append(reason, providertext.Of(cause))
 }
 
 // FindParty implements rail.PartyFinder. It checks the wallet, and finds no name.
@@ -163,13 +172,13 @@ func (r *Rail) FindParty(ctx context.Context, party contract.Party) (string, rai
 	case errors.As(err, &busy):
 		return "", rail.Result{State: rail.NotSent, Busy: true}
 	case errors.As(err, &refusal) && strings.EqualFold(refusal.Category, "identification"), status.Status == "unregistered":
-		return "", rail.Result{State: rail.Rejected, Code: contract.CodePartyNotFound, Reason: "the provider has no such wallet"}
+		return "", rail.Result{State: rail.Rejected, Code: contract.CodePartyNotFound, Reason: explain("the provider has no such wallet", err)}
 	case status.Status == "unavailable":
 		return "", rail.Result{State: rail.Rejected, Code: contract.CodeAccountFrozen, Reason: "the wallet takes no transactions"}
 	case status.Status == api.Available:
 		return "", rail.Result{State: rail.Done}
 	}
-	return "", rail.Result{Reason: "the provider does not return the wallet's status"}
+	return "", rail.Result{Reason: explain("the provider does not return the wallet's status", err)}
 }
 
 // Balance implements rail.BalanceReader.
@@ -177,7 +186,7 @@ func (r *Rail) Balance(ctx context.Context) (money.Amount, rail.Result) {
 	balance, err := r.client.Balance(limit.Patient(ctx), r.own)
 	available, invalid := wire.Amount(json.Number(balance.Value), balance.Currency)
 	if err != nil || invalid != nil {
-		return money.Amount{}, rail.Result{Reason: "the provider does not return the account's balance"}
+		return money.Amount{}, rail.Result{Reason: explain("the provider does not return the account's balance", err)}
 	}
 	return available, rail.Result{State: rail.Done}
 }

@@ -21,7 +21,7 @@ func (r *Rail) Statement(ctx context.Context, from, to time.Time) (rail.Statemen
 	for offset := 0; ; {
 		entries, err := r.client.StatementEntries(limit.Patient(ctx), r.own, from, last, offset)
 		if err != nil { // it may name an address
-			return statement, errors.New("the provider does not return the account's statement entries")
+			return statement, errors.New(explain("the provider does not return the account's statement entries", err))
 		}
 		if len(entries) == 0 {
 			return statement, nil

@@ -29,6 +29,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/cached"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // OpenAPI is the contract as an OpenAPI 3 document in YAML.
@@ -278,7 +279,10 @@ func (r *Rail) call(ctx context.Context, route string, request wire.Request, int
 		r.tokens.Invalidate(accessToken)
 	}
 	if reply.Status != http.StatusOK {
-		return r.failed(failure{reason: fmt.Sprintf("%s returned HTTP %d", route, reply.Status), status: reply.Status}, err)
+		var said struct{ Reason string }
+		_ = json.Unmarshal(reply.Body, &said) // Any other body has no reason.
+		reason := providertext.Append(fmt.Sprintf("%s returned HTTP %d", route, reply.Status), said.Reason)
+		return r.failed(failure{reason: reason, status: reply.Status}, err)
 	}
 	if err := json.Unmarshal(reply.Body, into); err != nil {
 		return r.failed(failure{reason: route + " returned a body that is not the contract's"}, err)

@@ -13,13 +13,15 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // acknowledgement is the response to a request whose result follows in a callback.
 type acknowledgement struct {
-	OriginatorConversationID string
-	ResponseCode             scalar.Text
-	ErrorCode                string `json:"errorCode"`
+	OriginatorConversationID          string
+	ResponseCode, ResponseDescription scalar.Text
+	ErrorCode                         string `json:"errorCode"`
+	ErrorMessage                      string `json:"errorMessage"`
 }
 
 // request sends such a request. Any response but an acknowledgement is an error.
@@ -29,7 +31,8 @@ func (r *Rail) request(ctx context.Context, path string, body map[string]string)
 		return ack, err
 	}
 	if ack.ResponseCode != "0" {
-		return ack, &daraja.Fault{Status: 200, Code: cmp.Or(ack.ErrorCode, string(ack.ResponseCode))}
+		code, message := cmp.Or(ack.ErrorCode, string(ack.ResponseCode)), cmp.Or(ack.ErrorMessage, string(ack.ResponseDescription))
+		return ack, &daraja.Fault{Status: 200, Code: code, Message: message}
 	}
 	return ack, nil
 }
@@ -37,7 +40,7 @@ func (r *Rail) request(ctx context.Context, path string, body map[string]string)
 // result is the callback of a payout, a reversal, a status query or a balance query.
 type result struct {
 	Result struct {
-		ResultCode               scalar.Text
+		ResultCode, ResultDesc   scalar.Text
 		OriginatorConversationID string
 		TransactionID            string
 		ResultParameters         struct{ ResultParameter parameters }
@@ -45,6 +48,11 @@ type result struct {
 }
 
 func (r result) parameter(name string) string { return r.Result.ResultParameters.ResultParameter[name] }
+
+// explain adds M-PESA's description of the result to a reason.
+func (r result) explain(reason string) string {
+	return providertext.Append(reason, string(r.Result.ResultDesc))
+}
 
 // parameters is a list of names and values. A list of one may be a bare object, and a prompt's callback has Name in place of Key.
 type parameters map[string]string

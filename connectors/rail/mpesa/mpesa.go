@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // Settings are the keys of a rail of the kind mpesa.
@@ -36,6 +37,8 @@ type Settings struct {
 	Initiator          string `koanf:"initiator" setting:"user"`
 	SecurityCredential string `koanf:"securityCredential" setting:"secret"`
 	Command            string `koanf:"command" setting:"public"`
+	// IDType is Safaricom's code for the kind of a payee's nationalId; the default is 01.
+	IDType string `koanf:"idType" setting:"public"`
 	// ResendWithin is how long a payout that M-PESA has not acknowledged is repeated under its key; the default is an hour.
 	ResendWithin time.Duration `koanf:"resendWithin"`
 	// C2B turns on paybill or till payments. ResponseType is what M-PESA does if a validation gets no response.
@@ -71,7 +74,7 @@ func New(s Settings, client *http.Client) (*Rail, error) { return NewSharing(s, 
 func NewSharing(s Settings, client *http.Client, tokens daraja.ShareTokens) (*Rail, error) {
 	s.Command, s.ResponseType = cmp.Or(s.Command, "BusinessPayment"), cmp.Or(s.ResponseType, "Completed")
 	s.B2CVersion, s.C2BVersion = cmp.Or(s.B2CVersion, "v3"), cmp.Or(s.C2BVersion, "v2")
-	s.ResendWithin = cmp.Or(s.ResendWithin, time.Hour)
+	s.ResendWithin, s.IDType = cmp.Or(s.ResendWithin, time.Hour), cmp.Or(s.IDType, "01")
 	if err := s.validate(); err != nil {
 		return nil, err
 	}
@@ -180,7 +183,7 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 		return r.requestVerification(limit.Patient(ctx), op)
 	}
 	if op.Kind == rail.Collect {
-		return r.queryPrompt(ctx, op.ProviderReference)
+		return r.queryPrompt(ctx, cmp.Or(op.ProviderRequestID, op.ProviderReference))
 	}
 	return r.requestStatus(limit.Patient(ctx), op)
 }
@@ -220,7 +223,8 @@ func failure(err error) rail.Result {
 	case errors.Is(err, daraja.ErrNotSent) && errors.As(err, &fault):
 		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "M-PESA rejected the access token: " + describe(fault)}
 	case errors.Is(err, daraja.ErrNotSent):
-		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "M-PESA cannot be reached, or issues no token"}
+		reason := providertext.Append("M-PESA cannot be reached, or issues no token", providertext.Of(err))
+		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: reason}
 	case errors.As(err, &fault):
 		return rail.Result{Scope: rail.ScopeOfStatus(fault.Status), Reason: "M-PESA returned " + describe(fault)}
 	}
@@ -228,5 +232,5 @@ func failure(err error) rail.Result {
 }
 
 func describe(fault *daraja.Fault) string {
-	return fmt.Sprintf("HTTP %d with the error code %.32q", fault.Status, fault.Code)
+	return providertext.Append(fmt.Sprintf("HTTP %d with the error code %.32q", fault.Status, fault.Code), fault.Message)
 }

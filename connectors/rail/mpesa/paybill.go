@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 const (
@@ -120,9 +121,9 @@ func (r *Rail) Register(ctx context.Context) error {
 	accepted := response.ResponseCode != "" && strings.Trim(string(response.ResponseCode), "0") == "" ||
 		strings.EqualFold(string(response.ResponseDescription), "success") // some responses have no code
 	if err != nil {
-		errs = append(errs, fmt.Errorf("registration: %s (500.003.1001 means that the shortcode has addresses already)", failure(err).Reason))
+		errs = append(errs, fmt.Errorf("registration: %s", failure(err).Reason))
 	} else if !accepted {
-		errs = append(errs, fmt.Errorf("registration: M-PESA returned the response code %.32q", response.ResponseCode))
+		errs = append(errs, fmt.Errorf("registration: %w", unlistedResponse(response.ResponseCode, response.ResponseDescription)))
 	}
 	if r.settings.NominatedNumber == "" {
 		return errors.Join(errs...)
@@ -135,6 +136,10 @@ func (r *Rail) Register(ctx context.Context) error {
 		errs = append(errs, fmt.Errorf("registration for pulls: %s", failure(err).Reason))
 	}
 	return errors.Join(errs...)
+}
+
+func unlistedResponse(code, description scalar.Text) error {
+	return providertext.Wrap(fmt.Errorf("M-PESA returned the response code %.32q", code), string(description))
 }
 
 var nairobi = time.FixedZone("EAT", 3*60*60)
@@ -183,8 +188,8 @@ type pulledRow struct{ TransactionID, MSISDN, BillReference, Amount, TrxDate sca
 
 func (r *Rail) pull(ctx context.Context, from, to time.Time, offset int) (rows []pulledRow, err error) {
 	var page struct {
-		ResponseCode scalar.Text
-		Response     [][]pulledRow
+		ResponseCode, ResponseMessage scalar.Text
+		Response                      [][]pulledRow
 	}
 	err = r.client.Post(limit.Patient(ctx), "/pulltransactions/v1/query", map[string]string{
 		"ShortCode": r.settings.Shortcode, "OffSetValue": strconv.Itoa(offset),
@@ -194,7 +199,7 @@ func (r *Rail) pull(ctx context.Context, from, to time.Time, offset int) (rows [
 		return nil, errors.New(failure(err).Reason)
 	}
 	if page.ResponseCode != "1000" && page.ResponseCode != "1001" { // 1001 has no rows
-		return nil, fmt.Errorf("M-PESA returned the response code %.32q", page.ResponseCode)
+		return nil, unlistedResponse(page.ResponseCode, page.ResponseMessage)
 	}
 	for _, list := range page.Response {
 		rows = append(rows, list...)
@@ -221,7 +226,7 @@ func (r *Rail) takeBalance(w http.ResponseWriter, request *http.Request) {
 	_ = json.NewDecoder(request.Body).Decode(&message) // it then has no account
 	if code := string(message.Result.ResultCode); isCredentialFailure(code) {
 		r.credentialRejected.Store(true)
-		r.hub.Halt(request.Context(), payoutResults[code].Reason)
+		r.hub.Halt(request.Context(), message.explain(payoutResults[code].Reason))
 	}
 	for account := range strings.SplitSeq(message.parameter("AccountBalance"), "&") {
 		fields := strings.Split(account, "|")

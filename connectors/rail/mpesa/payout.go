@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/plaintext"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // The last segments of an operation's callback addresses. A status query that fails must never be read as a payout that failed.
@@ -77,11 +78,22 @@ func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 		"Remarks": remarks, "Occassion": remarks,
 		"ResultURL": op.CallbackURL + "/" + resultPath, "QueueTimeOutURL": op.CallbackURL + "/" + timeoutPath,
 	}
+	if id := nationalID(op); id != "" {
+		body["IDType"], body["IDNumber"] = r.settings.IDType, id
+	}
 	ack, err := r.request(ctx, "/mpesa/b2c/"+r.settings.B2CVersion+"/paymentrequest", body)
 	if !hasKey(r.settings, op) {
 		return acknowledged(ack.OriginatorConversationID, err)
 	}
 	return acknowledged(keyOf(op), err)
+}
+
+// nationalID returns the payee's attribute of that name, or "".
+func nationalID(op rail.Operation) string {
+	if op.Instruction == nil {
+		return ""
+	}
+	return strings.TrimSpace(op.Instruction.Payee.Attributes["nationalId"])
 }
 
 func acknowledged(conversation string, err error) rail.Result {
@@ -92,9 +104,9 @@ func acknowledged(conversation string, err error) rail.Result {
 	case err == nil, duplicate:
 		return rail.Result{State: rail.Pending, ProviderReference: conversation}
 	case fault.Code == errorInvalidField:
-		return rejected(contract.CodeInvalidRequest, "M-PESA rejected a field of the request")
+		return rejected(contract.CodeInvalidRequest, providertext.Append("M-PESA rejected a field of the request", fault.Message))
 	case fault.Code == errorInvalidToken:
-		return rail.Result{State: rail.NotSent, Reason: "M-PESA rejected the access token"}
+		return rail.Result{State: rail.NotSent, Reason: providertext.Append("M-PESA rejected the access token", fault.Message)}
 	}
 	return failure(err)
 }
@@ -167,12 +179,14 @@ func (r *Rail) readPayout(op rail.Operation, request *http.Request, body []byte)
 		receipt := cmp.Or(message.parameter("TransactionReceipt"), message.Result.TransactionID)
 		return paid(op, receipt, cmp.Or(message.parameter("TransactionAmount"), message.parameter("Amount")))
 	case code == "R000001":
-		return rail.Result{State: rail.Mismatch, Reason: "M-PESA has reversed the receipt before, perhaps on a request from its portal"}
+		reason := message.explain("M-PESA has reversed the receipt before, perhaps on a request from its portal")
+		return rail.Result{State: rail.Mismatch, Reason: reason}
 	}
 	if listed, ok := payoutResults[code]; ok { // a failure has a TransactionID too, which is no receipt
+		listed.Reason = message.explain(listed.Reason)
 		return listed
 	}
-	return rail.Result{Reason: cmp.Or(undecidedResults[code], fmt.Sprintf("M-PESA's result code %.32q is not listed", code))}
+	return rail.Result{Reason: message.explain(cmp.Or(undecidedResults[code], fmt.Sprintf("M-PESA's result code %.32q is not listed", code)))}
 }
 
 // readStatus reads the result of a status query, whose own code only says whether the query worked.
@@ -181,7 +195,7 @@ func readStatus(op rail.Operation, message result) rail.Result {
 	ours := about == "" || about == keyOf(op) || about == op.ProviderReference
 	switch code := string(message.Result.ResultCode); {
 	case isCredentialFailure(code):
-		return rail.Result{State: rail.Pending, Halted: true, Reason: payoutResults[code].Reason}
+		return rail.Result{State: rail.Pending, Halted: true, Reason: message.explain(payoutResults[code].Reason)}
 	case code != "0" || !ours:
 	case status == "Completed":
 		return paid(op, message.parameter("ReceiptNo"), message.parameter("Amount"))

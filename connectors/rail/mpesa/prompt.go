@@ -38,6 +38,8 @@ func (r *Rail) queryPrompt(ctx context.Context, checkoutRequestID string) rail.R
 
 func promptResult(a daraja.Answer) rail.Result {
 	switch {
+	case a.Outcome == contract.Done && receiptNumber.MatchString(a.Receipt):
+		return rail.Result{State: rail.Done, ProviderReference: a.Receipt}
 	case a.Outcome == contract.Done:
 		return rail.Result{State: rail.Done, ProviderReference: a.CheckoutRequestID, NoReceipt: true}
 	case a.Outcome == contract.Rejected:
@@ -50,7 +52,7 @@ func promptResult(a daraja.Answer) rail.Result {
 	return rail.Result{Reason: "M-PESA gave no response about the prompt, or one with an unlisted code"}
 }
 
-// readPrompt takes the outcome from a query. Only the callback has the receipt and the amount.
+// readPrompt takes the outcome from a query. Only the callback has the amount, and version 1 of the query lacks the receipt too.
 func (r *Rail) readPrompt(ctx context.Context, op rail.Operation, body []byte) rail.Result {
 	var message struct {
 		Body struct {

@@ -29,7 +29,7 @@ func (r *Rail) readVerification(op rail.Operation, body []byte) rail.Result {
 	code, status := string(message.Result.ResultCode), message.parameter("TransactionStatus")
 	if isCredentialFailure(code) {
 		r.credentialRejected.Store(true)
-		return rail.Result{State: rail.Pending, Halted: true, Reason: payoutResults[code].Reason}
+		return rail.Result{State: rail.Pending, Halted: true, Reason: message.explain(payoutResults[code].Reason)}
 	}
 	// A payout of the shortcode has a completed receipt too, so the credited party counts. It is written as "600000 - Name".
 	credited, _, _ := strings.Cut(message.parameter("CreditPartyName"), " ")

@@ -6,7 +6,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // refusals is the allow-list of codes that reject a request, even with HTTP 500. In a payout the tenant is the payer, so the codes
@@ -29,33 +31,41 @@ var refusals = map[string]struct {
 }
 
 // rejection returns the result of an operation that has failed with a code, and whether that code alone proves the failure.
-func rejection(kind rail.Kind, code string) (result rail.Result, listed bool) {
-	refusal, listed := refusals[code]
-	result = rail.Result{State: rail.Rejected, Code: refusal.code, Reason: fmt.Sprintf("MTN rejected it with %.40s", code)}
+func rejection(kind rail.Kind, p problem) (result rail.Result, listed bool) {
+	refusal, listed := refusals[p.Code]
+	result = rail.Result{State: rail.Rejected, Code: refusal.code, Reason: p.explain(fmt.Sprintf("MTN rejected it with %.40s", p.Code))}
 	if kind == rail.Payout && refusal.inPayout != "" {
 		result.Code, result.Halted, result.Scope = contract.CodeOther, true, refusal.inPayout
 	}
 	return result, listed
 }
 
-func errorCode(reply wire.Reply) string {
-	var body struct{ Code string }
-	_ = json.Unmarshal(reply.Body, &body) // it then has no code
-	return body.Code
+// problem is MTN's error object.
+type problem struct {
+	Code    string
+	Message scalar.Text
 }
 
+func problemOf(reply wire.Reply) (p problem) {
+	_ = json.Unmarshal(reply.Body, &p) // it then has no code
+	return p
+}
+
+func (p problem) explain(reason string) string { return providertext.Append(reason, string(p.Message)) }
+
 func unlisted(reply wire.Reply) rail.Result {
-	reason := fmt.Sprintf("MTN returned HTTP %d with the code %.40q", reply.Status, errorCode(reply))
+	p := problemOf(reply)
+	reason := p.explain(fmt.Sprintf("MTN returned HTTP %d with the code %.40q", reply.Status, p.Code))
 	return rail.Result{Scope: rail.ScopeOfStatus(reply.Status), Reason: reason}
 }
 
 // reason is a code, or an object with one.
-type reason string
+type reason problem
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (r *reason) UnmarshalJSON(text []byte) error {
-	if json.Unmarshal(text, (*string)(r)) != nil {
-		*r = reason(errorCode(wire.Reply{Body: text}))
+	if json.Unmarshal(text, &r.Code) != nil {
+		*r = reason(problemOf(wire.Reply{Body: text}))
 	}
 	return nil
 }

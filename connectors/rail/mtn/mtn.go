@@ -152,9 +152,9 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	if reply.Status == http.StatusAccepted { // the firewall responds with 200
 		return r.pending(op)
 	}
-	code := errorCode(reply)
-	refusal, listed := rejection(op.Kind, code)
-	if !listed && code != "RESOURCE_ALREADY_EXIST" {
+	said := problemOf(reply)
+	refusal, listed := rejection(op.Kind, said)
+	if !listed && said.Code != "RESOURCE_ALREADY_EXIST" {
 		return unlisted(reply)
 	}
 	// MTN may refuse a copy for another cause before it looks for the duplicate.
@@ -180,7 +180,7 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 	if failed != nil {
 		return rail.Unanswered(*failed)
 	}
-	if reply.Status == http.StatusNotFound && errorCode(reply) == "RESOURCE_NOT_FOUND" {
+	if reply.Status == http.StatusNotFound && problemOf(reply).Code == "RESOURCE_NOT_FOUND" {
 		if _, host, named := strings.Cut(op.ProviderReference, "@"); named && host != r.host {
 			return rail.Result{Reason: "the rail's url has changed, and only the earlier platform knows the operation"}
 		}
@@ -194,7 +194,7 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 	case "SUCCESSFUL":
 		return t.paid(op)
 	case "FAILED": // it is final, whatever its reason
-		failure, _ := rejection(op.Kind, string(t.Reason))
+		failure, _ := rejection(op.Kind, problem(t.Reason))
 		return failure
 	case "PENDING", "CREATED":
 		return r.pending(op)
@@ -230,7 +230,7 @@ func (r *Rail) FindParty(ctx context.Context, party contract.Party) (string, rai
 	if failed != nil {
 		return "", *failed
 	}
-	if reply.Status == http.StatusNotFound && errorCode(reply) == "RESOURCE_NOT_FOUND" {
+	if reply.Status == http.StatusNotFound && problemOf(reply).Code == "RESOURCE_NOT_FOUND" {
 		return "", rail.Result{State: rail.Rejected, Code: contract.CodePartyNotFound, Reason: "the number has no MoMo account"}
 	}
 	var holder struct {

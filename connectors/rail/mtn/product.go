@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // product is the collection API or the disbursement API. Each has its own credentials and token.
@@ -56,14 +57,14 @@ func (p *product) fetchToken(ctx context.Context) (*oauth2.Token, time.Duration,
 		return nil, 0, err
 	}
 	if reply.Status == http.StatusUnauthorized {
-		return nil, 0, errCredentials
+		return nil, 0, providertext.Wrap(errCredentials, string(problemOf(reply).Message))
 	}
 	var issued struct {
 		Token   string      `json:"access_token"`
 		Seconds scalar.Text `json:"expires_in"`
 	}
 	if json.Unmarshal(reply.Body, &issued) != nil || issued.Token == "" {
-		return nil, 0, fmt.Errorf("the token request returned HTTP %d", reply.Status)
+		return nil, 0, providertext.Wrap(fmt.Errorf("the token request returned HTTP %d", reply.Status), string(problemOf(reply).Message))
 	}
 	seconds, _ := strconv.Atoi(string(issued.Seconds)) // 0 is the default lifetime
 	return &oauth2.Token{AccessToken: issued.Token}, time.Duration(seconds) * time.Second, nil
@@ -101,16 +102,18 @@ func (p *product) call(ctx context.Context, request wire.Request) (reply wire.Re
 		}
 		p.tokens.Invalidate(token.AccessToken)
 	}
-	return reply, notSent(errCredentials)
+	return reply, notSent(providertext.Wrap(errCredentials, string(problemOf(reply).Message)))
 }
 
 func notSent(cause error) *rail.Result {
 	var busy *sdk.Busy
+	said := providertext.Of(cause)
 	switch {
 	case errors.Is(cause, errCredentials):
-		return &rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: errCredentials.Error()}
+		return &rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: providertext.Append(errCredentials.Error(), said)}
 	case errors.As(cause, &busy):
 		return &rail.Result{State: rail.NotSent, Busy: true, Reason: "MTN's rate limit, or the rail's, is reached"}
 	}
-	return &rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "MTN cannot be reached, or issues no token"}
+	reason := providertext.Append("MTN cannot be reached, or issues no token", said)
+	return &rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: reason}
 }

@@ -63,6 +63,7 @@ func New(float int64) *Simulator {
 	s.mux.HandleFunc("GET /oauth/v1/generate", s.issueToken)
 	for path, serve := range map[string]func(fields) (int, any){
 		"/mpesa/stkpush/v1/processrequest": s.prompt, "/mpesa/stkpushquery/v1/query": s.queryPrompt,
+		"/mpesa/stkpushquery/v2/query": s.queryPromptWithReceipt,
 		"/mpesa/b2c/v3/paymentrequest": s.payOut, "/mpesa/reversal/v1/request": s.reverse,
 		"/mpesa/transactionstatus/v1/query": s.status, "/mpesa/accountbalance/v1/query": s.balance,
 		"/mpesa/c2b/v2/registerurl": s.register, "/pulltransactions/v1/query": s.pull,

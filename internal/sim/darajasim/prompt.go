@@ -55,6 +55,14 @@ func (s *Simulator) queryPrompt(f fields) (int, any) {
 	return http.StatusOK, t.withIDs(object{"ResponseCode": "0", "ResultCode": t.Code, "ResultDesc": ""})
 }
 
+func (s *Simulator) queryPromptWithReceipt(f fields) (int, any) {
+	status, response := s.queryPrompt(f)
+	if t := s.byID[f.text("CheckoutRequestID")]; status == http.StatusOK && t.Code == "0" {
+		response.(object)["MpesaReceiptNumber"] = t.Receipt
+	}
+	return status, response
+}
+
 // PromptCallback returns the body of the callback of a prompt that has its result.
 func (t *Transaction) PromptCallback(shillings int64) any {
 	callback := t.withIDs(object{"ResultCode": json.Number(t.Code), "ResultDesc": ""})
