@@ -16,7 +16,7 @@ func RailOperation(owner int64, p *payment.Payment, o *payment.Operation) rail.O
 	l := p.Leg(o.Leg)
 	op := rail.Operation{
 		Reference: o.Reference, Kind: railKind(l), Party: l.Party, Amount: l.Amount, ProviderReference: o.ProviderReference,
-		SentAt: time.UnixMilli(o.SentAt), Deadline: time.UnixMilli(o.SentAt).Add(p.Terms.Timeout()),
+		SentAt: time.UnixMilli(o.SentAt), Deadline: time.UnixMilli(o.SentAt).Add(p.Terms.Timeout()), ProviderRequestID: o.RequestID,
 	}
 	if o.Notice != nil {
 		op.ProviderReference = cmp.Or(op.ProviderReference, o.Notice.ProviderReference)
