@@ -132,7 +132,7 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 		if result = recreated; payment.MarkLost(recorded) {
 			result = stopped
 		}
-		view.Instance, _, err = r.engine.CreateOnce(ctx, recreation(t))
+		view.Instance, err = r.recreate(ctx, t)
 	} else if err == nil {
 		current := journal.WithLegs(view)
 		if current == nil {
@@ -236,8 +236,23 @@ func (r *run) bindKeys(ctx context.Context, t ops.Transfer, instance int64) erro
 	return err
 }
 
-// recreation is the start of a payment that the engine has lost.
-func recreation(t ops.Transfer) sdk.Once {
+// recreate starts a payment that the engine has lost. It keeps the caller's data, which a credit that is still to be sent may need.
+func (r *run) recreate(ctx context.Context, t ops.Transfer) (sdk.Instance, error) {
+	variables := startVariables(t, t.Payment.Terms)
+	filter := ops.VariableFilter{InstanceKey: t.InstanceKey, ScopeKey: t.InstanceKey, Name: "customData"}
+	err := eachItem(ctx, r.old.Variables, filter, func(v ops.Variable) error {
+		variables[v.Name] = v.Value
+		return nil
+	})
+	if err != nil {
+		return sdk.Instance{}, err
+	}
+	instance, _, err := r.engine.CreateOnce(ctx, recreation(t, variables))
+	return instance, err
+}
+
+// recreation is the start of such a payment.
+func recreation(t ops.Transfer, variables map[string]any) sdk.Once {
 	terms := t.Payment.Terms
 	// The settlement starts before the signal arrives, and must not complete the payment without its fees and splits.
 	terms.Legs = t.Payment.Legs
@@ -246,7 +261,7 @@ func recreation(t ops.Transfer) sdk.Once {
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}
 	return sdk.Once{
-		OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: startVariables(t, terms),
+		OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables,
 		Journal: journal.Open(terms), Calls: terms.Targets(),
 	}
 }
