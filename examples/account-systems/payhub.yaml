@@ -10,6 +10,7 @@ hub:
           creditOnly: true
           requireReceipt: true
           validate: true
+          sendCustomData: true
           attributes: [amountDue]
           partyIdTypes: [BUSINESS]
         - {id: solar, kind: http, url: "http://127.0.0.1:9100/solar", creditOnly: true, requireReceipt: true}

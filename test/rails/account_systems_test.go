@@ -24,13 +24,18 @@ import (
 // systemsExample is examples/account-systems, on the test's addresses.
 type systemsExample struct {
 	*hub
-	mpesa    *darajasim.Simulator
-	systems  *fakes.Systems
-	adapters string
-	args     []string
+	mpesa   *darajasim.Simulator
+	systems *fakes.Systems
+	// adapters and daraja are addresses.
+	adapters, daraja string
+	args             []string
 	// solarIsDown makes that adapter fail all requests.
 	solarIsDown atomic.Bool
+	// lacksQueryV2 leaves M-PESA with the query that has no receipt.
+	lacksQueryV2 atomic.Bool
 }
+
+const losesCallback = "254708370006"
 
 func startSystemsExample(t *testing.T) *systemsExample {
 	x := &systemsExample{systems: &fakes.Systems{}, mpesa: darajasim.New(0)}
@@ -44,8 +49,14 @@ func startSystemsExample(t *testing.T) *systemsExample {
 		}
 		all.ServeHTTP(w, r)
 	})).URL
-	addresses := strings.NewReplacer(
-		"http://127.0.0.1:9100", x.adapters, "http://127.0.0.1:9101", systems, "http://127.0.0.1:4400", hubtest.NewServer(t, x.mpesa).URL)
+	x.daraja = hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if x.lacksQueryV2.Load() && r.URL.Path == "/mpesa/stkpushquery/v2/query" {
+			http.NotFound(w, r)
+			return
+		}
+		x.mpesa.ServeHTTP(w, r)
+	})).URL
+	addresses := strings.NewReplacer("http://127.0.0.1:9100", x.adapters, "http://127.0.0.1:9101", systems, "http://127.0.0.1:4400", x.daraja)
 	settings, flows := t.TempDir(), t.TempDir()
 	for name, folder := range map[string]string{"payhub.yaml": settings, "flows/receipt-sms.bpmn": flows} {
 		text, err := os.ReadFile("../../examples/account-systems/" + name)
@@ -176,8 +187,8 @@ func TestTheExampleSettlesEachLostResponseByOneDecision(t *testing.T) {
 
 func TestACreditWaitsForTheReceiptOfItsPrompt(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		const losesCallback = "254708370006"
 		x := startSystemsExample(t) // Its paybill is not registered, so no confirmation brings the receipt either.
+		x.lacksQueryV2.Store(true)
 		id := x.accepted(x.prompt(losesCallback, "ORDERID", "1001", "10.00"))
 		time.Sleep(5 * time.Minute)
 		x.Await(id, inDoubt("has not sent the receipt"))

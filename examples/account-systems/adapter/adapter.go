@@ -18,6 +18,13 @@ type Payment struct {
 	Instruction                          struct {
 		Payer struct{ PartyIdentifier string }
 	}
+	// CustomData is the caller's own. It comes with the setting sendCustomData.
+	CustomData []struct {
+		Key   string
+		Value json.RawMessage
+	}
+	// TransactionID is the same in a payment's validation and its credit.
+	TransactionID string `json:"-"`
 	// Receipt is the provider's.
 	Receipt string `json:"-"`
 }
@@ -40,6 +47,8 @@ type System interface {
 	Validate(ctx context.Context, p Payment) (Holder, error)
 	// Confirm must send its request once. Any error but a Rejection is an unknown outcome, which an operator settles in payhub.
 	Confirm(ctx context.Context, p Payment) error
+	// Health must call the system. After an outage, payhub risks a credit as soon as it returns nil.
+	Health(ctx context.Context) error
 }
 
 type object = map[string]any
@@ -55,13 +64,15 @@ func Handler(system System, currency string) http.Handler {
 		return account, err
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /health", func(http.ResponseWriter, *http.Request) {}) // These systems have no read that proves more.
+	mux.Handle("GET /health", route(func(r *http.Request, _ Payment) (object, error) { return object{}, system.Health(r.Context()) }))
 	mux.Handle("POST /validations", route(validate))
-	mux.Handle("GET /accounts/{account}", route(func(r *http.Request, _ Payment) (object, error) {
-		return validate(r, Payment{Account: r.PathValue("account")})
+	mux.Handle("GET /accounts/{account}", route(func(r *http.Request, p Payment) (object, error) {
+		p.Account = r.PathValue("account")
+		return validate(r, p)
 	}))
-	mux.Handle("GET /parties", route(func(r *http.Request, _ Payment) (object, error) {
-		account, err := validate(r, Payment{Account: r.FormValue("id")})
+	mux.Handle("GET /parties", route(func(r *http.Request, p Payment) (object, error) {
+		p.Account = r.FormValue("id")
+		account, err := validate(r, p)
 		if errors.Is(err, notFound) {
 			err = Rejection("PARTY_NOT_FOUND")
 		}
@@ -80,7 +91,7 @@ func Handler(system System, currency string) http.Handler {
 // route decodes the body of a POST, and turns an error into the contract's response.
 func route(serve func(*http.Request, Payment) (object, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		var p Payment
+		p := Payment{TransactionID: r.Header.Get("Payhub-Transaction-Id")}
 		rejected := http.StatusNotFound
 		if r.Method == http.MethodPost {
 			rejected = http.StatusUnprocessableEntity

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 )
@@ -22,24 +23,53 @@ func All(base string) http.Handler {
 	return mux
 }
 
-// loans is a lender's system. It validates the amount against what is due.
+// validates is the health check of a system that has a validation. Its rejection of an account proves that it works too.
+func validates(ctx context.Context, system System) error {
+	_, err := system.Validate(ctx, Payment{Account: "health"})
+	if _, rejected := errors.AsType[Rejection](err); rejected {
+		return nil
+	}
+	return err
+}
+
+// loans is a lender's system. It validates the amount against what is due, and matches a confirmation to its verification by their id.
 type loans string
+
+// Health implements System.
+func (base loans) Health(ctx context.Context) error { return validates(ctx, base) }
+
+// request returns what a verification and a confirmation share. The caller may name one of the account's loans.
+func (loans) request(p Payment) object {
+	request := object{"id": p.TransactionID, "account": p.Account, "amount": p.Amount}
+	for _, datum := range p.CustomData {
+		if datum.Key == "loanId" {
+			request["loanId"] = datum.Value
+		}
+	}
+	return request
+}
 
 // Validate implements System.
 func (base loans) Validate(ctx context.Context, p Payment) (Holder, error) {
 	var found struct{ Name, AmountDue, Officer string }
-	request := object{"account": p.Account, "amount": p.Amount, "phone": p.Instruction.Payer.PartyIdentifier}
+	request := base.request(p)
+	request["phone"] = p.Instruction.Payer.PartyIdentifier
 	err := post(ctx, string(base)+"/loans/verification", request, &found)
 	return Holder{Name: found.Name, Attributes: map[string]string{"amountDue": found.AmountDue, "officer": found.Officer}}, err
 }
 
 // Confirm implements System.
 func (base loans) Confirm(ctx context.Context, p Payment) error {
-	return post(ctx, string(base)+"/loans/confirmation", object{"account": p.Account, "amount": p.Amount, "receiptId": p.Receipt}, nil)
+	request := base.request(p)
+	request["receiptId"] = p.Receipt
+	return post(ctx, string(base)+"/loans/confirmation", request, nil)
 }
 
 // solar is a pay-as-you-go platform. It validates only the account.
 type solar string
+
+// Health implements System.
+func (base solar) Health(ctx context.Context) error { return validates(ctx, base) }
 
 // Validate implements System.
 func (base solar) Validate(ctx context.Context, p Payment) (Holder, error) {
@@ -56,6 +86,11 @@ func (base solar) Confirm(ctx context.Context, p Payment) error {
 // shop is an order system that has no validation.
 type shop string
 
+// Health implements System.
+func (base shop) Health(ctx context.Context) error {
+	return post(ctx, string(base)+"/shop/ping", object{}, nil)
+}
+
 // Validate implements System.
 func (shop) Validate(context.Context, Payment) (Holder, error) { return Holder{}, nil }
 
@@ -66,7 +101,7 @@ func (base shop) Confirm(ctx context.Context, p Payment) error {
 
 // post sends one request. Only a code in the system's own error body is a rejection, because a bare status may come from a proxy.
 func post(ctx context.Context, address string, body object, into any) error {
-	text, _ := json.Marshal(body) // it has only strings
+	text, _ := json.Marshal(body) // its values were read from JSON
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(text))
 	if err != nil {
 		return err
@@ -90,5 +125,5 @@ func post(ctx context.Context, address string, body object, into any) error {
 	case "more than is due":
 		return overLimit
 	}
-	return fmt.Errorf("HTTP %d", response.StatusCode)
+	return fmt.Errorf("HTTP %d with the error %q", response.StatusCode, problem.Error)
 }

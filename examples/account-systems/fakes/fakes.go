@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
@@ -29,9 +30,12 @@ type Systems struct {
 	mu       sync.Mutex
 	log      []string
 	credited []string
+	verified []string // the ids of the lender's verifications
+	// Down makes the three systems return 503 to every request.
+	Down atomic.Bool
 }
 
-// Log lists the postings, as "SYSTEM ACCOUNT AMOUNT RECEIPT", and the messages, as "sms ACCOUNT TEXT".
+// Log lists the postings, as "SYSTEM ACCOUNT[/LOAN] AMOUNT RECEIPT", and the messages, as "sms ACCOUNT TEXT".
 func (s *Systems) Log() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -51,6 +55,18 @@ func (s *Systems) isFirstCredit(account string) bool {
 	return slices.Index(s.credited, account) == len(s.credited)-1
 }
 
+func (s *Systems) noteVerification(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.verified = append(s.verified, id)
+}
+
+func (s *Systems) isVerified(id string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return id != "" && slices.Contains(s.verified, id)
+}
+
 // ServeHTTP serves the systems, and the log at /log.
 func (s *Systems) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var body map[string]string
@@ -61,6 +77,9 @@ func (s *Systems) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(w, strings.Join(s.Log(), "\n"))
 	case r.URL.Path == "/sms":
 		s.record("sms", body["account"], body["text"])
+	case s.Down.Load():
+		w.WriteHeader(http.StatusServiceUnavailable)
+	case r.URL.Path == "/shop/ping":
 	case !strings.HasPrefix(body["account"], "10"):
 		http.Error(w, `{"error":"unknown account"}`, http.StatusBadRequest)
 	case r.URL.Path == "/loans/verification":
@@ -68,9 +87,12 @@ func (s *Systems) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			http.Error(w, `{"error":"more than is due"}`, http.StatusBadRequest)
 			return
 		}
+		s.noteVerification(body["id"])
 		fmt.Fprintf(w, `{"name":"Amina Otieno","amountDue":%q,"officer":"Branch 4"}`, due.Decimal())
 	case r.URL.Path == "/solar/validate":
 		fmt.Fprint(w, `{"name":"Brian Kiptoo"}`)
+	case r.URL.Path == "/loans/confirmation" && !s.isVerified(body["id"]):
+		http.Error(w, `{"error":"no verification has this id"}`, http.StatusBadRequest)
 	case r.URL.Path == "/loans/confirmation":
 		s.credit(w, r, "loans", body, body["receiptId"])
 	case r.URL.Path == "/solar/payments":
@@ -91,6 +113,9 @@ func (s *Systems) credit(w http.ResponseWriter, r *http.Request, system string, 
 	if fault == unavailable {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
+	}
+	if loan := body["loanId"]; loan != "" {
+		account += "/" + loan
 	}
 	s.record(system, account, body["amount"], receipt)
 	switch fault {
