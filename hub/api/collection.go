@@ -61,20 +61,35 @@ func (a *API) collect(r *http.Request) reply {
 		return refuse(p)
 	}
 	v := &in.mistakes
-	scheme := one(r, v, headerScheme)
+	scheme, routed := one(r, v, headerScheme), ""
 	if scheme == "" {
-		scheme = "mpesa"
+		scheme, routed = defaultScheme, routedRail(in)
 	} else if !schemeName.MatchString(scheme) {
 		v.add(codeFormat, headerScheme, "must be the name of a scheme: at most 32 letters, digits, '_' and '-'")
 	}
-	onRail := in.caller.HasRail(scheme)
+	onRail := routed != "" || in.caller.HasRail(scheme)
 	request, order, own := readCollection(&in, onRail)
-	order.Via = scheme
+	order.Via, order.RoutedRail = scheme, routed
 	answer := warnOfUnread(a.submit(r, in, order, collectionNames), in.body, own, request, instructionFields{}, collectionPayer{})
 	if order.Confirm {
 		return warn(answer, "confirm is true, so the collection waits for POST /channel/transfer/{transactionId}/consent")
 	}
 	return answer
+}
+
+// defaultScheme is that of a collection which names none, as in Payment Hub EE.
+const defaultScheme = "mpesa"
+
+// routedRail returns the rail that the tenant's routes give to a collection without a scheme, or "". It reads the body beforehand,
+// because the rail decides how that is validated.
+func routedRail(in posted) string {
+	if len(in.caller.Routes) == 0 {
+		return ""
+	}
+	in.mistakes = nil
+	_, o, _ := readCollection(&in, true)
+	flow, _ := in.caller.FlowFor(tenant.PurposeCollection)
+	return intake.CollectionRail(in.caller, o.Payer, o.Amount.Currency, flow != "" || in.caller.HasRail(defaultScheme))
 }
 
 var collectionNames = map[intake.Field]string{

@@ -30,6 +30,9 @@ func (a *API) gsmaDeposit(r *http.Request) reply {
 	order := parseGSMA(in.body, &in.mistakes)
 	order.Kind, order.API = payment.KindCollection, apiGSMADeposit
 	order.Via = one(r, new(violations), headerScheme) // only a deposit on a rail reads it, and a malformed one names no rail
+	if r.Header.Get(headerScheme) == "" {
+		order.RoutedRail = intake.CollectionRail(in.caller, order.Payer, order.Amount.Currency, false)
+	}
 	order.Channel.GSMA = &intake.GSMA{Purpose: tenant.PurposeGSMADeposit}
 	method := "polling"
 	if in.callback != "" {

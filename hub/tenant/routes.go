@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,14 +18,25 @@ type Route struct {
 	Rails []string
 	// Decision may return other rails for a payment.
 	Decision string
+	// Collections makes it a route for collections only. Prefix then begins the payer's number.
+	Collections bool
 }
 
-// RouteFor returns the matching route with the longest prefix, and of those the first.
+// RouteFor returns the matching route with the longest prefix, and of those the first. It ignores the routes for collections.
 func (t Tenant) RouteFor(payee contract.Party, currency string) (best Route, found bool) {
+	return t.bestRoute(payee, currency, false)
+}
+
+// CollectionRouteFor is [Tenant.RouteFor] among the routes for collections.
+func (t Tenant) CollectionRouteFor(payer contract.Party, currency string) (best Route, found bool) {
+	return t.bestRoute(payer, currency, true)
+}
+
+func (t Tenant) bestRoute(party contract.Party, currency string, collections bool) (best Route, found bool) {
 	for _, r := range t.Routes {
-		begins := r.Prefix == "" || payee.Type == "MSISDN" && strings.HasPrefix(strings.TrimPrefix(payee.ID, "+"), r.Prefix)
+		begins := r.Prefix == "" || party.Type == "MSISDN" && strings.HasPrefix(strings.TrimPrefix(party.ID, "+"), r.Prefix)
 		inCurrency := r.Currency == "" || r.Currency == currency
-		if begins && inCurrency && (!found || len(r.Prefix) > len(best.Prefix)) {
+		if r.Collections == collections && begins && inCurrency && (!found || len(r.Prefix) > len(best.Prefix)) {
 			best, found = r, true
 		}
 	}
@@ -55,6 +67,9 @@ func (t Tenant) checkRoutes() error {
 		}
 		if err == nil && strings.Trim(r.Prefix, "0123456789") != "" {
 			err = fmt.Errorf("the prefix %q must be digits", r.Prefix)
+		}
+		if err == nil && r.Collections && (len(r.Rails) > 1 || r.Decision != "" || !t.HasRail(r.Rails[0])) {
+			err = errors.New("a route for collections has one of the tenant's rails, and no decision")
 		}
 		if err != nil {
 			return fmt.Errorf("tenant %q: route %d: %w", t.ID, i+1, err)

@@ -45,8 +45,8 @@ func routeGSMAOnRail(o Order, r *Request) error {
 	route, routed := RailsFor(o.Tenant, o.Via, o.Payee, o.Amount.Currency)
 	collects := o.Kind == payment.KindCollection
 	switch {
-	case collects && o.Tenant.HasRail(o.Via):
-		r.Terms.PayeeTenant, r.Counterparty, r.Terms.PayerRail = o.Tenant.ID, o.Tenant.ID, o.Via
+	case collects && o.Tenant.HasRail(o.collectsOn()):
+		r.Terms.PayeeTenant, r.Counterparty, r.Terms.PayerRail = o.Tenant.ID, o.Tenant.ID, o.collectsOn()
 		return nil
 	case !collects && routed:
 		r.payOut(route)
@@ -62,7 +62,7 @@ func routeGSMAOnRail(o Order, r *Request) error {
 func explainUnknownScheme(o Order, err error) error {
 	_, undeployed := errors.AsType[*hooks.BindingError](err)
 	template, _ := o.Tenant.FlowFor(tenant.PurposeCollection)
-	byScheme := o.Kind == payment.KindCollection && o.Channel.GSMA == nil && !o.Tenant.HasRail(o.Via)
+	byScheme := o.Kind == payment.KindCollection && o.Channel.GSMA == nil && !o.Tenant.HasRail(o.collectsOn())
 	if undeployed && byScheme && strings.Contains(template, "{scheme}") {
 		return unknownScheme(o.Tenant, err)
 	}

@@ -53,6 +53,8 @@ type Order struct {
 	PayerCurrency string
 	// Via is the payee's rail or institution if it is named apart from the payee, or the rail or scheme of a collection.
 	Via string
+	// RoutedRail is the result of [CollectionRail]. It takes the place of a default in Via, which stays part of the request's hash.
+	RoutedRail string
 	// Confirm makes the payment stop after its quote until the caller consents.
 	Confirm bool
 	// StartBy is the time from which the order is rejected; zero is never.
@@ -99,6 +101,9 @@ func (o Order) named() string {
 	}
 	return cmp.Or(o.Via, o.Payee.FSP)
 }
+
+// collectsOn returns the rail or the scheme of a collection.
+func (o Order) collectsOn() string { return cmp.Or(o.RoutedRail, o.Via) }
 
 // hash is that of the order's request, if it goes to an institution.
 func (o Order) hash(institution string) []byte {

@@ -30,6 +30,20 @@ func RailsFor(t tenant.Tenant, named string, payee contract.Party, currency stri
 	return t.RouteFor(payee, currency)
 }
 
+// CollectionRail returns the rail that a route gives to a collection whose caller names none, or "". If the entrance has a default that
+// the tenant serves, only a route for collections overrides it. There is no failover, because a second prompt could charge the payer twice.
+func CollectionRail(t tenant.Tenant, payer contract.Party, currency string, hasDefault bool) string {
+	route, found := t.CollectionRouteFor(payer, currency)
+	if !found && !hasDefault {
+		route, found = t.RouteFor(payer, currency)
+	}
+	// A decision is written for payouts, and may overrule the route's rails.
+	if !found || route.Decision != "" || !t.HasRail(route.Rails[0]) {
+		return ""
+	}
+	return route.Rails[0]
+}
+
 // route chooses the places and the flow of a valid order. It reads nothing but the tenants' settings.
 func (s *Service) route(o Order, id string) (Request, error) {
 	r := Request{
@@ -139,8 +153,8 @@ func routeToInstitution(o Order, r *Request, institution string) (err error) {
 func routeCollection(o Order, r *Request) (err error) {
 	r.Terms.PayeeTenant, r.Counterparty = o.Tenant.ID, o.Tenant.ID
 	purpose := tenant.PurposeRailCollection
-	if o.Tenant.HasRail(o.Via) {
-		r.Terms.PayerRail = o.Via
+	if o.Tenant.HasRail(o.collectsOn()) {
+		r.Terms.PayerRail = o.collectsOn()
 	} else {
 		purpose, r.Legacy = tenant.PurposeCollection, &Legacy{}
 	}

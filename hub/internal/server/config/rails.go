@@ -70,6 +70,8 @@ type Route struct {
 	Rails []string `koanf:"rails"`
 	// Decision is the id of a DMN decision that may return other rails for a payment.
 	Decision string `koanf:"decision"`
+	// Collections makes it a route for collections only, by the payer's number. It has one rail, and precedes the default scheme mpesa.
+	Collections bool `koanf:"collections"`
 }
 
 // PayerLimit bounds the payments from one account in a calendar period of reconciliation.timeZone.
