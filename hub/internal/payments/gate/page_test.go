@@ -22,9 +22,16 @@ func TestThePageHasTheTimingsOfAPlace(t *testing.T) {
 		{"A read probes a place that is down", "every " + inWords(probeEvery)},
 		{"An unsent operation goes out as a trial", "every " + inWords(policies[wholePlace].trialEvery)},
 		{"The same while the probes fail", "every " + inWords(rareTrialEvery) + "; for payouts, doubling from " + inWords(firstRetrial)},
+		{
+			"A trial at a credit-only system",
+			"after a probe has passed; doubling from " + inWords(policies[wholePlace].trialEvery) + " to " + inWords(rareTrialEvery),
+		},
 		{"A trial of the one kind of call that fails", "every " + inWords(policies[oneKind].trialEvery)},
 		{"The oldest payments get the slots first", "for " + inWords(oldestFirstFor) + " after an outage"},
-		{"It is shown as down after failed sends", "until a send succeeds, or for " + inWords(policies[wholePlace].ttl)},
+		{
+			"It is shown as down after failed sends",
+			"until a send succeeds, or for " + inWords(policies[wholePlace].ttl) + " unless it is credit-only",
+		},
 	} {
 		table += "| " + row[0] + " | " + row[1] + " |\n"
 	}

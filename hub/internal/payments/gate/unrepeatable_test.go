@@ -27,7 +27,6 @@ func (g fixture) loseThreeCredits() (healthy *atomic.Bool) {
 	for _, id := range []string{"a", "b", "c"} {
 		g.call(credit(id), gate.Failed)
 	}
-	time.Sleep(time.Millisecond) // The offers then never coincide with a probe.
 	return healthy
 }
 
@@ -64,8 +63,15 @@ func TestUnrepeatableCreditsWaitOutAnOutage(t *testing.T) {
 	withGate(t, "a health check that passes wrongly costs ever fewer", func(t *testing.T, g fixture) {
 		g.loseThreeCredits().Store(true)
 		sent := g.sentCredits(1000, gate.Failed)
-		if got := fmt.Sprint(sent); got != "[10 32 74 156 318 620 922]" {
-			t.Errorf("credits went out at %s", got)
+		rests := []int{10, 20, 40, 80, 160, 300, 300}
+		if len(sent) != len(rests) {
+			t.Fatalf("credits went out at %v", sent)
+		}
+		const untilNextProbe = 2
+		for i, last := 0, 0; i < len(sent); i, last = i+1, sent[i] {
+			if late := sent[i] - last - rests[i]; late < 0 || late > untilNextProbe {
+				t.Errorf("credits went out at %v, want rests of %v", sent, rests)
+			}
 		}
 	})
 	withGate(t, "neither time nor a rate limit ends the wait", func(t *testing.T, g fixture) {
