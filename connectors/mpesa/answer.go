@@ -17,6 +17,8 @@ type Answer struct {
 	Receipt           string // the MpesaReceiptNumber of a paid push, if its callback or a query has brought it
 	// Fault is M-PESA's error response, or its unlisted result, if the outcome is unknown. It may be nil.
 	Fault *Fault `json:"-"`
+	// Cause is the failure of a request that has left the outcome unknown. It may be nil.
+	Cause error `json:"-"`
 }
 
 var pending = contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the customer has not responded yet"}
@@ -25,9 +27,10 @@ func doubt(cause string) Answer {
 	return Answer{Result: contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "M-PESA gave no reliable response: " + cause}}
 }
 
-// doubtOf keeps M-PESA's own error, if it has returned one.
+// doubtOf keeps the cause, and M-PESA's own error if it has returned one.
 func doubtOf(cause error) Answer {
 	answer := doubt(cause.Error())
+	answer.Cause = cause
 	answer.Fault, _ = errors.AsType[*Fault](cause)
 	return answer
 }

@@ -183,7 +183,7 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 		return r.requestVerification(limit.Patient(ctx), op)
 	}
 	if op.Kind == rail.Collect {
-		return r.queryPrompt(ctx, cmp.Or(op.ProviderRequestID, op.ProviderReference))
+		return r.followPrompt(ctx, op)
 	}
 	return r.requestStatus(limit.Patient(ctx), op)
 }

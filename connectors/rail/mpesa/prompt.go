@@ -1,6 +1,7 @@
 package mpesa
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/plaintext"
+	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
 // maxPromptNote is the length of a prompt's TransactionDesc.
@@ -27,6 +29,16 @@ func (r *Rail) prompt(ctx context.Context, op rail.Operation) rail.Result {
 		return failure(err)
 	}
 	return promptResult(answer)
+}
+
+// followPrompt keeps a receipt that the operation already has, because version 1 of the query returns none.
+func (r *Rail) followPrompt(ctx context.Context, op rail.Operation) rail.Result {
+	result := r.queryPrompt(ctx, cmp.Or(op.ProviderRequestID, op.ProviderReference))
+	hasReceipt := op.ProviderReference != "" && op.ProviderReference != result.ProviderReference
+	if result.NoReceipt && hasReceipt {
+		result.ProviderReference, result.NoReceipt = op.ProviderReference, false
+	}
+	return result
 }
 
 func (r *Rail) queryPrompt(ctx context.Context, checkoutRequestID string) rail.Result {
@@ -49,7 +61,7 @@ func promptResult(a daraja.Answer) rail.Result {
 	case a.Fault != nil:
 		return rail.Result{Reason: "M-PESA returned " + describe(a.Fault)}
 	}
-	return rail.Result{Reason: "M-PESA gave no response about the prompt, or one with an unlisted code"}
+	return rail.Result{Reason: providertext.Append("M-PESA gave no usable response about the prompt", providertext.Of(a.Cause))}
 }
 
 // readPrompt takes the outcome from a query. Only the callback has the amount, and version 1 of the query lacks the receipt too.

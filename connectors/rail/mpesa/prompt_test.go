@@ -49,7 +49,7 @@ func TestAPromptIsQueriedInVersion2AndOtherwiseInVersion1(t *testing.T) {
 	}{
 		{"it has the receipt", 200, paid + `,"MpesaReceiptNumber":"RKT1"}`, withReceipt, true},
 		{"it has none", 200, paid + `}`, withoutReceipt, true},
-		{"the customer has not responded", 500, `{"errorCode":"500.001.1001","errorMessage":"The transaction is being processed"}`, pending, true},
+		{"it is pending", 500, `{"errorCode":"500.001.1001","errorMessage":"The transaction is being processed"}`, pending, true},
 		{"it fails", 500, `{"errorCode":"500.001.1001","errorMessage":"Error"}`, withoutReceipt, true},
 		{"it does not exist", 404, `<html>`, withoutReceipt, false},
 		{"the app lacks it", 401, `{"errorCode":"401.003.01","errorMessage":"no apiproduct match found"}`, withoutReceipt, false},
