@@ -90,7 +90,8 @@ func TestAnHTTPRailValidatesAPaybill(t *testing.T) {
 			}
 			loans.ServeHTTP(w, r)
 		})).URL
-		h := start(t, setup{tenant: fmt.Sprintf(`, accountSystems: [{id: loans, kind: http, url: "%s/loans", creditOnly: true, validate: true}]`, url)})
+		system := fmt.Sprintf(`{id: loans, kind: http, url: "%s/loans", creditOnly: true, validate: true}`, url)
+		h := start(t, setup{tenant: ", accountSystems: [" + system + "]"})
 		ask := func(route, body, key string) dev.Answer {
 			return h.Ask(http.MethodPost, "/rails/"+route+"/greenbank/acme", body, asJSON, "Authorization: Bearer "+key)
 		}
@@ -100,14 +101,13 @@ func TestAnHTTPRailValidatesAPaybill(t *testing.T) {
 			status int
 			want   string
 		}{
-			{`{"account":"loans:1001"}`, 200, valid},
 			{`{"account":"loans:1001","amount":{"currency":"KES"}}`, 200, valid},
 			{`{"account":"loans:1001","amount":{"amount":"500","currency":"KES"}}`, 200, valid},
-			{`{"account":"green-1"}`, 200, `{"valid":true,"name":"`},
+			{`{"account":"green-1","amount":{"currency":"USD"}}`, 200, `{"valid":true,"name":"`},
 			{`{"account":"loans:1001","amount":{"amount":"501","currency":"KES"}}`, 200, `{"valid":false,"code":"LIMIT_EXCEEDED"`},
 			{`{"account":"loans:1001","amount":{"currency":"USD"}}`, 200, `{"valid":false,"code":"CURRENCY_MISMATCH"`},
-			{`{"account":"loans:77"}`, 200, `{"valid":false,"code":"PARTY_NOT_FOUND"`},
-			{`{"account":""}`, 200, `{"valid":false`},
+			{`{"account":"loans:77","amount":{"currency":"KES"}}`, 200, `{"valid":false,"code":"ACCOUNT_NOT_FOUND"`},
+			{`{"account":"","amount":{"currency":"KES"}}`, 200, `{"valid":false`},
 			{`{}`, 400, "account is missing"},
 			{`{"account":"loans:1001","amount":{"amount":"0","currency":"KES"}}`, 400, "amount.amount"},
 			{`{"account":"loans:1001","amount":{"amount":"5"}}`, 400, "amount.currency"},
@@ -120,18 +120,19 @@ func TestAnHTTPRailValidatesAPaybill(t *testing.T) {
 			t.Errorf("another key gets %d %s", a.Status, a.Body)
 		}
 
+		const unpriced = `,"amount":{"currency":"KES"}}`
 		const payment = `{"providerReference":"R-1","account":"loans:1001","payer":{"partyIdType":"MSISDN","partyIdentifier":"254700000000"}`
-		ask("validations", payment+"}", incomingKey)
+		ask("validations", payment+unpriced, incomingKey)
 		id := h.accepted(ask("incoming", payment+`,"amount":{"amount":"5","currency":"KES"}}`, incomingKey))
 		h.await(id, "COMMITTED")
-		for _, route := range []string{"parties", "validations", "postings"} {
+		for _, route := range []string{"accounts/1001", "validations", "postings"} {
 			if got, want := <-named, "/loans/"+route+" "+id; got != want {
 				t.Errorf("the adapter got %s, want %s", got, want)
 			}
 		}
 
 		systems.Down.Store(true)
-		if a := ask("validations", `{"account":"loans:1001"}`, incomingKey); a.Status != http.StatusServiceUnavailable {
+		if a := ask("validations", payment+unpriced, incomingKey); a.Status != http.StatusServiceUnavailable {
 			t.Errorf("while the system is down, a validation gets %d %s", a.Status, a.Body)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // validation is the body of POST /validations.
@@ -30,7 +31,7 @@ var _ guard.Validator = (*core)(nil)
 
 // PartyFor lets the adapter judge a credit by its amount and its payer, if the tenant has opted in.
 func (c *core) PartyFor(ctx context.Context, r ams.ValidateRequest) ams.Outcome[ams.Party] {
-	if !c.Validate || r.Direction != ams.DirectionCredit {
+	if !c.Validate || r.Direction != ams.DirectionCredit || admitted.PaymentOf(ctx).Unpriced {
 		return c.Party(ctx, r.Account)
 	}
 	body := validation{Account: r.Account, Amount: r.Amount.Decimal(), Currency: r.Amount.Currency, Instruction: ams.InstructionOf(ctx)}

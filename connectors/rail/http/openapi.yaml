@@ -650,7 +650,7 @@ components:
         reason: {type: string}
     Validation:
       type: object
-      required: [account]
+      required: [account, amount]
       properties:
         providerReference: {type: string, maxLength: 128, description: "That of the later report, so that both have one transaction id."}
         payer: {$ref: "#/components/schemas/Party"}

@@ -19,7 +19,7 @@ type validationMessage struct {
 	Amount            contract.Amount `json:"amount"`
 }
 
-// ReadValidation decodes and validates the contract's Validation. Without an amount, the result has zero of the currency, if there is one.
+// ReadValidation decodes and validates the contract's Validation. Without an amount, the result has zero of its currency.
 func ReadValidation(body []byte) (rail.Incoming, error) {
 	var m validationMessage
 	if err := json.Unmarshal(body, &m); err != nil {
@@ -39,7 +39,7 @@ func ReadValidation(body []byte) (rail.Incoming, error) {
 
 func optionalAmount(a contract.Amount) (money.Amount, error) {
 	currency := money.Currency(a.Currency)
-	if _, known := currency.Scale(); a != (contract.Amount{}) && !known {
+	if _, known := currency.Scale(); !known {
 		return money.Amount{}, errors.New("amount.currency must be a code of ISO 4217")
 	}
 	if a.Value == "" {

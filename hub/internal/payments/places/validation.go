@@ -14,7 +14,6 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	railhttp "github.com/payhub/payhub/connectors/rail/http"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -45,7 +44,7 @@ type Validation struct {
 }
 
 // Validate returns an error if it is not known whether the account can be credited. The payment's reference may be empty, and its amount
-// may be zero, with or without a currency.
+// is zero if the customer has not named one yet.
 func (v Validator) Validate(ctx context.Context, on *Configured, in rail.Incoming) (Validation, error) {
 	collection, _, err := v.Collections.Find(ctx, on.Place, in)
 	if err != nil {
@@ -58,19 +57,18 @@ func (v Validator) Validate(ctx context.Context, on *Configured, in rail.Incomin
 	if err != nil {
 		return Validation{}, err
 	}
+	about := admitted.Payment{Unpriced: !in.Amount.IsPositive()}
 	if in.ProviderReference != "" {
-		id, err := v.TransactionID(ctx, on, in)
-		if err != nil {
+		if about.TransactionID, err = v.TransactionID(ctx, on, in); err != nil {
 			return Validation{}, err
 		}
-		ctx = admitted.WithPayment(ctx, admitted.Payment{TransactionID: id})
 	}
-	ctx = ams.WithInstruction(ctx, contract.Instruction{
+	ctx = ams.WithInstruction(admitted.WithPayment(ctx, about), contract.Instruction{
 		Kind: string(payment.KindIncoming), Description: in.Description,
 		Payer: contract.PartyDetails{Party: in.Payer, Name: in.PayerName, BankCode: in.PayerBankCode},
 		Payee: contract.PartyDetails{Party: contract.Party{Type: "ACCOUNT_ID", ID: in.Account}},
 	})
-	outcome := findPayee(ctx, system, on, in)
+	outcome := validatePayee(ctx, system, on, in)
 	if rejection, rejected := outcome.Rejection(); rejected {
 		return Validation{Code: contract.Code(rejection.Code), Reason: amscall.Reason(rejection)}, nil
 	}
@@ -81,33 +79,19 @@ func (v Validator) Validate(ctx context.Context, on *Configured, in rail.Incomin
 	return Validation{Valid: true, Name: holder.Name}, nil
 }
 
-// findPayee validates the credit. Without an amount it only looks the account up, because an account system validates no such credit.
-func findPayee(ctx context.Context, system ams.System, on *Configured, in rail.Incoming) ams.Outcome[ams.Party] {
+func validatePayee(ctx context.Context, system ams.System, on *Configured, in rail.Incoming) ams.Outcome[ams.Party] {
 	account, party := on.Payee(ctx, in)
-	hasAmount := in.Amount.IsPositive()
-	if party.ID == "" && !hasAmount {
-		party = contract.Party{Type: "ACCOUNT_ID", ID: AsTyped(account)}
-	}
 	if party.ID != "" {
 		outcome := amscall.FindParty(ctx, system, party)
 		found, ok := outcome.Value()
 		if !ok {
 			return outcome
 		}
-		if !hasAmount {
-			return usable(found, in.Amount.Currency)
-		}
 		account = string(found.Account)
 	}
 	request := ams.ValidateRequest{Account: ams.Account(AsTyped(account)), Direction: ams.DirectionCredit, Amount: in.Amount}
+	request.Amount.Minor = max(request.Amount.Minor, 1) // An account system validates only a positive amount.
 	return system.Validate(ctx, request)
-}
-
-func usable(holder ams.Party, currency money.Currency) ams.Outcome[ams.Party] {
-	if rejection := amscall.Unusable(holder, currency); rejection != nil {
-		return ams.Rejected[ams.Party](rejection.Code, "%s", rejection.Reason)
-	}
-	return ams.Done(holder)
 }
 
 // ServeValidations adds the route of validations to a mux. It needs one of a rail's keys, because it returns customers' names.
