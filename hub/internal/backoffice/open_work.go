@@ -36,7 +36,7 @@ func (a *API) newBoard() *work.Board {
 	payroll, places := a.subjects().payroll, a.kinds.places
 	return work.NewBoard(work.Dependencies{
 		Store: a.store, Log: a.log, Exceptions: a.kinds.breaks.Exceptions,
-		Places: places.Directory.All, Rails: places.Rails, Submissions: places.Submissions,
+		Places: places.Directory.All, Rails: places.Rails, Submissions: places.Submissions, Engine: a.kinds.admin.Client,
 		HeldBatches: func(ctx context.Context, page ops.Page) (ops.List[batch.Summary], error) {
 			if a.engine == nil {
 				return ops.List[batch.Summary]{}, errors.New("only the engine knows whether a batch is still held")

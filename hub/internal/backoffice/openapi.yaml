@@ -4065,7 +4065,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements or receivables"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}
@@ -4558,6 +4558,7 @@ components:
             A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its
             outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate.
             railsPaused: operator or itself.
+            stops: ledger, engine or restore.
         about: {$ref: "#/components/schemas/WorkSubject"}
         offers: {type: array, items: {$ref: "#/components/schemas/Offer"}}
         unchecked: {type: array, items: {$ref: "#/components/schemas/UncheckedOffer"}}

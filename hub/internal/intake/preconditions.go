@@ -30,6 +30,18 @@ func checkRecovered(ctx context.Context, barrier *restored.Barrier, t payment.Te
 	return err
 }
 
+// checkStopped rejects every payment while a store has another log, because the restore that ends this stop would discard it. If that
+// cannot be read, the payment is accepted, and the executor checks again.
+func (s *Starter) checkStopped(ctx context.Context) error {
+	if s.Stop == nil {
+		return nil
+	}
+	if _, err := s.Stop.CheckStop(ctx); errors.Is(err, restored.ErrOtherLog) {
+		return &UnavailableError{Cause: err}
+	}
+	return nil
+}
+
 // CheckRecovered returns an [*UnavailableError] while a restore awaits its recovery. Until then an order that the engine lacks may be
 // the repeat of an accepted one, so it can be neither started nor rejected.
 func (s *Service) CheckRecovered(ctx context.Context) error {

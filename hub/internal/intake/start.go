@@ -34,6 +34,8 @@ type Starter struct {
 	Defaults *Models
 	// Recovery keeps new payments out between a restore and its recovery. It may be nil.
 	Recovery *restored.Barrier
+	// Stop keeps them out while a store has another log, whatever the settings are. It may be nil.
+	Stop *restored.Barrier
 	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
 	Available func(payment.Terms) error
 	// AwaitSettings returns an error unless the node can confirm in time that it has the latest settings. It may be nil.
@@ -57,6 +59,9 @@ func NewStarter(client *sdk.Client, tenants *tenant.Directory, models *deployed.
 // Start starts a payment, once for its key. created is false for a repeated request.
 func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created bool, err error) {
 	if err := checkRecovered(ctx, s.Recovery, r.Terms); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
+	if err := s.checkStopped(ctx); err != nil {
 		return s.repeat(ctx, r.Once, err)
 	}
 	if err := s.bypassScheme(ctx, &r); err != nil {

@@ -170,6 +170,9 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	if r.restore, err = restored.Last(ctx, engine); err != nil {
 		return r.Report, err
 	}
+	if r.restore.OtherLog.Active {
+		return r.Report, restored.ErrOtherLog
+	}
 	if r.since, err = sinceOf(ctx, old, Since(r.restore, backupTime)); err != nil {
 		return r.Report, err
 	}

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/payments/places"
@@ -30,6 +31,8 @@ type Dependencies struct {
 	Rails       places.Set
 	Submissions *submission.Service
 	Exceptions  ExceptionQueue
+	// Engine may be nil.
+	Engine *sdk.Client
 }
 
 // Board reads the list of work. A caller sees what the tenants and the access of its context allow. It is safe for concurrent use.

@@ -28,6 +28,7 @@ func sources(d Dependencies) []source {
 		files(d),
 		statements(d),
 		receivables(d),
+		stops(d),
 	}
 }
 

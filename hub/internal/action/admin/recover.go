@@ -37,6 +37,9 @@ func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (
 	switch {
 	case err != nil:
 		return action.Plan{}, err
+	case last.OtherLog.Active, last.At.IsZero():
+		return action.Plan{}, action.Conflict("restore it, or accept the loss with payhub backup recover --nothing",
+			"the engine began empty or was set back, and only a restored one can be recovered")
 	case k.PreviousStore == "":
 		return action.Plan{}, action.Conflict("set it on every node with the role hub, and restart them", "operations.previousStore is not set")
 	case r.Since.IsZero() && last.BackupAt.IsZero():
@@ -50,7 +53,7 @@ func (k *Kinds) lastRestore(ctx context.Context) (last restored.Restore, err err
 	if k.Client != nil {
 		last, err = restored.Last(ctx, k.Client)
 	}
-	if err == nil && last.At.IsZero() {
+	if err == nil && last.At.IsZero() && last.OtherLog.StoppedAt.IsZero() {
 		err = action.Conflict("no action is needed", "this cluster knows of no restore that needs a recovery")
 	}
 	return last, err
@@ -65,6 +68,9 @@ func (k *Kinds) sinceLastRestore(run func(context.Context, contract.OperatorActi
 		}
 		if a.At.Before(last.At) {
 			return action.Failed("it was requested before the last restore"), nil
+		}
+		if a.At.Before(last.OtherLog.StoppedAt) {
+			return action.Failed("it was requested before the hub found another log in a store"), nil
 		}
 		return run(ctx, a)
 	}

@@ -14,7 +14,7 @@ type Skip struct {
 	Reason string `json:"reason"`
 }
 
-// SkipRecovery lets the restored work continue without a recovery.
+// SkipRecovery lets the restored work continue without a recovery. It also lifts the stop of a hub whose stores have another log.
 func (k *Kinds) SkipRecovery() action.Kind[Skip] {
 	return action.Kind[Skip]{
 		Rules: action.Rules{
@@ -22,18 +22,32 @@ func (k *Kinds) SkipRecovery() action.Kind[Skip] {
 			Moves: action.Money,
 		},
 		Plan: func(ctx context.Context, _ action.Caller, r Skip) (action.Plan, error) {
-			_, err := k.lastRestore(ctx)
-			return action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{{}}}, err
+			last, err := k.lastRestore(ctx)
+			plan := action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{{}}}
+			if last.OtherLog.Active {
+				plan.Details.Decision = contract.DecideAcceptLoss
+			}
+			return plan, err
 		},
-		Effect: action.Fixed(
-			"the restored payments and batches continue, also any that were cancelled after the backup, and refunds are made again"),
-		Run: k.sinceLastRestore(k.skipRecovery),
+		Effect: skipEffect,
+		Run:    k.sinceLastRestore(k.skipRecovery),
 	}
 }
 
-func (k *Kinds) skipRecovery(ctx context.Context, _ contract.OperatorAction) (contract.ActionItem, error) {
+func skipEffect(_ context.Context, a contract.OperatorAction) (action.Effect, error) {
+	if a.Decision == contract.DecideAcceptLoss {
+		return action.Describe("the hub pays again without the payments that only its stores have, so each of them may be made twice"), nil
+	}
+	return action.Describe(
+		"the restored payments and batches continue, also any that were cancelled after the backup, and refunds are made again"), nil
+}
+
+func (k *Kinds) skipRecovery(ctx context.Context, a contract.OperatorAction) (contract.ActionItem, error) {
 	if err := restored.End(ctx, k.Client); err != nil {
 		return contract.ActionItem{}, err
+	}
+	if a.Decision == contract.DecideAcceptLoss {
+		return action.Succeeded("the loss is accepted, and payments continue; exporters wait until each store of another log is replaced"), nil
 	}
 	return action.Succeeded("the restored work continues without a recovery"), nil
 }

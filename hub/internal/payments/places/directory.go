@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/payments/setback"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -37,6 +38,8 @@ type Directory struct {
 	All    []*Place
 	Engine *sdk.Client
 	Now    func() time.Time
+	// Stop tells whether the engine was set back, which stops every place. It may be nil.
+	Stop *restored.Barrier
 }
 
 // Find returns nil if this node lacks the place.
@@ -64,12 +67,20 @@ func (d *Directory) Gate(at payment.Place) *gate.Gate {
 	return nil
 }
 
-// CheckLedger is [setback.Witness.Check] for any place.
+// CheckLedger is [setback.Witness.Check] for any place. It also fails while the engine is known to have been set back.
 func (d *Directory) CheckLedger(ctx context.Context, at payment.Place) (liftedAt time.Time, err error) {
-	if p := d.Find(at); p != nil {
-		return p.Witness.Check(ctx)
+	if d.Stop != nil {
+		liftedAt, err = d.Stop.CheckStop(ctx)
 	}
-	return time.Time{}, nil
+	p := d.Find(at)
+	if p == nil || err != nil {
+		return liftedAt, err
+	}
+	resumedAt, err := p.Witness.Check(ctx)
+	if resumedAt.After(liftedAt) {
+		liftedAt = resumedAt
+	}
+	return liftedAt, err
 }
 
 // Available returns an error if a new payment has no way past the places that are down. Its caller reads the text.

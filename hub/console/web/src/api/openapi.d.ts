@@ -3809,7 +3809,7 @@ export interface components {
             volumes: components["schemas"]["Volumes"];
         };
         Work: {
-            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements or receivables */
+            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops */
             kind: string;
             count: number;
             oldestAt?: components["schemas"]["Time"];
@@ -4370,7 +4370,7 @@ export interface components {
             amounts: components["schemas"]["Amount"][];
             /** @description what happened, in one English sentence without personal data */
             summary: string;
-            /** @description A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate. railsPaused: operator or itself. */
+            /** @description A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate. railsPaused: operator or itself. stops: ledger, engine or restore. */
             cause?: string;
             about: components["schemas"]["WorkSubject"];
             offers: components["schemas"]["Offer"][];
