@@ -24,6 +24,10 @@ type Config struct {
 	Restored *Restored
 	// Journal is handed to the exporters.
 	Journal func(ctx context.Context, owner int64) ([]record.JournalEntry, error)
+	// Comparison is shared by the directors of one partition. It and ConfirmLeadership are needed if an exporter is a witness.
+	Comparison *Comparison
+	// ConfirmLeadership fails unless a quorum confirms that this node still leads the partition.
+	ConfirmLeadership func() error
 	// Log names the partition already.
 	Log *slog.Logger
 	// FlushInterval is the longest time a delivered record waits for Flush: 200 ms.
@@ -58,6 +62,8 @@ type Entry struct {
 	Acknowledged Position
 	// Gap is handed to the exporter; nil: it never skipped records.
 	Gap *Gap
+	// IsWitness makes the exporter's [OtherLogError] hold the other exporters back, and shows it in its [Status].
+	IsWitness bool
 }
 
 // Director runs the exporters of one partition while this node leads it.
@@ -90,6 +96,9 @@ func Start(config Config) (*Director, error) {
 			cancel()
 			return nil, fmt.Errorf("exporter %s: %w", entry.ID, err)
 		}
+		if entry.IsWitness {
+			config.Comparison.Expect(entry.ID)
+		}
 		d.lines = append(d.lines, newLine(config, entry, log, batches))
 	}
 	for _, l := range d.lines {
@@ -114,8 +123,10 @@ func (d *Director) Status() []Status {
 	list := make([]Status, 0, len(d.lines))
 	for _, l := range d.lines {
 		l.lock.Lock()
-		list = append(list, l.status)
+		status := l.status
 		l.lock.Unlock()
+		status.IsComparing, status.OtherLogAt = l.config.Comparison.verdict(status.ID)
+		list = append(list, status)
 	}
 	return list
 }
@@ -140,11 +151,18 @@ type Status struct {
 	WasIdle bool
 	// IdleFailure is why its last attempt at that failed.
 	IdleFailure string
+	// IsComparing is true until a witness has tried to open its store.
+	IsComparing bool
+	// OtherLogAt is the last position of another log that a witness has found in its store, or 0.
+	OtherLogAt int64
 }
 
 func (c *Config) applyDefaults() {
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
+	}
+	if c.Comparison == nil {
+		c.Comparison = new(Comparison)
 	}
 	setDefault(&c.FlushInterval, 200*time.Millisecond)
 	setDefault(&c.AcknowledgeInterval, time.Second)

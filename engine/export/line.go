@@ -66,6 +66,7 @@ func (l *line) run(ctx context.Context) {
 			l.log.Warn("exporter did not close well", "error", err)
 		}
 	}()
+	l.config.Comparison.awaitWitnesses(ctx)
 	for ctx.Err() == nil {
 		if !l.retry(ctx, "read", func() error { return l.readOn(ctx) }) {
 			return
@@ -79,6 +80,9 @@ func (l *line) run(ctx context.Context) {
 // readOn exports the entries that are committed. After an error it goes on with the record that
 // was not taken.
 func (l *line) readOn(ctx context.Context) error {
+	if err := l.config.Comparison.obstacle(l.entry.ID); err != nil {
+		return err
+	}
 	next, err := l.config.Source.Read(ctx, l.next, func(index uint64, entry []byte) error {
 		if err := l.exportEntry(ctx, index, entry); err != nil {
 			return err
@@ -255,6 +259,7 @@ func (l *line) retry(ctx context.Context, what string, do func() error) bool {
 			return false
 		}
 		err := do()
+		l.compare(err)
 		if err == nil {
 			l.setFailure("")
 			return true

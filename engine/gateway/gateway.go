@@ -50,6 +50,8 @@ type Config struct {
 	CheckResource func(name string, content []byte) error
 	// CheckWorker may withhold the jobs of a type for now. The worker gets its error as UNAVAILABLE, and tries again. It may be nil.
 	CheckWorker func(ctx context.Context, jobType string) error
+	// BeforeRestoreLookup may delay or fail a lookup in record.RestoreAPI. The caller gets its error as UNAVAILABLE. It may be nil.
+	BeforeRestoreLookup func(ctx context.Context) error
 }
 
 // Server is a gateway. Make it with New.

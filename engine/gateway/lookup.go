@@ -26,6 +26,11 @@ func (s *Server) Lookup(ctx context.Context, request *enginepb.LookupRequest) (*
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.config.RequestTimeout+wait)
 	defer cancel()
+	if what.API == record.RestoreAPI && s.config.BeforeRestoreLookup != nil {
+		if err := s.config.BeforeRestoreLookup(ctx); err != nil {
+			return nil, status.Error(codes.Unavailable, err.Error())
+		}
+	}
 	instance, err := s.lookUp(ctx, partition, what, wait)
 	if err != nil {
 		return nil, technical(err)

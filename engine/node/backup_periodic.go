@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -26,11 +27,19 @@ func (b *Backups) run() {
 	start(periodic.BackupExpiry, b.expire)
 }
 
-// AtCoordinator restricts a job on the store to one node: the leader of partition 1.
+// AtCoordinator restricts a job on the store to one node: the leader of partition 1. The job fails while a store has another log,
+// because a backup of this one would hide those that a restore needs.
 func (b *Backups) AtCoordinator(do periodic.Func) periodic.Func {
 	return func(ctx context.Context, now time.Time) error {
 		if h := b.n.partition(coordinatorPartition); h == nil || !h.Partition.Leads() {
 			return periodic.ErrStandby
+		}
+		for _, e := range b.n.ExporterStates(ctx).Exporters {
+			for _, lag := range e.Lags {
+				if lag.OtherLogAt > 0 {
+					return fmt.Errorf("the store of %s has another log", e.ID)
+				}
+			}
 		}
 		return do(ctx, now)
 	}

@@ -27,6 +27,8 @@ type Exporter struct {
 	BusyRecords       int
 	// Required says that what it lacks is worth more than new work: it is never given up for room on the disk.
 	Required bool
+	// IsWitness is that of export.Entry.
+	IsWitness bool
 }
 
 // exporting runs the exporters of one partition while this node leads it.
@@ -39,6 +41,7 @@ type exporting struct {
 	submit    func(context.Context, record.Record) (record.Record, error)
 	log       *slog.Logger
 	batches   export.DecodedBatches
+	compared  export.Comparison
 	held      atomic.Bool // the partition is being added, and may lack its exporters' statuses
 
 	mu        sync.Mutex
@@ -120,13 +123,18 @@ func (x *exporting) runs(id string) bool {
 // stop ends exporters, all at the same time; x.mu is held.
 func (x *exporting) stop(which func(id string) bool) {
 	var ending sync.WaitGroup
+	var stopped []string
 	for id, director := range x.directors {
 		if which(id) {
 			delete(x.directors, id)
 			ending.Go(director.Stop)
+			stopped = append(stopped, id)
 		}
 	}
 	ending.Wait()
+	for _, id := range stopped { // Only now, or an exporter that is still stopping could write.
+		x.compared.Forget(id)
+	}
 }
 
 // settle starts and stops exporters as role, pauses and operators say; x.mu is held. Each runs by itself: one that cannot
@@ -134,24 +142,33 @@ func (x *exporting) stop(which func(id string) bool) {
 func (x *exporting) settle() {
 	x.stop(func(id string) bool { return !x.runs(id) })
 	x.broken = map[string]error{}
+	starts := func(e Exporter) bool { return x.runs(e.ID) && x.directors[e.ID] == nil }
 	for _, e := range x.exporters {
-		if !x.runs(e.ID) || x.directors[e.ID] != nil {
+		if e.IsWitness && starts(e) {
+			x.compared.Expect(e.ID)
+		}
+	}
+	for _, e := range x.exporters {
+		if !starts(e) {
 			continue
 		}
+		term := x.replica.Term()
 		x.acked.Lock()
 		known := x.known[e.ID]
 		x.acked.Unlock()
 		director, err := export.Start(export.Config{
 			Partition: x.partition, Source: exportedLog{x.replica, x.log.With("exporter", e.ID)}, Log: x.log,
 			Acknowledge: x.acknowledge, Restored: x.restored, Journal: x.journal, Batches: &x.batches,
+			Comparison: &x.compared, ConfirmLeadership: func() error { return x.replica.Confirm(term) },
 			Exporters: []export.Entry{{
 				ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, Acknowledged: known,
 				BusyFlushInterval: e.BusyFlushInterval, BusyRecords: e.BusyRecords,
-				Gap: x.gap(e.ID),
+				Gap: x.gap(e.ID), IsWitness: e.IsWitness,
 			}},
 		})
 		if err != nil {
 			x.broken[e.ID] = err
+			x.compared.Forget(e.ID)
 			x.log.Error("an exporter does not start; the log is kept for it while the disk has room; fix the cause, or disable it", "exporter", e.ID, "error", err)
 			continue
 		}
