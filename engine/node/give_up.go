@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"slices"
 
 	"github.com/payhub/payhub/engine/record"
@@ -8,7 +9,7 @@ import (
 
 // keepRoom gives up an exporter when the log that is kept for it is about to stop new work. now is what this look found, last
 // what the one before did. Each look gives up one at most, and the next ones see whether that was enough.
-func (n *Node) keepRoom(now, last Space) {
+func (n *Node) keepRoom(ctx context.Context, now, last Space) {
 	switch pauses := n.paused(); {
 	case now.Free >= nearlyFull*now.Watermark:
 		return
@@ -25,7 +26,7 @@ func (n *Node) keepRoom(now, last Space) {
 		return
 	}
 	log := n.config.Logger.With("exporter", id, "keptMiB", kept[id]>>20, "freeMiB", now.Free>>20)
-	if err := n.SetExporter(n.ctx, id, record.ExporterGivenUp, ""); err != nil {
+	if err := n.SetExporter(ctx, id, record.ExporterGivenUp, ""); err != nil {
 		log.Error("the log kept for an exporter is about to fill the disk, and the exporter could not be disabled; retrying", "error", err)
 		return
 	}

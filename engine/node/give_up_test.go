@@ -75,7 +75,7 @@ func TestDeadExportersAreGivenUpBeforeTheyStopWork(t *testing.T) {
 		{"the good one holds nothing", 500 * kib, 9, []string{"unfit", "slow"}},
 	} {
 		now := Space{Free: look.free, Watermark: 1000 * kib, Held: look.held}
-		w.node(0).keepRoom(now, last)
+		w.node(0).keepRoom(t.Context(), now, last)
 		last = now
 		if got := w.node(0).Space().GivenUp; !slices.Equal(got, look.want) {
 			t.Fatalf("%s: given up are %v, not %v", look.what, got, look.want)

@@ -1,9 +1,12 @@
 package node
 
 import (
+	"context"
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 // Space is the room that is left on the node's disk, and what takes it.
@@ -49,9 +52,8 @@ func (s Space) held() string {
 }
 
 const (
-	// spaceInterval is how often the room is looked at, spaceSamples how many looks the rate is taken over.
-	spaceInterval = 10 * time.Second
-	spaceSamples  = 30
+	// spaceSamples is how many runs of [periodic.DiskSpace] the rate is taken over.
+	spaceSamples = 30
 	// spaceSoon is the time until the watermark from which on somebody should know.
 	spaceSoon = 2 * time.Hour
 	// nearlyFull is how many times the watermark is free when the disk counts as nearly full.
@@ -130,26 +132,20 @@ func (n *Node) logKept() map[string]int64 {
 // watchSpace looks at the room on the disk until the node ends, says so while it is getting scarce, and makes room at last.
 func (n *Node) watchSpace() {
 	defer n.tasks.Done()
-	tick := time.NewTicker(spaceInterval)
-	defer tick.Stop()
 	var said time.Time
 	var last Space
-	for {
-		now := time.Now()
-		if free, err := n.log.Free(); err == nil {
+	n.jobs().Run(n.ctx, periodic.DiskSpace, func(ctx context.Context, now time.Time) error {
+		free, err := n.log.Free()
+		if err == nil {
 			n.space.note(now, free)
 		}
 		s := n.Space()
-		n.keepRoom(s, last)
+		n.keepRoom(ctx, s, last)
 		last = s
 		if text := s.Warning(); text != "" && now.Sub(said) >= time.Minute {
 			said = now
 			n.config.Logger.Warn(text)
 		}
-		select {
-		case <-n.ctx.Done():
-			return
-		case <-tick.C:
-		}
-	}
+		return err
+	})
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 func TestTheTimeUntilTheDiskIsFull(t *testing.T) {
@@ -11,7 +13,7 @@ func TestTheTimeUntilTheDiskIsFull(t *testing.T) {
 	var s space
 	start := time.Unix(0, 0)
 	for i := range 40 { // 10 MiB every ten seconds; the first samples are forgotten
-		s.note(start.Add(time.Duration(i)*spaceInterval), uint64(1000-10*i)*mib)
+		s.note(start.Add(time.Duration(i)*periodic.DiskSpace.Interval), uint64(1000-10*i)*mib)
 	}
 	e := s.estimate(256 * mib)
 	if e.Free != 610*mib || e.Growth != mib || e.Left != 354*time.Second {

@@ -42,7 +42,7 @@ func TestReconciliationAndVolumesOnPostgreSQL(t *testing.T) {
 	for i, want := range []string{"BREAKS 2 [lost m1 stray m2]", "BREAKS 0 [lost m1 stray m2]"} {
 		id := fmt.Sprint("run", i)
 		_, err := s.Start(ctx, ops.Reconciliation{ID: id, Tenant: "green", Date: date, Statement: &ops.StatementOptions{}}, []byte("id,amount,currency\nlost,10.5,USD\n"))
-		must(t, errors.Join(err, s.schedule(ctx), s.drain(ctx)))
+		must(t, errors.Join(err, s.Schedule(ctx), s.drain(ctx)))
 		report, err := s.runs.Get(ctx, id)
 		breaks, err2 := s.runs.Breaks(ctx, id, "", ops.Page{Ascending: true, Total: true})
 		if must(t, errors.Join(err, err2)); report.Result == nil {

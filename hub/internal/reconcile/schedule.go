@@ -19,13 +19,19 @@ const (
 	dailyTries = 6
 )
 
-// schedule queues the daily runs that are due. Their ids derive from tenant and date, so the nodes that share a store queue each once.
-func (s *Service) schedule(ctx context.Context) (err error) {
+// Schedule queues the daily runs that are due. Their ids derive from tenant and date, so the nodes that share a store queue each once.
+func (s *Service) Schedule(ctx context.Context) (err error) {
 	for _, id := range slices.Sorted(maps.Keys(s.Tenants)) {
-		err = errors.Join(err, s.repeatBookedDays(ctx, id))
 		if s.Tenants[id].Daily != "" {
 			err = errors.Join(err, s.scheduleRuns(ctx, id, ""), s.scheduleRails(ctx, id))
 		}
+	}
+	return err
+}
+
+func (s *Service) scheduleBookedDays(ctx context.Context) (err error) {
+	for _, id := range slices.Sorted(maps.Keys(s.Tenants)) {
+		err = errors.Join(err, s.repeatBookedDays(ctx, id))
 	}
 	return err
 }

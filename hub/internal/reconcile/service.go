@@ -78,7 +78,7 @@ type Options struct {
 	Now       func() time.Time
 }
 
-// pollEvery is how often a node looks for scheduled runs, and for runs that another node has left.
+// pollEvery is how often a node looks for runs that another node has queued or left.
 const pollEvery = time.Minute
 
 // Service queues and executes reconciliation runs, one at a time on each node.
@@ -228,10 +228,7 @@ func (s *Service) Serve(ctx context.Context) {
 		s.Log.Warn("cannot delete old scratch files of reconciliation", "error", err)
 	}
 	for failed := false; ; {
-		err := errors.Join(s.schedule(ctx), s.drain(ctx), s.archive(ctx))
-		if s.Retention > 0 {
-			err = errors.Join(err, s.runs.Forget(ctx, s.Now().Add(-s.Retention)))
-		}
+		err := errors.Join(s.scheduleBookedDays(ctx), s.drain(ctx), s.archive(ctx))
 		if err != nil && !failed && ctx.Err() == nil {
 			s.Log.Warn("reconciliation is delayed; it is retried every minute", "error", err)
 		}
@@ -243,6 +240,14 @@ func (s *Service) Serve(ctx context.Context) {
 		case <-time.After(pollEvery):
 		}
 	}
+}
+
+// Expire deletes the runs that are past the retention.
+func (s *Service) Expire(ctx context.Context, now time.Time) error {
+	if s.Retention == 0 {
+		return nil
+	}
+	return s.runs.Forget(ctx, now.Add(-s.Retention))
 }
 
 // drain executes queued runs until there are none.

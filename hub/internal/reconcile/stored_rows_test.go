@@ -187,7 +187,7 @@ func (m *month) decide(c ops.BreakCase, b *contract.Booking) {
 	must(m.t, errors.Join(err, json.Unmarshal(record, &change.Variables)))
 	m.apply(m.t, func(changes *ops.Changes) { changes.Actions[m.position] = change })
 	time.Sleep(time.Second)
-	must(m.t, errors.Join(m.service.schedule(m.t.Context()), m.service.drain(m.t.Context())))
+	must(m.t, errors.Join(m.service.scheduleBookedDays(m.t.Context()), m.service.Schedule(m.t.Context()), m.service.drain(m.t.Context())))
 }
 
 func TestADecisionIsAboutOneRow(t *testing.T) {

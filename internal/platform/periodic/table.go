@@ -18,6 +18,12 @@ type Job struct {
 	RunsAtStart bool
 }
 
+// For returns the job of one of several subjects, such as rails. Each has its own status, and holds up no other.
+func (j Job) For(subject string) Job {
+	j.Name += " " + subject
+	return j
+}
+
 // The jobs.
 var (
 	ScheduledBackup = declare(Job{Name: "scheduled-backup", Interval: time.Minute, Deadline: 5 * time.Minute})
@@ -37,8 +43,9 @@ var (
 		Name: "archive-head-expiry", Interval: time.Minute, Deadline: 30 * time.Minute,
 		Deletes: "heads that were superseded a minute ago",
 	})
-	StoreHeartbeat = declare(Job{Name: "operations-store-heartbeat", Interval: 5 * time.Second, Deadline: time.Minute, RunsAtStart: true})
-	StoreRetention = declare(Job{
+	StoreHeartbeat  = declare(Job{Name: "operations-store-heartbeat", Interval: 5 * time.Second, Deadline: time.Minute, RunsAtStart: true})
+	StoreComparison = declare(Job{Name: "store-comparison", Interval: 5 * time.Second, Deadline: time.Minute, RunsAtStart: true})
+	StoreRetention  = declare(Job{
 		Name: "operations-store-retention", Interval: time.Minute, Deadline: time.Hour, RunsAtStart: true,
 		Deletes: "payments, instances and events past operations.retention",
 	})
@@ -52,6 +59,18 @@ var (
 	})
 	LegacySweep       = declare(Job{Name: "legacy-payment-sweep", Interval: 5 * time.Second, Deadline: time.Hour})
 	ReplicaComparison = declare(Job{Name: "replica-comparison", Interval: time.Minute, Deadline: 30 * time.Minute})
+	DiskSpace         = declare(Job{
+		Name: "disk-space", Interval: 10 * time.Second, Deadline: time.Minute, RunsAtStart: true,
+		Deletes: "the backlog of an exporter that is about to fill the disk",
+	})
+	ReconciliationSchedule  = declare(Job{Name: "reconciliation-schedule", Interval: time.Minute, Deadline: 5 * time.Minute, RunsAtStart: true})
+	ReconciliationRetention = declare(Job{
+		Name: "reconciliation-retention", Interval: time.Minute, Deadline: time.Hour, RunsAtStart: true,
+		Deletes: "reconciliations past operations.retention",
+	})
+	RailCheck         = declare(Job{Name: "rail-check", Interval: 5 * time.Minute, Deadline: time.Hour, RunsAtStart: true})
+	RailTopUp         = declare(Job{Name: "rail-top-up", Interval: time.Minute, Deadline: time.Minute})
+	ReaperSupervision = declare(Job{Name: "legacy-reaper-supervision", Interval: time.Minute, Deadline: time.Minute, RunsAtStart: true})
 )
 
 // Table lists all jobs.

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -152,10 +153,10 @@ const (
 var ErrConflict = errors.New("the payment is invalid, or its reference was reported before with other details")
 
 // Recover stores the incoming payments that the provider lists and whose notification was lost. It is not safe for concurrent use.
-func (c *Configured) Recover(ctx context.Context, intake Intake) {
+func (c *Configured) Recover(ctx context.Context, intake Intake) error {
 	recoverer, recovers := c.Rail.(rail.Recoverer)
 	if !recovers || c.listener == nil {
-		return
+		return nil
 	}
 	now := c.Now()
 	from := now.Add(-recoverBack)
@@ -164,20 +165,21 @@ func (c *Configured) Recover(ctx context.Context, intake Intake) {
 	}
 	payments, err := listReceived(ctx, recoverer, from, now)
 	if err != nil {
-		c.Log.Warn("a rail's incoming payments cannot be listed", "error", err)
+		err = fmt.Errorf("a rail's incoming payments cannot be listed: %w", err)
 	}
 	c.Pulls.pulled(payments, now)
-	complete := err == nil
 	for _, in := range payments {
 		if ctx.Err() != nil {
-			return
+			return ctx.Err()
 		}
-		err := hub{c, intake}.store(ctx, in)
-		complete = complete && (err == nil || errors.Is(err, ErrConflict))
+		if failure := (hub{c, intake}).store(ctx, in); err == nil && !errors.Is(failure, ErrConflict) {
+			err = failure
+		}
 	}
-	if complete {
+	if err == nil {
 		c.recovered = now
 	}
+	return err
 }
 
 // listReceived halves a period that has too many payments for one listing. Each later attempt would otherwise end at the same page.

@@ -51,7 +51,7 @@ func TestAPullThatFindsNoKnownPaymentIsAFault(t *testing.T) {
 			}
 		}
 		now = now.Add(c.after)
-		on.Recover(t.Context(), intake)
+		_ = on.Recover(t.Context(), intake) // Some of the rails fail on purpose.
 		if missed, faulty := on.Pulls.Missed(); faulty != c.faulty {
 			t.Errorf("%s: %d were missed, and faulty is %t", name, missed, faulty)
 		}
