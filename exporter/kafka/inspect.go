@@ -58,6 +58,15 @@ func (s Settings) Inspect(ctx context.Context, topics ...string) (states []Topic
 	return states, nil
 }
 
+// StandingTopics lists the topics that an exporter creates when it opens. It creates the others with their first record.
+func (s Settings) StandingTopics() ([]string, error) {
+	if err := s.complete(); err != nil {
+		return nil, err
+	}
+	s.Topics = nil
+	return s.allTopics(), nil
+}
+
 func inspect(client sarama.Client, name string) (TopicState, error) {
 	state := TopicState{Name: name}
 	partitions, err := client.Partitions(name)

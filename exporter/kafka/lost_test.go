@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -101,6 +102,9 @@ func TestInspectReadsWhatCreateHasSet(t *testing.T) {
 	}
 	if err != nil || len(states) != 2 || states[0] != created || states[1] != unchanged {
 		t.Errorf("got %+v, %v", states, err)
+	}
+	if standing, err := settings.StandingTopics(); err != nil || !slices.Equal(standing, []string{created.Name, unchanged.Name}) {
+		t.Errorf("the standing topics are %v, %v", standing, err)
 	}
 }
 

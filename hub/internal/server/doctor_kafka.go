@@ -23,10 +23,13 @@ func (x examiner) kafkaTopics(ctx context.Context) (findings []doctor.Finding) {
 		switch entry.Kind {
 		case "kafka":
 			exporter.Chained, err = true, config.Object(entry.Settings(), &exporter.Settings)
+			if err == nil {
+				exporter.Expected, err = exporter.Settings.StandingTopics()
+			}
 		case eventtopics.Kind:
 			var s eventtopics.Settings
 			err = config.Object(entry.Settings(), &s)
-			exporter.Settings, topics = s.Kafka(), s.Topics()
+			exporter.Settings, exporter.Expected, topics = s.Kafka(), s.Topics(), s.Topics()
 		default:
 			continue
 		}

@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/exporter/kafka"
@@ -14,6 +15,8 @@ type KafkaExporter struct {
 	ID       string
 	Settings kafka.Settings
 	Topics   []kafka.TopicState
+	// Expected are the topics that must exist.
+	Expected []string
 	// Failure is why the topics could not be read.
 	Failure error
 	// Chained is true if its messages are links of a hash chain, which compaction breaks.
@@ -25,6 +28,13 @@ func KafkaTopics(c *config.Config, x KafkaExporter) []Finding {
 	e := &examination{Facts: Facts{Config: c}}
 	if x.Failure != nil {
 		e.find("kafka", Warning, "Fix the cause, and check again.", "The topics of the exporter %s could not be checked: %v.", x.ID, x.Failure)
+		return e.findings
+	}
+	for _, name := range x.Expected {
+		if !slices.ContainsFunc(x.Topics, func(t kafka.TopicState) bool { return t.Name == name }) {
+			e.find("kafka", Error, "See payhub exporter list. If the topic was deleted, see \"Fill a gap\" in docs/guides/integrate/audit.md.",
+				"The Kafka topic %s does not exist: it was deleted with its records, or the exporter %s has not created it.", name, x.ID)
+		}
 	}
 	for _, t := range x.Topics {
 		if t.Denied {

@@ -21,11 +21,12 @@ func TestEachLossySettingOfATopicHasItsCommand(t *testing.T) {
 		"cleanup.policy=delete":        func(_ *KafkaExporter, s *kafka.TopicState) { s.Compacted = true },
 		"min.insync.replicas=2":        func(_ *KafkaExporter, s *kafka.TopicState) { s.MinInSyncReplicas = 1 },
 		"kafka-reassign-partitions.sh": func(_ *KafkaExporter, s *kafka.TopicState) { s.Replicas = 1 },
+		"Fill a gap":                   func(x *KafkaExporter, _ *kafka.TopicState) { x.Topics = nil },
 		"DescribeConfigs --topic t":    func(_ *KafkaExporter, s *kafka.TopicState) { *s = kafka.TopicState{Name: "t", Denied: true} },
 	} {
 		x := KafkaExporter{ID: "audit", Chained: true, Settings: kafka.Settings{Brokers: []string{"broker.invalid:9092"}}}
 		x.Topics = []kafka.TopicState{{Name: "t", Replicas: 3, MinInSyncReplicas: 2, RetentionBytes: -1}}
-		x.Topics[0].RetentionMillis = retention.Milliseconds()
+		x.Expected, x.Topics[0].RetentionMillis = []string{"t"}, retention.Milliseconds()
 		change(&x, &x.Topics[0])
 		got := KafkaTopics(c, x)
 		if want == "" && len(got) > 0 || want != "" && (len(got) != 1 || !strings.Contains(mask.Text(got[0].Fix), want)) {
