@@ -3,9 +3,7 @@ package opsstore
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"math"
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
@@ -30,11 +28,11 @@ func checkHistory(ctx context.Context, c export.Context, stored ops.Progress) er
 	}
 	// The log is retained from the acknowledgement on. A new exporter has none, and may find the record compacted.
 	if stored.Position > c.Acknowledged.Record && c.Replay != nil {
-		known, same, err := findInLog(ctx, c.Replay, stored)
+		timestamp, known, err := c.Replay.TimeAt(ctx, stored.Position)
 		switch {
 		case err != nil:
 			return err
-		case same:
+		case known && timestamp == stored.Timestamp:
 			return nil
 		case known:
 			return otherLog(stored)
@@ -46,22 +44,6 @@ func checkHistory(ctx context.Context, c export.Context, stored ops.Progress) er
 	return nil
 }
 
-// findInLog reports whether the log has the store's last record. known is false if the log has been compacted past it.
-func findInLog(ctx context.Context, replay export.Replay, stored ops.Progress) (known, same bool, err error) {
-	known = true // a log that ends before the position has no such record
-	err = replay(ctx, stored.Position-1, math.MaxInt64, func(r *record.Record) error {
-		known = r.Position <= stored.Position
-		same = known && r.Timestamp == stored.Timestamp
-		return errFound
-	})
-	if errors.Is(err, errFound) {
-		err = nil
-	}
-	return known, same, err
-}
-
-var errFound = errors.New("found")
-
 // sameLog is an error if the store holds a record's position already, but from before the record came to be.
 func sameLog(stored ops.Progress, r *record.Record) error {
 	if r.Position > stored.Position || r.Timestamp <= stored.Timestamp {
@@ -70,10 +52,8 @@ func sameLog(stored ops.Progress, r *record.Record) error {
 	return otherLog(stored)
 }
 
-// OtherLog is in the failure of an exporter whose store belongs to another history. Failures reach other nodes as text.
-const OtherLog = "it holds records of another log"
-
 func otherLog(stored ops.Progress) error {
-	return fmt.Errorf("operations store: "+OtherLog+" up to position %d, so it is not filled any further "+
-		"(the engine was restored or replaced: docs/guides/operate/backup.md explains how to rewind the store)", stored.Position)
+	message := fmt.Sprintf("operations store: it holds records of another log up to position %d, so it is not filled any further "+
+		"(the engine was restored, replaced or set back: see docs/guides/operate/backup.md)", stored.Position)
+	return &export.OtherLogError{Position: stored.Position, Time: stored.Timestamp, Message: message}
 }

@@ -191,8 +191,9 @@ func TestARestoreFromTheArchiveContinuesWhatFollowedTheBackup(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		a.expectFailure("the archive of an earlier cluster", "dev", "--data", t.TempDir(), "--backup.store", a.backups, "--backup.archive", "log",
-			"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0")
+		empty := dev.Start(t, "", "--backup.store", a.backups, "--backup.archive", "log")
+		testkit.Contains(t, `"stops:engine"`, func() string { return empty.Ask(http.MethodGet, "/api/v1/work/items", "").Body })
+		empty.End(syscall.SIGTERM)
 		a.run(a.replay()...)
 		a.restoreAndRecover("payments: 0 recreated, 0 updated")
 		list := a.Ask(http.MethodGet, "/api/v1/transfers?state=COMMITTED", "").Body

@@ -58,8 +58,17 @@ func (s *site) metrics() string {
 
 var lastSuccess = regexp.MustCompile(`payhub_periodic_job_last_success_timestamp_seconds\{periodic_job="(.+)"\} (.+)`)
 
-// runJobs waits until each job of the table has succeeded since the node's start. Only a node of a cluster compares replicas.
+// railJobs run once for each rail.
+var railJobs = []periodic.Job{periodic.RailCheck, periodic.RailTopUp}
+
+// runJobs waits until each other job of the table has succeeded since the node's start.
 func (s *site) runJobs() {
+	s.t.Helper()
+	s.awaitJobs(slices.DeleteFunc(slices.Clone(periodic.Table), func(job periodic.Job) bool { return slices.Contains(railJobs, job) }))
+}
+
+// awaitJobs waits until some jobs have succeeded. Only a node of a cluster compares replicas.
+func (s *site) awaitJobs(jobs []periodic.Job) {
 	s.t.Helper()
 	var waiting []string
 	for range 15 {
@@ -71,7 +80,7 @@ func (s *site) runJobs() {
 			succeeded[match[1]] = at > 0
 		}
 		waiting = nil
-		for _, job := range periodic.Table {
+		for _, job := range jobs {
 			if !succeeded[job.Name] {
 				waiting = append(waiting, job.Name)
 			}

@@ -24,6 +24,8 @@ const (
 	stalls
 	// full rejects uploads.
 	full
+	// down rejects all requests.
+	down
 )
 
 // bucket is a backup store on an S3 server.
@@ -80,7 +82,7 @@ func (b *bucket) fate(r *http.Request) condition {
 	case b.condition == hangsOnce && isFirst, b.condition == stalls && isJobsWrite && !isFirst:
 		b.hung[kind] = true
 		return hangsOnce
-	case b.condition == full && r.Method == http.MethodPut:
+	case b.condition == full && r.Method == http.MethodPut, b.condition == down:
 		return full
 	}
 	return works

@@ -271,6 +271,5 @@ func (s *site) listed(as string) (payments []string) {
 // books returns the payments and the balances.
 func (s *site) books() string {
 	s.t.Helper()
-	balances := s.run(operator, "account list --tenant greenbank") + s.run(operator, "account list --tenant bluebank")
-	return strings.Join(s.listed(operator), "\n") + "\n" + balances
+	return strings.Join(s.listed(operator), "\n") + "\n" + s.balances()
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -223,20 +225,20 @@ func (s *site) fillRange() {
 	}
 }
 
-func TestAnEmptyClusterPaysNothingBesideUsedStores(t *testing.T) {
+// Each rail has jobs of its own, so one that never responds holds up no other.
+func TestTheJobsOfRails(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSite(t, "")
-		s.open()
-		time.Sleep(65 * time.Second)
-		before := s.books()
-		s.stop()
-		s.loseEngine()
-		s.expectRefusal("has the archive of an earlier cluster", "", s.serverLine()...)
-		s.expectRefusal("has the records of an earlier cluster", "", s.serverLine("--backup.store", t.TempDir())...)
-		s.restore()
-		s.expectBooks(before)
-		s.pay()
-		s.verifyAudit()
+		hanging := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+		s, failing := newSite(t, ""), startWatchedServer(t)
+		rails := fmt.Sprintf("rails: [{id: hanging, kind: http, url: %q}, {id: failing, kind: http, url: %q}]", hanging.URL, failing.address)
+		must(t, os.WriteFile(s.path("node-0/payhub.yaml"), s.withTenantSettings(rails), 0o600))
+		s.start()
+		for _, job := range railJobs {
+			s.awaitJobs([]periodic.Job{job.For("greenbank/hanging"), job.For("greenbank/failing")})
+		}
+		if failing.calls.Load() == 0 {
+			t.Error("the rail was not checked")
+		}
 	})
 }
 

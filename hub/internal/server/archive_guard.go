@@ -3,16 +3,19 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
-	"strings"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -21,32 +24,48 @@ import (
 // ownStoresWait is how long a start waits to see that the stores are its cluster's.
 const ownStoresWait = 10 * time.Second
 
-// awaitOwnStores fails until the archive and the operations store are known to be this cluster's. Nodes that have lost their data form
-// an empty cluster, which would pay every repeated request again. It cannot pay without flows, so their deployment waits for this.
-func awaitOwnStores(ctx context.Context, p process, store *ops.Store) error {
+// awaitOwnStores fails until the archive and the operations store are known to be this cluster's, or another log in them has stopped
+// the hub. Nodes that have lost their data form an empty cluster, which would pay every repeated request again. It cannot pay without
+// flows, so their deployment waits for this.
+func (d flowDeployer) awaitOwnStores(ctx context.Context) error {
+	p, store := d.process, d.store
 	checksArchive, checksStore := p.Backup.ArchivesLog(), store != nil && expectsRecovery(p.Operations)
 	if !checksArchive && !checksStore {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, ownStoresWait)
+	waiting, cancel := context.WithTimeout(ctx, ownStoresWait)
 	defer cancel()
 	var obstacle string
-	for range (retry.Backoff{First: 20 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(ctx) {
-		states := exporterStates(ctx, p)
-		if obstacle = archiveObstacle(states); obstacle == "" && checksStore {
-			obstacle = storeObstacle(ctx, states, store)
+	for range (retry.Backoff{First: 20 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(waiting) {
+		states := exporterStates(waiting, p)
+		if found := otherLogs(states); len(found) > 0 {
+			return d.stopBeforeDeployment(ctx, found[0])
 		}
-		switch {
-		case obstacle == "":
+		if obstacle = archiveObstacle(states); obstacle == "" && checksStore {
+			obstacle = storeObstacle(waiting, states, store)
+		}
+		if obstacle == "" {
 			return nil
-		case strings.Contains(obstacle, logarchive.EarlierCluster):
-			return errors.New(obstacle)
-		case strings.Contains(obstacle, opsstore.OtherLog):
-			return errors.New("operations.store has the records of an earlier cluster, and this one began empty: shut it down and " +
-				"restore that one (docs/guides/operate/backup.md), or give it another operations.store")
 		}
 	}
 	return status.Error(codes.Unavailable, "the stores are not yet known to be this cluster's: "+obstacle)
+}
+
+// stopBeforeDeployment deploys only the flow that records a stop, and returns once each node knows of that.
+func (d flowDeployer) stopBeforeDeployment(ctx context.Context, found restored.Finding) error {
+	err := restored.Stop(ctx, d.client, found)
+	if register.IsUnsupported(err) {
+		all := flows.WithLegs()
+		f := all[slices.IndexFunc(all, func(f flows.Flow) bool { return f.ProcessID == flows.PaymentRecord })]
+		if _, err = d.client.Deploy(ctx, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()}); err == nil {
+			err = restored.Stop(ctx, d.client, found)
+		}
+	}
+	if err != nil {
+		return status.Error(codes.Unavailable, "a store has another log, and that cannot be recorded yet: "+err.Error())
+	}
+	sleep(ctx, restored.StopDelay)
+	return ctx.Err()
 }
 
 // storeObstacle returns "" if the first partition has written to the operations store, or if that is empty.

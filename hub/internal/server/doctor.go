@@ -110,7 +110,7 @@ func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
 
 func (x examiner) readRestore(ctx context.Context, f *doctor.Facts) error {
 	last, err := restored.Last(ctx, x.Client)
-	f.AwaitsRecovery = last.AwaitsRecovery
+	f.AwaitsRecovery, f.HasOtherLog = last.AwaitsRecovery, last.OtherLog.Active
 	return err
 }
 

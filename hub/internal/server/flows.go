@@ -149,7 +149,7 @@ func (d flowDeployer) start(ctx context.Context) error {
 // deploy deploys models together. An engine on data format 1 and an old Zeebe reject the built-in flows with legs, which they could not
 // run anyway, so those are left out of a second attempt.
 func (d flowDeployer) deploy(ctx context.Context, models []sdk.Resource) error {
-	if err := awaitOwnStores(ctx, d.process, d.store); err != nil {
+	if err := d.awaitOwnStores(ctx); err != nil {
 		return err
 	}
 	models, err := d.keepUsersVersions(ctx, models)

@@ -15,8 +15,10 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/ops/enginequery"
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // gatewayVersion is reported to clients. They compare it with Zeebe's versions, so it is the version whose API is served.
@@ -52,12 +54,14 @@ type ownGateway struct {
 }
 
 // startGateway serves gRPC and the engine's REST API. store and clock may be nil.
-func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store, clock *devClock) (*ownGateway, error) {
+func startGateway(p process, router gateway.Router, store *ops.Store, clock *devClock) (*ownGateway, error) {
+	n, l := p.node, p.listeners
 	// Metrics come before access control, so that rejected calls are counted.
 	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
-	workers := &workerBarrier{}
+	workers, stores := &workerBarrier{}, newStoreComparison(p)
 	server, err := gateway.New(gateway.Config{
 		Router: router, Version: gatewayVersion, Options: options, CheckResource: checkDecisions(n), CheckWorker: workers.check,
+		BeforeRestoreLookup: stores.await,
 	})
 	if err != nil {
 		return nil, startFailure(err)
@@ -71,9 +75,15 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 		gateway.InProcessJobs(server, n.telemetry.CountStream, l.access.GuardOwnStream),
 	}
 	l.unmetered = gateway.InProcess(server)
-	if err := workers.connect(n, l); err != nil {
-		return nil, err
+	client, err := sdk.Dial(l.address(listenGRPC), sdk.WithGRPC(l.unmetered, network.GRPC()))
+	if err != nil {
+		return nil, startFailure(err)
 	}
+	n.onStop("client of the gateway", func(context.Context) error { return client.Close() })
+	if expectsRecovery(n.Operations) {
+		workers.barrier = restored.NewBarrier(client)
+	}
+	stores.start(client)
 	listener := l.bound[listenGRPC]
 	go func() {
 		if err := server.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {

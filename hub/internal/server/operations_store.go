@@ -40,7 +40,7 @@ func storeExporters(ctx context.Context, n *node, store *ops.Store) (_ []enginen
 	}
 	e := enginenode.Exporter{
 		ID: opsstore.ID, Accept: opsstore.UsesFromLog, New: func() export.Exporter { return opsstore.New(store) },
-		BusyFlushInterval: opsstore.BusyFlushInterval,
+		BusyFlushInterval: opsstore.BusyFlushInterval, IsWitness: expectsRecovery(n.Operations),
 	}
 	if n.Operations.Store != "sqlite" {
 		e.BusyRecords = busyRecordsOnPostgres

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -24,7 +25,7 @@ func newGate(h *Host, at payment.Place) *gate.Gate {
 
 // openPlaces lists the account systems and the rails of all tenants.
 func openPlaces(h *Host) (*places.Directory, error) {
-	directory := &places.Directory{Engine: h.Client, Now: time.Now}
+	directory := &places.Directory{Engine: h.Client, Now: time.Now, Stop: restored.NewBarrier(h.Client)}
 	for _, t := range h.Hub.Tenants {
 		directory.All = append(directory.All, systemPlace(h, t))
 		for _, s := range t.AccountSystems {
@@ -103,6 +104,6 @@ func connectStarter(h *Host) error {
 	}
 	addresses, err := callbackAddresses(h)
 	h.starter.Available, h.starter.CallbackToken = directory.Available, addresses.Token
-	h.starter.AwaitSettings = h.lease.Await
+	h.starter.AwaitSettings, h.starter.Stop = h.lease.Await, directory.Stop
 	return err
 }

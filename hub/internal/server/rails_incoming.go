@@ -14,15 +14,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
-// A rail's balance and its lost incoming payments are first read soon after the start, when the listeners serve.
-const (
-	firstRailCheck = 5 * time.Second
-	railCheckEvery = 5 * time.Minute
-	// topUpCheckEvery is how often the balance is read while payouts wait or fail, which may be for lack of float.
-	topUpCheckEvery = time.Minute
-)
+// firstRailCheck lets the listeners serve before a rail's balance and its lost incoming payments are first read.
+const firstRailCheck = 5 * time.Second
 
 // serveRails serves the routes that rails call, and returns their paths.
 func serveRails(h *Host, payments *api.API) ([]string, error) {
@@ -37,26 +33,30 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 	all.ServeValidations(routes, intake.Validator)
 	h.telemetry.WatchRails(all)
 	for _, c := range all {
-		if !c.NeedsChecks() {
-			continue
+		if c.NeedsChecks() {
+			startRailJobs(h, c, intake)
 		}
-		h.background(func(ctx context.Context) {
-			for pause := firstRailCheck; sleep(ctx, pause); pause = railCheckEvery {
-				c.ReadBalance(ctx)
-				c.Recover(ctx, intake)
-			}
-		})
-		h.background(func(ctx context.Context) {
-			for sleep(ctx, topUpCheckEvery) {
-				status := c.Gate.Status()
-				troubled := status.Backlog > 0 || c.Now().Sub(status.LastErrorAt) < 2*topUpCheckEvery
-				if troubled && !c.Gate.Down() {
-					c.ReadBalance(ctx)
-				}
-			}
-		})
 	}
 	return []string{api.IncomingPath, places.CallbackPath, places.EventsPath, places.ResultsPath, places.ValidationsPath}, nil
+}
+
+func startRailJobs(h *Host, c *places.Configured, intake places.Intake) {
+	h.background(func(ctx context.Context) {
+		sleep(ctx, firstRailCheck)
+		h.telemetry.Jobs.Run(ctx, periodic.RailCheck.For(c.Place.String()), func(ctx context.Context, _ time.Time) error {
+			c.ReadBalance(ctx)
+			return c.Recover(ctx, intake)
+		})
+	})
+	// Payouts that wait or fail may lack float, so the balance is then read more often.
+	h.startJob(periodic.RailTopUp.For(c.Place.String()), func(ctx context.Context, _ time.Time) error {
+		status := c.Gate.Status()
+		troubled := status.Backlog > 0 || c.Now().Sub(status.LastErrorAt) < 2*periodic.RailTopUp.Interval
+		if troubled && !c.Gate.Down() {
+			c.ReadBalance(ctx)
+		}
+		return nil
+	})
 }
 
 // newValidator returns the check of incoming payments against the account systems of this node.

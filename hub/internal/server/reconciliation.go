@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 // startReconciliation executes the reconciliations of the tenants whose books this node can read. It returns nil without a store or tenants.
@@ -77,6 +78,8 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 		},
 	})
 	n.background(r.Serve)
+	n.startJob(periodic.ReconciliationSchedule, func(ctx context.Context, _ time.Time) error { return r.Schedule(ctx) })
+	n.startJob(periodic.ReconciliationRetention, r.Expire)
 	n.telemetry.WatchReconciliation(r)
 	return r, nil
 }

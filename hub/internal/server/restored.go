@@ -11,14 +11,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // KeptFiles are the patterns of the files in engine.data that a backup lacks and a restored node needs: keys, secrets and ledgers.
@@ -80,19 +78,6 @@ func recoveryBarrier(h *Host) *restored.Barrier {
 // on: their workers wait by themselves, and the recovery is one of them.
 type workerBarrier struct {
 	barrier *restored.Barrier // nil unless a recovery is expected
-}
-
-func (w *workerBarrier) connect(n *node, l *listeners) error {
-	if !expectsRecovery(n.Operations) {
-		return nil
-	}
-	client, err := sdk.Dial(l.address(listenGRPC), sdk.WithGRPC(l.unmetered, network.GRPC()))
-	if err != nil {
-		return startFailure(err)
-	}
-	n.onStop("client for the workers' barrier", func(context.Context) error { return client.Close() })
-	w.barrier = restored.NewBarrier(client)
-	return nil
 }
 
 func (w *workerBarrier) check(ctx context.Context, jobType string) error {

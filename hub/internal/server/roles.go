@@ -77,7 +77,7 @@ func startCluster(ctx context.Context, p process) (g *ownGateway, store *ops.Sto
 	if !p.HasRole("gateway") {
 		return nil, store, publishAccessRecordsAtEngine(p.node, p.listeners.access, router)
 	}
-	g, err = startGateway(p.node, p.listeners, router, store, clock)
+	g, err = startGateway(p, router, store, clock)
 	return g, store, err
 }
 

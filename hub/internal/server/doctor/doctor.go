@@ -54,6 +54,8 @@ type Facts struct {
 
 	// AwaitsRecovery is true between a restore and its recovery.
 	AwaitsRecovery bool
+	// HasOtherLog is true while the hub is stopped because a store has records that the engine lacks.
+	HasOtherLog bool
 	// ExpectsRecovery is true if the settings make new requests wait during that time.
 	ExpectsRecovery bool
 }

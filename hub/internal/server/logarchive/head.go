@@ -172,13 +172,13 @@ func readHead(ctx context.Context, store backup.Store, name string) (h Head, err
 		return h, err
 	}
 	if err := json.Unmarshal(text, &h); err != nil {
-		return h, fmt.Errorf("%s is damaged: %w", name, err)
+		return h, fmt.Errorf("%s: %w: %w", name, errDamaged, err)
 	}
 	if h.Format > headFormat {
 		return h, &backup.NewerFormatError{What: name, Found: h.Format, Known: headFormat}
 	}
 	if parsed, ok := parseHeadName(name); ok && h.name(parsed.node) != parsed {
-		return h, fmt.Errorf("%s is damaged: its content does not match its name", name)
+		return h, fmt.Errorf("%s: %w: its content does not match its name", name, errDamaged)
 	}
 	return h, nil
 }

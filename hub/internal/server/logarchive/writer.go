@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -29,6 +30,7 @@ type Writer struct {
 	now   func() time.Time
 
 	partition int32
+	replay    export.Replay
 	encoder   *zstd.Encoder
 	// progress includes the entries that wait.
 	progress Progress
@@ -46,7 +48,7 @@ func NewWriter(store backup.Store, node int32, key func(context.Context) (ed2551
 
 // Configure continues where the last leader has acknowledged, or starts the timeline of a restore there.
 func (w *Writer) Configure(c export.Context) (err error) {
-	w.partition = c.Partition
+	w.partition, w.replay = c.Partition, c.Replay
 	if w.encoder, err = newEncoder(); err != nil {
 		return err
 	}
@@ -66,8 +68,44 @@ func (w *Writer) Configure(c export.Context) (err error) {
 	return nil
 }
 
-// Open has nothing to connect.
-func (w *Writer) Open(context.Context) error { return nil }
+// Open fails if the archive is ahead of the log. Its segments would otherwise mix with those that a restore needs.
+func (w *Writer) Open(ctx context.Context) error {
+	heads, err := ReadHeads(ctx, w.store, nil)
+	if errors.Is(err, errDamaged) { // It proves nothing, and the next head supersedes it.
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	isAhead, err := w.lacks(ctx, heads[w.partition])
+	if isAhead {
+		return w.otherLog(heads[w.partition])
+	}
+	return err
+}
+
+// lacks reports whether the log lacks what the partition's newest head has.
+func (w *Writer) lacks(ctx context.Context, head Head) (bool, error) {
+	own := w.progress
+	followsOtherBackup := head.Backup != own.Backup
+	switch {
+	case head.End.Index == 0, w.replay == nil:
+		return false, nil
+	case head.WrittenAt < own.StartedAt, followsOtherBackup && head.StartedAt < own.StartedAt: // A restore has left that timeline.
+		return false, nil
+	case head.End.Position <= own.End.Position: // The head may still be of a restore that was made after this log had stopped.
+		return followsOtherBackup && head.End.Time > own.End.Time, nil
+	}
+	timestamp, known, err := w.replay.TimeAt(ctx, head.End.Position)
+	endsEarlier, wasDecidedLater := timestamp == 0, timestamp > head.End.Time
+	return err == nil && known && (endsEarlier || wasDecidedLater), err
+}
+
+func (w *Writer) otherLog(head Head) error {
+	message := fmt.Sprintf("%s has the archive of another log up to %s, so it is not written any further "+
+		"(the engine began empty or was set back: see docs/guides/operate/backup.md)", w.store, FormatTime(head.End.Time))
+	return &export.OtherLogError{Position: head.End.Position, Time: head.End.Time, Message: message}
+}
 
 // Close drops the entries that wait, which the next leader gets again.
 func (w *Writer) Close() error { return nil }
@@ -106,10 +144,6 @@ func (w *Writer) Flush(ctx context.Context) ([]byte, error) {
 // Idle renews the head, so that a reader can tell an idle partition from one whose archive has stopped.
 func (w *Writer) Idle(ctx context.Context) error { return w.write(ctx, true) }
 
-// EarlierCluster is in the failure of a writer whose store belongs to another history. Failures reach other nodes as text.
-const EarlierCluster = "has the archive of an earlier cluster, and this one began empty: shut it down and restore that one " +
-	"(docs/guides/operate/backup.md), or give it another backup.store"
-
 // checkNew keeps nodes that were started with empty data folders from hiding the archive that they should be restored from.
 func (w *Writer) checkNew(ctx context.Context) error {
 	if !w.isNew && w.progress.End.Index > 0 {
@@ -120,7 +154,7 @@ func (w *Writer) checkNew(ctx context.Context) error {
 		return err
 	}
 	if other := heads[w.partition]; other.End.Index > 0 && other.StartedAt != w.progress.StartedAt {
-		return fmt.Errorf("%s %s", w.store, EarlierCluster)
+		return w.otherLog(other)
 	}
 	w.isNew = false
 	return nil
