@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/exporter/audit"
@@ -43,7 +44,8 @@ func New(s Settings) (func() audit.Sink, error) {
 	if s.FileAge == 0 {
 		s.FileAge = 24 * time.Hour
 	}
-	return func() audit.Sink { return &sink{settings: s} }, nil
+	locks := new(sync.Map)
+	return func() audit.Sink { return &boundedSink{inner: &sink{settings: s}, locks: locks} }, nil
 }
 
 // sink writes the stream of one partition.
