@@ -76,3 +76,19 @@ func TestAForgedTimeDoesNotHideMissingRecords(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestABeginningBeyondTheEndIsNoForgery(t *testing.T) {
+	items := expiredStream(t, 1, 1)
+	for _, window := range []int{0, 32} {
+		for kept, complete := range map[int]bool{1000: true, 500: false} {
+			heads := map[int32]audit.Head{1: items[999].Link}
+			v := verify.New(verify.Options{Key: key.Public().(ed25519.PublicKey), From: 2000, Heads: heads, Window: window, BatchItems: 10})
+			for i := range items[:kept] {
+				v.Add(&items[i])
+			}
+			if got := v.Report().Streams[0]; got.Complete != complete || got.To != 0 || !complete && got.Findings[0].Kind != verify.Truncated {
+				t.Errorf("window %d, %d records: %+v", window, kept, got)
+			}
+		}
+	}
+}

@@ -282,15 +282,20 @@ func (s *stream) finish() Stream {
 		s.judge(len(s.rows), true)
 	}
 	a := &s.answer
+	// A stream may end before the demanded beginning, because each partition has its own length.
+	provenTo := a.To
+	if a.To < a.From && s.options.From == 0 {
+		provenTo = 0
+	}
 	if a.To < a.From {
 		a.From, a.To, a.Since = 0, 0, 0
 	}
 	s.checkSince()
-	if a.To == 0 && a.Items > 0 && (!s.asked || s.head.Sequence > 0) {
+	if provenTo == 0 && a.Items > 0 && (!s.asked || s.head.Sequence > 0) {
 		a.find(Finding{Kind: Rewritten, Detail: "there is no seal of payhub at all"})
 	}
-	if s.asked && s.head.Sequence > a.To {
-		a.find(Finding{Kind: Truncated, From: a.To + 1, To: s.head.Sequence})
+	if s.asked && s.head.Sequence > provenTo {
+		a.find(Finding{Kind: Truncated, From: provenTo + 1, To: s.head.Sequence})
 	}
 	return *a
 }

@@ -156,19 +156,23 @@ func placeSettings(places []string) (kind string, settings map[string]any, err e
 	return "", nil, fmt.Errorf("%s:// is not a supported location", u.Scheme)
 }
 
-// withPaymentEvents returns a reader of a Kafka place together with the default topic of payment events, which are links of the same
-// chain. It returns false for other places. That topic may be another exporter's, so it is only tried after a gap.
-func (s *auditSource) withPaymentEvents(places []string) (auditReader, bool) {
+// withPaymentEvents returns readers of a Kafka place together with a topic of payment events, which are links of the same chain: that
+// of an export, and the default one. Either may be another exporter's, so they are only tried after a gap.
+func (s *auditSource) withPaymentEvents(places []string) (readers []auditReader) {
 	if len(places) == 0 {
-		return nil, false
+		return nil
 	}
 	kind, settings, _ := placeSettings(places) // a folder has no kind
 	if kind != "kafka" || settings["payments"] != nil {
-		return nil, false
+		return nil
 	}
-	settings["payments"] = true
-	reader, err := s.make(kind, settings)
-	return reader, err == nil
+	for _, topic := range []string{fmt.Sprint(settings["topic"], exportPaymentsSuffix), ""} {
+		settings["payments"], settings["paymentsTopic"] = true, topic
+		if reader, err := s.make(kind, settings); err == nil {
+			readers = append(readers, reader)
+		}
+	}
+	return readers
 }
 
 // configured gives the place of an exporter of the configuration.

@@ -31,6 +31,9 @@ import (
 // exportSuffix gives an export a chain of its own, which cannot be passed off as the exporter's.
 const exportSuffix = "-export"
 
+// exportPaymentsSuffix names the topic of an export's payment events.
+const exportPaymentsSuffix = "-payments"
+
 // auditExport is one run of audit export.
 type auditExport struct {
 	archiveSource
@@ -181,7 +184,7 @@ func exportTopicSettings(entry server.ExporterEntry, topic string) (s kafka.Sett
 	if err != nil {
 		return s, err
 	}
-	s.Topic, s.PaymentsTopic, s.Topics, s.Delivery = topic, topic+"-payments", nil, ""
+	s.Topic, s.PaymentsTopic, s.Topics, s.Delivery = topic, topic+exportPaymentsSuffix, nil, ""
 	if slices.Contains(live.Topics, s.Topic) || slices.Contains(live.Topics, s.PaymentsTopic) {
 		return s, fmt.Errorf("--topic must name a topic of its own: the exporter %s writes to %s or %s", entry.ID, s.Topic, s.PaymentsTopic)
 	}

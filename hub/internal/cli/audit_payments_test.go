@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"os"
 	"path/filepath"
@@ -50,7 +51,35 @@ func TestAuditReadsTopicsWithPaymentEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(cluster.Close)
-	sinks, err := kafka.Sinks(kafka.Settings{Brokers: cluster.ListenAddrs(), Payments: true, Create: kafka.Create{Partitions: 1}})
+	writeSettledPayment(t, key, kafka.Settings{Brokers: cluster.ListenAddrs()})
+	writeSettledPayment(t, key, kafka.Settings{Brokers: cluster.ListenAddrs(), Topic: "history", PaymentsTopic: "history-payments"})
+	heads := filepath.Join(dir, "heads")
+	if err := os.WriteFile(heads, []byte("[]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	place := "kafka://" + cluster.ListenAddrs()[0] + "/payhub-records"
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{[]string{"verify", place, "--heads", heads}, 0, "complete from 1 to 7"},
+		{[]string{"verify", place + "?payments=payhub-payments", "--heads", heads}, 0, "complete from 1 to 7"},
+		{[]string{"verify", place + "?payments=another", "--heads", heads}, 1, "gap at 2"},
+		{[]string{"verify", strings.Replace(place, "payhub-records", "history", 1), "--heads", heads}, 0, "complete from 1 to 7"},
+		{[]string{"verify", place + "?payments=payhub-payments", "--heads", heads, "--from", "100"}, 2, "no record to verify"},
+		{[]string{"replay", place, "--payment", "tx-1"}, 0, "paid-later"},
+	} {
+		r := payhub(nil, append(append([]string{"audit"}, c.args...), "--public-key", public)...)
+		if r.code != c.code || !strings.Contains(r.out, c.want) || strings.Contains(r.out, "unrelated") {
+			t.Errorf("%v: %+v, want %q", c.args, r, c.want)
+		}
+	}
+}
+
+func writeSettledPayment(t *testing.T, key ed25519.PrivateKey, settings kafka.Settings) {
+	settings.Payments, settings.Create = true, kafka.Create{Partitions: 1}
+	sinks, err := kafka.Sinks(settings)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,24 +92,7 @@ func TestAuditReadsTopicsWithPaymentEvents(t *testing.T) {
 		err = errors.Join(err, e.Export(t.Context(), &r))
 	}
 	_, flushed := e.Flush(t.Context())
-	heads := filepath.Join(dir, "heads")
-	if err := errors.Join(err, flushed, e.Close(), os.WriteFile(heads, []byte("[]"), 0o600)); err != nil {
+	if err := errors.Join(err, flushed, e.Close()); err != nil {
 		t.Fatal(err)
-	}
-	place := "kafka://" + cluster.ListenAddrs()[0] + "/payhub-records"
-	for _, c := range []struct {
-		args []string
-		code int
-		want string
-	}{
-		{[]string{"verify", place, "--heads", heads}, 0, "complete from 1 to 7"},
-		{[]string{"verify", place + "?payments=payhub-payments", "--heads", heads}, 0, "complete from 1 to 7"},
-		{[]string{"verify", place + "?payments=another", "--heads", heads}, 1, "gap at 2"},
-		{[]string{"replay", place, "--payment", "tx-1"}, 0, "paid-later"},
-	} {
-		r := payhub(nil, append(append([]string{"audit"}, c.args...), "--public-key", public)...)
-		if r.code != c.code || !strings.Contains(r.out, c.want) || strings.Contains(r.out, "unrelated") {
-			t.Errorf("%v: %+v, want %q", c.args, r, c.want)
-		}
 	}
 }

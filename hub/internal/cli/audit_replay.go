@@ -59,7 +59,10 @@ func (r *auditReplay) run(c *cobra.Command, places []string) error {
 	}
 	options := verify.Options{Keys: keys, Exporter: r.exporter}
 	answer, err := r.replay(c.Context(), reader, options, partition, instance)
-	if both, ok := r.withPaymentEvents(places); ok && err != nil {
+	for _, both := range r.withPaymentEvents(places) {
+		if err == nil {
+			break
+		}
 		answer, err = r.replay(c.Context(), both, options, partition, instance)
 	}
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -78,7 +79,10 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 	if err != nil {
 		return err
 	}
-	if both, ok := v.withPaymentEvents(places); ok && !report.Complete {
+	for _, both := range v.withPaymentEvents(places) {
+		if report.Complete {
+			break
+		}
 		second, err := check(both)
 		if err != nil {
 			fmt.Fprintln(v.a.Err, "payhub: warning: the topic of payment events cannot be read:", err)
@@ -94,6 +98,9 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 	}
 	if len(report.Streams) == 0 {
 		return failed(v.what, "there is no record of an audit stream", "check the source")
+	}
+	if v.from > 0 && !slices.ContainsFunc(report.Streams, func(s verify.Stream) bool { return s.To > 0 }) {
+		return usage(v.what, "no partition has a record after --from, so nothing was verified", "run it without --from to see their ends")
 	}
 	return nil
 }
@@ -210,7 +217,11 @@ func printReport(w io.Writer, r *verify.Report) {
 		if s.Complete {
 			answer = "complete"
 		}
-		fmt.Fprintf(w, "partition %d of exporter %s: %s from %d to %d", s.Partition, s.Exporter, answer, s.From, s.To)
+		answer += fmt.Sprintf(" from %d to %d", s.From, s.To)
+		if s.Complete && s.To == 0 && s.Items > 0 {
+			answer = "no record to verify"
+		}
+		fmt.Fprintf(w, "partition %d of exporter %s: %s", s.Partition, s.Exporter, answer)
 		if s.Head > 0 {
 			fmt.Fprintf(w, ", %d known to be delivered", s.Head)
 		}
