@@ -177,7 +177,8 @@ func TestTheScheduleRunsEachDayOnceRetriesAndMakesUpForDowntime(t *testing.T) {
 		after := func(d time.Duration, want string) {
 			t.Helper()
 			time.Sleep(d)
-			must(t, errors.Join(nodes[0].Schedule(t.Context()), nodes[1].Schedule(t.Context()), nodes[1].drain(t.Context()), nodes[0].drain(t.Context())))
+			must(t, errors.Join(nodes[0].Schedule(t.Context()), nodes[1].Schedule(t.Context())))
+			must(t, errors.Join(nodes[1].drain(t.Context()), nodes[0].drain(t.Context())))
 			runs, err := nodes[0].runs.List(t.Context(), ops.ReconciliationFilter{State: "CLEAN"}, ops.Page{Sort: "date", Ascending: true})
 			health, err2 := nodes[0].Health(t.Context())
 			must(t, errors.Join(err, err2))

@@ -164,7 +164,9 @@ func archiveExporters(n *node, keys *auditKeys, store backup.Store) []enginenode
 	writer := func() export.Exporter {
 		return logarchive.NewWriter(store, int32(n.Engine.NodeID), keys.await, time.Now)
 	}
-	return []enginenode.Exporter{{ID: logarchive.ID, New: writer, BusyFlushInterval: logarchive.FlushInterval, BusyRecords: 1, IsWitness: true}}
+	return []enginenode.Exporter{{
+		ID: logarchive.ID, New: writer, BusyFlushInterval: logarchive.FlushInterval, BusyRecords: 1, IsWitness: true,
+	}}
 }
 
 // engineWarnings lists problems of the disk and of the exporters.

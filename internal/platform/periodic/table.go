@@ -63,7 +63,9 @@ var (
 		Name: "disk-space", Interval: 10 * time.Second, Deadline: time.Minute, RunsAtStart: true,
 		Deletes: "the backlog of an exporter that is about to fill the disk",
 	})
-	ReconciliationSchedule  = declare(Job{Name: "reconciliation-schedule", Interval: time.Minute, Deadline: 5 * time.Minute, RunsAtStart: true})
+	ReconciliationSchedule = declare(Job{
+		Name: "reconciliation-schedule", Interval: time.Minute, Deadline: 5 * time.Minute, RunsAtStart: true,
+	})
 	ReconciliationRetention = declare(Job{
 		Name: "reconciliation-retention", Interval: time.Minute, Deadline: time.Hour, RunsAtStart: true,
 		Deletes: "reconciliations past operations.retention",
