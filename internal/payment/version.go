@@ -10,8 +10,10 @@ const (
 	FirstRules RulesVersion = 0
 	// SecondRules are those of data format 4.
 	SecondRules RulesVersion = 1
-	// CurrentRules are those of the payments that start on data format 5.
-	CurrentRules RulesVersion = 2
+	// ThirdRules are those of data format 5.
+	ThirdRules RulesVersion = 2
+	// CurrentRules are those of the payments that start on data format 6.
+	CurrentRules RulesVersion = 3
 )
 
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
@@ -73,11 +75,12 @@ var rulesets = func() map[RulesVersion]Ruleset {
 		WholeSuspense:      true,
 		StrictEdits:        true,
 	}
-	current := second
-	current.Claims, current.Remainder, current.PinsPayer, current.StopsAfterRestore = true, true, true, true
-	current.StableEvents = true
-	current.SlowRails = true
-	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, CurrentRules: current}
+	third := second
+	third.Claims, third.Remainder, third.PinsPayer, third.StopsAfterRestore = true, true, true, true
+	third.StableEvents = true
+	third.SlowRails = true
+	current := third
+	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, CurrentRules: current}
 }()
 
 // Ruleset returns the rules of the payment. The fold has rejected a version that this release does not know.

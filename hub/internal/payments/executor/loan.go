@@ -45,7 +45,7 @@ func repaymentOrigin(p *payment.Payment) string {
 func (s systemPlace) disburses(l *payment.Leg, account string) bool {
 	t := s.payment.Terms
 	_, isLoan := s.local(account).Loan()
-	ordered := l.ID == payment.PayerLeg && t.Refund == nil && t.Rules >= payment.CurrentRules
+	ordered := l.ID == payment.PayerLeg && t.Refund == nil && t.Rules >= payment.ThirdRules
 	return isLoan && ordered && s.system.Capabilities().Disburses
 }
 
