@@ -91,6 +91,8 @@ type Quote struct {
 	Commission money.Amount
 	// Total is what the account is debited or credited by in the end.
 	Total money.Amount
+	// Details are those of the account's party. They may be nil.
+	Details *PartyDetails
 }
 
 // HoldRequest asks to reserve money.

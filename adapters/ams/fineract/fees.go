@@ -20,7 +20,10 @@ func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[
 		}
 		return then(c.loan(ctx, number), func(l loan) ams.Outcome[ams.Quote] {
 			c.keepAccount(ctx, id, l.ID, quoted{}, loanTemplate(l.ID))
-			return ams.Done(quote)
+			return then(c.loanAttributes(ctx, l), func(details *ams.PartyDetails) ams.Outcome[ams.Quote] {
+				quote.Details = details
+				return ams.Done(quote)
+			})
 		})
 	}
 	if number, is := ledgerID(id); is { // PartyFor has validated it

@@ -29,6 +29,7 @@
 package fineract
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,12 +81,14 @@ type Options struct {
 	Disburses bool
 	// Backdates dates the repayment of a rail's money on the day on which the borrower paid, if Fineract accepts that day.
 	Backdates bool
+	// Attributes names those of a loan that a lookup shows: amountDue and dueDate. They cost one more read.
+	Attributes []string
 }
 
 // New makes the account system. It sends nothing. The error says which option is missing.
 func New(options Options) (*guard.Guard, error) {
 	c, err := newCore(options)
-	if err != nil {
+	if err = cmp.Or(err, checkAttributes(options.Attributes)); err != nil {
 		return nil, err
 	}
 	return c.guard, nil

@@ -115,7 +115,10 @@ func (c *core) borrower(ctx context.Context, number string) ams.Outcome[ams.Part
 		if l.Status.Approved && c.options.Disburses {
 			party.Standing = ams.StandingOpen
 		}
-		return ams.Done(party)
+		return then(c.loanAttributes(ctx, l), func(details *ams.PartyDetails) ams.Outcome[ams.Party] {
+			party.Details = details
+			return ams.Done(party)
+		})
 	})
 }
 

@@ -176,7 +176,12 @@ func (g *Guard) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome
 		return ams.Rejected[ams.Quote](ams.CodeInvalidRequest, "quote: %s", err)
 	}
 	party := g.usable(ctx, ams.ValidateRequest{Account: request.Account, Direction: request.Direction, Amount: request.Amount})
-	return then(party, func(ams.Party) ams.Outcome[ams.Quote] { return g.core.Quote(ctx, request) })
+	return then(party, func(party ams.Party) ams.Outcome[ams.Quote] {
+		return then(g.core.Quote(ctx, request), func(quote ams.Quote) ams.Outcome[ams.Quote] {
+			quote.Details = cmp.Or(quote.Details, party.Details)
+			return ams.Done(quote)
+		})
+	})
 }
 
 // Validate looks at the account and, for a debit, at what is available on it.

@@ -84,7 +84,7 @@ func (c *core) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.
 
 // Party returns the holder and status of an account.
 func (c *core) Party(ctx context.Context, id ams.Account) ams.Outcome[ams.Party] {
-	return getAccount(ctx, c, id, "", account.party)
+	return getAccount(ctx, c, id, "", c.withAttributes)
 }
 
 // Balance returns the balances of an account.

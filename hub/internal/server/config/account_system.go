@@ -145,8 +145,11 @@ func (a AccountSystem) validate(name string, reject func(format string, args ...
 	if a.Kind != "http" && (a.TLS.On() || a.Holds != "" || len(a.Scopes) > 0) {
 		reject("with %s.tls, holds or scopes, which only the kind http reads", name)
 	}
-	if a.Kind != "http" && (a.CreditOnly || a.Validate || len(a.Attributes) > 0) {
-		reject("with %s.creditOnly, validate or attributes, which only the kind http reads", name)
+	if a.Kind != "http" && (a.CreditOnly || a.Validate) {
+		reject("with %s.creditOnly or validate, which only the kind http reads", name)
+	}
+	if len(a.Attributes) > 0 && a.Kind != "http" && a.Kind != "fineract" {
+		reject("with %s.attributes, which only the kinds http and fineract read", name)
 	}
 	if a.Kind != "http" && a.SendCustomData {
 		reject("with %s.sendCustomData, which only the kind http reads", name)
