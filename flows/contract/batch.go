@@ -112,6 +112,8 @@ type BatchRow struct {
 	PayeeAddress Address `json:"address,omitzero"`
 	// NamesDefault is true if PayeeTenant is a Mojaloop tenant's default payee, and the file has named it.
 	NamesDefault bool `json:"namesDefault,omitempty"`
+	// ResolvedFrom is set if the tenant's directory has given the payer or the payee.
+	ResolvedFrom ResolvedFrom `json:"resolvedFrom,omitzero"`
 	// SupersededBy is the id of a failed payment that the row repeats, and that has succeeded late. The row's own payment must then
 	// move no money. It is set when the row starts, and is not stored.
 	SupersededBy string `json:"-"`

@@ -25,6 +25,12 @@ type PartyDetails struct {
 	Address    Address           `json:"address,omitzero"`
 }
 
+// ResolvedFrom has the caller's names that a tenant's directory has turned into the payer and the payee. Each may be empty.
+type ResolvedFrom struct {
+	Program     string `json:"program,omitempty"`
+	Beneficiary Party  `json:"beneficiary,omitzero"`
+}
+
 // ProviderReceipt names money that has arrived on a rail.
 type ProviderReceipt struct {
 	Rail string `json:"rail"`

@@ -73,6 +73,8 @@ type PreparedParty struct {
 	Account string `json:"account,omitempty"`
 	Name    string `json:"name,omitempty"`
 	Amount  Amount `json:"amount"`
+	// Attributes, such as amountDue, are those that its account system shows. The pointer keeps the type comparable.
+	Attributes *map[string]string `json:"attributes,omitempty"`
 }
 
 // FeeRequest adds a fee. The hub rounds Amount by the tenant's rule, and adds no leg for zero.

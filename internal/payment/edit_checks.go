@@ -26,6 +26,10 @@ type Provenance struct {
 	AddedByJob int64  `json:"addedByJob,omitempty"`
 	// MayBeCustomer is true under strict checks if the flow has chosen the account of a fee or an exchange.
 	MayBeCustomer bool `json:"mayBeCustomer,omitempty"`
+	// Unplaced is true for a split until a lookup has recorded its account system.
+	Unplaced bool `json:"unplaced,omitempty"`
+	// Replacement is set in the payee's leg once a split has taken its place.
+	Replacement Replacement `json:"replacement,omitzero"`
 }
 
 // repeats reports whether an edit is the one that has added a leg.

@@ -76,8 +76,11 @@ type Lookup struct {
 	Legs      map[string]LookedUpLeg `json:"legs,omitempty"`
 	Atomic    bool                   `json:"atomic,omitempty"`
 	Rejection *Rejection             `json:"rejection,omitempty"`
-	// Identities are as in [Lookups].
-	Identities map[string]string `json:"identities,omitempty"`
+	// Identities and Attributes are as in [Lookups].
+	Identities map[string]string            `json:"identities,omitempty"`
+	Attributes map[string]map[string]string `json:"attributes,omitempty"`
+	// Systems has the further account system of each unplaced leg, by its id. The other unplaced legs are at the default one.
+	Systems map[string]string `json:"systems,omitempty"`
 	// Partial is true if the lookup continues with the other legs.
 	Partial bool `json:"partial,omitempty"`
 }

@@ -33,6 +33,8 @@ type Instruction struct {
 	// From and To describe the payer and the payee as the entrance gave them. A name that a lookup finds is in the party's leg.
 	From Profile `json:"from,omitzero"`
 	To   Profile `json:"to,omitzero"`
+	// ResolvedFrom has the caller's own names for them, if the tenant's directory has resolved any.
+	ResolvedFrom contract.ResolvedFrom `json:"resolvedFrom,omitzero"`
 	// Description is the text for the parties' statements, and Purpose is a code such as SALA.
 	Description string `json:"note,omitempty" personal:"true"`
 	Purpose     string `json:"purpose,omitempty"`
@@ -131,7 +133,7 @@ func Describe(p *Payment) contract.Instruction {
 // nameOf prefers the account system's name for its own customer, so that a caller cannot pay under another name.
 func nameOf(l *Leg, stated string) string {
 	switch {
-	case l == nil:
+	case l == nil, l.ReplacesPayee():
 		return stated
 	case l.OnRail():
 		return cmp.Or(stated, l.Name)

@@ -2,6 +2,7 @@ package payment
 
 import (
 	"cmp"
+	"maps"
 	"time"
 )
 
@@ -11,6 +12,11 @@ type Lookups struct {
 	Identities map[string]string `json:"identities,omitempty"`
 	// ByParty lists the legs whose account was found by their party, and not given.
 	ByParty []string `json:"byParty,omitempty"`
+	// Attributes are those that the account systems have shown of each leg's party, by the leg's id.
+	Attributes map[string]map[string]string `json:"attributes,omitempty"`
+	// OtherPayees name whom the payee's leg could have credited, if the splits had been computed otherwise: the party of each split
+	// task, also of one for zero, and a payee that was replaced.
+	OtherPayees []OtherPayee `json:"otherPayees,omitempty"`
 	// Submitter is the rail that has found the payee, if it takes submissions.
 	Submitter string `json:"submitter,omitempty"`
 	// Rounded is true if the payee's markup is the cents of a loan's payout.
@@ -39,6 +45,15 @@ func (l *Lookups) noteReport(r Report, now int64) {
 	if r.Lookup != nil {
 		l.At = cmp.Or(l.At, now)
 		l.noteIdentities(r.Lookup.Identities)
+	}
+}
+
+func (l *Lookups) noteAttributes(byLeg map[string]map[string]string) {
+	for id, attributes := range byLeg {
+		if l.Attributes == nil {
+			l.Attributes = map[string]map[string]string{}
+		}
+		l.Attributes[id] = maps.Clone(attributes)
 	}
 }
 

@@ -108,6 +108,8 @@ type Restore struct {
 	// LegsOpen is true if the legs may have changed after the backup. A reference does not say what amount it was sent with, so an
 	// operation that an audit finds may then belong to other legs.
 	LegsOpen bool `json:"legsOpen,omitempty"`
+	// MaySplit is true if a split may have replaced the payee's leg after the backup, or may replace it only now.
+	MaySplit bool `json:"maySplit,omitempty"`
 	// DifferenceAccepted is true once an operator has let operations count that ran with other amounts than their legs have.
 	DifferenceAccepted bool `json:"differenceAccepted,omitempty"`
 	// FirstAcceptedAt is when the old cluster accepted a payment whose operations were recovered.

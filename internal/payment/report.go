@@ -79,8 +79,12 @@ func (p *Payment) applyLookup(found *Lookup) {
 	if found.Version != p.Draft.Version || p.Prepared() || p.started() {
 		return
 	}
+	p.Lookups.noteAttributes(found.Attributes)
 	for i := range p.Legs {
 		l := &p.Legs[i]
+		if l.Unplaced {
+			l.System, l.Unplaced = found.Systems[l.ID], false
+		}
 		if leg, ok := found.Legs[l.ID]; ok {
 			if l.Account == "" && leg.Account != "" {
 				p.Lookups.ByParty = append(p.Lookups.ByParty, l.ID)

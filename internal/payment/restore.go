@@ -95,6 +95,8 @@ func (p *Payment) applyRestore(e Entry) error {
 	before := cmp.Or(p.Restore, &Restore{})
 	p.requireAudit(e, at)
 	p.Restore.LegsOpen = before.LegsOpen || mayChangeLegs(p, model.Steps)
+	splits := p.Terms.Ruleset().OpenSplits && p.Terms.Refund == nil && slices.Contains(model.Steps, contract.StepSplit)
+	p.Restore.MaySplit = before.MaySplit || splits && !p.started()
 	p.Restore.FirstAcceptedAt = before.FirstAcceptedAt
 	return nil
 }
@@ -134,9 +136,11 @@ func acceptLegs(p *Payment) {
 	switch {
 	case p.Restore == nil:
 	case p.Blocked == BlockedByOpenLegs:
-		p.Restore.LegsOpen = false
+		p.Restore.LegsOpen, p.Restore.MaySplit = false, false
+	case strings.HasPrefix(p.Blocked, BlockedByOtherPayee):
+		p.Restore.MaySplit = false
 	case strings.HasPrefix(p.Blocked, BlockedByOtherAmounts):
-		p.Restore.LegsOpen, p.Restore.DifferenceAccepted = false, true
+		p.Restore.LegsOpen, p.Restore.MaySplit, p.Restore.DifferenceAccepted = false, false, true
 		// A hold of another amount cannot cover a new payout.
 		p.Failure = cmp.Or(p.Failure, &Rejection{Code: CodeLostInRestore, Reason: reasonLost, Step: StepFlow})
 	}
@@ -281,8 +285,11 @@ func (p *Payment) Candidates() []*Operation {
 
 // mayHaveTransferred reports whether one transfer may have executed the legs, as they are now or as they were before the restore.
 func mayHaveTransferred(p *Payment) bool {
-	onePlace := p.Leg(PayerLeg).Place == p.Leg(PayeeLeg).Place
-	return p.Draft.Atomic || onePlace && p.Restore != nil && p.Restore.LegsOpen
+	payer, payee := p.Leg(PayerLeg).Place, p.Leg(PayeeLeg).Place
+	if p.Restore != nil && p.Restore.MaySplit { // The payee's leg may have been at any system of its tenant.
+		payee.System = payer.System
+	}
+	return p.Draft.Atomic || payer == payee && p.Restore != nil && p.Restore.LegsOpen
 }
 
 // discover adds an operation that ran before a restore. It returns nil if no step could have admitted it.

@@ -47,10 +47,10 @@ func AtFurtherTenant(p *Payment, l *Leg) bool {
 	return l.Tenant != payee.Tenant || l.Rail != payee.Rail
 }
 
-// notePayeeScreened follows the flow's run of the hooks, which has seen the payee.
+// notePayeeScreened follows the flow's run of the hooks, which has seen the ordered payee.
 func notePayeeScreened(p *Payment) {
-	if p.Terms.Ruleset().ScreensEveryCredit && len(p.Terms.Screenings) > 0 {
-		payee := p.Leg(PayeeLeg)
+	payee := p.Leg(PayeeLeg)
+	if p.Terms.Ruleset().ScreensEveryCredit && len(p.Terms.Screenings) > 0 && !payee.ReplacesPayee() {
 		payee.Screened = Fingerprint(p, payee)
 	}
 }

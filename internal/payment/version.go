@@ -57,6 +57,9 @@ type Ruleset struct {
 	StableEvents bool
 	// SlowRails records [Outcome.ExpectedBy] and [Outcome.Cancellable], and lets a submission seal a payout.
 	SlowRails bool
+
+	// OpenSplits lets a split reach a further account system, or replace the payee's leg. Lookups record the parties' attributes.
+	OpenSplits bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -80,6 +83,7 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	third.StableEvents = true
 	third.SlowRails = true
 	current := third
+	current.OpenSplits = true
 	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, CurrentRules: current}
 }()
 

@@ -108,8 +108,13 @@ func (h *hub) expectMoney(id, want string) {
 func (h *hub) expectJournal(want map[string]int) {
 	h.t.Helper()
 	time.Sleep(5 * time.Second)
-	today := time.Now().UTC().Format(time.DateOnly)
 	h.ExpectReconciled("greenbank", "")
+	h.expectJournalBalances(want)
+}
+
+func (h *hub) expectJournalBalances(want map[string]int) {
+	h.t.Helper()
+	today := time.Now().UTC().Format(time.DateOnly)
 	var day struct {
 		Journal []struct {
 			Account       string `json:"ledgerAccount"`

@@ -140,7 +140,7 @@ func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
 		return sdk.Once{}, err
 	}
 	r.Terms.Kind = r.Terms.KindOrDefault()
-	if err := chooseSystems(s.tenants, &r.Terms); err != nil {
+	if err := ChooseSystems(s.tenants, &r.Terms); err != nil {
 		return sdk.Once{}, err
 	}
 	if err := s.checkAvailable(r); err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// chooseSystems records which of its tenant's account systems has each party, so that no later setting moves an open payment.
-func chooseSystems(tenants *tenant.Directory, t *payment.Terms) error {
+// ChooseSystems records which of its tenant's account systems has each party, so that no later setting moves an open payment.
+func ChooseSystems(tenants *tenant.Directory, t *payment.Terms) error {
 	payer, _ := tenants.Get(t.Tenant)
 	payee, _ := tenants.Get(t.PayeeTenant)
 	// A refund and a return have the places of their original.

@@ -196,7 +196,7 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 		return nil, err
 	}
 	executor := newExecutor(h, systems)
-	executor.FurtherSystems = func(at payment.Place) (ams.System, bool) { return further[at], further[at] != nil }
+	executor.Further = furtherForExecutor(h.Hub.Tenants, further)
 	if err := connectRails(h, executor); err != nil {
 		return nil, err
 	}
@@ -239,7 +239,7 @@ func fineractOptions(t Tenant, a config.AccountSystem) (fineract.Options, error)
 	return fineract.Options{
 		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.Notes,
 		HTTP: t.node.limitedClient(t.ID, a.Limits, nil), Timeout: a.Timeout, PaymentTypes: a.PaymentTypes, ClearingAccounts: a.ClearingAccounts,
-		NeedsReceipt: a.RequireReceipt, Disburses: a.DisburseLoans, Backdates: a.BackdateRepayments,
+		NeedsReceipt: a.RequireReceipt, Disburses: a.DisburseLoans, Backdates: a.BackdateRepayments, Attributes: a.Attributes,
 	}, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
@@ -58,6 +59,16 @@ func readableSystems(h *Host) (systemsByTenant, error) {
 		}
 		return amscall.Reads{System: system, Further: furtherOf(t, further), SystemOf: tenant.Tenant{Systems: systemsOf(t)}.SystemOf}, nil
 	})
+}
+
+func furtherForExecutor(tenants []config.Tenant, all map[payment.Place]ams.System) executor.FurtherSystems {
+	further := executor.FurtherSystems{
+		At: func(at payment.Place) (ams.System, bool) { return all[at], all[at] != nil }, ByTenant: map[string][]tenant.System{},
+	}
+	for _, t := range tenants {
+		further.ByTenant[t.ID] = systemsOf(t)
+	}
+	return further
 }
 
 func systemsOf(t config.Tenant) (systems []tenant.System) {

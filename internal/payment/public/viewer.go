@@ -80,8 +80,11 @@ func (v Viewer) IsParty(p *payment.Payment) bool { return v.Pays(p) || v.Receive
 // Pays reports whether the viewer is on the payer's side.
 func (v Viewer) Pays(p *payment.Payment) bool { return v.owns(legOf(p, payment.PayerLeg)) }
 
-// Receives reports whether the viewer is on the payee's side.
-func (v Viewer) Receives(p *payment.Payment) bool { return v.owns(legOf(p, payment.PayeeLeg)) }
+// Receives reports whether the viewer is on the payee's side. The ordered payee stays there if a split has replaced its leg.
+func (v Viewer) Receives(p *payment.Payment) bool {
+	payee := legOf(p, payment.PayeeLeg)
+	return v.owns(payee) || payee.ReplacesPayee() && v.owns(payment.Leg{Place: payee.Place, Party: p.Terms.Payee})
+}
 
 // Ordered reports whether the viewer has ordered a payment.
 func (v Viewer) Ordered(p *payment.Payment) bool { return v.SightOf(p).Order }

@@ -44,7 +44,8 @@ func tasks() []task {
 		request: schema.For[contract.FeeRequest](), required: []string{"amount"}, errors: invalidLeg,
 	}, {
 		step: contract.StepSplit, title: "Split the payment",
-		text:    "Takes a part of the payee's credit and pays it to another party or account.",
+		text: "Takes a part of the payee's credit and pays it to another party or account, at any account system of its tenant. " +
+			"A split of everything takes over the leg `payee`, and must stay at the payee's tenant.",
 		request: schema.For[contract.SplitRequest](), required: []string{"amount"}, errors: invalidLeg,
 	}, {
 		step: contract.StepPrepare, title: "Look up and quote",

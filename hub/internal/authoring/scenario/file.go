@@ -62,6 +62,8 @@ type tenantSpec struct {
 	} `yaml:"fees"`
 	Checks           *checksSpec       `yaml:"checks"`
 	SuspenseAccounts map[string]string `yaml:"suspenseAccounts"`
+	// AccountSystems are the ids of the further ones.
+	AccountSystems []string `yaml:"accountSystems"`
 }
 
 type checksSpec struct {
@@ -76,6 +78,7 @@ func (t tenantSpec) over(below tenantSpec) tenantSpec {
 	t.Fees.MaxPercent, t.Fees.MaxFlat = cmp.Or(t.Fees.MaxPercent, below.Fees.MaxPercent), merged(below.Fees.MaxFlat, t.Fees.MaxFlat)
 	t.Checks = cmp.Or(t.Checks, below.Checks)
 	t.SuspenseAccounts = merged(below.SuspenseAccounts, t.SuspenseAccounts)
+	t.AccountSystems = slices.Concat(below.AccountSystems, t.AccountSystems)
 	return t
 }
 
@@ -83,6 +86,8 @@ type accountSpec struct {
 	Balance string `yaml:"balance"` // with the currency
 	Alias   string `yaml:"alias"`
 	Holder  string `yaml:"holder"`
+
+	Attributes map[string]string `yaml:"attributes"`
 }
 
 type paymentSpec struct {

@@ -23,11 +23,8 @@ import (
 
 // newExecutor returns the hub's executor on the books and mocks of the case. It needs no Journals, because the ledger writes no memos.
 func (r *run) newExecutor() *executor.Executor {
-	systems := func(tenant string) (ams.System, bool) {
-		_, known := r.Setup.Tenants[tenant]
-		return system{r.books.ledger, r.places, tenant, r.books.prefix(tenant)}, known
-	}
-	e := executor.New(systems, nil, executor.Alone{})
+	e := executor.New(func(id string) (ams.System, bool) { return r.systemAt(payment.Place{Tenant: id}) }, nil, executor.Alone{})
+	e.Further = r.furtherSystems()
 	e.Rails = func(payment.Place) (rail.Rail, bool) { return mockRail{r.places}, true }
 	e.Suspense = func(tenant string, currency money.Currency) string {
 		return r.Setup.Tenants[tenant].SuspenseAccounts[string(currency)]

@@ -47,7 +47,7 @@ func (r *run) directory() (*tenant.Directory, error) {
 		t := r.Setup.Tenants[id]
 		checks := cmp.Or(t.Checks, &checksSpec{})
 		list = append(list, tenant.Tenant{
-			ID: id, Flow: flows.LocalTransfer, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal), AccountSystem: "ledger",
+			ID: id, Flow: flows.LocalTransfer, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal), AccountSystem: "ledger", Systems: t.systems(),
 			Hooks: *cmp.Or(t.Hooks, &contract.Hooks{}), Checks: tenant.Checks{Strict: checks.Strict, ExchangeRates: checks.ExchangeRates},
 			Fees: tenant.Fees{
 				Accounts: t.Fees.Accounts, Rounding: money.Rounding(t.Fees.Rounding), MaxPercent: t.Fees.MaxPercent, MaxFlat: t.Fees.MaxFlat,
@@ -108,6 +108,9 @@ func (r *run) withLegs(tenants *tenant.Directory, once sdk.Once, terms payment.T
 		terms.PayeeTenant = ""
 	}
 	once.Tenant, terms.Rules = terms.Owner(), payment.CurrentRules
+	if err := intake.ChooseSystems(tenants, &terms); err != nil {
+		return once, err
+	}
 	once, _, err := intake.Prepare(tenants, once, terms)
 	if err != nil {
 		return once, err

@@ -8,15 +8,44 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 // system is a tenant's part of the shared ledger, as the executor sees it. It does not embed the ledger, because a promoted method
 // would miss the tenant's prefix.
 type system struct {
-	ledger         *ledger.Ledger
-	places         *places
-	tenant, prefix string
+	ledger *ledger.Ledger
+	places *places
+	at     payment.Place
+	prefix string
+	// accounts are those of the tenant, by the hub's ids.
+	accounts map[string]accountSpec
+}
+
+func (r *run) systemAt(at payment.Place) (ams.System, bool) {
+	t, known := r.Setup.Tenants[at.Tenant]
+	return system{r.books.ledger, r.places, at, r.books.prefix(at.Tenant) + payment.QualifiedAccount(at.System, ""), t.Accounts}, known
+}
+
+func (r *run) furtherSystems() executor.FurtherSystems {
+	further := executor.FurtherSystems{At: r.systemAt, ByTenant: map[string][]tenant.System{}}
+	for id, t := range r.Setup.Tenants {
+		further.ByTenant[id] = t.systems()
+	}
+	return further
+}
+
+func (t tenantSpec) systems() (all []tenant.System) {
+	for _, id := range t.AccountSystems {
+		all = append(all, tenant.System{ID: id})
+	}
+	return all
+}
+
+func (s system) details(a ams.Account) *ams.PartyDetails {
+	return &ams.PartyDetails{Attributes: s.accounts[payment.QualifiedAccount(s.at.System, string(a))].Attributes}
 }
 
 func (s system) account(a ams.Account) ams.Account { return ams.Account(s.prefix) + a }
@@ -52,7 +81,8 @@ func (s system) send(reference ams.Reference, execute func() ams.Outcome[ams.Rec
 // LookupParty implements ams.System.
 func (s system) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.Party] {
 	result := s.places.lookUp(func(l payment.Leg) bool {
-		return l.Place == payment.Place{Tenant: s.tenant} && l.Party.Type == id.Type && l.Party.ID == id.Identifier
+		isHere := l.Tenant == s.at.Tenant && !l.OnRail()
+		return isHere && l.Party.Type == id.Type && l.Party.ID == payment.QualifiedAccount(s.at.System, id.Identifier)
 	})
 	if result.State != rail.Done {
 		return failure[ams.Party](result)
@@ -73,13 +103,21 @@ func (s system) withoutPrefix(outcome ams.Outcome[ams.Party]) ams.Outcome[ams.Pa
 		return outcome
 	}
 	party.Account = ams.Account(strings.TrimPrefix(string(party.Account), s.prefix))
+	party.Details = s.details(party.Account)
 	return ams.Done(party)
 }
 
 // Quote implements ams.System.
 func (s system) Quote(ctx context.Context, r ams.QuoteRequest) ams.Outcome[ams.Quote] {
+	details := s.details(r.Account)
 	r.Reference, r.Account = s.key(r.Reference), s.account(r.Account)
-	return s.ledger.Quote(ctx, r)
+	outcome := s.ledger.Quote(ctx, r)
+	quote, quoted := outcome.Value()
+	if !quoted {
+		return outcome
+	}
+	quote.Details = details
+	return ams.Done(quote)
 }
 
 // Hold implements ams.System. Like the other operations it outlives ctx, because a later step may execute it.

@@ -45,14 +45,14 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		case obstacle != "":
 			return d.awaitAudit(report, obstacle), nil
 		case i < 0 && found == nil:
-			return endAudit(ctx, d, report), nil
+			return d.auditOtherPayees(ctx, report), nil
 		case found == nil, i >= 0 && alreadyKnown(candidates[i], *found):
 			continue
 		}
 		queried[found.Reference] = true
 		if payment.NeedsRecordedLegs(p, *found) {
 			if !payment.MayConfirmLegs(p, d.step) || d.safeguards.Recovered(ctx, time.Time{}) != nil {
-				return awaitRecovery(d), nil
+				return awaitRecovery(d, payment.BlockedByOpenLegs), nil
 			}
 			report.ConfirmedVersion = new(p.Draft.Version) // The recovery has ended without a record of the legs.
 		}
@@ -199,11 +199,11 @@ func (d *delivery) awaitAudit(report payment.Report, obstacle string) Verdict {
 }
 
 // awaitRecovery waits for the signal of a recovery or of an operator, and puts the payment in doubt if that lasts.
-func awaitRecovery(d *delivery) Verdict {
+func awaitRecovery(d *delivery, reason string) Verdict {
 	since := max(d.payment.Restore.At, d.payment.History.AcceptedAt)
 	pause := payment.PollBackoff(since, d.Now)
 	if d.expired(since) {
-		return d.block(payment.Report{}, pause, payment.BlockedByOpenLegs)
+		return d.block(payment.Report{}, pause, reason)
 	}
-	return d.wait(nil, pause, payment.BlockedByOpenLegs)
+	return d.wait(nil, pause, reason)
 }

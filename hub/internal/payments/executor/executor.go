@@ -26,10 +26,10 @@ import (
 // Executor serves money tasks. [New] sets what every payment needs.
 type Executor struct {
 	safeguards Safeguards
-	// Systems finds the default account system of a tenant, FurtherSystems finds its others, and Rails finds a rail.
-	Systems        func(tenant string) (ams.System, bool)
-	FurtherSystems func(place payment.Place) (ams.System, bool)
-	Rails          func(place payment.Place) (rail.Rail, bool)
+	// Systems finds the default account system of a tenant, Further has its others, and Rails finds a rail.
+	Systems func(tenant string) (ams.System, bool)
+	Further FurtherSystems
+	Rails   func(place payment.Place) (rail.Rail, bool)
 	// Gates finds the queue and the health of a place. Identities tell whether a place is still the system that a payment began on.
 	Gates      func(place payment.Place) *gate.Gate
 	Identities Identities

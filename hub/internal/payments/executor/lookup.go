@@ -22,15 +22,18 @@ type lookedUp struct {
 	quoting bool
 	// pending is how long to wait for a quote that is on its way.
 	pending time.Duration
+	// details may be nil.
+	details *ams.PartyDetails
 }
 
 // runLookup looks up and quotes the legs that have changed, in parallel.
 func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
-	p := d.payment
+	p, systems := d.payment, d.placeSplits()
 	legs := slices.DeleteFunc(slices.Clone(p.Legs), func(l payment.Leg) bool { return l.Checked })
 	answers := lookUpAll(ctx, d, legs)
 
 	lookup := &payment.Lookup{Version: p.Draft.Version, Legs: map[string]payment.LookedUpLeg{}, Atomic: d.atomic()}
+	lookup.Systems, lookup.Attributes = systems, attributesOf(p, legs, answers)
 	silent := -1
 	for i, answer := range answers {
 		if answer.State != rail.Done && answer.State != rail.Rejected {
@@ -77,6 +80,18 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 		return d.end(report, lookup.Rejection), nil
 	}
 	return d.again(report), nil
+}
+
+// attributesOf returns what the account systems have shown of the payer and the payee, for the variable prepared.
+func attributesOf(p *payment.Payment, legs []payment.Leg, answers []lookedUp) map[string]map[string]string {
+	byLeg := map[string]map[string]string{}
+	for i, l := range legs {
+		principal := l.ID == payment.PayerLeg || l.ID == payment.PayeeLeg
+		if details := answers[i].details; principal && details != nil && len(details.Attributes) > 0 && p.Terms.Ruleset().OpenSplits {
+			byLeg[l.ID] = details.Attributes
+		}
+	}
+	return byLeg
 }
 
 // needsOnlyAccounts reports whether a lookup serves only the audit of a payment that was stopped. If the payer's account system has no
@@ -149,10 +164,15 @@ func lookupRejection(l payment.Leg, answer lookedUp) *payment.Rejection {
 	if r.Code == contract.CodePartyNotFound && !l.OnRail() { // a request that names no tenant goes to the default one
 		r.Reason += " at " + l.Tenant
 	}
-	if l.ID != payment.PayerLeg && l.ID != payment.PayeeLeg { // the caller must not take it for an error of its own parties
+	if !isOrdered(l) { // the caller must not take it for an error of its own parties
 		r.Code, r.Reason = contract.CodeInvalidLeg, "leg "+l.ID+": "+r.Reason
 	}
 	return r
+}
+
+// isOrdered reports whether the party of a leg is one that the caller has named.
+func isOrdered(l payment.Leg) bool {
+	return l.ID == payment.PayerLeg || l.ID == payment.PayeeLeg && !l.ReplacesPayee()
 }
 
 // lookupStep names the step of a status that a rejected lookup gives.
@@ -160,7 +180,7 @@ func lookupStep(l payment.Leg, quoting bool) string {
 	switch {
 	case l.ID == payment.PayerLeg:
 		return contract.VarPayerLookup
-	case l.ID != payment.PayeeLeg:
+	case !isOrdered(l):
 		return payment.StepFlow
 	case quoting:
 		return contract.VarQuote

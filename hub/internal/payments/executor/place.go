@@ -51,10 +51,10 @@ func (e *Executor) systemAt(at payment.Place) (ams.System, bool) {
 		return nil, false
 	case at.System == "":
 		return e.Systems(at.Tenant)
-	case e.FurtherSystems == nil:
+	case e.Further.At == nil:
 		return nil, false
 	}
-	return e.FurtherSystems(at)
+	return e.Further.At(at)
 }
 
 // abilitiesAt returns the zero value unless the place is an account system of this node.

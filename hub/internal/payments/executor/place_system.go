@@ -72,7 +72,7 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 			found.Result = failure(s, outcome)
 			return found
 		}
-		found.Account, found.Name = string(party.Account), party.Name
+		found.Account, found.Name, found.details = string(party.Account), party.Name, party.Details
 		if rejection := amscall.Unusable(party, l.Amount.Currency); rejection != nil {
 			found.Result = rejected(*rejection)
 			return found
@@ -124,6 +124,7 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		found.Result, found.quoting = failure(s, outcome), true
 		return found
 	}
+	found.details = cmp.Or(quote.Details, found.details)
 	if _, known := quote.Fee.Currency.Scale(); known {
 		found.Quoted = quote.Fee
 	}
@@ -331,6 +332,8 @@ func (s systemPlace) accept(op admitted.Operation, r ams.Receipt) rail.Result {
 	case begins && r.Amount.IsPositive() && r.Amount != op.Amount:
 		reason := fmt.Sprintf("the account system has executed it for %s, and the leg is %s", r.Amount, op.Amount)
 		return rail.Result{State: rail.Mismatch, Reason: reason}
+	case op.Kind == ams.OperationCredit && r.Account != "" && r.Account != op.Account && payment.MayHavePaidOtherPayee(s.payment):
+		return rail.Result{State: rail.Mismatch, Reason: "the account system has credited another account"}
 	}
 	return rail.Result{State: rail.Done, Charge: r.Charge}
 }

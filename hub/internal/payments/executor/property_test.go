@@ -360,6 +360,9 @@ func (c *trial) heal() {
 			c.seen["dispute"]++
 			c.signal(payment.SignalDecision+"1", payment.Signal{Decision: &payment.Decision{Decision: contract.DecideRetry}})
 		}
+		if strings.HasPrefix(c.payment().Blocked, payment.BlockedByOtherPayee) { // The record has had no credit.
+			c.signal(payment.SignalDecision+"2", payment.Signal{Decision: &payment.Decision{Decision: contract.DecideRetry}})
+		}
 	}
 	c.runDay()
 }

@@ -140,7 +140,14 @@ func (d *delivery) suspenseAccount(l *payment.Leg) string {
 func prepared(p *payment.Payment) *contract.Prepared {
 	party := func(id string) contract.PreparedParty {
 		l := p.Leg(id)
-		return contract.PreparedParty{Account: l.Account, Name: cmp.Or(l.Name, p.Terms.ProfileOf(id).Name), Amount: payment.Wire(l.Amount)}
+		shown := contract.PreparedParty{Account: l.Account, Name: l.Name, Amount: payment.Wire(l.Amount)}
+		if !l.ReplacesPayee() {
+			shown.Name = cmp.Or(l.Name, p.Terms.ProfileOf(id).Name)
+		}
+		if attributes, has := p.Lookups.Attributes[id]; has {
+			shown.Attributes = &attributes
+		}
+		return shown
 	}
 	result := &contract.Prepared{
 		AwaitsHooks: p.AwaitsHooks(), Atomic: p.Draft.Atomic, Payer: party(payment.PayerLeg), Payee: party(payment.PayeeLeg),

@@ -40,7 +40,7 @@ func optionalAmount(a money.Amount) any {
 }
 
 func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
-	payer.ID, payee.ID = payment.PayerLeg, payment.PayeeLeg
+	payer.ID, payee.ID, payee.Replacement = payment.PayerLeg, payment.PayeeLeg, payment.Replacement{}
 	in := payment.Describe(&payment.Payment{Terms: t, Legs: []payment.Leg{payer, payee}})
 	party := func(p contract.PartyDetails) map[string]any {
 		fields := decision.Party(p.Party)

@@ -1,7 +1,6 @@
 package hooks
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -122,8 +121,8 @@ func (s Screener) callsFor(p *payment.Payment, l *payment.Leg) ([]contract.HookC
 
 // termsTo returns the terms as if the customer of a leg were the payee. The amount stays whole, so a split cannot evade a threshold.
 func termsTo(t payment.Terms, l *payment.Leg) payment.Terms {
-	if l.ID != payment.PayeeLeg {
-		t.Payee = cmp.Or(l.Party, contract.Party{Type: "ACCOUNT_ID", ID: l.Account})
+	if l.ID != payment.PayeeLeg || l.ReplacesPayee() {
+		t.Payee = l.Holder()
 		t.PayeeTenant, t.PayeeRail, t.To = l.Tenant, "", payment.Profile{}
 	}
 	return t

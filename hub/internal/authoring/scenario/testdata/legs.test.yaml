@@ -19,8 +19,12 @@ cases:
     mocks: {rates: {complete: {feeRate: 0, share: "0.50"}}}
     expect: {state: COMMITTED, variables: {raw: null}, legs: {payer: {}, payee: {amount: 10}, split: {}}}
 
-  - name: a split cannot take the whole amount
+  - name: a split of the whole amount replaces the payee
     mocks: {rates: {response: {body: {percent: 0, share: 10.50}}}}
+    expect: {state: COMMITTED, legs: {payer: {}, payee: {amount: 10.50}}, balances: {blue-1: 0}}
+
+  - name: a split cannot take more than the amount
+    mocks: {rates: {response: {body: {percent: 0, share: 10.51}}}}
     expect: {state: ABORTED, code: INVALID_LEG, balances: {green-1: 1000}}
 ---
 flow: remittance
