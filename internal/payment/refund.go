@@ -276,6 +276,9 @@ func RefundTerms(p *Payment, r Refund) Terms {
 		TransactionID: r.TransferID, CorrelationID: r.TransactionID, RefundOf: p.Terms.TransactionID, Refund: &r,
 		Tenant: payee.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, PayeeRail: payer.Rail, Amount: Wire(r.Amount),
 	}
+	if payee.ReplacesPayee() {
+		t.Payer = payee.Party
+	}
 	if !payer.OnRail() {
 		t.PayeeTenant = payer.Tenant
 	}
