@@ -79,7 +79,7 @@ const reasonTooOld = "the money is older than the hub's idempotency keys, and th
 // predatesRetention reports whether a credit-only system must not get a credit, because the hub no longer audits a restore of that time.
 func predatesRetention(s systemPlace, l *payment.Leg) bool {
 	p := s.payment
-	if l.ID != payment.PayeeLeg || p.Terms.PaidAt == 0 || s.Retention == 0 {
+	if !paysCustomer(l) || p.Terms.PaidAt == 0 || s.Retention == 0 {
 		return false
 	}
 	return s.system.Capabilities().CreditOnly && payment.Age(p.Terms.PaidAt, p.History.AcceptedAt) > s.Retention

@@ -2,6 +2,7 @@ package executor
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -12,13 +13,14 @@ import (
 // receiptWait is how long after its start a collection waits for its receipt. A prompt ends within about two minutes.
 const receiptWait = 5 * time.Minute
 
-// lacksReceipt reports whether a rail confirms a collection without the receipt that the payee's account system needs.
+// lacksReceipt reports whether a rail confirms a collection without the receipt that the account system of the payee or a split needs.
 func lacksReceipt(d *delivery, o *payment.Operation, answer rail.Result) bool {
 	p := d.payment
 	if o.Kind != payment.Collect || answer.State != rail.Done || !p.Terms.Ruleset().Claims {
 		return false
 	}
-	if !d.abilitiesAt(p.Leg(payment.PayeeLeg).Place).NeedsReceipt {
+	needsReceipt := func(l payment.Leg) bool { return paysCustomer(&l) && d.abilitiesAt(l.Place).NeedsReceipt }
+	if !slices.ContainsFunc(p.Legs, needsReceipt) {
 		return false
 	}
 	if answer.Return != nil { // Its booking must not wait.
