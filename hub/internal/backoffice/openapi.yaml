@@ -3420,6 +3420,10 @@ components:
         payeeName: {type: string, description: "as the file has it"}
         address: {$ref: "#/components/schemas/Address"}
         payeeTenant: {type: string}
+        resolvedFrom:
+          type: object
+          description: "the file's names that the tenant's directory has turned into the payer and the payee"
+          properties: {program: {type: string}, beneficiary: {$ref: "#/components/schemas/PartyId"}}
         bankCode: {type: string}
         amount: {$ref: "#/components/schemas/Amount"}
         note: {type: string}
