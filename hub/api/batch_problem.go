@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/directory"
 	"github.com/payhub/payhub/hub/internal/payroll"
 )
 
@@ -28,6 +29,10 @@ func uploadProblem(ctx context.Context, err error, conflict int) *Problem {
 		return problem(http.StatusRequestEntityTooLarge, codeFormat, err.Error())
 	case errors.As(err, new(*payroll.RepeatCheckError)):
 		return engineProblem(ctx, err, "")
+	case errors.As(err, new(*directory.UnavailableError)):
+		p := problem(http.StatusServiceUnavailable, codeUnreachable, err.Error()+"; nothing was started, so repeat the request later")
+		p.retryAfter = 10 * time.Second
+		return p
 	case errors.As(err, new(*intake.UnsupportedError)):
 		return problem(http.StatusNotImplemented, codeNotThere, err.Error())
 	case errors.Is(err, sdk.ErrNotSupported):

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/jsonbody"
@@ -27,6 +28,8 @@ type posted struct {
 	createdBy   string
 	trace       trace.Context // of the caller; none when it named none, or one that cannot be read
 	mistakes    violations    // in headers; those of the body are added
+	// programPayer is the account that stands in for the missing payer of a transfer.
+	programPayer contract.Party
 }
 
 // take reads what every POST has and checks its signature. A problem is one that keeps the rest from being looked at.
@@ -68,7 +71,9 @@ func (in posted) envelope() intake.Envelope {
 // submit gives an order to intake, even one with mistakes: it may repeat a request that an earlier release or setting has accepted.
 func (a *API) submit(r *http.Request, in posted, o intake.Order, names map[intake.Field]string) reply {
 	o.Envelope = in.envelope()
-	accepted, err := a.intake().Submit(r.Context(), o)
+	orders := a.intake()
+	orders.Directories = a.batches().Directories()
+	accepted, err := orders.Submit(r.Context(), o)
 	return outcome{names, in.caller.ConflictStatus}.reply(r.Context(), accepted, err)
 }
 

@@ -21,6 +21,7 @@ func (a *API) createTransfer(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
+	in.programPayer = a.batches().Directories()[in.caller.ID].PayerOf(in.program)
 	request, order, own := readTransfer(&in)
 	if request.AuthenticationType != "" {
 		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are for requests to pay")
@@ -32,7 +33,11 @@ func (a *API) createTransfer(r *http.Request) reply {
 // readTransfer reads the body of a transfer or a request to pay. own is that of [readInstruction].
 func readTransfer(in *posted) (request TransferRequest, o intake.Order, own []string) {
 	if decode(in.body, &request, &in.mistakes) {
-		request.validate(&in.mistakes)
+		checked := request
+		if payer := &checked.Payer.PartyIDInfo; payer.ID == "" && in.programPayer.ID != "" { // Intake fills it in.
+			payer.Type, payer.ID = in.programPayer.Type, in.programPayer.ID
+		}
+		checked.validate(&in.mistakes)
 	}
 	o = intake.Order{
 		Payer: request.Payer.PartyIDInfo, Payee: request.Payee.PartyIDInfo, Amount: request.Amount, PayerCurrency: request.PayerCurrency,

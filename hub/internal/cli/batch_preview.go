@@ -89,6 +89,7 @@ func describeMarks(r backoffice.PreviewRow) string {
 		return strings.TrimSpace(p.Party.ID + " at " + p.Institution + " " + p.BankCode)
 	}
 	m := r.Marks
+	add(r.ResolvedFrom.Beneficiary.ID != "", "beneficiary %s, paid at %s", r.ResolvedFrom.Beneficiary.ID, r.PayeeTenant)
 	add(r.Risk != "", "%s", r.Risk)
 	add(r.UnpaidIn != "", "batch %s has not paid it yet, and may be cancelled", r.UnpaidIn)
 	add(m.PaidBefore.Batch != "", "was paid %s in batch %s", m.PaidBefore.Amount, m.PaidBefore.Batch)

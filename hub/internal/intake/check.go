@@ -22,7 +22,8 @@ type Plan struct {
 // Check validates, authorises and routes an order as [Service.Submit] does, and starts nothing. It also applies the rules that the
 // order's first rail declares. Submit leaves those to the rail, because released routes accept such an order and then abort it.
 func (s *Service) Check(ctx context.Context, o Order) (Plan, error) {
-	if err := o.admissible(s.Now()); err != nil {
+	o, err := s.resolved(ctx, o)
+	if err != nil {
 		return Plan{}, err
 	}
 	r, err := s.route(o, "unsubmitted")

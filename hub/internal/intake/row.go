@@ -43,6 +43,7 @@ func RowOrder(owner tenant.Tenant, order contract.BatchOrder, row contract.Batch
 		Instruction: payment.Instruction{
 			From: payment.Profile{Name: row.PayerName}, To: payment.Profile{Name: row.PayeeName, BankCode: row.BankCode, Address: row.PayeeAddress},
 			Description: row.Note, Purpose: order.Purpose, BatchID: order.ID, Labels: payment.Labels{Reference: row.RequestID},
+			ResolvedFrom: row.ResolvedFrom,
 		},
 		Details: Details{
 			Note: row.Note, TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "BUSINESS"},

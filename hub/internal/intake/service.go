@@ -14,6 +14,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/directory"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -33,6 +34,8 @@ type Service struct {
 	Engine  Engine
 	Tenants *tenant.Directory
 	Rails   places.Set
+	// Directories may be nil.
+	Directories directory.Set
 	// Archive has the payments that have left the engine. It may be nil.
 	Archive *archive.Archive
 	Now     func() time.Time

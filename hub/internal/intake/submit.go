@@ -2,6 +2,7 @@ package intake
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -19,6 +20,11 @@ import (
 
 // Submit starts an order, once for its key. A request that was accepted before gets its payment, whatever today's rules and settings say.
 func (s *Service) Submit(ctx context.Context, o Order) (Accepted, error) {
+	if s.namesIn(o).Beneficiary.ID != "" { // A repeat must not depend on the directory.
+		if accepted, err := s.unlessRepeated(ctx, o, errNotRepeated); !errors.Is(err, errNotRepeated) {
+			return accepted, err
+		}
+	}
 	accepted, err := s.submit(ctx, o)
 	if !sparesRepeats(o.Envelope, err) {
 		return accepted, err
@@ -26,8 +32,9 @@ func (s *Service) Submit(ctx context.Context, o Order) (Accepted, error) {
 	return s.unlessRepeated(ctx, o, err)
 }
 
-func (s *Service) submit(ctx context.Context, o Order) (Accepted, error) {
-	if err := o.admissible(s.Now()); err != nil {
+func (s *Service) submit(ctx context.Context, given Order) (Accepted, error) {
+	o, err := s.resolved(ctx, given)
+	if err != nil {
 		return Accepted{}, err
 	}
 	id, err := s.idFor(ctx, o.Tenant.ID, o.API, o.Key)
@@ -40,6 +47,9 @@ func (s *Service) submit(ctx context.Context, o Order) (Accepted, error) {
 	}
 	if err != nil {
 		return Accepted{}, err
+	}
+	if o.Instruction.ResolvedFrom.Beneficiary.ID != "" { // The directory's institution is no part of the request.
+		r.Once.BodyHash = given.hash(given.named())
 	}
 	if o.SharedKey && o.API != journal.APITransfer {
 		if err := s.occupyKey(ctx, o.Envelope, o.API); err != nil {

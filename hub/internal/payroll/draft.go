@@ -32,15 +32,28 @@ func (s *Service) DraftUpload(ctx context.Context, upload Upload) (id string, wa
 	if !s.deps.Slots.Acquire(ctx) {
 		return "", nil, ctx.Err()
 	}
-	defer s.deps.Slots.Release()
 	file, err := s.fileOf(ctx, upload)
+	s.deps.Slots.Release()
 	if err != nil {
 		return "", nil, err
 	}
 	upload.Order.Draft = true
 	order := s.completeOrder(owner.ID, upload.Order, file)
+	if s.hasBeneficiaries(owner.ID, order) { // A repeat must not depend on the directory.
+		if first, err := s.repeatOr(ctx, Request{Tenant: owner, Order: order, File: file}, errNotRepeated); !errors.Is(err, errNotRepeated) {
+			return first.ID, nil, err
+		}
+	}
+	resolved, err := s.resolve(ctx, owner, order, file)
+	if err != nil {
+		return "", nil, err
+	}
+	if !s.deps.Slots.Acquire(ctx) {
+		return "", nil, ctx.Err()
+	}
+	defer s.deps.Slots.Release()
 	rows := s.newRows(ctx, owner, order, "")
-	rows.skipZero = upload.SkipZeroRows
+	rows.skipZero, rows.resolution = upload.SkipZeroRows, resolved
 	if err := s.validate(order, file, rows); err != nil {
 		if file.format == formatSheet && rows.errorCount > 0 && !rows.columnsKnown {
 			return "", nil, s.describeSheet(ctx, owner.ID, file.content, forOperator(err))

@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // isRejection reports whether an error is final. After any other, the client repeats the request.
@@ -76,8 +75,7 @@ type storedRows map[string]contract.BatchRow
 // route is [rowList.route] for a repeated row. It keeps its stored route unless it names another one.
 func (s storedRows) route(f rowFields, defaultPayee string) (institution, rail string) {
 	first, named := s[f.RequestID], f.PayeeFSP
-	scheme := strings.EqualFold(f.Mode, paymentModes[tenant.SchemeLocal]) || strings.EqualFold(f.Mode, paymentModes[tenant.SchemeMojaloop])
-	if named == "" && !scheme {
+	if named == "" && !isSchemeMode(f.Mode) {
 		named = f.Mode
 	}
 	if named == "" {

@@ -98,6 +98,6 @@ func (l *rowList) corrected(row contract.BatchRow, c batch.Correction) contract.
 		l.addAll(where, v)
 	}
 	valid := l.row(where, &names, f)
-	valid.Row = row.Row
+	valid.Row, valid.ResolvedFrom = row.Row, row.ResolvedFrom
 	return valid
 }

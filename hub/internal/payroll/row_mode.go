@@ -9,6 +9,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 )
 
+// isSchemeMode reports whether a mode is one of Payment Hub EE's two, in any letters.
+func isSchemeMode(mode string) bool {
+	return slices.Contains(slices.Collect(maps.Values(paymentModes)), strings.ToLower(mode))
+}
+
 // checkMode checks the mode of a row that is on no rail. Payment Hub EE's files mix its two modes, and a tenant here pays in one way.
 // The other mode is accepted only where that cannot change who is paid: an account number may exist at several institutions.
 func (l *rowList) checkMode(v *violations, names *rowFields, f rowFields, payee contract.Party) {
@@ -16,7 +21,7 @@ func (l *rowList) checkMode(v *violations, names *rowFields, f rowFields, payee 
 	unambiguous := f.PayeeFSP != "" || slices.Contains([]string{"MSISDN", "EMAIL", "IBAN"}, payee.Type)
 	switch {
 	case mode == "", mode == own:
-	case !slices.Contains(slices.Collect(maps.Values(paymentModes)), mode):
+	case !isSchemeMode(mode):
 		v.add(intake.Malformed, names.Mode, "must be %s, or empty: that is how this tenant pays", own)
 	case unambiguous:
 		l.warn("rows with the mode " + mode + " are paid like the others, because this tenant pays by " + own)

@@ -65,6 +65,9 @@ type rowList struct {
 	stored   storedRows
 	// skipZero leaves out the rows whose amount is zero.
 	skipZero bool
+	// resolves is true once a row has got a party from resolution.
+	resolution resolution
+	resolves   bool
 
 	rows       batch.Rows
 	sums       map[string]money.Amount
@@ -120,7 +123,16 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 		}
 		return contract.BatchRow{}
 	}
+	if l.resolution.listing != nil {
+		l.resolution.list(f)
+		return contract.BatchRow{}
+	}
 	var v violations
+	names, resolvedFrom := l.resolveRow(&v, names, &f)
+	if len(v) > 0 { // Further errors would be about a payee that the row does not have.
+		l.addAll(where, v)
+		return contract.BatchRow{}
+	}
 	if f.RequestID == "" {
 		f.RequestID = f.ID
 	}
@@ -141,6 +153,7 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 	v.checkText(names.Note, f.Note, 256)
 	row := contract.BatchRow{
 		RequestID: f.RequestID, Payer: payer, Payee: payee, PayeeTenant: institution, Amount: amount, Note: f.Note, BankCode: f.BankCode,
+		ResolvedFrom: resolvedFrom,
 	}
 	row.NamesDefault = l.stored[f.RequestID].NamesDefault
 	if l.stored == nil {
@@ -258,6 +271,8 @@ func (l *rowList) err() error {
 		return &RequestError{Fault: intake.Missing, Field: "data", Reason: "the file has no payments"}
 	case l.rows.Count() > maxRows:
 		return ErrTooManyRows
+	case l.resolves:
+		return l.resolution.needsFormat
 	}
 	return nil
 }

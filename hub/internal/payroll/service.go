@@ -7,6 +7,7 @@ package payroll
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -67,23 +68,36 @@ type Accepted struct {
 // Accept validates a client's whole file, and then starts or holds its batch. With one validation error, nothing is paid.
 // The same key with the same file names the same batch.
 func (s *Service) Accept(ctx context.Context, r Request) (Accepted, error) {
+	r.Order = s.completeOrder(r.Tenant.ID, r.Order, r.File)
+	var resolved resolution
+	if r.Rejection == nil {
+		if s.hasBeneficiaries(r.Tenant.ID, r.Order) { // A repeat must not depend on the directory.
+			if accepted, err := s.repeatOr(ctx, r, errNotRepeated); !errors.Is(err, errNotRepeated) {
+				return accepted, err
+			}
+		}
+		var err error
+		if resolved, err = s.resolve(ctx, r.Tenant, r.Order, r.File); err != nil {
+			return Accepted{}, err
+		}
+	}
 	if !s.deps.Slots.Acquire(ctx) {
 		return Accepted{}, ErrBusy
 	}
 	defer s.deps.Slots.Release()
-	r.Order = s.completeOrder(r.Tenant.ID, r.Order, r.File)
 	if r.Rejection != nil {
 		return s.repeatOr(ctx, r, r.Rejection)
 	}
-	accepted, err := s.accept(ctx, r)
+	accepted, err := s.accept(ctx, r, resolved)
 	if isRejection(err) {
 		return s.repeatOr(ctx, r, err)
 	}
 	return accepted, err
 }
 
-func (s *Service) accept(ctx context.Context, r Request) (Accepted, error) {
+func (s *Service) accept(ctx context.Context, r Request, resolved resolution) (Accepted, error) {
 	rows := s.newRows(ctx, r.Tenant, r.Order, r.File.payee)
+	rows.resolution = resolved
 	if err := s.validate(r.Order, r.File, rows); err != nil {
 		return Accepted{}, err
 	}

@@ -167,6 +167,7 @@ func (t *table) checkNeeded() {
 	for _, name := range csvNeeded {
 		switch {
 		case slices.Contains(t.columns, name), t.shared[name] != "":
+		case (name == csvNames.PayerType || name == csvNames.Payer) && t.rows.resolution.payer().ID != "":
 		case name == csvNames.RequestID && (t.own != nil || t.names.RequestID != name):
 		case t.own != nil:
 			t.rows.add(intake.Missing, name, "is missing: the layout has neither a column nor a shared value for it")
@@ -218,7 +219,9 @@ func (t *table) Row(row sheet.Row) bool {
 
 // complete adds what people leave out: the calling codes of phone numbers, and the id of a row in a sheet without ids.
 func (t *table) complete(v *violations, f *rowFields) {
-	f.Payee = t.rows.nationalPhone(v, t.shown.Payee, f.PayeeType, f.Payee)
+	if _, isBeneficiary := t.rows.resolution.beneficiary(*f); !isBeneficiary {
+		f.Payee = t.rows.nationalPhone(v, t.shown.Payee, f.PayeeType, f.Payee)
+	}
 	if !t.sharesPayer {
 		f.Payer = t.rows.nationalPhone(v, t.shown.Payer, f.PayerType, f.Payer)
 	}

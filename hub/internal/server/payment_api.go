@@ -48,8 +48,12 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if err != nil {
 		return nil, nil, err
 	}
+	directories, err := openDirectories(h)
+	if err != nil {
+		return nil, nil, err
+	}
 	h.intake = &intake.Service{
-		Engine: h.starter, Tenants: tenants, Rails: rails, Archive: archiveOf(h, store), Now: time.Now,
+		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: archiveOf(h, store), Now: time.Now,
 		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")), JobWait: h.Hub.JobWait, Admit: admit,
 	}
 	l := h.listeners

@@ -57,6 +57,8 @@ type Tenant struct {
 	Rails []Rail `koanf:"rails"`
 	// Routes pick the rails of a payment whose caller names no institution.
 	Routes []Route `koanf:"routes" setting:"public"`
+	// Directory turns a programme into a payer, and a beneficiary's id into a payee.
+	Directory Directory `koanf:"directory"`
 	// PayerLimits bound the number and the sum of the payments from each of its accounts.
 	PayerLimits []PayerLimit `koanf:"payerLimits" setting:"public"`
 	// Mojaloop configures the tenant as a DFSP in a Mojaloop scheme.
@@ -251,7 +253,8 @@ type AccountSystem struct {
 	CreditOnly bool `koanf:"creditOnly"`
 	// Validate is for the kind http: the adapter checks each credit by its amount and its payer, before the money is taken.
 	Validate bool `koanf:"validate"`
-	// Attributes is for the kind http. It names the attributes of an account that a party lookup shows to callers and schemes.
+	// Attributes names those of an account that a party lookup shows to callers, schemes and flows. It is for the kind http, and
+	// for fineract, whose loans have amountDue and dueDate.
 	Attributes []string `koanf:"attributes" setting:"public"`
 	// RequireReceipt is for the kinds http and fineract: the credit of a collection waits for the provider's receipt.
 	RequireReceipt bool `koanf:"requireReceipt"`

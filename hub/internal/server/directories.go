@@ -1,0 +1,69 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
+	resolver "github.com/payhub/payhub/hub/internal/payments/directory"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/oauth"
+)
+
+// openDirectories returns the directories of all tenants. It sends no request.
+func openDirectories(h *Host) (resolver.Set, error) {
+	all := resolver.Set{}
+	for _, t := range h.Hub.Tenants {
+		d, err := openDirectory(h, t.ID, t.Directory)
+		if err != nil {
+			return nil, tenantFailure(t.ID, fmt.Errorf("directory: %w", err))
+		}
+		all[t.ID] = d
+	}
+	return all, nil
+}
+
+func openDirectory(h *Host, tenantID string, c config.Directory) (d resolver.Directory, err error) {
+	d = resolver.Directory{Programs: map[string]resolver.Program{}, BeneficiaryTypes: c.BeneficiaryTypes, WritesFormat: h.Client.WritesFormat}
+	for _, p := range c.Programs {
+		if _, twice := d.Programs[p.ID]; twice {
+			return d, fmt.Errorf("the programme %q occurs twice", p.ID)
+		}
+		program := resolver.Program{BeneficiaryTypes: p.BeneficiaryTypes}
+		if p.Account != "" {
+			program.Payer = contract.Party{Type: cmp.Or(p.PartyIDType, "ACCOUNT_ID"), ID: p.Account}
+			if err := intake.CheckIdentifier("partyIdType", program.Payer.Type, "account", p.Account).Err(); err != nil {
+				return d, fmt.Errorf("the programme %q: %w", p.ID, err)
+			}
+		}
+		d.Programs[p.ID] = program
+	}
+	if c.URL != "" {
+		if d.Adapter, err = openDirectoryAdapter(h.node, tenantID, c); err != nil {
+			return d, err
+		}
+	}
+	return d, d.Validate()
+}
+
+func openDirectoryAdapter(n *node, tenantID string, c config.Directory) (_ *resolver.Adapter, err error) {
+	for _, text := range []*string{&c.URL, &c.OAuth.TokenURL, &c.OAuth.ClientID, &c.OAuth.ClientSecret} {
+		if *text, err = secret.Resolve(context.Background(), secrets(n.Loaded), *text, nil); err != nil {
+			return nil, err
+		}
+	}
+	connection := config.AccountSystem{URL: c.URL, OAuth: c.OAuth, Scopes: c.Scopes, TLS: c.TLS}
+	client, tokenClient, err := adapterClients(n, tenantID, "directory of "+tenantID, connection)
+	if err != nil {
+		return nil, err
+	}
+	var tokens *oauth.Source
+	if credentials := clientCredentials(connection); credentials != nil {
+		tokens = oauth.NewSource(oauth.ClientCredentials(credentials, tokenClient), time.Now)
+	}
+	return resolver.NewAdapter(c.URL, client, tokens, c.Timeout), nil
+}
