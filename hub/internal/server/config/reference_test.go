@@ -107,7 +107,7 @@ func cell(text string) string { return strings.ReplaceAll(text, "|", "\\|") }
 func structs(t *testing.T) map[string]*ast.StructType {
 	t.Helper()
 	found := map[string]*ast.StructType{}
-	for _, file := range []string{"config.go", "tenants.go", "rails.go"} {
+	for _, file := range []string{"config.go", "tenants.go", "rails.go", "directory.go"} {
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
