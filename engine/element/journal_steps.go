@@ -40,6 +40,9 @@ func Deliver(s *step.Step, key int64, job *record.Job, variables record.Document
 	if j != nil && j.IsStep(job.Type) {
 		delivery = j.Deliver(key, job)
 	}
+	if slices.Contains(fetch, record.OriginVariable) {
+		variables = withOrigin(s, job, variables)
+	}
 	if !slices.Contains(fetch, record.JournalVariable) {
 		return variables
 	}

@@ -43,14 +43,21 @@ func startBy(s *step.Step, start *state.MessageStart, m *state.Message) int64 {
 
 // startByEvent starts an instance at the start event whose event has happened.
 func startByEvent(s *step.Step, d *state.Definition, key int64, event record.ProcessEvent, origin record.Origin) {
-	event.ScopeKey, event.ProcessInstanceKey, event.ProcessDefinitionKey, event.TenantID = key, key, d.Key, d.TenantID
+	startRoot(s, RootValue(d, key, origin), event)
+}
+
+func startRoot(s *step.Step, root *record.ProcessInstance, event record.ProcessEvent) {
+	key := root.ProcessInstanceKey
+	event.ScopeKey, event.ProcessInstanceKey, event.ProcessDefinitionKey, event.TenantID = key, key, root.ProcessDefinitionKey, root.TenantID
 	s.Emit(s.NextKey(), record.ProcessEventTriggering, &event)
-	s.FollowUp(key, record.ActivateElement, RootValue(d, key, origin))
+	s.FollowUp(key, record.ActivateElement, root)
 }
 
 // StartByTimer starts an instance at a timer start event.
-func StartByTimer(s *step.Step, d *state.Definition, startEvent string) {
-	startByEvent(s, d, s.NextKey(), record.ProcessEvent{TargetElementID: startEvent}, 0)
+func StartByTimer(s *step.Step, d *state.Definition, startEvent string, due int64) {
+	root := RootValue(d, s.NextKey(), 0)
+	noteSchedule(root, d.Graph, due)
+	startRoot(s, root, record.ProcessEvent{TargetElementID: startEvent})
 }
 
 // RootValue is what the records of a new process instance say.

@@ -54,6 +54,7 @@ const (
 	ResultAwaited                       // a call waits for it
 	Placed                              // an element instance that a modification has made
 	Journaled                           // a root instance that has a journal
+	Scheduled                           // a root instance whose business id is the due date of its timer
 )
 
 // ValueType implements Value.
