@@ -28,6 +28,7 @@ func decodeTerms(text []byte) (Terms, error) {
 	t.Evidence.Mentions = slices.Clone(t.Evidence.Mentions)
 	t.Details = slices.Clone(t.Details)
 	t.Key.BodyHash = slices.Clone(t.Key.BodyHash)
+	t.Start = t.Start.clone()
 	if t.Refund != nil {
 		t.Refund = new(*t.Refund)
 		t.Refund.Parts, t.Refund.Followed = maps.Clone(t.Refund.Parts), slices.Clone(t.Refund.Followed)

@@ -110,6 +110,9 @@ func (p *Payment) obstacle() Plan {
 				" after " + string(contract.StepPrepare),
 		}}
 	}
+	if rejection := exceedsStart(p); rejection != nil {
+		return Plan{Rejection: rejection}
+	}
 	if legs := unscreened(p); len(legs) > 0 {
 		return Plan{Screen: legs}
 	}

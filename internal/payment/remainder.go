@@ -18,6 +18,8 @@ const (
 type Remainder struct {
 	// Draws has the ids of the refunds, assignments and reversals that are reserved.
 	Draws []string `json:"draws,omitempty"`
+	// Started has the ids of the payments that the flow has started, also of those that have failed.
+	Started []string `json:"started,omitempty"`
 	// Contradicted is the reference of the operation that its place has denied after something drew on the payment.
 	Contradicted string `json:"contradicted,omitempty"`
 	// CollectionEnded is true once the settlement has stopped collecting the payment's receivables.
@@ -91,6 +93,9 @@ func (r *Remainder) note(e Entry) {
 	var draw Refund
 	if json.Unmarshal(e.Variables, &draw) != nil { // Package refund reports such an entry, and then reserves nothing.
 		return
+	}
+	if draw.ByFlow && !slices.Contains(r.Started, draw.TransferID) {
+		r.Started = append(slices.Clip(r.Started), draw.TransferID)
 	}
 	r.Draws = slices.DeleteFunc(slices.Clone(r.Draws), func(id string) bool { return id == draw.TransactionID })
 	if e.Name == EntryDrawReserved {

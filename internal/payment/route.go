@@ -30,6 +30,8 @@ type Controls struct {
 	Origin string `json:"origin,omitempty"`
 	// PaidAt is the provider's time of the money in [Terms.Received], in ms since the epoch; 0 if its report had none.
 	PaidAt int64 `json:"paidAt,omitempty"`
+	// Start is set for a payment that a flow has started. It needs data format 6.
+	Start *Start `json:"start,omitempty"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
 	Details json.RawMessage `json:"details,omitempty"`
 }

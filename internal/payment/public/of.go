@@ -26,6 +26,7 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	if sight.Order {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
 		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
+		shown.Links.StartedBy, shown.Links.Started = t.StartedBy(), p.Remainder.Started
 		shown.NextAction = nextAction(p)
 	}
 	if !sight.Order || shown.Links.Original != "" { // A payee does not learn where its payer lives, even by a refund.

@@ -116,6 +116,9 @@ type Links struct {
 	Batch string `json:"batch,omitempty"`
 	// Original is the payment that a refund, a return or an assignment refers to.
 	Original string `json:"original,omitempty"`
+	// StartedBy is the payment whose flow has started this one, and Started are those that its own flow has started.
+	StartedBy string   `json:"startedBy,omitempty"`
+	Started   []string `json:"started,omitempty"`
 	// Transfer is the id in the references at account systems and rails, if that is not the payment's own.
 	Transfer string `json:"transfer,omitempty"`
 	// Providers are the names that rails have for the payment, by the rail's id.

@@ -673,6 +673,8 @@ components:
       properties:
         batch: {type: string}
         original: {type: string, description: 'The payment that a refund, a return, an assignment, a correction or a recovery refers to.'}
+        startedBy: {type: string, description: 'The payment whose flow has started this one.'}
+        started: {type: array, items: {type: string}, description: 'The payments that its flow has started, also those that have failed.'}
         transfer: {type: string, description: 'The id in the references at account systems and rails, if that is not `id`.'}
         providers: {$ref: '#/components/schemas/Strings'}
     PaymentList:

@@ -1,0 +1,124 @@
+package payment
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// Start is the authority by which a flow has started a payment. It has either a draw or a grant.
+type Start struct {
+	// Name is the one that the flow's author has given to the start.
+	Name string `json:"name"`
+	// MaxDebit bounds what the payer pays, fees included.
+	MaxDebit money.Amount `json:"maxDebit"`
+	// Draw is the reservation in the payment whose credit is passed on. Depth counts the payments that have passed the money on before.
+	Draw  Refund `json:"draw,omitzero"`
+	Depth int    `json:"depth,omitempty"`
+	// Grant is the limit that the payment counts against.
+	Grant GrantLimit `json:"grant,omitzero"`
+}
+
+// GrantLimit bounds what one process pays from one account in a calendar period.
+type GrantLimit struct {
+	Process  string       `json:"process"`
+	Period   string       `json:"period"`
+	TimeZone string       `json:"timeZone,omitempty"`
+	Count    int          `json:"count,omitempty"`
+	Amount   money.Amount `json:"amount"`
+}
+
+// maxStartDepth ends a chain of payments that run the same flow, and so each start the next.
+const maxStartDepth = 5
+
+func (s *Start) clone() *Start {
+	if s == nil {
+		return nil
+	}
+	copied := *s
+	copied.Draw.Parts, copied.Draw.Followed = maps.Clone(s.Draw.Parts), slices.Clone(s.Draw.Followed)
+	copied.Draw.FollowedParts = maps.Clone(s.Draw.FollowedParts)
+	return &copied
+}
+
+// draws returns the reservation of a started payment, if it has one.
+func (s *Start) draws() []Refund {
+	if s == nil || s.Draw.Leg == "" {
+		return nil
+	}
+	return []Refund{s.Draw}
+}
+
+// StartedBy returns the id of the payment whose flow has started this one; empty if there is none.
+func (t Terms) StartedBy() string {
+	if t.Start == nil {
+		return ""
+	}
+	return t.Start.Draw.Of.ID
+}
+
+// NextDepth returns the [Start.Depth] of the payments that this one starts.
+func (t Terms) NextDepth() int {
+	if t.StartedBy() == "" {
+		return 0
+	}
+	return t.Start.Depth + 1
+}
+
+// CreditToPassOn returns a leg whose money the payment's own flow may pass on, or why it may not.
+func CreditToPassOn(p *Payment, id string) (*Leg, *Rejection) {
+	reject := func(format string, args ...any) (*Leg, *Rejection) {
+		return nil, &Rejection{Code: contract.CodeNotAdmitted, Reason: fmt.Sprintf(format, args...), Step: StepFlow}
+	}
+	l := findLeg(p.Legs, id)
+	switch state := p.Status().State; {
+	case state != contract.Committed:
+		return reject("the payment is %s, and only a COMMITTED one can pass money on", state)
+	case HasUnconfirmedSuccess(p):
+		return reject("only an operator says that the payment's money has moved, and its rail has not confirmed that")
+	case p.Terms.Refund != nil, p.Terms.ReturnOf != "":
+		return reject("the payment is a %s, whose money stays where it has put it", p.Terms.KindOrDefault())
+	case p.Terms.NextDepth() >= maxStartDepth:
+		return reject("the money has been passed on %d times: a started payment runs its tenant's flow too", maxStartDepth)
+	case l == nil:
+		return reject("the payment has no leg %q", id)
+	case l.Role == RoleSuspense:
+		return reject("the money of the leg %s is in suspense", id)
+	case !IsHolding(p, l), l.Tenant != p.Terms.Owner():
+		return reject("the leg %s is no credit to an account of the tenant %s", id, p.Terms.Owner())
+	}
+	return l, nil
+}
+
+// exceedsStart rejects a started payment whose fees take its debit beyond what its flow has reserved or allowed.
+func exceedsStart(p *Payment) *Rejection {
+	start, debit := p.Terms.Start, p.Leg(PayerLeg).Amount
+	if start == nil || debit.Currency == start.MaxDebit.Currency && debit.Minor <= start.MaxDebit.Minor {
+		return nil
+	}
+	reason := fmt.Sprintf("with its fees the payment costs %s, and request.amount and request.maxFees allow %s", debit, start.MaxDebit)
+	return &Rejection{Code: contract.CodeLimitExceeded, Reason: reason, Step: StepFlow}
+}
+
+// AsDebited returns the reservation of a started payment without the fees that it has not needed. Its legs are fixed once it commits.
+func AsDebited(started *Payment, reserved Refund) Refund {
+	if started.Status().State != contract.Committed {
+		return reserved
+	}
+	reserved.Amount = started.Leg(PayerLeg).Amount
+	reserved.Parts = map[string]int64{reserved.Leg: reserved.Amount.Minor}
+	return reserved
+}
+
+// OutcomeOf returns a payment's status in the form that flows read.
+func OutcomeOf(p *Payment) contract.PaymentOutcome {
+	status := p.Status()
+	outcome := contract.PaymentOutcome{State: status.State, Void: IsVoid(p), InSuspense: inSuspenseReason(p) != ""}
+	if status.State == contract.Aborted {
+		outcome.Failure = &contract.PaymentFailure{Code: status.Code, Reason: status.Reason}
+	}
+	return outcome
+}
