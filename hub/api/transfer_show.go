@@ -113,6 +113,9 @@ func refundStates(ctx context.Context, book *refund.Book) ([]RefundState, error)
 	refunds, err := book.List(ctx)
 	var states []RefundState
 	for _, r := range refunds {
+		if r.ByFlow {
+			continue
+		}
 		state, _ := channelState(r.Status)
 		states = append(states, RefundState{r.TransactionID, payment.Wire(r.Amount), state})
 	}

@@ -55,7 +55,7 @@ func (h Holding) Draw(tenant, id string) Refund {
 // Draws returns the reservations of a payment, each with its source: the one in its original, and those that a reversal has followed.
 func (t Terms) Draws() []Refund {
 	if t.Refund == nil {
-		return nil
+		return t.Start.draws()
 	}
 	first := *t.Refund
 	if first.Of.ID == "" { // A refund goes from the tenant that was paid to the one that has paid.
@@ -189,7 +189,7 @@ func checkCorrected(p *Payment, r Refund, others []Refund, paid money.Amount) *R
 		case l.Role == RoleSuspense:
 			return refundRejection(contract.CodeLimitExceeded, "the payment has only %s left in suspense", left)
 		default:
-			return refundRejection(contract.CodeLimitExceeded, "corrections have moved the money of the leg %s, which has %s left", l.ID, left)
+			return refundRejection(contract.CodeLimitExceeded, "other payments have moved the money of the leg %s, which has %s left", l.ID, left)
 		}
 	}
 	return nil

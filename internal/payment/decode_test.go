@@ -51,7 +51,9 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 	for kept, copied := range map[reflect.Type][]string{
 		reflect.TypeFor[Terms](): {
 			".Legs", ".Refund", ".Refund.Parts", ".Refund.Followed", ".Refund.FollowedParts",
-			".Key.BodyHash", ".Controls.Route", ".Controls.Evidence.Mentions", ".Controls.Details",
+			".Key.BodyHash", ".Controls.Route", ".Controls.Evidence.Mentions",
+			".Controls.Start", ".Controls.Start.Draw.Parts", ".Controls.Start.Draw.Followed", ".Controls.Start.Draw.FollowedParts",
+			".Controls.Details",
 			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.RetryOf",
 			".Instruction.Labels.Metadata",
 			".Settings.Checks.Screenings",

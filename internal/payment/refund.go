@@ -30,6 +30,8 @@ type Refund struct {
 	// Leg is set for a draw on that one leg: a correction, a recovery, or a reversal that has followed its money. Of is then its payment.
 	Leg string `json:"leg,omitempty"`
 	Of  Source `json:"of,omitzero"`
+	// ByFlow is true for a payment that the original's flow has started. A reversal disregards it, and charges the credited account.
+	ByFlow bool `json:"byFlow,omitempty"`
 	// Undoes is true for a correction that puts the money of an assignment or a correction back where that took it from.
 	Undoes bool `json:"undoes,omitempty"`
 	// ByRail is true for a rail's reversal, which also returns its share of the payee's fees. Followed is what it takes from later holders.

@@ -42,7 +42,7 @@ func (r *run) recoverPayments(ctx context.Context) error {
 				requests = append(requests, t)
 			case t.Payment == nil:
 				legacyRun{r}.recoverPayment(ctx, t)
-			case t.Payment.Terms.Refund != nil && !payment.IsVoid(t.Payment):
+			case len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment):
 				refunds = append(refunds, t)
 			}
 		}
@@ -104,13 +104,14 @@ func (r *run) reserve(ctx context.Context, service *refund.Service, t ops.Transf
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	terms := t.Payment.Terms
-	if slices.ContainsFunc(r.Failed, func(i Item) bool { return i.TransactionID == terms.RefundOf }) {
-		r.Failed = append(r.Failed, itemOf(t, errors.New("the payment that it refunds was not recovered")))
+	original := terms.Draws()[0].Of.ID
+	if slices.ContainsFunc(r.Failed, func(i Item) bool { return i.TransactionID == original }) {
+		r.Failed = append(r.Failed, itemOf(t, errors.New("the payment that it draws on was not recovered")))
 		return
 	}
 	appended, err := service.Restore(ctx, terms)
 	if err != nil {
-		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("reserve it in payment %s: %w", terms.RefundOf, err)))
+		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("reserve it in payment %s: %w", original, err)))
 	} else if appended {
 		r.Reservations++
 	}

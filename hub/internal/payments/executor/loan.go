@@ -41,11 +41,11 @@ func repaymentOrigin(p *payment.Payment) string {
 	return ""
 }
 
-// disburses reports whether the debit of a leg on an account is the disbursement of a loan. A refund or a reversal never is one.
+// disburses reports whether the debit of a leg on an account is the disbursement of a loan. A draw on a credit never is one.
 func (s systemPlace) disburses(l *payment.Leg, account string) bool {
 	t := s.payment.Terms
 	_, isLoan := s.local(account).Loan()
-	ordered := l.ID == payment.PayerLeg && t.Refund == nil && t.Rules >= payment.ThirdRules
+	ordered := l.ID == payment.PayerLeg && len(t.Draws()) == 0 && t.Rules >= payment.ThirdRules
 	return isLoan && ordered && s.system.Capabilities().Disburses
 }
 

@@ -44,6 +44,8 @@ type Book struct {
 	seeded  bool
 	// madeAt is when the payment was made; zero if that may have been before its journal was opened.
 	madeAt time.Time
+	// endedAt is when its flow ended; zero while that runs.
+	endedAt time.Time
 	// unreadable is the error of an entry that cannot be decoded. Nothing is reserved then.
 	unreadable error
 	refunds    []reservation // oldest first
@@ -57,7 +59,7 @@ type reservation struct {
 
 func (b *Book) read(view sdk.InstanceView) {
 	b.instance, b.length, b.refunds = view.Key, int32(len(view.Journal)), nil
-	b.madeAt = madeAt(view)
+	b.madeAt, b.endedAt = madeAt(view), view.EndedAt
 	index := map[string]int{}
 	for _, e := range view.Journal {
 		if e.Kind != record.JournalClient {
@@ -332,7 +334,7 @@ func (b *Book) freeAborted(ctx context.Context, except string) (remaining []Stat
 
 // recountLate reserves the freed refunds again that a late success has reopened. Only a rail can revoke a verified rejection.
 func (b *Book) recountLate(ctx context.Context) error {
-	if !b.Original.Leg(payment.PayerLeg).OnRail() {
+	if !b.Original.Leg(payment.PayerLeg).OnRail() && len(b.Original.Remainder.Started) == 0 {
 		return nil
 	}
 	for _, r := range slices.Clone(b.refunds) {

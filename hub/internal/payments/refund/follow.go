@@ -113,7 +113,7 @@ func (s *search) take(ctx context.Context, service *Service, p *payment.Payment,
 		return 0, err
 	}
 	// An earlier attempt may have reserved here, and is replaced.
-	states = slices.DeleteFunc(states, func(draw State) bool { return draw.TransactionID == s.id })
+	states = slices.DeleteFunc(states, func(draw State) bool { return draw.TransactionID == s.id || draw.ByFlow })
 	held := b.Original.Leg(payment.PayeeLeg)
 	if own := min(minor, payment.Left(held, drawsOf(states)).Minor); own > 0 && payment.IsHolding(b.Original, held) {
 		holding := payment.HoldingOf(b.Original, held, own)

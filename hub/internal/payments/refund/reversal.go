@@ -52,7 +52,7 @@ func (b *Book) returnedRefunds(ctx context.Context) (items []*payment.Payment, e
 		return nil, err
 	}
 	for _, refund := range refunds {
-		if refund.transfer == nil {
+		if refund.transfer == nil || refund.ByFlow {
 			continue
 		}
 		var ids []string
@@ -90,6 +90,7 @@ func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string, 
 	if err != nil {
 		return wanted, payment.Booking{}, err
 	}
+	refunds = slices.DeleteFunc(refunds, isByFlow)
 	if booking, err := matchOwnRefund(r, refunds); booking.State != "" || err != nil {
 		return wanted, booking, err
 	}

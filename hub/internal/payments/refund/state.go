@@ -65,6 +65,7 @@ func (b *Book) state(ctx context.Context, r reservation) (State, error) {
 	}
 	old, err := s.archive.Payment(ctx, r.TransferID, func(p *payment.Payment) bool { return p.Terms.Owner() == r.Tenant })
 	if errors.Is(err, sdk.ErrNotFound) {
+		unknown.void = b.neverStarted(r)
 		return unknown, nil
 	}
 	if err != nil {
@@ -87,6 +88,9 @@ func (b *Book) transferState(ctx context.Context, r payment.Refund, transfer *pa
 	}
 	if transfer.Terms.Kind == payment.KindAssignment { // It is a correction, although its reservation has the form of a refund.
 		r.Leg = payment.PayeeLeg
+	}
+	if r.ByFlow {
+		r = payment.AsDebited(transfer, r)
 	}
 	state = State{Refund: r, Status: transfer.Status(), known: true, transfer: transfer}
 	state.void = payment.IsVoid(transfer) || r.Waived && state.Status.State == contract.Aborted

@@ -61,6 +61,10 @@ func (s *Service) follow(ctx context.Context, w *Whereabouts, p *payment.Payment
 			continue
 		}
 		terms := draw.transfer.Terms
+		if draw.ByFlow { // Its payee is no holder of this payment's money, and may be another tenant's customer.
+			w.Linked = append(w.Linked, startedLink(draw))
+			continue
+		}
 		w.Linked = append(w.Linked, Link{
 			TransactionID: terms.TransactionID, Original: terms.RefundOf, Kind: terms.KindOrDefault(), State: draw.Status.State,
 			Tenant: terms.Owner(), Amount: terms.Refund.Amount,
