@@ -10,6 +10,8 @@ import (
 type Checks struct {
 	// Strict rejects what is usually a mistake, such as a null input of a leg or an unknown output of a hook.
 	Strict bool
+	// AuthorizedStarts puts the job hub.transfer.start under the authority of payhub.payment.start.
+	AuthorizedStarts bool
 	// ExchangeRates bound the rates of the exchanges that flows add.
 	ExchangeRates []money.RateBand
 	// ReservedSuspense has the suspense accounts, by currency, whose money only an operator may refund.

@@ -61,6 +61,8 @@ type Tenant struct {
 	Directory Directory `koanf:"directory"`
 	// PayerLimits bound the number and the sum of the payments from each of its accounts.
 	PayerLimits []PayerLimit `koanf:"payerLimits" setting:"public"`
+	// Grants let processes other than payments' flows start payments from its accounts.
+	Grants []Grant `koanf:"grants" setting:"public"`
 	// Mojaloop configures the tenant as a DFSP in a Mojaloop scheme.
 	Mojaloop Mojaloop `koanf:"mojaloop"`
 	// GSMA is the tenant's mobile money provider.
@@ -98,6 +100,9 @@ type Checks struct {
 	// KnownPayers fails a scheduled payment or a batch's row whose payer is an alias, such as a phone number, that has no account at
 	// the acceptance. By default that payer is looked up again when it is due, and may then be a stranger.
 	KnownPayers bool `koanf:"knownPayers"`
+	// AuthorizedStarts lets hub.transfer.start debit its accounts only as payhub.payment.start may, or for a checked refund or a consented
+	// request. By default that job pays from any account.
+	AuthorizedStarts bool `koanf:"authorizedStarts"`
 	// ExchangeRates bound the rates of the exchanges that flows add. With strict, any other exchange is rejected.
 	ExchangeRates []RateBand `koanf:"exchangeRates"`
 }
