@@ -1,0 +1,55 @@
+package intake
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// FlowOrder is the order of a payment that a flow starts. Its payer is an account, and its Key is the payment's id.
+type FlowOrder struct {
+	Order
+	Start payment.Start
+	// PayerSystem is the further account system that has the payer's account, if a leg has recorded one.
+	PayerSystem string
+	// Reserve is called once the order is routed and valid, so that a rejected one reserves nothing.
+	Reserve func(context.Context) error
+}
+
+// SubmitForFlow is [Service.Submit] for a flow. The payment always has legs, and it waits for a place that is down. Its hash is that of
+// the content alone.
+func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
+	if err := o.admissible(s.Now()); err != nil {
+		return err
+	}
+	r, err := s.route(o.Order, o.Key)
+	if err != nil {
+		return err
+	}
+	if r.Legacy != nil { // A flow without legs would not hold the payment to its authority.
+		requireLegs(&r, o.Tenant)
+	}
+	r.Once.BodyHash = Hash(o.Content)
+	r.Terms.Start, r.Terms.PayerSystem, r.Terms.PinnedPayer.Account = &o.Start, o.PayerSystem, o.Payer.ID
+	r.Validate = func(ctx context.Context, t payment.Terms) error {
+		if err := s.checkFit(ctx, o.Order, t); err != nil {
+			return err
+		}
+		return o.Reserve(ctx)
+	}
+	_, err = s.start(ctx, r)
+	return err
+}
+
+func requireLegs(r *Request, owner tenant.Tenant) {
+	r.Legacy = nil
+	defaultFlow := contract.PaymentBetweenAccounts
+	if owner.Scheme == tenant.SchemeMojaloop {
+		r.Terms.PayeeTenant, r.Terms.PayeeRail, defaultFlow = "", tenant.SchemeMojaloop, contract.PaymentPayout
+	}
+	if bindsNoFlow := owner.FallbackFlow != ""; bindsNoFlow {
+		r.Once.ProcessID = defaultFlow
+	}
+}

@@ -1,0 +1,103 @@
+package starts
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+const (
+	// lease is how long a job stays with a worker that has died.
+	lease = 8 * time.Second
+	// quickPayment is how long a delivery waits for a payment that has just started.
+	quickPayment = time.Second
+	retryPause   = 2 * time.Second
+)
+
+type input struct {
+	Request json.RawMessage  `json:"request"`
+	Origin  record.JobOrigin `json:"payhubOrigin"`
+}
+
+// Output is what a start sets in its flow.
+type Output struct {
+	Started *contract.StartedPayment `json:"startedPayment,omitempty"`
+}
+
+// Handler serves [contract.JobPaymentStart].
+func (s *Service) Handler() sdk.Handler {
+	return sdk.Handle(contract.JobPaymentStart, s.serve, sdk.Lease(lease))
+}
+
+func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
+	r, err := Parse(job.Variables.Request)
+	if err != nil {
+		return failure[Output](err)
+	}
+	started, err := s.start(ctx, Job{job.JobInfo, job.Variables.Origin}, r, "")
+	if err != nil {
+		return failure[Output](err)
+	}
+	if r.Wait && !hasOutcome(started) {
+		started = s.awaitIfNew(ctx, started)
+	}
+	if r.Wait && !hasOutcome(started) {
+		pause := payment.PollBackoff(started.History.AcceptedAt, s.Orders.Now().UnixMilli())
+		return sdk.Pending(Output{}, pause, "waiting for the outcome of the payment "+started.Terms.TransactionID)
+	}
+	return sdk.Done(Output{&contract.StartedPayment{TransactionID: started.Terms.TransactionID, PaymentOutcome: payment.OutcomeOf(started)}})
+}
+
+// hasOutcome reports whether waiting can end. A rejection that only an operator has decided may never be confirmed.
+func hasOutcome(p *payment.Payment) bool {
+	return p.Status().State == contract.Committed || payment.IsVoid(p) || payment.HasUnconfirmedRejection(p)
+}
+
+func (s *Service) awaitIfNew(ctx context.Context, p *payment.Payment) *payment.Payment {
+	if payment.Age(p.History.AcceptedAt, s.Orders.Now().UnixMilli()) > quickPayment {
+		return p
+	}
+	view, err := s.Client.Await(ctx, journal.KeyOf(p.Terms), quickPayment)
+	if err != nil { // The next delivery reads it again.
+		return p
+	}
+	return journal.Read(view)
+}
+
+// rejectionOf returns the rejection that an error stands for; nil if the start may still succeed.
+func rejectionOf(err error) *RejectedError {
+	if invalid, ok := errors.AsType[*intake.InvalidError](err); ok {
+		return &RejectedError{Code: contract.CodeInvalidRequest, Reason: invalid.Error()}
+	}
+	rejected, _ := errors.AsType[*RejectedError](err)
+	return rejected
+}
+
+// failure ends a delivery after an error. One that may pass costs no retry, because the payment may have started.
+func failure[Out any](err error) sdk.Outcome[Out] {
+	if rejected := rejectionOf(err); rejected != nil {
+		return sdk.Rejected[Out](string(rejected.Code), rejected.Reason)
+	}
+	needsOperator := is[*IncidentError](err) || is[*hooks.BindingError](err) || is[*intake.UnsupportedError](err)
+	if needsOperator || status.Code(err) == codes.InvalidArgument {
+		return sdk.Fatal[Out](err)
+	}
+	return sdk.NotSent[Out](&sdk.Busy{After: retryPause, Cause: err})
+}
+
+func is[T error](err error) bool {
+	_, ok := errors.AsType[T](err)
+	return ok
+}
