@@ -99,6 +99,9 @@ var layers = []layer{
 	{"hub/internal/payments/returns", slices.Concat(belowHub, []string{
 		"hub/internal/intake", "hub/internal/payments", "hub/ops", "hub/tenant",
 	})},
+	{"hub/internal/payments/starts", slices.Concat(belowHub, []string{
+		"hub/internal/authoring/deployed", "hub/internal/intake", "hub/internal/payments", "hub/internal/server/config",
+	})},
 	{"hub/internal/intake", slices.Concat(belowHub, []string{
 		"hub/batch", "hub/callback", "hub/internal/authoring/deployed", "hub/internal/payments", "hub/tenant", "internal/auth",
 	})},
@@ -109,6 +112,7 @@ var layers = []layer{
 	{"hub/internal/authoring", slices.Concat(belowHub, []string{
 		"engine", "hub/internal/intake", "hub/internal/payments", "hub/internal/server/config", "hub/ops", "hub/tenant",
 	})},
+	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring"}},
 	{"hub/internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal"}},
 	{"hub/internal/cli", []string{everything}},
 	{"internal/sim", slices.Concat(belowHub, []string{"hub/sim"})},

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/hub/internal/payments/starts"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
@@ -138,6 +139,8 @@ func checkTenants(h *Host, note func(key string, err error)) {
 		note("", err)
 		_, err = payerLimits(h)
 		note("", err)
+		_, err = starts.NewGrants(n.Hub.Tenants, n.Engine.Idempotency.Retention)
+		note("hub.tenants: ", err)
 	}
 	if n.HasRole("hub") {
 		tenants, err := tenantsOf(n, n.Hub.Tenants)

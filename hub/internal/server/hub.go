@@ -14,7 +14,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/hub/sim"
 )
 
@@ -105,6 +104,5 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	if store != nil { // the store lists the payments to check
 		sweepLegacyPayments(h, store)
 	}
-	h.workers.serve("requests", request.HandlersWithArchive(h.starter, tenants, archiveOf(h, store)))
-	return p, nil
+	return p, serveStarts(h, models)
 }

@@ -116,6 +116,7 @@ func connectRails(h *Host, e *executor.Executor) error {
 		return err
 	}
 	e.Limits, e.BookReturn = limits.claim, limits.freeing(e.BookReturn)
+	limitGrants(h, e)
 	e.Due, e.Submissions = dueSettings(h), h.submissions()
 	requireLease(e, &h.lease)
 	e.Rails = func(at payment.Place) (rail.Rail, bool) {

@@ -183,7 +183,7 @@ func feesOf(f config.Fees) tenant.Fees {
 }
 
 func checksOf(t config.Tenant) tenant.Checks {
-	checks := tenant.Checks{Strict: t.Checks.Strict, ReservedSuspense: comparedSuspense(t)}
+	checks := tenant.Checks{Strict: t.Checks.Strict, AuthorizedStarts: t.Checks.AuthorizedStarts, ReservedSuspense: comparedSuspense(t)}
 	for _, band := range t.Checks.ExchangeRates {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}

@@ -1,0 +1,39 @@
+package server
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/starts"
+	"github.com/payhub/payhub/hub/internal/payments/velocity"
+	"github.com/payhub/payhub/hub/request"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// serveStarts serves the jobs by which flows start payments.
+func serveStarts(h *Host, models *deployed.Models) error {
+	grants, err := starts.NewGrants(h.Hub.Tenants, h.Engine.Idempotency.Retention)
+	if err != nil {
+		return failed("start", "hub.tenants: "+err.Error(), "")
+	}
+	security := h.Gateway.Security
+	isSecured := security.Mode != "" && security.Mode != "none"
+	service := &starts.Service{
+		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
+		OpenGateway: isSecured && (security.PaymentStarts != "hub" || security.MoneyJobs != "named"),
+	}
+	h.workers.serve("requests", append(request.HandlersOfHub(h.starter, h.intake.Tenants, h.intake.Archive, service), service.Handler()))
+	return nil
+}
+
+// limitGrants has an executor count a payment against its grant, before the limits of its payer.
+func limitGrants(h *Host, e *executor.Executor) {
+	counter, ofPayer := starts.Counter{Engine: h.Client, Heads: &velocity.Heads{}}, e.Limits
+	e.Limits = func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
+		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil {
+			return rejection, err
+		}
+		return ofPayer(ctx, p, account)
+	}
+}
