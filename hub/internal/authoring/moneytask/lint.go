@@ -123,7 +123,8 @@ func (w *warnings) checkRequest(e *bpmn.Element, t task) {
 		return
 	}
 	for _, name := range t.required {
-		if !slices.Contains(mapped, name) {
+		object, _, _ := strings.Cut(name, ".")
+		if !slices.Contains(mapped, name) && !slices.Contains(mapped, object) {
 			w.add(e, "%s needs an input mapping to request.%s", t.step, name)
 		}
 	}
@@ -210,6 +211,11 @@ func (w *warnings) checkOutcome(m *model) {
 	for _, e := range m.with(contract.JobTransferStart) {
 		if s.entered[e] {
 			w.add(e, "it pays even if the called flow's payment has failed: test %s first", contract.VarPaymentOutcome)
+		}
+	}
+	for _, e := range m.with(contract.JobPaymentStart) {
+		if s.entered[e] {
+			w.add(e, "it is not admitted if the called flow's payment has failed: test %s first", contract.VarPaymentOutcome)
 		}
 	}
 }

@@ -39,8 +39,8 @@ func TestThePageDescribesEveryStep(t *testing.T) {
 		}
 		fmt.Fprintf(&page, "Errors: %s\n", task.errors)
 	}
-	if !slices.Equal(steps, contract.PaymentSteps()) {
-		t.Errorf("described are %v, want %v", steps, contract.PaymentSteps())
+	if want := append(contract.PaymentSteps(), contract.JobPaymentStart); !slices.Equal(steps, want) {
+		t.Errorf("described are %v, want %v", steps, want)
 	}
 	if *update {
 		if err := os.WriteFile(file, []byte(page.String()), 0o644); err != nil {
@@ -53,7 +53,7 @@ func TestThePageDescribesEveryStep(t *testing.T) {
 
 func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
 	templates, err := Templates()
-	if err != nil || len(templates) != len(contract.PaymentSteps())-2 {
+	if err != nil || len(templates) != len(tasks())-2 {
 		t.Fatalf("%d templates: %v", len(templates), err)
 	}
 	for step, want := range map[contract.Step]string{
@@ -61,6 +61,9 @@ func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
 		contract.StepExchange: "request.amount! request.currency! request.sourceAccount! request.targetAccount!",
 		contract.StepSplit: "request.amount! request.party.partyIdType request.party.partyIdentifier request.party.partySubIdOrType " +
 			"request.party.fspId request.account request.tenant request.id",
+		contract.JobPaymentStart: "request.name! request.amount! request.currency request.payee.partyIdType! request.payee.partyIdentifier! " +
+			"request.payee.partySubIdOrType request.payee.fspId request.payeeName request.bankCode request.description request.maxFees " +
+			"request.leg request.payer request.wait",
 		contract.StepDeliver: HeaderReceived,
 		contract.StepBook:    "",
 	} {

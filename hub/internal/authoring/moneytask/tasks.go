@@ -82,7 +82,18 @@ func tasks() []task {
 		step: contract.StepSettle, title: "Settle", builtIn: true,
 		text:   "Resolves what a flow has left open. Only the flow `payment-settlement` uses it.",
 		errors: "`NOT_ADMITTED` in any other flow.",
-	}}
+	}, startTask()}
+}
+
+func startTask() task {
+	return task{
+		step: contract.JobPaymentStart, title: "Start a payment",
+		text: "Orders a further payment from a credit of this one, or under a grant, once for its name. " +
+			"It sets the variable `startedPayment`, which has the `transactionId` and the fields of `paymentOutcome`.",
+		request: schema.For[contract.PaymentStartRequest](), required: []string{"name", "amount", "payee.partyIdType", "payee.partyIdentifier"},
+		errors: "`NOT_ADMITTED` without a credit to pass on, or for a party outside the grant; `LIMIT_EXCEEDED` if the leg has too " +
+			"little left; `CURRENCY_MISMATCH`; `INVALID_REQUEST`. No payment exists then. One that starts and fails is an outcome, and no error.",
+	}
 }
 
 // IsStep reports whether the hub serves a job type as a money task.

@@ -26,7 +26,8 @@ type run struct {
 
 	open      []*work // jobs and user tasks, oldest first
 	incidents map[int64]string
-	used      map[string]int  // responses of each mock
+	used      map[string]int // responses of each mock
+	started   []*started
 	visited   map[string]bool // ids of elements and processes
 	suite     *suite
 	// changedSteps are the job types of money tasks that may have a job for a worker.
@@ -49,7 +50,7 @@ func (r *run) observe(batch *record.Batch) {
 				continue
 			}
 			closed = event.Intent != record.JobCreated
-			r.open = append(r.open, &work{key: event.Key, jobType: v.Type, element: v.ElementID})
+			r.open = append(r.open, &work{key: event.Key, jobType: v.Type, element: v.ElementID, process: v.BpmnProcessID})
 		case *record.UserTask:
 			closed = event.Intent != record.UserTaskCreated
 			r.open = append(r.open, &work{key: event.Key, element: v.ElementID})
@@ -120,6 +121,8 @@ func (r *run) step(ctx context.Context, s step) []string {
 		name := sortedKeys(s.Respond)[0]
 		if r.places.waiting[name] != nil {
 			err = r.respondAtPlace(ctx, name, s.Respond[name])
+		} else if pending := r.pendingStart(name); pending != nil {
+			err = r.respondToStart(ctx, pending, s.Respond[name])
 		} else if at := slices.IndexFunc(r.open, func(w *work) bool { return w.element == name || w.jobType == name }); at >= 0 {
 			err = r.respond(ctx, r.open[at], s.Respond[name])
 		} else {

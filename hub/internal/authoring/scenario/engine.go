@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/dataformat"
+	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -91,14 +93,14 @@ func document(variables any) (record.Document, error) {
 }
 
 // CreateOnce implements hooks.Engine.
-func (e *engine) CreateOnce(ctx context.Context, once sdk.Once) (i sdk.Instance, created bool, err error) {
+func (e *engine) CreateOnce(ctx context.Context, once sdk.Once) (_ sdk.Instance, created bool, err error) {
 	v := &record.CreatedOnce{
 		TenantID: once.Tenant, API: once.API, IdempotencyKey: once.Key, BodyHash: once.BodyHash, BpmnProcessID: once.ProcessID,
 		Version: -1, ProcessDefinitionKey: -1, ProcessInstanceKey: -1, EndedAt: -1,
 	}
 	v.Variables, err = document(once.Variables)
 	if j := once.Journal; j != nil && err == nil {
-		r := j.Rules
+		r := cmp.Or(j.Rules, &enginepb.JournalRules{})
 		v.Extras.JournalName, v.Extras.Rules = j.Name, record.JournalRules{
 			JobTypes: r.JobTypes, DetailedJobTypes: r.DetailedJobTypes, JobVariables: r.JobVariables, JobTargets: r.JobTargets,
 			Watched: r.Watched, Protected: r.Protected, Constant: r.Constant,
@@ -114,7 +116,17 @@ func (e *engine) CreateOnce(ctx context.Context, once sdk.Once) (i sdk.Instance,
 	for n := 0; n < len(once.Companions) && err == nil; n++ {
 		_, _, err = e.CreateOnce(ctx, once.Companions[n])
 	}
-	return i, err == nil, err
+	view, _ := e.Lookup(ctx, once.OnceKey) // It is missing after an error.
+	return view.Instance, err == nil, err
+}
+
+// AppendJournal implements register.Engine.
+func (e *engine) AppendJournal(_ context.Context, entry sdk.Append) (variables []byte, appended bool, err error) {
+	v := &record.Journal{Name: entry.Name, Unique: entry.Unique, Sequence: entry.Sequence}
+	if v.Variables, err = document(entry.Variables); err == nil {
+		_, err = e.send(entry.Instance, record.JournalAppend, v)
+	}
+	return nil, err == nil, err
 }
 
 // Lookup implements hooks.Engine.

@@ -21,7 +21,7 @@ import (
 func (r *run) check(ctx context.Context, want *expectation) (problems []string) {
 	report := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
 	view, err := r.engine.Lookup(ctx, r.key)
-	if err != nil {
+	if err != nil && r.key.Key != "" {
 		return []string{"the instance has passed its retention"}
 	}
 	paid := journal.Read(view)
@@ -29,6 +29,9 @@ func (r *run) check(ctx context.Context, want *expectation) (problems []string) 
 	state := string(status.State)
 	if r.Setup.Payment.Amount == "" {
 		state = map[bool]string{true: "COMPLETED", false: "ACTIVE"}[view.Ended]
+	}
+	if r.key.Key == "" {
+		state = "unknown, because timers start the flow"
 	}
 	if want.State != "" && !strings.EqualFold(want.State, state) {
 		report("the state is %s, want %s", strings.TrimSuffix(state+" ("+strings.TrimPrefix(string(status.Code)+": "+status.Reason, ": ")+")", " ()"), want.State)
@@ -52,7 +55,7 @@ func (r *run) check(ctx context.Context, want *expectation) (problems []string) 
 			report("the variable %s is %s, want %s", name, got, wanted)
 		}
 	}
-	return slices.Concat(problems, checkLegs(paid, want.Legs), r.checkBooks(ctx, want), r.checkPath(want))
+	return slices.Concat(problems, checkLegs(paid, want.Legs), r.checkStarted(want.Started), r.checkBooks(ctx, want), r.checkPath(want))
 }
 
 // feeOf is the sum of the fee legs, or the fee that a hook has set in a flow without legs.

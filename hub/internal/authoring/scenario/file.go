@@ -63,7 +63,8 @@ type tenantSpec struct {
 	Checks           *checksSpec       `yaml:"checks"`
 	SuspenseAccounts map[string]string `yaml:"suspenseAccounts"`
 	// AccountSystems are the ids of the further ones.
-	AccountSystems []string `yaml:"accountSystems"`
+	AccountSystems []string       `yaml:"accountSystems"`
+	Grants         []config.Grant `yaml:"grants"`
 }
 
 type checksSpec struct {
@@ -77,6 +78,9 @@ func (t tenantSpec) over(below tenantSpec) tenantSpec {
 	t.Fees.Accounts, t.Fees.Rounding = merged(below.Fees.Accounts, t.Fees.Accounts), cmp.Or(t.Fees.Rounding, below.Fees.Rounding)
 	t.Fees.MaxPercent, t.Fees.MaxFlat = cmp.Or(t.Fees.MaxPercent, below.Fees.MaxPercent), merged(below.Fees.MaxFlat, t.Fees.MaxFlat)
 	t.Checks = cmp.Or(t.Checks, below.Checks)
+	if t.Grants == nil {
+		t.Grants = below.Grants
+	}
 	t.SuspenseAccounts = merged(below.SuspenseAccounts, t.SuspenseAccounts)
 	t.AccountSystems = slices.Concat(below.AccountSystems, t.AccountSystems)
 	return t
@@ -120,6 +124,7 @@ const (
 	faultLostResponse = "lost-response"
 	faultUnreachable  = "unreachable"
 	faultPending      = "pending"
+	faultUnconfirmed  = "unconfirmed"
 )
 
 type step struct {
@@ -153,6 +158,8 @@ type expectation struct {
 	Incident   string            `yaml:"incident"`
 	// Legs names every leg of the payment, by its id.
 	Legs map[string]legExpectation `yaml:"legs"`
+	// Started lists every payment that the flows have started. It is nil if the case does not check them.
+	Started *[]startedExpectation `yaml:"started"`
 }
 
 // Parse reads a scenario file. An error names the file, and the line or the case.
@@ -277,7 +284,7 @@ func (s step) validate() error {
 
 func (e *expectation) empty() bool {
 	listed := len(e.Legs) + len(e.Balances) + len(e.Held) + len(e.Variables) + len(e.Visited) + len(e.NotVisited)
-	return listed == 0 && e.State+e.Code+e.Fee+e.Incident == ""
+	return listed == 0 && e.Started == nil && e.State+e.Code+e.Fee+e.Incident == ""
 }
 
 func (r response) validate() error {
@@ -285,7 +292,7 @@ func (r response) validate() error {
 		return errors.New("a response must have exactly one of complete, response, error, fail, reject and fault; " +
 			"write complete: {} for no variables")
 	}
-	faults := []string{faultTimeout, faultLostRequest, faultLostResponse, faultUnreachable, faultPending, faultNone}
+	faults := []string{faultTimeout, faultLostRequest, faultLostResponse, faultUnreachable, faultPending, faultUnconfirmed, faultNone}
 	if r.Fault != "" && !slices.Contains(faults, r.Fault) {
 		return fmt.Errorf("fault %q must be one of %s", r.Fault, strings.Join(faults, ", "))
 	}

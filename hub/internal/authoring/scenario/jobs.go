@@ -20,6 +20,8 @@ type work struct {
 	activated        bool            // so request is known
 	request          json.RawMessage // the variable of that name
 	headers          map[string]string
+	process          string
+	origin           record.JobOrigin
 }
 
 // lease outlasts every case, so that no job is delivered twice.
@@ -42,6 +44,9 @@ func (r *run) mocked(name string, builtIn bool) (response, bool) {
 // offer gives new work to its mock or built-in worker. Other work waits for a step.
 func (r *run) offer(ctx context.Context, w *work) error {
 	w.offered = true
+	if w.jobType == contract.JobPaymentStart {
+		return r.serveStart(ctx, w)
+	}
 	for _, name := range []string{w.element, w.jobType} {
 		if mock, ok := r.mocked(name, w.builtIn()); ok {
 			return r.respond(ctx, w, mock)
@@ -60,7 +65,7 @@ func (r *run) activate(w *work) error {
 	}
 	response, err := r.engine.send(-1, record.JobBatchActivate, &record.JobBatch{
 		Type: w.jobType, Worker: "scenario", Timeout: lease.Milliseconds(), MaxJobsToActivate: int32(len(r.open)),
-		TenantIDs: []string{record.DefaultTenant}, FetchVariables: []string{contract.VarRequest},
+		TenantIDs: []string{record.DefaultTenant}, FetchVariables: []string{contract.VarRequest, record.OriginVariable},
 	})
 	if err != nil {
 		return err
@@ -70,6 +75,9 @@ func (r *run) activate(w *work) error {
 		if at := slices.Index(batch.JobKeys, open.key); at >= 0 {
 			request, _ := batch.Jobs[at].Variables.Get(contract.VarRequest)
 			open.activated, open.request = true, request.Value
+			if open.origin, err = originOf(&batch.Jobs[at]); err != nil {
+				return err
+			}
 			if err := json.Unmarshal(batch.Jobs[at].CustomHeaders.AppendJSON(nil), &open.headers); err != nil {
 				return err
 			}
@@ -90,7 +98,7 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 			_, err = r.engine.send(w.key, record.UserTaskComplete, &record.UserTask{Variables: variables, TenantID: record.DefaultTenant})
 		}
 		return err
-	case with.Fault == faultUnreachable || with.Fault == faultPending:
+	case with.Fault == faultUnreachable || with.Fault == faultPending || with.Fault == faultUnconfirmed:
 		return fmt.Errorf("the fault %s applies to operations only, such as payee.payout, and %s is a job", with.Fault, w.element)
 	case (with.Reject != "" || with.Fault != "") && !serves(w.jobType) && (with.Fault != faultNone || !w.builtIn()):
 		return fmt.Errorf("reject and every fault but timeout apply to operations and ams.* jobs only, and %s is of type %s",

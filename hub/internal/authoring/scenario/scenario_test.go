@@ -20,8 +20,11 @@ func runFiles(t *testing.T, sources ...string) *Report {
 	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
 		models = append(models, sdk.Resource{Name: f.File, Content: f.BPMN()})
 	}
-	for _, name := range []string{"fees-and-limits/fees-and-limits.dmn", "manual-review/manual-review.bpmn", "manual-review/payment-review.form"} {
-		models = append(models, sdk.Resource{Name: name, Content: read(t, "../../../../examples/"+name)})
+	for _, kind := range []string{"bpmn", "dmn", "form"} {
+		paths, _ := filepath.Glob("../../../../examples/*/*." + kind) // The pattern is valid.
+		for _, path := range paths {
+			models = append(models, sdk.Resource{Name: filepath.Base(path), Content: read(t, path)})
+		}
 	}
 	models = append(models, sdk.Resource{Name: "hook.bpmn", Content: []byte(`
 <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t">
@@ -89,6 +92,8 @@ func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
 }
 
 func TestAFailingCaseSaysWhy(t *testing.T) {
+	const sweep = `flow: merchant-sweep, tenants: {greenbank: {accounts: {shop: {balance: 0 USD}}}}, ` +
+		`payment: {payerRail: wallets, payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}, `
 	const legs = "flow: payment-between-accounts, "
 	cases := [][2]string{
 		{`expect: {state: ABORTED}`, "the state is COMMITTED, want ABORTED"},
@@ -120,6 +125,11 @@ func TestAFailingCaseSaysWhy(t *testing.T) {
 		{legs + `mocks: {payee.credt: {fault: timeout}}, expect: {state: COMMITTED}`, "mock payee.credt has 1 responses"},
 		{legs + `steps: [decide: done], expect: {state: COMMITTED}`, "nothing to decide"},
 		{legs + `variables: {rate: 2}, expect: {state: COMMITTED}`, "without the variable rate"},
+		{sweep + `expect: {started: []}`, "the started payment sweep of 10.00 USD is not expected"},
+		{sweep + `expect: {started: [{amount: 9}]}`, `the amount of started payment 1 is "10.00 USD", want "9"`},
+		{sweep + `expect: {started: [{}, {name: other}]}`, "the payment other was not started"},
+		{sweep + `mocks: {sweep: {complete: {}}}, expect: {started: []}`, "by the mock started.NAME"},
+		{sweep + `mocks: {started.sweep: {fault: timeout}}, expect: {started: []}`, "must be reject, or the fault"},
 		{`payment: {payeeRail: acme}, flow: local-transfer, expect: {state: COMMITTED}`, "has no money tasks"},
 		{
 			`flow: marketplace, mocks: {rates: {complete: {body: {}}}}, expect: {state: COMMITTED}`,

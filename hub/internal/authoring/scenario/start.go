@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -30,6 +32,9 @@ func (r *run) start(ctx context.Context) error {
 	if r.suite.processes[once.ProcessID] == nil {
 		return fmt.Errorf("the flow %q is neither built in nor in the folder", once.ProcessID)
 	}
+	if r.Setup.Payment.Amount == "" && isScheduled(r.suite.processes[once.ProcessID]) {
+		return nil
+	}
 	if r.Setup.Payment.Amount != "" {
 		once, err = r.describePayment(tenants, once)
 		if err != nil {
@@ -39,6 +44,11 @@ func (r *run) start(ctx context.Context) error {
 	r.key = once.OnceKey
 	_, _, err = r.engine.CreateOnce(ctx, once)
 	return err
+}
+
+// isScheduled reports whether a process can be started by its timer, and not by a caller.
+func isScheduled(p *bpmn.Process) bool {
+	return p.Root().NoneStart == nil && slices.ContainsFunc(p.Root().Starts, func(e *bpmn.Element) bool { return e.Timer != nil })
 }
 
 func (r *run) directory() (*tenant.Directory, error) {
