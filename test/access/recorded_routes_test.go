@@ -18,7 +18,7 @@ import (
 
 // unrecorded matches the routes that need no access record of their own although they have a writing method: lookups, simulators, and
 // /v2, whose commands are recorded as RPCs and have tests of their own.
-var unrecorded = regexp.MustCompile(`^POST /(accounts/validate/|v1/payments/check$)|^/sim/|^(\w+ )?/v2/`)
+var unrecorded = regexp.MustCompile(`^POST /(accounts/validate/|v1/payments/check$|api/v1/lint$)|^/sim/|^(\w+ )?/v2/`)
 
 // startAudited exports and masks as payhub init does.
 func startAudited(t *testing.T, flags ...string) (h *hub, dir string) {

@@ -120,7 +120,7 @@ func (c *client) perform(r request) (response string) {
 		if err != nil {
 			return "400 " + out
 		}
-		response = "200 " + out
+		response = "200 " + lintWarning.ReplaceAllString(out, "")
 	default:
 		response = c.send(r.method, r.path, r.body, r.headers...)
 	}
@@ -155,3 +155,6 @@ func byField(messages []string, text, field string) string {
 	body, _ := json.Marshal(found) // Each message is valid.
 	return "200 " + string(body)
 }
+
+// lintWarning matches a line that payhub deploy writes to its standard error, and not into its response.
+var lintWarning = regexp.MustCompile(`(?m)^warning: .*\n`)

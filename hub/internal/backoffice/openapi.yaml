@@ -332,6 +332,38 @@ paths:
             application/xml:
               schema: {type: string}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/lint:
+    post:
+      operationId: lintModels
+      tags: [lists]
+      summary: "The warnings of payhub lint about the files of one deployment; nothing is changed"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [files]
+              properties:
+                files:
+                  type: array
+                  items:
+                    type: object
+                    required: [name, text]
+                    properties:
+                      name: {type: string}
+                      text: {type: string}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [warnings]
+                properties:
+                  warnings: {type: array, items: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/jobs:
     get:
       operationId: listJobs

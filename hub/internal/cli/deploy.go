@@ -12,13 +12,12 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/authoring/lint"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/spf13/cobra"
 )
 
-// placeholderDFSP is the literal that the flows of Payment Hub EE carry where the name of the
-// financial institution belongs.
-const placeholderDFSP = "DFSPID"
+const placeholderDFSP = lint.Placeholder
 
 // replacedDefaultWarning is for installations that deploy a changed local-transfer, and bind no flow.
 const replacedDefaultWarning = "note: local-transfer has no legs. To be sure that payments run your copy, " +
@@ -41,7 +40,7 @@ func deployCommand(a *app) *cobra.Command {
 				return err
 			}
 			return a.withGateway(c.Context(), "deploy", func(ctx context.Context, g gatewayClient) error {
-				return deployResources(ctx, a, g, resources)
+				return deployResources(ctx, a, g, resources, dfsp)
 			})
 		},
 	}
@@ -75,7 +74,7 @@ func versionTable(w io.Writer, kind string, versions []deployedVersion) {
 	}
 }
 
-func deployResources(ctx context.Context, a *app, g gatewayClient, resources []resource) error {
+func deployResources(ctx context.Context, a *app, g gatewayClient, resources []resource, dfsp string) error {
 	request := &gatewaypb.DeployResourceRequest{}
 	for _, r := range resources {
 		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: r.name, Content: r.content})
@@ -104,7 +103,7 @@ func deployResources(ctx context.Context, a *app, g gatewayClient, resources []r
 	if slices.ContainsFunc(answer.Processes, func(p deployed) bool { return p.BpmnProcessID == flows.LocalTransfer }) {
 		fmt.Fprintln(a.Err, replacedDefaultWarning)
 	}
-	for _, warning := range slices.Concat(warnOfFlowsWithoutLegs(resources)...) {
+	for _, warning := range lint.Warnings(lintResources(ctx, resources, dfsp)) {
 		fmt.Fprintln(a.Err, "warning:", warning)
 	}
 	return a.print(answer, func(w io.Writer) {

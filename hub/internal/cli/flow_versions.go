@@ -90,7 +90,7 @@ func flowRollbackCommand(a *app) *cobra.Command {
 			}
 			fmt.Fprintf(a.Err, "deploying version %d of %s again\n", target.Version, target.ProcessID)
 			return a.withGateway(c.Context(), what, func(ctx context.Context, g gatewayClient) error {
-				return deployResources(ctx, a, g, []resource{{target.ResourceName, model}})
+				return deployResources(ctx, a, g, []resource{{target.ResourceName, model}}, "")
 			})
 		},
 	}

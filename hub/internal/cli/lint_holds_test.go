@@ -24,7 +24,7 @@ func chain(jobTypes ...string) resource {
 
 func TestLintWarnsOfAnEndWithAHoldOpen(t *testing.T) {
 	for _, f := range flows.Catalogue() {
-		if got := lint(resource{f.File, f.BPMN()}, ""); got.Error != "" || len(got.Warnings) > 0 {
+		if got := lintOne(resource{f.File, f.BPMN()}, ""); got.Error != "" || len(got.Warnings) > 0 {
 			t.Errorf("%s: %+v", f.File, got)
 		}
 	}
@@ -43,7 +43,7 @@ func TestLintWarnsOfAnEndWithAHoldOpen(t *testing.T) {
 		"an unknown hold ends":       {rerouted("held_to_resolve_hold", "resolve_hold"), "refused"},
 		"the timeout of a hold ends": {rerouted("hold_late_to_resolve_hold", "resolve_hold"), "refused"},
 	} {
-		got := lint(c.model, "")
+		got := lintOne(c.model, "")
 		if got.Error != "" || len(got.Warnings) != min(len(c.end), 1) || c.end != "" && !strings.Contains(got.Warnings[0], "element "+c.end+": the hold") {
 			t.Errorf("%s: %+v", name, got)
 		}
@@ -55,7 +55,7 @@ func TestLintMatchesAJobTypeOfATenantExactly(t *testing.T) {
 		jobType, dfsp string
 		warnings      int
 	}{{"quote-car-insurance", "", 1}, {"quote-car-insurance", "greenbank", 1}, {"quote-greenbank", "greenbank", 0}, {"quote-DFSPID", "", 0}} {
-		if got := lint(chain(c.jobType), c.dfsp); len(got.Warnings) != c.warnings {
+		if got := lintOne(chain(c.jobType), c.dfsp); len(got.Warnings) != c.warnings {
 			t.Errorf("%+v: %+v", c, got)
 		}
 	}
@@ -78,7 +78,7 @@ func BenchmarkLint500Tasks(b *testing.B) {
 	}
 	model := chain(jobTypes...)
 	for b.Loop() {
-		if got := lint(model, ""); len(got.Warnings) != 500 {
+		if got := lintOne(model, ""); len(got.Warnings) != 500 {
 			b.Fatalf("%d warnings: %s", len(got.Warnings), got.Error)
 		}
 	}

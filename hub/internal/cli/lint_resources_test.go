@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/payhub/payhub/hub/internal/authoring/lint"
 )
 
 func TestLintReadsDecisionsAndForms(t *testing.T) {
@@ -12,14 +14,14 @@ func TestLintReadsDecisionsAndForms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := lint(resource{"fees.dmn", fees}, ""); !slices.Equal(got.Decisions, []string{"rate", "fee"}) {
+	if got := lintOne(resource{"fees.dmn", fees}, ""); !slices.Equal(got.Decisions, []string{"rate", "fee"}) {
 		t.Errorf("got %+v", got)
 	}
-	if got := lint(resource{"a.form", []byte(`{"id":"review"}`)}, ""); !slices.Equal(got.Forms, []string{"review"}) {
+	if got := lintOne(resource{"a.form", []byte(`{"id":"review"}`)}, ""); !slices.Equal(got.Forms, []string{"review"}) {
 		t.Errorf("got %+v", got)
 	}
 	for _, bad := range []resource{{"a.dmn", []byte("<x/>")}, {"a.form", []byte(`{}`)}, {"a.form", []byte(`{"id":1}`)}, {"a.form", nil}} {
-		if got := lint(bad, ""); !strings.Contains(got.Error, "'"+bad.name+"'") {
+		if got := lintOne(bad, ""); !strings.Contains(got.Error, "'"+bad.name+"'") {
 			t.Errorf("%s: got %+v", bad.content, got)
 		}
 	}
@@ -35,14 +37,15 @@ func TestLintWarnsOfUnknownFunctionsAndRejectsWhatIsTooLargeToDeploy(t *testing.
 		<process id="p" isExecutable="true"><startEvent id="s"/><scriptTask id="t"><extensionElements>
 		<z:script expression="=startsWith(a, b)" resultVariable="r"/></extensionElements></scriptTask></process></definitions>`)}
 	for _, r := range []resource{decision("startsWith(a, b)"), process} {
-		if got := lint(r, ""); len(got.Warnings) != 1 || !strings.Contains(got.Warnings[0], "'startsWith' is unknown") {
+		if got := lintOne(r, ""); len(got.Warnings) != 1 || !strings.Contains(got.Warnings[0], "'startsWith' is unknown") {
 			t.Errorf("got %+v", got)
 		}
 	}
-	if got := lint(decision("starts\u00a0with(a, b)"), ""); got.Error != "" || len(got.Warnings) > 0 {
+	if got := lintOne(decision("starts\u00a0with(a, b)"), ""); got.Error != "" || len(got.Warnings) > 0 {
 		t.Errorf("with a no-break space: got %+v", got)
 	}
-	if got := lint(decision("1"+strings.Repeat(" ", maxDeployment)), ""); !strings.Contains(got.Error, "a deployment has at most 4194304") {
+	large := decision("1" + strings.Repeat(" ", lint.MaxDeployment))
+	if got := lintOne(large, ""); !strings.Contains(got.Error, "a deployment has at most 4194304") {
 		t.Errorf("got %+v", got)
 	}
 }

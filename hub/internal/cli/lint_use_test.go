@@ -3,7 +3,15 @@ package cli
 import (
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/authoring/lint"
 )
+
+func lintOne(r resource, dfsp string) lint.File {
+	return lint.One(sdk.Resource{Name: r.name, Content: r.content}, dfsp, time.Now())
+}
 
 func TestLintChecksADecisionForItsUse(t *testing.T) {
 	for _, c := range []struct{ use, expression, want string }{
@@ -15,7 +23,7 @@ func TestLintChecksADecisionForItsUse(t *testing.T) {
 	} {
 		model := `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d" name="d" namespace="n">` +
 			`<decision id="x" name="x"><literalExpression><text>` + c.expression + `</text></literalExpression></decision></definitions>`
-		files := []linted{lint(resource{"x.dmn", []byte(model)}, "")}
+		files := []lint.File{lintOne(resource{"x.dmn", []byte(model)}, "")}
 		if err := checkUse(files, c.use); err != nil {
 			t.Fatal(err)
 		}

@@ -32,7 +32,7 @@ func TestPublishedFlowsHaveWorkersOrLintNamesTheMissingOnes(t *testing.T) {
 			t.Fatal(err)
 		}
 		name := filepath.Base(path)
-		file := lint(resource{name, bytes.ReplaceAll(content, []byte(placeholderDFSP), []byte("greenbank"))}, "greenbank")
+		file := lintOne(resource{name, bytes.ReplaceAll(content, []byte(placeholderDFSP), []byte("greenbank"))}, "greenbank")
 		read, err := bpmn.Read(name, content)
 		switch {
 		case err != nil:

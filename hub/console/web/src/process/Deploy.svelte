@@ -18,13 +18,26 @@
   let busy = $state(false);
   let problem = $state.raw<Problem>();
   let deployed = $state.raw<Deployed[]>();
+  let warnings = $state.raw<string[]>([]);
 
+  // The files are deployed by now, so a check that fails is only a further warning.
+  async function lint(chosen: File[]): Promise<string[]> {
+    try {
+      const files = await Promise.all(chosen.map(async f => ({ name: f.name, text: await f.text() })));
+      return (await post<{ warnings: string[] }>('/api/v1/lint', { files })).warnings;
+    } catch {
+      return [t('deploy.unchecked')];
+    }
+  }
   async function submit(e: SubmitEvent & { currentTarget: HTMLFormElement }) {
     e.preventDefault();
     busy = true;
     problem = undefined;
     try {
-      deployed = (await post<{ deployments: Deployed[] }>('/v2/deployments', new FormData(e.currentTarget))).deployments;
+      const form = new FormData(e.currentTarget);
+      const { deployments } = await post<{ deployments: Deployed[] }>('/v2/deployments', form);
+      warnings = await lint(form.getAll('resources') as File[]);
+      deployed = deployments;
     } catch (thrown) {
       problem = problemOf(thrown);
     }
@@ -48,6 +61,10 @@
           {#if d}<li><a href={to('/decisions/' + d.decisionDefinitionKey)}>{t('instance.process', { name: d.decisionDefinitionId, version: d.version })}</a></li>{/if}
           {#if f}<li>{t('instance.process', { name: f.formId, version: f.version })}</li>{/if}
         {/each}</ul>
+        {#if warnings.length}
+          <p>{t('deploy.warnings')}</p>
+          <ul class="wrap">{#each warnings as warning, i (i)}<li>{warning}</li>{/each}</ul>
+        {/if}
         <div class="row"><button type="button" class="main" onclick={close}>{t('close')}</button></div>
       </div>
     {:else}

@@ -420,6 +420,8 @@ export const en = {
   'deploy.title': 'Deploy resources',
   'deploy.files': 'BPMN, DMN, form or YAML files',
   'deploy.effect': 'A changed file becomes the latest version, which new instances use at once. Running instances keep their version.',
+  'deploy.warnings': 'Warnings:',
+  'deploy.unchecked': 'The files were not checked. Run payhub lint.',
   'deploy.done': 'Deployed:',
   'migrate': 'Migrate',
   'migrate.all': 'Migrate instances',

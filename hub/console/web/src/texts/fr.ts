@@ -421,6 +421,8 @@ export const fr: Texts = {
   'deploy.title': 'Déployer des ressources',
   'deploy.files': 'Fichiers BPMN, DMN, YAML ou formulaires',
   'deploy.effect': 'Un fichier modifié devient la dernière version, utilisée aussitôt par les nouvelles instances. Les instances en cours conservent leur version.',
+  'deploy.warnings': 'Avertissements :',
+  'deploy.unchecked': 'Les fichiers n’ont pas été vérifiés. Lancez payhub lint.',
   'deploy.done': 'Ressources déployées :',
   'migrate': 'Migrer',
   'migrate.all': 'Migrer les instances',

@@ -1,4 +1,4 @@
-package cli
+package lint
 
 import (
 	"cmp"
@@ -27,7 +27,8 @@ var devJobTypes = sync.OnceValue(func() []string {
 
 // unserved says why no built-in worker serves a job type for the tenant dfsp; empty if one does.
 func unserved(jobType, dfsp string) string {
-	if prefix, ofTenant := strings.CutSuffix(jobType, cmp.Or(dfsp, placeholderDFSP)); ofTenant && slices.Contains(builtinJobTypes(), prefix+placeholderDFSP) {
+	prefix, ofTenant := strings.CutSuffix(jobType, cmp.Or(dfsp, Placeholder))
+	if ofTenant && slices.Contains(builtinJobTypes(), prefix+Placeholder) {
 		return ""
 	}
 	switch {
@@ -37,7 +38,7 @@ func unserved(jobType, dfsp string) string {
 		return ""
 	}
 	for _, served := range builtinJobTypes() {
-		if prefix, ofTenant := strings.CutSuffix(served, placeholderDFSP); ofTenant && strings.HasPrefix(jobType, prefix) {
+		if prefix, ofTenant := strings.CutSuffix(served, Placeholder); ofTenant && strings.HasPrefix(jobType, prefix) {
 			return "has no built-in worker, unless it ends with a tenant's id (name that with --dfsp): run one, or the process waits here"
 		}
 	}
