@@ -232,10 +232,15 @@ func (s *site) withTenantSettings(lines ...string) []byte {
 func (s *site) open() {
 	s.t.Helper()
 	s.start()
+	s.openCustomers()
+	s.pay()
+}
+
+func (s *site) openCustomers() {
+	s.t.Helper()
 	s.act("account open ada --tenant greenbank --holder Ada --currency USD --alias MSISDN:" + s.payer)
 	s.act("account open bob --tenant bluebank --holder Bob --currency USD --alias MSISDN:" + s.payee)
 	s.act("account fund ada --tenant greenbank --amount 1000.00 --currency USD --reference deposit")
-	s.pay()
 }
 
 // order sends a payment's request, which may be a repeat, and returns its id.
