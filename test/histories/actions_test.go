@@ -32,6 +32,7 @@ var actions = slices.Concat(
 	callerActions, batchActions, operatorActions, railActions, machineActions, submissionActions, systemActions, correctionActions,
 	bankActions,
 	schemeActions,
+	startActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.

@@ -54,6 +54,7 @@ func (w *world) ownFlows() map[string]string {
 		const exchange = `{amount: number(amount.amount) * %d, currency: "EUR", sourceAccount: %q, targetAccount: %q}`
 		flows["payout"] = ownFlow("payout", "exchange", fmt.Sprintf(exchange, eurosPerDollar, soldDollars, boughtEuros), "payment-payout")
 	}
+	w.addSweeps(flows)
 	return flows
 }
 

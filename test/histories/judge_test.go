@@ -81,6 +81,7 @@ func (w *world) judge() {
 	w.judgeScheme()
 	w.judgeEnding()
 	w.judgeAuthority()
+	w.judgeStarts()
 	w.judgeSuspense()
 	w.judgeJournal()
 	w.judgeBank()
@@ -176,7 +177,7 @@ func (w *world) received(m *money) (sum cents) {
 // hasLoser reports whether more was taken back from an account than it got. A refund leaves the payee's fee where it is.
 func (w *world) hasLoser(m *money) bool {
 	for holder, change := range w.balances(m) {
-		mayLose := m.charged[holder]
+		mayLose := m.charged[holder] + w.passedOn(m, holder)
 		if holder == m.payee && w.hasPayeeFee() {
 			mayLose += payeeFee * cents(len(filter(w.paymentsOf(m), func(p *payment) bool { return p.has("credit", "fee") })))
 		}

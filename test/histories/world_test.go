@@ -141,7 +141,7 @@ type payment struct {
 	InSuspense                 bool
 	NextAction                 struct{ Type string }
 	Failure                    struct{ Code, Message string }
-	Links                      struct{ Batch, Original, Transfer string }
+	Links                      struct{ Batch, Original, Transfer, StartedBy string }
 	Legs                       []leg
 	Returns                    []paymentReturn
 	// onlyBlue means that greenbank does not see it.
@@ -272,7 +272,7 @@ func (w *world) flags() []string {
 		if w.isInit() {
 			tenants[tenant]["duplicateBatches"] = "hold"
 			tenants[tenant]["fees"] = object{"maxPercent": 25}
-			tenants[tenant]["checks"] = object{"strict": true, "knownPayers": true}
+			tenants[tenant]["checks"] = object{"strict": true, "knownPayers": true, "authorizedStarts": true}
 			tenants[tenant]["reconciliation"] = object{
 				"daily": "02:00", "timeZone": "UTC", "compareSuspense": true, "maxExplained": object{"charge": object{"USD": "50.00"}},
 			}
@@ -402,7 +402,7 @@ func (w *world) observe() {
 	}
 	for range 4 { // a recovery may list a payment before its original
 		for _, p := range w.payments {
-			if m := cmp.Or(w.owners[p.ID], w.owners[p.Links.Original], w.receiptOwner(p)); m != nil {
+			if m := cmp.Or(w.owners[p.ID], w.owners[p.Links.Original], w.owners[p.Links.StartedBy], w.receiptOwner(p)); m != nil {
 				w.owners[p.ID], w.owners[p.transfer()] = m, m
 			}
 		}

@@ -1,0 +1,91 @@
+package histories
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// With the option starts, the flow of a payment to the shop passes a part of it on, if the order's metadata names a payee.
+const (
+	sweptAmount cents = 4_00
+	sweepFees   cents = 3_00
+)
+
+var startActions = []action{{
+	verb: "sweep", weight: 5, names: "s", create: (*world).sweep, fitsWorld: (*world).hasStarts,
+	options: "from=ann|wes|wes to=shop onward=bob|zoe|zoe" + amounts + railResponses,
+}}
+
+func (w *world) hasStarts() bool { return w.settings.options["starts"] != "" }
+
+// addSweeps appends the start to the tenant's flows. It runs twice, and must pay once.
+func (w *world) addSweeps(flows map[string]string) {
+	if !w.hasStarts() {
+		return
+	}
+	const onward = `customData[key = "onward"][1].value`
+	request := fmt.Sprintf(`{name: "sweep", amount: %s, maxFees: %s, payee: {partyIdType: "MSISDN", partyIdentifier: %s, fspId: %s}}`,
+		sweptAmount, sweepFees, onward, `customData[key = "institution"][1].value`)
+	tail := `<sequenceFlow id="third" sourceRef="pay" targetRef="wanted"/><exclusiveGateway id="wanted" default="no"/><endEvent id="end"/>
+<sequenceFlow id="no" sourceRef="wanted" targetRef="end"/><sequenceFlow id="yes" sourceRef="wanted" targetRef="sweep">
+<conditionExpression>=paymentOutcome.state = "COMMITTED" and ` + onward + ` != null</conditionExpression></sequenceFlow>
+<serviceTask id="sweep"><extensionElements><z:taskDefinition type="payhub.payment.start"/>
+<z:ioMapping><z:input source='=` + request + `' target="request"/></z:ioMapping></extensionElements>
+<multiInstanceLoopCharacteristics isSequential="true"><extensionElements><z:loopCharacteristics inputCollection="=[1, 2]"/>
+</extensionElements></multiInstanceLoopCharacteristics></serviceTask></process>`
+	for purpose, builtIn := range map[string]string{"payment-transfer": "payment-between-accounts", "rail-collection": "payment-collection"} {
+		flow := cmp.Or(flows[purpose], ownFlow(purpose, "split", "{amount: 0}", builtIn))
+		flows[purpose] = strings.Replace(flow, "</process>", tail, 1)
+	}
+}
+
+// sweep pays the shop, whose flow then starts a payment. That one is an item too, so the rail and the operators act on it.
+func (w *world) sweep(s step) {
+	from, onward := s.options["from"], s.options["onward"]
+	if w.hasExchange() { // The judge expects an exchange only for a money whose payee has a wallet.
+		onward = "bob"
+	}
+	m := w.newMoney(s.subject, from, "shop", parseCents(s.options["amount"]))
+	m.mayDebit[from], m.mayDebit["shop"], m.mayCredit[onward] = true, true, true
+	payer, metadata := w.party(from), object{"onward": w.phones[onward]}
+	if isWallet(from) {
+		payer["institution"] = w.rail.id
+	}
+	if !isWallet(onward) {
+		metadata["institution"] = green
+	}
+	it := w.newItem(s.subject, "order", m)
+	body := object{"from": payer, "to": w.party("shop"), "amount": m.amount, "currency": "USD", "metadata": metadata}
+	it.order = &order{caller: green, path: "/v1/payments", key: s.subject, body: body, era: w.era}
+	w.submit(it)
+	if it.id != "" {
+		w.newItem(s.subject+".sweep", "started", m).id = journal.TransactionID(green, "flow.start", "payment\x00"+it.id+"\x00sweep")
+	}
+}
+
+// passedOn returns what a holder has paid by started payments, once the rail has reversed the money. The reversal charges it all the same.
+func (w *world) passedOn(m *money, holder string) (sum cents) {
+	for _, p := range w.paymentsOf(m) {
+		if m.reversed && p.Links.StartedBy != "" {
+			sum -= min(p.postings()[holder], 0)
+		}
+	}
+	return sum
+}
+
+// judgeStarts checks that a flow has started one payment at most, within what it has reserved.
+func (w *world) judgeStarts() {
+	seen := map[string]bool{}
+	for _, p := range filter(w.payments, func(p *payment) bool { return p.Links.StartedBy != "" }) {
+		if seen[p.Links.StartedBy] {
+			w.fail(once, "one start has made two payments", w.owners[p.ID], "%s", p.ID)
+		}
+		seen[p.Links.StartedBy] = true
+		if debit := -p.postings()["shop"]; debit > sweptAmount+sweepFees {
+			w.fail(authority, "a started payment has debited more than it has reserved", w.owners[p.ID], "%s has debited %s", p.ID, debit)
+		}
+	}
+}
