@@ -47,7 +47,7 @@ Generated from the built-in models. These are the [flows without legs](flows-wit
 Dotted lines lead to timeout and error events.
 
 ` + "A flow that pays another tenant can call `local-transfer` with `transactionId`, `tenantId`, `payeeTenantId`, `payer`, `payee` and\n" +
-	"`amount`, or start it without waiting through the job `hub.transfer.start`.\n"
+	"`amount`.\n"
 
 // legacyFiles matches the models of that page.
 var legacyFiles = regexp.MustCompile(`^(local/|mobile/|inbox/late-|hooks/(fee-|payment-hooks)|mojaloop/(transfer|incoming-|late-))`)
