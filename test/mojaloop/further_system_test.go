@@ -41,3 +41,5 @@ func TestAPartyAtAFurtherSystemShowsItsListedAttributesAndIsPaid(t *testing.T) {
 		}
 	})
 }
+
+func (*lender) Health(context.Context) error { return nil }

@@ -80,7 +80,7 @@ func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, 
 }
 
 func (s safeguards) Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error) {
-	return s.refunds.Lacking(ctx, refund)
+	return s.host.refunds.Lacking(ctx, refund)
 }
 
 func (s safeguards) WhyNotSend(ctx context.Context, t payment.Terms) (string, error) {
