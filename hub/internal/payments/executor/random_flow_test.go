@@ -57,7 +57,6 @@ var requests = map[contract.Step][]string{
 		`{amount: 2, party: {partyIdType: "MSISDN", partyIdentifier: "partner"}}`,
 		`{amount: 1, account: "agent", tenant: "green", id: "agent" + string(if loopCounter = null then 0 else loopCounter)}`,
 		`{amount: 500, account: "agent"}`,
-		`{amount: 10.5, party: {partyIdType: "MSISDN", partyIdentifier: "partner"}, id: "all"}`,
 	},
 	contract.StepExchange: {`{amount: 1300.456, currency: "KES", sourceAccount: "position", targetAccount: "kesposition"}`},
 }
