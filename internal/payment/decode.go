@@ -33,6 +33,7 @@ func decodeTerms(text []byte) (Terms, error) {
 		t.Refund = new(*t.Refund)
 		t.Refund.Parts, t.Refund.Followed = maps.Clone(t.Refund.Parts), slices.Clone(t.Refund.Followed)
 		t.Refund.FollowedParts = maps.Clone(t.Refund.FollowedParts)
+		t.Refund.Postings = maps.Clone(t.Refund.Postings)
 	}
 	return t, err
 }

@@ -50,9 +50,10 @@ func TestChangingAPaymentDoesNotChangeTheCache(t *testing.T) {
 func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 	for kept, copied := range map[reflect.Type][]string{
 		reflect.TypeFor[Terms](): {
-			".Legs", ".Refund", ".Refund.Parts", ".Refund.Followed", ".Refund.FollowedParts",
+			".Legs", ".Refund", ".Refund.Parts", ".Refund.Followed", ".Refund.FollowedParts", ".Refund.Postings",
 			".Key.BodyHash", ".Controls.Route", ".Controls.Evidence.Mentions",
 			".Controls.Start", ".Controls.Start.Draw.Parts", ".Controls.Start.Draw.Followed", ".Controls.Start.Draw.FollowedParts",
+			".Controls.Start.Draw.Postings",
 			".Controls.Details",
 			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.RetryOf",
 			".Instruction.Labels.Metadata",

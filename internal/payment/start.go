@@ -40,7 +40,7 @@ func (s *Start) clone() *Start {
 	}
 	copied := *s
 	copied.Draw.Parts, copied.Draw.Followed = maps.Clone(s.Draw.Parts), slices.Clone(s.Draw.Followed)
-	copied.Draw.FollowedParts = maps.Clone(s.Draw.FollowedParts)
+	copied.Draw.FollowedParts, copied.Draw.Postings = maps.Clone(s.Draw.FollowedParts), maps.Clone(s.Draw.Postings)
 	return &copied
 }
 
