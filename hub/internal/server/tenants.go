@@ -55,15 +55,9 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 		if t.Country != "" && !payroll.IsCountry(t.Country) {
 			return nil, fmt.Errorf("tenant %q: country is %q: must be two capital letters of ISO 3166-1, such as KE", t.ID, t.Country)
 		}
-		for currency := range t.SuspenseAccounts {
-			if _, err := money.ParseCurrency(currency); err != nil {
-				return nil, fmt.Errorf("tenant %q: suspenseAccounts: %w", t.ID, err)
-			}
-		}
-		for currency := range t.LoanCentsAccounts {
-			if _, err := money.ParseCurrency(currency); err != nil {
-				return nil, fmt.Errorf("tenant %q: loanCentsAccounts: %w", t.ID, err)
-			}
+		err = cmp.Or(checkCurrencies("suspenseAccounts", t.SuspenseAccounts), checkCurrencies("loanCentsAccounts", t.LoanCentsAccounts))
+		if err != nil {
+			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)
@@ -188,4 +182,14 @@ func checksOf(t config.Tenant) tenant.Checks {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}
 	return checks
+}
+
+// checkCurrencies rejects a setting of accounts with a key that is no currency.
+func checkCurrencies(setting string, accounts map[string]string) error {
+	for currency := range accounts {
+		if _, err := money.ParseCurrency(currency); err != nil {
+			return fmt.Errorf("%s: %w", setting, err)
+		}
+	}
+	return nil
 }
