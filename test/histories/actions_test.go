@@ -33,6 +33,7 @@ var actions = slices.Concat(
 	bankActions,
 	schemeActions,
 	startActions,
+	lenderActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.

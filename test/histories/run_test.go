@@ -72,7 +72,7 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 
 // optionalOptions are those without which a step is simpler.
 var optionalOptions = strings.Fields(
-	"refunds systems reports payouts charges exchange rails partitions bank " +
+	"refunds systems reports payouts charges exchange rails partitions bank scheme starts lender " +
 		"via wait only start rail row fees next meanwhile lose approval for",
 )
 

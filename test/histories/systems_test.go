@@ -48,11 +48,12 @@ var systemActions = []action{
 
 func hasSystems(w *world) bool { return w.settings.options["systems"] == "several" }
 
-func isFurther(customer string) bool { return customer == dan || customer == eve }
+func isFurther(customer string) bool { return customer == dan || customer == eve || isLoan(customer) }
 
 // furtherSystems have their accounts under their own ids.
 type furtherSystems struct {
 	savings, loans *core
+	lender         *lender
 	// loses is the fault of the next credit of a loan. The lock of loans guards it.
 	loses    string
 	settings []object
@@ -61,7 +62,7 @@ type furtherSystems struct {
 }
 
 func newFurtherSystems(t *testing.T) *furtherSystems {
-	f := &furtherSystems{savings: newCore("dan"), loans: newCore("eve")}
+	f := &furtherSystems{savings: newCore("dan"), loans: newCore("eve"), lender: newLender(t)}
 	reads := f.loans.handler()
 	creditOnly := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
@@ -107,6 +108,7 @@ func (f *furtherSystems) entries() (all []entry) {
 			}
 		})
 	}
+	f.lender.with(func(l *lender) { all = append(all, l.entries...) })
 	return all
 }
 

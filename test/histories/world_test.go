@@ -286,6 +286,7 @@ func (w *world) flags() []string {
 	if hasSystems(w) {
 		tenants[green]["accountSystems"] = w.further.settings
 	}
+	w.addLender(tenants[green])
 	route := []string{w.rail.id}
 	if w.settings.options["rails"] == "two" {
 		second := object{"id": secondRail, "kind": "http", "url": w.urls["rail"] + "/" + secondRail, "incomingKeys": []string{incomingKey}}
