@@ -39,13 +39,18 @@ type Leg struct {
 	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
 	Screened string `json:"screened,omitempty"`
 	Diversion
+	OnLoan
+	Provenance
+	// Returns is set in a refund to a payer on a rail.
+	Returns Receipt `json:"returns,omitzero"`
+}
+
+// OnLoan says how a leg is executed if its account is a loan.
+type OnLoan struct {
 	// Disbursement is true for a payer that is a loan, and for the credit that would give a returned payout back to that loan.
 	Disbursement bool `json:"disbursement,omitempty"`
 	// Reverses is the reference of another payment's credit, if this debit is made by reversing that posting.
 	Reverses string `json:"reverses,omitempty"`
-	Provenance
-	// Returns is set in a refund to a payer on a rail.
-	Returns Receipt `json:"returns,omitzero"`
 }
 
 // Diversion says where a leg was before it went to suspense or became a receivable.

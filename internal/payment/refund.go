@@ -318,7 +318,7 @@ func (l Leg) reversed(id string, r Refund) Leg {
 	}
 	return Leg{
 		ID: id, Side: side, Role: l.Role, Amount: amount, Place: l.Place, Party: l.Party, Account: l.Account, Name: l.Name,
-		Reverses: r.Postings[l.ID],
+		OnLoan: OnLoan{Reverses: r.Postings[l.ID]},
 	}
 }
 

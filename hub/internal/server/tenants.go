@@ -52,11 +52,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
 			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,
 		}
-		if t.Country != "" && !payroll.IsCountry(t.Country) {
-			return nil, fmt.Errorf("tenant %q: country is %q: must be two capital letters of ISO 3166-1, such as KE", t.ID, t.Country)
-		}
-		err = cmp.Or(checkCurrencies("suspenseAccounts", t.SuspenseAccounts), checkCurrencies("loanCentsAccounts", t.LoanCentsAccounts))
-		if err != nil {
+		if err := checkCodes(t); err != nil {
 			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
@@ -182,6 +178,14 @@ func checksOf(t config.Tenant) tenant.Checks {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}
 	return checks
+}
+
+// checkCodes validates the countries and currencies that a tenant's settings name.
+func checkCodes(t config.Tenant) error {
+	if t.Country != "" && !payroll.IsCountry(t.Country) {
+		return fmt.Errorf("country is %q: must be two capital letters of ISO 3166-1, such as KE", t.Country)
+	}
+	return cmp.Or(checkCurrencies("suspenseAccounts", t.SuspenseAccounts), checkCurrencies("loanCentsAccounts", t.LoanCentsAccounts))
 }
 
 // checkCurrencies rejects a setting of accounts with a key that is no currency.

@@ -58,7 +58,7 @@ func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (
 		return action.Plan{}, err
 	}
 	if r.Account == k.Suspense(d.leg.Tenant, d.amount.Currency) {
-		return action.Plan{}, action.Conflict("name the payment that has the money as from", "the suspense account has the money of other payments")
+		return action.Plan{}, action.Conflict("give that money's payment as from", "the suspense account has the money of other payments")
 	}
 	return d.plan(r.Reason, k.accountLeg(d.leg.Tenant, payment.RolePayer, r.Account)), nil
 }

@@ -101,6 +101,11 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		return found
 	}
 	found.State = rail.Done
+	return s.quote(ctx, l, found)
+}
+
+// quote adds the account system's fee to a leg whose account was found.
+func (s systemPlace) quote(ctx context.Context, l *payment.Leg, found lookedUp) lookedUp {
 	if payment.Unpriced(s.payment) { // there is no amount to quote yet
 		return found
 	}
