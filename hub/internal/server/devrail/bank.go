@@ -12,9 +12,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// A submission with a payee whose identifier ends so gets no response, so it is in doubt until an operator acts.
-const silent = "990005"
-
 // clearingTime is how long the bank takes for a submission.
 const clearingTime = 10 * time.Second
 

@@ -13,16 +13,26 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// The ends of the identifiers whose operations are not done at once.
+// The ends of the identifiers whose operations are not done at once. Users read their table in the OpenAPI file of /v1, and a test pays
+// each of its rows. A new ending has six digits, so that it is unlikely to change the outcome of a number that is in use.
 const (
 	notFound = "0001" // the lookup rejects the party
 	rejected = "0002" // the operation is rejected
 	pending  = "0003" // the operation is pending until its first query
 	// The operation is pending for queueTime, and a payout can be cancelled meanwhile.
-	queued = "990004"
+	queued   = "990004"
+	silent   = "990005" // no request gets a response, so the payment is in doubt until an operator acts
+	late     = "990006" // the operation is done, but no request gets a response for lateTime
+	returned = "990007" // the operation is pending until its first query, which reports it as done and returned
 )
 
-const queueTime = time.Minute
+const (
+	queueTime = time.Minute
+	// lateTime exceeds the default deadline of an operation, so that its payment is in doubt first.
+	lateTime = time.Minute
+)
+
+var noResponse = rail.Result{State: rail.Unknown, Scope: rail.ScopeOperation, Reason: "the simulated rail does not respond"}
 
 // Rail is the simulated rail.
 type Rail struct {
@@ -44,14 +54,15 @@ func (*Rail) FindParty(_ context.Context, party contract.Party) (string, rail.Re
 
 // Send implements rail.Rail.
 func (*Rail) Send(_ context.Context, op rail.Operation) rail.Result {
-	hash := sha256.Sum256([]byte(op.Reference))
-	receipt := fmt.Sprintf("SIM%X", hash[:5])
+	receipt := receiptOf(op)
 	switch {
+	case isSilent(op):
+		return noResponse
 	case strings.HasSuffix(op.Party.ID, rejected):
 		return rail.Result{State: rail.Rejected, Code: contract.CodeLimitExceeded, Reason: "the party's limit at the simulated rail is reached"}
 	case isQueued(op):
 		return rail.Result{State: rail.Pending, ProviderReference: receipt, ExpectedBy: op.SentAt.Add(queueTime)}
-	case strings.HasSuffix(op.Party.ID, pending):
+	case strings.HasSuffix(op.Party.ID, pending), strings.HasSuffix(op.Party.ID, returned):
 		return rail.Result{State: rail.Pending, ProviderReference: receipt}
 	}
 	return rail.Result{State: rail.Done, ProviderReference: receipt}
@@ -61,12 +72,19 @@ func (*Rail) Send(_ context.Context, op rail.Operation) rail.Result {
 func (r *Rail) Query(_ context.Context, op rail.Operation) rail.Result {
 	_, cancelled := r.cancelled.Load(op.Reference)
 	switch {
+	case isSilent(op):
+		return noResponse
+	case op.ProviderReference == "" && strings.HasSuffix(op.Party.ID, late):
+		return rail.Result{State: rail.Done, ProviderReference: receiptOf(op)}
 	case op.ProviderReference == "":
 		return rail.Result{State: rail.None}
 	case cancelled:
 		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the simulated rail has cancelled the payout"}
 	case isQueued(op):
 		return rail.Result{State: rail.Pending, ProviderReference: op.ProviderReference}
+	case strings.HasSuffix(op.Party.ID, returned) && !op.Incoming:
+		whole := &rail.Return{ID: op.ProviderReference + "R", Amount: op.Amount, Reason: "the simulated rail has returned the money"}
+		return rail.Result{State: rail.Returned, ProviderReference: op.ProviderReference, Return: whole}
 	}
 	return rail.Result{State: rail.Done, ProviderReference: op.ProviderReference}
 }
@@ -77,6 +95,19 @@ func (r *Rail) Cancel(_ context.Context, op rail.Operation) error {
 		r.cancelled.Store(op.Reference, true)
 	}
 	return nil
+}
+
+func receiptOf(op rail.Operation) string {
+	hash := sha256.Sum256([]byte(op.Reference))
+	return fmt.Sprintf("SIM%X", hash[:5])
+}
+
+func isSilent(op rail.Operation) bool {
+	if op.Incoming {
+		return false
+	}
+	isLate := strings.HasSuffix(op.Party.ID, late) && time.Since(op.SentAt) < lateTime
+	return isLate || strings.HasSuffix(op.Party.ID, silent)
 }
 
 func isQueued(op rail.Operation) bool {
