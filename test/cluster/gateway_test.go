@@ -216,7 +216,7 @@ func (s *secured) commands(t *testing.T) {
 		{"a certificate without its key", "belong together", 2, nil, []string{"topology", "--address", n.GRPC, "--cert", f.Cert}},
 		{"chaos", "acknowledged", 0, nil, append([]string{"chaos", "run", "--nodes", s.members[1].GRPC + "," + s.members[2].GRPC, "--for", "100ms", "--rate", "0"}, flags...)},
 		{"chaos without", "name --cert, --key and --ca", 1, nil, []string{"chaos", "run", "--nodes", n.GRPC, "--for", "100ms", "--rate", "0"}},
-		{"HTTP", "TRANSFER", 1, nil, append([]string{"transfer", "show", "none", "--tenant", "greenbank", "--http-address", n.HTTP}, flags...)},
+		{"HTTP", "PAYMENT", 1, nil, append([]string{"transfer", "show", "none", "--tenant", "greenbank", "--http-address", n.HTTP}, flags...)},
 		{"HTTP without", "name --cert, --key and --ca", 1, nil, []string{"transfer", "show", "none", "--tenant", "greenbank", "--http-address", n.HTTP}},
 	} {
 		testkit.Succeeds(t, c.name, func() error { // a command may meet a leader change

@@ -99,7 +99,8 @@ func checkPrefix(t *testing.T, dir, prefix string) {
 		t.Errorf("beside glibc, the binary needs %v, %v", others, err)
 	}
 	for _, name := range []string{
-		"man/man1/payhub.1.gz", "man/man1/payhub-transfer-create.1.gz", "bash-completion/completions/payhub", "zsh/*/_payhub", "fish/*/payhub.fish",
+		"man/man1/payhub.1.gz", "man/man1/payhub-payment-create.1.gz",
+		"bash-completion/completions/payhub", "zsh/*/_payhub", "fish/*/payhub.fish",
 		"doc/payhub/copyright", "doc/payhub/licences/librocksdb-dev", "doc/payhub/licences/github.com/hashicorp/raft/LICENSE",
 	} {
 		find(t, dir+"/share", name)

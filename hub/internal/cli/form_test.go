@@ -92,8 +92,8 @@ func TestWhatIsWrittenDownCanBeTyped(t *testing.T) {
 
 func TestMistypedCommandLinesAreFound(t *testing.T) {
 	for typed, want := range map[string]string{
-		"payhub transfer list --state RESERVED   # comment --x": "", "PAYHUB_ADDRESS=x payhub job list | head --y": "", "make run": "",
-		"payhub transfer list --stat RESERVED": "no flag --stat", "payhub transfer lst": "no command \"lst\"", "payhub transferr": "unknown command",
+		"payhub payment list --state RESERVED   # comment --x": "", "PAYHUB_ADDRESS=x payhub job list | head --y": "", "make run": "",
+		"payhub payment list --stat RESERVED": "no flag --stat", "payhub payment lst": "no command \"lst\"", "payhub paymentt": "unknown command",
 	} {
 		if got := mistyped(typed); want == "" && got != "" || !strings.Contains(got, want) {
 			t.Errorf("%q: %q, want %q", typed, got, want)
@@ -176,11 +176,11 @@ func TestManualPagesAndCompletionsAreMade(t *testing.T) {
 	if r := payhub(nil, "man", dir); r.code != 0 {
 		t.Fatal(r.err)
 	}
-	page, err := os.ReadFile(filepath.Join(dir, "payhub-transfer-create.1"))
+	page, err := os.ReadFile(filepath.Join(dir, "payhub-payment-create.1"))
 	if err != nil || !strings.Contains(string(page), "amount") {
-		t.Errorf("the page of transfer create is %q: %v", page, err)
+		t.Errorf("the page of payment create is %q: %v", page, err)
 	}
-	for typed, want := range map[string]string{"transf": "transfer", "transfer create --pay": "--payee", "topology -o js": "json"} {
+	for typed, want := range map[string]string{"paym": "payment", "transfer create --pay": "--payee", "topology -o js": "json"} {
 		if r := payhub(nil, append([]string{"__complete"}, strings.Fields(typed)...)...); !strings.Contains(r.out, want) {
 			t.Errorf("%q is completed as %q, want %s in it", typed, r.out, want)
 		}

@@ -13,7 +13,7 @@ var commandGroups = []struct {
 }{
 	{"Get started:", []string{"dev", "login", "logout"}},
 	{"Payment operators:", []string{
-		"account", "action", "batch", "inbox", "place", "rail", "submission", "task", "transfer", "webhook", "work",
+		"account", "action", "batch", "inbox", "payment", "place", "rail", "submission", "task", "webhook", "work",
 	}},
 	{"Finance and audit:", []string{"audit", "break", "day", "reconcile", "statement"}},
 	{"Flow authors:", []string{"convert", "decision", "deploy", "dmn", "feel", "flow", "lint", "resource"}},

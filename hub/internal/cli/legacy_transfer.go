@@ -10,7 +10,7 @@ import (
 
 // runsOnZeebe reports whether the hub's engine is a plain Zeebe, where /v1 starts a payment and then cannot return it.
 func runsOnZeebe(ctx context.Context, a *app, tenant string) bool {
-	_, err := transferState(ctx, a, "transfer create", tenant, uuid.Nil.String())
+	_, err := transferState(ctx, a, "payment create", tenant, uuid.Nil.String())
 	return err != nil && asFailure(err).httpStatus == http.StatusNotImplemented
 }
 
@@ -41,7 +41,7 @@ func submitToChannel(ctx context.Context, a *app, o transferOrder) (string, erro
 	var created struct {
 		TransactionID string `json:"transactionId"`
 	}
-	err := a.callHTTP(ctx, "transfer create", httpCall{
+	err := a.callHTTP(ctx, "payment create", httpCall{
 		method: http.MethodPost, path: "/channel/transfer",
 		header: map[string]string{"Platform-TenantId": o.tenant, "X-CorrelationID": o.id},
 		body: map[string]any{

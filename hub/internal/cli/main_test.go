@@ -118,7 +118,7 @@ func TestCommandLinesThatAreWrongOrReachNobody(t *testing.T) {
 		code    int
 		want    string
 	}{
-		{nil, "transferr", 2, `payhub: there is no command "transferr" (did you mean payhub transfer?)`},
+		{nil, "paymentt", 2, `payhub: there is no command "paymentt" (did you mean payhub payment?)`},
 		{nil, "topology --addres x", 2, "payhub: topology: unknown flag: --addres (the nearest is --address; see payhub topology --help)"},
 		{nil, "topology -o yaml", 2, `"yaml" is not an output format (use text or json)`},
 		{nil, "topology", 3, "is not reachable"},
@@ -171,7 +171,7 @@ func TestRefusalsOfTheHTTPAPIAreWorded(t *testing.T) {
 	}))
 	defer server.Close()
 	r := payhub(nil, strings.Fields("transfer create --payer 1 --payee 2 --amount 1 --currency USD --http-address "+server.URL)...)
-	if r.code != 1 || r.err != "payhub: transfer create: this id belongs to another payment (HTTP 409)\n" {
+	if r.code != 1 || r.err != "payhub: payment create: this id belongs to another payment (HTTP 409)\n" {
 		t.Errorf("%d %q", r.code, r.err)
 	}
 	http.DefaultClient.CloseIdleConnections()

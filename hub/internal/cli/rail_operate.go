@@ -51,16 +51,16 @@ func railAction(a *app, verb, short string) *cobra.Command {
 func transferAssignCommand(a *app) *cobra.Command {
 	var o act
 	c := &cobra.Command{
-		Use: "assign TRANSACTION-ID", Short: "move a payment's money from the suspense account to an account",
-		Args:    arguments(1, 1, "one transaction id"),
-		Example: "  payhub transfer assign 6f2d0c1e-… --account green-1 --reason 'the customer mistyped it'",
+		Use: "assign PAYMENT-ID", Short: "move a payment's money from the suspense account to an account",
+		Args:    arguments(1, 1, "one payment id"),
+		Example: "  payhub payment assign 6f2d0c1e-… --account green-1 --reason 'the customer mistyped it'",
 		RunE: func(c *cobra.Command, args []string) error {
 			path := "/api/v1/transfers/" + url.PathEscape(args[0]) + "/assign"
 			body := map[string]any{"account": flagText(c, "account")}
 			if amount := flagText(c, "amount"); amount != "" {
 				body["amount"] = amount
 			}
-			return a.perform(c.Context(), "transfer assign", path, o, body)
+			return a.perform(c.Context(), "payment assign", path, o, body)
 		},
 	}
 	o.flags(c)

@@ -35,7 +35,7 @@ func baseline(t *testing.T, file string) []string {
 }
 
 func TestReleasedCommandsFlagsAndSettingsStillExist(t *testing.T) {
-	today := slices.Concat(commandSurface((&app{}).root()), fieldSurface("", reflect.TypeFor[config.Config]()))
+	today := slices.Concat(commandSurface("payhub", (&app{}).root()), fieldSurface("", reflect.TypeFor[config.Config]()))
 	for _, s := range config.Settings() {
 		today = append(today, fmt.Sprintf("setting %s %s", s.Key, s.Env()))
 	}
@@ -53,23 +53,26 @@ func TestReleasedCommandsFlagsAndSettingsStillExist(t *testing.T) {
 	}
 }
 
-// commandSurface lists commands with their aliases, and flags with their types and shorthands.
-func commandSurface(c *cobra.Command) []string {
-	lines := []string{"command " + c.CommandPath()}
+// commandSurface lists commands with their aliases, and flags with their types and shorthands. A command counts under each path
+// by which it can be called, so one that was renamed must keep its old name as an alias.
+func commandSurface(path string, c *cobra.Command) []string {
+	lines := []string{"command " + path}
 	for _, alias := range c.Aliases {
-		lines = append(lines, "alias "+c.CommandPath()+" "+alias)
+		lines = append(lines, "alias "+path+" "+alias)
 	}
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		lines = append(lines, fmt.Sprintf("flag %s --%s %s", c.CommandPath(), f.Name, f.Value.Type()))
+		lines = append(lines, fmt.Sprintf("flag %s --%s %s", path, f.Name, f.Value.Type()))
 		if f.Value.Type() == "stringArray" { // given once, it is read as a string flag is
-			lines = append(lines, fmt.Sprintf("flag %s --%s string", c.CommandPath(), f.Name))
+			lines = append(lines, fmt.Sprintf("flag %s --%s string", path, f.Name))
 		}
 		if f.Shorthand != "" {
-			lines = append(lines, fmt.Sprintf("flag %s --%s -%s", c.CommandPath(), f.Name, f.Shorthand))
+			lines = append(lines, fmt.Sprintf("flag %s --%s -%s", path, f.Name, f.Shorthand))
 		}
 	})
 	for _, child := range c.Commands() {
-		lines = append(lines, commandSurface(child)...)
+		for _, name := range append([]string{child.Name()}, child.Aliases...) {
+			lines = append(lines, commandSurface(path+" "+name, child)...)
+		}
 	}
 	return lines
 }

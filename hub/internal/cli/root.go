@@ -67,8 +67,8 @@ func (a *app) root() *cobra.Command {
 		Use:   "payhub",
 		Short: "payhub runs payments: a workflow engine, a payment API and connectors in one program",
 		Example: `  payhub dev                              # everything in one process, on loopback
-  payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
-  payhub transfer list -o json`,
+  payhub payment create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
+  payhub payment list -o json`,
 		Version:       version,
 		SilenceErrors: true,
 		SilenceUsage:  true,

@@ -18,21 +18,21 @@ func drawCommand(a *app, name, route, short, example string, fields func(*cobra.
 	var o act
 	var byHand bool
 	c := &cobra.Command{
-		Use: name + " TRANSACTION-ID", Short: short, Args: arguments(1, 1, "one transaction id"),
-		Example: "  payhub transfer " + name + " 6f2d0c1e-… " + example,
+		Use: name + " PAYMENT-ID", Short: short, Args: arguments(1, 1, "one payment id"),
+		Example: "  payhub payment " + name + " 6f2d0c1e-… " + example,
 		RunE: func(c *cobra.Command, args []string) error {
 			body := map[string]any{"leg": flagText(c, "leg"), "amount": flagText(c, "amount")}
 			maps.Copy(body, fields(c))
 			if byHand {
 				body["byHand"] = true
 			}
-			return a.perform(c.Context(), "transfer "+name, "/api/v1/transfers/"+url.PathEscape(args[0])+"/"+route, o, body)
+			return a.perform(c.Context(), "payment "+name, "/api/v1/transfers/"+url.PathEscape(args[0])+"/"+route, o, body)
 		},
 	}
 	o.flags(c)
 	c.Flags().String("amount", "", "a part of the money (default: all that is left)")
 	c.Flags().BoolVar(&byHand, "by-hand", false, "record a debit that staff have posted, at a loan or a credit-only system")
-	c.Flags().String("leg", "", "a leg from payhub transfer money (default: the payee's credit, or the first receivable)")
+	c.Flags().String("leg", "", "a leg from payhub payment money (default: the payee's credit, or the first receivable)")
 	return c
 }
 
@@ -71,12 +71,12 @@ func transferWriteOffCommand(a *app) *cobra.Command {
 
 func transferMoneyCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "money TRANSACTION-ID", Short: "show where a payment's money is now, and every linked payment",
-		Args: arguments(1, 1, "one transaction id"), Example: "  payhub transfer money 6f2d0c1e-…",
+		Use: "money PAYMENT-ID", Short: "show where a payment's money is now, and every linked payment",
+		Args: arguments(1, 1, "one payment id"), Example: "  payhub payment money 6f2d0c1e-…",
 		RunE: func(c *cobra.Command, args []string) error {
 			var found refund.Whereabouts
 			call := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(args[0]) + "/money"}
-			if err := a.callHTTP(c.Context(), "transfer money", call, &found); err != nil {
+			if err := a.callHTTP(c.Context(), "payment money", call, &found); err != nil {
 				return err
 			}
 			return a.print(found, func(w io.Writer) { printWhereabouts(w, found) })
@@ -95,23 +95,23 @@ func printWhereabouts(w io.Writer, found refund.Whereabouts) {
 	if len(parts) == 0 {
 		fmt.Fprintln(w, "no account has or owes money of this payment")
 	} else {
-		table(w, []string{"ACCOUNT", "HAS", "OWES", "TRANSFER", "LEG"}, parts)
+		table(w, []string{"ACCOUNT", "HAS", "OWES", "PAYMENT", "LEG"}, parts)
 	}
 	for _, l := range found.Linked {
 		links = append(links, []string{l.TransactionID, string(l.Kind), string(l.State), l.Amount.String(), l.Original})
 	}
 	if len(links) > 0 {
 		fmt.Fprintln(w)
-		table(w, []string{"LINKED TRANSFER", "KIND", "STATE", "AMOUNT", "DRAWS ON"}, links)
+		table(w, []string{"LINKED PAYMENT", "KIND", "STATE", "AMOUNT", "DRAWS ON"}, links)
 	}
 }
 
 func transferReceivablesCommand(a *app) *cobra.Command {
 	c := listCommand(a, listOf[ops.Receivable]{
-		what: "transfer receivables", short: "list what accounts still owe for money that had to come back, oldest first",
-		example: "  payhub transfer receivables --tenant greenbank", path: "/api/v1/receivables",
+		what: "payment receivables", short: "list what accounts still owe for money that had to come back, oldest first",
+		example: "  payhub payment receivables --tenant greenbank", path: "/api/v1/receivables",
 		filters: map[string]filter{"tenant": {"tenant", "the tenant that is owed the money"}},
-		heading: []string{"TRANSFER", "LEG", "DEBTOR", "OWED", "OF", "SINCE"},
+		heading: []string{"PAYMENT", "LEG", "DEBTOR", "OWED", "OF", "SINCE"},
 		row: func(r *ops.Receivable) []string {
 			return []string{r.TransactionID, r.Leg, r.Account, r.Owed.String(), r.Amount.String(), timeText(r.Since)}
 		},

@@ -25,13 +25,13 @@ func transferCreateCommand(a *app) *cobra.Command {
 	var o transferOrder
 	c := &cobra.Command{
 		Use: "create", Short: "make a payment", Args: noArguments,
-		Example: `  payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
-  payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD --watch   # follows it
-  payhub transfer create --payer 27710101999 --payee 27710100001 --payee-fsp greenbank --amount 5 --currency USD   # within greenbank`,
+		Example: `  payhub payment create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
+  payhub payment create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD --watch   # follows it
+  payhub payment create --payer 27710101999 --payee 27710100001 --payee-fsp greenbank --amount 5 --currency USD   # within greenbank`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			for flag, value := range map[string]string{"payer": o.payer, "payee": o.payee, "amount": o.amount, "currency": o.currency} {
 				if value == "" {
-					return usage("transfer create", "--"+flag+" is missing", "see payhub transfer create --help")
+					return usage("payment create", "--"+flag+" is missing", "see payhub payment create --help")
 				}
 			}
 			if o.id == "" {
@@ -69,7 +69,7 @@ func createTransfer(ctx context.Context, a *app, o transferOrder) error {
 		return watch.follow(ctx, id)
 	}
 	return a.print(map[string]string{"transactionId": id, "correlationId": o.id}, func(w io.Writer) {
-		fmt.Fprintf(w, "transfer %s accepted (your id %s)\n", id, o.id)
+		fmt.Fprintf(w, "payment %s accepted (your id %s)\n", id, o.id)
 	})
 }
 
@@ -79,7 +79,7 @@ func submitTransfer(ctx context.Context, a *app, o transferOrder) (string, error
 		return submitToChannel(ctx, a, o)
 	}
 	var created public.Payment
-	err := a.callHTTP(ctx, "transfer create", httpCall{
+	err := a.callHTTP(ctx, "payment create", httpCall{
 		method: http.MethodPost, path: "/v1/payments",
 		header: map[string]string{"Platform-TenantId": o.tenant, "Idempotency-Key": o.id},
 		body: public.Order{

@@ -10,13 +10,13 @@ func transferDecideCommand(a *app) *cobra.Command {
 	var o act
 	var operation, reference string
 	c := &cobra.Command{
-		Use: "decide TRANSACTION-ID done|rejected|retry|resend", Short: "decide the outcome of a payment in doubt",
-		Args: arguments(2, 2, "a transaction id and a decision"),
-		Example: "  payhub transfer decide 6f2d0c1e-… done --reference 4711 --reason 'seen in the ledger'\n" +
-			"  payhub transfer decide 6f2d0c1e-… rejected --operation payout --reason 'the provider has cancelled it'",
+		Use: "decide PAYMENT-ID done|rejected|retry|resend", Short: "decide the outcome of a payment in doubt",
+		Args: arguments(2, 2, "a payment id and a decision"),
+		Example: "  payhub payment decide 6f2d0c1e-… done --reference 4711 --reason 'seen in the ledger'\n" +
+			"  payhub payment decide 6f2d0c1e-… rejected --operation payout --reason 'the provider has cancelled it'",
 		RunE: func(c *cobra.Command, args []string) error {
 			body := map[string]any{"decision": args[1], "operation": operation, "reference": reference}
-			return a.perform(c.Context(), "transfer decide", "/api/v1/transfers/"+url.PathEscape(args[0])+"/decide", o, body)
+			return a.perform(c.Context(), "payment decide", "/api/v1/transfers/"+url.PathEscape(args[0])+"/decide", o, body)
 		},
 	}
 	o.flags(c)

@@ -7,8 +7,8 @@ import (
 
 func transferListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Transfer]{
-		what: "transfer list", short: "list payments, newest first",
-		example: "  payhub transfer list --state IN_DOUBT --any-tenant greenbank -o json", path: "/api/v1/transfers",
+		what: "payment list", short: "list payments, newest first",
+		example: "  payhub payment list --state IN_DOUBT --any-tenant greenbank -o json", path: "/api/v1/transfers",
 		filters: map[string]filter{
 			"state":      {"state", "RECEIVED, RESERVED, COMMITTED, ABORTED or IN_DOUBT"},
 			"requests":   {"requests", "true: requests to pay and refunds instead, in the states RECEIVED, PENDING, ACCEPTED and REJECTED"},
@@ -17,7 +17,7 @@ func transferListCommand(a *app) *cobra.Command {
 			"client-ref": {"clientRefId", "the caller's own reference"},
 			"error":      {"error", "error code, or part of the reason"},
 		},
-		heading: []string{"TRANSFER", "STATE", "AMOUNT", "TENANT", "PAYER", "PAYEE TENANT", "PAYEE", "STARTED", "REASON"},
+		heading: []string{"PAYMENT", "STATE", "AMOUNT", "TENANT", "PAYER", "PAYEE TENANT", "PAYEE", "STARTED", "REASON"},
 		row: func(t *ops.Transfer) []string {
 			return []string{
 				t.TransactionID, t.State, t.Amount + " " + t.Currency, t.Tenant, t.Payer, t.PayeeTenant, t.Payee, timeText(t.StartedAt),

@@ -10,13 +10,14 @@ func transferRefundCommand(a *app) *cobra.Command {
 	var o act
 	var amount, currency, tenant, despite string
 	c := &cobra.Command{
-		Use: "refund TRANSACTION-ID", Short: "refund all or part of a payment", Args: arguments(1, 1, "one transaction id"),
-		Example: "  payhub transfer refund 6f2d0c1e-… --reason 'paid twice'\n  payhub transfer refund 6f2d0c1e-… --amount 4.00 --currency USD --reason 'one of two was broken'\n" +
-			"  payhub transfer refund 0d7e55c2-… --tenant bluebank --reason 'sent to the wrong person'   # it came over a scheme",
+		Use: "refund PAYMENT-ID", Short: "refund all or part of a payment", Args: arguments(1, 1, "one payment id"),
+		Example: "  payhub payment refund 6f2d0c1e-… --reason 'paid twice'\n" +
+			"  payhub payment refund 6f2d0c1e-… --amount 4.00 --currency USD --reason 'one of two was broken'\n" +
+			"  payhub payment refund 0d7e55c2-… --tenant bluebank --reason 'sent to the wrong person'   # it came over a scheme",
 		RunE: func(c *cobra.Command, args []string) error {
 			body := map[string]any{}
 			if (amount == "") != (currency == "") {
-				return usage("transfer refund", "--amount and --currency belong together", "omit both for a full refund")
+				return usage("payment refund", "--amount and --currency belong together", "omit both for a full refund")
 			}
 			if amount != "" {
 				body["amount"] = map[string]string{"amount": amount, "currency": currency}
@@ -27,7 +28,7 @@ func transferRefundCommand(a *app) *cobra.Command {
 			if tenant != "" {
 				body["tenantId"] = tenant
 			}
-			return a.perform(c.Context(), "transfer refund", "/api/v1/transfers/"+url.PathEscape(args[0])+"/refund", o, body)
+			return a.perform(c.Context(), "payment refund", "/api/v1/transfers/"+url.PathEscape(args[0])+"/refund", o, body)
 		},
 	}
 	o.flags(c)

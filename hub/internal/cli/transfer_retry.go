@@ -9,10 +9,10 @@ import (
 func transferRetryCommand(a *app) *cobra.Command {
 	var o act
 	c := &cobra.Command{
-		Use: "retry TRANSACTION-ID", Short: "retry a payment's stuck step", Args: arguments(1, 1, "one transaction id"),
-		Example: "  payhub transfer retry 6f2d0c1e-… --reason 'the ledger is back'",
+		Use: "retry PAYMENT-ID", Short: "retry a payment's stuck step", Args: arguments(1, 1, "one payment id"),
+		Example: "  payhub payment retry 6f2d0c1e-… --reason 'the ledger is back'",
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.perform(c.Context(), "transfer retry", "/api/v1/transfers/"+url.PathEscape(args[0])+"/retry", o, nil)
+			return a.perform(c.Context(), "payment retry", "/api/v1/transfers/"+url.PathEscape(args[0])+"/retry", o, nil)
 		},
 	}
 	o.flags(c)

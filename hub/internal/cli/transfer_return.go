@@ -10,16 +10,16 @@ func transferReturnCommand(a *app) *cobra.Command {
 	var o act
 	var relink bool
 	c := &cobra.Command{
-		Use: "return TRANSACTION-ID", Short: "book a payout that a rail has returned, or a collection that it has reversed",
-		Args:    arguments(1, 1, "one transaction id"),
-		Example: "  payhub transfer return 6f2d0c1e-… --return-id RT26001 --amount 9.50 --reason 'it is on the statement'",
+		Use: "return PAYMENT-ID", Short: "book a payout that a rail has returned, or a collection that it has reversed",
+		Args:    arguments(1, 1, "one payment id"),
+		Example: "  payhub payment return 6f2d0c1e-… --return-id RT26001 --amount 9.50 --reason 'it is on the statement'",
 		RunE: func(c *cobra.Command, args []string) error {
 			path := "/api/v1/transfers/" + url.PathEscape(args[0]) + "/return"
 			body := map[string]any{"returnId": flagText(c, "return-id"), "amount": flagText(c, "amount")}
 			if relink {
 				body["relink"] = true
 			}
-			return a.perform(c.Context(), "transfer return", path, o, body)
+			return a.perform(c.Context(), "payment return", path, o, body)
 		},
 	}
 	o.flags(c)

@@ -50,9 +50,9 @@ func (t channelTransfer) why() string {
 func transferShowCommand(a *app) *cobra.Command {
 	var tenant string
 	c := &cobra.Command{
-		Use: "show TRANSACTION-ID", Short: "print a payment's state, and its legs and steps when the operations store has them",
-		Args:    arguments(1, 1, "one transaction id"),
-		Example: "  payhub transfer show 6f2d0c1e-… -o json",
+		Use: "show PAYMENT-ID", Short: "print a payment's state, and its legs and steps when the operations store has them",
+		Args:    arguments(1, 1, "one payment id"),
+		Example: "  payhub payment show 6f2d0c1e-… -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			shown := shownTransfer{Details: transferDetails(c.Context(), a, args[0])}
 			if d := shown.Details; d != nil && (d.Tenant == "" || d.Request) { // the payment API knows only what was sent to it as a transfer
@@ -66,18 +66,18 @@ func transferShowCommand(a *app) *cobra.Command {
 				tenant = shown.Details.Tenant
 			}
 			var err error
-			shown.channelTransfer, err = transferState(c.Context(), a, "transfer show", tenant, args[0])
+			shown.channelTransfer, err = transferState(c.Context(), a, "payment show", tenant, args[0])
 			if err != nil && shown.Details == nil && !c.Flags().Changed("tenant") && asFailure(err).code == exitFailed {
 				if shown.Details = awaitDetails(c.Context(), a, args[0]); shown.Details == nil {
-					return failed("transfer show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why,
-						"pass the transaction id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
+					return failed("payment show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why,
+						"pass the payment id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
 				}
-				shown.channelTransfer, err = transferState(c.Context(), a, "transfer show", shown.Details.Tenant, args[0])
+				shown.channelTransfer, err = transferState(c.Context(), a, "payment show", shown.Details.Tenant, args[0])
 			}
 			if err != nil && asFailure(err).httpStatus == http.StatusForbidden { // a user has no role at the payment API
 				if shown.Details == nil { // the cause is then that of the operations store
 					stored := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(args[0])}
-					if err := a.callHTTP(c.Context(), "transfer show", stored, &shown.Details); err != nil {
+					if err := a.callHTTP(c.Context(), "payment show", stored, &shown.Details); err != nil {
 						return err
 					}
 				}
@@ -105,7 +105,7 @@ func transferState(ctx context.Context, a *app, what, tenant, id string) (t chan
 // all.
 func transferDetails(ctx context.Context, a *app, id string) *ops.Transfer {
 	var details ops.Transfer
-	if a.callHTTP(ctx, "transfer", httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(id)}, &details) != nil {
+	if a.callHTTP(ctx, "payment show", httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(id)}, &details) != nil {
 		return nil
 	}
 	return &details
@@ -125,7 +125,7 @@ func (s shownTransfer) text(w io.Writer) {
 	if e := s.ErrorInformation; e != nil && e.Code == string(contract.InDoubt) { // the payment API has no such state
 		state, why = e.Code, e.Description
 	}
-	fmt.Fprintf(w, "transfer %s: %s", s.TransactionID, state)
+	fmt.Fprintf(w, "payment %s: %s", s.TransactionID, state)
 	if s.CompletedTimestamp != "" {
 		fmt.Fprintf(w, " at %s", s.CompletedTimestamp)
 	}
@@ -155,7 +155,7 @@ func printParties(w io.Writer, d *ops.Transfer) {
 		fmt.Fprintln(w, "refund of "+d.Details.Original)
 	}
 	if d.Details.TransferID != "" && d.Details.TransferID != d.TransactionID {
-		fmt.Fprintln(w, "paid by transfer "+d.Details.TransferID)
+		fmt.Fprintln(w, "paid by payment "+d.Details.TransferID)
 	}
 	if d.Request && d.Payer == "" {
 		fmt.Fprintf(w, "instance %d\n", d.InstanceKey)

@@ -10,10 +10,10 @@ import (
 
 func transferSuspenseCommand(a *app) *cobra.Command {
 	c := listCommand(a, listOf[ops.Transfer]{
-		what: "transfer suspense", short: "list the payments that still have money in suspense, oldest first",
-		example: "  payhub transfer suspense --tenant greenbank", path: "/api/v1/suspense",
+		what: "payment suspense", short: "list the payments that still have money in suspense, oldest first",
+		example: "  payhub payment suspense --tenant greenbank", path: "/api/v1/suspense",
 		filters: map[string]filter{"tenant": {"tenant", "the tenant of the suspense account"}},
-		heading: []string{"TRANSFER", "REMAINING", "PAYER", "NAME", "PAID TO", "RECEIVED"},
+		heading: []string{"PAYMENT", "REMAINING", "PAYER", "NAME", "PAID TO", "RECEIVED"},
 		row: func(t *ops.Transfer) []string {
 			var remaining []string
 			for _, s := range t.Details.Suspense {

@@ -33,7 +33,7 @@ type simLedger struct {
 // follow waits for the end of the payment, and prints each state it takes, its steps and both
 // ledgers. It fails unless the payment is committed.
 func (t transferWatch) follow(ctx context.Context, id string) error {
-	const what = "transfer create"
+	const what = "payment create"
 	t.say("payment  %s accepted by %s: %s %s from %s to %s", id, t.order.tenant, t.order.amount, t.order.currency, t.order.payer, t.order.payee)
 	started, state := time.Now(), channelTransfer{}
 	for last := ""; !state.final(); {
@@ -49,11 +49,12 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 			break
 		}
 		if time.Since(started) > t.order.wait {
-			return failed(what, strings.TrimSuffix(fmt.Sprintf("the payment is %s after %s: %s", state.TransferState, t.order.wait, state.why()), ": "), "payhub transfer show "+id)
+			why := fmt.Sprintf("the payment is %s after %s: %s", state.TransferState, t.order.wait, state.why())
+			return failed(what, strings.TrimSuffix(why, ": "), "payhub payment show "+id)
 		}
 		select {
 		case <-ctx.Done():
-			return failed(what, "interrupted while the payment is "+state.TransferState, "payhub transfer show "+id)
+			return failed(what, "interrupted while the payment is "+state.TransferState, "payhub payment show "+id)
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

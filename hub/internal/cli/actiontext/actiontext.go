@@ -100,7 +100,7 @@ func Target(t contract.ActionTarget) string {
 			parts = append(parts, name+" "+value)
 		}
 	}
-	add("transfer", t.TransactionID)
+	add("payment", t.TransactionID)
 	add("account", t.Account)
 	add("batch", t.Batch)
 	add("rail", t.Rail)

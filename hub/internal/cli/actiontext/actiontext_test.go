@@ -17,7 +17,7 @@ func TestARequestShowsWhatIsApproved(t *testing.T) {
 		`{"newAccount":{"displayName":"A\nB","currency":"USD","aliases":[{"partyIdType":"MSISDN","partyIdentifier":"277"}]}}`: "" +
 			`holder: "A\nB"|currency: USD|alias: MSISDN 277`,
 
-		`{"targets":[{"transactionId":"t1","tenantId":"green","account":"44"}]}`: "target: transfer t1 account 44 at green",
+		`{"targets":[{"transactionId":"t1","tenantId":"green","account":"44"}]}`: "target: payment t1 account 44 at green",
 		`{"targets":[{"breakId":"b1"}],"assignee":"grace"}`:                      "target: break b1|assignee: grace",
 		`{"targets":[{"tenantId":"green","day":"2026-01-05"}]}`:                  "target: day 2026-01-05 at green",
 		`{"kind":"engine","targets":[{}],"variables":{}}`:                        "",
