@@ -64,7 +64,7 @@ func (h payments) submitOTP(r *rest.Request, p found, otp string) (found, error)
 		return p, problemOf(err)
 	}
 	if p.view.Key == 0 { // It has left the engine.
-		return p, rest.Errorf(rest.NotFound, "this tenant has no such transfer")
+		return p, rest.Errorf(rest.NotFound, "this tenant has no such payment")
 	}
 	switch err := h.Orders.Rails.SubmitOTP(r.Context(), p.view.Key, p.Payment, otp); {
 	case errors.Is(err, places.ErrNoOTPWanted), errors.Is(err, places.ErrTooManyOTPs):

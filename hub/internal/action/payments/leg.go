@@ -304,5 +304,5 @@ func awaitPayment(ctx context.Context, start func(context.Context) (string, cont
 	case now.State == contract.Aborted:
 		return action.Failed("the money stays where it is: %s", now.Reason), nil
 	}
-	return action.Succeeded("the transfer %s is %s", id, now.State), nil // Viewers read this, so it names no account.
+	return action.Succeeded("the payment %s is %s", id, now.State), nil // Viewers read this, so it names no account.
 }
