@@ -7,6 +7,27 @@ info:
     An unknown field or query parameter is a 400. Responses may gain fields.
     After a 429, a 5xx or no response, repeat the same request with the same `Idempotency-Key`.
     Every response has the header `X-Request-Id`, which the hub's log and audit stream have too.
+
+    ## Examples
+
+    The examples work against `payhub dev`, which needs no credential. Its tenant greenbank has the customer `27710101999` with
+    1,000 USD, and the account `green-shop`. Its tenant bluebank has the customer `27713803912`.
+
+    ## Test numbers
+
+    In `payhub dev`, greenbank has the simulated rail `simrail`. The last digits of the party's number there select the outcome of a
+    payout or a collection.
+
+    | Number | Ending | Outcome | Lasting states of a payout |
+    |---|---|---|---|
+    | `254708374149` | any other | It is paid at once. | COMMITTED |
+    | `254700000001` | 0001 | The party is not found. | ABORTED |
+    | `254700000002` | 0002 | The rail rejects it with `LIMIT_EXCEEDED`. | ABORTED |
+    | `254700000003` | 0003 | It is pending for 5 seconds. | RESERVED, COMMITTED |
+    | `254700990004` | 990004 | It is pending for a minute, in which a payout can be cancelled. | RESERVED, COMMITTED |
+    | `254700990005` | 990005 | Unknown: the rail never responds, so an operator must decide. | RESERVED, IN_DOUBT |
+    | `254700990006` | 990006 | Late: the rail responds only after a minute, and has paid. | RESERVED, IN_DOUBT, COMMITTED |
+    | `254700990007` | 990007 | Returned: after 5 seconds it is paid, and a `return` brings it all back. | RESERVED, COMMITTED |
 servers:
   - url: /
 security:
@@ -30,6 +51,46 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/PaymentRequest'}
+            examples:
+              transfer:
+                summary: Transfer to another tenant
+                value:
+                  from: {type: MSISDN, id: '27710101999'}
+                  to: {type: MSISDN, id: '27713803912', institution: bluebank}
+                  amount: '10.50'
+                  currency: USD
+                  description: Rent for May
+                  reference: invoice-17
+              payout:
+                summary: Payout on a rail
+                value:
+                  from: {type: MSISDN, id: '27710101999'}
+                  to: {type: MSISDN, id: '254708374149', institution: simrail}
+                  amount: '20.00'
+                  currency: USD
+              collection:
+                summary: Collection on a rail
+                value:
+                  from: {type: MSISDN, id: '254708374149', institution: simrail}
+                  to: {type: ACCOUNT_ID, id: green-shop}
+                  amount: '25.00'
+                  currency: USD
+                  metadata: {order: '17'}
+              request:
+                summary: Request to pay
+                value:
+                  from: {type: MSISDN, id: '27713803912', institution: bluebank}
+                  to: {type: ACCOUNT_ID, id: green-shop}
+                  amount: '5.00'
+                  currency: USD
+              quote:
+                summary: Payout that waits for confirmation
+                value:
+                  from: {type: MSISDN, id: '27710101999'}
+                  to: {type: MSISDN, id: '254708374149', institution: simrail}
+                  amount: '7.00'
+                  currency: USD
+                  confirm: true
       responses:
         '201': {$ref: '#/components/responses/Payment'}
         default: {$ref: '#/components/responses/Problem'}
@@ -72,6 +133,14 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/PaymentRequest'}
+            examples:
+              payout:
+                summary: Payout on a rail
+                value:
+                  from: {type: MSISDN, id: '27710101999'}
+                  to: {type: MSISDN, id: '254708374149', institution: simrail}
+                  amount: '20.00'
+                  currency: USD
       responses:
         '200':
           description: The way that the payment would take now.
@@ -81,7 +150,7 @@ paths:
                 type: object
                 required: [kind]
                 properties:
-                  kind: {type: string, enum: [transfer, payout, collection, request]}
+                  kind: {type: string, enum: [transfer, payout, collection, request], description: The kind of the payment.}
                   rail: {type: string, description: The first rail that the payment would try.}
                   institution: {type: string, description: "The other party's institution, if the payment takes no rail."}
         default: {$ref: '#/components/responses/Problem'}
@@ -90,9 +159,11 @@ paths:
       operationId: getPayment
       tags: [payments]
       summary: Read a payment
+      description: |
+        Returns the payment as it is now. With `Prefer`, the request waits for the payment's end.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PaymentID'
         - $ref: '#/components/parameters/Prefer'
       responses:
         '200': {$ref: '#/components/responses/Payment'}
@@ -106,12 +177,16 @@ paths:
         Accepts a quote or a request to pay, or passes on the payer's one-time password.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PaymentID'
         - $ref: '#/components/parameters/Prefer'
       requestBody:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/ConfirmRequest'}
+            examples:
+              quote:
+                summary: Accept the quote of the example "Payout that waits for confirmation"
+                value: {quoteVersion: 0}
       responses:
         '200': {$ref: '#/components/responses/Payment'}
         default: {$ref: '#/components/responses/Problem'}
@@ -124,7 +199,7 @@ paths:
         Stops a payment that has not been sent to the payee's side, or declines a request to pay. A later one is a 409.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PaymentID'
         - $ref: '#/components/parameters/Prefer'
       responses:
         '200': {$ref: '#/components/responses/Payment'}
@@ -138,13 +213,17 @@ paths:
         The payee's side pays back. The refund is a payment of its own.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PaymentID'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Prefer'
       requestBody:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/RefundRequest'}
+            examples:
+              whole:
+                summary: Refund all of the example "Collection on a rail"
+                value: {description: The goods came back}
       responses:
         '201': {$ref: '#/components/responses/Payment'}
         default: {$ref: '#/components/responses/Problem'}
@@ -157,10 +236,15 @@ paths:
         Each caller may make 10 lookups a second at each node. The default `institution` is that of a payment.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - {name: type, in: path, required: true, schema: {$ref: '#/components/schemas/PartyType'}}
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/PartyType'
+        - name: id
+          in: path
+          required: true
+          description: The party's identifier.
+          schema: {type: string, minLength: 1}
+          example: '27713803912'
         - {name: institution, in: query, description: A tenant or a rail., schema: {$ref: '#/components/schemas/Line'}}
-        - {name: currency, in: query, description: That of the account., schema: {$ref: '#/components/schemas/Currency'}}
+        - {name: currency, in: query, description: The currency of the party's account., schema: {$ref: '#/components/schemas/Currency'}}
         - {name: bankCode, in: query, description: The party's bank on a rail., schema: {$ref: '#/components/schemas/Line'}}
       responses:
         '200':
@@ -178,9 +262,14 @@ paths:
         The key must list the account under this identifier. The request counts as a lookup.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - {name: type, in: path, required: true, schema: {$ref: '#/components/schemas/PartyType'}}
-        - $ref: '#/components/parameters/ID'
-        - {name: subId, in: query, description: That of the party., schema: {$ref: '#/components/schemas/Line'}}
+        - $ref: '#/components/parameters/PartyType'
+        - name: id
+          in: path
+          required: true
+          description: The identifier of the account or its holder.
+          schema: {type: string, minLength: 1}
+          example: '27710101999'
+        - {name: subId, in: query, description: The party's `subId`., schema: {$ref: '#/components/schemas/Line'}}
       responses:
         '200':
           description: The balance as the account system has it now.
@@ -203,6 +292,21 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/BatchRequest'}
+            examples:
+              wages:
+                summary: Two wages, of which the second is pending for a minute
+                value:
+                  payments:
+                    - from: {type: MSISDN, id: '27710101999'}
+                      to: {type: MSISDN, id: '27713803912', institution: bluebank}
+                      amount: '30.00'
+                      currency: USD
+                      reference: may-1
+                    - from: {type: MSISDN, id: '27710101999'}
+                      to: {type: MSISDN, id: '254700990004', institution: simrail}
+                      amount: '40.00'
+                      currency: USD
+                      reference: may-2
       responses:
         '201': {$ref: '#/components/responses/Batch'}
         default: {$ref: '#/components/responses/Problem'}
@@ -232,9 +336,11 @@ paths:
       operationId: getBatch
       tags: [batches]
       summary: Read a batch
+      description: |
+        Returns the batch's state, counts and totals. `GET /v1/payments?batch=ID` lists its payments.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/BatchID'
       responses:
         '200': {$ref: '#/components/responses/Batch'}
         default: {$ref: '#/components/responses/Problem'}
@@ -248,7 +354,7 @@ paths:
         `counts.notStopped` has those that are paid or may still be. The batch is `IN_PROGRESS` until they have ended.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/BatchID'
       responses:
         '200': {$ref: '#/components/responses/Batch'}
         default: {$ref: '#/components/responses/Problem'}
@@ -287,6 +393,10 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/WebhookRequest'}
+            examples:
+              local:
+                summary: Final states, to a server on this machine
+                value: {url: 'http://127.0.0.1:9000/payhub', types: [payment.committed, payment.aborted]}
       responses:
         '201':
           description: The webhook with its secret.
@@ -302,6 +412,8 @@ paths:
       operationId: listWebhooks
       tags: [webhooks]
       summary: List webhooks
+      description: |
+        Returns the caller's webhooks. If events do not arrive, read a webhook's `problem`.
       parameters:
         - $ref: '#/components/parameters/Tenant'
       responses:
@@ -316,9 +428,11 @@ paths:
       operationId: deleteWebhook
       tags: [webhooks]
       summary: Delete a webhook
+      description: |
+        Ends the webhook's deliveries. The events stay in the feed.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/WebhookID'
       responses:
         '204':
           description: It is deleted.
@@ -328,14 +442,20 @@ paths:
       operationId: rotateWebhookSecret
       tags: [webhooks]
       summary: Replace a webhook's secret
+      description: |
+        Returns a new secret. Deliveries are signed with both secrets during the overlap, so the receiver can change over.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/WebhookID'
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/RotationRequest'}
+            examples:
+              hour:
+                summary: Keep the old secret for an hour
+                value: {overlapSeconds: 3600}
       responses:
         '200':
           description: The webhook with its new secret.
@@ -348,9 +468,11 @@ paths:
       operationId: listDeliveries
       tags: [webhooks]
       summary: Read a webhook's delivery log
+      description: |
+        Returns the deliveries of the last seven days, each with its event and its attempts.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/WebhookID'
         - {name: state, in: query, description: Only this state., schema: {$ref: '#/components/schemas/DeliveryState'}}
         - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
@@ -368,10 +490,12 @@ paths:
       operationId: resendDelivery
       tags: [webhooks]
       summary: Send an event again
+      description: |
+        Queues one more delivery of an event in the webhook's log. The event keeps its id.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - $ref: '#/components/parameters/ID'
-        - {name: event, in: path, required: true, schema: {type: string, minLength: 1}}
+        - $ref: '#/components/parameters/WebhookID'
+        - {name: event, in: path, required: true, description: The `id` of a delivery in the log., schema: {type: string, minLength: 1}}
       responses:
         '202':
           description: The delivery is pending.
@@ -393,15 +517,25 @@ components:
       name: Idempotency-Key
       in: header
       required: true
-      description: The same key with another request is a 409.
+      description: Choose a new key for each new request, also for each example. The same key with another request is a 409.
       schema: {type: string, pattern: '^[!-~]{1,128}$'}
+      example: example-1
     Prefer:
       name: Prefer
       in: header
       description: '`wait=N` delays the response for up to N seconds, at most 8, until the payment is final or has a `nextAction`.'
       schema: {type: string}
       example: wait=5
-    ID: {name: id, in: path, required: true, schema: {type: string, minLength: 1}}
+    PaymentID: {name: id, in: path, required: true, description: The `id` of a payment., schema: {type: string, minLength: 1}}
+    BatchID: {name: id, in: path, required: true, description: The `id` of a batch., schema: {type: string, minLength: 1}}
+    WebhookID: {name: id, in: path, required: true, description: The `id` of a webhook., schema: {type: string, minLength: 1}}
+    PartyType:
+      name: type
+      in: path
+      required: true
+      description: The type of the identifier.
+      schema: {$ref: '#/components/schemas/PartyType'}
+      example: MSISDN
   headers:
     RequestID:
       description: Identifies this request in the hub's log and audit stream.
@@ -447,30 +581,46 @@ components:
       type: object
       required: [type, title, status, code, detail]
       properties:
-        type: {type: string}
-        title: {type: string}
-        status: {type: integer}
+        type: {type: string, description: Always `about:blank`. Use `code`.}
+        title: {type: string, description: The text of the HTTP status.}
+        status: {type: integer, description: The HTTP status.}
         code:
+          description: The cause, for programs.
           type: string
           enum: [invalid_request, invalid_signature, unauthorized, forbidden, not_found, method_not_allowed, idempotency_key_reused,
             invalid_state, not_refundable, cursor_expired, too_large, unsupported_media_type, not_supported, too_many_requests,
             internal_error, service_unavailable]
-        detail: {type: string}
-        errors: {type: array, items: {$ref: '#/components/schemas/FieldError'}}
+        detail: {type: string, description: 'The cause, for people. The text may change.'}
+        errors: {type: array, items: {$ref: '#/components/schemas/FieldError'}, description: The invalid fields of the request.}
     FieldError:
       type: object
       required: [field, detail]
       properties:
         field: {type: string, description: 'A header, a query parameter, or a path such as `to.id`.'}
-        detail: {type: string}
+        detail: {type: string, description: What is wrong with the field.}
     Amount:
       type: string
       description: A decimal number above zero, with no more decimal places than its currency has.
       pattern: '^([1-9][0-9]{0,17}(\.[0-9]{1,4})?|0\.0{0,3}[1-9][0-9]{0,3})$'
     Currency: {type: string, description: A code of ISO 4217., pattern: '^[A-Z]{3}$'}
-    State: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}
-    Kind: {type: string, enum: [transfer, payout, collection, incoming, request, refund, return, assignment, correction, recovery]}
-    PartyType: {type: string, enum: [MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS]}
+    State:
+      type: string
+      enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]
+      description: >-
+        RECEIVED: durably stored. RESERVED: money is held or has partly moved. COMMITTED: paid. ABORTED: not paid, and nothing is held.
+        IN_DOUBT: the outcome is unknown or needs an operator, so do not pay again. COMMITTED and ABORTED are final.
+    Kind:
+      type: string
+      enum: [transfer, payout, collection, incoming, request, refund, return, assignment, correction, recovery]
+      description: >-
+        A `transfer` pays a tenant's customer, and a `payout` a party on a rail or at a DFSP. A `collection` takes money from a party on
+        a rail, and an `incoming` payment arrives without an order. A `request` is a request to pay. A `refund` is ordered by the
+        payee's side, and a `return` is reported by a rail. An `assignment` moves money out of suspense, a `correction` repairs a wrong
+        posting, and a `recovery` settles a receivable.
+    PartyType:
+      type: string
+      enum: [MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS]
+      description: The type of the identifier. MSISDN is a phone number.
     Text: {type: string, maxLength: 140, pattern: "^[^\\x00-\\x1f\\x7f-\\x9f\uFFFD]*$"}
     Line: {type: string, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
     Cursor: {type: string, pattern: '^[!-~]*$'}
@@ -494,11 +644,13 @@ components:
       required: [type, id]
       properties:
         type: {$ref: '#/components/schemas/PartyType'}
-        id: {type: string, minLength: 1, maxLength: 128}
-        subId: {type: string, minLength: 1, maxLength: 128}
+        id: {type: string, minLength: 1, maxLength: 128, description: 'The identifier, such as a phone number or an account number.'}
+        subId: {type: string, minLength: 1, maxLength: 128, description: Selects one of several accounts under the identifier.}
         institution: {type: string, pattern: '^[!-~]{1,64}$', description: 'A tenant, a rail or a DFSP.'}
-        name: {$ref: '#/components/schemas/Text'}
-        bankCode: {$ref: '#/components/schemas/Code'}
+        name:
+          $ref: '#/components/schemas/Text'
+          description: The party's name. For a tenant's customer, the account system's name counts.
+        bankCode: {$ref: '#/components/schemas/Code', description: 'The party''s bank on a rail, from the rail''s list of codes.'}
         attributes: {$ref: '#/components/schemas/Attributes'}
         address: {$ref: '#/components/schemas/Address'}
     Address:
@@ -507,34 +659,31 @@ components:
       description: A structured postal address, for a rail that needs one.
       required: [town, country]
       properties:
-        street: {type: string, maxLength: 70}
+        street: {type: string, maxLength: 70, description: 'The street, without the number.'}
         building: {type: string, maxLength: 16, description: The number of the house.}
-        postCode: {type: string, maxLength: 16}
-        town: {type: string, minLength: 1, maxLength: 35}
-        region: {type: string, maxLength: 35}
+        postCode: {type: string, maxLength: 16, description: The postal code.}
+        town: {type: string, minLength: 1, maxLength: 35, description: The town or city.}
+        region: {type: string, maxLength: 35, description: 'The state, province or county.'}
         country: {type: string, pattern: '^[A-Z]{2}$', description: A code of ISO 3166-1.}
     PaymentRequest:
       type: object
       additionalProperties: false
       required: [from, to, amount, currency]
       properties:
-        from: {$ref: '#/components/schemas/PartyRequest'}
-        to: {$ref: '#/components/schemas/PartyRequest'}
+        from: {$ref: '#/components/schemas/PartyRequest', description: The payer.}
+        to: {$ref: '#/components/schemas/PartyRequest', description: The payee.}
         amount: {$ref: '#/components/schemas/Amount'}
         currency: {$ref: '#/components/schemas/Currency'}
-        description: {$ref: '#/components/schemas/Text'}
-        purpose: {$ref: '#/components/schemas/Code'}
+        description: {$ref: '#/components/schemas/Text', description: 'A text for the parties. Rails, hooks and account systems get it.'}
+        purpose: {$ref: '#/components/schemas/Code', description: 'A code for the purpose, such as SALA. Rails and hooks get it.'}
         attributes: {$ref: '#/components/schemas/Attributes'}
-        reference: {$ref: '#/components/schemas/Text'}
+        reference:
+          $ref: '#/components/schemas/Text'
+          description: The caller's own reference, by which it can list payments. It need not be unique.
         metadata: {$ref: '#/components/schemas/Metadata'}
         confirm: {type: boolean, description: Stop at the quote until the payment is confirmed. Not with `executeAt`.}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
         expiresAt: {type: string, format: date-time, description: When to give up a payment that has not been sent.}
-      examples:
-        - from: {type: MSISDN, id: '27710101999'}
-          to: {type: MSISDN, id: '27713803912', institution: bluebank}
-          amount: '10.50'
-          currency: USD
     Empty: {type: object, additionalProperties: false}
     ConfirmRequest:
       type: object
@@ -549,152 +698,174 @@ components:
       properties:
         amount: {$ref: '#/components/schemas/Amount'}
         returnFees: {type: boolean, description: Also return the payment's fees.}
-        description: {$ref: '#/components/schemas/Text'}
-        reference: {$ref: '#/components/schemas/Text'}
+        description: {$ref: '#/components/schemas/Text', description: A text for the parties.}
+        reference: {$ref: '#/components/schemas/Text', description: The caller's own reference for the refund.}
         metadata: {$ref: '#/components/schemas/Metadata'}
     Party:
       type: object
       properties:
-        type: {type: string}
-        id: {type: string}
-        subId: {type: string}
-        institution: {type: string}
-        name: {type: string}
-        bankCode: {type: string}
+        type: {type: string, description: 'The type of the identifier, such as MSISDN.'}
+        id: {type: string, description: 'The identifier, such as a phone number or an account number.'}
+        subId: {type: string, description: Selects one of several accounts under the identifier.}
+        institution: {type: string, description: 'The party''s tenant, rail or DFSP.'}
+        name: {type: string, description: The party's name.}
+        bankCode: {type: string, description: The party's bank on a rail.}
         address: {$ref: '#/components/schemas/Address'}
-        attributes: {$ref: '#/components/schemas/Strings'}
+        attributes: {$ref: '#/components/schemas/Strings', description: 'Values that a rail, a hook or an account system defines.'}
     Balance:
       type: object
       required: [account, currency, booked, held, available]
       properties:
-        account: {type: string}
-        currency: {type: string}
-        booked: {type: string}
+        account: {type: string, description: The id of the account in its account system.}
+        currency: {type: string, description: A code of ISO 4217.}
+        booked: {type: string, description: The sum of the account's postings.}
         held: {type: string, description: Reserved by open payments.}
-        available: {type: string}
+        available: {type: string, description: What the holder can spend now.}
     Money:
       type: object
       required: [amount, currency]
       properties:
-        amount: {type: string}
-        currency: {type: string}
+        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        currency: {type: string, description: A code of ISO 4217.}
     Payment:
       type: object
       required: [id, kind, state, version, from, to, amount, currency, fees, legs, links]
       properties:
-        id: {type: string}
+        id: {type: string, description: The hub's id for the payment.}
         kind: {$ref: '#/components/schemas/Kind'}
         state: {$ref: '#/components/schemas/State'}
         version: {type: integer, description: 'Grows with every change, and may also grow without one.'}
-        from: {$ref: '#/components/schemas/Party'}
-        to: {$ref: '#/components/schemas/Party'}
-        amount: {type: string}
-        currency: {type: string}
-        description: {type: string}
-        purpose: {type: string}
-        attributes: {$ref: '#/components/schemas/Strings'}
-        reference: {type: string}
-        metadata: {$ref: '#/components/schemas/Strings'}
-        executeAt: {type: string, format: date-time}
-        expiresAt: {type: string, format: date-time}
+        from: {$ref: '#/components/schemas/Party', description: The payer.}
+        to: {$ref: '#/components/schemas/Party', description: The payee.}
+        amount: {type: string, description: 'The amount that was ordered, as a decimal number.'}
+        currency: {type: string, description: A code of ISO 4217.}
+        description: {type: string, description: The text for the parties.}
+        purpose: {type: string, description: The code for the purpose.}
+        attributes: {$ref: '#/components/schemas/Strings', description: 'Values that a rail, a hook or an account system defines.'}
+        reference: {type: string, description: The caller's own reference. Only the side that ordered the payment sees it.}
+        metadata:
+          $ref: '#/components/schemas/Strings'
+          description: The caller's own values. Only the side that ordered the payment sees them.
+        executeAt: {type: string, format: date-time, description: When a scheduled payment starts.}
+        expiresAt: {type: string, format: date-time, description: When the payment is aborted if it has not been sent.}
         nextAction: {$ref: '#/components/schemas/NextAction'}
         failure: {$ref: '#/components/schemas/Failure'}
         inSuspense: {type: boolean, description: Some of the payee's money is in a suspense account.}
-        refunded: {$ref: '#/components/schemas/Money'}
-        returned: {$ref: '#/components/schemas/Money'}
-        fees: {type: array, items: {$ref: '#/components/schemas/Fee'}}
-        legs: {type: array, items: {$ref: '#/components/schemas/Leg'}}
-        returns: {type: array, items: {$ref: '#/components/schemas/PaymentReturn'}}
-        links: {$ref: '#/components/schemas/Links'}
-        createdBy: {type: string}
-        createdAt: {type: string, format: date-time}
-        completedAt: {type: string, format: date-time}
+        refunded: {$ref: '#/components/schemas/Money', description: The sum of the COMMITTED refunds.}
+        returned: {$ref: '#/components/schemas/Money', description: The sum of the booked returns.}
+        fees: {type: array, items: {$ref: '#/components/schemas/Fee'}, description: What the parties pay beside the amount.}
+        legs: {type: array, items: {$ref: '#/components/schemas/Leg'}, description: The debits and credits that make up the payment.}
+        returns:
+          type: array
+          items: {$ref: '#/components/schemas/PaymentReturn'}
+          description: The reports of a rail that it has undone the payment. The payment stays COMMITTED.
+        links: {$ref: '#/components/schemas/Links', description: The ids of related payments and of the batch.}
+        createdBy: {type: string, description: The caller that ordered the payment.}
+        createdAt: {type: string, format: date-time, description: When the hub accepted the payment.}
+        completedAt: {type: string, format: date-time, description: When the payment became final.}
     NextAction:
       type: object
       description: What the payment needs from this caller.
       required: [type]
       properties:
-        type: {type: string, enum: [confirm, redirect, otp]}
-        quote: {$ref: '#/components/schemas/Quote'}
+        type:
+          type: string
+          enum: [confirm, redirect, otp]
+          description: >-
+            `confirm`: confirm or cancel the payment. `redirect`: send the payer to `url`. `otp`: confirm with the payer's one-time
+            password.
+        quote: {$ref: '#/components/schemas/Quote', description: What the payer agrees to by confirming.}
         url: {type: string, description: The page to send the payer to.}
         message: {type: string, description: The provider's text for the payer.}
-        expiresAt: {type: string, format: date-time}
+        expiresAt: {type: string, format: date-time, description: When the payment is aborted if it is not confirmed.}
     Quote:
       type: object
       required: [version, total, payeeAmount]
       properties:
-        version: {type: integer}
+        version: {type: integer, description: Changes with the quote. Pass it as `quoteVersion` to confirm only this quote.}
         payeeName: {type: string, description: The name that the lookup has found.}
-        total: {$ref: '#/components/schemas/Money'}
-        payeeAmount: {$ref: '#/components/schemas/Money'}
+        total: {$ref: '#/components/schemas/Money', description: 'What the payer pays, with fees.'}
+        payeeAmount: {$ref: '#/components/schemas/Money', description: 'What the payee gets, after fees.'}
     Failure:
       type: object
       description: Why the payment is ABORTED or IN_DOUBT.
       required: [code, message]
       properties:
         code: {type: string, description: 'Such as INSUFFICIENT_FUNDS. Hooks and flows may add codes.'}
-        message: {type: string}
+        message: {type: string, description: 'The cause, for people. The text may change.'}
         party: {type: string, enum: [from, to], description: The side that has rejected the payment.}
     Fee:
       type: object
       required: [bearer, amount, currency]
       properties:
-        bearer: {type: string, enum: [PAYER, PAYEE]}
-        amount: {type: string}
-        currency: {type: string}
+        bearer: {type: string, enum: [PAYER, PAYEE], description: The party that pays the fee.}
+        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        currency: {type: string, description: A code of ISO 4217.}
     Leg:
       type: object
       required: [id, side, role, amount, currency, tenant, state]
       properties:
-        id: {type: string}
-        side: {type: string, enum: [debit, credit]}
+        id: {type: string, description: 'Names the leg within its payment, such as `payer`.'}
+        side: {type: string, enum: [debit, credit], description: 'A debit takes money from the account, and a credit adds to it.'}
         role: {type: string, description: 'Such as payer, payee, fee, split, exchange, suspense or charge.'}
-        amount: {type: string}
-        currency: {type: string}
-        tenant: {type: string}
-        rail: {type: string}
+        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        currency: {type: string, description: A code of ISO 4217.}
+        tenant: {type: string, description: The tenant whose account system or rail has the leg.}
+        rail: {type: string, description: Present if the leg is on a rail.}
         system: {type: string, description: Present if the account is at a further account system of the tenant.}
         account: {type: string, description: Present if the account is the caller's own.}
-        state: {type: string, enum: [idle, open, held, done]}
-        providerReference: {type: string}
+        state:
+          type: string
+          enum: [idle, open, held, done]
+          description: >-
+            `idle`: nothing is held or moved. `open`: an operation awaits its outcome. `held`: the money is reserved. `done`: it has
+            moved.
+        providerReference: {type: string, description: 'The leg''s reference at its rail or account system, such as a receipt number.'}
     PaymentReturn:
       type: object
       required: [state]
       properties:
-        state: {type: string, enum: [reported, booked, matched, open]}
-        amount: {type: string}
-        currency: {type: string}
-        reason: {type: string}
+        state:
+          type: string
+          enum: [reported, booked, matched, open]
+          description: >-
+            `reported`: not booked yet. `booked`: a payment has booked it. `matched`: it needs no booking. `open`: an operator must
+            resolve it.
+        amount: {type: string, description: 'What came back, as a decimal number.'}
+        currency: {type: string, description: A code of ISO 4217.}
+        reason: {type: string, description: 'The cause, for people.'}
         payment: {type: string, description: The payment that books the return.}
-        providerReference: {type: string}
+        providerReference: {type: string, description: The provider's id for the return.}
         providerCode: {type: string, description: 'The provider''s own code for the cause, such as AC04.'}
     Links:
       type: object
       properties:
-        batch: {type: string}
+        batch: {type: string, description: The batch that the payment is a row of.}
         original: {type: string, description: 'The payment that a refund, a return, an assignment, a correction or a recovery refers to.'}
         startedBy: {type: string, description: 'The payment whose flow has started this one.'}
         started: {type: array, items: {type: string}, description: 'The payments that its flow has started, also those that have failed.'}
         transfer: {type: string, description: 'The id in the references at account systems and rails, if that is not `id`.'}
-        providers: {$ref: '#/components/schemas/Strings'}
+        providers: {$ref: '#/components/schemas/Strings', description: 'The providers'' references for the payment, by the id of the rail.'}
     PaymentList:
       type: object
       required: [items]
       properties:
-        items: {type: array, items: {$ref: '#/components/schemas/Payment'}}
-        next: {type: string}
+        items: {type: array, items: {$ref: '#/components/schemas/Payment'}, description: 'The payments, with the newest first.'}
+        next: {type: string, description: Pass it as `after` to get the next page. The last page has none.}
     BatchRequest:
       type: object
       additionalProperties: false
       required: [payments]
       properties:
-        payments: {type: array, minItems: 1, maxItems: 10000, items: {$ref: '#/components/schemas/BatchPayment'}}
-        purpose: {$ref: '#/components/schemas/Code'}
+        payments:
+          type: array
+          minItems: 1
+          maxItems: 10000
+          items: {$ref: '#/components/schemas/BatchPayment'}
+          description: The rows of the batch. Each becomes a payment.
+        purpose: {$ref: '#/components/schemas/Code', description: 'A code for the purpose of all rows, such as SALA.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
-      examples:
-        - payments:
-            - {from: {type: MSISDN, id: '27710101999'}, to: {type: MSISDN, id: '27713803912'}, amount: '10.50', currency: USD}
     BatchParty:
       type: object
       additionalProperties: false
@@ -702,10 +873,10 @@ components:
       required: [type, id]
       properties:
         type: {$ref: '#/components/schemas/PartyType'}
-        id: {type: string, minLength: 1, maxLength: 128}
+        id: {type: string, minLength: 1, maxLength: 128, description: 'The identifier, such as a phone number or an account number.'}
         institution: {type: string, pattern: '^[!-~]{1,64}$', description: 'A tenant, a rail or a DFSP.'}
-        name: {$ref: '#/components/schemas/Text'}
-        bankCode: {$ref: '#/components/schemas/Code'}
+        name: {$ref: '#/components/schemas/Text', description: The party's name.}
+        bankCode: {$ref: '#/components/schemas/Code', description: 'The payee''s bank on a rail, from the rail''s list of codes.'}
         address: {$ref: '#/components/schemas/Address'}
     BatchPayment:
       type: object
@@ -713,55 +884,60 @@ components:
       description: A transfer or a payout. Its `reference` is unique in the batch, and its `description` has at most 256 bytes.
       required: [from, to, amount, currency]
       properties:
-        from: {$ref: '#/components/schemas/BatchParty'}
-        to: {$ref: '#/components/schemas/BatchParty'}
+        from: {$ref: '#/components/schemas/BatchParty', description: The payer.}
+        to: {$ref: '#/components/schemas/BatchParty', description: The payee.}
         amount: {$ref: '#/components/schemas/Amount'}
         currency: {$ref: '#/components/schemas/Currency'}
-        description: {$ref: '#/components/schemas/Text'}
-        reference: {type: string, pattern: '^[ -~]{1,128}$'}
+        description: {$ref: '#/components/schemas/Text', description: A text for the parties.}
+        reference: {type: string, pattern: '^[ -~]{1,128}$', description: The caller's own reference for the row.}
     Batch:
       type: object
       required: [id, state, counts, totals, createdAt]
       properties:
-        id: {type: string}
+        id: {type: string, description: The hub's id for the batch.}
         state: {$ref: '#/components/schemas/BatchState'}
-        purpose: {type: string}
+        purpose: {type: string, description: The code for the purpose of all rows.}
         metadata: {$ref: '#/components/schemas/Metadata'}
         retryOf: {type: string, description: The batch in which the rows have failed.}
-        counts: {$ref: '#/components/schemas/BatchCounts'}
-        totals: {type: array, items: {$ref: '#/components/schemas/BatchTotal'}}
+        counts: {$ref: '#/components/schemas/BatchCounts', description: 'The number of rows, by outcome.'}
+        totals: {type: array, items: {$ref: '#/components/schemas/BatchTotal'}, description: 'The sums of the rows, for each currency.'}
         duplicateOf: {type: string, description: A recent batch with some of the same payments.}
         warnings: {type: array, items: {type: string}, description: Only in the response that creates the batch.}
-        executeAt: {type: string, format: date-time}
-        createdAt: {type: string, format: date-time}
-    BatchState: {type: string, enum: [SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED]}
+        executeAt: {type: string, format: date-time, description: When a scheduled batch starts.}
+        createdAt: {type: string, format: date-time, description: When the hub accepted the batch.}
+    BatchState:
+      type: string
+      enum: [SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED]
+      description: >-
+        SCHEDULED: it waits for `executeAt`. HELD: it resembles a recent batch, and waits for an operator. IN_PROGRESS: some rows have
+        not ended. COMPLETED: all rows have ended, paid or not. CANCELLED: it was stopped.
     BatchList:
       type: object
       required: [items]
       properties:
-        items: {type: array, items: {$ref: '#/components/schemas/Batch'}}
-        next: {type: string}
+        items: {type: array, items: {$ref: '#/components/schemas/Batch'}, description: 'The batches, with the newest first.'}
+        next: {type: string, description: Pass it as `after` to get the next page. The last page has none.}
     BatchEventData:
       type: object
       description: Read the batch for its state and counts.
       required: [id, createdAt]
       properties:
-        id: {type: string}
-        purpose: {type: string}
+        id: {type: string, description: The id of the batch.}
+        purpose: {type: string, description: The code for the purpose of all rows.}
         metadata: {$ref: '#/components/schemas/Metadata'}
-        retryOf: {type: string}
+        retryOf: {type: string, description: The batch in which the rows have failed.}
         duplicateOf: {type: string, description: Only in `batch.held` and `batch.rejected`.}
-        createdAt: {type: string, format: date-time}
+        createdAt: {type: string, format: date-time, description: When the hub accepted the batch.}
     BatchCounts:
       type: object
       required: [total, committed, aborted, inDoubt, pending, cancelled, skipped]
       properties:
-        total: {type: integer}
-        committed: {type: integer}
-        aborted: {type: integer}
-        inDoubt: {type: integer}
-        pending: {type: integer}
-        cancelled: {type: integer}
+        total: {type: integer, description: All rows.}
+        committed: {type: integer, description: The rows that are paid.}
+        aborted: {type: integer, description: The rows that have failed.}
+        inDoubt: {type: integer, description: The rows whose payments are IN_DOUBT.}
+        pending: {type: integer, description: The rows that wait or are in progress.}
+        cancelled: {type: integer, description: The rows that were cancelled before they started.}
         skipped: {type: integer, description: Duplicates that an approver has left out.}
         returned: {type: integer, description: 'Those of the committed rows that have come back, in whole or part.'}
         refunded: {type: integer, description: 'Those of the committed rows that were refunded, in whole or part.'}
@@ -771,13 +947,14 @@ components:
       type: object
       required: [currency, total, committed, aborted]
       properties:
-        currency: {type: string}
-        total: {type: string}
-        committed: {type: string}
-        aborted: {type: string}
+        currency: {type: string, description: A code of ISO 4217.}
+        total: {type: string, description: 'The sum of all rows, as a decimal number.'}
+        committed: {type: string, description: The sum of the rows that are paid.}
+        aborted: {type: string, description: The sum of the rows that have failed.}
         returned: {type: string, description: The part of committed that has come back.}
         refunded: {type: string, description: The part of committed that was refunded.}
     EventType:
+      description: What has changed. `payment.updated` is a change without a new state, such as a return or a new `nextAction`.
       type: string
       enum: [payment.received, payment.reserved, payment.committed, payment.aborted, payment.in_doubt, payment.updated,
         batch.held, batch.rejected, batch.accepted, batch.completed, batch.cancel_requested]
@@ -785,15 +962,17 @@ components:
       type: object
       required: [id, type, timestamp, data]
       properties:
-        id: {type: string}
+        id: {type: string, description: 'Is the same in each delivery, so a receiver can drop duplicates by it.'}
         type: {$ref: '#/components/schemas/EventType'}
-        timestamp: {type: string, format: date-time}
-        data: {anyOf: [{$ref: '#/components/schemas/Payment'}, {$ref: '#/components/schemas/BatchEventData'}]}
+        timestamp: {type: string, format: date-time, description: When the change happened.}
+        data:
+          anyOf: [{$ref: '#/components/schemas/Payment'}, {$ref: '#/components/schemas/BatchEventData'}]
+          description: The whole payment after the change, or the batch.
     EventList:
       type: object
       required: [items, next, hasMore]
       properties:
-        items: {type: array, items: {$ref: '#/components/schemas/Event'}}
+        items: {type: array, items: {$ref: '#/components/schemas/Event'}, description: 'The events, with the oldest first.'}
         next: {type: string, description: Always present. Store it together with the effects of the items.}
         hasMore: {type: boolean, description: 'If true, continue at once, even after an empty page.'}
     WebhookRequest:
@@ -801,7 +980,11 @@ components:
       additionalProperties: false
       required: [url]
       properties:
-        url: {type: string, pattern: '^https?://[!#-;=?-~]+$', maxLength: 512}
+        url:
+          type: string
+          pattern: '^https?://[!#-;=?-~]+$'
+          maxLength: 512
+          description: Where events are posted. It needs `https` and a public address, except in `payhub dev` or with `callbacks.private`.
         types:
           type: array
           description: The default is all events of payments.
@@ -818,39 +1001,45 @@ components:
       type: object
       required: [id, url]
       properties:
-        id: {type: string}
-        url: {type: string}
-        types: {type: array, items: {$ref: '#/components/schemas/EventType'}}
+        id: {type: string, description: The hub's id for the webhook.}
+        url: {type: string, description: Where events are posted.}
+        types:
+          type: array
+          items: {$ref: '#/components/schemas/EventType'}
+          description: The events that it gets. Without this field, it gets all events of payments.
         owner: {type: string, description: The key whose accounts limit the webhook.}
-        stopOnGone: {type: boolean}
+        stopOnGone: {type: boolean, description: A response with the status 410 disables the webhook.}
         disabled: {type: boolean, description: An operator or a 410 has ended its deliveries for good.}
-        secret: {type: string}
+        secret: {type: string, description: The key of the signatures. Only the responses to a creation and a rotation have it.}
         problem: {type: string, description: Why the node that responds sends nothing to this webhook.}
     WebhookList:
       type: object
       required: [items]
       properties:
-        items: {type: array, items: {$ref: '#/components/schemas/Webhook'}}
-    DeliveryState: {type: string, enum: [pending, succeeded, failed]}
+        items: {type: array, items: {$ref: '#/components/schemas/Webhook'}, description: The webhooks.}
+    DeliveryState:
+      type: string
+      enum: [pending, succeeded, failed]
+      description: '`pending`: it will be tried. `succeeded`: the receiver responded with 2xx. `failed`: the hub has stopped trying.'
     Delivery:
       type: object
       required: [id, event, state, attempts]
       properties:
-        id: {type: string, description: That of the event.}
-        event: {$ref: '#/components/schemas/Event'}
+        id: {type: string, description: The id of the event.}
+        event: {$ref: '#/components/schemas/Event', description: The body that is posted.}
         state: {$ref: '#/components/schemas/DeliveryState'}
         attempts: {type: array, description: The last ten., items: {$ref: '#/components/schemas/DeliveryAttempt'}}
-        nextAttemptAt: {type: string, format: date-time}
+        nextAttemptAt: {type: string, format: date-time, description: When a pending delivery is tried next.}
     DeliveryAttempt:
       type: object
       required: [at]
       properties:
-        at: {type: string, format: date-time}
+        at: {type: string, format: date-time, description: When the request was sent.}
         status: {type: integer, description: The receiver's HTTP status.}
-        error: {type: string}
+        error: {type: string, description: Why the attempt has failed.}
     DeliveryList:
       type: object
       required: [items]
       properties:
-        items: {type: array, items: {$ref: '#/components/schemas/Delivery'}}
-        next: {type: string}
+        items: {type: array, items: {$ref: '#/components/schemas/Delivery'}, description: 'The deliveries, with the newest event first.'}
+        next: {type: string, description: Pass it as `after` to get the next page. The last page has none.}
