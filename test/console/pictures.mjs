@@ -92,7 +92,7 @@ if (all) {
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],
     workers: ['/workers', 'payhub.payment.deliver'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
     returned: [`/payments/${bounced}`, 'RT26001'], suspense: ['/suspense', 'Baraka'],
-    places: ['/places', 'greenbank/simrail'], docs: ['/../docs', '/channel/transfer', { height: 900 }],
+    places: ['/places', 'greenbank/simrail'], docs: ['/../docs', 'Test numbers', { height: 900 }],
   };
   for (const [name, [path, text, how]] of Object.entries(pages)) {
     if (!name.match(only)) continue;

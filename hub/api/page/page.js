@@ -1,5 +1,5 @@
-const files = { v1: '/v1/openapi.json', operations: '/api/v1/openapi.json', payments: '/openapi.json' };
-const shown = Object.keys(files).find(name => new URLSearchParams(location.search).has(name)) ?? 'payments';
+const files = { v1: '/v1/openapi.json', operations: '/api/v1/openapi.json', channel: '/openapi.json' };
+const shown = Object.keys(files).find(name => new URLSearchParams(location.search).has(name)) ?? 'v1';
 document.getElementById(shown).setAttribute('aria-current', 'page');
 
 SwaggerUIBundle({
