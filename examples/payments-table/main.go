@@ -87,9 +87,11 @@ func (t table) print(w io.Writer) error {
 	return err
 }
 
-// follow reads the topic from its start and calls changed after each fetch, until the context ends.
-func follow(ctx context.Context, brokers []string, topic string, changed func(table) error) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.ConsumeTopics(topic))
+// follow reads the topic from its start and calls changed after each fetch, until the context ends. The client retries an
+// unreachable broker for ever and returns no error for it, so its warnings are the only sign that the table is stale.
+func follow(ctx context.Context, brokers []string, topic string, warnings io.Writer, changed func(table) error) error {
+	logger := kgo.BasicLogger(warnings, kgo.LogLevelWarn, nil)
+	client, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.ConsumeTopics(topic), kgo.WithLogger(logger))
 	if err != nil {
 		return err
 	}
@@ -119,7 +121,7 @@ func main() {
 	topic := flag.String("topic", "payhub-events", "the exporter's eventsTopic")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := follow(ctx, strings.Split(*brokers, ","), *topic, func(t table) error { return t.print(os.Stdout) })
+	err := follow(ctx, strings.Split(*brokers, ","), *topic, os.Stderr, func(t table) error { return t.print(os.Stdout) })
 	stop()
 	if err != nil {
 		log.Fatal(err)

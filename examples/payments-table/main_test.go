@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"strings"
 	"testing"
@@ -44,7 +46,7 @@ func TestTheTableHasTheNewestVersionOfEachPayment(t *testing.T) {
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	var printed strings.Builder
-	err = follow(ctx, cluster.ListenAddrs(), "payhub-events", func(payments table) error {
+	err = follow(ctx, cluster.ListenAddrs(), "payhub-events", io.Discard, func(payments table) error {
 		if _, hasLast := payments["green/c"]; !hasLast {
 			return nil
 		}
@@ -58,5 +60,32 @@ green c payout 3.00 USD COMMITTED returned 3.00
 `
 	if err != nil || printed.String() != want {
 		t.Errorf("the table is %q, %v", printed.String(), err)
+	}
+}
+
+// stopper ends a context with the first warning as its cause.
+type stopper context.CancelCauseFunc
+
+func (stop stopper) Write(warning []byte) (int, error) {
+	stop(errors.New(string(warning)))
+	return len(warning), nil
+}
+
+func TestABrokerThatIsDownIsReported(t *testing.T) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	brokers := cluster.ListenAddrs()
+	cluster.Close()
+	limited, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	ctx, stop := context.WithCancelCause(limited)
+	defer stop(nil)
+	if err := follow(ctx, brokers, "payhub-events", stopper(stop), func(table) error { return nil }); err != nil {
+		t.Fatal(err)
+	}
+	if warning := context.Cause(ctx).Error(); !strings.Contains(warning, brokers[0]) {
+		t.Errorf("no warning names the broker: %s", warning)
 	}
 }
