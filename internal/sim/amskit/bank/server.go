@@ -31,7 +31,7 @@ func Handler(core *Core, sandbox bool) http.Handler {
 			respond(w, r, body, err)
 		})
 	}
-	handle("GET /health", func(*http.Request) (any, error) { return struct{}{}, nil })
+	handle("GET /health", func(*http.Request) (any, error) { return struct{}{}, health(core) })
 	handle("GET /parties", func(r *http.Request) (any, error) { return core.Party(r.FormValue("type"), r.FormValue("id")) })
 	handle("GET /accounts/{account}", func(r *http.Request) (any, error) { return core.Account(r.PathValue("account")) })
 	handle("GET /accounts/{account}/statement", func(r *http.Request) (any, error) {
@@ -51,6 +51,16 @@ func Handler(core *Core, sandbox bool) http.Handler {
 		handle("PUT /sandbox/accounts/{account}/status", withBody(func(id string, a Account) (Account, error) { return core.SetStatus(id, a.Status) }))
 	}
 	return mux
+}
+
+// health reads from the core, because after an outage payhub may risk a credit once it passes. A rejection proves that the core works too.
+func health(core *Core) error {
+	_, err := core.Account("health")
+	var rejection *Rejection
+	if errors.As(err, &rejection) {
+		return nil
+	}
+	return err
 }
 
 // withBody decodes the JSON body, and passes it on with the account in the path.
