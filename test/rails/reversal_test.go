@@ -37,7 +37,7 @@ func TestAReversedBookingOfASignedDayIsInOneJournal(t *testing.T) {
 		o.approveAction(second, "FAILED")
 		o.rebuildStore()
 		credit := o.book("Lost paybill", "credit --account green-shop")
-		o.expectRefusal("payhub transfer refund "+o.find("LOST0001"), "break", "reverse", credit)
+		o.expectRefusal("payhub payment refund "+o.find("LOST0001"), "break", "reverse", credit)
 		o.Reconcile("greenbank", o.till.statement(), "--rail", "till")
 		o.bookAndSign()
 

@@ -32,7 +32,7 @@ func PlanReversal(ctx context.Context, s *Service, tenant, breakID string) (reve
 			"make a new payment between that account and the right one", nil
 	case b.Kind == contract.BookCredit:
 		id, err := creditedPayment(ctx, s, tenant, b.Reference)
-		return reversal, "its credit has moved a customer's money: give that back to the payer with payhub transfer refund " + id +
+		return reversal, "its credit has moved a customer's money: give that back to the payer with payhub payment refund " + id +
 			", or make a new payment from that account to the right one", err
 	}
 	for _, later := range all[i+1:] {

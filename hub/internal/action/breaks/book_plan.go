@@ -207,7 +207,7 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 	}
 	t, err := payments.Find(ops.WithTenants(ctx, []string{c.Tenant}), k.Store, id)
 	if errors.Is(err, ops.ErrNotFound) {
-		return t, action.NotFound("see payhub transfer list", "%s has no payment %q", c.Tenant, action.Short(id))
+		return t, action.NotFound("see payhub payment list", "%s has no payment %q", c.Tenant, action.Short(id))
 	}
 	if err != nil {
 		return t, err

@@ -96,7 +96,7 @@ func (k *Kinds) toAssign(ctx context.Context, r Assignment) (t ops.Transfer, amo
 	}
 	held := suspenseLeg(t)
 	if held == nil {
-		return t, amount, action.Conflict("see payhub transfer suspense", "the payment's money is not in a suspense account")
+		return t, amount, action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account")
 	}
 	if r.Amount == "" {
 		amount, err = k.leftInSuspense(ctx, t, held)

@@ -33,7 +33,7 @@ func (k *Kinds) checkDraw(ctx context.Context, t ops.Transfer, amount money.Amou
 	if err != nil || rejection == nil {
 		return err
 	}
-	return action.Conflict("see what has followed from the payment with payhub transfer show", "%s", rejection.Reason)
+	return action.Conflict("see what has followed from the payment with payhub payment show", "%s", rejection.Reason)
 }
 
 // checkWaiver checks that a refund is one which an approver can set aside.

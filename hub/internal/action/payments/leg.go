@@ -29,7 +29,7 @@ type LegOrder struct {
 	ByHand bool `json:"byHand"`
 }
 
-const hintWhereabouts = "see where the payment's money is with payhub transfer money"
+const hintWhereabouts = "see where the payment's money is with payhub payment money"
 
 // drawn is a leg with the amount that an action takes from it.
 type drawn struct {

@@ -98,7 +98,7 @@ func (k *Kinds) findSuspended(ctx context.Context, id string, owed *payment.Leg)
 	}
 	held := suspenseLeg(t)
 	if held == nil || held.Tenant != owed.Tenant || held.Amount.Currency != owed.Amount.Currency {
-		return nil, action.Conflict("see payhub transfer suspense", "the payment %s has no %s in the tenant's suspense account",
+		return nil, action.Conflict("see payhub payment suspense", "the payment %s has no %s in the tenant's suspense account",
 			t.TransactionID, owed.Amount.Currency)
 	}
 	return k.Intake.Refunds().OfRecorded(ctx, t.Payment)

@@ -37,7 +37,7 @@ func makeClaim(ctx context.Context, d *delivery) error {
 	}
 	if result.State != payment.ClaimWon && d.payment.CreditBegun() {
 		reason := "the money was credited before its receipt was known, and " + result.Reason +
-			". If it is the same money, take one credit back with payhub transfer correct --to position. A refund would pay the payer"
+			". If it is the same money, take one credit back with payhub payment correct --to position. A refund would pay the payer"
 		if err := d.safeguards.OpenException(ctx, d.payment, messageCreditedTwice, reason); err != nil {
 			return err
 		}
