@@ -43,7 +43,7 @@ type Booking struct {
 	TransactionID string `json:"transactionId,omitempty"`
 	// Problem is why the return is open.
 	Problem string `json:"problem,omitempty"`
-	// MovedTo is the payment that has the return, if it was booked here by mistake.
+	// MovedTo is set if the return was booked here by mistake. It is the right payment, or the correction that has taken the credit back.
 	MovedTo string `json:"movedTo,omitempty"`
 }
 

@@ -31,6 +31,18 @@ func (h *hub) relink(id, returnID, amount string) {
 	time.Sleep(10 * time.Second)
 }
 
+// firstReturn returns the payment that has booked the first return of another one.
+func (h *hub) firstReturn(id string) string {
+	h.t.Helper()
+	var shown struct {
+		Details struct {
+			Returns []struct{ TransactionID string }
+		}
+	}
+	h.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").JSON(h.t, &shown)
+	return shown.Details.Returns[0].TransactionID
+}
+
 func (h *hub) expectReturned(id string, want bool) {
 	h.t.Helper()
 	got := h.Ask(http.MethodGet, "/api/v1/transfers/"+id, "")
@@ -72,6 +84,19 @@ func TestAReturnMovesFromTheWrongPayoutToTheRightOne(t *testing.T) {
 		h.expectBooks("green-1 1000.00")
 		h.expectAt("/api/v1/receivables", `"owed":{"amount":"4.00"`)
 		h.expectJournal(map[string]int{"rail:acme": -4, "receivables": 4, "customers": 0})
+	})
+	withHub(t, "the right payout has it under another id", setup{}, func(h *hub) {
+		h.deposit("green-shop", "50")
+		wrong, right := h.paidOut("green-1", "10"), h.paidOut("green-shop", "10")
+		h.reverseDeposit(wrong, "X", "10")
+		h.reverseDeposit(right, "Y", "10")
+		h.expectRejected(right, "return", `,"returnId":"X","relink":true`, "--to position")
+		h.approved(h.firstReturn(right), "correct", `,"to":"position"`)
+		h.relink(right, "X", "10")
+		h.expectBooks("green-1 990.00, green-shop 50.00")
+		h.expectReturned(wrong, false)
+		h.expectReturned(right, true)
+		h.expectJournal(map[string]int{"rail:acme": 40, "customers": -40})
 	})
 	withHub(t, "both have left the engine", setup{args: []string{"--engine.idempotency.retention", "1m"}}, func(h *hub) {
 		h.deposit("green-shop", "50")
@@ -115,13 +140,7 @@ func TestAReturnedRefundIsRepeatedFromItsReturn(t *testing.T) {
 		h.expectBooks("green-1 1000.00, green-shop 130.00")
 		h.expectRejected(deposit, "refund", "", "already has a refund")
 
-		var shown struct {
-			Details struct {
-				Returns []struct{ TransactionID string }
-			}
-		}
-		h.Ask(http.MethodGet, "/api/v1/transfers/"+refund, "").JSON(h.t, &shown)
-		back := shown.Details.Returns[0].TransactionID
+		back := h.firstReturn(refund)
 		h.onPayment(back, "refund", "")
 		h.expectBooks("green-1 1000.00, green-shop 100.00")
 		h.expectSends(2)

@@ -39,6 +39,9 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	if problem != "" {
 		return action.Effect{}, action.Conflict(hintWhereabouts, "the return cannot be moved, because %s", problem)
 	}
+	if err := k.checkRoom(ctx, p, r); err != nil {
+		return action.Effect{}, err
+	}
 	other := wrong.Returned.Terms.TransactionID
 	e := action.Describe("the return of %s moves here from the payment %s, whose booking is undone. "+
 		"What an account cannot pay becomes a receivable", r.Amount, other)
@@ -52,6 +55,20 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 			"; the batch %s has paid that payment again, so its payee has got the money twice", retry)
 	}
 	return e, err
+}
+
+// checkRoom rejects a relink that the payment's own returns would leave open.
+func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Return) error {
+	takenBack, err := k.Intake.Refunds().TakenBack(ctx, p)
+	if err != nil {
+		return err
+	}
+	r.Confirmed = true
+	if booking := payment.JudgeReturn(payment.WithReturns(p, takenBack), r); booking.State == payment.ReturnOpen {
+		const hint = "if this payment has the same return under another id, first correct that return's payment with --to position"
+		return action.Conflict(hint, "the return cannot be moved here: %s", booking.Problem)
+	}
+	return nil
 }
 
 // checkNotElsewhere rejects the confirmation of an open return whose id is booked on another payment. It would only be open again.

@@ -148,6 +148,7 @@ func (k *Kinds) ReportReturn(
 		ID: a.Reference, Operation: contract.Key(t.TransactionID, a.Operation), Amount: amount,
 		By: auth.Origin(auth.WithOperator(ctx, a.By)), Relinks: a.Decision == decideRelink && a.Approval,
 	}
+	report.Confirmed = report.Relinks // Its approver has seen both payments.
 	_, _, err = k.Extensions.AppendJournal(ctx, sdk.Append{
 		Instance: t.Instance, Name: payment.SignalReturn + a.ID, Unique: true, Signal: true,
 		Variables: payment.Signal{Returns: []payment.Return{report}},

@@ -112,3 +112,47 @@ func (w WrongBooking) Reserve(ctx context.Context, p *payment.Payment, r payment
 	})
 	return draw, problem, err
 }
+
+// TakenBack returns the entries that end those returns of a payout whose credit corrections have given back to the rail's position. A
+// return that was also booked on a wrong payment was credited twice, and can move here once its own credit is taken back.
+func (s *Service) TakenBack(ctx context.Context, p *payment.Payment) (entries []payment.Return, err error) {
+	for _, r := range p.Returns {
+		if r.State != payment.ReturnBooked {
+			continue
+		}
+		booking, err := s.FindReceived(ctx, p.Terms.Owner(), r.TransactionID)
+		if errors.Is(err, ErrNoLegs) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		correction, err := booking.correctionToPosition(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if correction != "" {
+			r.State, r.MovedTo = payment.ReturnMatched, correction
+			entries = append(entries, r)
+		}
+	}
+	return entries, nil
+}
+
+// correctionToPosition returns the id of the correction that has taken all of the payee's credit to a rail's position, or "".
+func (b *Book) correctionToPosition(ctx context.Context) (string, error) {
+	draws, err := b.DrawsOnLeg(ctx, payment.PayeeLeg)
+	if err != nil {
+		return "", err
+	}
+	for _, draw := range draws {
+		if draw.Status.State != contract.Committed || draw.Amount != b.Original.Leg(payment.PayeeLeg).Amount {
+			continue
+		}
+		isUndone := len(draw.transfer.Remainder.Draws) > 0
+		if draw.transfer.Leg(payment.PayeeLeg).Role == payment.RolePosition && !isUndone {
+			return draw.TransferID, nil
+		}
+	}
+	return "", nil
+}

@@ -45,6 +45,20 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 	return payment.Booking{State: payment.ReturnBooked, TransactionID: key.Key}, s.unbook(ctx, wrong, draw, r.By)
 }
 
+// endTakenBack makes room for a return that moves here, and returns the payment as it is then.
+func (s Service) endTakenBack(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
+	entries, err := s.Refunds.TakenBack(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	for _, entry := range entries {
+		if err := s.note(ctx, p, entry); err != nil {
+			return nil, err
+		}
+	}
+	return payment.WithReturns(p, entries), nil
+}
+
 // unbook undoes a wrong booking, and takes the return from the payment that it was booked on.
 func (s Service) unbook(ctx context.Context, wrong refund.WrongBooking, draw payment.Refund, operator string) error {
 	terms := payment.UnbookingTerms(wrong.Original, draw, wrong.Relink)

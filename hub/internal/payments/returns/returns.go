@@ -46,6 +46,11 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 	if err := restored.Check(ctx, s.Engine, time.UnixMilli(p.History.AcceptedAt)); err != nil {
 		return booking, err
 	}
+	if r.Relinks {
+		if p, err = s.endTakenBack(ctx, p); err != nil {
+			return booking, err
+		}
+	}
 	booking = payment.JudgeReturn(p, r)
 	if booking.State == payment.ReturnOpen {
 		booking, err = s.passToHolder(ctx, p, r, booking)
