@@ -25,7 +25,10 @@ func newGate(h *Host, at payment.Place) *gate.Gate {
 
 // openPlaces lists the account systems and the rails of all tenants.
 func openPlaces(h *Host) (*places.Directory, error) {
-	directory := &places.Directory{Engine: h.Client, Now: time.Now, Stop: restored.NewBarrier(h.Client)}
+	directory := &places.Directory{Engine: h.Client, Now: time.Now}
+	if mayHaveWitness(h.node) {
+		directory.Stop = restored.NewBarrier(h.Client)
+	}
 	for _, t := range h.Hub.Tenants {
 		directory.All = append(directory.All, systemPlace(h, t))
 		for _, s := range t.AccountSystems {

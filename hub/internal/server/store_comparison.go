@@ -30,10 +30,14 @@ func newStoreComparison(p process) *storeComparison {
 	return &storeComparison{process: p, recorded: map[restored.Finding]bool{}, compared: compared, release: release}
 }
 
+// mayHaveWitness reports whether a store can show that the engine went back. Only a node with the engine knows that none can.
+func mayHaveWitness(n *node) bool {
+	return n.Backup.ArchivesLog() || expectsRecovery(n.Operations) || !n.HasRole("engine")
+}
+
 func (c *storeComparison) start(client *sdk.Client) {
 	c.client = client
-	mayHaveWitness := c.Backup.ArchivesLog() || expectsRecovery(c.Operations) || !c.HasRole("engine")
-	if !mayHaveWitness {
+	if !mayHaveWitness(c.node) {
 		c.release()
 		return
 	}

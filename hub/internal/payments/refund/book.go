@@ -224,7 +224,7 @@ func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 // Reserve reserves a refund, and returns it with its parts. Reserving the same refund again returns the first reservation. A refund
 // may change its reservation until its transfer starts.
 func (b *Book) Reserve(ctx context.Context, wanted payment.Refund) (r payment.Refund, rejection *payment.Rejection, err error) {
-	if err := restored.Check(ctx, b.service.engine, b.madeAt); err != nil { // a backup lacks the refunds that came after it
+	if err := restored.CheckReservation(ctx, b.service.engine, b.madeAt); err != nil { // A backup lacks the later refunds.
 		return wanted, nil, err
 	}
 	if rejection := payment.Refundable(b.Original); rejection != nil {

@@ -13,7 +13,7 @@ import (
 // ReserveLeg reserves a correction or a recovery from the leg wanted.Leg. Reserving the same id again returns the first reservation,
 // whatever it asks for, so that the reservation and the payment never have different amounts.
 func (b *Book) ReserveLeg(ctx context.Context, wanted payment.Refund) (r payment.Refund, rejection *payment.Rejection, err error) {
-	if err := restored.Check(ctx, b.service.engine, b.madeAt); err != nil { // A backup lacks the draws that came after it.
+	if err := restored.CheckReservation(ctx, b.service.engine, b.madeAt); err != nil { // A backup lacks the later draws.
 		return wanted, nil, err
 	}
 	err = b.update(ctx, func() error {

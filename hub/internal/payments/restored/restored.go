@@ -135,6 +135,14 @@ func Check(ctx context.Context, engine Engine, accepted time.Time) error {
 	return NewBarrier(engine).Check(ctx, accepted)
 }
 
+// CheckReservation is [Check] for a reservation. That moves no money, so a hub that was never restored need not look for a [Stop].
+func CheckReservation(ctx context.Context, engine Engine, accepted time.Time) error {
+	if _, err := engine.Lookup(ctx, restoreKey); errors.Is(err, sdk.ErrNotFound) {
+		return nil
+	}
+	return Check(ctx, engine, accepted)
+}
+
 // Barrier is [Check] for the path of every payment. Once no recovery is awaited, one caller in each [StopDelay] reads again.
 type Barrier struct {
 	engine Engine
