@@ -3,6 +3,7 @@ package breaks
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,7 +40,7 @@ func (k *Kinds) addCredit(ctx context.Context, e *action.Effect, credit contract
 	payout, err := k.likePayout(ctx, credit, amount)
 	if payout != "" { // It is only a warning, because a customer may deposit just what it has withdrawn.
 		e.Warn(contract.EffectWarning{Code: "may-be-return", TransactionID: payout},
-			"; the row may be the return of this account's payout %s, which a credit leaves as paid", payout)
+			"; the row may be the return of this account's payout %s, which a credit does not change", payout)
 	}
 	if on == nil || !on.HoldReportsLikeRows {
 		e.Warn(contract.EffectWarning{Code: "late-report"},
@@ -64,8 +65,8 @@ func (k *Kinds) rejectionOfAccount(ctx context.Context, on *places.Configured, c
 
 // likePayout returns the id of a payout of the account whose return a row may be, or "".
 func (k *Kinds) likePayout(ctx context.Context, credit contract.ActionTarget, amount money.Amount) (string, error) {
-	// A payout can be paid while its payer's debit is still open.
-	mayBePaid := []string{string(contract.Committed), string(contract.Reserved), string(contract.InDoubt)}
+	// A payout can be paid while its payer's debit is still open, and after its rail has rejected it.
+	mayBePaid := []string{string(contract.Committed), string(contract.Reserved), string(contract.InDoubt), string(contract.Aborted)}
 	ofAmount := ops.TransferFilter{
 		Tenant: credit.Tenant, States: mayBePaid, Currency: string(amount.Currency),
 		Started: ops.Period{From: k.Now().Add(-returnWindow).UnixMilli()},
@@ -87,11 +88,11 @@ func (k *Kinds) likePayout(ctx context.Context, credit contract.ActionTarget, am
 }
 
 func mayReturn(credit contract.ActionTarget, amount money.Amount, p *payment.Payment) bool {
-	o := payment.Returnable(p)
-	if o == nil || o.Kind != payment.Payout {
+	i := slices.IndexFunc(p.Operations, func(o *payment.Operation) bool { return o.Kind == payment.Payout && o.State != payment.Void })
+	if i < 0 || p.Terms.ReturnOf != "" || p.Inferred != nil {
 		return false
 	}
-	if left := p.Leg(o.Leg).Amount.Minor - payment.Returned(p).Minor; amount.Minor > left { // A rail may return a part.
+	if left := p.Leg(p.Operations[i].Leg).Amount.Minor - payment.Returned(p).Minor; amount.Minor > left { // A rail may return a part.
 		return false
 	}
 	payer := p.Leg(payment.PayerLeg)
