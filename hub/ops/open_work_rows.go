@@ -62,10 +62,12 @@ func (o OpenWork) ApprovalRows(ctx context.Context, p WorkPage) ([]WorkRow[Actio
 	return oldest(ctx, o.store, actionList, "started_at", p, "state = 'WAITING'")
 }
 
-// HeldStatements returns the runs whose statement needs an approval, and has been neither accepted nor refused.
+// HeldStatements returns the runs whose statement needs an approval, and has been neither accepted nor refused. A rebuilt store
+// lacks the uploaded files, and nothing can accept those.
 func (o OpenWork) HeldStatements(ctx context.Context) (held []Reconciliation, err error) {
 	var c condition
 	c.where(`state = 'FAILED' AND report LIKE '%"held":%' AND report NOT LIKE '%"acceptedAs":%'`)
+	c.where(`(report LIKE '%"fromRail":true%' OR id IN (SELECT run FROM reconciliation_files))`)
 	everyTenant := context.WithValue(ctx, tenantsKey{}, nil) // An action names its tenant only on a hub with authentication.
 	err = eachPage(ctx, o.store, reconciliationList, c, "", func(run *Reconciliation) error {
 		if run.Held == nil || run.Held.Statement == nil {
