@@ -72,6 +72,23 @@ func (p *provider) copiesOf(submission string) []*bankRow {
 	return filter(p.bank.rows, func(r *bankRow) bool { return r.isCopy && r.amount < 0 && r.submissionID() == submission })
 }
 
+// isAboutCopy reports whether an item is the break of a second debit, or of its recall.
+func (w *world) isAboutCopy(it *workItem) bool {
+	return it.difference != nil && slices.ContainsFunc(w.rail.bank.rows, func(r *bankRow) bool {
+		return r.isCopy && r.reference == it.difference.Break.Item.Reference
+	})
+}
+
+// keptCopies is what the bank has debited a second time, and has not recalled.
+func (p *provider) keptCopies() (sum cents) {
+	for _, r := range p.bank.rows {
+		if r.isCopy {
+			sum -= r.amount
+		}
+	}
+	return sum
+}
+
 func (r *bankRow) submissionID() string {
 	if r.operation != nil {
 		return r.operation.submission

@@ -104,6 +104,9 @@ func (w *world) isCreditedByAnother(p *payment) bool {
 func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	p, row := w.paymentNamed(it.About.TransactionID), w.rowAt(it)
 	all = append(all, choice{offer: "reverse-booking"})
+	if w.isAboutCopy(it) { // It is the bank's fault, and no customer's money. A recall is a gain that offsets the loss.
+		return append(all, choice{offer: "book:write-off"})
+	}
 	switch {
 	case m == nil:
 	case row != nil:

@@ -31,13 +31,17 @@ type suspenseItem struct {
 	}
 }
 
-func (w *world) judgeSuspense() {
-	var balance, listed cents
+func (w *world) inSuspense() (balance cents) {
 	for _, e := range w.entries() {
 		if e.Account == suspense {
 			balance += e.change()
 		}
 	}
+	return balance
+}
+
+func (w *world) judgeSuspense() {
+	balance, listed := w.inSuspense(), cents(0)
 	for _, s := range list[suspenseItem](w.hub, operator, "/api/v1/suspense?") {
 		for _, part := range s.Details.Suspense {
 			listed += part.Remaining.Amount
@@ -100,6 +104,8 @@ func (w *world) judgePositions(journal, ledger map[string]cents) {
 	for _, moved := range w.allMovements() {
 		ledger["rail"] -= moved.amount
 	}
+	ledger["rail"] += w.rail.keptCopies()
+	ledger["write-offs"] -= w.rail.keptCopies()
 	for _, m := range w.monies {
 		ledger["write-offs"] -= m.loss()
 	}

@@ -67,7 +67,7 @@ type provider struct {
 	id string
 	// submits is true if it takes payouts in submissions.
 	submits bool
-	bank bank
+	bank    bank
 	// paused is true while an operator has paused it at the hub.
 	paused bool
 	// next has the state that a new operation gets, by wallet. The default is done.

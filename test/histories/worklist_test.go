@@ -155,8 +155,11 @@ func (w *world) emptyList() {
 			waited = 0
 		case time.Since(w.unmatchedAt) < unmatchedTime:
 			time.Sleep(time.Until(w.unmatchedAt.Add(unmatchedTime)))
-		case len(items) == 0 && w.isReconciled:
+		case len(items) == 0 && w.isReconciled && (waited > 0 || w.inSuspense() == 0):
 			return
+		case len(items) == 0 && w.isReconciled:
+			time.Sleep(time.Minute) // Money that comes back to an old suspense item takes that long to be listed.
+			waited++
 		case len(items) == 0:
 			waited = 0
 			continue
