@@ -105,6 +105,14 @@ func (g gated) enter(ctx context.Context, call gate.Call) (slot *gate.Slot, wait
 	return slot, nil
 }
 
+// enterToSend is [gated.enter] for an operation. One in the day's journal calls no place, so its slot is nil.
+func (g gated) enterToSend(ctx context.Context, o *payment.Operation) (*gate.Slot, *gate.Wait) {
+	if g.at.InJournal() {
+		return nil, nil
+	}
+	return g.enter(ctx, g.sending(o))
+}
+
 func (g gated) missing() string {
 	if g.at.OnRail() {
 		return fmt.Sprintf("tenant %s has no rail %q", g.at.Tenant, g.at.Rail)

@@ -53,7 +53,7 @@ func (u unsent) customerLegs() (legs []payment.Leg) {
 		switch {
 		case l.OnRail() && u.o.Kind == payment.Payout:
 			l.Rail = u.o.Rail
-		case l.OnRail(), l.Role == payment.RoleFee, l.Role == payment.RoleExchange:
+		case l.OnRail(), l.InJournal(), l.Role == payment.RoleFee, l.Role == payment.RoleExchange:
 			continue
 		}
 		legs = append(legs, l)

@@ -126,7 +126,7 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	if submits {
 		return u.gather(ctx)
 	}
-	slot, wait := u.at.enter(ctx, u.at.sending(o))
+	slot, wait := u.at.enterToSend(ctx, o)
 	if wait != nil {
 		return u.waitForPlace(ctx, *wait)
 	}
