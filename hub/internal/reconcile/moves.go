@@ -35,7 +35,8 @@ type transit struct {
 	// Payee is the account that a payout was sent to.
 	Payee string `json:",omitempty"`
 	// Void is true for a payment that its rail has rejected after it was booked, and for the return that books this. Together they have
-	// moved nothing there. Undoes is the key of that payment, and is set for the return.
+	// moved nothing there. Undoes is the key of that payment, and is set for the return. The two payments that move a return
+	// cancel each other too, under the key of its wrong booking.
 	Void   bool   `json:",omitempty"`
 	Undoes string `json:",omitempty"`
 	// Returns is the key of the original of any return.

@@ -57,6 +57,9 @@ func (t *transit) addPayout(source *model.Payment) {
 		t.Void = true
 		t.Undoes, _ = splitReference(payout)
 	}
+	if source.Terms.IsRelink() {
+		t.Undoes = source.Terms.Relink.Booking
+	}
 	for _, r := range source.Returns {
 		_, isRejection := submission.RejectedPayout(r.ID)
 		t.Void = t.Void || isRejection && r.State == model.ReturnBooked
