@@ -34,6 +34,7 @@ var actions = slices.Concat(
 	schemeActions,
 	startActions,
 	lenderActions,
+	relinkActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.

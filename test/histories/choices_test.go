@@ -200,6 +200,9 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if p := w.paymentNamed(it.About.TransactionID); p != nil && m != nil {
 		all = w.takeBackChoices(p, m)
 	}
+	if o := it.offer(relink); o != nil && w.isReturnOf(o.Body["returnId"].(string), m) {
+		all = append(all, choice{offer: relink})
+	}
 	if o := it.offer("return"); o != nil && m != nil && w.lacksReturn(o.Body["returnId"].(string), m) {
 		all = slices.Concat(all, w.undoChoices(it, m), []choice{{offer: "return", when: afterRows}})
 	}
@@ -216,7 +219,7 @@ func (w *world) lacksReturn(id string, m *money) bool {
 		return !w.isTrue(m)
 	}
 	booked := w.bookingOf(row)
-	return booked == nil || booked.Kind == "incoming"
+	return w.isReturnOf(id, m) && (booked == nil || booked.Kind == "incoming")
 }
 
 // receivableChoices recover a receivable from the accounts that have its money and can pay, and write the rest off.

@@ -129,6 +129,10 @@ func (w *world) judgeSequels(p *payment) {
 		if later.Kind != "return" {
 			continue
 		}
+		if p.Kind == "return" {
+			w.judgeUnbooked(p)
+			continue
+		}
 		if !slices.ContainsFunc(p.Returns, func(r paymentReturn) bool { return r.Payment == later.ID }) {
 			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
 		}

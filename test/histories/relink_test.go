@@ -1,0 +1,91 @@
+package histories
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+const relink = "return:relink"
+
+var relinkActions = []action{{
+	verb: "misbook-return", weight: 8, options: "amount=||half", onItem: (*world).misbookReturn,
+	fitsItem: func(w *world, it *item) bool { return w.mistakenFor(it) != nil },
+}}
+
+// intactMovement returns what the rail has moved for an item, if the hub has committed that and nothing of it has gone back.
+func (w *world) intactMovement(it *item) *movement {
+	m, p := w.movementOf(it), w.paymentOf(it)
+	if m == nil || p.State != committed || w.bookingOf(m) != p || !w.isCurrent(m) || w.rail.left(m) != abs(m.amount) {
+		return nil
+	}
+	return m
+}
+
+// mistakenFor returns an item of another money on which the return of an item could be booked, or nil.
+func (w *world) mistakenFor(it *item) *item {
+	own := w.intactMovement(it)
+	return first(w.items, func(other *item) bool {
+		m := w.intactMovement(other)
+		if own == nil || m == nil || other.money == it.money || m.inEuros != own.inEuros {
+			return false
+		}
+		return (m.amount > 0) == (own.amount > 0) && abs(m.amount) >= abs(own.amount)
+	})
+}
+
+// misbookReturn has an operator book a new return on the wrong payment. The rail then reports it for the right one, where the operator
+// moves it if that is offered by then.
+func (w *world) misbookReturn(it *item, s step) {
+	wrong := w.mistakenFor(it)
+	w.giveBack(it, step{options: map[string]string{"amount": s.options["amount"]}})
+	back := last(w.rail.returnsOf(w.movementOf(it)))
+	if back.amount < 0 {
+		wrong.money.reversed = true
+	}
+	for _, l := range w.paymentOf(wrong).Legs { // The move undoes the wrong booking.
+		wrong.money.mayDebit[l.Account] = wrong.money.mayDebit[l.Account] || l.Side == "debit"
+	}
+	w.hub.act("/transfers/"+wrong.id+"/return", back.returnRequest())
+	w.report(back.operation, back.report(), "push")
+	w.observe()
+	for _, open := range w.workItems() {
+		if w.moneyAt(open) == it.money {
+			w.take(open, choice{offer: relink})
+		}
+	}
+}
+
+// isReturnOf reports whether the rail has a return with an id for a money, or has none with that id.
+func (w *world) isReturnOf(id string, m *money) bool {
+	row := w.rail.byReceipt(id)
+	return row == nil || w.moneyOf(row) == m
+}
+
+// judgeUnbooked checks that the wrong payment no longer shows a return whose booking is undone.
+func (w *world) judgeUnbooked(booking *payment) {
+	wrong := w.paymentNamed(booking.Links.Original)
+	if wrong != nil && slices.Contains(wrong.Returns, paymentReturn{State: "booked", Payment: booking.ID}) {
+		w.fail(views, "a payment shows a return that has moved", w.owners[wrong.ID], "%s has %s", wrong.ID, booking.ID)
+	}
+}
+
+func TestAPlantedBugTripsTheCheckOfAMovedReturn(t *testing.T) {
+	h := parse(`
+		hub defaults
+		batch b1 rows=wes:26,zoe:26
+		misbook-return b1.1`)
+	r := replay(t, h, func(w *world) {
+		w.hub.intercept = func(request string) *response {
+			if !strings.HasPrefix(request, "GET /v1/payments?") || strings.HasSuffix(request, "&") {
+				return nil
+			}
+			got := w.hub.get(green, strings.TrimPrefix(request, "GET ")+"&")
+			got.body = strings.ReplaceAll(got.body, `"matched"`, `"booked"`)
+			return &got
+		}
+	})
+	if !r.has(views + ": a payment shows a return that has moved") {
+		t.Errorf("the judge does not find it:\n%s", r)
+	}
+}
