@@ -46,6 +46,8 @@ type Dev struct {
 	SchemeListen string
 	// TemporaryDir is the data folder of --temporary, which a purge empties. It needs Options.Reload.
 	TemporaryDir string
+	// Demo is nil without --demo.
+	Demo Demo
 }
 
 // node is what every part needs.
@@ -125,6 +127,7 @@ func run(ctx context.Context, o Options, start func(context.Context, process) er
 	}
 	watchFile(p)
 	watchAPIKeys(n)
+	serveDemo(p)
 	if err := start(ctx, p); err != nil {
 		if ctx.Err() == nil {
 			return err
@@ -133,6 +136,7 @@ func run(ctx context.Context, o Options, start func(context.Context, process) er
 		return nil
 	}
 	n.phase.Store(nil)
+	runDemo(p)
 	return serve(ctx, n, p.listeners.addresses())
 }
 

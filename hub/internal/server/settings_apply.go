@@ -16,6 +16,9 @@ import (
 
 // Propose implements admin.SettingsService. It calls no address of the document, which has not been approved yet.
 func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Change, error) {
+	if demoOf(f.root.node) != nil {
+		return c, f.reject(errors.New("the demo's tenants are fixed, so that it reaches no real place: use payhub dev without --demo"))
+	}
 	next, _, err := config.ParseDocument("the document", []byte(c.Document))
 	if err != nil {
 		return c, f.reject(err)
