@@ -33,13 +33,16 @@ endif
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=2000 GOMEMLIMIT=1500MiB'
 GATE = SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)' .ci/progress 'make $@' $(GO) run ./test/gate $@
 
-.PHONY: console help run build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench torture setup setup-test clean
+.PHONY: console help run demo build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
 run: build ## build, start payhub dev, make one payment, stay up (STAY=0: end after it)
 	@PAYHUB=$(BIN) STAY=$(STAY) .ci/first-payment
+
+demo: build ## build, and start a hub with payments and work to try in the console
+	@$(BIN) dev --demo --temporary
 
 build: setup ## build bin/payhub
 	@mkdir -p bin

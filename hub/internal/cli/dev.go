@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 
+	"github.com/payhub/payhub/hub/internal/demo"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/spf13/cobra"
@@ -10,7 +11,7 @@ import (
 
 func devCommand(a *app) *cobra.Command {
 	var file, data, flowsDir, addressesFile string
-	var temporary bool
+	var temporary, asDemo bool
 	scheme := simMojaloop{command: "dev", prefix: "mojaloop-"}
 	c := &cobra.Command{
 		Use: "dev", Short: "run everything in one process on loopback, with two tenants and their ledgers", Args: noArguments,
@@ -18,6 +19,7 @@ func devCommand(a *app) *cobra.Command {
 			"their simulated faults under /sim, and the operations store. Mojaloop tenants without a mojaloop.hub join " +
 			"a simulated scheme: the flags --mojaloop-* are those of payhub sim mojaloop, and its state is under /sim/mojaloop.",
 		Example: "  payhub dev                 # keeps its data in ./payhub-data\n  payhub dev --temporary     # a folder that is deleted at the end\n" +
+			"  payhub dev --demo          # with payments and work to try in the console; keeps its data in ./payhub-demo\n" +
 			"  payhub dev --temporary --hub.tenants '[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop}]'",
 		RunE: func(c *cobra.Command, _ []string) error {
 			defaults := map[string]any{"hub.tenants": []string{"greenbank", "bluebank"}}
@@ -38,15 +40,38 @@ func devCommand(a *app) *cobra.Command {
 					return failed("dev", err.Error(), "")
 				}
 			}
-			return runNode(a, c, config.Sources{File: file, Defaults: defaults, Simulators: true}, addressesFile, dev)
+			sources := config.Sources{File: file, Defaults: defaults, Simulators: true}
+			if asDemo {
+				return runDemo(a, c, sources, addressesFile, dev)
+			}
+			return runNode(a, c, sources, addressesFile, dev)
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
 	c.Flags().StringVar(&data, "data", "", "data folder (default ./payhub-data)")
 	c.Flags().StringVar(&flowsDir, "flows", "", "folder of models to deploy at start and on every save")
 	c.Flags().BoolVar(&temporary, "temporary", false, "keep the data in a folder that is deleted at the end")
+	c.Flags().BoolVar(&asDemo, "demo", false, "fill greenbank with payments and open work; accepts only a data folder and listen addresses")
 	c.Flags().StringVar(&addressesFile, "addresses-file", "", "file to write the bound addresses to, once everything is ready")
 	scheme.addFlags(c.Flags(), "127.0.0.1:0")
 	config.AddFlags(c.Flags())
 	return c
+}
+
+// runDemo runs the node of `payhub dev --demo`.
+func runDemo(a *app, c *cobra.Command, sources config.Sources, addressesFile string, dev *server.Dev) error {
+	// The node would watch a file or a folder, and what is added there later might lead to a real place.
+	if sources.File != "" || a.env("PAYHUB_CONFIG") != "" || dev.FlowsDir != "" {
+		return usage("dev", "--demo accepts no configuration file and no --flows", "leave them out, and unset PAYHUB_CONFIG")
+	}
+	d := demo.New(a.Out)
+	sources.Defaults, dev.Demo = d.Defaults(), d
+	loaded, err := a.loadSources(c, sources)
+	if err != nil {
+		return err
+	}
+	if err := d.Claim(loaded); err != nil {
+		return usage("dev", err.Error(), "run payhub dev --demo --temporary without further settings, or leave out --demo")
+	}
+	return runNode(a, c, sources, addressesFile, dev)
 }
