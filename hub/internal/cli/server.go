@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 
+	"github.com/payhub/payhub/hub/internal/demo"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/spf13/cobra"
@@ -33,6 +34,10 @@ func runNode(a *app, c *cobra.Command, sources config.Sources, addressesFile str
 	loaded, err := load()
 	if err != nil {
 		return err
+	}
+	isDemo := dev != nil && dev.Demo != nil
+	if !isDemo && demo.Owns(loaded.Engine.Data) { // Real tenants must not get into a folder that the demo accepts.
+		return usage("start", "the data folder "+loaded.Engine.Data+" is that of a demo", "use payhub dev --demo, or another folder")
 	}
 	return server.Run(c.Context(), server.Options{
 		Config: loaded, Log: a.raw.Err, Version: version, AddressesFile: addressesFile, Dev: dev,
