@@ -14,7 +14,8 @@ import (
 func holdPayroll(ctx context.Context, c *client) (string, error) {
 	mistyped := sipho
 	mistyped.phone = "27713804202"
-	file := "request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,payee_name,payee_dfsp_id,amount,currency\n"
+	file := "request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier," +
+		"payee_name,payee_dfsp_id,amount,currency\n"
 	for i, row := range []order{
 		{to: thandi, amount: "420.00"},
 		{to: mistyped, amount: "385.50"},
@@ -22,14 +23,15 @@ func holdPayroll(ctx context.Context, c *client) (string, error) {
 		{to: baraka, amount: "298.75"},
 		{to: lerato, amount: "460.00"},
 	} {
-		file += fmt.Sprintf("E%d,msisdn,%s,msisdn,%s,%s,%s,%s,USD\n", i+1, estate.phone, row.to.phone, row.to.name, row.to.institution, row.amount)
+		to := row.to
+		file += fmt.Sprintf("E%d,msisdn,%s,msisdn,%s,%s,%s,%s,USD\n", i+1, estate.phone, to.phone, to.name, to.institution, row.amount)
 	}
 	var draft struct{ BatchID string }
 	upload := object{"tenantId": greenbank, "fileName": "acacia-wages.csv", "content": []byte(file)}
 	if err := c.send(ctx, ofOperator("/batches", "payroll", upload), &draft); err != nil {
 		return "", err
 	}
-	approval := ofOperator("/batches/"+draft.BatchID+"/approve", "pay-payroll", object{"reason": "this month's wages"})
+	approval := ofOperator("/batches/"+draft.BatchID+"/approve-new-rows", "pay-payroll", object{"reason": "this month's wages"})
 	return draft.BatchID, c.send(ctx, approval, nil)
 }
 
