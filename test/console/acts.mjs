@@ -32,7 +32,7 @@ export function acts() {
     await s.page.getByText('Blocked by an incident').waitFor();
     await s.page.getByText('connection refused by redbank').first().waitFor();
     await s.page.keyboard.press('r'); // 4
-    await s.page.getByText(`payhub transfer retry ${id}`).waitFor();
+    await s.page.getByText(`payhub payment retry ${id}`).waitFor();
     await confirm(s.page, 'redbank is back'); // 5
     await eventually('the incident is resolved', async () => (await state(id)).incidents.every(i => i.resolvedAt));
     await post(job);

@@ -17,7 +17,7 @@ export function places() {
     await rowOf(s.page, 'bluebank/slow').getByRole('link').click();
     await s.page.getByRole('button', { name: 'Decide' }).click();
     await s.page.getByLabel('Failed: it was not posted').check();
-    await s.page.getByText(`payhub transfer decide ${id} rejected --operation payout`).waitFor();
+    await s.page.getByText(`payhub payment decide ${id} rejected --operation payout`).waitFor();
     await confirm(s.page, 'the provider has cancelled it', 'Pending approval');
     await approve('the provider has cancelled it');
     await eventually('it is aborted', async () => (await payment(id)).state === 'ABORTED');

@@ -58,7 +58,7 @@ const money = (x: Transfer) => `${amount(x.amount, x.currency)} ${x.currency}, $
 
 export const retry = (x: Transfer): Act => ({
   title: 'act.retry.title', subject: money(x), button: 'act.retry', path: `/api/v1/transfers/${enc(idOf(x))}/retry`, fields: [],
-  body: () => ({}), command: () => ['transfer', 'retry', idOf(x)],
+  body: () => ({}), command: () => ['payment', 'retry', idOf(x)],
 });
 
 /** The name of the operation that a provider is still working on, unless the payment is in doubt. */
@@ -77,14 +77,14 @@ export const decide = (x: Transfer, operation = pendingOperation(x)): Act => ({
     { name: 'reference', label: 'act.decide.reference', kind: 'text' },
   ],
   body: v => ({ decision: v.decision, ...given({ operation, reference: v.reference }) }),
-  command: v => ['transfer', 'decide', idOf(x), v.decision, ...options({ operation, reference: v.reference })],
+  command: v => ['payment', 'decide', idOf(x), v.decision, ...options({ operation, reference: v.reference })],
 });
 
 export const refund = (x: Transfer, record: PaymentRecord): Act => ({
   title: 'act.refund.title', subject: money(x), button: 'act.refund', path: `/api/v1/transfers/${enc(idOf(x))}/refund`,
   fields: [{ name: 'amount', label: 'act.refund.amount', kind: 'text', initial: record.refundable, hint: record.partialRefunds ? 'act.refund.hint.partial' : 'act.refund.hint', needed: true }],
   body: v => (v.amount === x.amount ? {} : { amount: { amount: v.amount, currency: x.currency } }),
-  command: v => ['transfer', 'refund', idOf(x), ...(v.amount === x.amount ? [] : options({ amount: v.amount, currency: x.currency }))],
+  command: v => ['payment', 'refund', idOf(x), ...(v.amount === x.amount ? [] : options({ amount: v.amount, currency: x.currency }))],
 });
 
 /** Assigns what a payment still has in suspense, or a part of it. */
@@ -101,7 +101,7 @@ export function assign(x: Transfer, held: Suspense): Act {
       text: `${t('effect.assign', { amount: `${v.amount.trim()} ${held.remaining.currency}`, account: target.account ?? '' })} ${holderOf(target)}`,
       blocks: !!target.accountCode,
     }),
-    command: v => ['transfer', 'assign', idOf(x), '--account', v.account.trim(), ...options({ amount: part(v.amount) })],
+    command: v => ['payment', 'assign', idOf(x), '--account', v.account.trim(), ...options({ amount: part(v.amount) })],
   };
 }
 
@@ -110,7 +110,7 @@ export function sendBack(x: Transfer, held: Suspense): Act {
   const rest = held.exits.length ? held.remaining : undefined;
   return {
     title: 'suspense.return.title', subject: money(x), button: 'suspense.return', path: `/api/v1/transfers/${enc(idOf(x))}/refund`, fields: [],
-    body: () => ({ amount: rest }), command: () => ['transfer', 'refund', idOf(x), ...options({ ...rest })],
+    body: () => ({ amount: rest }), command: () => ['payment', 'refund', idOf(x), ...options({ ...rest })],
   };
 }
 

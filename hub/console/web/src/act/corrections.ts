@@ -17,7 +17,7 @@ function draw(verb: 'correct' | 'recover' | 'write-off', part: MoneyPart, fields
     title: `draw.${verb}.title`, button: `draw.${verb}`, subject: [money(part.amount.amount, part.amount.currency), part.account].filter(Boolean).join(', '),
     path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields, check: serverPreview,
     body: v => ({ ...given(request(v)), ...byHandMember(v) }),
-    command: v => ['transfer', verb, part.transactionId, ...options(request(v)), ...byHandFlag(v)],
+    command: v => ['payment', verb, part.transactionId, ...options(request(v)), ...byHandFlag(v)],
   };
 }
 
@@ -40,5 +40,5 @@ export const writeOff = (part: MoneyPart): Act => ({ ...draw('write-off', part, 
 export const undo = (id: string, subject: string): Act => ({
   title: 'draw.undo.title', button: 'draw.undo', subject, path: `/api/v1/transfers/${encodeURIComponent(id)}/correct`, fields: [amount, byHand],
   check: serverPreview, body: v => ({ ...given({ to: 'source', amount: v.amount.trim() }), ...byHandMember(v) }),
-  command: v => ['transfer', 'undo', id, ...options({ amount: v.amount.trim() }), ...byHandFlag(v)],
+  command: v => ['payment', 'undo', id, ...options({ amount: v.amount.trim() }), ...byHandFlag(v)],
 });

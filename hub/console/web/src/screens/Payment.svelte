@@ -157,7 +157,7 @@
       </section>
 
       {#if record.data && !x.request}<Journal record={record.data} />{/if}
-      <p class="soft small">{t('payment.command')} <code class="wrap">payhub transfer show {idOf(x)}</code></p>
+      <p class="soft small">{t('payment.command')} <code class="wrap">payhub payment show {idOf(x)}</code></p>
     </div>
   {/snippet}
 </Answer>

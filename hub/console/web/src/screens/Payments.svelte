@@ -56,7 +56,7 @@
       {:else if filtered}
         <Empty title={t('payments.none')}>{t('payments.none.more')}</Empty>
       {:else}
-        <Empty title={t('payments.empty')}><p>{t('payments.empty.more')}</p><code>payhub transfer create --help</code></Empty>
+        <Empty title={t('payments.empty')}><p>{t('payments.empty.more')}</p><code>payhub payment create --help</code></Empty>
       {/if}
       <More next={page.next} />
     {/snippet}
