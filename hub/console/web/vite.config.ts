@@ -18,6 +18,6 @@ export default defineConfig({
   },
   server: {
     // npx vite, for work on the console: payhub dev answers the calls.
-    proxy: { '/api': 'http://127.0.0.1:8080', '/auth': 'http://127.0.0.1:8080', '/channel': 'http://127.0.0.1:8080', '/sim': 'http://127.0.0.1:8080', '/v2': 'http://127.0.0.1:8080' },
+    proxy: { '/api': 'http://127.0.0.1:8080', '/auth': 'http://127.0.0.1:8080', '/channel': 'http://127.0.0.1:8080', '/sim': 'http://127.0.0.1:8080', '/v1': 'http://127.0.0.1:8080', '/v2': 'http://127.0.0.1:8080' },
   },
 });

@@ -2,6 +2,7 @@
   import { onMount, tick } from 'svelte';
   import ActDialog from './act/ActDialog.svelte';
   import { asking, stopAsking } from './act/ask.svelte';
+  import { demo } from './api/demo.svelte';
   import { follow } from './api/live.svelte';
   import * as payhub from './api/payhub';
   import { problemOf } from './api/problem';
@@ -83,6 +84,7 @@
     {/each}
   </nav>
   <main id="main">
+    {#if demo.status}<Lazy code={() => import('./demo/Demo.svelte')} given={{}} />{/if}
     {#key route.path}
       {#if found}
         {@const Page = found.page.shows}

@@ -1,12 +1,16 @@
 <script lang="ts">
   // The console is unmounted after a logout, so that no data stays on the screen.
   import { currentUser } from './api/call';
+  import { findDemo } from './api/demo.svelte';
   import { login, session } from './api/session.svelte';
   import App from './App.svelte';
   import { t } from './texts/index.svelte';
 
   // If this fails, the pages' own requests report the cause.
-  currentUser().then(session.start, () => {});
+  currentUser().then(me => {
+    session.start(me);
+    if (!session.user) void findDemo();
+  }, () => {});
 </script>
 
 {#if session.signedOut}

@@ -29,6 +29,7 @@ const later = (name: keyof typeof import('./screens/later')) => async () => ({ d
 export const pages: Page[] = [
   { path: '/', title: 'overview', menu: 'operations', shows: Overview },
   { path: '/payments', title: 'payments', menu: 'operations', shows: Payments },
+  { path: '/pay', title: 'pay', menu: 'operations', loads: later('Pay') },
   { path: '/batches', title: 'batches', menu: 'operations', loads: later('Batches') },
   { path: '/suspense', title: 'suspense', menu: 'operations', loads: later('Suspense') },
   { path: '/tasks', title: 'tasks', menu: 'operations', loads: later('Tasks') },
@@ -41,6 +42,7 @@ export const pages: Page[] = [
   { path: '/accounts', title: 'accounts', menu: 'finance', loads: later('Accounts') },
   { path: '/processes', title: 'processes', menu: 'development', loads: later('Processes') },
   { path: '/decisions', title: 'decisions', menu: 'development', loads: later('Decisions') },
+  { path: '/webhooks', title: 'webhooks', menu: 'development', loads: later('Webhooks') },
   { path: '/incidents', title: 'incidents', menu: 'platform', loads: later('Incidents') },
   { path: '/workers', title: 'workers', menu: 'platform', loads: later('Workers') },
   { path: '/cluster', title: 'cluster', menu: 'platform', loads: later('Cluster') },

@@ -54,8 +54,8 @@ async function refusal(response: Response): Promise<Problem> {
 }
 
 /** Asks a question. */
-export async function get<T>(path: string, query?: Query, signal?: AbortSignal, read = usable): Promise<T> {
-  return read(await (await call('GET', path, query, undefined, signal)).text()) as T;
+export async function get<T>(path: string, query?: Query, signal?: AbortSignal, read = usable, headers?: Record<string, string>): Promise<T> {
+  return read(await (await call('GET', path, query, undefined, signal, headers)).text()) as T;
 }
 
 /** Asks for a text, such as a model. */

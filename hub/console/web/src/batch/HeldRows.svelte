@@ -36,7 +36,7 @@
             {#if r.risk}<span class="count wait" title={r.risk}>{t('batch.atRisk')}</span>{/if}
           </td>
           <td class="end"><strong>{money(r.amount.amount, r.amount.currency)}</strong></td>
-          <td class="wide wrap" data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
+          <td class="wide wrap payer" data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
           <td class="wide wrap" data-label={t('payment.payee')}>
             {r.payeeName ?? ''} {r.payee.partyIdentifier} <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
             {#if r.address}<p class="soft small">{addressLine(r.address)}</p>{/if}
@@ -55,4 +55,5 @@
 
 <style>
   @media (min-width: 44.01rem) { .marks { width: 34%; } }
+  @media (min-width: 75rem) { .payer { min-width: 8rem; } strong { white-space: nowrap; } }
 </style>

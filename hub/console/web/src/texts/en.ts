@@ -197,6 +197,8 @@ export const en = {
   'refunds.left': 'Refundable: {amount}',
   'refund.PENDING': 'Refund in progress',
   'refund.IN_DOUBT': 'Refund in doubt',
+  'pay': 'Make a payment',
+  'webhooks': 'Webhooks',
   'callbacks': 'Callbacks',
   'callbacks.none': 'No callback on record.',
   'callback.PENDING': 'Pending',

@@ -198,6 +198,8 @@ export const fr: Texts = {
   'refunds.left': 'Remboursable : {amount}',
   'refund.PENDING': 'Remboursement en cours',
   'refund.IN_DOUBT': 'Remboursement en suspens',
+  'pay': 'Faire un paiement',
+  'webhooks': 'Webhooks',
   'callbacks': 'Notifications (callbacks)',
   'callbacks.none': 'Aucune notification enregistrée.',
   'callback.PENDING': 'En attente',

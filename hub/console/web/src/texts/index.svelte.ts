@@ -31,7 +31,14 @@ export function t(key: Key, values: Record<string, string | number> = {}): strin
   const all = catalogues[current];
   const one = `${key}.one`;
   const text = values.n === 1 && one in all ? all[one as Key] : all[key];
-  return text.replace(/\{(\w+)\}/g, (_, name) => String(values[name] ?? ''));
+  return filled(text, values);
+}
+
+const filled = (text: string, values: Record<string, string | number>) => text.replace(/\{(\w+)\}/g, (_, name) => String(values[name] ?? ''));
+
+/** Returns a t for texts that load with their page, and so add nothing to the first one. */
+export function textsOf<K extends string>(en: Record<K, string>, fr: Record<NoInfer<K>, string>) {
+  return (key: K, values: Record<string, string | number> = {}) => filled({ en, fr }[current][key], values);
 }
 
 /** A key, or a text that is already in words. */

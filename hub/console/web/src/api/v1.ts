@@ -1,0 +1,41 @@
+// The payment API, as hub/internal/v1/rest/openapi.yaml has it. Its caller needs the role payment-client.
+import { get, post, type Query } from './call';
+import { usable } from './json';
+import type { Amount, List, State } from './types';
+
+export const partyTypes = ['MSISDN', 'ACCOUNT_ID', 'IBAN', 'EMAIL', 'ALIAS', 'BUSINESS', 'PERSONAL_ID', 'DEVICE'] as const;
+
+export interface Party { type: string; id: string; institution?: string; name?: string }
+export interface Order { from: Party; to: Party; amount: string; currency: string; description?: string; confirm: true }
+export interface Quote { version: number; payeeName?: string; total: Amount; payeeAmount: Amount }
+
+export interface Payment {
+  id: string; state: State; from: Party; to: Party; amount: string; currency: string;
+  fees: (Amount & { bearer: 'PAYER' | 'PAYEE' })[];
+  nextAction?: { type: string; quote?: Quote };
+  failure?: { code: string; message: string };
+}
+
+export interface Delivery {
+  id: string;
+  state: 'pending' | 'succeeded' | 'failed';
+  event: { type: string; timestamp: string; data: { id: string; amount?: string; currency?: string } };
+  attempts: { at: string; status?: number; error?: string }[];
+  nextAttemptAt?: string;
+}
+
+const id = encodeURIComponent;
+const of = (tenant: string) => ({ 'Platform-TenantId': tenant });
+const waiting = (tenant: string) => ({ ...of(tenant), Prefer: 'wait=5' });
+
+export const orderHeaders = (tenant: string, key: string) => ({ ...waiting(tenant), 'Idempotency-Key': key });
+export const create = (tenant: string, key: string, order: Order) => post<Payment>('/v1/payments', order, {}, orderHeaders(tenant, key));
+export const payment = (tenant: string, key: string) => get<Payment>('/v1/payments/' + id(key), {}, undefined, usable, of(tenant));
+export const confirm = (tenant: string, key: string, quoteVersion: number) =>
+  post<Payment>(`/v1/payments/${id(key)}/confirm`, { quoteVersion }, {}, waiting(tenant));
+export const cancel = (tenant: string, key: string) => post<Payment>(`/v1/payments/${id(key)}/cancel`, {}, {}, waiting(tenant));
+
+export const deliveries = (tenant: string, webhook: string, q: Query, s: AbortSignal) =>
+  get<List<Delivery>>(`/v1/webhooks/${id(webhook)}/deliveries`, q, s, usable, of(tenant));
+export const resend = (tenant: string, webhook: string, event: string) =>
+  post<Delivery>(`/v1/webhooks/${id(webhook)}/deliveries/${id(event)}/resend`, {}, {}, of(tenant));
