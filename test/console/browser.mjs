@@ -21,8 +21,8 @@ export async function open(path, { dark = false, name = '', width = 1440, height
   const page = await context.newPage();
   page.on('dialog', d => { bad.push('dialog: ' + d.message()); d.dismiss().catch(() => {}); });
   page.on('pageerror', e => bad.push('error: ' + e.stack));
-  const noLogin = m => m.location().url.endsWith('/v2/authentication/me'); // payhub dev may respond with 501
-  page.on('console', m => { if (m.type() === 'error' && !noLogin(m) && !(allow ?? /$^/).test(m.text())) bad.push('console: ' + m.text()); });
+  const isProbe = m => /\/(v2\/authentication\/me|sim\/demo)$/.test(m.location().url); // a hub may have no login, and no demo
+  page.on('console', m => { if (m.type() === 'error' && !isProbe(m) && !(allow ?? /$^/).test(m.text())) bad.push('console: ' + m.text()); });
   await page.goto(`${origin}/console${path}`);
   return {
     page, context, bad,

@@ -5,6 +5,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { batch } from './batches.mjs';
 import { close, open } from './browser.mjs';
+import { newFolder, startDemo } from './demo.mjs';
 import { payOut, reconcile } from './finance.mjs';
 import { approve, call, eventually, orphan, pay, payhub, stop, stuck } from './hub.mjs';
 import { user } from './login.mjs';
@@ -111,6 +112,9 @@ if (all) {
   const draft = await call('POST', '/api/v1/batches', { tenantId: 'greenbank', fileName: 'wages-may.csv', content: btoa(file) }, { 'X-Operator': 'ada' });
   await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'No account has this number', { height: 900 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
+  const demo = await startDemo(newFolder());
+  await picture(docs + 'console-demo.png', '/', 'Book a break', { origin: demo.origin, height: 900 });
+  await demo.stop();
 }
 await close();
 await stop();
