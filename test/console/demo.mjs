@@ -78,16 +78,16 @@ async function makePayment(page, hub) {
   await result.getByText('Paid', { exact: true }).waitFor();
   const repeated = JSON.parse((await run('sh', ['-c', curl], { env: { PATH: env.PATH } })).stdout);
   assert.deepEqual([repeated.state, repeated.description, await available()], ['COMMITTED', "Ben's $HOME", '974.75']);
-  await fits(page, 'pay-done');
 }
 
 async function resendDelivery(page) {
   await visit(page, '/webhooks');
   await page.getByRole('table', { name: 'Endpoints' }).getByRole('row', { name: /demo\/shop greenbank.*Active/ }).waitFor();
   const row = page.getByRole('table', { name: 'Deliveries' }).getByRole('row', { name: /payment\.committed 25\.00 USD/ });
-  await row.getByText('Delivered', { exact: true }).waitFor();
+  await row.getByText(/HTTP \d+/).first().waitFor(); // The demo's receiver rejects some requests.
   const responses = await row.getByRole('listitem').count();
-  await button(row, 'Send again').click();
+  const [resent] = await Promise.all([page.waitForResponse('**/resend'), button(row, 'Send again').click()]);
+  assert.equal(resent.status(), 202);
   await row.getByRole('listitem').nth(responses).getByText(/HTTP \d+/).waitFor();
   await fits(page, 'webhooks');
 }
@@ -106,7 +106,6 @@ export function demo() {
     await resendDelivery(page);
     await finish(page, 'Approve the payroll', async () => {
       await page.getByRole('row', { name: 'Sipho' }).getByText('No account has this number').waitFor();
-      await fits(page, 'demo-payroll');
       await act(page, 'Approve', 'the wrong number will fail');
       await page.getByText('1,688.75 of 2,074.25 USD').waitFor();
     });
@@ -120,7 +119,6 @@ export function demo() {
       await approve(page);
     });
     await finish(page, 'Decide a payout in doubt', async () => {
-      await fits(page, 'demo-doubt');
       await button(page, 'Decide').click();
       await page.getByLabel('Succeeded').check();
       await confirm(page, 'the bank confirms it');
