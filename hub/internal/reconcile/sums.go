@@ -50,9 +50,6 @@ func (t *transit) addPayout(source *model.Payment) {
 		t.Payee = payee.Party.ID
 	}
 	t.Returns = source.Terms.ReturnOf
-	if source.Terms.IsRelink() {
-		t.Undoes = source.Terms.Relink.Booking
-	}
 	if payout, isRejection := submission.RejectedPayout(cmp.Or(source.Terms.Received, source.Terms.PaidOut)); isRejection && t.Returns != "" {
 		t.Void = true
 		t.Undoes, _ = splitReference(payout)
