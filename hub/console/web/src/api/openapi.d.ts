@@ -292,6 +292,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/lint": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** The warnings of payhub lint about the files of one deployment; nothing is changed */
+        post: operations["lintModels"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/jobs": {
         parameters: {
             query?: never;
@@ -2411,6 +2428,8 @@ export interface components {
             /** @description what follows the transaction id in the operation's idempotency key, such as credit, payout or fee:credit; default is the operation in doubt; a pending one must be named */
             operation?: string;
             reference?: string;
+            /** @description overturns the outcome of a final payment that its rail's statement contradicts; it always needs an approval */
+            revise?: boolean;
         };
         Refund: {
             reason?: string;
@@ -2497,7 +2516,7 @@ export interface components {
             retries?: number;
             variables?: Record<string, unknown>;
             elementInstanceKey?: components["schemas"]["Key"];
-            /** @description move: the element that the token left */
+            /** @description move: the element that the token left; decide: the state that is revised */
             from?: string;
             /** @description move: the element that it went to */
             to?: string;
@@ -3090,6 +3109,11 @@ export interface components {
             payeeName?: string;
             address?: components["schemas"]["Address"];
             payeeTenant: string;
+            /** @description the file's names that the tenant's directory has turned into the payer and the payee */
+            resolvedFrom?: {
+                program?: string;
+                beneficiary?: components["schemas"]["PartyId"];
+            };
             bankCode?: string;
             amount: components["schemas"]["Amount"];
             note?: string;
@@ -4184,6 +4208,8 @@ export interface components {
             account?: string;
             /** @description the row's own */
             reference?: string;
+            /** @description the break whose booking has become wrong, and must be reversed */
+            staleBooking?: string;
             bookings: components["schemas"]["BookingKind"][];
         };
         OpenItem: {
@@ -5043,6 +5069,38 @@ export interface operations {
                 };
                 content: {
                     "application/xml": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    lintModels: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": {
+                    files: {
+                        name: string;
+                        text: string;
+                    }[];
+                };
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        warnings: string[];
+                    };
                 };
             };
             default: components["responses"]["Problem"];
@@ -7932,7 +7990,9 @@ export interface operations {
                     amount?: string;
                     /** @description staff have posted the debit, at a loan or a credit-only system */
                     byHand?: boolean;
-                    account: string;
+                    account?: string;
+                    /** @description in place of account: a payment whose money is in suspense */
+                    from?: string;
                 };
             };
         };
@@ -8062,6 +8122,8 @@ export interface operations {
                     reason: string;
                     returnId: string;
                     amount?: string;
+                    /** @description move the return here from the payment on which it was booked by mistake, which always needs an approval */
+                    relink?: boolean;
                 };
             };
         };
