@@ -72,7 +72,24 @@ func TestAFlowPassesOnOnlyWhatItsLegHolds(t *testing.T) {
 				h.expectAt("/api/v1/incidents", c.incident)
 			}
 		}
-		h.expectBooks("green-1 1000.00, green-shop 83.00, green-suspense 20.00")
+		h.expectBooks("green-1 1000.00, green-shop 88.00, green-suspense 20.00")
+	})
+}
+
+func TestAStartIsNotAdmittedWhileItsAccountOwes(t *testing.T) {
+	withHub(t, "a reversed sweep", setup{tenant: ", flows: {incoming-payment: own}"}, func(h *hub) {
+		deploy(h, flowOf(h.t, "own", callOf("payment-incoming"), toWallet("a", "10", "")))
+		swept := h.deposit("green-shop", "10")
+		h.expectMoney(swept, "")
+		h.reverseDeposit(swept, "BACK-1", "10")
+		h.expectMoney(swept, "green-shop owes 10.00")
+
+		h.deposit("green-1", "10") // Another account owes nothing.
+		kept := h.deposit("green-shop", "15")
+		h.expectMoney(swept, "")
+		h.expectBooks("green-1 1000.00, green-shop 5.00")
+		h.expectSends(2)
+		h.expectAt("/api/v1/transfers/"+kept+"/record", "NOT_ADMITTED", "the account owes 10.00 USD for the payment")
 	})
 }
 
