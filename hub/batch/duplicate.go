@@ -39,11 +39,22 @@ func identifyRequest(row contract.BatchRow) identity {
 	return identify(contract.BatchRow{Payer: row.Payer, Payee: contract.Party{ID: row.RequestID}, Amount: row.Amount})
 }
 
+// identifyBeneficiary is the same for rows that pay one beneficiary, whichever payee the directory has given them. It reports false for
+// a row that names its payee itself.
+func identifyBeneficiary(row contract.BatchRow) (identity, bool) {
+	beneficiary := row.ResolvedFrom.Beneficiary
+	if beneficiary.ID == "" {
+		return identity{}, false
+	}
+	return identify(contract.BatchRow{Payer: row.Payer, Payee: beneficiary, Amount: row.Amount}), true
+}
+
 // rowIndex has the identities of a file's rows. The zero value is empty.
 type rowIndex struct {
-	count     tally
-	byRequest map[identity]identity
-	byNumber  map[int]identity
+	count         tally
+	byRequest     map[identity]identity
+	byBeneficiary map[identity]identity
+	byNumber      map[int]identity
 	// uncorrected leads from what the earlier attempts at a retry's row have paid to that row.
 	uncorrected map[identity]identity
 }
@@ -51,6 +62,7 @@ type rowIndex struct {
 func (x *rowIndex) add(row contract.BatchRow) {
 	if x.count == nil {
 		x.count, x.byRequest, x.byNumber = tally{}, map[identity]identity{}, map[int]identity{}
+		x.byBeneficiary = map[identity]identity{}
 	}
 	id := identify(row)
 	x.count[id]++
@@ -58,6 +70,23 @@ func (x *rowIndex) add(row contract.BatchRow) {
 	if row.RequestID != DefaultRequestID(row.Row) {
 		x.byRequest[identifyRequest(row)] = id
 	}
+	if beneficiary, isResolved := identifyBeneficiary(row); isResolved {
+		x.byBeneficiary[beneficiary] = id
+	}
+}
+
+// find returns the identity of the file's row that has the beneficiary of another row, or else its payee. It is the zero value if there
+// is none. The beneficiary comes first, because its former payee may belong to another beneficiary of the file by now.
+func (x *rowIndex) find(other contract.BatchRow) identity {
+	if beneficiary, isResolved := identifyBeneficiary(other); isResolved {
+		if id, found := x.byBeneficiary[beneficiary]; found {
+			return id
+		}
+	}
+	if id := identify(other); x.count[id] > 0 {
+		return id
+	}
+	return identity{}
 }
 
 // DefaultRequestID is the id of a row to which its caller has given none. Every such file has the same ids, so they match no rows.
@@ -256,7 +285,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	// A corrected row still pays the debt of its earlier attempts, whether or not its caller has given it an id.
 	formerly := map[int]identity{}
 	err := s.visitEarlierAttempts(ctx, order.Retry, func(row contract.BatchRow) {
-		if id := identify(row); s.rows.count[id] > 0 {
+		if id := s.rows.find(row); id != (identity{}) {
 			formerly[row.Row] = id
 		}
 	})
@@ -266,13 +295,13 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	corrected := s.retry != nil || order.Retry != nil
 	match := func(row contract.BatchRow) identity {
 		if s.anyAmount {
-			return identifyParties(row)
+			return s.rows.find(withoutAmount(row))
 		}
-		id := identify(row)
-		if s.rows.count[id] > 0 {
+		if id := s.rows.find(row); id != (identity{}) {
 			return id
 		}
-		if earlier := cmp.Or(formerly[row.Row], s.rows.uncorrected[id]); earlier != (identity{}) || row.RequestID == DefaultRequestID(row.Row) {
+		earlier := cmp.Or(formerly[row.Row], s.rows.uncorrected[identify(row)])
+		if earlier != (identity{}) || row.RequestID == DefaultRequestID(row.Row) {
 			return earlier
 		}
 		return s.rows.byRequest[identifyRequest(row)]
@@ -284,7 +313,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	shared := make([]sharedRow, len(rows))
 	for i, row := range rows {
 		shared[i] = sharedRow{number: row.Row, matches: match(row), amount: amountOf(row)}
-		shared[i].byIDAlone = !corrected && !s.anyAmount && shared[i].matches != identify(row)
+		shared[i].byIDAlone = !corrected && !s.anyAmount && shared[i].matches != s.rows.find(row)
 	}
 	return shared, err
 }

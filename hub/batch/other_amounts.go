@@ -35,10 +35,10 @@ type EarlierRow struct {
 	Amount money.Amount `json:"amount"`
 }
 
-// identifyParties is the same for rows with the same payer and payee.
-func identifyParties(row contract.BatchRow) identity {
+// withoutAmount returns a row whose identities depend on its parties alone.
+func withoutAmount(row contract.BatchRow) contract.BatchRow {
 	row.Amount = contract.Amount{}
-	return identify(row)
+	return row
 }
 
 // OtherAmounts returns, for each row of a [Preview], a row with the same parties and another amount that a recent batch has paid or may
@@ -58,12 +58,11 @@ func OtherAmounts(ctx context.Context, engine Engine, tenant, id string, rows []
 		return earlier, nil
 	}
 	search := duplicateSearch{engine: engine, tenant: tenant, approving: true, retry: held.Start.Batch.Retry, anyAmount: true}
-	search.rows.count = tally{}
 	byParties := map[identity][]int{}
 	for i, row := range rows {
 		if !row.Duplicate {
-			parties := identifyParties(row.BatchRow)
-			search.rows.count[parties]++
+			search.rows.add(withoutAmount(row.BatchRow))
+			parties := identify(withoutAmount(row.BatchRow))
 			byParties[parties] = append(byParties[parties], i)
 		}
 	}

@@ -224,6 +224,25 @@ func TestABatchKeepsItsPartiesWhenTheDirectoryChanges(t *testing.T) {
 	})
 }
 
+func TestABeneficiaryWithAnotherPayeeIsStillADuplicate(t *testing.T) {
+	withWelfare(t, "", func(w welfare) {
+		w.batchOf(w.upload("cycle-1", govStackFile("0495822412", "0424942603"), inProgram...))
+		w.expectBooks("green-1 980.00")
+
+		// One beneficiary takes over the other's wallet.
+		w.mapper.change(func() { w.mapper.payees["0495822412"], w.mapper.payees["0424942603"] = walletAtAcme(wallet), atShop })
+		held := w.upload("cycle-2", govStackFile("W1000", "0424942603", "0495822412"), inProgram...)
+		expectText(t, held.Body, `"held":true`, `"duplicateRows":2`)
+		w.run("batch", "approve-new-rows", w.batchOf(held), "--tenant", "greenbank", "--reason", "test")
+		w.expectBooks("green-1 970.00")
+
+		w.mapper.change(func() { w.mapper.payees["0424942603"] = walletAtAcme("254700000077") })
+		otherAmount := strings.Replace(govStackFile("0424942603", "W1000"), ",10,", ",11,", 1)
+		id := w.batchOf(w.upload("cycle-3", otherAmount, inProgram...))
+		expectText(t, w.run("batch", "preview", id, "--tenant", "greenbank"), "paid recently with another amount")
+	})
+}
+
 func TestTenThousandBeneficiariesTakeTwentyRequests(t *testing.T) {
 	withWelfare(t, "", func(w welfare) {
 		var ids []string
