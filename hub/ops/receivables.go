@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -53,6 +54,32 @@ func OpenReceivables(ctx context.Context, s *Store, started Period, p Page) (Lis
 			return open, nil
 		}
 	}
+}
+
+// DebtInCollection returns the oldest receivable that the hub still collects from an account, or [ErrNotFound].
+func DebtInCollection(ctx context.Context, s *Store, tenant, account string) (debt Receivable, err error) {
+	// The index has the few payments with a receivable. The condition on facts spares the decoding of those that are settled.
+	var c condition
+	c.where(hasReceivable)
+	c.where(`facts NOT LIKE '%"collectionEnded":true%'`)
+	isDebtor := func(l *payment.Leg) bool { return l.Tenant == tenant && l.Debtor == account }
+	err = eachPage(ctx, s, transferList, c, "startedAt", func(t *Transfer) error {
+		if debt.Leg != "" || t.Payment == nil || t.Payment.Remainder.CollectionEnded {
+			return nil
+		}
+		if !slices.ContainsFunc(payment.Receivables(t.Payment), isDebtor) {
+			return nil
+		}
+		open, err := receivablesOf(ctx, s, t)
+		if i := slices.IndexFunc(open, func(r Receivable) bool { return isDebtor(t.Payment.Leg(r.Leg)) }); i >= 0 {
+			debt = open[i]
+		}
+		return err
+	})
+	if err == nil && debt.Leg == "" {
+		err = ErrNotFound
+	}
+	return debt, err
 }
 
 // ReceivableRows lists the open receivables of each payment that has some.

@@ -130,8 +130,12 @@ func playSweep(s *site, outside *providers) {
 
 	s.act("transfer return --return-id chargeback " + id) // The shop owes the reversal, and its wallet keeps the sweep.
 	s.until("shop", operator, "transfer receivables")
-	s.act("account fund shop --tenant greenbank --amount 50.00 --currency USD --reference top-up")
-	outside.expect(s.t)
+	s.act("account fund shop --tenant greenbank --amount 10.00 --currency USD --reference top-up")
+	collect("254711111112") // It pays the other 30.00, and is not swept.
+	outside.expect(s.t, "wallets collect 254711111112 40.00")
+	s.expectBalance("shop", "10.00")
+	collect("254711111113")
+	outside.expect(s.t, "wallets collect 254711111113 40.00", "wallets payout 254700000001 40.00")
 	s.expectBalance("shop", "10.00")
 }
 

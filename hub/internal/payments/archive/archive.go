@@ -169,6 +169,21 @@ func (a *Archive) Returns(ctx context.Context, id string) ([]*payment.Payment, e
 	return returns[id], nil
 }
 
+// DebtInCollection returns a receivable that the hub still collects from an account; nil if the store has none.
+func (a *Archive) DebtInCollection(ctx context.Context, tenant, account string) (*ops.Receivable, error) {
+	if a == nil {
+		return nil, nil
+	}
+	debt, err := ops.DebtInCollection(ctx, a.store, tenant, account)
+	if errors.Is(err, ops.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, unavailable(err)
+	}
+	return &debt, nil
+}
+
 // The store is usually some hundred milliseconds behind the engine.
 const (
 	catchUpTimeout = 5 * time.Second

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -158,7 +160,11 @@ func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) autho
 			return FromLeg(parent, r, id, nil) // The reservation counts the other draws.
 		},
 		reserve: func(ctx context.Context, p Plan) error {
-			reserved, rejection, err := s.Orders.Refunds().Of(parent, view).ReserveLeg(ctx, p.Start.Draw)
+			book := s.Orders.Refunds().Of(parent, view)
+			if err := s.checkDebts(ctx, book, p); err != nil {
+				return err
+			}
+			reserved, rejection, err := book.ReserveLeg(ctx, p.Start.Draw)
 			switch {
 			case err != nil:
 				return err
@@ -170,6 +176,25 @@ func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) autho
 			return nil
 		},
 	}
+}
+
+// checkDebts rejects a start from an account that owes a receivable, because the start would always take the money before the collector.
+// While the operations store is down the start waits. A hub without a store cannot find an account's debts, and admits it.
+func (s *Service) checkDebts(ctx context.Context, book *refund.Book, p Plan) error {
+	debt, err := s.Orders.Archive.DebtInCollection(ctx, p.Payer.Tenant, p.Payer.Account)
+	if debt == nil {
+		return err
+	}
+	draws, err := book.DrawsOnLeg(ctx, p.Start.Draw.Leg)
+	if err != nil {
+		return err
+	}
+	isOwn := func(draw refund.State) bool { return draw.TransactionID == p.Start.Draw.TransactionID }
+	if slices.ContainsFunc(draws, isOwn) { // An earlier delivery was admitted, and may still start the payment.
+		return nil
+	}
+	return reject(contract.CodeNotAdmitted, "the account owes %s for the payment %s, and its money stays until that is collected",
+		debt.Owed, debt.TransactionID)
 }
 
 func (s *Service) grantOf(job Job) (a authority, err error) {
