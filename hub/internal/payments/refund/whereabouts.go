@@ -1,6 +1,7 @@
 package refund
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -54,7 +55,7 @@ func (s *Service) follow(ctx context.Context, w *Whereabouts, p *payment.Payment
 	if err != nil {
 		return err
 	}
-	w.addParts(b.Original, drawsOf(states))
+	w.addParts(b.Original, states)
 	for _, draw := range states {
 		isListed := slices.ContainsFunc(w.Linked, func(l Link) bool { return l.TransactionID == draw.TransferID })
 		if draw.void || draw.transfer == nil || isListed { // A reversal may have drawn on several of them.
@@ -76,12 +77,31 @@ func (s *Service) follow(ctx context.Context, w *Whereabouts, p *payment.Payment
 	return nil
 }
 
-func (w *Whereabouts) addParts(p *payment.Payment, draws []payment.Refund) {
+// awaitsDebit reports whether a draw has only reserved its part of a leg, so that the money is still there.
+func (s State) awaitsDebit(drawn *payment.Leg) bool {
+	if s.transfer == nil { // A draw that is stored nowhere may have expired, and a tenant's flow may have moved the money itself.
+		return s.known && s.Status.State == contract.Received
+	}
+	if s.Status.State == contract.Committed {
+		return false
+	}
+	debits := slices.DeleteFunc(slices.Clone(s.transfer.Legs), func(l payment.Leg) bool { return l.Side != payment.Debit })
+	isElsewhere := func(l payment.Leg) bool {
+		return l.Tenant != drawn.Tenant || cmp.Or(l.Debtor, l.Account) != drawn.Account
+	}
+	if own := slices.DeleteFunc(slices.Clone(debits), isElsewhere); len(own) > 0 { // The recovery of a receivable has none.
+		debits = own
+	}
+	return slices.ContainsFunc(debits, func(l payment.Leg) bool { return s.transfer.State(&l) != payment.LegDone })
+}
+
+func (w *Whereabouts) addParts(p *payment.Payment, states []State) {
 	if p.Status().State != contract.Committed {
 		return
 	}
 	for i := range p.Legs {
 		l := &p.Legs[i]
+		draws := drawsOf(slices.DeleteFunc(slices.Clone(states), func(s State) bool { return s.awaitsDebit(l) }))
 		part := Part{
 			TransactionID: p.Terms.TransactionID, Leg: l.ID, Role: l.Role, Tenant: l.Tenant, Account: l.Account, Amount: payment.Left(l, draws),
 		}
