@@ -142,7 +142,7 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.payments = &payments.Kinds{
 		Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, Tenants: d.Tenants,
 		Refunds: d.Payments.Refunds, Intake: d.Payments.Intake, Systems: systems, BookExpired: d.Payments.BookExpired,
-		Client: d.Payments.Client, Suspense: d.Payments.Suspense,
+		Client: d.Payments.Client, Suspense: d.Payments.Suspense, Places: &d.Places.Directory,
 	}
 	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, MakerChecker: len(d.FourEyes) > 0}
 	k.breaks = &breaks.Kinds{

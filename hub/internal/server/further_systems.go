@@ -91,7 +91,7 @@ func furtherOf(t config.Tenant, all map[payment.Place]ams.System) map[string]ams
 func furtherPlace(h *Host, tenantID string, s config.FurtherSystem) *places.Place {
 	at, identity := payment.Place{Tenant: tenantID, System: s.ID}, identityOf(s.AccountSystem)
 	return &places.Place{
-		Place: at, Kind: s.Kind, Host: places.HostOf(s.URL), Gate: newGate(h, at),
+		Place: at, Kind: s.Kind, CreditOnly: s.CreditOnly, Host: places.HostOf(s.URL), Gate: newGate(h, at),
 		Identify: func(context.Context) (string, error) { return identity, nil },
 		Probe: func(ctx context.Context) gate.Response {
 			systems, _ := h.furtherSystems() // the executor has opened them

@@ -56,6 +56,7 @@ func systemPlace(h *Host, t config.Tenant) *places.Place {
 	identity := identityOf(t.AccountSystem)
 	return &places.Place{
 		Place: at, Kind: kind, Host: places.HostOf(t.AccountSystem.URL), Gate: newGate(h, at), Witness: ledgerWitness(h, t),
+		CreditOnly: t.AccountSystem.CreditOnly,
 		Identify: func(ctx context.Context) (string, error) {
 			if kind != "ledger" {
 				return identity, nil

@@ -89,10 +89,10 @@ func (k *Kinds) decisionEffect(ctx context.Context, a contract.OperatorAction) (
 		return action.Effect{}, err
 	}
 	if isRevision(a) {
-		return revisionEffect(a, journal.WithLegs(view))
+		return k.revisionEffect(a, journal.WithLegs(view))
 	}
 	if p := journal.WithLegs(view); p != nil {
-		return effectOnLegs(a, p, k.hasIncident(ctx, view.Key))
+		return k.effectOnLegs(a, p, k.hasIncident(ctx, view.Key))
 	}
 	return effectWithoutLegs(a, view), nil
 }

@@ -42,14 +42,14 @@ func decidedOperation(p *payment.Payment, decision contract.Decision, name contr
 	return o, nil
 }
 
-func effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasIncident bool) (action.Effect, error) {
+func (k *Kinds) effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasIncident bool) (action.Effect, error) {
 	o, err := decidedOperation(p, a.Decision, a.Operation)
 	if err != nil {
 		return action.Effect{}, err
 	}
 	e := action.Describe("payhub queries or repeats the payment's open operations now")
 	if o != nil {
-		e = effectOnOperation(a, p, o)
+		e = k.effectOnOperation(a, p, o)
 	}
 	if status := p.Status(); status.State == contract.InDoubt {
 		e.Sentence += ". It is in doubt: " + status.Reason
@@ -60,7 +60,7 @@ func effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasIncident boo
 	return e, nil
 }
 
-func effectOnOperation(a contract.OperatorAction, p *payment.Payment, o *payment.Operation) action.Effect {
+func (k *Kinds) effectOnOperation(a contract.OperatorAction, p *payment.Payment, o *payment.Operation) action.Effect {
 	var e action.Effect
 	e.Attempts = []string{o.Reference}
 	payee := p.Leg(payment.PayeeLeg)
@@ -70,6 +70,9 @@ func effectOnOperation(a contract.OperatorAction, p *payment.Payment, o *payment
 		e.Warn(contract.EffectWarning{Code: "cannot-be-queried"}, effectsWithoutQuery[a.Decision], o.Reference, p.PlaceOf(o))
 	case o == p.Contradiction() || p.DoubtfulClaim() != nil:
 		e.Warn(contract.EffectWarning{Code: "not-queried"}, "%s counts as %s", o.Reference, a.Decision)
+	case k.isCreditOnly(p.PlaceOf(o)):
+		e.Warn(contract.EffectWarning{Code: "cannot-be-queried"}, "%s counts as %s at %s, which cannot be queried; check its books first",
+			o.Reference, a.Decision, p.PlaceOf(o))
 	default:
 		e.Sentence = fmt.Sprintf("payhub first queries %s for %s, and counts it as %s only if that gives no outcome; "+
 			"a later outcome from there overrides the decision, and what was given back or paid again meanwhile may then be lost",
@@ -82,6 +85,11 @@ func effectOnOperation(a contract.OperatorAction, p *payment.Payment, o *payment
 		e.Warn(contract.EffectWarning{Code: "pending"}, "; the provider has accepted the operation, and may still execute or reject it")
 	}
 	return e
+}
+
+func (k *Kinds) isCreditOnly(at payment.Place) bool {
+	place := k.Places.Find(at)
+	return place != nil && place.CreditOnly
 }
 
 const riskWithoutReceipt = "; the decision has no receipt as its reference, so the money is credited twice if the rail has reported it " +

@@ -40,12 +40,12 @@ func (k *Kinds) planRevision(ctx context.Context, p *payment.Payment, d Decision
 	}, err
 }
 
-func revisionEffect(a contract.OperatorAction, p *payment.Payment) (action.Effect, error) {
+func (k *Kinds) revisionEffect(a contract.OperatorAction, p *payment.Payment) (action.Effect, error) {
 	o, err := revised(p, a.Decision, a.Operation)
 	if err != nil {
 		return action.Effect{}, err
 	}
-	e := effectOnOperation(a, p, o)
+	e := k.effectOnOperation(a, p, o)
 	follows := "the payment is then completed"
 	if a.Decision == contract.DecideRejected {
 		follows = "its postings are then reversed"

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -30,6 +31,8 @@ type Kinds struct {
 	Suspense func(tenant string, currency money.Currency) string
 	// Systems finds a tenant's account system, which has the holders of accounts.
 	Systems func(tenant string) (ams.System, bool)
+	// Places has the account systems and rails of this node.
+	Places *places.Directory
 	// BookExpired books the return of a payment that has left the engine. It is nil on a node that serves no payments.
 	BookExpired func(context.Context, *payment.Payment, payment.Return) (payment.Booking, error)
 }

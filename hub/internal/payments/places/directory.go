@@ -18,6 +18,8 @@ import (
 type Place struct {
 	payment.Place
 	Kind string
+	// CreditOnly is true for an account system that takes only credits, and cannot be queried.
+	CreditOnly bool
 	// Host tells an approver which server this node would call. It may be empty.
 	Host string
 	Gate *gate.Gate
