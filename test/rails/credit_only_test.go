@@ -137,3 +137,61 @@ func TestAnHTTPRailValidatesAPaybill(t *testing.T) {
 		}
 	})
 }
+
+// startWithLoans starts a hub whose deposits run a flow of its own, and that has a credit-only system with a validation.
+func startWithLoans(t *testing.T, nodes ...string) (*hub, *fakes.Systems) {
+	systems := &fakes.Systems{}
+	url := hubtest.NewServer(t, adapters.All(hubtest.NewServer(t, systems).URL)).URL
+	const settings = `, flows: {incoming-payment: own}, accountSystems: [{id: loans, kind: http, url: "%s/loans", creditOnly: true, ` +
+		`validate: true}]`
+	h := start(t, setup{tenant: fmt.Sprintf(settings, url)})
+	deploy(h, flowOf(t, "own", append(nodes, callOf("payment-incoming"))...))
+	return h, systems
+}
+
+func (h *hub) repayInShillings(amount string) string {
+	const report = `{"providerReference":%q,"account":"loans:1001","payer":{"partyIdType":"MSISDN","partyIdentifier":"254700000000"},` +
+		`"amount":{"amount":%q,"currency":"KES"}}`
+	body := fmt.Sprintf(report, h.nextID(), amount)
+	return h.accepted(h.Ask(http.MethodPost, "/rails/incoming/greenbank/acme", body, asJSON, "Authorization: Bearer "+incomingKey))
+}
+
+func TestTheBacklogHasTheCreditsWhoseLookupsHaveFailed(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h, systems := startWithLoans(t, moneyTask("prepare", ""))
+		systems.Down.Store(true)
+		var ids []string
+		for range 7 {
+			ids = append(ids, h.repayInShillings("5"))
+			time.Sleep(50 * time.Millisecond)
+		}
+		want := `"system":"loans","kind":"http","state":"down","backlog":7,"oldestWaiting":{"transactionId":"` + ids[0]
+		for range 10 {
+			expectText(t, h.Ask(http.MethodGet, "/api/v1/places", "").Body, want)
+			time.Sleep(time.Second)
+		}
+		systems.Down.Store(false)
+		time.Sleep(30 * time.Second)
+		if posted := systems.Log(); len(posted) != len(ids) {
+			t.Errorf("half a minute after the outage, the system has only %q", posted)
+		}
+	})
+}
+
+func TestMoneyIsHeldUntilAReversalHasDebitedIt(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h, _ := startWithLoans(t, moneyTask("split", `{amount: 4, account: "savings"}`))
+		h.run("account", "open", "savings", "--tenant", "greenbank", "--holder", "Amina", "--currency", "KES",
+			"--alias", "ACCOUNT_ID:savings", "--reason", "test")
+		id := h.repayInShillings("10")
+		h.expectAt("/api/v1/transfers?state=COMMITTED", id)
+		h.reverseDeposit(id, "BACK-1", "10")
+		reversal := h.whereabouts(id).Linked[0].TransactionID
+		h.expectAt("/api/v1/transfers?state=IN_DOUBT", reversal)
+		h.expectMoney(id, "loans:1001 has 6.00, savings has 4.00")
+
+		expectText(t, h.run("transfer", "decide", reversal, "done", "--dry-run"), "greenbank/loans, which cannot be queried")
+		h.run("transfer", "decide", reversal, "done", "--reason", "debited by hand")
+		h.expectMoney(id, "")
+	})
+}

@@ -48,9 +48,10 @@ func (a *placeAPI) listPlaces(r *request) (any, error) {
 			continue
 		}
 		status := p.Status(r.Context())
-		// The node's own count stands if the store lags behind it, or cannot be read.
-		if b, found := backlogs[p.Place]; found && b.Count >= status.Backlog {
-			status.Backlog, status.Oldest = b.Count, &gate.Oldest{TransactionID: b.OldestID, AcceptedAt: b.OldestAcceptedAt}
+		// The node's own count stands if the store lags behind it, or cannot be read. A store that lags may still have the oldest payment.
+		if b, found := backlogs[p.Place]; found && (b.Count >= status.Backlog || b.OldestAcceptedAt.Before(status.Oldest.AcceptedAt)) {
+			status.Oldest = &gate.Oldest{TransactionID: b.OldestID, AcceptedAt: b.OldestAcceptedAt}
+			status.Backlog = max(status.Backlog, b.Count)
 		}
 		list.Items = append(list.Items, Place{Status: status, Partial: partial})
 	}

@@ -1,6 +1,8 @@
 package executor
 
 import (
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/payhub/payhub/hub/internal/payments/gate"
@@ -11,6 +13,8 @@ import (
 type delays struct {
 	mu       sync.Mutex
 	byTicket map[string]delay
+	// unanswered are the lookups that their places have failed. No gate has held them back, but their payment waits all the same.
+	unanswered []delay
 }
 
 type delay struct {
@@ -28,6 +32,12 @@ func (d *delays) add(at payment.Place, call gate.Call, wait gate.Wait) {
 	d.byTicket[call.Ticket] = delay{Wait: wait, at: at, call: call}
 }
 
+func (d *delays) addUnanswered(at payment.Place, call gate.Call) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.unanswered = append(d.unanswered, delay{at: at, call: call})
+}
+
 func (d *delays) of(ticket string) (gate.Wait, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -40,7 +50,7 @@ func (d *delays) handBack(e *Executor, wait *Wait) {
 	if wait == nil || wait.For == 0 {
 		return
 	}
-	for _, held := range d.byTicket {
+	for _, held := range slices.AppendSeq(d.unanswered, maps.Values(d.byTicket)) {
 		held.For = wait.For
 		wait.For = e.gateOf(held.at).Remember(held.call, held.Wait)
 		if held.Overloaded && held.call.Lane != laneQuery {

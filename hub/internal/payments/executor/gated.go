@@ -167,6 +167,9 @@ func (g gated) find(ctx context.Context, call gate.Call, by func(place, context.
 	if g.at.OnRail() && found.State == rail.Done && found.Name+found.Institution == "" { // a rail without a lookup makes no request
 		response = gate.NoEvidence
 	}
+	if response == gate.Failed || response == gate.Unavailable {
+		g.delivery.delays.addUnanswered(g.at, call)
+	}
 	slot.Leave(response, found.Reason)
 	return found
 }

@@ -129,9 +129,11 @@ func awaitLookup(ctx context.Context, d *delivery, lookup *payment.Lookup, l pay
 		return d.wait(partial(lookup), answer.pending, "waiting for the quote of "+subject), true
 	}
 	waitsFor := "the lookup of " + subject + " got no response"
-	expiresAt := expiresAt(ctx, d, p.Draft.Since, answer.Busy)
+	// The journal has no start of a lookup that has followed a claim in the same delivery. The next delivery records one.
+	since := cmp.Or(p.Draft.Since, d.Now)
+	expiresAt := expiresAt(ctx, d, since, answer.Busy)
 	if answer.Scope == rail.ScopeOperation { // the place works, so a longer wait would not help
-		expiresAt = min(expiresAt, d.deadline(p.Draft.Since).UnixMilli())
+		expiresAt = min(expiresAt, d.deadline(since).UnixMilli())
 	}
 	// Money that has arrived, or that may have moved before a restore, is not given up because a lookup is slow.
 	if p.MustComplete() || p.Restore != nil {
@@ -141,7 +143,7 @@ func awaitLookup(ctx context.Context, d *delivery, lookup *payment.Lookup, l pay
 		lookup.Rejection = &payment.Rejection{Code: contract.CodeTimeout, Reason: waitsFor + " in time", Step: lookupStep(l, false)}
 		return Verdict{}, false
 	}
-	pause := pollPause(d, p.Draft.Since, expiresAt)
+	pause := pollPause(d, since, expiresAt)
 	if held, isHeld := d.delays.of(lookupTicket(p, l.ID)); isHeld {
 		pause, waitsFor = cmp.Or(held.For, pause), "the lookup of "+subject+" waits: "+held.Reason
 	}
