@@ -91,6 +91,13 @@ func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
 	}
 }
 
+func TestTheTimerOfAnotherFlowStartsNothing(t *testing.T) {
+	const source = `cases: [{name: a, flow: hook, steps: [advance: 744h], expect: {started: [], notVisited: [standing-order]}}]`
+	if problems := runFiles(t, source).Cases[0].Problems; len(problems) > 0 {
+		t.Errorf("the case has the problems %q", problems)
+	}
+}
+
 func TestAFailingCaseSaysWhy(t *testing.T) {
 	const sweep = `flow: merchant-sweep, tenants: {greenbank: {accounts: {shop: {balance: 0 USD}}}}, ` +
 		`payment: {payerRail: wallets, payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}, `

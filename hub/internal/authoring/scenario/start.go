@@ -27,7 +27,7 @@ func (r *run) start(ctx context.Context) error {
 	}
 	once := sdk.Once{
 		OnceKey: sdk.OnceKey{API: entry.APITransfer, Key: transactionID}, BodyHash: []byte{1},
-		ProcessID: cmp.Or(r.Setup.Flow, r.defaultFlow()), Variables: r.Setup.Variables,
+		ProcessID: r.flow(), Variables: r.Setup.Variables,
 	}
 	if r.suite.processes[once.ProcessID] == nil {
 		return fmt.Errorf("the flow %q is neither built in nor in the folder", once.ProcessID)
@@ -66,6 +66,9 @@ func (r *run) directory() (*tenant.Directory, error) {
 	}
 	return tenant.New(list...)
 }
+
+// flow returns the id of the process that the case tests.
+func (r *run) flow() string { return cmp.Or(r.Setup.Flow, r.defaultFlow()) }
 
 // defaultFlow is that of a case which names none. Without a rail it is a flow without legs, because existing files rely on its ids.
 func (r *run) defaultFlow() string {

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 )
 
@@ -52,6 +53,8 @@ func (r *Report) Failed() (n int) {
 type suite struct {
 	processes map[string]*bpmn.Process
 	taken     map[*bpmn.SequenceFlow]bool
+	// startTimers are those that the deployment has scheduled, by the id of their process.
+	startTimers map[string][]*state.Timer
 }
 
 // Run deploys the models and runs every case on a copy of that state. It reports the coverage of the processes in covered. An error
@@ -81,7 +84,7 @@ func Run(ctx context.Context, models []sdk.Resource, covered []string, files []*
 				incidents: map[int64]string{}, used: map[string]int{}, visited: map[string]bool{}, changedSteps: map[string]bool{},
 			}
 			r.places = &places{run: r, waiting: map[string]*request{}, decided: map[string]rail.Result{}}
-			r.engine = newEngine(deployed, r.observe)
+			r.engine = newEngine(s.withTimersOf(r.flow(), deployed), r.observe)
 			problems := r.play(ctx)
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
@@ -106,8 +109,37 @@ func (s *suite) deploy(models []sdk.Resource) (rows []record.Row, err error) {
 			}
 		}
 	}
-	_, err = newEngine(nil, func(b *record.Batch) { rows = append(rows, b.Rows...) }).send(-1, record.DeploymentCreate, deployment)
-	return rows, err
+	e := newEngine(nil, func(b *record.Batch) { rows = append(rows, b.Rows...) })
+	response, err := e.send(-1, record.DeploymentCreate, deployment)
+	if err != nil {
+		return nil, err
+	}
+	tables := state.NewTables(state.NewOverlay(e.store), state.NewDefinitions())
+	s.startTimers = map[string][]*state.Timer{}
+	for _, p := range response.(*record.Deployment).ProcessesMetadata {
+		tables.TimersOf(p.ProcessDefinitionKey, func(t *state.Timer) bool {
+			s.startTimers[p.BpmnProcessID] = append(s.startTimers[p.BpmnProcessID], t)
+			return true
+		})
+	}
+	return rows, nil
+}
+
+// withTimersOf returns the deployed state without the start timers of other processes, whose instances would disturb a case.
+func (s *suite) withTimersOf(flow string, deployed []record.Row) []record.Row {
+	store := state.NewMemory()
+	store.Apply(deployed)
+	changes := state.NewOverlay(store)
+	tables := state.NewTables(changes, state.NewDefinitions())
+	for process, timers := range s.startTimers {
+		if process == flow {
+			continue
+		}
+		for _, t := range timers {
+			tables.DeleteTimer(t)
+		}
+	}
+	return slices.Concat(deployed, changes.Rows())
 }
 
 func (s *suite) hasMoneyTasks(process string) bool {
