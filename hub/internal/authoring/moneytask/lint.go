@@ -3,6 +3,7 @@ package moneytask
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
@@ -31,6 +32,7 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 				w.checkTask(e)
 			}
 		}
+		w.checkStartNames(p)
 		if !called[p.ID] && In(p, find) {
 			m := newModel(p, find)
 			w.checkElements(m)
@@ -185,6 +187,42 @@ func (w *warnings) checkIDs(m *model) {
 			}
 		}
 	}
+}
+
+// checkStartNames finds a start with the same literal name as another one of its process.
+func (w *warnings) checkStartNames(p *bpmn.Process) {
+	first := map[string]*bpmn.Element{}
+	for _, e := range p.Elements {
+		name := startName(e)
+		if name == "" {
+			continue
+		}
+		if earlier := first[name]; earlier != nil {
+			w.add(e, "its request.name %q is also that of %s, so both mean one payment, and other terms raise an incident: "+
+				"give each payment its own name", name, earlier.ID)
+			continue
+		}
+		first[name] = e
+	}
+}
+
+// startName returns the request.name of a start; empty unless it is a literal.
+func startName(e *bpmn.Element) string {
+	if stepOf(e) != contract.JobPaymentStart {
+		return ""
+	}
+	for _, input := range e.Inputs {
+		if input.Source == nil || strings.Join(input.Target, ".") != contract.VarRequest+".name" {
+			continue
+		}
+		if input.Source.IsStatic() {
+			return input.Text
+		}
+		if name, err := strconv.Unquote(strings.TrimSpace(strings.TrimPrefix(input.Source.Source(), "="))); err == nil {
+			return name
+		}
+	}
+	return ""
 }
 
 func mayGiveID(e *bpmn.Element) bool {

@@ -77,6 +77,9 @@ func TestLintFindsEachMistakeOnce(t *testing.T) {
 		`<z:loopCharacteristics inputCollection="=[1]"/></extensionElements></multiInstanceLoopCharacteristics></serviceTask>`, 1)
 	header := `<z:taskHeaders><z:header key="errorExpression" value="=null"/></z:taskHeaders>`
 	child := process(t, "child", "start deliver", deliver)
+	start := func(id, name string) string {
+		return job(id, "payhub.payment.start", strings.Replace(input("request"), "/>", `/><z:input source='`+name+`' target="request.name"/>`, 1))
+	}
 	for name, c := range map[string]struct {
 		processes []*bpmn.Process
 		want      string // empty for no warning
@@ -113,8 +116,11 @@ func TestLintFindsEachMistakeOnce(t *testing.T) {
 					`<conditionExpression>=paymentOutcome.state = "COMMITTED"</conditionExpression></sequenceFlow>`),
 			"",
 		},
-		"nothing catches": {[]*bpmn.Process{process(t, "p", "start prepare", step("prepare"))}, "element prepare: a rejection"},
-		"no hooks":        {[]*bpmn.Process{process(t, "p", "start transfer", transfer, catchAll)}, "process p: hint: it never calls"},
+		"two starts with one name":  {flow("a b", start("a", "sweep"), start("b", `="sweep"`)), `element b: its request.name "sweep"`},
+		"two starts with two names": {flow("a b", start("a", "sweep"), start("b", "tip")), ""},
+		"two computed names":        {flow("a b", start("a", "=name"), start("b", "=name")), ""},
+		"nothing catches":           {[]*bpmn.Process{process(t, "p", "start prepare", step("prepare"))}, "element prepare: a rejection"},
+		"no hooks":                  {[]*bpmn.Process{process(t, "p", "start transfer", transfer, catchAll)}, "process p: hint: it never calls"},
 	} {
 		var got []string
 		for _, warnings := range Lint(c.processes) {
