@@ -7,10 +7,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/jsonbody"
+	"github.com/payhub/payhub/hub/internal/payments/directory"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
@@ -28,8 +28,8 @@ type posted struct {
 	createdBy   string
 	trace       trace.Context // of the caller; none when it named none, or one that cannot be read
 	mistakes    violations    // in headers; those of the body are added
-	// programPayer is the account that stands in for the missing payer of a transfer.
-	programPayer contract.Party
+	// directory has the accounts that stand in for the missing payer of a transfer.
+	directory directory.Directory
 }
 
 // take reads what every POST has and checks its signature. A problem is one that keeps the rest from being looked at.

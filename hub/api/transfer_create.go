@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/directory"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -21,7 +22,7 @@ func (a *API) createTransfer(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	in.programPayer = a.batches().Directories()[in.caller.ID].PayerOf(in.program)
+	in.directory = a.batches().Directories()[in.caller.ID]
 	request, order, own := readTransfer(&in)
 	if request.AuthenticationType != "" {
 		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are for requests to pay")
@@ -34,8 +35,12 @@ func (a *API) createTransfer(r *http.Request) reply {
 func readTransfer(in *posted) (request TransferRequest, o intake.Order, own []string) {
 	if decode(in.body, &request, &in.mistakes) {
 		checked := request
-		if payer := &checked.Payer.PartyIDInfo; payer.ID == "" && in.programPayer.ID != "" { // Intake fills it in.
-			payer.Type, payer.ID = in.programPayer.Type, in.programPayer.ID
+		payer, ofProgram := &checked.Payer.PartyIDInfo, in.directory.PayerOf(in.program)
+		if payer.ID == "" && ofProgram.ID != "" { // Intake fills it in.
+			payer.Type, payer.ID = ofProgram.Type, ofProgram.ID
+		}
+		if payer.ID == "" && in.directory.LacksPayerOf(in.program) {
+			in.mistakes.add(codeMissing, "payer", directory.NoPayer, in.program)
 		}
 		checked.validate(&in.mistakes)
 	}

@@ -192,7 +192,7 @@ func TestNothingStartsWithoutAValidResponseOfTheDirectory(t *testing.T) {
 			"line 3, payee_identifier is no beneficiary")
 		expectResponse(t, "an unknown bank", w.upload("cycle", govStackFile("lost"), inProgram...), 400, "the directory's institution")
 		expectResponse(t, "another bank", w.upload("cycle", file, inProgram[1], "X-PayeeDFSP-ID: acme"), 400, "that the directory has")
-		expectResponse(t, "another programme", w.upload("cycle", file, "X-Program-ID: Pensions"), 400, "payer_identifier")
+		expectResponse(t, "another programme", w.upload("cycle", file, "X-Program-ID: Pensions"), 400, "the programme Pensions")
 		w.expectBooks("green-1 1000.00")
 		w.batchOf(w.upload("cycle", file, inProgram...))
 		w.expectBooks("green-1 990.00")
@@ -272,6 +272,7 @@ func TestASinglePaymentIsResolvedOnce(t *testing.T) {
 		w.await(id, "COMMITTED")
 		expectText(t, pay("second").Body, "COMMITTED", dev.Payee)
 		expectResponse(t, "no programme", w.Post("third", transfer), 400, "payer")
+		expectResponse(t, "another programme", w.Post("third", transfer, "X-Program-ID: Pensions"), 400, "the programme Pensions")
 
 		w.mapper.change(func() { w.mapper.response = lost })
 		expectResponse(t, "a repeat", w.Post("first", transfer, inProgram[1]), 200, id)

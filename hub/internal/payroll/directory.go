@@ -72,6 +72,8 @@ func (s *Service) resolve(ctx context.Context, owner tenant.Tenant, order contra
 
 func (r resolution) payer() contract.Party { return r.directory.PayerOf(r.program) }
 
+func (r resolution) lacksPayer() bool { return r.directory.LacksPayerOf(r.program) }
+
 // beneficiary returns the name of a row's payee, and reports whether the adapter resolves it. The type may have any spelling of a file.
 func (r resolution) beneficiary(f rowFields) (directory.Name, bool) {
 	kind, isBeneficiary := r.directory.BeneficiaryType(r.program, partyType(strings.TrimSpace(f.PayeeType)))
@@ -93,6 +95,10 @@ func (l *rowList) resolveRow(v *violations, names *rowFields, f *rowFields) (_ *
 	if payer := r.payer(); f.Payer == "" && payer.ID != "" {
 		f.PayerType, f.Payer, from.Program = payer.Type, payer.ID, r.program
 		l.resolves = true
+	}
+	if f.Payer == "" && r.lacksPayer() {
+		v.add(intake.Missing, names.Payer, directory.NoPayer, r.program)
+		return names, from
 	}
 	name, isBeneficiary := r.beneficiary(*f)
 	if !isBeneficiary {

@@ -129,7 +129,7 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 	}
 	var v violations
 	names, resolvedFrom := l.resolveRow(&v, names, &f)
-	if len(v) > 0 { // Further errors would be about a payee that the row does not have.
+	if len(v) > 0 { // Further errors would be about a party that the row does not have.
 		l.addAll(where, v)
 		return contract.BatchRow{}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/directory"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
@@ -168,6 +169,8 @@ func (t *table) checkNeeded() {
 		switch {
 		case slices.Contains(t.columns, name), t.shared[name] != "":
 		case (name == csvNames.PayerType || name == csvNames.Payer) && t.rows.resolution.payer().ID != "":
+		case (name == csvNames.PayerType || name == csvNames.Payer) && t.rows.resolution.lacksPayer():
+			t.rows.add(intake.Missing, name, directory.NoPayer, t.rows.resolution.program)
 		case name == csvNames.RequestID && (t.own != nil || t.names.RequestID != name):
 		case t.own != nil:
 			t.rows.add(intake.Missing, name, "is missing: the layout has neither a column nor a shared value for it")

@@ -63,6 +63,14 @@ type Payee struct {
 // PayerOf returns the account of a programme; the zero value if it has none.
 func (d Directory) PayerOf(program string) contract.Party { return d.Programs[program].Payer }
 
+// LacksPayerOf reports whether a caller has named a programme without an account. A tenant without programmes uses the name as a label.
+func (d Directory) LacksPayerOf(program string) bool {
+	return program != "" && len(d.Programs) > 0 && d.PayerOf(program).ID == ""
+}
+
+// NoPayer continues the name of a payer's field in a validation error, if [Directory.LacksPayerOf] its programme.
+const NoPayer = "is missing, and the tenant's directory has no account for the programme %.64s"
+
 // HasBeneficiaries reports whether any payee of a programme can be a beneficiary. program may be empty.
 func (d Directory) HasBeneficiaries(program string) bool {
 	return len(d.BeneficiaryTypes)+len(d.Programs[program].BeneficiaryTypes) > 0
