@@ -157,7 +157,7 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	}
 	k.admin = &admin.Kinds{
 		Actions: actions, Tenants: d.Tenants, Settings: d.Admin.Settings, Webhooks: d.Admin.Webhooks, Orders: d.Admin.Orders,
-		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore,
+		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore, Store: d.Store,
 	}
 	return k
 }

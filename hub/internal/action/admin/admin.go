@@ -7,11 +7,14 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/webhook"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 // Kinds declares the actions of this package.
 type Kinds struct {
 	Actions *action.Service
+	// Store may be nil.
+	Store *ops.Store
 	// Settings, Webhooks and Orders are nil on a node without tenants.
 	Settings SettingsService
 	Webhooks *webhook.Service

@@ -87,8 +87,34 @@ func (k *Kinds) findOrRequest(ctx context.Context, caller action.Caller, c Comma
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return found, err
 	}
+	if err := k.checkRetries(ctx, c); err != nil {
+		return ops.Action{}, err
+	}
 	if err := k.Actions.Submit(ctx, caller, k.engineCommand().With(c)); err != nil {
 		return ops.Action{}, err
 	}
 	return k.Actions.Await(ctx, caller.ActionID)
+}
+
+// checkRetries rejects the resolution of an incident whose job has no retries, before it costs an approval. The engine has the last
+// word, so the command passes if the store cannot tell.
+func (k *Kinds) checkRetries(ctx context.Context, c Command) error {
+	if k.Store == nil || c.Method != "ResolveIncident" {
+		return nil
+	}
+	var request struct {
+		Key int64 `json:"incidentKey,string"`
+	}
+	if json.Unmarshal(c.Request, &request) != nil || request.Key == 0 {
+		return nil
+	}
+	incidents, _ := k.Store.Incidents(ctx, ops.IncidentFilter{Key: request.Key, State: "OPEN", ErrorType: "JOB_NO_RETRIES"}, ops.Page{})
+	for _, incident := range incidents.Items {
+		failed, _ := k.Store.Jobs(ctx, ops.JobFilter{Key: incident.JobKey, Failed: true}, ops.Page{})
+		if len(failed.Items) > 0 {
+			return status.Errorf(codes.FailedPrecondition, "the job %d has no retries left, so no approval was requested: "+
+				"update its retries first, or run payhub incident resolve %d --reason TEXT, which does both", incident.JobKey, incident.Key)
+		}
+	}
+	return nil
 }
