@@ -78,7 +78,8 @@ func TestLintFindsEachMistakeOnce(t *testing.T) {
 	header := `<z:taskHeaders><z:header key="errorExpression" value="=null"/></z:taskHeaders>`
 	child := process(t, "child", "start deliver", deliver)
 	start := func(id, name string) string {
-		return job(id, "payhub.payment.start", strings.Replace(input("request"), "/>", `/><z:input source='`+name+`' target="request.name"/>`, 1))
+		named := `/><z:input source='` + name + `' target="request.name"/>`
+		return job(id, "payhub.payment.start", strings.Replace(input("request"), "/>", named, 1))
 	}
 	for name, c := range map[string]struct {
 		processes []*bpmn.Process
@@ -116,11 +117,11 @@ func TestLintFindsEachMistakeOnce(t *testing.T) {
 					`<conditionExpression>=paymentOutcome.state = "COMMITTED"</conditionExpression></sequenceFlow>`),
 			"",
 		},
-		"two starts with one name":  {flow("a b", start("a", "sweep"), start("b", `="sweep"`)), `element b: its request.name "sweep"`},
-		"two starts with two names": {flow("a b", start("a", "sweep"), start("b", "tip")), ""},
-		"two computed names":        {flow("a b", start("a", "=name"), start("b", "=name")), ""},
-		"nothing catches":           {[]*bpmn.Process{process(t, "p", "start prepare", step("prepare"))}, "element prepare: a rejection"},
-		"no hooks":                  {[]*bpmn.Process{process(t, "p", "start transfer", transfer, catchAll)}, "process p: hint: it never calls"},
+		"a name twice":    {flow("a b", start("a", "sweep"), start("b", `="sweep"`)), `element b: its request.name "sweep"`},
+		"two names":       {flow("a b", start("a", "sweep"), start("b", "tip")), ""},
+		"computed names":  {flow("a b", start("a", "=name"), start("b", "=name")), ""},
+		"nothing catches": {[]*bpmn.Process{process(t, "p", "start prepare", step("prepare"))}, "element prepare: a rejection"},
+		"no hooks":        {[]*bpmn.Process{process(t, "p", "start transfer", transfer, catchAll)}, "process p: hint: it never calls"},
 	} {
 		var got []string
 		for _, warnings := range Lint(c.processes) {
