@@ -69,7 +69,7 @@ func TestAPreviewMarksTheMistakesOfAPayroll(t *testing.T) {
 		h.approveAction(h.requestPayment(first), "DONE")
 		h.waitFor(3, "/batch/Summary/"+first, `"successful":3`)
 		expectText(t, h.run("batch", "result", first, "--tenant", "greenbank"), "254712000112")
-		h.expectFailure("not found", "batch", "result", first, "--tenant", "bluebank")
+		h.expectFailure("no batch with this id", "batch", "result", first, "--tenant", "bluebank")
 
 		// The columns are remembered, also in another order.
 		second := h.uploadSheet("phone;NAME;Net Pay\n0712000111;Ada;25000\n0712000112;Baraka;1800\n0712000114;Dan;12,50\n" +

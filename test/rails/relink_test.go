@@ -138,6 +138,7 @@ func TestAReturnedRefundIsRepeatedFromItsReturn(t *testing.T) {
 		refund := h.whereabouts(deposit).Linked[0].TransactionID
 		h.reverseDeposit(refund, "X", "30")
 		h.expectBooks("green-1 1000.00, green-shop 130.00")
+		h.expectMoney(deposit, "green-shop has 30.00")
 		h.expectRejected(deposit, "refund", "", "already has a refund")
 
 		back := h.firstReturn(refund)

@@ -147,7 +147,7 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 	case state.State == contract.InDoubt && earlier == despite: // The waiver has its own check.
 		return nil
 	}
-	return action.Conflict("a payment has one refund unless its tenant sets partialRefunds",
+	return action.Conflict("a payment has one refund unless its tenant sets partialRefunds; if the rail has returned it, refund that return",
 		"the payment already has a refund: %s is %s", earlier, state.State)
 }
 

@@ -3,6 +3,7 @@ package refund
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -71,6 +72,38 @@ func (s *Service) follow(ctx context.Context, w *Whereabouts, p *payment.Payment
 			Tenant: terms.Owner(), Amount: terms.Refund.Amount,
 		})
 		if err := s.follow(ctx, w, draw.transfer); err != nil {
+			return err
+		}
+	}
+	return s.followReturns(ctx, w, b.Original)
+}
+
+// followReturns follows what a rail has given back of a payout or a refund. The reversal of a collection is among its draws instead.
+func (s *Service) followReturns(ctx context.Context, w *Whereabouts, p *payment.Payment) error {
+	if !p.Leg(payment.PayeeLeg).OnRail() {
+		return nil
+	}
+	p, _, err := s.Latest(ctx, p)
+	if err != nil {
+		return err
+	}
+	for _, r := range p.Returns {
+		isListed := slices.ContainsFunc(w.Linked, func(l Link) bool { return l.TransactionID == r.TransactionID })
+		if r.State != payment.ReturnBooked || isListed {
+			continue
+		}
+		booking, err := s.FindReceived(ctx, p.Terms.Owner(), r.TransactionID)
+		if errors.Is(err, ErrNoLegs) { // It has expired, and no store has it.
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		w.Linked = append(w.Linked, Link{
+			TransactionID: r.TransactionID, Original: p.Terms.TransactionID, Kind: booking.Original.Terms.KindOrDefault(),
+			State: booking.Original.Status().State, Tenant: p.Terms.Owner(), Amount: r.Amount,
+		})
+		if err := s.follow(ctx, w, booking.Original); err != nil {
 			return err
 		}
 	}
