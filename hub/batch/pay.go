@@ -73,7 +73,7 @@ func (p payer) step(ctx context.Context, job sdk.Job[stepInput]) sdk.Outcome[ste
 	case transient.Is(err), ctx.Err() != nil:
 		return sdk.NotSent[stepAnswer](&sdk.Busy{After: time.Second, Cause: err}) // the log knows what was started
 	case errors.Is(err, sdk.ErrNotFound):
-		return sdk.Fatal[stepAnswer](fmt.Errorf("rows or payments of the batch are not in the log any more (engine.idempotency.retention is how long they are kept): %w", err))
+		return sdk.Fatal[stepAnswer](fmt.Errorf("rows of the batch are not in the log any more (engine.idempotency.retention is how long they are kept): %w", err))
 	case status.Code(err) == codes.NotFound:
 		return sdk.Fatal[stepAnswer](fmt.Errorf("the tenant's flow for payments is not deployed: deploy it, then resolve this incident: %w", err))
 	}
@@ -93,7 +93,7 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 	}
 	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid), listsPending: raised || len(next.Pending) > 0}
 	err = each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
-		seen, err := look(ctx, p.engine, PaymentKey(s.Tenant, s.Batch.ID, next.Open[i]))
+		seen, err := p.lookAgain(ctx, s, next.Open[i])
 		return found.add(next.Open[i], seen, err)
 	})
 	if err == nil && len(next.Pending) > 0 {
@@ -239,6 +239,17 @@ func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, erro
 		return rowPayment{}, err
 	}
 	return rowOf(key, view)
+}
+
+// lookAgain reads the payment of a row that an earlier step has started. If the hub was stopped for longer than the retention, it may have
+// ended and expired uncounted. It then counts as in doubt, and [Find] takes its state from the operations store.
+func (p payer) lookAgain(ctx context.Context, s contract.BatchStep, row int) (rowPayment, error) {
+	seen, err := look(ctx, p.engine, PaymentKey(s.Tenant, s.Batch.ID, row))
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return seen, err
+	}
+	expired := rowPayment{ended: true, state: contract.InDoubt, amount: money.Amount{Currency: s.Batch.Amounts[0].Currency}}
+	return expired, restored.Check(ctx, p.engine, time.UnixMilli(s.Batch.TakenAt)) // A recovery may yet bring it back.
 }
 
 func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {

@@ -48,7 +48,7 @@ func IsFed(ctx context.Context, engine Engine, tenant, id string) (bool, error) 
 func (p payer) checkPending(ctx context.Context, s contract.BatchStep, found *findings) error {
 	check := func(rows []int) error {
 		return each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
-			seen, err := look(ctx, p.engine, PaymentKey(s.Tenant, s.Batch.ID, rows[i]))
+			seen, err := p.lookAgain(ctx, s, rows[i])
 			seen.pending = true // even if it is in doubt now, or the open rows would have no bound
 			return found.add(rows[i], seen, err)
 		})

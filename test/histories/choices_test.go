@@ -15,7 +15,7 @@ type kindOfWork struct {
 // kindsOfWork are in the order in which the operator works on them.
 var kindsOfWork = []kindOfWork{
 	{"railsPaused", always("resume-rail")},
-	{"incidents", always("retry")},
+	{"incidents", (*world).incidentChoices},
 	{"batches", always("approve-new-rows", "approve-batch")}, // Equal rows are one debt here.
 	{"submissions", (*world).submissionChoices},
 	{"statements", (*world).statementChoices},
@@ -45,6 +45,10 @@ func always(offers ...string) func(*world, *workItem, *money) []choice {
 		}
 		return nil
 	}
+}
+
+func (w *world) incidentChoices(it *workItem, _ *money) []choice {
+	return []choice{{offer: "retry", about: it.About.IncidentKey}}
 }
 
 func (w *world) submissionChoices(it *workItem, _ *money) []choice {

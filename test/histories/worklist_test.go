@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -15,7 +16,7 @@ const maxActions = 3
 // workItem is an entry of the list of work.
 type workItem struct {
 	ID, Kind, Cause string
-	About           struct{ TransactionID, BreakID, InboxKey, SubmissionID string }
+	About           struct{ TransactionID, BreakID, InboxKey, SubmissionID, ProcessInstanceKey, IncidentKey string }
 	Offers          []*workOffer
 	// difference is set for a break.
 	difference *difference
@@ -80,6 +81,9 @@ func (w *world) workItems() []*workItem {
 		if it.Kind == "breaks" && breaks == nil {
 			breaks = w.openBreaks()
 		}
+		if it.Kind == "incidents" { // A retry that fails raises a new incident, which is the same work.
+			it.ID = cmp.Or(it.About.ProcessInstanceKey, it.ID)
+		}
 		it.difference = first(breaks, func(d *difference) bool { return d.ID == it.About.BreakID })
 		w.readItem(it)
 	}
@@ -94,6 +98,8 @@ func (w *world) readItem(it *workItem) {
 		w.read[it.ID] = fmt.Sprintln(p.ID, p.Failure.Message)
 	case it.Kind == "breaks" && p != nil && p.State == aborted:
 		w.read[it.ID] = p.ID
+	case it.Kind == "incidents":
+		w.read[it.ID] = w.hub.get(operator, "/api/v1/incidents?processInstanceKey="+it.About.ProcessInstanceKey).body
 	case it.Kind == "exceptions" && w.read[it.ID] == "":
 		var whole map[string]json.RawMessage
 		w.hub.get(operator, "/api/v1/inbox/"+it.About.InboxKey).into(&whole)
