@@ -35,7 +35,7 @@ func (w *world) mistakenFor(it *item) *item {
 }
 
 // misbookReturn has an operator book a new return on the wrong payment. The rail then reports it for the right one, where the operator
-// moves it if that is offered by then.
+// moves it.
 func (w *world) misbookReturn(it *item, s step) {
 	wrong := w.mistakenFor(it)
 	w.giveBack(it, step{options: map[string]string{"amount": s.options["amount"]}})
@@ -49,10 +49,11 @@ func (w *world) misbookReturn(it *item, s step) {
 	w.hub.act("/transfers/"+wrong.id+"/return", back.returnRequest())
 	w.report(back.operation, back.report(), "push")
 	w.observe()
-	for _, open := range w.workItems() {
-		if w.moneyAt(open) == it.money {
-			w.take(open, choice{offer: relink})
-		}
+	moves := func(open *workItem) bool { return w.moneyAt(open) == it.money && w.take(open, choice{offer: relink}) }
+	if !slices.ContainsFunc(w.workItems(), moves) { // The report names a receipt that a credited row has lacked.
+		body := back.returnRequest()
+		body["relink"] = true
+		w.hub.act("/transfers/"+it.id+"/return", body)
 	}
 }
 

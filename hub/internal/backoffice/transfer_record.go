@@ -158,7 +158,7 @@ func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recorde
 func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 	var returned int64
 	if t.Payment != nil && t.Payment.Inferred == nil {
-		t.Amount, returned = payment.RefundableAmount(t.Payment, false).Value, payment.Returned(t.Payment).Minor
+		t.Amount, returned = payment.RefundableAmount(t.Payment, false).Value, everReturned(t.Payment)
 	}
 	left, err := money.Parse(t.Amount, t.Currency)
 	if err != nil {
@@ -169,6 +169,9 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 		allowed = false
 	}
 	if t.Payment != nil && (t.Payment.Terms.Kind == payment.KindCorrection || t.Payment.Terms.Kind == payment.KindRecovery) {
+		allowed = false
+	}
+	if t.Payment != nil && t.Payment.Terms.IsRelink() {
 		allowed = false
 	}
 	for _, l := range t.Details.Legs {
@@ -200,6 +203,17 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 	if allowed && left.IsPositive() {
 		r.Refundable = left.Decimal()
 	}
+}
+
+// everReturned includes the returns that have moved to another payment. The payment that has undone such a booking holds that money now.
+func everReturned(p *payment.Payment) int64 {
+	minor := payment.Returned(p).Minor
+	for _, r := range p.Returns {
+		if r.MovedTo != "" {
+			minor += r.Amount.Minor
+		}
+	}
+	return minor
 }
 
 // callbacksOf lists the callbacks that the caller of a payment or request asked for. After an error it returns those read so far.
