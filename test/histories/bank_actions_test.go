@@ -79,6 +79,15 @@ func (w *world) isAboutCopy(it *workItem) bool {
 	})
 }
 
+// shareAt returns the payout that a break is about, if its row is the sum of a submission.
+func (w *world) shareAt(it *workItem) *movement {
+	sum := first(w.rail.bank.rows, func(r *bankRow) bool { return !r.isCopy && r.reference == it.difference.Break.Item.Reference })
+	if sum == nil {
+		return nil
+	}
+	return first(sum.replaces, func(m *movement) bool { return w.transferOf(m.operation) == it.About.TransactionID })
+}
+
 // keptCopies is what the bank has debited a second time, and has not recalled.
 func (p *provider) keptCopies() (sum cents) {
 	for _, r := range p.bank.rows {
