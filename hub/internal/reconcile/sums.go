@@ -137,11 +137,12 @@ func (r *intake) addUpDetails() (map[batchEntry]detailed, error) {
 }
 
 // itemise returns the rows of a key as they count. A sum gives its money to the transactions that another file lists for it, or else
-// to the members of its submission. Both explain only one sum.
+// to the members of its submission. Both explain only one sum: the earliest, in whatever order the statements were stored.
 func (r *intake) itemise(ctx context.Context, key string, rows []*sourced, details map[batchEntry]detailed) ([]*sourced, error) {
 	var counted []*sourced
 	mayBeTotal := isSubmission(key)
-	for _, s := range rows {
+	byDay := func(a, b *sourced) int { return cmp.Compare(a.from.Date, b.from.Date) }
+	for _, s := range slices.SortedStableFunc(slices.Values(rows), byDay) {
 		_, isLinked := r.bookings.links[s.ID]
 		if isLinked || r.bookings.amounts[s.ID] != 0 || !s.moves() || s.PartOf != "" && !mayBeTotal {
 			counted = append(counted, s)
