@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // BookingID returns the id of the payment that first books a return. It derives from the provider's id, which is so booked once.
@@ -23,6 +24,19 @@ type WrongBooking struct {
 	*Book
 	Returned *payment.Payment
 	Relink   payment.Relink
+}
+
+// ToUndo returns the booking as it is undone. The hub collects nothing from a loan, so what a loan owes is cancelled as a shortfall is.
+// A credit would be a repayment that nobody has made.
+func (w WrongBooking) ToUndo() *payment.Payment {
+	booking := *w.Original
+	booking.Legs = slices.Clone(booking.Legs)
+	for _, owed := range payment.Receivables(&booking) {
+		if amscall.IsLoan(new(owed.DebtorLeg())) {
+			owed.Debtor, owed.DivertedFrom = "", ""
+		}
+	}
+	return &booking
 }
 
 // RebookingID returns the id of the payment that books the return anew.
@@ -67,7 +81,7 @@ func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r pa
 
 // Plan returns the reservation of the payment that undoes the booking, or why the return cannot move to p.
 func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Return) (draw payment.Refund, problem string, err error) {
-	booking, id := w.Original, w.Relink.Booking
+	booking, id := w.ToUndo(), w.Relink.Booking
 	atRail, isReversal := payment.RailLeg(booking), p.Operation(r.Operation).Kind == payment.Collect
 	draw, isSingle := payment.UnbookingDraw(booking, followingID("unbook", id))
 	isRecorded := slices.ContainsFunc(w.Returned.Returns, func(known payment.Return) bool { return known.TransactionID == id })
