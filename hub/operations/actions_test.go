@@ -231,7 +231,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/batches/{batchId}/reject":           operations.Money,
 
 		"POST /api/v1/settings":      operations.Administer,
-		"POST /api/v1/lint":          operations.Administer,
+		"POST /api/v1/lint":          operations.Read,
 		"POST /api/v1/recovery":      operations.Money,
 		"POST /api/v1/recovery/skip": operations.Money,
 

@@ -48,7 +48,7 @@ func anonymous(pattern string) string { return wildcard.ReplaceAllString(pattern
 var routePermissions = sync.OnceValue(func() map[string]Permission {
 	byAction := map[auth.Action]Permission{
 		auth.Read: Read, auth.ReadPayments: Read, auth.ReadActions: Read, auth.Repair: Repair, auth.Money: Money,
-		auth.Approve: Approve, auth.Refuse: Approve, auth.Administer: Administer, auth.Deploy: Administer,
+		auth.Approve: Approve, auth.Refuse: Approve, auth.Administer: Administer,
 	}
 	all := map[string]Permission{}
 	for pattern, rule := range accessRules() {
