@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -133,6 +134,10 @@ func (k *Kinds) positionOf(ctx context.Context, d drawn) (payment.Leg, error) {
 	if !payer.OnRail() || payer.Tenant != d.leg.Tenant || payer.Amount.Currency != d.amount.Currency {
 		return payment.Leg{}, action.Conflict("correct it to an account",
 			"no rail of the tenant has reported this money in %s", d.amount.Currency)
+	}
+	if o := payment.Returnable(p); payer.Rail == tenant.SchemeMojaloop && o != nil && !o.ByOperator {
+		return payment.Leg{}, action.Conflict("refund it, or correct it to an account",
+			"the switch has committed the transfer and never undoes one, so its money has come")
 	}
 	return payment.JournalLeg(payer.Tenant, payment.RolePosition, payer.Rail), nil
 }
