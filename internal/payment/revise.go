@@ -23,7 +23,11 @@ func Revisable(p *Payment, d contract.Decision) *Operation {
 
 // revise has the settlement query an operation again. The decision takes effect if that gives no outcome.
 func revise(p *Payment, o *Operation, d *Decision, now int64) {
-	if o == Revisable(p, d.Decision) {
-		o.Decision, o.Unverified, o.Since, o.Deliveries = d, true, now, nil
+	if o != Revisable(p, d.Decision) {
+		return
+	}
+	o.Decision, o.Unverified, o.Since, o.Deliveries = d, true, now, nil
+	if o.Notice != nil && o.Notice.Finding == FoundRejected { // It would stand in for the query, and it is what the operator overturns.
+		o.Notice = nil
 	}
 }

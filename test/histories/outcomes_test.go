@@ -15,3 +15,17 @@ func TestACorrectionToAPositionOutlastsAnOutage(t *testing.T) {
 		t.Errorf("the correction is %+v\n%s", p, r)
 	}
 }
+
+// The judge accepts a write-off here, because the rail has broken its contract.
+func TestARevisionOverturnsTheRejectionInASubmission(t *testing.T) {
+	var played *world
+	r := replay(t, parse(`
+		hub defaults payouts=submitted
+		pay p1 from=ann to=wes amount=26
+		seal rail=rejected
+		rename-rail
+		succeed-late p1 by=push`), func(w *world) { played = w })
+	if p := played.paymentOf(played.item("p1")); p.State != committed || len(r.findings) > 0 {
+		t.Errorf("the payout is %+v\n%s", p, r)
+	}
+}
