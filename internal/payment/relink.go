@@ -48,7 +48,7 @@ func UnbookingTerms(booking *Payment, reserved Refund, relink Relink) Terms {
 	was := booking.Terms
 	t := Terms{
 		TransactionID: reserved.TransferID, Payer: was.Payee, Payee: was.Payer, RefundOf: was.TransactionID, Refund: &reserved,
-		Instruction: Instruction{Kind: KindReturn, ReturnOf: was.ReturnOf, Original: was.Original, Description: "Undo " + was.Description},
+		Instruction: Instruction{Kind: KindReturn, ReturnOf: was.ReturnOf, Original: was.TransactionID, Description: "Undo " + was.Description},
 	}
 	for _, l := range booking.Legs {
 		undone := l.reversed(l.ID, Refund{Parts: map[string]int64{l.ID: l.Amount.Minor}})

@@ -63,7 +63,6 @@ func (s Service) endTakenBack(ctx context.Context, p *payment.Payment) (*payment
 func (s Service) unbook(ctx context.Context, wrong refund.WrongBooking, draw payment.Refund, operator string) error {
 	terms := payment.UnbookingTerms(wrong.ToUndo(), draw, wrong.Relink)
 	terms.CreatedBy, terms.TimeoutMillis = operator, wrong.Original.Terms.TimeoutMillis
-	terms.Original = wrong.Relink.Booking // Callers would otherwise read it as a further return of the wrong payment.
 	key := sdk.OnceKey{Tenant: terms.Tenant, API: journal.APITransfer, Key: terms.TransactionID}
 	if err := intake.Return(ctx, s.Engine, key, terms); err != nil {
 		return err
