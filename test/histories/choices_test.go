@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -67,7 +68,7 @@ func (w *world) statementChoices(*workItem, *money) []choice {
 func (w *world) doubtChoices(it *workItem, _ *money) []choice {
 	p, reference := w.paymentNamed(it.About.TransactionID), w.operationInDoubt(it)
 	decide := func(decision string) choice { return choice{offer: "decide:" + decision, about: reference} }
-	isAtLoans := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve })
+	isAtLoans := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve && l.Side == "debit" })
 	switch {
 	case p == nil || reference == "":
 		return []choice{{offer: "decide:retry", about: it.Cause}}
@@ -80,7 +81,7 @@ func (w *world) doubtChoices(it *workItem, _ *money) []choice {
 		byHand.prepare = func() { w.debitByHand(p) }
 		return []choice{byHand}
 	case it.offer("decide:resend") != nil:
-		return []choice{decide("resend")}
+		return []choice{{offer: "decide:resend", about: fmt.Sprint(reference, p.Version)}} // The copy may be lost too.
 	}
 	return []choice{{offer: "decide:retry", about: it.Cause}, {offer: "decide:rejected", about: reference, when: afterAWhile}}
 }

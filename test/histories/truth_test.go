@@ -65,10 +65,11 @@ func (m *money) loss() cents {
 
 func (w *world) transferOf(o *operation) string { return uuidPattern.FindString(o.reference) }
 
-// hasFailedOver reports whether the first rail has rejected an operation, and the second has got its payment.
+// hasFailedOver reports whether a rail has rejected an operation, and the other one has got its payment since.
 func (w *world) hasFailedOver(o *operation) bool {
-	isNext := func(next *operation) bool { return next.rail == secondRail && w.transferOf(next) == w.transferOf(o) }
-	return o.rail == "" && o.state == rejected && slices.ContainsFunc(w.rail.operations, isNext)
+	isNext := func(next *operation) bool { return next.rail != o.rail && w.transferOf(next) == w.transferOf(o) }
+	later := w.rail.operations[slices.Index(w.rail.operations, o)+1:]
+	return o.state == rejected && slices.ContainsFunc(later, isNext)
 }
 
 // accountFor returns the account that takes a customer's money, and authorises it. That is the heir's, if greenbank has no
