@@ -74,9 +74,26 @@ func (p *provider) copiesOf(submission string) []*bankRow {
 
 // isAboutCopy reports whether an item is the break of a second debit, or of its recall.
 func (w *world) isAboutCopy(it *workItem) bool {
-	return it.difference != nil && slices.ContainsFunc(w.rail.bank.rows, func(r *bankRow) bool {
-		return r.isCopy && r.reference == it.difference.Break.Item.Reference
+	return w.copyAt(it) != nil && w.twinAt(it) == nil
+}
+
+func (w *world) copyAt(it *workItem) *bankRow {
+	return first(w.rail.bank.rows, func(r *bankRow) bool {
+		return r.isCopy && it.difference != nil && r.reference == it.difference.Break.Item.Reference
 	})
+}
+
+// twinAt returns the payout that the break of a recalled second debit stands for, or nil. The two debits are alike, so the hub may have
+// paired the recall with the first.
+func (w *world) twinAt(it *workItem) *movement {
+	second := w.copyAt(it)
+	if second == nil || !second.isRecalled || second.operation == nil {
+		return nil
+	}
+	if paid := second.operation.paid; w.bookingOf(paid) == nil && !w.isTrue(w.moneyOf(paid)) {
+		return paid
+	}
+	return nil
 }
 
 // shareAt returns the payout that a break is about, if its row is the sum of a submission.

@@ -221,7 +221,7 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 func (w *world) lacksReturn(id string, m *money) bool {
 	row := w.rail.byReceipt(id)
 	if row == nil {
-		return !w.isTrue(m)
+		return !w.isTrue(m) || hasScheme(w) && w.isUnrecorded(w.paymentNamed(id), w.scheme.refunds[id])
 	}
 	booked := w.bookingOf(row)
 	return w.isReturnOf(id, m) && (booked == nil || booked.Kind == "incoming")

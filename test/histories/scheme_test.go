@@ -135,20 +135,22 @@ func (w *world) judgeScheme() {
 			w.fail(authority, "a transfer at the switch follows from no order", nil, "%s", moved.receipt)
 		case p == nil || p.State != committed:
 			w.fail(views, "a transfer is committed at the switch, and not at the hub", moved.money, "%s is %+v", moved.receipt, p)
-		case payout != nil:
-			w.judgeRecorded(p, payout)
+		case w.isUnrecorded(p, payout):
+			w.fail(views, "a payout hides its refund over the scheme", payout.money, "%s lacks %s", payout.id, p.ID)
 		}
 	}
 }
 
-// judgeRecorded requires a payout to list a refund that has reached its payer. One that has left the engine lists no such return.
-func (w *world) judgeRecorded(refund *payment, it *item) {
+// isUnrecorded reports whether a payout fails to list a refund that has reached its payer. One that has left the engine lists no such
+// return. Both arguments may be nil.
+func (w *world) isUnrecorded(refund *payment, it *item) bool {
+	if refund == nil || it == nil {
+		return false
+	}
 	payout := first(w.payments, func(p *payment) bool { return p.ID == it.id })
 	hasExpired := slices.ContainsFunc(w.expired, func(p *payment) bool { return p.ID == it.id })
 	if payout == nil || hasExpired || refund.postings()[it.money.payer] <= 0 {
-		return
+		return false
 	}
-	if !slices.Contains(payout.Returns, paymentReturn{State: "booked", Payment: refund.ID}) {
-		w.fail(views, "a payout hides its refund over the scheme", it.money, "%s lacks %s: %+v", payout.ID, refund.ID, payout.Returns)
-	}
+	return !slices.Contains(payout.Returns, paymentReturn{State: "booked", Payment: refund.ID})
 }

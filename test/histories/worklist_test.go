@@ -121,7 +121,7 @@ func (w *world) rowAt(it *workItem) *movement {
 	if it.difference == nil || it.difference.Break.Item.Row == "" {
 		return nil
 	}
-	return cmp.Or(w.rail.byReceipt(it.difference.Break.Item.Reference), w.shareAt(it))
+	return cmp.Or(w.rail.byReceipt(it.difference.Break.Item.Reference), w.shareAt(it), w.twinAt(it))
 }
 
 // moneyAt returns the money that an item is about, or nil.
