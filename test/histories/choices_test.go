@@ -229,7 +229,10 @@ func (w *world) lacksReturn(id string, m *money) bool {
 
 // receivableChoices recover a receivable from the accounts that have its money and can pay, and write the rest off.
 func (w *world) receivableChoices(it *workItem, m *money) (all []choice) {
-	r := first(w.receivables, func(r *receivable) bool { return r.TransactionID == it.About.TransactionID })
+	r := first(w.receivables, func(r *receivable) bool {
+		o := it.offer("write-off")
+		return r.TransactionID == it.About.TransactionID && o != nil && o.Body["leg"] == r.Leg
+	})
 	if r == nil || m == nil {
 		return nil
 	}

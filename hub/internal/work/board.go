@@ -174,8 +174,12 @@ func (b *Board) List(ctx context.Context, f Filter) (page Page, err error) {
 	page.Items = slices.Concat(found...)
 	slices.SortStableFunc(page.Items, func(a, b Item) int { return cmp.Compare(a.Since, b.Since) })
 	if len(page.Items) > f.Limit {
-		page.Items = page.Items[:f.Limit]
-		last := page.Items[f.Limit-1]
+		last, end := page.Items[f.Limit-1], f.Limit
+		sharesPosition := func(i Item) bool { return i.Kind == last.Kind && i.Since == last.Since && i.seq == last.seq }
+		for end < len(page.Items) && sharesPosition(page.Items[end]) { // No cursor lies between the receivables of one payment.
+			end++
+		}
+		page.Items = page.Items[:end]
 		page.Next = position{last.Since, slices.Index(kinds, last.Kind), last.seq}.String()
 	}
 	return page, nil

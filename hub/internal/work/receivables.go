@@ -1,28 +1,41 @@
 package work
 
 import (
+	"context"
+
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// receivables are the payments with a debit that no account has paid in full.
+// receivables are the debits that no account has paid in full. A payment may have several, each with its own debtor.
 func receivables(d Dependencies) source {
-	return source{kind: "receivables", list: fromStore(ops.NewOpenWork(d.Store).ReceivableRows, receivableItem)}
+	stored := ops.NewOpenWork(d.Store)
+	return source{kind: "receivables", list: func(ctx context.Context, q query) (items []Item, err error) {
+		rows, err := stored.ReceivableRows(q.scope(ctx), q.page)
+		for _, r := range rows {
+			for _, owed := range r.Row {
+				item := receivableItem(owed)
+				item.Since, item.seq = r.At, r.Seq
+				items = append(items, item)
+			}
+		}
+		return items, err
+	}}
 }
 
-func receivableItem(owed []ops.Receivable) Item {
-	first := owed[0]
+func receivableItem(owed ops.Receivable) Item {
+	id := decimal(owed.InstanceKey)
 	item := Item{
-		key: decimal(first.InstanceKey), Tenant: first.Tenant, About: Subject{TransactionID: first.TransactionID, Instance: first.InstanceKey},
-		Summary: "Money had to come back, and was no longer in its account.",
+		key: id, Tenant: owed.Tenant, About: Subject{TransactionID: owed.TransactionID, Instance: owed.InstanceKey},
+		Summary: "Money had to come back, and was no longer in its account.", Amounts: []contract.Amount{payment.Wire(owed.Owed)},
 	}
-	for _, r := range owed {
-		item.Amounts = append(item.Amounts, payment.Wire(r.Owed))
+	if owed.Leg != payment.PayerLeg {
+		item.key += "/" + owed.Leg
 	}
-	// The offers are for the first receivable. The next one takes its place once it is closed.
 	item.propose(
-		post("recover", "Debit an account for it", Body{"leg": first.Leg}, "/api/v1/transfers/{id}/recover", item.key),
-		post("write-off", "Write it off", Body{"leg": first.Leg}, "/api/v1/transfers/{id}/write-off", item.key),
+		post("recover", "Debit an account for it", Body{"leg": owed.Leg}, "/api/v1/transfers/{id}/recover", id),
+		post("write-off", "Write it off", Body{"leg": owed.Leg}, "/api/v1/transfers/{id}/write-off", id),
 	)
 	return item
 }
