@@ -26,17 +26,30 @@ type WrongBooking struct {
 	Relink   payment.Relink
 }
 
-// ToUndo returns the booking as it is undone. The hub collects nothing from a loan, so what a loan owes is cancelled as a shortfall is.
-// A credit would be a repayment that nobody has made.
-func (w WrongBooking) ToUndo() *payment.Payment {
+// ToUndo returns the booking as a draw undoes it. A receivable that the draw cancels has no debtor to credit.
+func (w WrongBooking) ToUndo(draw payment.Refund) *payment.Payment {
 	booking := *w.Original
 	booking.Legs = slices.Clone(booking.Legs)
-	for _, owed := range payment.Receivables(&booking) {
-		if amscall.IsLoan(new(owed.DebtorLeg())) {
-			owed.Debtor, owed.DivertedFrom = "", ""
-		}
+	cancelled := booking.Leg(draw.Leg)
+	if cancelled.IsReceivable() {
+		cancelled.Debtor, cancelled.DivertedFrom = "", ""
 	}
 	return &booking
+}
+
+// cancelLoanDebt returns the draw that cancels what a loan still owes in full, or else the given one. The hub collects nothing from a
+// loan, so a credit would be a repayment that nobody has made.
+func (w WrongBooking) cancelLoanDebt(draw payment.Refund, others []payment.Refund) payment.Refund {
+	booking := w.Original
+	if own := w.find(draw.TransactionID); own != nil && !own.freed && own.Leg == draw.Leg || booking.Leg(draw.Leg).IsReceivable() {
+		return draw
+	}
+	for _, owed := range payment.Receivables(booking) {
+		if amscall.IsLoan(new(owed.DebtorLeg())) && payment.Left(owed, others) == owed.Amount {
+			return payment.HoldingOf(booking, owed, owed.Amount.Minor).Draw(booking.Terms.Owner(), draw.TransactionID)
+		}
+	}
+	return draw
 }
 
 // RebookingID returns the id of the payment that books the return anew.
@@ -81,7 +94,7 @@ func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r pa
 
 // Plan returns the reservation of the payment that undoes the booking, or why the return cannot move to p.
 func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Return) (draw payment.Refund, problem string, err error) {
-	booking, id := w.ToUndo(), w.Relink.Booking
+	booking, id := w.Original, w.Relink.Booking
 	atRail, isReversal := payment.RailLeg(booking), p.Operation(r.Operation).Kind == payment.Collect
 	draw, isSingle := payment.UnbookingDraw(booking, followingID("unbook", id))
 	isRecorded := slices.ContainsFunc(w.Returned.Returns, func(known payment.Return) bool { return known.TransactionID == id })
@@ -107,6 +120,7 @@ func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Re
 			others = append(others, other)
 		}
 	}
+	draw = w.cancelLoanDebt(draw, others)
 	if payment.Left(booking.Leg(draw.Leg), others) != draw.Amount {
 		return draw, "other payments have drawn on its booking " + id + ": undo those first", nil
 	}

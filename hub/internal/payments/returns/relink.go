@@ -61,7 +61,7 @@ func (s Service) endTakenBack(ctx context.Context, p *payment.Payment) (*payment
 
 // unbook undoes a wrong booking, and takes the return from the payment that it was booked on.
 func (s Service) unbook(ctx context.Context, wrong refund.WrongBooking, draw payment.Refund, operator string) error {
-	terms := payment.UnbookingTerms(wrong.ToUndo(), draw, wrong.Relink)
+	terms := payment.UnbookingTerms(wrong.ToUndo(draw), draw, wrong.Relink)
 	terms.CreatedBy, terms.TimeoutMillis = operator, wrong.Original.Terms.TimeoutMillis
 	key := sdk.OnceKey{Tenant: terms.Tenant, API: journal.APITransfer, Key: terms.TransactionID}
 	if err := intake.Return(ctx, s.Engine, key, terms); err != nil {
