@@ -189,7 +189,7 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 }
 
 // suspenseChoices give the money to those whom it was meant for.
-func (w *world) suspenseChoices(_ *workItem, m *money) []choice {
+func (w *world) suspenseChoices(it *workItem, m *money) []choice {
 	if m == nil {
 		return nil
 	}
@@ -198,7 +198,13 @@ func (w *world) suspenseChoices(_ *workItem, m *money) []choice {
 		account = m.payer
 	}
 	inputs := object{"account": w.accountFor(m, account)}
-	return []choice{{offer: "assign", inputs: inputs, about: w.balances(m)[suspense].String()}}
+	all := []choice{{offer: "assign", inputs: inputs, about: w.balances(m)[suspense].String()}}
+	for _, o := range it.Offers {
+		if strings.HasPrefix(o.ID, "correct:") {
+			all = append(all, choice{offer: o.ID, inputs: inputs})
+		}
+	}
+	return all
 }
 
 func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {

@@ -70,7 +70,9 @@ var machineActions = []action{
 	},
 	{
 		verb: "rename-rail", weight: 1, onWorld: (*world).rename,
-		fitsWorld: func(w *world) bool { return w.rail.id == firstRail && !w.rail.paused && w.isQuiet() && !w.hasUnstartedBatch() },
+		fitsWorld: func(w *world) bool {
+			return w.rail.id == firstRail && !w.rail.paused && w.isQuiet() && !w.hasUnstartedBatch()
+		},
 	},
 }
 

@@ -50,6 +50,7 @@ func suspenseItem(t ops.Transfer) Item {
 		}
 		isAssignable = isAssignable || s.Assignable
 	}
+	item.further = correctOtherLegs
 	if !isAssignable {
 		return item
 	}
@@ -62,4 +63,14 @@ func suspenseItem(t ops.Transfer) Item {
 		post("refund", "Refund it to its payer", refund, "/api/v1/transfers/{id}/refund", item.key),
 	)
 	return item
+}
+
+// correctOtherLegs moves the fees and splits that are in suspense. An assignment takes only the payee's money.
+func correctOtherLegs(_ context.Context, _ *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
+	for _, l := range t.Payment.Legs {
+		if l.Role == payment.RoleSuspense && l.Side == payment.Credit && l.ID != payment.PayeeLeg {
+			all = append(all, post("correct:"+l.ID, "Move a fee or a split to an account", Body{"leg": l.ID}, correctRoute, decimal(t.InstanceKey)))
+		}
+	}
+	return all, nil
 }
