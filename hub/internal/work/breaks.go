@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // breaks are the differences that reconciliations have found.
@@ -64,6 +65,8 @@ func breakItem(c ops.BreakCase) Item {
 // remedies make a payment agree with its statement. The next run then clears the break.
 func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, b ops.Break) ([]Candidate, error) {
 	switch {
+	case b.Kind == ops.BreakMissingInStatement && t.Payment.Leg(payment.PayerLeg).OnRail():
+		return neverMoved(t), nil // A revision could not end if the payee has spent the money, but a reversal opens a receivable.
 	case b.Kind == ops.BreakMissingInStatement:
 		return append(neverMoved(t), revise(t, contract.DecideRejected, "", "Record that it failed after all")), nil
 	case b.Item == nil:
