@@ -116,6 +116,8 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	case m == nil:
 	case row != nil:
 		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(row, p, m))
+	case p != nil && p.Kind == "return" && !w.isTrue(m):
+		all = append(all, w.undoChoices(it, m)...)
 	case p != nil:
 		all = append(all, w.takeBackChoices(p, m)...)
 	}

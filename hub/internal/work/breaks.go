@@ -66,7 +66,9 @@ func breakItem(c ops.BreakCase) Item {
 func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, b ops.Break) ([]Candidate, error) {
 	switch {
 	case b.Kind == ops.BreakMissingInStatement && t.Payment.Leg(payment.PayerLeg).OnRail():
-		return neverMoved(t), nil // A revision could not end if the payee has spent the money, but a reversal opens a receivable.
+		// A revision could not end if the payee has spent the money, but a reversal opens a receivable.
+		mistaken, err := undoNeverCame(ctx, store, t) // The return of a rejected payout has no row, and yet its money is the payer's.
+		return append(neverMoved(t), mistaken...), err
 	case b.Kind == ops.BreakMissingInStatement:
 		return append(neverMoved(t), revise(t, contract.DecideRejected, "", "Record that it failed after all")), nil
 	case b.Item == nil:
