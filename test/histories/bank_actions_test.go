@@ -102,6 +102,9 @@ func (w *world) shareAt(it *workItem) *movement {
 	if sum == nil {
 		return nil
 	}
+	if len(sum.replaces) == 1 && sum.replaces[0].amount == sum.amount && it.About.TransactionID == "" { // A restore has lost its members.
+		return sum.replaces[0]
+	}
 	return first(sum.replaces, func(m *movement) bool { return w.transferOf(m.operation) == it.About.TransactionID })
 }
 

@@ -150,7 +150,7 @@ func (w *world) emptyList() {
 	}
 	w.judgeSuspense()
 	pauses := []time.Duration{30 * time.Second, 30 * time.Second, 2 * time.Minute} // The last one outlasts the audit after a restore.
-	for waited, mayPassDays := 0, true; ; {
+	for waited, mayPassDays, mayAwaitPlaces := 0, true, true; ; {
 		if !w.isReconciled && waited == 0 {
 			w.reconcile()
 		}
@@ -178,6 +178,9 @@ func (w *world) emptyList() {
 		case mayPassDays && slices.ContainsFunc(items, func(it *workItem) bool { return it.Cause == "POSTING_REJECTED" }):
 			w.passDays(2) // A rejected debit becomes a receivable after a day.
 			mayPassDays, w.isReconciled = false, false
+		case mayAwaitPlaces && slices.ContainsFunc(items, func(it *workItem) bool { return it.Kind == "placesDown" }):
+			time.Sleep(5 * time.Minute) // A place that has had no request since it came back looks down for that long.
+			mayAwaitPlaces = false
 		case !w.workOn(items, afterAWhile):
 			return
 		}
