@@ -73,7 +73,7 @@ func (p payer) step(ctx context.Context, job sdk.Job[stepInput]) sdk.Outcome[ste
 	case transient.Is(err), ctx.Err() != nil:
 		return sdk.NotSent[stepAnswer](&sdk.Busy{After: time.Second, Cause: err}) // the log knows what was started
 	case errors.Is(err, sdk.ErrNotFound):
-		return sdk.Fatal[stepAnswer](fmt.Errorf("rows of the batch are not in the log any more (engine.idempotency.retention is how long they are kept): %w", err))
+		return sdk.Fatal[stepAnswer](fmt.Errorf("rows or payments of the batch are not in the log any more (engine.idempotency.retention is how long they are kept): %w", err))
 	case status.Code(err) == codes.NotFound:
 		return sdk.Fatal[stepAnswer](fmt.Errorf("the tenant's flow for payments is not deployed: deploy it, then resolve this incident: %w", err))
 	}
