@@ -135,6 +135,10 @@ func (k *Kinds) positionOf(ctx context.Context, d drawn) (payment.Leg, error) {
 		return payment.Leg{}, action.Conflict("correct it to an account",
 			"no rail of the tenant has reported this money in %s", d.amount.Currency)
 	}
+	// Only a configured rail's statements are compared, so a mistake at any other position would get no break.
+	if owner, _ := k.Intake.Tenants.Get(payer.Tenant); !owner.MayRouteTo(payer.Rail) {
+		return payment.Leg{}, action.Conflict("add the rail again", "the money came over the rail %s, which is no longer configured", payer.Rail)
+	}
 	if o := payment.Returnable(p); payer.Rail == tenant.SchemeMojaloop && o != nil && !o.ByOperator {
 		return payment.Leg{}, action.Conflict("refund it, or correct it to an account",
 			"the switch has committed the transfer and never undoes one, so its money has come")

@@ -18,7 +18,12 @@ func isRevision(a contract.OperatorAction) bool { return a.From != "" }
 // revised returns the operation that a revision overturns. p may be nil, and name may be empty.
 func revised(p *payment.Payment, decision contract.Decision, name contract.Operation) (*payment.Operation, error) {
 	if p != nil {
-		if o := payment.Revisable(p, decision); o != nil && (name == "" || name == OperationName(p, o)) {
+		o := payment.Revisable(p, decision)
+		if o != nil && o.Kind == payment.Collect && decision == contract.DecideRejected {
+			return nil, action.Conflict("report its return, which opens a receivable for what is spent",
+				"a collection cannot be revised to rejected, because its payee may have spent the money")
+		}
+		if o != nil && (name == "" || name == OperationName(p, o)) {
 			return o, nil
 		}
 	}

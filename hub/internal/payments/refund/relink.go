@@ -10,7 +10,6 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // BookingID returns the id of the payment that first books a return. It derives from the provider's id, which is so booked once.
@@ -37,15 +36,15 @@ func (w WrongBooking) ToUndo(draw payment.Refund) *payment.Payment {
 	return &booking
 }
 
-// cancelLoanDebt returns the draw that cancels what a loan still owes in full, or else the given one. The hub collects nothing from a
-// loan, so a credit would be a repayment that nobody has made.
-func (w WrongBooking) cancelLoanDebt(draw payment.Refund, others []payment.Refund) payment.Refund {
+// cancelDebt returns the draw that cancels a receivable of which nothing is paid, or else the given one. A credit would give its debtor
+// money that it has never paid, and the hub collects nothing from a loan.
+func (w WrongBooking) cancelDebt(draw payment.Refund, others []payment.Refund) payment.Refund {
 	booking := w.Original
 	if own := w.find(draw.TransactionID); own != nil && !own.freed && own.Leg == draw.Leg || booking.Leg(draw.Leg).IsReceivable() {
 		return draw
 	}
 	for _, owed := range payment.Receivables(booking) {
-		if amscall.IsLoan(new(owed.DebtorLeg())) && payment.Left(owed, others) == owed.Amount {
+		if payment.Left(owed, others) == owed.Amount {
 			return payment.HoldingOf(booking, owed, owed.Amount.Minor).Draw(booking.Terms.Owner(), draw.TransactionID)
 		}
 	}
@@ -120,7 +119,7 @@ func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Re
 			others = append(others, other)
 		}
 	}
-	draw = w.cancelLoanDebt(draw, others)
+	draw = w.cancelDebt(draw, others)
 	if payment.Left(booking.Leg(draw.Leg), others) != draw.Amount {
 		return draw, "other payments have drawn on its booking " + id + ": undo those first", nil
 	}
