@@ -17,7 +17,7 @@ func timerTrigger(s *step.Step, command *record.Record) {
 	s.Emit(timer.Key, record.TimerTriggered, &timer.Timer)
 	element.RepeatTimer(s, timer)
 	if timer.ElementInstanceKey < 0 {
-		element.StartByTimer(s, s.View.Definition(timer.ProcessDefinitionKey), timer.TargetElementID, timer.DueDate)
+		element.StartOnSchedule(s, s.View.Definition(timer.ProcessDefinitionKey), timer.TargetElementID, timer.DueDate)
 		return
 	}
 	element.Trigger(s, timer.ElementInstanceKey, timer.TargetElementID, nil)

@@ -25,7 +25,7 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	for _, t := range h.Hub.Tenants {
 		reserved[t.ID] = slices.Collect(maps.Values(comparedSuspense(t)))
 	}
-	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewBarrier(h.Client)})
+	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewRestoreBarrier(h.Client)})
 	e.Retention, e.Log = h.Engine.Idempotency.Retention, h.log
 	e.Screen = newScreener(h).Screen
 	e.Suspense = suspenseAccounts(h.Hub.Tenants)

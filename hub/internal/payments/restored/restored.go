@@ -146,6 +146,8 @@ func CheckReservation(ctx context.Context, engine Engine, accepted time.Time) er
 // Barrier is [Check] for the path of every payment. Once no recovery is awaited, one caller in each [StopDelay] reads again.
 type Barrier struct {
 	engine Engine
+	// staysLifted is true if it never reads again.
+	staysLifted bool
 	// lifted is nil while each caller must read.
 	lifted atomic.Pointer[reading]
 }
@@ -157,6 +159,9 @@ type reading struct {
 
 // NewBarrier returns a barrier that has read nothing yet.
 func NewBarrier(engine Engine) *Barrier { return &Barrier{engine: engine} }
+
+// NewRestoreBarrier returns a barrier that reads nothing once it is lifted. Its caller's work must also pass one that looks for a [Stop].
+func NewRestoreBarrier(engine Engine) *Barrier { return &Barrier{engine: engine, staysLifted: true} }
 
 // Check is like the function [Check].
 func (b *Barrier) Check(ctx context.Context, accepted time.Time) error {
@@ -183,7 +188,7 @@ func (b *Barrier) CheckStop(ctx context.Context) (liftedAt time.Time, err error)
 
 func (b *Barrier) read(ctx context.Context) (Restore, error) {
 	known, now := b.lifted.Load(), time.Now()
-	if known != nil && now.Sub(known.at) < StopDelay {
+	if known != nil && (b.staysLifted || now.Sub(known.at) < StopDelay) {
 		return known.last, nil
 	}
 	if known != nil {
