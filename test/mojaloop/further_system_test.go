@@ -41,5 +41,3 @@ func TestAPartyAtAFurtherSystemShowsItsListedAttributesAndIsPaid(t *testing.T) {
 		}
 	})
 }
-
-func (*lender) Health(context.Context) error { return nil }

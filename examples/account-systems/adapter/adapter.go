@@ -18,8 +18,8 @@ type Payment struct {
 	Instruction                          struct {
 		Payer struct{ PartyIdentifier string }
 	}
-	// CustomData is the caller's own. It comes with the setting sendCustomData.
-	CustomData []struct {
+	// CustomData is the caller's own. It is nil without the setting sendCustomData.
+	CustomData *[]struct {
 		Key   string
 		Value json.RawMessage
 	}
@@ -47,6 +47,10 @@ type System interface {
 	Validate(ctx context.Context, p Payment) (Holder, error)
 	// Confirm must send its request once. Any error but a Rejection is an unknown outcome, which an operator settles in payhub.
 	Confirm(ctx context.Context, p Payment) error
+}
+
+// HealthChecker is a System with a health check of its own. Any other must call its system in Validate, which then serves as one.
+type HealthChecker interface {
 	// Health must call the system. After an outage, payhub risks a credit as soon as it returns nil.
 	Health(ctx context.Context) error
 }
@@ -64,7 +68,7 @@ func Handler(system System, currency string) http.Handler {
 		return account, err
 	}
 	mux := http.NewServeMux()
-	mux.Handle("GET /health", route(func(r *http.Request, _ Payment) (object, error) { return object{}, system.Health(r.Context()) }))
+	mux.Handle("GET /health", route(func(r *http.Request, _ Payment) (object, error) { return object{}, checkHealth(r.Context(), system) }))
 	mux.Handle("POST /validations", route(validate))
 	mux.Handle("GET /accounts/{account}", route(func(r *http.Request, p Payment) (object, error) {
 		p.Account = r.PathValue("account")

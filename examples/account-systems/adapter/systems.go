@@ -23,8 +23,11 @@ func All(base string) http.Handler {
 	return mux
 }
 
-// validates is the health check of a system that has a validation. Its rejection of an account proves that it works too.
-func validates(ctx context.Context, system System) error {
+// checkHealth calls a system. The rejection of an account proves that it works too.
+func checkHealth(ctx context.Context, system System) error {
+	if checker, checks := system.(HealthChecker); checks {
+		return checker.Health(ctx)
+	}
 	_, err := system.Validate(ctx, Payment{Account: "health"})
 	if _, rejected := errors.AsType[Rejection](err); rejected {
 		return nil
@@ -35,13 +38,13 @@ func validates(ctx context.Context, system System) error {
 // loans is a lender's system. It validates the amount against what is due, and matches a confirmation to its verification by their id.
 type loans string
 
-// Health implements System.
-func (base loans) Health(ctx context.Context) error { return validates(ctx, base) }
-
 // request returns what a verification and a confirmation share. The caller may name one of the account's loans.
 func (loans) request(p Payment) object {
 	request := object{"id": p.TransactionID, "account": p.Account, "amount": p.Amount}
-	for _, datum := range p.CustomData {
+	if p.CustomData == nil {
+		return request
+	}
+	for _, datum := range *p.CustomData {
 		if datum.Key == "loanId" {
 			request["loanId"] = datum.Value
 		}
@@ -68,9 +71,6 @@ func (base loans) Confirm(ctx context.Context, p Payment) error {
 // solar is a pay-as-you-go platform. It validates only the account.
 type solar string
 
-// Health implements System.
-func (base solar) Health(ctx context.Context) error { return validates(ctx, base) }
-
 // Validate implements System.
 func (base solar) Validate(ctx context.Context, p Payment) (Holder, error) {
 	var found struct{ Name string }
@@ -86,7 +86,7 @@ func (base solar) Confirm(ctx context.Context, p Payment) error {
 // shop is an order system that has no validation.
 type shop string
 
-// Health implements System.
+// Health implements HealthChecker.
 func (base shop) Health(ctx context.Context) error {
 	return post(ctx, string(base)+"/shop/ping", object{}, nil)
 }
