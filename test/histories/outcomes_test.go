@@ -10,7 +10,7 @@ func TestACorrectionToAPositionOutlastsAnOutage(t *testing.T) {
 		deposit d1 from=zoe to=shop amount=26
 		stall
 		correct-credit d1 as=k2 amount=half to=bob
-		correct-credit d1 as=k3 to=position`), func(w *world) { played = w })
+		correct-credit d1 as=k3 amount=half to=position`), func(w *world) { played = w })
 	if p := played.paymentOf(played.item("k3")); p.State != committed || len(r.findings) > 0 {
 		t.Errorf("the correction is %+v\n%s", p, r)
 	}
