@@ -54,6 +54,8 @@ func peerTransport(n *node, own *certificate.Source, host, ca string) (_ *http.T
 		}
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
+	// A node closes a connection that is idle for requestTimeout. A request that took it just then would fail.
+	transport.IdleConnTimeout = requestTimeout / 2
 	if source != nil {
 		transport.TLSClientConfig = source.ClientOf(host)
 	}

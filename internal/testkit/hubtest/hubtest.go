@@ -73,9 +73,13 @@ func Run(t *testing.T, name string, f func(t *testing.T)) {
 // InProcess reports whether the running test is in a bubble.
 func InProcess() bool { return network.Replaced() }
 
+// idleTimeout is below the hub's 15 s, as the security guide asks of clients. On a fake clock, a POST can otherwise take a connection
+// at the very instant at which the hub closes it.
+const idleTimeout = 10 * time.Second
+
 // Transport returns a new HTTP transport on the test's network.
 func Transport() *http.Transport {
-	return &http.Transport{DialContext: network.Dialer(&net.Dialer{}), MaxIdleConnsPerHost: 128}
+	return &http.Transport{DialContext: network.Dialer(&net.Dialer{}), MaxIdleConnsPerHost: 128, IdleConnTimeout: idleTimeout}
 }
 
 // TLSClient returns an HTTP client on the test's network that makes a new handshake for every request.
