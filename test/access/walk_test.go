@@ -216,4 +216,4 @@ func TestEveryEndpointAdmitsOnlyItsRoles(t *testing.T) {
 	})
 }
 
-var readsOnly = regexp.MustCompile(`^GET |/search$|/statistics/|/Topology$|^/(console|v1)/$|^POST /api/v1/(transfers|transactionRequests)$`)
+var readsOnly = regexp.MustCompile(`^GET |/search$|/statistics/|/Topology$|^/(console|v1)/$|^POST /api/v1/(transfers|transactionRequests|lint)$`)
