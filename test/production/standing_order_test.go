@@ -14,7 +14,9 @@ import (
 // The example's timer is replaced by one with four dates, and the node that has it is killed after the first.
 func TestAStandingOrderPaysEachDateOnceThroughAFailover(t *testing.T) {
 	testkit.Integration(t)
-	s := initSite(t, 3, "--postgres '"+startPostgres(t).url()+"'")
+	db := startPostgres(t)
+	s := initSite(t, 3, "--postgres '"+db.url()+"'")
+	must(t, db.exec(s.sh("", "cat schemas.sql")))
 	const grant = `grants: [{process: standing-order, version: v1, payer: ada, limit: {period: month, amount: "100", currency: USD}, ` +
 		`payees: [{type: MSISDN, id: "27710100002", institution: bluebank}]}]`
 	s.sh("", `sed -i '0,/duplicateBatches:/s//`+grant+`\n      &/' node-*/payhub.yaml`)
