@@ -216,4 +216,5 @@ func TestEveryEndpointAdmitsOnlyItsRoles(t *testing.T) {
 	})
 }
 
-var readsOnly = regexp.MustCompile(`^GET |/search$|/statistics/|/Topology$|^/(console|v1)/$|^POST /api/v1/(transfers|transactionRequests|lint)$`)
+var readsOnly = regexp.MustCompile(`^GET |/search$|/statistics/|/Topology$|^/(console|v1)/$|` +
+	`^POST /api/v1/(transfers|transactionRequests|lint)$`)
