@@ -2,6 +2,7 @@ package rails
 
 import (
 	"fmt"
+	"math"
 	"net/http"
 	"strings"
 	"testing"
@@ -98,8 +99,12 @@ func TestPendingPayoutEndsAtItsCallback(t *testing.T) {
 		h.await(id, "COMMITTED")
 		h.expectBooks("green-1 990.00")
 		h.expectSends(1)
-		if cost := h.Cost(func() { h.callBack(address) }); cost.Commands != 0 {
-			t.Errorf("a callback for an operation that is done costs %s", cost)
+		commands := math.MaxInt
+		for range 5 { // Idle workers poll now and then, so the least count is the callback's own.
+			commands = min(commands, h.Cost(func() { h.callBack(address) }).Commands)
+		}
+		if commands != 0 {
+			t.Errorf("a callback for an operation that is done costs %d commands", commands)
 		}
 		if token := address[strings.LastIndex(address, "/")+1:]; strings.Contains(h.Log(), token) {
 			t.Error("the log has the callback's token")
