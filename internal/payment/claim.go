@@ -29,6 +29,7 @@ type Evidence struct {
 
 // Claim is the result of claiming the receipt of money that a rail has delivered. No credit is admitted before there is one.
 type Claim struct {
+	// Receipt is empty if an operator has decided the collection without one.
 	Receipt string `json:"providerReference"`
 	// Issuer is empty if the rail names none, so that nothing was claimed.
 	Issuer string     `json:"issuer,omitempty"`
@@ -76,10 +77,11 @@ func WithoutClaim(p *Payment) *Operation {
 		return nil
 	}
 	o := p.Collection()
-	if !o.done() || o.ProviderReference == "" {
+	if !o.done() || p.claimOf(o.ProviderReference) != nil {
 		return nil
 	}
-	if p.claimOf(o.ProviderReference) != nil {
+	claimsWithoutReceipt := o.ByOperator && p.Terms.Ruleset().ClaimsDecisions
+	if o.ProviderReference == "" && !claimsWithoutReceipt {
 		return nil
 	}
 	return o

@@ -60,6 +60,8 @@ type Ruleset struct {
 
 	// OpenSplits lets a split reach a further account system, or replace the payee's leg. Lookups record the parties' attributes.
 	OpenSplits bool
+	// ClaimsDecisions also requires a [Claim] of a collection that an operator has decided without any reference.
+	ClaimsDecisions bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -83,7 +85,7 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	third.StableEvents = true
 	third.SlowRails = true
 	current := third
-	current.OpenSplits = true
+	current.OpenSplits, current.ClaimsDecisions = true, true
 	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, CurrentRules: current}
 }()
 

@@ -127,6 +127,9 @@ func Holders(ctx context.Context, engine Engine, tenant, issuer, reference strin
 }
 
 func references(t payment.Terms, receipt string) []string {
+	if receipt == "" {
+		return t.Evidence.Mentions
+	}
 	return append([]string{receipt}, t.Evidence.Mentions...)
 }
 
