@@ -23,7 +23,7 @@ type Membership struct {
 	Repeatable bool `json:"repeatable,omitempty"`
 	// Restored is true if a restore may have lost what became of the member.
 	Restored bool `json:"restored,omitempty"`
-	// Former is the submission that had sealed it before a restore lost that. A statement may still name it.
+	// Former is the submission that it had joined before a restore lost what became of that. A statement may still name it.
 	Former string `json:"former,omitempty"`
 	// Sequence is that of the last [SubmissionUpdate].
 	Sequence int32 `json:"sequence,omitempty"`
@@ -90,7 +90,7 @@ func applySeal(p *Payment, e Entry) {
 
 // suspect puts a payout in doubt that may have gone out before a restore, as a member of a submission that is never sent.
 func suspect(o *Operation, r Result) {
-	former := cmp.Or(o.Member.Former, o.Member.Submission)
+	former := cmp.Or(o.Member.Former, o.Member.Submission, o.Member.Gathering)
 	o.Overdue, o.Reason, o.Member = true, r.Reason, Membership{Submission: r.Submission, Former: former, Restored: true}
 }
 
