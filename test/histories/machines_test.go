@@ -71,7 +71,7 @@ var machineActions = []action{
 	{
 		verb: "rename-rail", weight: 1, onWorld: (*world).rename,
 		fitsWorld: func(w *world) bool {
-			return w.rail.id == firstRail && !w.rail.paused && w.isQuiet() && !w.hasUnstartedBatch()
+			return w.rail.id == firstRail && !w.rail.paused && w.isQuiet()
 		},
 	},
 }
@@ -88,11 +88,6 @@ func (w *world) isQuiet() bool {
 	return !slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() }) &&
 		!slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.isOpen() || o.unreported }) &&
 		!slices.ContainsFunc(w.items, isWaiting)
-}
-
-// hasUnstartedBatch reports whether a batch is held or scheduled. Its rows are open payments too, and have their rail already.
-func (w *world) hasUnstartedBatch() bool {
-	return slices.ContainsFunc(w.batches, func(b *batch) bool { return b.era == w.era && len(b.rows) == 0 && !b.cancelled })
 }
 
 func setStanding(standing string) func(*world, step) {

@@ -70,16 +70,20 @@ func (s *Service) routeRow(tenantID string, order contract.BatchOrder, row contr
 	if pinned := row.PayerAtAcceptance; pinned != nil {
 		r.Terms.PinnedPayer = payment.PinnedPayer{Account: pinned.Account, Name: pinned.Name, Unknown: pinned.Account == ""}
 	}
-	if row.Payee.FSP == "" && !owner.MayRouteTo(row.PayeeTenant) {
+	isStranded := s.isStranded(owner, row)
+	if row.Payee.FSP == "" && !owner.MayRouteTo(row.PayeeTenant) && !isStranded {
 		r.Once.ProcessID, r.Terms.PayeeTenant = owner.Flow, row.PayeeTenant
 		r.Legacy, r.NamesDFSP, r.Superseded = &Legacy{}, row.NamesDefault, superseded
 	} else {
 		route, routed := RailsFor(owner, row.Payee.FSP, row.Payee, row.Amount.Currency)
-		if !routed {
+		if !routed || isStranded {
 			route = tenant.Route{Rails: []string{row.PayeeTenant}}
 		}
 		r.payOut(route)
 		r.Once.ProcessID, _ = owner.FlowFor(tenant.PurposePayout) // it has a default
+	}
+	if isStranded {
+		r.Terms.ExpiresAt = s.Now().UnixMilli()
 	}
 	variables := o.variables(r, s.Now())
 	variables.BatchRow = row.Row
@@ -91,4 +95,14 @@ func (s *Service) routeRow(tenantID string, order contract.BatchOrder, row contr
 	}
 	r.Once.Variables = variables
 	return r, err
+}
+
+// isStranded reports whether the settings have lost the rail or the tenant that a row got with its batch. Such a row expires at once,
+// because nobody has approved another place for it, and its retry takes today's route. A switch rejects such a row itself.
+func (s *Service) isStranded(owner tenant.Tenant, row contract.BatchRow) bool {
+	if row.Payee.FSP != "" || owner.Scheme == tenant.SchemeMojaloop {
+		return false
+	}
+	_, isTenant := s.Tenants.Get(row.PayeeTenant)
+	return !isTenant && !owner.MayRouteTo(row.PayeeTenant)
 }
