@@ -210,6 +210,9 @@ type Return struct {
 	Reason string
 	// Code is the provider's own code for the cause, such as AC04. It may be empty.
 	Code string
+	// Receipt is a reference that cannot be the ID, because other reports of the same return may have another. payhub uses it to
+	// recognize a return that an operator has booked. It may be empty.
+	Receipt string
 }
 
 // Scope says what a failure concerns. The zero value declares nothing.

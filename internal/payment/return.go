@@ -24,6 +24,8 @@ type Return struct {
 	// Code is the provider's own code for the cause, such as AC04.
 	Code   string `json:"providerCode,omitempty"`
 	Reason string `json:"reason,omitempty"`
+	// Receipt is a reference of a return without an ID, under which an operator may book the same money.
+	Receipt string `json:"providerReference,omitempty"`
 	// By is the operator who has reported it, and empty if the rail has.
 	By string `json:"by,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
@@ -273,6 +275,9 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string, changesBack bool) Term
 	var mentions []string // A statement may name the return by its payout alone.
 	if payout := p.Operation(r.Operation).ProviderReference; payout != "" && payout != r.name() {
 		mentions = []string{payout}
+	}
+	if r.Receipt != "" && !slices.Contains(mentions, r.Receipt) {
+		mentions = append(mentions, r.Receipt)
 	}
 	instruction := returnInstruction(p, r, at)
 	instruction.RefundReturned = p.Terms.RefundOf != ""

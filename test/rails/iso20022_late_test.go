@@ -199,3 +199,46 @@ func TestADownloadWhileTheUploadFailsLeavesADecision(t *testing.T) {
 		w.awaitSubmission("SEALED")
 	})
 }
+
+func TestAFileCreditsNoReturnThatAnOperatorHasBooked(t *testing.T) {
+	// The first row is 100 and the second 200, so an operator can book the first row's return on the second.
+	book := func(p isoPayroll, row int) { p.reverseDeposit(p.payments[row], "C1", "100") }
+	deliverReturn := func(p isoPayroll) {
+		for _, reference := range []string{"C1", "C1-in-another-file"} {
+			p.deliver(isoNotification(p.credit(0, reference, "AC04")))
+		}
+	}
+	t.Run("on the right payment", func(t *testing.T) {
+		withISOPayroll(t, "portal", func(p isoPayroll) {
+			p.deliver(p.statusReport("ACSC"))
+			book(p, 0)
+			deliverReturn(p)
+			p.expectReturns(p.payments[0], "[{booked} {matched}]")
+			p.expectAt("/api/v1/actions", "payouts of 100.00 USD (1) count as before")
+			p.expectBooks("green-1 500.00")
+			awaitExceptions(p.hub, 0)
+		})
+	})
+	t.Run("on the wrong payment", func(t *testing.T) {
+		withISOPayroll(t, "portal", func(p isoPayroll) {
+			p.deliver(p.statusReport("ACSC"))
+			book(p, 1)
+			deliverReturn(p)
+			p.expectBooks("green-1 500.00")
+			p.expectAt("/api/v1/work/items?kind=exceptions", "return:relink")
+			p.relink(p.payments[0], "C1", "100")
+			p.expectBooks("green-1 500.00")
+			p.expectReturned(p.payments[0], true)
+			p.expectReturned(p.payments[1], false)
+			awaitExceptions(p.hub, 0)
+		})
+	})
+	t.Run("on the wrong payment, after the file", func(t *testing.T) {
+		withISOPayroll(t, "portal", func(p isoPayroll) {
+			p.deliver(p.statusReport("ACSC"))
+			deliverReturn(p)
+			p.expectRejected(p.payments[1], "return", `,"returnId":"C1","amount":"100"`, "for the payment "+p.payments[0])
+			p.expectBooks("green-1 500.00")
+		})
+	})
+}

@@ -3,6 +3,7 @@ package payments
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -84,4 +85,20 @@ func (k *Kinds) checkNotElsewhere(ctx context.Context, p *payment.Payment, r pay
 		return err
 	}
 	return action.Conflict("if that was a mistake, add relink", "the return is booked on the payment %s", wrong.Returned.Terms.TransactionID)
+}
+
+// checkNotReported rejects a return whose id is the receipt of a return that the rail has reported for another payout.
+func (k *Kinds) checkNotReported(ctx context.Context, p *payment.Payment, r payment.Return) error {
+	named, err := ops.PaymentsNamed(ctx, k.Store, r.ID)
+	for _, booking := range named {
+		other, atRail := booking.Terms.ReturnOf, booking.Leg(payment.PayerLeg)
+		switch {
+		case other == "", other == p.Terms.TransactionID, payment.IsVoid(booking):
+		case atRail.Place != p.PlaceOf(p.Operation(r.Operation)), atRail.Amount != r.Amount:
+		case slices.Contains(booking.Terms.Evidence.Mentions, r.ID):
+			const hint = "if the rail has returned both under one reference, give this one an id of its own"
+			return action.Conflict(hint, "the rail has reported a return with this reference and amount for the payment %s", other)
+		}
+	}
+	return err
 }

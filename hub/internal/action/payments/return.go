@@ -104,6 +104,9 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	if err := k.checkNotElsewhere(ctx, t.Payment, report); err != nil {
 		return action.Effect{}, err
 	}
+	if err := k.checkNotReported(ctx, t.Payment, report); err != nil {
+		return action.Effect{}, err
+	}
 	sentence := "the payer is credited %s that has come back from %s, as a separate payment"
 	if o.Kind == payment.Collect {
 		sentence = "the payee is debited %s that %s has taken back, as a separate payment"

@@ -46,7 +46,7 @@ func reportRefund(ctx context.Context, d *delivery) Verdict {
 func ReturnOf(o *payment.Operation, reported rail.Return) payment.Return {
 	return payment.Return{
 		ID: shorten(reported.ID), Operation: o.Reference, Amount: reported.Amount,
-		Code: shorten(reported.Code), Reason: shorten(reported.Reason),
+		Code: shorten(reported.Code), Reason: shorten(reported.Reason), Receipt: shorten(reported.Receipt),
 	}
 }
 

@@ -51,8 +51,11 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 			return booking, err
 		}
 	}
-	booking = payment.JudgeReturn(p, r)
-	if booking.State == payment.ReturnOpen {
+	booking, err = s.findByReceipt(ctx, p, r)
+	if err == nil && booking.State == "" {
+		booking = payment.JudgeReturn(p, r)
+	}
+	if err == nil && booking.State == payment.ReturnOpen {
 		booking, err = s.passToHolder(ctx, p, r, booking)
 	}
 	if err == nil && booking.State == "" {
@@ -132,8 +135,7 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 	}
 	err = intake.Return(ctx, s.Engine, key, terms)
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount. "+
-			"If it was booked on the wrong payment, report it here with relink", key.Key), nil
+		return bookedElsewhere(key.Key), nil
 	}
 	return payment.Booking{State: payment.ReturnBooked, TransactionID: key.Key}, err
 }

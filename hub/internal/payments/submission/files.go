@@ -165,6 +165,7 @@ var outcomeTexts = map[string]string{
 	"done": "paid", "rejected": "rejected", "returned": "returned", "mismatch": "in doubt, because the provider reports something else",
 	contradicted: "paid as before, and each opens an exception",
 	creditedBack: "rejected as before, because their debits are credited back",
+	knownReturn:  "before, because their returns are known",
 	awaitsCredit: "rejected as before, until their debits have waited two banking days for their credits",
 }
 

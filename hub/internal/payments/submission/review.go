@@ -17,6 +17,7 @@ const (
 	contradicted = "contradicted"
 	creditedBack = "creditedBack"
 	awaitsCredit = "awaitsCredit"
+	knownReturn  = "knownReturn"
 )
 
 const otherPayee = "the provider has paid another account than the one that was sent to it"
@@ -158,7 +159,11 @@ func (r *review) reviewReturn(ctx context.Context) error {
 		r.outcome = contradicted
 		return nil
 	}
-	if !r.h.isFile || payment.FindReturn(p, reported) != nil {
+	if payment.FindReturn(p, reported) != nil {
+		r.outcome = knownReturn
+		return nil
+	}
+	if !r.h.isFile {
 		return nil
 	}
 	return r.holdIfUntraced(ctx)

@@ -171,7 +171,7 @@ func newsOf(part isoxml.Part) (push rail.Push, found bool) {
 		done := rail.Result{State: rail.Done, ProviderReference: bankReference(part)}
 		return rail.Push{Reference: reference, Amount: &paid, Payee: part.Details.Creditor.ID(), Result: done}, true
 	case part.Kind == isoxml.Reversal && part.Amount.Minor > 0:
-		r := rail.Return{Amount: part.Amount}
+		r := rail.Return{Amount: part.Amount, Receipt: bankReference(part)}
 		if part.Details.Return != nil {
 			r.Code = strings.TrimSpace(part.Details.Return.Code)
 		}

@@ -12,6 +12,7 @@ import (
 type paymentReturn struct {
 	Transactions []struct {
 		originalIDs
+		ID     string        `xml:"RtrId"`
 		Amount isoxml.Amount `xml:"RtrdIntrBkSttlmAmt"`
 		Code   string        `xml:"RtrRsnInf>Rsn>Cd"`
 	} `xml:"TxInf"`
@@ -32,7 +33,8 @@ func readReturn(message paymentReturn) (response rail.Response, _ error) {
 		if err != nil {
 			return response, fmt.Errorf("the transaction %s: RtrdIntrBkSttlmAmt: %w", strings.TrimSpace(t.EndToEnd), err)
 		}
-		response.Members = append(response.Members, returned(reference, rail.Return{Amount: amount, Code: strings.TrimSpace(t.Code)}))
+		r := rail.Return{Amount: amount, Code: strings.TrimSpace(t.Code), Receipt: strings.TrimSpace(t.ID)}
+		response.Members = append(response.Members, returned(reference, r))
 	}
 	return response, nil
 }
