@@ -136,6 +136,8 @@ func undoes(p, passedOn *payment.Payment) bool {
 	switch {
 	case p.Terms.RefundOf != passedOn.Terms.TransactionID, p.Terms.ReturnOf != "":
 		return false
+	case p.Terms.Kind == payment.KindRecovery: // It settles the correction's receivable.
+		return false
 	case p.Terms.PassesOn():
 		return r != nil && r.Undoes
 	}

@@ -164,6 +164,10 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 		from.Role = RolePayer
 	}
 	from.ID, from.Side, from.Amount, from.Reverses = PayerLeg, Debit, r.Amount, r.Postings[r.Leg]
+	if r.Owed {
+		from.becomeReceivable()
+		from.Party.ID = from.Account
+	}
 	to.ID, to.Side, to.Amount = PayeeLeg, Credit, r.Amount
 	return Terms{
 		TransactionID: r.TransferID, Tenant: r.Tenant, PayeeTenant: r.Tenant, Payer: from.Party, Payee: to.Party, Amount: Wire(r.Amount),

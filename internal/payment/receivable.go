@@ -64,14 +64,17 @@ func BecomesReceivableAt(p *Payment) int64 {
 // applyReceivables turns debit legs into receivables, as [applySuspense] sends credits to suspense.
 func applyReceivables(p *Payment, legs []string) {
 	for _, l := range p.side(Debit) {
-		if !slices.Contains(legs, l.ID) || !MayBecomeReceivable(p, l) {
-			continue
+		if slices.Contains(legs, l.ID) && MayBecomeReceivable(p, l) {
+			l.becomeReceivable()
 		}
-		owed := JournalLeg(l.Tenant, RoleReceivable, "")
-		l.Debtor, l.DivertedFrom = l.Account, l.System
-		l.Role, l.Place, l.Account = owed.Role, owed.Place, owed.Account
-		l.Route, l.Reverses = "", ""
 	}
+}
+
+func (l *Leg) becomeReceivable() {
+	owed := JournalLeg(l.Tenant, RoleReceivable, "")
+	l.Debtor, l.DivertedFrom = l.Account, l.System
+	l.Role, l.Place, l.Account = owed.Role, owed.Place, owed.Account
+	l.Route, l.Reverses = "", ""
 }
 
 // awaitsCollection reports whether the settlement still collects a receivable from its debtor.

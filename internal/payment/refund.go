@@ -34,6 +34,8 @@ type Refund struct {
 	ByFlow bool `json:"byFlow,omitempty"`
 	// Undoes is true for a correction that puts the money of an assignment or a correction back where that took it from.
 	Undoes bool `json:"undoes,omitempty"`
+	// Owed is true for a correction that does not debit the account, which has spent the money. The account owes it as a receivable.
+	Owed bool `json:"owed,omitempty"`
 	// ByRail is true for a rail's reversal, which also returns its share of the payee's fees. Followed is what it takes from later holders.
 	ByRail   bool      `json:"byRail,omitempty"`
 	Followed []Holding `json:"followed,omitempty"`

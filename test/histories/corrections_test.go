@@ -8,7 +8,7 @@ import (
 var correctionActions = []action{
 	{
 		verb: "correct-credit", weight: 7, names: "k", onItem: (*world).correctCredit,
-		options: "to=bob|bob|shop|suspense|position leg=|||last|fee|split amount=||half",
+		options: "to=bob|bob|shop|suspense|position leg=|||last|fee|split amount=||half owed=||yes",
 		fitsItem: func(w *world, it *item) bool {
 			p := w.paymentOf(it)
 			return p.State == committed && (len(p.Returns) > 0 || slices.ContainsFunc(p.Legs, leg.isCustomersCredit))
@@ -106,6 +106,9 @@ func (w *world) correctCredit(it *item, s step) {
 		body["to"] = to
 	} else {
 		body["account"], m.mayCredit[to] = to, true
+	}
+	if s.options["owed"] != "" {
+		body["owed"] = true
 	}
 	m.mayDebit[from.Account] = true
 	w.adopt(corrected, func() { w.hub.act("/transfers/"+from.TransactionID+"/correct", body) })

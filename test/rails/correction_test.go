@@ -348,3 +348,22 @@ func TestAReversalFollowsItsMoney(t *testing.T) {
 		h.expectBooks("green-1 1000.00")
 	})
 }
+
+func TestAMisdirectedDepositThatIsPartlySpentBecomesAReceivable(t *testing.T) {
+	withHub(t, "and is undone", setup{}, func(h *hub) {
+		id := h.deposit("green-shop", "80")
+		h.paidOut("green-shop", "30")
+		h.expectRejected(id, "correct", `,"account":"green-1"`, "with owed")
+		h.expectRejected(id, "correct", `,"account":"green-1","owed":true,"byHand":true`, "only for a customer's account")
+		h.approveAction(h.awaitsApprover(id, "correct", `,"account":"green-1","owed":true`), "DONE")
+		h.expectMoney(id, "green-1 has 80.00, green-shop owes 30.00")
+		h.expectBooks("green-1 1080.00")
+		h.expectRejected(id, "write-off", "", "a linked payment may have one")
+		h.expectJournal(map[string]int{"rail:acme": 50, "receivables": 30, "customers": -80})
+
+		h.approved(h.whereabouts(id).Linked[0].TransactionID, "correct", `,"to":"source"`)
+		h.expectBooks("green-1 1000.00, green-shop 50.00")
+		h.expectAt("/api/v1/receivables", `"items":[]`)
+		h.expectJournal(map[string]int{"rail:acme": 50, "receivables": 0, "customers": -50})
+	})
+}

@@ -83,6 +83,7 @@ func TestAReturnMovesFromTheWrongPayoutToTheRightOne(t *testing.T) {
 		h.relink(right, "X", "10")
 		h.expectBooks("green-1 1000.00")
 		h.expectAt("/api/v1/receivables", `"owed":{"amount":"4.00"`)
+		h.expectMoney(wrong, "green-shop owes 4.00")
 		h.expectJournal(map[string]int{"rail:acme": -4, "receivables": 4, "customers": 0})
 	})
 	withHub(t, "the right payout has it under another id", setup{}, func(h *hub) {

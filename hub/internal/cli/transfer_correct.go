@@ -26,6 +26,9 @@ func drawCommand(a *app, name, route, short, example string, fields func(*cobra.
 			if byHand {
 				body["byHand"] = true
 			}
+			if owed, _ := c.Flags().GetBool("owed"); owed { // Only correct and undo have the flag.
+				body["owed"] = true
+			}
 			return a.perform(c.Context(), "payment "+name, "/api/v1/transfers/"+url.PathEscape(args[0])+"/"+route, o, body)
 		},
 	}
@@ -44,12 +47,18 @@ func transferCorrectCommand(a *app) *cobra.Command {
 		})
 	c.Flags().String("account", "", "the account that gets the money")
 	c.Flags().String("to", "", "in place of an account: suspense, or position if the rail's money never came")
+	return withOwed(c)
+}
+
+func withOwed(c *cobra.Command) *cobra.Command {
+	c.Flags().Bool("owed", false, "the account has spent the money, and owes it as a receivable")
 	return c
 }
 
 func transferUndoCommand(a *app) *cobra.Command {
-	return drawCommand(a, "undo", "correct", "undo an assignment, a correction, a recovery or a write-off",
+	c := drawCommand(a, "undo", "correct", "undo an assignment, a correction, a recovery or a write-off",
 		"--reason 'it was the wrong account'", func(*cobra.Command) map[string]any { return map[string]any{"to": "source"} })
+	return withOwed(c)
 }
 
 func transferRecoverCommand(a *app) *cobra.Command {

@@ -29,8 +29,8 @@ type Correction struct {
 	Other payment.Leg
 	// Source is set for a recovery that takes what another payment has in suspense. Other is then that suspense account.
 	Source *refund.Book
-	// ByHand is true if staff have posted the debit.
-	ByHand bool
+	// ByHand is true if staff have posted the debit, and Owed is true if it is to be a receivable.
+	ByHand, Owed bool
 	// By names the actor, if that is not the caller. An automatic collection has the actor of the payment that is owed.
 	By string
 }
@@ -38,7 +38,7 @@ type Correction struct {
 // Draw returns what a correction reserves of a payment.
 func (c Correction) Draw(original *payment.Payment) payment.Refund {
 	id := journal.TransactionID(original.Terms.Owner(), "correct", c.Key)
-	draw := payment.Refund{TransactionID: id, TransferID: id, Leg: c.Leg, Amount: c.Amount}
+	draw := payment.Refund{TransactionID: id, TransferID: id, Leg: c.Leg, Amount: c.Amount, Owed: c.Owed}
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
 	source := original.Leg(payment.PayerLeg)
 	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand

@@ -26,6 +26,16 @@ type Correction struct {
 	LegOrder
 	To      Destination `json:"to"`
 	Account string      `json:"account"`
+	// Owed is for money that its holder has spent: the destination is credited in full, and the holder gets a receivable.
+	Owed bool `json:"owed"`
+}
+
+// decideOwed marks a correction whose debit is a receivable.
+const decideOwed contract.Decision = "owed"
+
+// mayOwe reports whether a credit leg is a customer's. A suspense account has its money, and the day's journal has no debtor.
+func mayOwe(l *payment.Leg) bool {
+	return !l.InJournal() && l.Role != payment.RoleSuspense && l.Role != payment.RoleExchange
 }
 
 // Correct takes money that a payment has credited, and puts it elsewhere in the same tenant. It sends nothing to a rail.
@@ -81,6 +91,10 @@ func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correctio
 		return action.Plan{}, action.Conflict("undo the payment", "the leg %s is in the day's journal, and at no account", d.leg.ID)
 	case to.Account == d.leg.Account:
 		return action.Plan{}, action.Conflict(hintWhereabouts, "the money is in that account already")
+	case r.Owed && (r.ByHand || !mayOwe(d.leg)):
+		return action.Plan{}, action.Invalid("owed is only for a customer's account that staff have not debited")
+	case r.Owed:
+		d.debit = decideOwed
 	}
 	return d.plan(r.Reason, to), nil
 }
@@ -109,6 +123,9 @@ func sourceOf(p *payment.Payment) (payment.Leg, error) {
 	switch {
 	case !p.Terms.PassesOn() && p.Terms.Kind != payment.KindRecovery:
 		return source, action.Conflict("refund it, or correct it to an account", "only an assignment, a correction or a recovery can be undone")
+	case p.Terms.Refund != nil && p.Terms.Refund.Owed: // The debtor gets the money, and its debt is collected from that.
+		source = source.DebtorLeg()
+		source.Role = payment.RolePayee
 	case source.IsReceivable():
 		return source, action.Conflict("recover its receivable or write that off", "the payment has opened a receivable")
 	case source.Role == payment.RolePayer:

@@ -37,7 +37,8 @@ type drawn struct {
 	book     *refund.Book
 	leg      *payment.Leg
 	amount   money.Amount
-	byHand   bool
+	// debit is [decideByHand], [decideOwed], or empty if the hub posts the debit.
+	debit contract.Decision
 }
 
 // Whereabouts says where the money of a payment is now.
@@ -78,12 +79,17 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 	if err := k.checkCorrectable(ctx, d.transfer); err != nil {
 		return d, err
 	}
-	d.byHand = r.ByHand
+	if r.ByHand {
+		d.debit = decideByHand
+	}
 	if d.book, err = k.Intake.Refunds().OfRecorded(ctx, d.transfer.Payment); err != nil {
 		return d, err
 	}
 	if d.leg = d.book.Original.Leg(r.Leg); r.Leg == "" {
 		d.leg = defaultLeg(d.book.Original)
+	}
+	if d.leg == nil && r.Leg == "" {
+		return d, action.Conflict(hintWhereabouts, "the payment has no receivable of its own, but a linked payment may have one")
 	}
 	if d.leg == nil || action.CheckTenant(ctx, d.leg.Tenant) != nil {
 		return d, action.Conflict(hintWhereabouts, "the payment has no such leg")
@@ -106,10 +112,7 @@ func (d drawn) plan(reason string, other payment.Leg) action.Plan {
 	if target.Rail = payment.PositionOf(other.Account); !other.InJournal() {
 		target.Account = other.Account
 	}
-	details := contract.ActionDetails{From: d.leg.ID, To: string(other.Role), Amount: new(payment.Wire(d.amount))}
-	if d.byHand {
-		details.Decision = decideByHand
-	}
+	details := contract.ActionDetails{From: d.leg.ID, To: string(other.Role), Amount: new(payment.Wire(d.amount)), Decision: d.debit}
 	return action.Plan{Reason: reason, Targets: []contract.ActionTarget{target}, Details: details}
 }
 
@@ -122,16 +125,18 @@ func (d drawn) outline(ctx context.Context) (action.Plan, error) {
 // storedDraw reads back what [drawn.plan] has stored.
 func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (drawn, intake.Correction, error) {
 	t := a.Targets[0]
-	order := LegOrder{Payment: strconv.FormatInt(t.Instance, 10), Leg: a.From, Amount: a.Amount.Value, ByHand: a.Decision == decideByHand}
+	order := LegOrder{Payment: strconv.FormatInt(t.Instance, 10), Leg: a.From, Amount: a.Amount.Value}
 	d, err := k.findDrawn(ctx, order, nil)
 	if err != nil {
 		return d, intake.Correction{}, err
 	}
+	d.debit = a.Decision
 	other := payment.JournalLeg(t.Tenant, payment.Role(a.To), t.Rail)
 	if t.Account != "" {
 		other = k.accountLeg(t.Tenant, payment.Role(a.To), t.Account)
 	}
-	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other, ByHand: d.byHand}
+	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other}
+	c.ByHand, c.Owed = d.debit == decideByHand, d.debit == decideOwed
 	if a.Reference != "" {
 		c.Source, err = k.findSuspended(ctx, a.Reference, d.leg)
 	}
@@ -179,8 +184,10 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	}
 	var debit side
 	switch {
-	case d.byHand:
+	case c.ByHand:
 		debit, err = k.describeByHand(ctx, from, d.amount)
+	case c.Owed:
+		debit = describeDebtor(from)
 	case planned.Postings[d.leg.ID] != "":
 		debit = describeRepayment(from)
 	default:
@@ -201,8 +208,11 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 		e = action.Describe("%s is owed as a receivable again, and goes back to %s, as a separate payment", d.amount, credit.words)
 	}
 	e.Move(debit.party, credit.party, d.amount)
-	if d.byHand {
+	if c.ByHand {
 		e.Warn(contract.EffectWarning{Code: "debited-by-hand"}, "; the hub posts no debit, so check that staff have posted it")
+	}
+	if debit.lacksFunds && a.Kind == contract.ActionCorrect && mayOwe(d.leg) {
+		debit.obstacle += " (with owed, it gets a receivable instead)"
 	}
 	e.Obstacle = strings.Trim(debit.obstacle+"; "+credit.obstacle, "; ")
 	if e.Obstacle != "" {
@@ -215,6 +225,7 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 type side struct {
 	party           contract.EffectParty
 	words, obstacle string
+	lacksFunds      bool
 }
 
 var journalAccounts = map[payment.Role]string{
@@ -230,6 +241,12 @@ func errSystemSilent() error {
 func describeRepayment(l *payment.Leg) side {
 	party := contract.EffectParty{Role: string(l.Role), Tenant: l.Tenant, Account: l.Account}
 	return side{party: party, words: "the account " + l.Account + ", whose repayment is reversed,"}
+}
+
+// describeDebtor is [Kinds.describeSide] for a debit that is to be a receivable.
+func describeDebtor(l *payment.Leg) side {
+	party := contract.EffectParty{Role: string(payment.RoleReceivable), Tenant: l.Tenant, Account: l.Account}
+	return side{party: party, words: "a receivable, which is collected from the account " + l.Account + " as it has money,"}
 }
 
 // describeSide fails if the account system does not respond, because an approver must see whose money moves.
@@ -250,7 +267,7 @@ func (k *Kinds) describeSide(ctx context.Context, l *payment.Leg, direction ams.
 	account := ams.Account(l.Account)
 	outcome := system.Validate(ctx, ams.ValidateRequest{Account: account, Direction: direction, Amount: amount})
 	if rejection, rejected := outcome.Rejection(); rejected {
-		s.obstacle = amscall.Reason(rejection)
+		s.obstacle, s.lacksFunds = amscall.Reason(rejection), rejection.Code == ams.CodeInsufficientFunds
 		return s, nil
 	}
 	holder, valid := outcome.Value()

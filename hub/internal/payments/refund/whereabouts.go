@@ -89,7 +89,8 @@ func (s *Service) followReturns(ctx context.Context, w *Whereabouts, p *payment.
 	}
 	for _, r := range p.Returns {
 		isListed := slices.ContainsFunc(w.Linked, func(l Link) bool { return l.TransactionID == r.TransactionID })
-		if r.State != payment.ReturnBooked || isListed {
+		wasBooked := r.State == payment.ReturnBooked || r.MovedTo != "" // Undoing a wrong booking may have left a receivable.
+		if !wasBooked || isListed {
 			continue
 		}
 		booking, err := s.FindReceived(ctx, p.Terms.Owner(), r.TransactionID)
@@ -143,9 +144,13 @@ func (w *Whereabouts) addParts(p *payment.Payment, states []State) {
 		case l.IsReceivable():
 			part.Account = l.Debtor
 			w.Owed = append(w.Owed, part)
-		case p.Terms.Kind == payment.KindCorrection && p.Leg(payment.PayerLeg).IsReceivable(): // A recovered amount has gone back.
+		case undoesRecovery(p): // The money has gone back to an account that had only paid a debt.
 		case payment.IsHolding(p, l):
 			w.Held = append(w.Held, part)
 		}
 	}
+}
+
+func undoesRecovery(p *payment.Payment) bool {
+	return p.Terms.Kind == payment.KindCorrection && p.Leg(payment.PayerLeg).IsReceivable() && !p.Terms.Refund.Owed
 }

@@ -7,8 +7,9 @@ import { type Act, type Field, given, options, serverPreview, type Values } from
 const amount: Field = { name: 'amount', label: 'payment.amount', kind: 'text', hint: 'draw.amount.hint' };
 const account: Field = { name: 'account', label: 'legs.account', kind: 'text', needed: true };
 const byHand: Field = { name: 'byHand', label: 'draw.byHand', kind: 'check' };
-const byHandMember = (v: Values) => (v.byHand ? { byHand: true } : {});
-const byHandFlag = (v: Values) => (v.byHand ? ['--by-hand'] : []);
+const owed: Field = { name: 'owed', label: 'draw.owed', kind: 'check' };
+const debitMembers = (v: Values) => ({ ...(v.byHand ? { byHand: true } : {}), ...(v.owed ? { owed: true } : {}) });
+const debitFlags = (v: Values) => [...(v.byHand ? ['--by-hand'] : []), ...(v.owed ? ['--owed'] : [])];
 
 /** An act that draws on a part of a payment's money. members returns the rest of its request. */
 function draw(verb: 'correct' | 'recover' | 'write-off', part: MoneyPart, fields: Field[], members: (v: Values) => Values): Act {
@@ -16,8 +17,8 @@ function draw(verb: 'correct' | 'recover' | 'write-off', part: MoneyPart, fields
   return {
     title: `draw.${verb}.title`, button: `draw.${verb}`, subject: [money(part.amount.amount, part.amount.currency), part.account].filter(Boolean).join(', '),
     path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields, check: serverPreview,
-    body: v => ({ ...given(request(v)), ...byHandMember(v) }),
-    command: v => ['payment', verb, part.transactionId, ...options(request(v)), ...byHandFlag(v)],
+    body: v => ({ ...given(request(v)), ...debitMembers(v) }),
+    command: v => ['payment', verb, part.transactionId, ...options(request(v)), ...debitFlags(v)],
   };
 }
 
@@ -28,6 +29,7 @@ export function correct(part: MoneyPart): Act {
     { ...account, when: v => v.to === 'account' },
     amount,
     byHand,
+    owed,
   ];
   return draw('correct', part, fields, (v): Values => (v.to === 'account' ? { account: v.account.trim() } : { to: v.to }));
 }
@@ -38,7 +40,8 @@ export const recover = (part: MoneyPart): Act =>
 export const writeOff = (part: MoneyPart): Act => ({ ...draw('write-off', part, [amount], () => ({})), danger: true });
 
 export const undo = (id: string, subject: string): Act => ({
-  title: 'draw.undo.title', button: 'draw.undo', subject, path: `/api/v1/transfers/${encodeURIComponent(id)}/correct`, fields: [amount, byHand],
-  check: serverPreview, body: v => ({ ...given({ to: 'source', amount: v.amount.trim() }), ...byHandMember(v) }),
-  command: v => ['payment', 'undo', id, ...options({ amount: v.amount.trim() }), ...byHandFlag(v)],
+  title: 'draw.undo.title', button: 'draw.undo', subject, path: `/api/v1/transfers/${encodeURIComponent(id)}/correct`,
+  fields: [amount, byHand, owed],
+  check: serverPreview, body: v => ({ ...given({ to: 'source', amount: v.amount.trim() }), ...debitMembers(v) }),
+  command: v => ['payment', 'undo', id, ...options({ amount: v.amount.trim() }), ...debitFlags(v)],
 });

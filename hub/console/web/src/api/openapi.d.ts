@@ -7944,6 +7944,8 @@ export interface operations {
                     amount?: string;
                     /** @description staff have posted the debit, at a loan or a credit-only system */
                     byHand?: boolean;
+                    /** @description the account has spent the money, and owes it as a receivable */
+                    owed?: boolean;
                     /**
                      * @default account
                      * @enum {string}

@@ -35,6 +35,7 @@ export const correctionsEn = {
   'draw.to.position': 'In the rail’s position: the money never came',
   'draw.amount.hint': 'Leave empty for all that is left.',
   'draw.byHand': 'Staff have posted the debit (loan or credit-only system)',
+  'draw.owed': 'The account has spent the money, and owes it as a receivable',
 
   'effect.movements': 'Movements',
   'effect.movement': '{amount} from {from} to {to}',
@@ -103,6 +104,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'draw.to.position': 'Dans la position du rail : les fonds ne sont jamais arrivés',
   'draw.amount.hint': 'Laissez vide pour tout ce qui reste.',
   'draw.byHand': 'Le personnel a passé le débit (prêt ou système limité aux crédits)',
+  'draw.owed': 'Le compte a dépensé les fonds, qui deviennent une créance',
 
   'effect.movements': 'Mouvements',
   'effect.movement': '{amount} de {from} vers {to}',
