@@ -185,6 +185,26 @@ func TestTheReversalOfADuplicateGoesToThePaymentThatHasTheMoney(t *testing.T) {
 	})
 }
 
+func TestOneCorrectionEndsASecondCredit(t *testing.T) {
+	withHub(t, "with its exception and its break", setup{}, func(h *hub) {
+		h.adapter.respond(pending, pending)
+		collection := h.collect("acme", "green-shop", "7.00")
+		h.accepted(h.report("RCP1", `"account":"green-shop"`, "7.00"))
+		h.find("RCP1")
+		h.run("transfer", "decide", collection, "done", "--operation", "collect", "--reason", "test")
+		h.expectBooks("green-1 1000.00, green-shop 14.00")
+		h.reportReturn(`{"state":"done","providerReference":"RCP1"}`)
+		h.expectAt("/api/v1/inbox?open=true", "rail.credited-twice")
+		h.approved(collection, "correct", `,"to":"position"`)
+		time.Sleep(2 * time.Minute)
+		var account floatAccount
+		account.post("RCP1", "Paybill", 7_00)
+		h.ExpectReconciled("greenbank", account.statement(), "--rail", "acme")
+		h.expectAt("/api/v1/work/items", `"items":[]`)
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+	})
+}
+
 func TestAnApproverIsShownTheRisk(t *testing.T) {
 	withHub(t, "of a collection without a receipt", setup{args: makerChecker}, func(h *hub) {
 		h.adapter.respond(pending, pending)

@@ -198,7 +198,7 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 func (s *Service) findLatePayment(ctx context.Context, tenant string, b contract.Booking, names []string) (problem string, err error) {
 	r := &rules{tenant: tenant, rails: s.Rails[tenant]}
 	err = ops.NewPaymentRecords(s.store).Named(ctx, names, func(t *ops.PaymentRecord) error {
-		p, known := r.paymentOf(t), t.References()
+		p, known := r.paymentOf(t), ownReferences(t)
 		named := slices.ContainsFunc(known, func(name string) bool { return slices.Contains(names, name) })
 		sameMoney := p.Transit.Place == b.Place && p.moved() == parseAmount(b.Amount.Value, b.Amount.Currency)
 		isThisBooking := t.Payment != nil && t.Payment.Terms.Received == b.Reference

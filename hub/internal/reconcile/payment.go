@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
+	model "github.com/payhub/payhub/internal/payment"
 )
 
 // Payments is what a run reads of the operations store.
@@ -133,7 +134,17 @@ func (p *payment) concerns(tenant string) bool {
 // namesOf returns the names by which a statement may name a payment. A reference that begins with its key is found by that key.
 func namesOf(t *ops.PaymentRecord, key string) []string {
 	derived := func(name string) bool { return name == key || strings.HasPrefix(name, key+":") }
-	return append(slices.DeleteFunc(t.References(), derived), key)
+	return append(slices.DeleteFunc(ownReferences(t), derived), key)
+}
+
+// ownReferences leaves out a receipt that another payment had credited first, so that the row goes to that one.
+func ownReferences(t *ops.PaymentRecord) []string {
+	if t.Payment == nil || t.Payment.Terms.Received != "" || model.HolderOf(t.Payment) == "" {
+		return t.References()
+	}
+	return slices.DeleteFunc(t.References(), func(name string) bool {
+		return slices.ContainsFunc(t.Payment.Claims, func(c model.Claim) bool { return c.Receipt == name && c.State != model.ClaimWon })
+	})
 }
 
 // parseAmount returns the zero amount for text that is not one.

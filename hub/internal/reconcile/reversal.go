@@ -33,7 +33,7 @@ func PlanReversal(ctx context.Context, s *Service, tenant, breakID string) (reve
 	case b.Kind == contract.BookCredit:
 		id, err := creditedPayment(ctx, s, tenant, b.Reference)
 		return reversal, "its credit has moved a customer's money: give that back to the payer with payhub payment refund " + id +
-			", or make a new payment from that account to the right one", err
+			", or move it with payhub payment correct", err
 	}
 	for _, later := range all[i+1:] {
 		if later.ReversedAt == 0 && differenceOf(later.Booking) == differenceOf(b.Booking) {

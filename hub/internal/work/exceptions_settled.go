@@ -44,7 +44,11 @@ func dismissIfSettled(ctx context.Context, d Dependencies, m ops.Inbound) error 
 		return nil
 	}
 	t, err := d.Store.Transfer(ctx, paymentOf(m))
-	if err == nil && t.Payment != nil && isSettled(t.Payment) {
+	hasGone := err == nil && t.Payment != nil && isSettled(t.Payment)
+	if err == nil && t.Payment != nil && !hasGone && m.Name == creditedTwice {
+		hasGone, err = isTakenBack(ctx, d.Store, t)
+	}
+	if hasGone {
 		_, _, err = d.Exceptions.Decide(ctx, m.Key, contract.InboxDecision{
 			Action: contract.InboxDismiss, By: "payhub", Note: "its payment has been settled", ActionID: "settled-" + m.Key,
 		})
@@ -65,6 +69,27 @@ func isReturned(p *payment.Payment) bool {
 		return payment.Returned(p) == p.Leg(payment.PayerLeg).Amount
 	}
 	return payment.ReturnedInFull(p)
+}
+
+// isTakenBack reports whether corrections have given all that a payment has credited back to the position of its rail.
+func isTakenBack(ctx context.Context, store *ops.Store, t ops.Transfer) (bool, error) {
+	draws, err := ops.Draws(ctx, store, t.TransactionID)
+	if err != nil {
+		return false, err
+	}
+	var minor int64
+	for _, draw := range draws {
+		if draw.State != string(contract.Committed) {
+			continue
+		}
+		if to := draw.Payment.Leg(payment.PayeeLeg); to.Role == payment.RolePosition {
+			minor += to.Amount.Minor
+		}
+		if from := draw.Payment.Leg(payment.PayerLeg); from.Role == payment.RolePosition {
+			minor -= from.Amount.Minor
+		}
+	}
+	return minor == t.Payment.Leg(payment.PayerLeg).Amount.Minor, nil
 }
 
 // isContradictionSettled reports whether the place has confirmed the operation after all, or its money has gone back. An operator's
