@@ -16,6 +16,8 @@ const (
 // Status is what a node has seen of a place.
 type Status struct {
 	State string `json:"state"`
+	// FailingKind is set if the place is down only for that kind of call.
+	FailingKind string `json:"-"`
 	// Backlog counts the payments that wait for the place.
 	Backlog int     `json:"backlog"`
 	Oldest  *Oldest `json:"oldestWaiting,omitempty"`
@@ -58,20 +60,23 @@ func (g *Gate) Status() Status {
 	}
 	slices.Sort(millis)
 	s.State, s.P50Millis, s.P99Millis = StateUp, millis[s.Calls/2], millis[s.Calls*99/100]
-	if g.health.looksDown(g.now()) {
+	// A half-open place counts as down, or a quiet one that fails every send would raise no alert.
+	if g.health.place.stateAt(g.now()) != closed {
+		s.State = StateDown
+	} else if s.FailingKind = g.health.failingKind(g.now()); s.FailingKind != "" {
 		s.State = StateDown
 	}
 	return s
 }
 
-// looksDown includes a place that is half-open, or a quiet one that fails every send would raise no alert.
-func (h *health) looksDown(now time.Time) bool {
+// failingKind returns a kind of call whose breaker is open, or "".
+func (h *health) failingKind(now time.Time) (kind string) {
 	for s, b := range h.narrow {
 		if s.level == oneKind && b.stateAt(now) == open {
-			return true
+			kind = max(kind, s.kind)
 		}
 	}
-	return h.place.stateAt(now) != closed
+	return kind
 }
 
 // NoteError records a rejection that may have the tenant's own account as its cause. It holds nothing back.
