@@ -20,7 +20,7 @@ type Remainder struct {
 	Draws []string `json:"draws,omitempty"`
 	// Started has the ids of the payments that the flow has started, also of those that have failed.
 	Started []string `json:"started,omitempty"`
-	// Contradicted is the reference of the operation that its place has denied after something drew on the payment.
+	// Contradicted is the reference of the operation that its place has denied after its money was drawn on or spent.
 	Contradicted string `json:"contradicted,omitempty"`
 	// CollectionEnded is true once the settlement has stopped collecting the payment's receivables.
 	CollectionEnded bool `json:"collectionEnded,omitempty"`
@@ -142,13 +142,33 @@ func (p *Payment) withstands(o *Operation, now int64) bool {
 	if len(related) == 0 {
 		return false
 	}
+	p.contradict(o, "Nothing was undone, because these payments have already drawn on it: "+listOfIDs(related), now)
+	return true
+}
+
+// IsSpentCollection reports whether a rail has denied a collection, and an account cannot give its credit back. Unwinding might never
+// end, but the reversal of a payment that stands opens a receivable.
+func IsSpentCollection(p *Payment) bool {
+	o := p.Collection()
+	if o == nil || o.State != Rejected || !p.Terms.Ruleset().Remainder || len(p.allUnresolved()) > 0 {
+		return false
+	}
+	return slices.ContainsFunc(p.side(Credit), func(l *Leg) bool {
+		last := p.last(func(o *Operation) bool { return o.Leg == l.ID })
+		if last == nil || last.Kind != Reverse || last.State != Rejected {
+			return false
+		}
+		return last.Code == contract.CodeInsufficientFunds || last.Code == contract.CodeAccountClosed
+	})
+}
+
+// contradict puts an operation in doubt until an operator accepts it as it is booked.
+func (p *Payment) contradict(o *Operation, why string, now int64) {
 	p.Remainder.Contradicted = o.Reference
 	o.State, o.Since, o.Deliveries = Pending, now, nil
 	o.Overdue, o.Unverified, o.Decision, o.ByOperator = true, false, nil, false
-	o.Reason = "an operator decided done, and the place denies it. Nothing was undone, because these payments have already drawn on it: " +
-		listOfIDs(related) + ". Decide done to keep the books as they are, and then book what is left as a return. " +
-		"Refund it only if no rail was involved"
-	return true
+	o.Reason = "an operator decided done, and the place denies it. " + why +
+		". Decide done to keep the books as they are, and then book what is left as a return. Refund it only if no rail was involved"
 }
 
 // listOfIDs names the first few payments, because a reason is stored in the journal.

@@ -63,6 +63,9 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	applySuspense(p, r.Suspense)
 	applyReceivables(p, r.Receivables)
 	applyUncovered(p, r.Uncovered)
+	if r.Stands && IsSpentCollection(p) {
+		p.contradict(p.Collection(), "It cannot be undone, because an account no longer has the money", now)
+	}
 	p.Remainder.CollectionEnded = p.Remainder.CollectionEnded || r.CollectionEnded
 	p.Remainder.RefundReported = p.Remainder.RefundReported || r.RefundReported
 	p.Blocked = r.Blocked

@@ -46,6 +46,9 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	if err := d.oweRejected(ctx, &report); err != nil {
 		return Verdict{}, err
 	}
+	if err := d.keepSpent(ctx, &report); err != nil {
+		return Verdict{}, err
+	}
 	if err := d.claimReceipt(ctx); err != nil {
 		return d.wait(&report, time.Second, waitsForClaim+err.Error()), nil
 	}
@@ -53,7 +56,7 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	if next.Empty() || next.Rejection != nil {
 		return d.end(report, next.Rejection), nil
 	}
-	if len(claimed) < len(planned) || len(next.Operations) == 0 || len(report.Suspense)+len(report.Receivables) > 0 {
+	if len(claimed) < len(planned) || len(next.Operations) == 0 || len(report.Suspense)+len(report.Receivables) > 0 || report.Stands {
 		return d.again(report), nil
 	}
 	if slices.ContainsFunc(report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundResumed }) {

@@ -56,6 +56,18 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 	return d.assume(payment.Report{Receivables: legs})
 }
 
+// keepSpent stops the unwinding of a collection whose money is spent, so that an operator can reverse it with a receivable.
+func (d *delivery) keepSpent(ctx context.Context, report *payment.Report) error {
+	if d.Receivables == nil || !payment.IsSpentCollection(d.payment) {
+		return nil
+	}
+	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the reversal is tried again as before.
+		return nil
+	}
+	report.Stands = true
+	return d.assume(payment.Report{Stands: true})
+}
+
 // runCollection collects the payment's receivables, and waits until they are paid or written off.
 func (d *delivery) runCollection(ctx context.Context) (Verdict, error) {
 	pause := min(max(payment.Age(d.payment.History.ChangedAt, d.Now)/10, minCollectionPause), maxCollectionPause)
