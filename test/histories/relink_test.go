@@ -53,7 +53,10 @@ func (w *world) misbookReturn(it *item, s step) {
 	if !slices.ContainsFunc(w.workItems(), moves) { // The report names a receipt that a credited row has lacked.
 		body := back.returnRequest()
 		body["relink"] = true
-		w.hub.act("/transfers/"+it.id+"/return", body)
+		move := func() string { return w.hub.act("/transfers/"+it.id+"/return", body) }
+		if refusal := move(); strings.Contains(refusal, "because its booking") { // The wrong booking is still under way.
+			w.postponed = append(w.postponed, move)
+		}
 	}
 }
 

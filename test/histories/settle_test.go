@@ -28,6 +28,10 @@ func (w *world) settle() {
 	w.takeTurn(atOnce, "railsPaused", "batches") // Payments wait for these.
 	w.awaitLateOutcomes()
 	w.finishPayments()
+	for _, request := range w.postponed {
+		request()
+		w.finishPayments()
+	}
 	w.emptyList()
 	if w.notifyLate() {
 		w.emptyList()

@@ -97,6 +97,9 @@ func (w *world) judgeOperations(p *payment) {
 		if o.isMute && o.paid == nil && isReversed { // Its money has gone back, and only an operator has ever said why.
 			continue
 		}
+		if o.isMute && o.paid != nil && len(m.rowsWrittenOff) > 0 { // Only its row could show the payment, and an approver has booked that.
+			continue
+		}
 		// A collection whose money another payment has credited stays ABORTED, or it would show that money twice.
 		if o.paid == nil || w.bookingOf(o.paid) == nil {
 			w.failUnless(m.excuse, views, "a "+p.Kind+" is "+p.State+", and "+o.state+" at the rail", m)

@@ -60,6 +60,8 @@ type working struct {
 	read map[string]string
 	// uncollected has the payments whose receivables the hub has failed to collect.
 	uncollected map[string]bool
+	// postponed has the second halves of steps that the hub was not ready for.
+	postponed []func() string
 	// isReconciled is false once money may have moved since the last reconciliation.
 	isReconciled bool
 	// unmatchedAt is when the hub last got a report that it may have no payment for.
