@@ -110,7 +110,8 @@ func (p *Payment) doubt() (step, reason string) {
 		}
 		return string(o.Kind), reason
 	}
-	if o := p.stuck(); o != nil {
+	isTriedAgain := !strings.HasPrefix(p.Blocked, BlockedByExcess)
+	if o := p.stuck(); o != nil && isTriedAgain {
 		return string(o.Kind), p.describe(o) + " was rejected and is tried again: " + cmp.Or(o.Reason, string(o.Code))
 	}
 	if o := undoBlocker(p); o != nil && o.ByOperator && !p.MustComplete() {
