@@ -39,6 +39,8 @@ func SetSavepoint(ctx context.Context, s *Store, partition int32, backup int64, 
 		rows := readImages(t, partitionTables, []int64{int64(partition)})[int64(partition)]
 		t.exec(`INSERT INTO savepoints (partition, backup, position, timestamp, taken_at, highest_key, image) VALUES (?, ?, ?, ?, ?, ?, ?)
 			ON CONFLICT DO NOTHING`, partition, backup, at.Position, at.Timestamp, checkpoint.Timestamp, highest, t.encode(rows))
+		// The restored cluster runs, although an idle partition has written nothing else.
+		t.exec("UPDATE savepoints SET tail = '' WHERE partition = ? AND backup <> ?", partition, backup)
 		forgetSavepoints(t, checkpoint.Timestamp-savepointLifetime.Milliseconds())
 	})
 }
