@@ -112,6 +112,7 @@ func (w *world) correctCredit(it *item, s step) {
 	}
 	m.mayDebit[from.Account] = true
 	w.adopt(corrected, func() { w.hub.act("/transfers/"+from.TransactionID+"/correct", body) })
+	w.takesShare[corrected.id] = from.Role == "fee" || from.Role == "split"
 }
 
 // undo puts all that is left of an operator's payment back.

@@ -178,7 +178,22 @@ func (w *world) received(m *money) (sum cents) {
 			sum += e.change()
 		}
 	}
-	return sum
+	return sum - w.forgiven(m)
+}
+
+// forgiven returns what the debtors of corrections have kept, because an approver has written it off or charged it to others.
+func (w *world) forgiven(m *money) cents {
+	var owed cents
+	for _, p := range w.paymentsOf(m) {
+		if p.Kind == "correction" && p.State == committed && p.has("debit", roleReceivable) {
+			owed += p.Amount
+		}
+	}
+	settled := m.writtenOff
+	for _, amount := range m.charged {
+		settled += amount
+	}
+	return min(owed, settled)
 }
 
 // hasLoser reports whether more was taken back from an account than it got. A refund leaves the payee's fee where it is.

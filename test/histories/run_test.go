@@ -53,6 +53,9 @@ func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) 
 		steps(w)
 		w.awaitScheme()
 		w.settle()
+		for _, p := range filter(w.payments, func(p *payment) bool { return *trace && !p.final() }) {
+			w.hub.trace("%s", w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").body)
+		}
 		w.judge()
 		for _, p := range w.payments {
 			w.hub.trace("%+v", *p)

@@ -101,7 +101,9 @@ func (w *world) left(p *payment) cents {
 		if !isDraw || drawn.State != committed || drawn.Kind == "recovery" {
 			continue
 		}
-		if role := drawn.Legs[0].Role; drawn.Kind != "correction" || role != "fee" && role != "split" {
+		role := drawn.Legs[0].Role
+		takesShare := drawn.Kind == "correction" && (role == "fee" || role == "split" || w.takesShare[drawn.ID])
+		if !takesShare {
 			left -= w.left(drawn)
 		}
 	}

@@ -60,6 +60,8 @@ type working struct {
 	read map[string]string
 	// uncollected has the payments whose receivables the hub has failed to collect.
 	uncollected map[string]bool
+	// takesShare has the corrections of a fee or a split. The legs of one that is owed do not show that.
+	takesShare map[string]bool
 	// postponed has the second halves of steps that the hub was not ready for.
 	postponed []func() string
 	// isReconciled is false once money may have moved since the last reconciliation.
@@ -69,7 +71,10 @@ type working struct {
 }
 
 func newWorking() working {
-	return working{taken: map[string][]string{}, refusals: map[string]string{}, read: map[string]string{}, uncollected: map[string]bool{}}
+	return working{
+		taken: map[string][]string{}, refusals: map[string]string{}, read: map[string]string{}, uncollected: map[string]bool{},
+		takesShare: map[string]bool{},
+	}
 }
 
 // unmatchedTime is how long the hub keeps such a report from the list.

@@ -33,10 +33,8 @@ type Correction struct {
 // decideOwed marks a correction whose debit is a receivable.
 const decideOwed contract.Decision = "owed"
 
-// mayOwe reports whether a credit leg is a customer's. A suspense account has its money, and the day's journal has no debtor.
-func mayOwe(l *payment.Leg) bool {
-	return !l.InJournal() && l.Role != payment.RoleSuspense && l.Role != payment.RoleExchange
-}
+// mayOwe reports whether a credit leg is a customer's. The tenant's own accounts, such as those for fees, cannot be its debtors.
+func mayOwe(l *payment.Leg) bool { return l.Role == payment.RolePayee || l.Role == payment.RoleSplit }
 
 // Correct takes money that a payment has credited, and puts it elsewhere in the same tenant. It sends nothing to a rail.
 func (k *Kinds) Correct() action.Kind[Correction] {
