@@ -103,14 +103,15 @@ func (t *transaction) instances(c *Changes) {
 	for _, key := range keys {
 		change := c.Instances[key]
 		if i := change.New; i != nil {
-			t.exec(`INSERT INTO instances (key, process_id, version, definition_key, parent_key, parent_element_key, business_id, tags, state, started_at, ended_at)
-				VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
+			t.execRow(`INSERT INTO instances
+				(key, process_id, version, definition_key, parent_key, parent_element_key, business_id, tags, state, started_at, ended_at)
+				VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`, 0,
 				key, indexable(i.ProcessID, 1), i.Version, i.DefinitionKey, i.ParentKey, i.ParentElementKey, indexable(i.BusinessID, 1), tagsText(i.Tags), int64(change.State), i.StartedAt, change.EndedAt)
 		} else if change.State != Active {
-			t.exec("UPDATE instances SET state = ?, ended_at = ? WHERE key = ?", int64(change.State), change.EndedAt, key)
+			t.execRow("UPDATE instances SET state = ?, ended_at = ? WHERE key = ?", 0, int64(change.State), change.EndedAt, key)
 		}
 		if change.ForPayee {
-			t.exec("INSERT INTO payee_instances (instance_key) VALUES (?) ON CONFLICT DO NOTHING", key)
+			t.execRow("INSERT INTO payee_instances (instance_key) VALUES (?) ON CONFLICT DO NOTHING", 0, key)
 		}
 		t.history(key, change, sizes)
 	}
@@ -154,19 +155,20 @@ func (t *transaction) elements(c *Changes) {
 	for _, key := range slices.Sorted(maps.Keys(c.Elements)) {
 		e := c.Elements[key]
 		if e == nil {
-			t.exec("DELETE FROM elements WHERE key = ?", key)
+			t.execRow("DELETE FROM elements WHERE key = ?", 0, key)
 			continue
 		}
-		t.exec("INSERT INTO elements (key, instance_key, scope_key, process_id, definition_key, element_id, type, started_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
+		t.execRow(`INSERT INTO elements (key, instance_key, scope_key, process_id, definition_key, element_id, type, started_at)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`, 0,
 			key, e.InstanceKey, e.ScopeKey, e.ProcessID, e.DefinitionKey, indexable(e.ElementID, 1), e.Type, e.EnteredAt)
 	}
 	for _, at := range slices.SortedFunc(maps.Keys(c.Ended), func(a, b DefinitionElement) int {
 		return cmp.Or(cmp.Compare(a.DefinitionKey, b.DefinitionKey), cmp.Compare(a.ElementID, b.ElementID))
 	}) {
 		ends := c.Ended[at]
-		t.exec(`INSERT INTO element_counts (definition_key, element_id, partition, completed, terminated) VALUES (?, ?, ?, ?, ?)
+		t.execRow(`INSERT INTO element_counts (definition_key, element_id, partition, completed, terminated) VALUES (?, ?, ?, ?, ?)
 			ON CONFLICT (definition_key, element_id, partition) DO UPDATE SET
-			completed = element_counts.completed + excluded.completed, terminated = element_counts.terminated + excluded.terminated`,
+			completed = element_counts.completed + excluded.completed, terminated = element_counts.terminated + excluded.terminated`, 3,
 			at.DefinitionKey, indexable(at.ElementID, 1), c.Partition, ends.Completed, ends.Terminated)
 	}
 }

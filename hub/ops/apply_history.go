@@ -62,9 +62,9 @@ func (t *transaction) history(key int64, change *InstanceChange, sizes map[int64
 // appendHistory appends lines to the tail of a history. The row of a new instance may exist already, because the engine
 // sets the first variables before it activates the instance.
 func (t *transaction) appendHistory(key, lastKey int64, lines string) {
-	t.exec(`INSERT INTO histories (instance_key, last_key, events) VALUES (?, ?, ?) ON CONFLICT (instance_key) DO UPDATE SET
+	t.execRow(`INSERT INTO histories (instance_key, last_key, events) VALUES (?, ?, ?) ON CONFLICT (instance_key) DO UPDATE SET
 		events = histories.events || excluded.events,
-		last_key = CASE WHEN histories.last_key < excluded.last_key THEN excluded.last_key ELSE histories.last_key END`,
+		last_key = CASE WHEN histories.last_key < excluded.last_key THEN excluded.last_key ELSE histories.last_key END`, 1,
 		key, max(key, lastKey), lines)
 }
 

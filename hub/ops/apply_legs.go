@@ -84,7 +84,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	if t.store.mayPack(p) {
 		stored, t.packed[key] = packFacts(p, text), true
 	}
-	t.exec(putPayment, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
+	t.execRow(putPayment, 1, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
 		before.startedAt, change.ChangedAt, endedAt, stored)

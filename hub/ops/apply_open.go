@@ -11,18 +11,20 @@ func (t *transaction) work(c *Changes) {
 	for _, key := range slices.Sorted(maps.Keys(c.Jobs)) {
 		j := c.Jobs[key]
 		if j == nil {
-			t.exec("DELETE FROM jobs WHERE key = ?", key)
+			t.execRow("DELETE FROM jobs WHERE key = ?", 0, key)
 			continue
 		}
 		// The time of creation stays as an earlier record told it.
-		t.exec(`INSERT INTO jobs (key, instance_key, element_key, definition_key, process_id, element_id, type, worker, retries, deadline, created_at, error, kind, listener_event)
+		t.execRow(`INSERT INTO jobs (key, instance_key, element_key, definition_key, process_id, element_id, type, worker, retries,
+			deadline, created_at, error, kind, listener_event)
 			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE SET
-			worker = excluded.worker, retries = excluded.retries, deadline = excluded.deadline, error = excluded.error`,
+			worker = excluded.worker, retries = excluded.retries, deadline = excluded.deadline, error = excluded.error`, 1,
 			key, j.InstanceKey, j.ElementKey, j.DefinitionKey, j.ProcessID, j.ElementID, indexable(j.Type, 2), j.Worker, j.Retries, j.Deadline, j.CreatedAt, j.Error, j.Kind, j.ListenerEvent)
 	}
 	for _, w := range slices.SortedFunc(maps.Keys(c.Workers), func(a, b JobWorker) int { return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Name, b.Name)) }) {
-		t.exec(`INSERT INTO workers (type, name, partition, last_seen) VALUES (?, ?, ?, ?)
-			ON CONFLICT (type, name, partition) DO UPDATE SET last_seen = excluded.last_seen`, indexable(w.Type, 2), indexable(w.Name, 2), c.Partition, c.Workers[w])
+		t.execRow(`INSERT INTO workers (type, name, partition, last_seen) VALUES (?, ?, ?, ?)
+			ON CONFLICT (type, name, partition) DO UPDATE SET last_seen = excluded.last_seen`, 3,
+			indexable(w.Type, 2), indexable(w.Name, 2), c.Partition, c.Workers[w])
 	}
 	for _, key := range slices.Sorted(maps.Keys(c.Incidents)) {
 		i := c.Incidents[key]

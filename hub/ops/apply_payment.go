@@ -191,9 +191,16 @@ func (t *transaction) addNames(key int64, names []string) {
 	if len(names) == 0 {
 		return
 	}
+	const insert, ignore = "INSERT INTO payment_names (name, instance_key) VALUES (?, ?)", " ON CONFLICT DO NOTHING"
+	if t.store.server {
+		for _, name := range names {
+			t.execRow(insert+ignore, 0, indexable(name, 1), key)
+		}
+		return
+	}
 	args := make([]any, 0, 2*len(names))
 	for _, name := range names {
 		args = append(args, indexable(name, 1), key)
 	}
-	t.exec("INSERT INTO payment_names (name, instance_key) VALUES (?, ?)"+strings.Repeat(", (?, ?)", len(names)-1)+" ON CONFLICT DO NOTHING", args...)
+	t.exec(insert+strings.Repeat(", (?, ?)", len(names)-1)+ignore, args...)
 }

@@ -59,8 +59,9 @@ func (t *transaction) count(partition int32, all counts) {
 			t.addVolume(partition, k, all[k])
 			continue
 		}
-		t.exec(`INSERT INTO rates (minute, partition, measure, count) VALUES (?, ?, ?, ?)
-			ON CONFLICT (minute, partition, measure) DO UPDATE SET count = rates.count + excluded.count`, k.minute, partition, k.measure, all[k])
+		t.execRow(`INSERT INTO rates (minute, partition, measure, count) VALUES (?, ?, ?, ?)
+			ON CONFLICT (minute, partition, measure) DO UPDATE SET count = rates.count + excluded.count`, 3,
+			k.minute, partition, k.measure, all[k])
 		if all[k] <= 0 { // what was counted as something else leaves no row
 			t.exec("DELETE FROM rates WHERE minute = ? AND partition = ? AND measure = ? AND count = 0", k.minute, partition, k.measure)
 		}

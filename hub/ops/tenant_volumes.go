@@ -44,8 +44,8 @@ func addTenantVolume(t *transaction, partition int32, k counted, value int64) {
 		return
 	}
 	key := []any{k.minute, partition, indexable(k.tenant, 3), indexable(k.payee, 3), k.currency, k.measure, k.part}
-	t.exec("INSERT INTO tenant_volumes ("+columns+", value) VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT ("+columns+
-		") DO UPDATE SET value = tenant_volumes.value + excluded.value", append(slices.Clone(key), value)...)
+	t.execRow("INSERT INTO tenant_volumes ("+columns+", value) VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT ("+columns+
+		") DO UPDATE SET value = tenant_volumes.value + excluded.value", len(key), append(slices.Clone(key), value)...)
 	if value < 0 {
 		t.exec("DELETE FROM tenant_volumes WHERE ("+columns+") = (?, ?, ?, ?, ?, ?, ?) AND value <= 0", key...)
 	}

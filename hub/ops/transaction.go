@@ -23,6 +23,8 @@ type transaction struct {
 	conn  *sql.Conn
 	batch *pgx.Batch // nil for a file
 	err   error
+	// merged has the rows of execRow that are not in the batch yet.
+	merged []*mergedRows
 
 	events []PaymentEvent // for writeEvents
 	packed map[int64]bool // the instances whose histories are packed
@@ -37,7 +39,7 @@ func (s *Store) begin(ctx context.Context) (t *transaction, err error) {
 				s.writer = nil
 				return nil, err
 			}
-			s.statements = map[string]*sql.Stmt{}
+			s.statements, s.texts = map[string]*sql.Stmt{}, map[string]string{}
 		}
 		t = &transaction{ctx: ctx, store: s, conn: s.writer, packed: map[int64]bool{}}
 		start := "BEGIN IMMEDIATE"
@@ -57,6 +59,7 @@ func (s *Store) begin(ctx context.Context) (t *transaction, err error) {
 func (t *transaction) exec(text string, args ...any) {
 	args = storableArgs(args)
 	if t.batch != nil {
+		t.queueRows()
 		t.batch.Queue(t.store.numbered(text), args...)
 		return
 	}
@@ -71,9 +74,6 @@ func (t *transaction) exec(text string, args ...any) {
 func (s *Store) numbered(text string) string {
 	if made, ok := s.texts[text]; ok {
 		return made
-	}
-	if s.texts == nil {
-		s.texts = map[string]string{}
 	}
 	s.texts[text] = s.sql(text)
 	return s.texts[text]
@@ -117,6 +117,7 @@ func (t *transaction) each(text string, args []any, visit func(row) error) {
 // flush has a server write what was written so far, so that the transaction sees it.
 func (t *transaction) flush() {
 	if t.err == nil && t.batch != nil {
+		t.queueRows()
 		t.err = t.conn.Raw(func(conn any) error { return conn.(*stdlib.Conn).Conn().SendBatch(t.ctx, t.batch).Close() })
 		t.batch = &pgx.Batch{}
 	}

@@ -42,8 +42,9 @@ func (c counts) volume(endedAt int64, amount contract.Amount, state string, sign
 
 func (t *transaction) addVolume(partition int32, k counted, value int64) {
 	key := []any{k.minute, partition, k.currency, k.measure, k.part}
-	t.exec(`INSERT INTO volumes (minute, partition, currency, state, part, value) VALUES (?, ?, ?, ?, ?, ?)
-		ON CONFLICT (minute, partition, currency, state, part) DO UPDATE SET value = volumes.value + excluded.value`, append(slices.Clone(key), value)...)
+	t.execRow(`INSERT INTO volumes (minute, partition, currency, state, part, value) VALUES (?, ?, ?, ?, ?, ?)
+		ON CONFLICT (minute, partition, currency, state, part) DO UPDATE SET value = volumes.value + excluded.value`,
+		len(key), append(slices.Clone(key), value)...)
 	if value <= 0 { // less than nothing is left of a payment that ended before the table existed
 		t.exec("DELETE FROM volumes WHERE minute = ? AND partition = ? AND currency = ? AND state = ? AND part = ? AND value <= 0", key...)
 	}
