@@ -191,7 +191,8 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 		if by[i].descending {
 			direction = " DESC"
 		}
-		columns, orders = append(columns, by[i].column), append(orders, by[i].column+direction)
+		// PostgreSQL would name an expression after a column in it, and ORDER BY could then mean either.
+		columns, orders = append(columns, fmt.Sprintf("%s AS sort_%d", by[i].column, i)), append(orders, by[i].column+direction)
 	}
 	if cursor := cmp.Or(p.Before, p.After); cursor != "" {
 		if err := c.after(cursor, by); err != nil {
