@@ -18,7 +18,7 @@ type Suspense struct {
 	Amount  money.Amount `json:"amount"`
 	// Remaining is what no exit has taken from the account, or what has come back since.
 	Remaining money.Amount `json:"remaining"`
-	// Free is Remaining without the exits that are under way.
+	// Free is Remaining without the exits that are under way, and without what a reversal has lacked.
 	Free money.Amount `json:"-"`
 	// Assignable is true if it is the payee's own money, and no exit that is under way has taken all of it.
 	Assignable bool           `json:"assignable"`
@@ -40,10 +40,11 @@ const (
 	suspenseReason = "is in the suspense account"
 	wentToSuspense = "reason LIKE '%" + suspenseReason + "%'"
 	// leftAtOnce spares the decoding of most settled payments: those with one leg in suspense, whose whole amount one exit has taken
-	// that no other payment names.
+	// that no other payment names. An exit with a receivable may have taken less.
 	leftAtOnce = `reason LIKE 'leg payee %' AND facts NOT LIKE '%"role":"suspense"%"role":"suspense"%'
 		AND EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = payments.transaction_id AND EXISTS (
 			SELECT 1 FROM payments AS x WHERE x.instance_key = n.instance_key AND x.state = 'COMMITTED'
+			AND x.reason NOT LIKE '%` + payment.ReceivableReason + `%'
 			AND x.facts LIKE '%"refundOf":"' || payments.transaction_id || '"%'
 			AND payments.facts LIKE '%"role":"suspense","amount":{"amount":"' || x.amount || '","currency":"' || x.currency || '"%'
 			AND NOT EXISTS (SELECT 1 FROM payment_names AS r WHERE r.name = x.transaction_id AND r.instance_key <> x.instance_key)))`
@@ -225,8 +226,26 @@ func (s *Suspense) subtract(of *payment.Payment, exits []Transfer) {
 			}
 		}
 	}
-	s.Free = money.Amount{Minor: s.Remaining.Minor - leaving, Currency: s.Remaining.Currency}
+	free := s.Remaining.Minor - leaving
+	s.Free = money.Amount{Minor: free - min(max(free, 0), shortfallOf(of, exits)), Currency: s.Remaining.Currency}
 	s.Assignable = s.Assignable && s.Free.IsPositive()
+}
+
+// shortfallOf returns what the reversals of a payment could take from no account, less what was recovered from its suspense since. A
+// refund may have held that money at the time, and then failed.
+func shortfallOf(of *payment.Payment, exits []Transfer) (minor int64) {
+	for _, exit := range exits {
+		terms := exit.Payment.Terms
+		if draw, drawsHere := terms.DrawOn(of.Terms.TransactionID); drawsHere && terms.Kind == payment.KindRecovery {
+			minor -= draw.Amount.Minor
+		}
+		for _, owed := range payment.Receivables(exit.Payment) {
+			if terms.ReturnOf == of.Terms.TransactionID && owed.Debtor == "" {
+				minor += owed.Amount.Minor
+			}
+		}
+	}
+	return max(minor, 0)
 }
 
 // OpenSuspense lists the payments of a period that still have money in suspense, oldest first. A page may be short before the last one.

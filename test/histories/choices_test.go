@@ -205,6 +205,12 @@ func (w *world) suspenseChoices(it *workItem, m *money) []choice {
 		if strings.HasPrefix(o.ID, "correct:") {
 			all = append(all, choice{offer: o.ID, inputs: inputs})
 		}
+		if strings.HasPrefix(o.ID, "recover:") {
+			all = append(all, choice{offer: o.ID})
+		}
+	}
+	if it.offer("assign") == nil {
+		all = append(all, w.undoChoices(it, m)...)
 	}
 	return all
 }
@@ -244,6 +250,10 @@ func (w *world) receivableChoices(it *workItem, m *money) (all []choice) {
 	if r == nil || m == nil {
 		return nil
 	}
+	when := afterRows
+	if slices.ContainsFunc(w.paymentsOf(m), func(p *payment) bool { return !p.final() }) { // It may still debit one of those accounts.
+		when = afterAWhile
+	}
 	held, owes := w.balances(m), r.Owed.Amount
 	if r.Account == m.payer || r.Account == m.payee {
 		held[r.Account] = owes
@@ -252,8 +262,8 @@ func (w *world) receivableChoices(it *workItem, m *money) (all []choice) {
 		if amount := min(owes, held[account], w.funds(account)); amount > 0 {
 			allow := func() { m.mayDebit[account] = true }
 			inputs := object{"account": account, "amount": amount}
-			all = append(all, choice{offer: "recover", inputs: inputs, about: owes.String(), when: afterRows, prepare: allow})
+			all = append(all, choice{offer: "recover", inputs: inputs, about: owes.String(), when: when, prepare: allow})
 		}
 	}
-	return append(all, choice{offer: "write-off", inputs: object{"amount": owes}, when: afterRows, record: func() { m.writtenOff += owes }})
+	return append(all, choice{offer: "write-off", inputs: object{"amount": owes}, when: when, record: func() { m.writtenOff += owes }})
 }

@@ -34,7 +34,7 @@ func receivableItem(owed ops.Receivable) Item {
 		item.key += "/" + owed.Leg
 	}
 	item.propose(
-		post("recover", "Debit an account for it", Body{"leg": owed.Leg}, "/api/v1/transfers/{id}/recover", id),
+		post("recover", "Debit an account for it", Body{"leg": owed.Leg}, recoverRoute, id),
 		post("write-off", "Write it off", Body{"leg": owed.Leg}, "/api/v1/transfers/{id}/write-off", id),
 	)
 	return item

@@ -11,6 +11,7 @@ import (
 
 const (
 	correctRoute = "/api/v1/transfers/{id}/correct"
+	recoverRoute = "/api/v1/transfers/{id}/recover"
 	returnRoute  = "/api/v1/transfers/{id}/return"
 )
 

@@ -50,7 +50,10 @@ func suspenseItem(t ops.Transfer) Item {
 		}
 		isAssignable = isAssignable || s.Assignable
 	}
-	item.further = correctOtherLegs
+	item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
+		recoveries, err := payShortfalls(ctx, store, t)
+		return append(correctOtherLegs(t), recoveries...), err
+	}
 	if !isAssignable {
 		return item
 	}
@@ -66,10 +69,39 @@ func suspenseItem(t ops.Transfer) Item {
 }
 
 // correctOtherLegs moves the fees and splits that are in suspense. An assignment takes only the payee's money.
-func correctOtherLegs(_ context.Context, _ *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
+func correctOtherLegs(t ops.Transfer) (all []Candidate) {
 	for _, l := range t.Payment.Legs {
 		if l.Role == payment.RoleSuspense && l.Side == payment.Credit && l.ID != payment.PayeeLeg {
 			all = append(all, post("correct:"+l.ID, "Move a fee or a split to an account", Body{"leg": l.ID}, correctRoute, decimal(t.InstanceKey)))
+		}
+	}
+	return all
+}
+
+// payShortfalls uses the money for the receivable of its own reversal. If that was settled otherwise, it must first be opened again.
+func payShortfalls(ctx context.Context, store *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
+	draws, err := ops.Draws(ctx, store, t.TransactionID)
+	if err != nil {
+		return nil, err
+	}
+	for _, reversal := range draws {
+		for _, owed := range payment.Receivables(reversal.Payment) {
+			if reversal.Payment.Terms.ReturnOf != t.TransactionID || owed.Debtor != "" {
+				continue
+			}
+			const label = "Use it for the receivable of its reversal"
+			body := Body{"leg": owed.ID, "from": t.TransactionID}
+			all = append(all, post("recover:"+reversal.TransactionID, label, body, recoverRoute, decimal(reversal.InstanceKey)))
+			recoveries, err := ops.Draws(ctx, store, reversal.TransactionID)
+			if err != nil {
+				return nil, err
+			}
+			for _, recovery := range recoveries {
+				debit := recovery.Payment.Leg(payment.PayerLeg)
+				if recovery.Payment.Terms.Kind == payment.KindRecovery && debit.Role != payment.RoleSuspense {
+					all = append(all, undo(recovery, "First undo the write-off or the recovery of that receivable"))
+				}
+			}
 		}
 	}
 	return all, nil
