@@ -53,6 +53,7 @@ func (w *world) carryEntries() {
 			for _, reference := range references {
 				w.uploaded[carriedEntry+reference] = today()
 			}
+			w.unmatchedAt = time.Now() // The file may become an exception.
 			time.Sleep(1500 * time.Millisecond)
 			return
 		}

@@ -163,6 +163,10 @@ func (w *world) recoverDebt(r *receivable, account string, amount cents) {
 
 func (w *world) writeOffDebt(r *receivable, amount cents) {
 	if w.hub.act("/transfers/"+r.TransactionID+"/write-off", object{"leg": r.Leg, "amount": amount}) == "" {
-		w.owners[r.TransactionID].writtenOff += amount
+		m := w.owners[r.TransactionID]
+		m.writtenOff += amount
+		if r.Account == m.payer {
+			m.givenUp += amount
+		}
 	}
 }

@@ -137,7 +137,7 @@ func (w *world) judgeMoney(m *money) {
 		wrong("", owed, "the accounts have less than the rail has moved")
 	case w.received(m) > m.amount*cents(m.orders):
 		wrong(m.doubleExcuse, once, "a debt is paid more often than it was ordered")
-	case balances[m.payer] > 0:
+	case balances[m.payer] > m.givenUp:
 		wrong(m.excuse, once, "the payer has got back more than it paid")
 	case balances[suspense] != 0:
 		wrong("", owed, "money cannot leave suspense")
@@ -173,12 +173,18 @@ func (w *world) received(m *money) (sum cents) {
 		}
 	}
 	for _, e := range w.entries() {
-		isItsCorrection := func(p *payment) bool { return p.Kind == "correction" && strings.HasPrefix(e.Reference, p.transfer()) }
+		isItsCorrection := func(p *payment) bool { return w.corrects(p) && strings.HasPrefix(e.Reference, p.transfer()) }
 		if !isReceiver(e.Account) && slices.ContainsFunc(w.paymentsOf(m), isItsCorrection) {
 			sum += e.change()
 		}
 	}
 	return sum - w.forgiven(m)
+}
+
+// corrects reports whether a payment is a correction, or collects what the holder owes for one.
+func (w *world) corrects(p *payment) bool {
+	original := w.paymentNamed(p.Links.Original)
+	return p.Kind == "correction" || p.Kind == "recovery" && original != nil && original.Kind == "correction"
 }
 
 // forgiven returns what the debtors of corrections have kept, because an approver has written it off or charged it to others.

@@ -102,7 +102,9 @@ func (w *world) workItems() []*workItem {
 func (w *world) readItem(it *workItem) {
 	switch p := w.paymentNamed(it.About.TransactionID); {
 	case it.Kind == "doubts" && p != nil:
-		w.read[it.ID] = fmt.Sprintln(p.ID, p.Failure.Message)
+		if text := fmt.Sprintln(p.ID, p.Failure.Message); !strings.Contains(w.read[it.ID], text) { // Its cause may change.
+			w.read[it.ID] += text
+		}
 	case it.Kind == "breaks" && p != nil && p.State == aborted:
 		w.read[it.ID] = p.ID
 	case it.Kind == "incidents":

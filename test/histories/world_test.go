@@ -81,6 +81,8 @@ type debts struct {
 	// writtenOff is what operators have given up. charged is what they have recovered from other accounts than the debtor's.
 	writtenOff cents
 	charged    map[string]cents
+	// givenUp is what steps have written off of the payer's own debt. An approver has so let the payer keep it.
+	givenUp cents
 	// rowsWrittenOff has the amounts of the rows that operators have written off, by break.
 	rowsWrittenOff map[string]cents
 }
