@@ -94,7 +94,7 @@ func (s *space) estimate(watermark uint64) (e Space) {
 	first, last := s.samples[0], s.samples[len(s.samples)-1]
 	e.Free = last.free
 	took := last.at.Sub(first.at).Seconds()
-	if took <= 0 || first.free <= last.free {
+	if len(s.samples) < spaceSamples/2 || took <= 0 || first.free <= last.free { // A start allocates files, which is no trend.
 		return e
 	}
 	e.Growth = float64(first.free-last.free) / took

@@ -14,6 +14,9 @@ func TestTheTimeUntilTheDiskIsFull(t *testing.T) {
 	start := time.Unix(0, 0)
 	for i := range 40 { // 10 MiB every ten seconds; the first samples are forgotten
 		s.note(start.Add(time.Duration(i)*periodic.DiskSpace.Interval), uint64(1000-10*i)*mib)
+		if text := s.estimate(256 * mib).Warning(); i < 10 && text != "" {
+			t.Errorf("after %d samples: %s", i+1, text)
+		}
 	}
 	e := s.estimate(256 * mib)
 	if e.Free != 610*mib || e.Growth != mib || e.Left != 354*time.Second {
