@@ -39,6 +39,9 @@ type Correction struct {
 func (c Correction) Draw(original *payment.Payment) payment.Refund {
 	id := journal.TransactionID(original.Terms.Owner(), "correct", c.Key)
 	draw := payment.Refund{TransactionID: id, TransferID: id, Leg: c.Leg, Amount: c.Amount, Owed: c.Owed}
+	if c.Owed { // The account gives nothing back, so the money is this payment's own.
+		return draw
+	}
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
 	source := original.Leg(payment.PayerLeg)
 	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand

@@ -71,7 +71,9 @@ func exceptionItem(m ops.Inbound) Item {
 	case openReturn:
 		item.further = beforeReturn
 	case contradicted, creditedTwice:
-		item.further = func(_ context.Context, _ *ops.Store, t ops.Transfer) ([]Candidate, error) { return neverMoved(t), nil }
+		item.further = func(_ context.Context, _ *ops.Store, t ops.Transfer) ([]Candidate, error) {
+			return append(relinkToHolder(t), neverMoved(t)...), nil
+		}
 	}
 	if m.Name == openReturn {
 		item.propose(returnCandidates(m)...)

@@ -34,6 +34,19 @@ func neverMoved(t ops.Transfer) []Candidate {
 	return all
 }
 
+// relinkToHolder moves a reversal of a second credit to the payment that has the same money. All of that credit can then be taken back.
+func relinkToHolder(t ops.Transfer) []Candidate {
+	holder := payment.HolderOf(t.Payment)
+	for _, r := range t.Payment.Returns {
+		_, isRemedy := submission.RejectedPayout(r.ID)
+		if holder != "" && r.State == payment.ReturnBooked && r.ID != "" && !isRemedy {
+			body := Body{"returnId": r.ID, "amount": r.Amount.Decimal(), "relink": true}
+			return []Candidate{post("return:relink", "First move its reversal to the payment that has the money", body, returnRoute, holder)}
+		}
+	}
+	return nil
+}
+
 func undo(t ops.Transfer, label string) Candidate {
 	return post("undo:"+t.TransactionID, label, Body{"to": "source"}, correctRoute, decimal(t.InstanceKey))
 }

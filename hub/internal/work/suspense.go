@@ -78,31 +78,41 @@ func correctOtherLegs(t ops.Transfer) (all []Candidate) {
 	return all
 }
 
-// payShortfalls uses the money for the receivable of its own reversal. If that was settled otherwise, it must first be opened again.
+// payShortfalls uses the money for the receivables of its own reversals.
 func payShortfalls(ctx context.Context, store *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
 	draws, err := ops.Draws(ctx, store, t.TransactionID)
-	if err != nil {
-		return nil, err
-	}
 	for _, reversal := range draws {
-		for _, owed := range payment.Receivables(reversal.Payment) {
-			if reversal.Payment.Terms.ReturnOf != t.TransactionID || owed.Debtor != "" {
-				continue
-			}
-			const label = "Use it for the receivable of its reversal"
-			body := Body{"leg": owed.ID, "from": t.TransactionID}
-			all = append(all, post("recover:"+reversal.TransactionID, label, body, recoverRoute, decimal(reversal.InstanceKey)))
-			recoveries, err := ops.Draws(ctx, store, reversal.TransactionID)
-			if err != nil {
-				return nil, err
-			}
-			for _, recovery := range recoveries {
-				debit := recovery.Payment.Leg(payment.PayerLeg)
-				if recovery.Payment.Terms.Kind == payment.KindRecovery && debit.Role != payment.RoleSuspense {
-					all = append(all, undo(recovery, "First undo the write-off or the recovery of that receivable"))
-				}
-			}
+		if err == nil && reversal.Payment.Terms.ReturnOf == t.TransactionID {
+			var candidates []Candidate
+			candidates, err = payShortfallOf(ctx, store, reversal, t.TransactionID)
+			all = append(all, candidates...)
 		}
 	}
-	return all, nil
+	return all, err
+}
+
+// payShortfallOf recovers what a payment could take from no account, from the suspense of another. If that was settled otherwise, it must
+// first be undone, which moves the receivable to the undoing payment.
+func payShortfallOf(ctx context.Context, store *ops.Store, t ops.Transfer, source string) (all []Candidate, _ error) {
+	for _, owed := range payment.Receivables(t.Payment) {
+		if owed.Debtor == "" {
+			const label = "Use it for the receivable of its reversal"
+			all = append(all, post("recover:"+t.TransactionID, label, Body{"leg": owed.ID, "from": source}, recoverRoute, decimal(t.InstanceKey)))
+		}
+	}
+	if t.Payment.Terms.Kind == payment.KindRecovery {
+		if t.Payment.Leg(payment.PayerLeg).Role == payment.RoleSuspense || t.Payment.Leg(payment.PayeeLeg).Debtor != "" {
+			return nil, nil
+		}
+		all = append(all, undo(t, "First undo the write-off or the recovery of that receivable"))
+	}
+	draws, err := ops.Draws(ctx, store, t.TransactionID)
+	for _, draw := range draws {
+		if err == nil && draw.Payment.Terms.RefundOf == t.TransactionID {
+			var candidates []Candidate
+			candidates, err = payShortfallOf(ctx, store, draw, source)
+			all = append(all, candidates...)
+		}
+	}
+	return all, err
 }
