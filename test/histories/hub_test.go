@@ -152,8 +152,24 @@ func (h *hub) stop() {
 // crash restarts the hub without anything that a graceful stop writes, also to the archive and the audit stream.
 func (h *hub) crash() {
 	listening := strings.Fields(strings.Join([]string{h.addresses.GRPC, h.addresses.HTTP, h.addresses.Management, h.gossip}, " "))
-	must(h.running.Kill(h.dir, append(listening, strings.Fields(h.addresses.Scheme)...)...))
+	isCrashing.Store(true)
+	err := h.running.Kill(h.dir, append(listening, strings.Fields(h.addresses.Scheme)...)...)
+	isCrashing.Store(false)
+	must(err)
 	h.start()
+}
+
+// isCrashing is true while a hub stops whose data folder will be put back. A real process sends nothing after its death.
+var isCrashing atomic.Bool
+
+// servePlace returns the URL of an account system or a rail.
+func servePlace(t *testing.T, place http.Handler) string {
+	return hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if isCrashing.Load() {
+			panic(http.ErrAbortHandler)
+		}
+		place.ServeHTTP(w, r)
+	})).URL
 }
 
 // within reports whether a condition comes to hold on the fake clock.

@@ -14,7 +14,6 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	exact "github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // With the option lender=fineract, greenbank has two loans at a simulated Fineract. They take no debit, so money comes back only by
@@ -74,7 +73,7 @@ func newLender(t *testing.T) *lender {
 	for _, loan := range []string{largeLoan, smallLoan} {
 		l.fineract.OpenLoan(green, loanNumber(loan), loan, exact.Amount{Minor: int64(principals[loan]), Currency: "USD"})
 	}
-	l.url = hubtest.NewServer(t, l).URL + fineractdouble.Root
+	l.url = servePlace(t, l) + fineractdouble.Root
 	return l
 }
 

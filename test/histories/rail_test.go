@@ -241,7 +241,21 @@ func (p *provider) statement(rail, day string, short bool) string {
 	if len(rows) == 0 {
 		return ""
 	}
-	return "Date,Reference,Details,Amount,Balance,Currency\n" + strings.Join(rows, "")
+	return "Date,Reference,Details,Amount,Balance,Currency\n" + strings.Join(withBalanceLines(rows), "")
+}
+
+// withBalanceLines states the balances of two rows that cancel. Their running balances would fit either order of the rows.
+func withBalanceLines(rows []string) []string {
+	if len(rows) != 2 {
+		return rows
+	}
+	const date, amount, balance, currency = 0, 3, 4, 5
+	a, b := strings.Split(rows[0], ","), strings.Split(rows[1], ",")
+	if a[currency] != b[currency] || strings.TrimPrefix(a[amount], "-") != strings.TrimPrefix(b[amount], "-") || a[amount] == b[amount] {
+		return rows
+	}
+	line := func(label string) string { return fmt.Sprintf("%s,,%s balance,,%s,%s", b[date], label, b[balance], b[currency]) }
+	return []string{line("Opening"), rows[0], rows[1], line("Closing")}
 }
 
 func (o *operation) isOpen() bool { return o != nil && (o.state == pending || o.state == silent) }

@@ -53,9 +53,7 @@ func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) 
 		steps(w)
 		w.awaitScheme()
 		w.settle()
-		for _, p := range filter(w.payments, func(p *payment) bool { return *trace && !p.final() }) {
-			w.hub.trace("%s", w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").body)
-		}
+		w.traceJournals()
 		w.judge()
 		for _, p := range w.payments {
 			w.hub.trace("%+v", *p)
@@ -115,4 +113,13 @@ func shrink(t *testing.T, failed result, kind string, budget time.Duration) resu
 		}
 	}
 	return failed
+}
+
+func (w *world) traceJournals() {
+	if !*trace {
+		return
+	}
+	for _, p := range w.payments {
+		w.hub.trace("the record of %s: %s", p.ID, w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").body)
+	}
 }

@@ -46,7 +46,7 @@ func newScheme(t *testing.T, settings step) *scheme {
 	}
 	simulator, err := simhub.New(simhub.Options{Seed: 1, Unsigned: true, NoOnUs: true})
 	must(err)
-	s := &scheme{Hub: simulator, url: hubtest.NewServer(t, simulator.Handler()).URL, listener: hubtest.FreeAddress(t)}
+	s := &scheme{Hub: simulator, url: servePlace(t, simulator.Handler()), listener: hubtest.FreeAddress(t)}
 	s.refunds = map[string]*item{}
 	must(s.Register(simhub.Participant{FSPID: green, URL: "http://" + s.listener + "/fspiop/" + green}))
 	for _, customer := range []string{"ann", "bob", "shop"} {

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // With the option systems=several, greenbank has two further account systems. Dan saves at one that keeps the whole contract. Eve has a
@@ -75,8 +73,8 @@ func newFurtherSystems(t *testing.T) *furtherSystems {
 		}
 	})
 	f.settings = []object{
-		{"id": savings, "kind": "http", "url": hubtest.NewServer(t, f.savings.handler()).URL},
-		{"id": loans, "kind": "http", "url": hubtest.NewServer(t, creditOnly).URL, "creditOnly": true},
+		{"id": savings, "kind": "http", "url": servePlace(t, f.savings.handler())},
+		{"id": loans, "kind": "http", "url": servePlace(t, creditOnly), "creditOnly": true},
 	}
 	return f
 }

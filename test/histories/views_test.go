@@ -97,7 +97,9 @@ func (w *world) judgeOperations(p *payment) {
 		if o.isMute && o.paid == nil && isReversed { // Its money has gone back, and only an operator has ever said why.
 			continue
 		}
-		if o.isMute && o.paid != nil && len(m.rowsWrittenOff) > 0 { // Only its row could show the payment, and an approver has booked that.
+		isRenamed := w.rail.id != firstRail && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Rail == firstRail })
+		onlyRowShowsIt := o.paid != nil && (o.isMute || isRenamed)
+		if onlyRowShowsIt && len(m.rowsWrittenOff) > 0 { // An approver has booked that row as something else.
 			continue
 		}
 		// A collection whose money another payment has credited stays ABORTED, or it would show that money twice.

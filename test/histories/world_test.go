@@ -234,9 +234,9 @@ func newWorld(t *testing.T, settings step) *world {
 		reconciling: reconciling{uploaded: map[string]string{}}, closedForGood: map[string]bool{}, working: newWorking(),
 	}
 	w.hub = newHub(t, w.flags)
-	w.urls = map[string]string{"rail": hubtest.NewServer(t, w.hub.afar(w.rail)).URL, "receiver": hubtest.NewServer(t, w.receiver).URL}
+	w.urls = map[string]string{"rail": servePlace(t, w.hub.afar(w.rail)), "receiver": hubtest.NewServer(t, w.receiver).URL}
 	for tenant, c := range w.cores {
-		w.urls[tenant] = hubtest.NewServer(t, w.hub.afar(c.handler())).URL
+		w.urls[tenant] = servePlace(t, w.hub.afar(c.handler()))
 	}
 	for customer, phone := range firstPhones {
 		w.phones[customer] = phone
