@@ -14,10 +14,11 @@ type Mojaloop struct {
 	Format string `koanf:"format" setting:"public"`
 	// Version is the preferred FSPIOP version: 1.0, 1.1 (the default) or 2.0. If the switch rejects it for a resource, another is used.
 	Version string `koanf:"version" setting:"public"`
-	// Flows selects the flows that receive the scheme's messages: payhub or phee (Payment Hub EE's). The default is phee if the payment-transfer flow's id
-	// starts with PayerFundTransfer or payer-fund-transfer.
+	// Flows selects the flows that receive the scheme's messages: payhub or phee (Payment Hub EE's). The default is phee if the
+	// payment-transfer flow's id starts with PayerFundTransfer or payer-fund-transfer.
 	Flows string `koanf:"flows" setting:"public"`
-	// ILP is the packet version in the tenant's quotes: v1 (the default) or v4. Both are accepted, and earlier quotes stay valid after a change.
+	// ILP is the packet version in the tenant's quotes: v1 (the default) or v4. Both are accepted, and earlier quotes stay valid after a
+	// change.
 	ILP string `koanf:"ilp" setting:"public"`
 	// Secret derives fulfilments and needs at least 32 bytes; if empty, one is generated in the data folder.
 	Secret string `koanf:"secret" setting:"secret"`
