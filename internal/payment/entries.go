@@ -54,13 +54,7 @@ type Report struct {
 	Screening Screening `json:"screening,omitzero"`
 	// Suspense sends credit legs to suspense accounts, by the leg's id.
 	Suspense map[string]string `json:"suspense,omitempty"`
-	// Receivables has the ids of the debit legs that become receivables. CollectionEnded is true once none needs a further collection.
-	Receivables     []string `json:"receivables,omitempty"`
-	CollectionEnded bool     `json:"collectionEnded,omitempty"`
-	// Stands stops the unwinding of a payment for which [IsSpentCollection] holds.
-	Stands bool `json:"stands,omitempty"`
-	// Uncovered is the part of a late refund that its suspense account no longer has. It becomes a receivable.
-	Uncovered money.Amount `json:"uncovered,omitzero"`
+	Debts
 	// Returns have their bookings.
 	Returns []Return `json:"returns,omitempty"`
 	// RefundReported follows [Plan.ReportRefund].
@@ -70,6 +64,17 @@ type Report struct {
 	// Blocked is why the executor cannot continue without an operator.
 	Blocked string `json:"blocked,omitempty"`
 	Memos   []Memo `json:"memos,omitempty"`
+}
+
+// Debts is the part of a [Report] about money that accounts cannot pay.
+type Debts struct {
+	// Receivables has the ids of the debit legs that become receivables. CollectionEnded is true once none needs a further collection.
+	Receivables     []string `json:"receivables,omitempty"`
+	CollectionEnded bool     `json:"collectionEnded,omitempty"`
+	// Stands stops the unwinding of a payment for which [IsSpentCollection] holds.
+	Stands bool `json:"stands,omitempty"`
+	// Uncovered is the part of a late refund that its suspense account no longer has. It becomes a receivable.
+	Uncovered money.Amount `json:"uncovered,omitzero"`
 }
 
 // Lookup is what the places have said about the legs of one version of the draft.

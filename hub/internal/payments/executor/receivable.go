@@ -53,7 +53,7 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 		return nil
 	}
 	report.Receivables = legs
-	return d.assume(payment.Report{Receivables: legs})
+	return d.assume(payment.Report{Debts: payment.Debts{Receivables: legs}})
 }
 
 // keepSpent stops the unwinding of a collection whose money is spent, so that an operator can reverse it with a receivable.
@@ -65,7 +65,7 @@ func (d *delivery) keepSpent(ctx context.Context, report *payment.Report) error 
 		return nil
 	}
 	report.Stands = true
-	return d.assume(payment.Report{Stands: true})
+	return d.assume(payment.Report{Debts: payment.Debts{Stands: true}})
 }
 
 // runCollection collects the payment's receivables, and waits until they are paid or written off.
@@ -86,7 +86,7 @@ func (d *delivery) runCollection(ctx context.Context) (Verdict, error) {
 	if waitsFor != "" {
 		return d.wait(nil, pause, waitsFor), nil
 	}
-	report := payment.Report{CollectionEnded: true}
+	report := payment.Report{Debts: payment.Debts{CollectionEnded: true}}
 	return d.again(report), d.assume(report)
 }
 

@@ -27,5 +27,6 @@ func (d *delivery) runUncovered(ctx context.Context, planned []*payment.Operatio
 		return d.runOperations(ctx, planned)
 	}
 	rejection := rail.Result{Code: contract.CodeInsufficientFunds, Reason: lacking.String() + " of the refund has left suspense"}
-	return d.again(payment.Report{Results: []payment.Result{*result(planned[i], payment.FoundRejected, rejection)}, Uncovered: lacking}), nil
+	rejected := result(planned[i], payment.FoundRejected, rejection)
+	return d.again(payment.Report{Results: []payment.Result{*rejected}, Debts: payment.Debts{Uncovered: lacking}}), nil
 }
