@@ -254,7 +254,9 @@ func withBalanceLines(rows []string) []string {
 	if a[currency] != b[currency] || strings.TrimPrefix(a[amount], "-") != strings.TrimPrefix(b[amount], "-") || a[amount] == b[amount] {
 		return rows
 	}
-	line := func(label string) string { return fmt.Sprintf("%s,,%s balance,,%s,%s", b[date], label, b[balance], b[currency]) }
+	line := func(label string) string {
+		return fmt.Sprintf("%s,,%s balance,,%s,%s", b[date], label, b[balance], b[currency])
+	}
 	return []string{line("Opening"), rows[0], rows[1], line("Closing")}
 }
 

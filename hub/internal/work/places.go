@@ -23,7 +23,7 @@ func placesDown(d Dependencies) source {
 				key: p.Place.String(), Tenant: p.Tenant, Since: max(0, since.UnixMilli()), About: Subject{Rail: p.Rail, System: p.System},
 				Summary: fmt.Sprintf("The place %s does not respond, and its payments wait.", p.Place),
 			}
-			if kind := status.FailingKind; kind != "" {
+			if kind := p.Gate.OnlyFailingKind(); kind != "" {
 				item.Summary = fmt.Sprintf("The place %s fails the operation %q, and serves its others.", p.Place, kind)
 			}
 			if on := d.Rails.Find(p.Tenant, p.Rail); on != nil && !on.KnownToBePaused(ctx) {

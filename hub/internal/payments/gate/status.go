@@ -16,8 +16,6 @@ const (
 // Status is what a node has seen of a place.
 type Status struct {
 	State string `json:"state"`
-	// FailingKind is set if the place is down only for that kind of call.
-	FailingKind string `json:"-"`
 	// Backlog counts the payments that wait for the place.
 	Backlog int     `json:"backlog"`
 	Oldest  *Oldest `json:"oldestWaiting,omitempty"`
@@ -61,12 +59,20 @@ func (g *Gate) Status() Status {
 	slices.Sort(millis)
 	s.State, s.P50Millis, s.P99Millis = StateUp, millis[s.Calls/2], millis[s.Calls*99/100]
 	// A half-open place counts as down, or a quiet one that fails every send would raise no alert.
-	if g.health.place.stateAt(g.now()) != closed {
-		s.State = StateDown
-	} else if s.FailingKind = g.health.failingKind(g.now()); s.FailingKind != "" {
+	if g.health.place.stateAt(g.now()) != closed || g.health.failingKind(g.now()) != "" {
 		s.State = StateDown
 	}
 	return s
+}
+
+// OnlyFailingKind returns the kind of call for which a place is down, or "" if all of it is up or down.
+func (g *Gate) OnlyFailingKind() (kind string) {
+	g.locked(func(now time.Time) {
+		if g.health.place.stateAt(now) == closed {
+			kind = g.health.failingKind(now)
+		}
+	})
+	return kind
 }
 
 // failingKind returns a kind of call whose breaker is open, or "".
