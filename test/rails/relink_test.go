@@ -99,6 +99,17 @@ func TestAReturnMovesFromTheWrongPayoutToTheRightOne(t *testing.T) {
 		h.expectReturned(right, true)
 		h.expectJournal(map[string]int{"rail:acme": 40, "customers": -40})
 	})
+	withHub(t, "its id stays taken after the retention", setup{args: []string{"--engine.idempotency.retention", "1m"}}, func(h *hub) {
+		h.deposit("green-shop", "50")
+		wrong, right := h.paidOut("green-1", "10"), h.paidOut("green-shop", "10")
+		h.reverseDeposit(wrong, "X", "10")
+		time.Sleep(3 * time.Minute)
+		h.reverseDeposit(right, "X", "10")
+		h.expectReturned(right, false)
+		h.relink(right, "X", "10")
+		h.expectBooks("green-1 990.00, green-shop 50.00")
+		h.expectReturned(right, true)
+	})
 	withHub(t, "both have left the engine", setup{args: []string{"--engine.idempotency.retention", "1m"}}, func(h *hub) {
 		h.deposit("green-shop", "50")
 		wrong, right := h.paidOut("green-1", "10"), h.paidOut("green-shop", "10")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -15,6 +16,19 @@ import (
 // BookingID returns the id of the payment that first books a return. It derives from the provider's id, which is so booked once.
 func BookingID(p *payment.Payment, r payment.Return) string {
 	return uuid.NewSHA1(uuid.Nil, []byte(p.Terms.Owner()+"\x00return\x00"+payment.ReturnKey(p, r))).String()
+}
+
+// IsBookedElsewhere reports whether another payment has the booking of an old payment's return. The engine may have forgotten that
+// booking's key, and a second one would have its references, and so move no money.
+func (s *Service) IsBookedElsewhere(ctx context.Context, p *payment.Payment, r payment.Return) (bool, error) {
+	if !s.archive.IsOnlyRecord(time.UnixMilli(p.History.AcceptedAt)) {
+		return false, nil
+	}
+	b, err := s.FindReceived(ctx, p.Terms.Owner(), BookingID(p, r))
+	if errors.Is(err, ErrNoLegs) {
+		return false, nil
+	}
+	return err == nil && b.Original.Terms.ReturnOf != p.Terms.TransactionID, err
 }
 
 // WrongBooking is the booking of a return on another payment than its own.

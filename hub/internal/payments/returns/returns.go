@@ -129,6 +129,9 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 	if p.Operation(r.Operation).Kind == payment.Collect {
 		key.API = journal.APITransfer
 	}
+	if isElsewhere, err := s.Refunds.IsBookedElsewhere(ctx, p, r); isElsewhere || err != nil {
+		return bookedElsewhere(key.Key), err
+	}
 	terms, booking, err := s.termsOf(ctx, p, r, key)
 	if err != nil || booking.State != "" {
 		return booking, err
