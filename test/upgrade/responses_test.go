@@ -4,6 +4,7 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -76,7 +77,7 @@ func (c *client) replay(e exchange) {
 	}
 	testkit.Succeeds(c.t, e.Request, func() error {
 		response := c.perform(r)
-		lost := without(e.Facts, factsOf(response, c.detail))
+		lost := c.lostFacts(e.Facts, r, response)
 		if len(lost) == 0 && r.succeeded(response) {
 			return nil
 		}
@@ -90,6 +91,22 @@ func (c *client) replay(e exchange) {
 		return err
 	})
 }
+
+// lostFacts returns the facts that a response lacks. It follows the pages of a list, because the hub's own instances, whose number
+// depends on timing, can push an item off the first page.
+func (c *client) lostFacts(facts []string, r request, response string) []string {
+	for {
+		facts = without(facts, factsOf(response, c.detail))
+		next := nextPage.FindStringSubmatch(response)
+		isPlainList := r.method == "GET" && strings.HasPrefix(r.path, "/api/v1/") && !strings.Contains(r.path, "?")
+		if len(facts) == 0 || next == nil || !isPlainList {
+			return facts
+		}
+		response = c.send(r.method, r.path+"?after="+url.QueryEscape(next[1]), "", r.headers...)
+	}
+}
+
+var nextPage = regexp.MustCompile(`"next":"([^"]+)"`)
 
 func readResponses(t *testing.T, recording string) (exchanges []exchange) {
 	file, err := os.Open(recording)
