@@ -31,6 +31,11 @@ endif
 # - Only a debugger needs DWARF. Stack traces and profiles work without it.
 # - The compiler and the linker collect less garbage. payhub does not inherit that setting.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=2000 GOMEMLIMIT=1500MiB'
+# By default npm asks the registry about packages that it has cached, and waits a quarter of an hour for each request that stalls.
+export npm_config_prefer_offline := true
+export npm_config_fetch_timeout := 45000
+export npm_config_fetch_retries := 5
+export npm_config_fetch_retry_maxtimeout := 10000
 GATE = SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)' .ci/progress 'make $@' $(GO) run ./test/gate $@
 
 .PHONY: console help run demo build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench torture setup setup-test clean

@@ -46,20 +46,31 @@ func startAdapter(t *testing.T, dir, command string, environment ...string) stri
 	adapter := exec.Command("sh", "-c", command)
 	adapter.Dir, adapter.Stdout, adapter.Stderr = dir, log, log
 	adapter.Env = slices.Concat(os.Environ(), environment,
-		[]string{"LISTEN=127.0.0.1:0", "npm_config_audit=false", "PYTHONDONTWRITEBYTECODE=1"})
+		[]string{"LISTEN=127.0.0.1:0", "npm_config_audit=false", "npm_config_loglevel=http", "PYTHONDONTWRITEBYTECODE=1"})
 	adapter.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := adapter.Start(); err != nil {
 		t.Fatal(err)
 	}
 	go func() { _ = adapter.Wait(); close(ended) }()
-	t.Cleanup(func() { _ = syscall.Kill(-adapter.Process.Pid, syscall.SIGKILL); <-ended })
-	for listening := regexp.MustCompile(`listening on (\S+)\n`); ; { // no timeout of its own: a cold build takes minutes
+	t.Cleanup(func() {
+		_ = syscall.Kill(-adapter.Process.Pid, syscall.SIGKILL)
+		<-ended
+		if t.Failed() {
+			t.Logf("%s has printed:\n%s", command, log)
+		}
+	})
+	// A cold build takes minutes, so only the deadline of all tests limits it. Their panic would hide the output.
+	deadline, hasDeadline := t.Deadline()
+	for listening := regexp.MustCompile(`listening on (?:http://)?(\S+)\n`); ; {
+		if hasDeadline && time.Until(deadline) < time.Minute {
+			t.Fatal("the adapter has not started")
+		}
 		if found := listening.FindStringSubmatch(log.String()); found != nil {
 			return "http://" + found[1]
 		}
 		select {
 		case <-ended:
-			t.Fatalf("the adapter ended:\n%s", log)
+			t.Fatal("the adapter has ended")
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
