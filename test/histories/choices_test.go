@@ -169,7 +169,7 @@ func (w *world) takeBackChoices(p *payment, m *money) (all []choice) {
 	if w.isTrue(m) || w.hasOwnMovement(p) || p.State != committed || p.Kind == "return" {
 		return nil
 	}
-	for _, offer := range []string{"decide:rejected", "reverse", "correct:position"} {
+	for _, offer := range []string{"decide:rejected", "reverse", "correct:position", "correct:owed"} {
 		all = append(all, choice{offer: offer, when: afterRows, prepare: func() { m.reversed = true }})
 	}
 	return all

@@ -20,7 +20,7 @@ func TestAReturnedWageThatItsFirstRailPaysLateIsNotFreeToRetry(t *testing.T) {
 		h.expectAt("/api/v1/batches/"+payroll+"/failed-rows", `"outcome":"returned"`)
 		id := batch.PaymentKey("greenbank", payroll, 1).Key
 		h.reportReturn(paidLate)
-		h.expectAt("/api/v1/transfers/"+id, "Debit the payer")
+		h.expectAt("/api/v1/transfers/"+id, "by a correction")
 		expectText(t, h.run("transfer", "decide", id, "done", "--reason", "test"), "The payer has got back 10.00 USD")
 		h.await(id, "COMMITTED")
 		h.expectNoRetry(payroll, firstRow, "with an approver")
@@ -53,5 +53,34 @@ func TestASurplusPayoutIsABreakAtItsOwnRail(t *testing.T) {
 		h.book("Came back", "return --reference BACK1 --payment "+id)
 		h.expectBooks("green-1 1000.00")
 		h.expectAt("/api/v1/breaks?state=OPEN", `"items":[]`)
+	})
+}
+
+func TestThePayerOfAReturnedPayoutThatIsPaidLatePaysOnce(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
+		h, next := startRouted(t, "")
+		h.adapter.respond(rejected, rejected)
+		next.respond(returned("BACK", "10"), none)
+		id := h.payRouted("10")
+		h.expectReturns(id, "[{booked}]")
+		h.expectBooks("green-1 1000.00")
+		h.reportReturn(paidLate)
+
+		h.takeOffer("take-back:" + h.find("BACK"))
+		h.run("transfer", "decide", id, "done", "--reason", "test")
+		h.expectBooks("green-1 990.00")
+		time.Sleep(2 * time.Minute)
+
+		var first, second floatAccount
+		first.post("LATE1", "Surplus", -10_00)
+		second.post("R-1", "Payout", -10_00)
+		second.post("BACK", "Came back", 10_00)
+		h.Reconcile("greenbank", first.statement(), "--rail", "acme")
+		h.Reconcile("greenbank", second.statement(), "--rail", "second")
+		h.book("Surplus", "write-off")
+		h.book("Came back", "write-off")
+		h.expectAt("/api/v1/work/items", `"items":[]`)
+		h.expectJournalBalances(map[string]int{"rail:acme": -10, "rail:second": 0, "customers": 10})
 	})
 }

@@ -65,16 +65,25 @@ func breakItem(c ops.BreakCase) Item {
 // remedies make a payment agree with its statement. The next run then clears the break.
 func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, b ops.Break) ([]Candidate, error) {
 	switch {
-	case b.Kind == ops.BreakMissingInStatement && t.Payment.Leg(payment.PayerLeg).OnRail():
-		// A revision could not end if the payee has spent the money, but a reversal opens a receivable.
-		mistaken, err := undoNeverCame(ctx, store, t) // The return of a rejected payout has no row, and yet its money is the payer's.
-		return append(neverMoved(t), mistaken...), err
 	case b.Kind == ops.BreakMissingInStatement:
-		return append(neverMoved(t), revise(t, contract.DecideRejected, "", "Record that it failed after all")), nil
+		return remediesWithoutRow(ctx, store, t)
 	case b.Item == nil:
 		return nil, nil
 	case b.State == string(contract.Aborted):
 		return []Candidate{revise(t, contract.DecideDone, b.Item.Receipt, "Record that it succeeded after all")}, nil
 	}
 	return undoNeverCame(ctx, store, t)
+}
+
+func remediesWithoutRow(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
+	all, err := neverMoved(ctx, store, t)
+	if err != nil {
+		return nil, err
+	}
+	if !t.Payment.Leg(payment.PayerLeg).OnRail() {
+		return append(all, revise(t, contract.DecideRejected, "", "Record that it failed after all")), nil
+	}
+	// A revision could not end if the payee has spent the money, but a reversal opens a receivable.
+	mistaken, err := undoNeverCame(ctx, store, t) // The return of a rejected payout has no row, and yet its money is the payer's.
+	return append(all, mistaken...), err
 }

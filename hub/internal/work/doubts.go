@@ -29,6 +29,7 @@ func doubtItem(t ops.Transfer) Item {
 		item.Cause = t.Details.Summary.ReasonCode
 	}
 	item.Summary = cmp.Or(doubtSummaries[item.Cause], "The payment cannot end without an operator.")
+	item.further = returnsOfSurplus
 	item.propose(
 		decide(item.key, contract.DecideDone, "Record that it succeeded"),
 		decide(item.key, contract.DecideRejected, "Record that it failed"),

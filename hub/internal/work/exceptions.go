@@ -71,8 +71,9 @@ func exceptionItem(m ops.Inbound) Item {
 	case openReturn:
 		item.further = beforeReturn
 	case contradicted, creditedTwice:
-		item.further = func(_ context.Context, _ *ops.Store, t ops.Transfer) ([]Candidate, error) {
-			return append(relinkToHolder(t), neverMoved(t)...), nil
+		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
+			takeBack, err := neverMoved(ctx, store, t)
+			return append(relinkToHolder(t), takeBack...), err
 		}
 	}
 	if m.Name == openReturn {

@@ -22,16 +22,52 @@ func revise(t ops.Transfer, d contract.Decision, receipt, label string) Candidat
 }
 
 // neverMoved takes back money that no rail has delivered. A correction takes the payee's credit. A reversal also takes fees and splits,
-// follows the money, and opens a receivable for what is gone.
-func neverMoved(t ops.Transfer) []Candidate {
+// follows the money, and opens a receivable for what is gone, but only if none of it has gone back to the rail yet.
+func neverMoved(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
 	id := decimal(t.InstanceKey)
 	all := []Candidate{post("correct:position", "Take the money back, because it never came", Body{"to": "position"}, correctRoute, id)}
 	o := payment.Returnable(t.Payment)
-	if o != nil && o.Kind == payment.Collect && !payment.Returned(t.Payment).IsPositive() {
-		body := Body{"returnId": submission.RejectionOf(o.Reference)}
-		all = append(all, post("reverse", "Reverse all of it, because the money never came", body, returnRoute, id))
+	if o == nil || o.Kind != payment.Collect {
+		return all, nil
 	}
-	return all
+	draws, err := ops.Draws(ctx, store, t.TransactionID)
+	if payment.Returned(t.Payment).IsPositive() || atPosition(draws) > 0 {
+		return append(all, takeBackAsOwed("correct:owed", "Take the rest back, with a receivable for what is spent", id)), err
+	}
+	body := Body{"returnId": submission.RejectionOf(o.Reference)}
+	return append(all, post("reverse", "Reverse all of it, because the money never came", body, returnRoute, id)), err
+}
+
+// atPosition returns the minor units that some corrections have left at a rail's position.
+func atPosition(draws []ops.Transfer) (minor int64) {
+	for _, draw := range draws {
+		if to := draw.Payment.Leg(payment.PayeeLeg); to.Role == payment.RolePosition {
+			minor += to.Amount.Minor
+		}
+		if from := draw.Payment.Leg(payment.PayerLeg); from.Role == payment.RolePosition {
+			minor -= from.Amount.Minor
+		}
+	}
+	return minor
+}
+
+func takeBackAsOwed(offer, label, payment string) Candidate {
+	return post(offer, label, Body{"to": "position", "owed": true}, correctRoute, payment)
+}
+
+// returnsOfSurplus takes back what the payer has got for one attempt of a payout, if a rail has paid another attempt since.
+func returnsOfSurplus(_ context.Context, _ *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
+	o := t.Payment.Undecided()
+	if o == nil || o.Kind != payment.Reverse || !t.Payment.PlaceOf(o).OnRail() {
+		return nil, nil
+	}
+	for _, r := range t.Payment.Returns {
+		if r.State == payment.ReturnBooked {
+			const label = "First take the returned money back from the payer, because the payee has been paid"
+			all = append(all, takeBackAsOwed("take-back:"+r.TransactionID, label, r.TransactionID))
+		}
+	}
+	return all, nil
 }
 
 // relinkToHolder moves a reversal of a second credit to the payment that has the same money. All of that credit can then be taken back.
