@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // collectLongAgo returns a collection with the receipt R-1 that has left the engine, and the fields of a report of its money.
@@ -67,4 +69,32 @@ func TestOnlyAReportOfOldMoneyWaitsForTheStore(t *testing.T) {
 		}
 		h.expectBooks("green-1 1000.00, green-shop 32.00")
 	})
+}
+
+func TestConnectorsWithoutAStoreRefundNoOldMoneyThatIsReversed(t *testing.T) {
+	for name, wantSends := range map[string]int{"reversed": 0, "not reversed": 1} {
+		withHub(t, name, setup{args: []string{"--engine.idempotency.retention", "1m"}}, func(h *hub) {
+			h.accepted(h.report("RCP1", `"account":"green-1"`, "60.00"))
+			id := h.find("RCP1")
+			time.Sleep(3 * time.Minute) // The deposit leaves the engine.
+			h.onRail("pause", "acme")
+			h.accepted(h.post("/channel/transfer/"+id+"/refund", "refund", `{}`))
+			h.expectBooks("green-1 1060.00 (held 60.00)")
+
+			tenants := fmt.Sprintf("[{id: greenbank, rails: [{id: acme, kind: http, url: %q, incomingKeys: [%q]}]}, bluebank]",
+				h.adapter.url, incomingKey)
+			h.End(syscall.SIGTERM)
+			h.Process = dev.StartCommand(h.t, h.Data, "dev", "--data", h.Data, "--hub.tenants", tenants,
+				"--roles", "[engine, gateway, hub]", "--engine.idempotency.retention", "1m")
+			if name == "reversed" {
+				pushReturn(h, "providerReference", "RCP1", "RT1", "60")
+				awaitExceptions(h, 1)
+			}
+			dev.StartCommand(h.t, h.t.TempDir(), "server", "--engine.data", h.Data, "--hub.tenants", tenants,
+				"--roles", "[connectors]", "--hub.gateway", h.Addresses.GRPC)
+			h.onRail("resume", "acme")
+			time.Sleep(2 * time.Minute)
+			h.expectSends(wantSends)
+		})
+	}
 }

@@ -65,7 +65,7 @@ func loanCentsAccounts(h *Host) func(context.Context, string, money.Currency) (s
 
 func newReturns(h *Host, box *inbox.Inbox) returns.Service {
 	return returns.Service{
-		Engine: h.Client, Refunds: h.refunds, Receive: box.Receive,
+		Engine: h.Client, Refunds: h.refunds, Archive: h.archive, Receive: box.Receive,
 		Decide: func(ctx context.Context, key string, d contract.InboxDecision) error {
 			if _, _, err := box.Decide(ctx, key, d); !errors.Is(err, inbox.ErrNotWaiting) {
 				return err

@@ -12,12 +12,11 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth/guard"
 )
 
 // startInbox serves the jobs and endpoints of inbound messages.
-func startInbox(h *Host, payments *api.API, store *ops.Store) (*inbox.Inbox, error) {
+func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
 	n, client := h.node, h.Client
 	key, err := SigningKey(hubKeyFile(n.Loaded))
 	if err != nil {
@@ -59,7 +58,7 @@ func startInbox(h *Host, payments *api.API, store *ops.Store) (*inbox.Inbox, err
 		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
 			return paymentChanged(ctx, client, payment, change)
 		}))
-	callbacks.Receive, callbacks.Archive, callbacks.BookExpired = box.Receive, archiveOf(h, store), expiredReturns(h, store, box)
+	callbacks.Receive, callbacks.Archive, callbacks.BookExpired = box.Receive, h.archive, newReturns(h, box).BookExpired
 	callbacks.Register(h.listeners.routes)
 	runSubmissions(h, callbacks)
 	box.Register(h.listeners.routes)

@@ -53,13 +53,13 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		return nil, nil, err
 	}
 	h.intake = &intake.Service{
-		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: archiveOf(h, store), Now: time.Now,
+		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: h.archive, Now: time.Now,
 		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")), JobWait: h.Hub.JobWait, Admit: admit,
 	}
 	l := h.listeners
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
-		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)),
+		api.JobWait(h.Hub.JobWait, admit), api.Archive(h.archive),
 	}
 	var totals batch.Now
 	if store != nil {
@@ -75,7 +75,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		GuardsPayrolls: slices.Contains(h.Operations.FourEyes, auth.CorrectPayroll),
 
 		Orders: h.intake, Batches: batches, Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
-		Refunds: refund.New(h.Client, tenants, archiveOf(h, store), time.Now), Now: time.Now, Draining: l.draining,
+		Refunds: refund.New(h.Client, tenants, h.archive, time.Now), Now: time.Now, Draining: l.draining,
 		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },
 		ConfirmHolder: confirmHolder(h),
 	}

@@ -5,9 +5,7 @@ import (
 
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -30,11 +28,4 @@ func railCallbacks(h *Host, peers []inbox.Peer) (*places.Callbacks, error) {
 	return &places.Callbacks{
 		Engine: h.Client, WithLegs: journal.WithLegs, APIs: api.TransferAPIs(), Rails: rails, Addresses: addresses, Now: time.Now, Log: h.log,
 	}, err
-}
-
-// expiredReturns books the returns of the payments that only the operations store still has.
-func expiredReturns(h *Host, store *ops.Store, box *inbox.Inbox) executor.BookReturn {
-	service := newReturns(h, box)
-	service.Archive = archiveOf(h, store)
-	return service.BookExpired
 }

@@ -18,14 +18,14 @@ func startRoles(ctx context.Context, p process) error {
 	if err != nil {
 		return err
 	}
-	if store == nil && p.HasRole("hub") {
-		if store, err = openStore(ctx, p.node); err != nil {
-			return err
-		}
-	}
 	p.starting("connectors and the payment API start")
 	if !p.HasRole("hub") && !p.HasRole("connectors") {
 		return followAtGateway(ctx, p, store)
+	}
+	if store == nil {
+		if store, err = openStore(ctx, p.node); err != nil {
+			return err
+		}
 	}
 	client, err := dialGateway(p)
 	if err == nil && p.HasRole("hub") {

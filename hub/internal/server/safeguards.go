@@ -105,9 +105,7 @@ func endedPayment(t payment.Terms) contract.EndedPayment {
 }
 
 func (s safeguards) ReportRefund(ctx context.Context, transfer *payment.Payment) error {
-	service := newReturns(s.host, inbox.New(s.host.Client))
-	service.Archive = s.host.archive
-	return service.ReportRefund(ctx, transfer)
+	return newReturns(s.host, inbox.New(s.host.Client)).ReportRefund(ctx, transfer)
 }
 
 func (s safeguards) OpenException(ctx context.Context, p *payment.Payment, name, reason string) error {

@@ -14,7 +14,11 @@ const EntryLateReturn = "return"
 
 // LateReturnsKey is the key of the register that takes the returns of a payment which has left the engine.
 func LateReturnsKey(p *payment.Payment) sdk.OnceKey {
-	return sdk.OnceKey{Tenant: p.Terms.Owner(), API: "return.journal", Key: p.Terms.TransactionID}
+	return lateReturnsKey(p.Terms.Owner(), p.Terms.TransactionID)
+}
+
+func lateReturnsKey(tenant, id string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: tenant, API: "return.journal", Key: id}
 }
 
 // Latest completes a payment that may have left the engine with its late returns. Its own journal may then lack refunds too.
@@ -32,7 +36,28 @@ func (s *Service) WithLateReturns(ctx context.Context, p *payment.Payment) (*pay
 	if payment.Returnable(p) == nil {
 		return p, nil
 	}
-	log, err := s.engine.Lookup(ctx, LateReturnsKey(p))
+	reports, err := s.lateReturns(ctx, LateReturnsKey(p))
+	if err != nil {
+		return nil, err
+	}
+	bookings, err := s.archive.Returns(ctx, p.Terms.TransactionID)
+	return payment.WithReturnPayments(payment.WithReturns(p, reports), bookings), err
+}
+
+// checkNoLateReversal fails if a collection that this node cannot read has a reversal which is not booked. Only its record would show
+// whether that leaves enough for a refund.
+func (s *Service) checkNoLateReversal(ctx context.Context, of payment.Source) error {
+	reports, err := s.lateReturns(ctx, lateReturnsKey(of.Payee, of.ID))
+	for _, r := range payment.WithReturns(&payment.Payment{}, reports).Returns {
+		if r.State == "" || r.State == payment.ReturnOpen {
+			return errors.New("its rail has reported a reversal, and this node needs the operations store to judge that")
+		}
+	}
+	return err
+}
+
+func (s *Service) lateReturns(ctx context.Context, key sdk.OnceKey) ([]payment.Return, error) {
+	log, err := s.engine.Lookup(ctx, key)
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return nil, err
 	}
@@ -47,6 +72,5 @@ func (s *Service) WithLateReturns(ctx context.Context, p *payment.Payment) (*pay
 		}
 		reports = append(reports, r)
 	}
-	bookings, err := s.archive.Returns(ctx, p.Terms.TransactionID)
-	return payment.WithReturnPayments(payment.WithReturns(p, reports), bookings), err
+	return reports, nil
 }

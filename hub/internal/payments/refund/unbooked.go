@@ -108,7 +108,7 @@ func checkReversals(original *payment.Payment, reversals, draws []payment.Refund
 func WhyNotSend(ctx context.Context, s *Service, transfer payment.Terms) (string, error) {
 	b, err := s.originalOf(ctx, transfer)
 	if errors.Is(err, ErrNoLegs) { // The original has expired, and this node has no operations store.
-		return "", nil
+		return "", s.checkNoLateReversal(ctx, transfer.Draws()[0].Of)
 	}
 	if err != nil {
 		return "", err

@@ -94,7 +94,7 @@ func (s Service) findCredit(ctx context.Context, p *payment.Payment, r payment.R
 	holder, err := receipt.CreditedBy(ctx)
 	if err == nil && holder == nil {
 		var recorded receipts.Record
-		recorded, err = receipt.Recorded(ctx, s.Archive)
+		recorded, err = receipt.Recorded(ctx, s.archiveSince(p))
 		holder = recorded.Credit
 	}
 	if err != nil || holder == nil {
@@ -105,6 +105,15 @@ func (s Service) findCredit(ctx context.Context, p *payment.Payment, r payment.R
 		return payment.Booking{}, nil
 	}
 	return bookedAs(holder, p, r), nil
+}
+
+// archiveSince returns the archive if a payment that followed p may have left the engine, and otherwise nil. So the return of a recent
+// payment does not wait for the operations store.
+func (s Service) archiveSince(p *payment.Payment) *archive.Archive {
+	if s.Archive.IsOnlyRecord(time.UnixMilli(p.History.AcceptedAt)) {
+		return s.Archive
+	}
+	return nil
 }
 
 // bookedAs returns the booking of a return whose money an incoming payment has credited.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -90,14 +91,14 @@ func (s Service) transferOf(ctx context.Context, p *payment.Payment, r payment.R
 	}
 	at := p.PlaceOf(p.Operation(r.Operation))
 	for _, id := range []string{strings.ToLower(r.ID), strings.ToUpper(r.ID)} { // A UUID is in lower case, and a ULID in upper case.
-		if transfer, err := s.incomingTransfer(ctx, at, id); transfer != nil || err != nil {
+		if transfer, err := s.incomingTransfer(ctx, s.archiveSince(p), at, id); transfer != nil || err != nil {
 			return transfer, err
 		}
 	}
 	return nil, nil
 }
 
-func (s Service) incomingTransfer(ctx context.Context, at payment.Place, id string) (*payment.Payment, error) {
+func (s Service) incomingTransfer(ctx context.Context, old *archive.Archive, at payment.Place, id string) (*payment.Payment, error) {
 	isIncoming := func(p *payment.Payment) bool {
 		return p != nil && p.Leg(payment.PayerLeg) != nil && p.Leg(payment.PayerLeg).Place == at
 	}
@@ -108,7 +109,7 @@ func (s Service) incomingTransfer(ctx context.Context, at payment.Place, id stri
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return nil, err
 	}
-	stored, err := s.Archive.Payment(ctx, id, isIncoming)
+	stored, err := old.Payment(ctx, id, isIncoming)
 	if errors.Is(err, sdk.ErrNotFound) {
 		return nil, nil
 	}
