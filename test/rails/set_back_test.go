@@ -17,14 +17,14 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// restartAfter ends the hub with a signal, lets a function change its data folder, and starts it again.
-func (h *hub) restartAfter(signal os.Signal, change func() error) {
+// restartAfter ends the hub with a signal, lets a function change its data folder, and starts it again with some settings of greenbank.
+func (h *hub) restartAfter(signal os.Signal, change func() error, tenant ...string) {
 	h.t.Helper()
 	h.End(signal)
 	if err := change(); err != nil {
 		h.t.Fatal(err)
 	}
-	tenants := fmt.Sprintf("[{id: greenbank, rails: [{id: acme, kind: http, url: %q}]}, bluebank]", h.adapter.url)
+	tenants := fmt.Sprintf("[{id: greenbank, rails: [{id: acme, kind: http, url: %q}]%s}, bluebank]", h.adapter.url, strings.Join(tenant, ""))
 	h.Process = dev.StartCommand(h.t, h.Data, "dev", "--data", h.Data, "--hub.tenants", tenants)
 }
 
@@ -179,9 +179,35 @@ func TestPostgreSQLThatIsRestoredToAnEarlierTimePaysNothingTwice(t *testing.T) {
 	restore := server.BackUp(t)
 	h.await(h.payOut("900"), "COMMITTED")
 	restore()
+	h.expectStopAndRepair()
+}
 
+// With its earlier mark, the hub stands for a second node that has not seen the payout.
+func TestALossIsFoundAlthoughItsOnlyWitnessHasFailedToo(t *testing.T) {
+	testkit.Integration(t)
+	server := ledgertest.PostgresFor(t)
+	onServer := fmt.Sprintf(", accountSystem: {url: %q}", server.URL(""))
+	h := start(t, setup{tenant: onServer})
+	h.await(h.payOut("5000"), "ABORTED")
+	file := filepath.Join(h.Data, "mark-greenbank.json")
+	var earlier []byte
+	h.restartAfter(syscall.SIGTERM, func() (err error) {
+		earlier, err = os.ReadFile(file)
+		return err
+	}, onServer)
+	restore := server.BackUp(t)
+	h.await(h.payOut("900"), "COMMITTED")
+	h.restartAfter(syscall.SIGKILL, func() error {
+		restore()
+		return os.WriteFile(file, earlier, 0o600)
+	}, onServer)
+	h.expectStopAndRepair()
+}
+
+// expectStopAndRepair follows the loss of a payout of 900.
+func (h *hub) expectStopAndRepair() {
 	tooMuch := h.payOut("1000")
-	testkit.Eventually(t, "the ledger is stopped, or the payout is sent", func() bool {
+	testkit.Eventually(h.t, "the ledger is stopped, or the payout is sent", func() bool {
 		orders, _ := h.adapter.seen()
 		return len(orders) > 1 || strings.Contains(h.Log(), "a ledger was set back")
 	})

@@ -5,8 +5,12 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/repost"
 	"github.com/payhub/payhub/hub/internal/payments/setback"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 // ledgerWitness returns what notices that a tenant's built-in ledger was set back, or nil if this node has no such ledger. Like the
@@ -30,4 +34,23 @@ func ledgerWitness(h *Host, t config.Tenant) *setback.Witness {
 		return w, nil
 	})
 	return witness
+}
+
+// auditLedgers lets each witness compare its ledger with the operations store. catchUp waits until that has all of the log.
+func auditLedgers(h *Host, directory *places.Directory, store *ops.Store, catchUp func(context.Context) error) {
+	for _, place := range directory.All {
+		if place.Witness == nil {
+			continue
+		}
+		place.Witness.AuditWith(func(ctx context.Context, since time.Time) ([]ledger.Record, error) {
+			if err := catchUp(ctx); err != nil {
+				return nil, err
+			}
+			source, err := repost.SourceOf(ctx, store, directory, h.ledgers, place.Tenant)
+			if err != nil {
+				return nil, err
+			}
+			return source.FindLost(ctx, since)
+		})
+	}
 }

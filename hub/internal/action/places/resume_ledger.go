@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -52,26 +51,20 @@ type stoppedLedger struct {
 }
 
 func (k *Kinds) findStop(ctx context.Context, tenant string) (l stoppedLedger, err error) {
-	if l.Books, err = k.LedgerOf(tenant); err != nil {
+	if _, err := k.LedgerOf(tenant); err != nil {
 		return l, err
 	}
 	place := k.Directory.Find(payment.Place{Tenant: tenant})
 	if place == nil || place.Witness == nil {
 		return l, action.Unsupported("use a node with the roles hub and connectors", "this node does not watch the ledger of %s", tenant)
 	}
-	l.Store, l.witness = k.Store, place.Witness
+	l.witness = place.Witness
 	if l.stop, err = l.witness.Last(ctx); err == nil {
-		l.Identity, err = place.Identify(ctx)
+		l.Source, err = repost.SourceOf(ctx, k.Store, k.Directory, k.Ledgers, tenant)
 	}
 	if err != nil {
 		k.Log.Warn("the stop of a ledger cannot be read", "tenant", tenant, "error", err)
 		return l, action.Unavailable("check the ledger's database", "the ledger of %s cannot be compared with its marks", tenant)
-	}
-	for _, id := range slices.Sorted(maps.Keys(k.Ledgers)) {
-		// A ledger that cannot be identified is on another server than this one, which has just responded.
-		if identity, _ := k.Directory.Current(ctx, payment.Place{Tenant: id}); identity == l.Identity {
-			l.Tenants = append(l.Tenants, id)
-		}
 	}
 	return l, nil
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/setback"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -32,6 +34,22 @@ type Source struct {
 	// Tenants are those that keep their accounts in these books, and Identity is what their payments record for them.
 	Tenants  []string
 	Identity string
+}
+
+// SourceOf returns the source of a tenant's ledger, which is among some by tenant.
+func SourceOf(ctx context.Context, store *ops.Store, d *places.Directory, all map[string]*ledger.Ledger, tenant string) (Source, error) {
+	own, err := d.Current(ctx, payment.Place{Tenant: tenant})
+	if err != nil {
+		return Source{}, err
+	}
+	s := Source{Store: store, Books: all[tenant], Identity: own}
+	for _, id := range slices.Sorted(maps.Keys(all)) {
+		// A ledger that cannot be identified is on another server than this one, which has just responded.
+		if identity, _ := d.Current(ctx, payment.Place{Tenant: id}); identity == own {
+			s.Tenants = append(s.Tenants, id)
+		}
+	}
+	return s, nil
 }
 
 // Plan is what a ledger lacks.
@@ -66,6 +84,13 @@ func (s Source) Find(ctx context.Context, stop setback.Stop) (Plan, error) {
 	slices.Sort(f.Unrepairable)
 	f.Unrepairable = slices.Compact(f.Unrepairable)
 	return f.Plan, nil
+}
+
+// FindLost implements [setback.FindLost]. It leaves out rejections and blocks, whose loss alone changes no balance.
+func (s Source) FindLost(ctx context.Context, since time.Time) ([]ledger.Record, error) {
+	f := &finder{Source: s, since: max(0, since.UnixMilli())}
+	err := errors.Join(f.findDeposits(ctx), f.findPayments(ctx))
+	return slices.DeleteFunc(f.Records, func(r ledger.Record) bool { return r.Rejection != nil }), err
 }
 
 func (f *finder) explain(reference ams.Reference) {

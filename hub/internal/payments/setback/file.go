@@ -15,14 +15,20 @@ type markFile struct {
 	path    string
 	log     *slog.Logger
 	open    *os.File
-	written entry
+	written fileEntry
 	failing bool
 }
 
-// markFileSize exceeds the longest entry, so that each write replaces all of the last one.
-const markFileSize = 1024
+// fileEntry also lets a node notice that the server has restarted while the node was down.
+type fileEntry struct {
+	entry
+	Seen sighting `json:"seen"`
+}
 
-func (f *markFile) read() (kept entry, found bool) {
+// markFileSize exceeds the longest entry, so that each write replaces all of the last one.
+const markFileSize = 2048
+
+func (f *markFile) read() (kept fileEntry, found bool) {
 	text, err := os.ReadFile(f.path)
 	if err == nil {
 		err = json.Unmarshal(text, &kept)
@@ -33,7 +39,7 @@ func (f *markFile) read() (kept entry, found bool) {
 	return kept, err == nil
 }
 
-func (f *markFile) write(e entry) {
+func (f *markFile) write(e fileEntry) {
 	if e == f.written {
 		return
 	}

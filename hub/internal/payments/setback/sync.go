@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
@@ -15,6 +16,9 @@ const maxRecordedMarks = 8
 
 // Run records stops and shares marks until ctx ends. It makes no call while the ledger is idle.
 func (w *Witness) Run(ctx context.Context) {
+	var audits sync.WaitGroup
+	defer audits.Wait()
+	audits.Go(func() { w.runAudits(ctx) })
 	for {
 		var due <-chan time.Time
 		w.mu.Lock()
@@ -51,7 +55,7 @@ func (w *Witness) Close(ctx context.Context) {
 // probe checks the marks if no payment does.
 func (w *Witness) probe(ctx context.Context) error {
 	w.mu.Lock()
-	guardsOwnMark := w.own.server != "" && !w.own.shareAt.IsZero() && w.now().Sub(w.own.seenAt) >= probeInterval
+	guardsOwnMark := w.own.server != "" && !w.own.shareAt.IsZero() && w.now().Sub(time.UnixMilli(w.seen.At)) >= probeInterval
 	due := guardsOwnMark || w.view.unchecked
 	w.view.unchecked = false
 	w.mu.Unlock()

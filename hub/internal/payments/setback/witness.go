@@ -2,7 +2,8 @@
 //
 // Each node has one [Witness] for each ledger. It gives every transaction the newest marks that it knows, and gets a newer one back.
 // It keeps that mark in a file at once, and shares it through the engine's log within [shareDelay], or as soon as the ledger stops
-// responding. A node that finds the server restarted waits for the marks of the others before it writes again.
+// responding. A node that finds the server restarted waits for the marks of the others before it writes again, and compares the
+// books with the outcomes that were recorded since it last saw them.
 //
 // A missing mark is a stop in the log, which only [Witness.Lift] ends. Marks from before a lift no longer count.
 package setback
@@ -75,7 +76,8 @@ type Witness struct {
 	log   sharedLog
 	now   func() time.Time
 	slog  *slog.Logger
-	wake  chan struct{}
+	// wake and wakeAudit signal the two loops of Run.
+	wake, wakeAudit chan struct{}
 	// reading is the lock for reading the log, and for cursor.
 	reading chan struct{}
 	cursor  cursor
@@ -89,6 +91,10 @@ type Witness struct {
 	marks, missing []ledger.Mark
 	view           view
 	own            ownMark
+	// seen is the last observation that found the books intact.
+	seen     sighting
+	audit    audit
+	findLost FindLost
 }
 
 // view says how far a node can rely on what it has read from the log.
@@ -105,18 +111,19 @@ type view struct {
 type ownMark struct {
 	newest, shared ledger.Mark
 	// shareAt is zero unless newest must be shared.
-	shareAt, seenAt time.Time
-	server          string
+	shareAt time.Time
+	server  string
 }
 
 // New returns the witness of a ledger, which checks its transactions from now on. The caller runs [Witness.Run].
 func New(o Options) *Witness {
 	w := &Witness{
 		books: o.Books, log: sharedLog{engine: o.Engine, owner: o.Owner}, file: markFile{path: o.File, log: o.Log}, now: o.Now, slog: o.Log,
-		wake: make(chan struct{}, 1), reading: make(chan struct{}, 1),
+		wake: make(chan struct{}, 1), wakeAudit: make(chan struct{}, 1), reading: make(chan struct{}, 1),
 	}
 	if kept, found := w.file.read(); found {
 		w.lifts, w.marks = kept.Lifts, []ledger.Mark{kept.Mark}
+		w.seen, w.own.server = kept.Seen, kept.Seen.Server
 	}
 	o.Books.SetWitness(w)
 	return w
@@ -174,7 +181,7 @@ func (w *Witness) obstacle() error {
 	if reason := w.reason(); reason != "" {
 		return fmt.Errorf("%w: %s", ErrStopped, reason)
 	}
-	if !w.view.current {
+	if !w.view.current || w.awaitsAudit() {
 		return fmt.Errorf("%w until this node knows what the ledger has confirmed to the others", ErrStopped)
 	}
 	return nil
@@ -196,6 +203,7 @@ func (w *Witness) Observe(o ledger.Observation) {
 	switch {
 	case o.Restarted:
 		w.view.current, w.view.settledAt = false, w.now().Add(settleTime)
+		w.requireAudit()
 	case len(o.Missing) > 0:
 		for _, m := range o.Missing {
 			if slices.Contains(w.marks, m) { // otherwise a lift has come between
@@ -211,14 +219,14 @@ func (w *Witness) Observe(o ledger.Observation) {
 
 // advance replaces the marks that the books have by their newest one, which implies them.
 func (w *Witness) advance(o ledger.Observation) {
-	w.own.seenAt, w.view.unchecked = w.now(), false
+	w.seen, w.view.unchecked = sighting{Books: o.Newest.Books, Server: o.Server, At: w.now().UnixMilli()}, false
 	if o.Newest.Seq == 0 {
 		return
 	}
 	w.marks = append(without(w.marks, append(o.Checked, o.Newest)), o.Newest)
 	w.own.newest = o.Newest
 	if len(w.missing) == 0 { // until the log has the stop, the file may be the only proof of it
-		w.file.write(entry{Mark: o.Newest, Lifts: w.lifts})
+		w.file.write(fileEntry{entry: entry{Mark: o.Newest, Lifts: w.lifts}, Seen: w.lastAudited()})
 	}
 	if o.Admitted && o.Newest != w.own.shared && w.own.shareAt.IsZero() {
 		w.own.shareAt = w.now().Add(shareDelay)
@@ -230,9 +238,11 @@ func without(marks, drop []ledger.Mark) []ledger.Mark {
 	return slices.DeleteFunc(marks, func(m ledger.Mark) bool { return slices.Contains(drop, m) })
 }
 
-func (w *Witness) poke() {
+func (w *Witness) poke() { signal(w.wake) }
+
+func signal(wake chan<- struct{}) {
 	select {
-	case w.wake <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
 }
