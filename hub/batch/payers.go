@@ -45,7 +45,7 @@ func (p *rowPayers) of(ctx context.Context, row contract.BatchRow) (*contract.Ba
 			continue
 		}
 		if leg := earlier.Leg(payment.PayerLeg); leg != nil && leg.Account != "" {
-			return &contract.BatchPayer{Account: leg.Account, Name: leg.Name}, nil
+			return &contract.BatchPayer{Account: leg.PartyAccount(), Name: leg.Name}, nil
 		}
 	}
 	payer, err := p.stored(ctx, row.Payer)

@@ -71,7 +71,7 @@ func partyOf(l *payment.Leg, institution, statedName string) foundParty {
 	if l == nil {
 		return foundParty{FSP: institution}
 	}
-	return foundParty{Account: l.Account, FSP: cmp.Or(l.Institution, institution), Name: cmp.Or(l.Name, statedName)}
+	return foundParty{Account: l.PartyAccount(), FSP: cmp.Or(l.Institution, institution), Name: cmp.Or(l.Name, statedName)}
 }
 
 // payeeRail is the rail that a payout has got to on its route.

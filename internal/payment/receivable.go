@@ -31,6 +31,14 @@ func PositionOf(account string) string {
 // IsReceivable reports whether a leg is a debit that no account has paid, so that the tenant is owed its amount.
 func (l *Leg) IsReceivable() bool { return l.Role == RoleReceivable && l.Side == Debit }
 
+// PartyAccount returns the account of a leg's party. That is the debtor's once a debit has become a receivable.
+func (l *Leg) PartyAccount() string {
+	if l.IsReceivable() && l.Debtor != "" {
+		return l.Debtor
+	}
+	return l.Account
+}
+
 // DebtorLeg returns a leg at the account that owes a receivable.
 func (l *Leg) DebtorLeg() Leg {
 	return AccountLeg(Place{Tenant: l.Tenant, System: l.DivertedFrom}, RolePayer, l.Debtor)

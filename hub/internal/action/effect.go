@@ -45,7 +45,7 @@ func PartyOf(leg *payment.Leg) contract.EffectParty {
 	if leg == nil {
 		return contract.EffectParty{}
 	}
-	return contract.EffectParty{Role: string(leg.Role), Tenant: leg.Tenant, Rail: leg.Rail, Account: leg.Account, Holder: leg.Name}
+	return contract.EffectParty{Role: string(leg.Role), Tenant: leg.Tenant, Rail: leg.Rail, Account: leg.PartyAccount(), Holder: leg.Name}
 }
 
 // difference names the part in which an effect is not the one that was shown, or returns "".

@@ -77,19 +77,7 @@ func isTakenBack(ctx context.Context, store *ops.Store, t ops.Transfer) (bool, e
 	if err != nil {
 		return false, err
 	}
-	var minor int64
-	for _, draw := range draws {
-		if draw.State != string(contract.Committed) {
-			continue
-		}
-		if to := draw.Payment.Leg(payment.PayeeLeg); to.Role == payment.RolePosition {
-			minor += to.Amount.Minor
-		}
-		if from := draw.Payment.Leg(payment.PayerLeg); from.Role == payment.RolePosition {
-			minor -= from.Amount.Minor
-		}
-	}
-	return minor == t.Payment.Leg(payment.PayerLeg).Amount.Minor, nil
+	return atPosition(draws) == t.Payment.Leg(payment.PayerLeg).Amount.Minor, nil
 }
 
 // isContradictionSettled reports whether the place has confirmed the operation after all, or its money has gone back. An operator's

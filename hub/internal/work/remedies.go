@@ -41,6 +41,9 @@ func neverMoved(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candid
 // atPosition returns the minor units that some corrections have left at a rail's position.
 func atPosition(draws []ops.Transfer) (minor int64) {
 	for _, draw := range draws {
+		if draw.State != string(contract.Committed) {
+			continue
+		}
 		if to := draw.Payment.Leg(payment.PayeeLeg); to.Role == payment.RolePosition {
 			minor += to.Amount.Minor
 		}

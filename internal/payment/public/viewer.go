@@ -100,5 +100,5 @@ func (v Viewer) owns(l payment.Leg) bool {
 	case l.OnRail(): // the same number on a rail is another account
 		return false
 	}
-	return v.Covers(l.Party) || v.Covers(contract.Party{Type: AccountID, ID: l.Account})
+	return v.Covers(l.Party) || v.Covers(contract.Party{Type: AccountID, ID: l.PartyAccount()})
 }

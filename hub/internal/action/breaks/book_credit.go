@@ -96,7 +96,7 @@ func mayReturn(credit contract.ActionTarget, amount money.Amount, p *payment.Pay
 		return false
 	}
 	payer := p.Leg(payment.PayerLeg)
-	return credit.Account == payer.Account || credit.Account == payer.Party.ID
+	return credit.Account == payer.PartyAccount() || credit.Account == payer.Party.ID
 }
 
 // credit reports a row as its rail would have. The receipt is the payment's idempotency key, so a late notification credits nothing.

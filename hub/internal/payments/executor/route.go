@@ -62,6 +62,6 @@ func recoverClaim(ctx context.Context, d *delivery) error {
 	if !isLimited(d) || original.History.AcceptedAt == 0 || original.Failure != nil {
 		return nil
 	}
-	_, err := d.Limits(ctx, &original, original.Leg(payment.PayerLeg).Account)
+	_, err := d.Limits(ctx, &original, original.Leg(payment.PayerLeg).PartyAccount())
 	return err
 }

@@ -1,7 +1,6 @@
 package refund
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -121,7 +120,7 @@ func (s State) awaitsDebit(drawn *payment.Leg) bool {
 	}
 	debits := slices.DeleteFunc(slices.Clone(s.transfer.Legs), func(l payment.Leg) bool { return l.Side != payment.Debit })
 	isElsewhere := func(l payment.Leg) bool {
-		return l.Tenant != drawn.Tenant || cmp.Or(l.Debtor, l.Account) != drawn.Account
+		return l.Tenant != drawn.Tenant || l.PartyAccount() != drawn.Account
 	}
 	if own := slices.DeleteFunc(slices.Clone(debits), isElsewhere); len(own) > 0 { // The recovery of a receivable has none.
 		debits = own

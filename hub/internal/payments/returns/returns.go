@@ -121,7 +121,7 @@ func bookedAs(holder, p *payment.Payment, r payment.Return) payment.Booking {
 	id := holder.Terms.TransactionID
 	// Money from suspense has no owner to go back to, so its credit to a customer stands as an assignment would.
 	payer := p.Leg(payment.PayerLeg)
-	isMisplaced := payer.Role != payment.RoleSuspense && holder.Leg(payment.PayeeLeg).Account != payer.Account
+	isMisplaced := payer.Role != payment.RoleSuspense && holder.Leg(payment.PayeeLeg).Account != payer.PartyAccount()
 	if isMisplaced && !r.Confirmed {
 		return payment.OpenReturn("the payment %s has credited it to another account than the payer's: correct that payment, "+
 			"and report the return again to record it", id)

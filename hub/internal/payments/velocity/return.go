@@ -47,7 +47,7 @@ func (l Limits) Free(ctx context.Context, p *payment.Payment, r payment.Return) 
 	back := returned{ID: r.TransactionID, Amount: r.Amount, Whole: r.Amount.Minor >= left}
 	back.Amount.Minor = min(back.Amount.Minor, left)
 	for period := range Periods {
-		if err := l.chainOf(p, payer.Account, period).free(ctx, journal.KeyOf(p.Terms), back); err != nil {
+		if err := l.chainOf(p, payer.PartyAccount(), period).free(ctx, journal.KeyOf(p.Terms), back); err != nil {
 			return err
 		}
 	}
