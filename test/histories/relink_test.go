@@ -49,7 +49,11 @@ func (w *world) misbookReturn(it *item, s step) {
 	w.hub.act("/transfers/"+wrong.id+"/return", back.returnRequest())
 	w.report(back.operation, back.report(), "push")
 	w.observe()
-	moves := func(open *workItem) bool { return w.moneyAt(open) == it.money && w.take(open, choice{offer: relink}) }
+	moves := func(open *workItem) bool {
+		o := open.offer(relink)
+		isThisReturn := o != nil && o.Body["returnId"] == back.receipt
+		return isThisReturn && w.moneyAt(open) == it.money && w.take(open, choice{offer: relink})
+	}
 	if !slices.ContainsFunc(w.workItems(), moves) { // The report names a receipt that a credited row has lacked.
 		body := back.returnRequest()
 		body["relink"] = true

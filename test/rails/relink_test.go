@@ -176,3 +176,17 @@ func TestAReceivableIsRecoveredFromSuspense(t *testing.T) {
 		h.expectJournal(map[string]int{"rail:acme": 60, "receivables": 0, "suspense": -30, "customers": -30})
 	})
 }
+
+func TestMovingAReturnAgainstItsRailsReportHasAWarning(t *testing.T) {
+	withHub(t, "and moving an operator's has none", setup{}, func(h *hub) {
+		named, other := h.paidOut("green-1", "10"), h.paidOut("green-1", "10")
+		pushReturn(h, "reference", named+":payout", "RAIL", "4")
+		h.reverseDeposit(named, "TYPED", "5")
+		for id, amount := range map[string]string{"RAIL": "4", "TYPED": "5"} {
+			preview := h.onPayment(other, "return?dryRun=true", fmt.Sprintf(`,"returnId":%q,"amount":%q,"relink":true`, id, amount))
+			if preview.Status != http.StatusOK || strings.Contains(preview.Body, "reported-there") != (id == "RAIL") {
+				h.t.Errorf("the preview for %s is %d %s", id, preview.Status, preview.Body)
+			}
+		}
+	})
+}

@@ -50,6 +50,11 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	e.Move(action.PartyOf(booking.Leg(payment.PayeeLeg)), action.PartyOf(booking.Leg(payment.PayerLeg)), r.Amount)
 	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), r.Amount)
 	e.Attempts = append(e.Attempts, r.Operation)
+	isRailsOwn := func(known payment.Return) bool { return known.TransactionID == wrong.Relink.Booking && known.By == "" }
+	if slices.ContainsFunc(wrong.Returned.Returns, isRailsOwn) {
+		e.Warn(contract.EffectWarning{Code: "reported-there", TransactionID: other},
+			"; the rail itself has reported the return for that payment, so move it only if the rail was wrong")
+	}
 	retry, err := batch.RepeatOf(ctx, k.Client, wrong.Returned.Terms.Tenant, other, time.Now())
 	if retry != "" {
 		e.Warn(contract.EffectWarning{Code: "paid-again", TransactionID: other},
