@@ -59,6 +59,12 @@ func isRuledOut(p *Payment, rail string) bool {
 	return slices.ContainsFunc(AttemptsOn(p, rail), func(o *Operation) bool { return o.RuledOut || o.State == Rejected && !o.Halted })
 }
 
+// BelongsOnAnotherRail reports whether a payout's own rail has rejected an earlier attempt for good, and another has not. Only an audit
+// admits such an attempt, because it may have been submitted before a restore.
+func BelongsOnAnotherRail(p *Payment, o *Operation) bool {
+	return len(Fallbacks(p, o)) > 0 && isRuledOut(p, o.Rail)
+}
+
 // AttemptsOn lists the payouts that were admitted on a rail, in their order.
 func AttemptsOn(p *Payment, rail string) (attempts []*Operation) {
 	for _, o := range p.Operations {

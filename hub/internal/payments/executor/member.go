@@ -42,6 +42,9 @@ func (u unsent) gather(ctx context.Context) *payment.Result {
 	if u.Submissions == nil || !u.payment.Terms.Ruleset().SlowRails {
 		return u.waitForPlace(ctx, gate.Wait{Reason: needsFormat})
 	}
+	if payment.BelongsOnAnotherRail(u.payment, o) {
+		return u.waitForPlace(ctx, gate.Wait{Reason: "the rail has rejected an earlier attempt"})
+	}
 	if u.at.gate.Down() {
 		return u.waitForPlace(ctx, gate.Wait{Reason: "the rail is down"})
 	}
