@@ -29,7 +29,11 @@ func (s starter) checkWithLegs(ctx context.Context, job sdk.Job[refundInput], bo
 	if outcome, claimed := s.claimKey(ctx, in); !claimed {
 		return outcome
 	}
-	if rejection := book.Unpayable(); rejection != nil {
+	rejection, err := book.Unrefundable(ctx)
+	if err != nil {
+		return sdk.NotSent[refundAnswer](err)
+	}
+	if rejection != nil {
 		return rejectCheck(rejection.Code, "%s", rejection.Reason)
 	}
 	amount := *cmp.Or(in.Request.Amount, new(payment.RefundableAmount(original, in.ReturnFees)))

@@ -49,6 +49,20 @@ func Receivables(p *Payment) []*Leg {
 	return slices.DeleteFunc(p.side(Debit), func(l *Leg) bool { return !l.IsReceivable() })
 }
 
+// SettlesForDebtor reports whether a payment is a write-off of a debt, or its recovery from another account than the debtor's.
+func SettlesForDebtor(p *Payment) bool {
+	if p.Terms.Kind != KindRecovery {
+		return false
+	}
+	debtor := p.Leg(PayeeLeg).Debtor
+	return debtor != "" && p.Leg(PayerLeg).Account != debtor
+}
+
+// IsWriteOff reports whether a payment closes a receivable at the tenant's own cost.
+func IsWriteOff(p *Payment) bool {
+	return p.Terms.Kind == KindRecovery && p.Leg(PayerLeg).Role == RoleWriteOff
+}
+
 // debitGrace is how long the debit of a late success is tried again before it becomes a receivable. Until then the payment is in doubt.
 const debitGrace = 24 * time.Hour
 

@@ -46,7 +46,7 @@ func HasUnconfirmedRejection(p *Payment) bool {
 // ReturnedInFull reports whether the rail has given all of a payout back.
 func ReturnedInFull(p *Payment) bool {
 	o := Returnable(p)
-	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount && !hasSurplusPayout(p)
+	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount && !HasSurplusPayout(p)
 }
 
 // HasUnconfirmedSuccess reports whether only an operator says that a payment's rail has moved the money, and the rail may still do so.
@@ -65,8 +65,8 @@ func IsUndeliveredReturn(p *Payment) bool {
 	return meant.Role != RoleSuspense && !meant.Disbursement && p.Leg(PayeeLeg).Role == RoleSuspense
 }
 
-// hasSurplusPayout reports whether rails have paid a payout more than once, apart from the copies that they have returned.
-func hasSurplusPayout(p *Payment) bool {
+// HasSurplusPayout reports whether rails have paid a payout more than once, apart from the copies that they have returned.
+func HasSurplusPayout(p *Payment) bool {
 	standing := 0
 	for _, o := range p.Operations {
 		reversal := p.follower(o, Reverse)

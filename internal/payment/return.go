@@ -189,6 +189,16 @@ func Returned(p *Payment) (sum money.Amount) {
 	return sum
 }
 
+// ReturnBookings lists the ids of the payments that book a payment's returns.
+func ReturnBookings(p *Payment) (ids []string) {
+	for _, r := range p.Returns {
+		if r.State == ReturnBooked {
+			ids = append(ids, r.TransactionID)
+		}
+	}
+	return ids
+}
+
 // name is unique among the returns of a rail.
 func (r Return) name() string { return cmp.Or(r.ID, r.Operation+":return") }
 

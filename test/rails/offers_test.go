@@ -67,3 +67,51 @@ func TestTheSpentRestOfMoneyThatNeverCameHasAnOffer(t *testing.T) {
 		h.expectAt("/api/v1/work/items", `"items":[]`)
 	})
 }
+
+func TestADebtorGetsNothingThatWasWrittenOff(t *testing.T) {
+	withHub(t, "when the missing row arrives", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+		late := h.deposit("green-shop", "100")
+		h.spend("green-shop", "70")
+		h.approved(late, "correct", `,"to":"position","owed":true`)
+		h.expectMoney(late, "green-shop owes 70.00")
+		correction := h.whereabouts(late).Linked[0].TransactionID
+		undone := h.approved(h.approved(correction, "write-off", ""), "correct", `,"to":"source"`)
+		writeOff := h.approved(undone, "write-off", "")
+		expectText(h.t, h.run("payment", "money", late), "write-off")
+		h.expectRejected(correction, "correct", `,"to":"source"`, "payment undo "+writeOff)
+
+		h.Reconcile("greenbank", "id,amount,currency\n"+late+",100,USD\n", "--rail", "acme")
+		h.takeOffer("undo:" + writeOff)
+		h.takeOffer("undo:" + correction)
+		h.expectBooks("green-1 1070.00, green-shop 30.00")
+		h.expectAt("/api/v1/receivables", `"items":[]`)
+	})
+	withHub(t, "when its reversal moves to another payment", setup{}, func(h *hub) {
+		wrong, right := h.deposit("green-shop", "50"), h.deposit("green-1", "50")
+		h.spend("green-shop", "50")
+		h.reverseDeposit(wrong, "X", "50")
+		writeOff := h.approved(h.firstReturn(wrong), "write-off", "")
+		h.reverseDeposit(right, "X", "50")
+		h.expectRejected(right, "return", `,"returnId":"X","relink":true`, "payment undo "+writeOff)
+		h.takeOffer("undo:" + writeOff)
+		h.takeOffer("return:relink")
+		h.expectBooks("green-1 1050.00")
+		h.expectAt("/api/v1/work/items", `"items":[]`)
+	})
+}
+
+func TestARowIsMatchedToAReturnThatWasBookedLater(t *testing.T) {
+	withHub(t, "by one offer", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+		id := h.paidOut("green-1", "10")
+		var account floatAccount
+		account.post("R-1", "Payout", -10_00)
+		account.post("BACK1", "Return of "+id, 10_00)
+		h.Reconcile("greenbank", account.statement(), "--rail", "acme")
+		h.reverseDeposit(id, "BACK1", "10")
+		h.takeOffer("match:" + h.firstReturn(id))
+		h.expectAt("/api/v1/work/items", `"items":[]`)
+		h.ExpectReconciled("greenbank", "")
+	})
+}

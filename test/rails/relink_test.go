@@ -190,3 +190,27 @@ func TestMovingAReturnAgainstItsRailsReportHasAWarning(t *testing.T) {
 		}
 	})
 }
+
+func TestAReversalFollowsMoneyThatHasPaidADebt(t *testing.T) {
+	withHub(t, "to the debtor", setup{}, func(h *hub) {
+		_, reversal := h.spentAndReversed("30")
+		paid := h.deposit("typo", "10")
+		recovery := h.approved(reversal, "recover", `,"from":"`+paid+`"`)
+		h.reverseDeposit(paid, "AGAIN", "10")
+		h.expectMoney(paid, "green-shop owes 10.00")
+		h.expectRejected(recovery, "correct", `,"to":"source"`, "nothing is left")
+		h.expectJournal(map[string]int{"rail:acme": 0, "receivables": 30, "suspense": 0, "customers": -30})
+	})
+	withHub(t, "and back to suspense", setup{}, func(h *hub) {
+		_, reversal := h.spentAndReversed("30")
+		paid := h.deposit("typo", "10")
+		undoing := h.approved(h.approved(reversal, "recover", `,"from":"`+paid+`"`), "correct", `,"to":"source"`)
+		if held := h.whereabouts(paid).Held; len(held) != 1 || held[0].TransactionID != undoing {
+			h.t.Errorf("the money is shown in %+v", held)
+		}
+		h.expectRejected(undoing, "refund", "", "assign its money")
+		h.reverseDeposit(paid, "AGAIN", "10")
+		h.expectJournal(map[string]int{"rail:acme": 0, "receivables": 30, "suspense": 0, "customers": -30})
+		h.expectAt("/api/v1/suspense", `"items":[]`)
+	})
+}

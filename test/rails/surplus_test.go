@@ -20,7 +20,7 @@ func TestAReturnedWageThatItsFirstRailPaysLateIsNotFreeToRetry(t *testing.T) {
 		h.expectAt("/api/v1/batches/"+payroll+"/failed-rows", `"outcome":"returned"`)
 		id := batch.PaymentKey("greenbank", payroll, 1).Key
 		h.reportReturn(paidLate)
-		h.expectAt("/api/v1/transfers/"+id, "by a correction")
+		h.expectAt("/api/v1/transfers/"+id, "once a correction")
 		expectText(t, h.run("transfer", "decide", id, "done", "--reason", "test"), "The payer has got back 10.00 USD")
 		h.await(id, "COMMITTED")
 		h.expectNoRetry(payroll, firstRow, "with an approver")
@@ -65,6 +65,7 @@ func TestThePayerOfAReturnedPayoutThatIsPaidLatePaysOnce(t *testing.T) {
 		id := h.payRouted("10")
 		h.expectReturns(id, "[{booked}]")
 		h.expectBooks("green-1 1000.00")
+		h.expectRejected(h.find("BACK"), "correct", `,"to":"write-off"`, "paid twice")
 		h.reportReturn(paidLate)
 
 		h.takeOffer("take-back:" + h.find("BACK"))
@@ -79,7 +80,6 @@ func TestThePayerOfAReturnedPayoutThatIsPaidLatePaysOnce(t *testing.T) {
 		h.Reconcile("greenbank", first.statement(), "--rail", "acme")
 		h.Reconcile("greenbank", second.statement(), "--rail", "second")
 		h.book("Surplus", "write-off")
-		h.book("Came back", "write-off")
 		h.expectAt("/api/v1/work/items", `"items":[]`)
 		h.expectJournalBalances(map[string]int{"rail:acme": -10, "rail:second": 0, "customers": 10})
 	})

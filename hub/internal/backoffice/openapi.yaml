@@ -1960,7 +1960,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, owed: {type: boolean, description: "the account has spent the money, and owes it as a receivable"}, to: {type: string, enum: [account, suspense, position, source], default: account}, account: {type: string}}}
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, owed: {type: boolean, description: "the account has spent the money, and owes it as a receivable"}, to: {type: string, enum: [account, suspense, position, source, write-off], default: account}, account: {type: string}}}
             example: {reason: the payer typed another account, account: green-1}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -3163,6 +3163,7 @@ components:
               state: {type: string}
               tenantId: {type: string}
               amount: {$ref: "#/components/schemas/Amount"}
+              writeOff: {type: boolean, description: "the recovery is at the tenant's own cost"}
     MoneyPart:
       type: object
       required: [transactionId, leg, role, tenantId, amount]

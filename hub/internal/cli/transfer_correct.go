@@ -46,7 +46,7 @@ func transferCorrectCommand(a *app) *cobra.Command {
 			return map[string]any{"account": flagText(c, "account"), "to": flagText(c, "to")}
 		})
 	c.Flags().String("account", "", "the account that gets the money")
-	c.Flags().String("to", "", "in place of an account: suspense, or position if the rail's money never came")
+	c.Flags().String("to", "", "in place of an account: suspense, position if the money never came, or write-off for a surplus payout")
 	return withOwed(c)
 }
 
@@ -107,7 +107,11 @@ func printWhereabouts(w io.Writer, found refund.Whereabouts) {
 		table(w, []string{"ACCOUNT", "HAS", "OWES", "PAYMENT", "LEG"}, parts)
 	}
 	for _, l := range found.Linked {
-		links = append(links, []string{l.TransactionID, string(l.Kind), string(l.State), l.Amount.String(), l.Original})
+		kind := string(l.Kind)
+		if l.WriteOff {
+			kind = "write-off"
+		}
+		links = append(links, []string{l.TransactionID, kind, string(l.State), l.Amount.String(), l.Original})
 	}
 	if len(links) > 0 {
 		fmt.Fprintln(w)

@@ -47,7 +47,7 @@ func breakItem(c ops.BreakCase) Item {
 		item.propose(post("reverse-booking", "Reverse the earlier booking", stale, "/api/v1/breaks/reverse"))
 	} else if b.InstanceKey != 0 && b.Source == "statement" {
 		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-			return remedies(ctx, store, t, b)
+			return remedies(ctx, store, t, c)
 		}
 	}
 	if b.Item != nil {
@@ -63,7 +63,8 @@ func breakItem(c ops.BreakCase) Item {
 }
 
 // remedies make a payment agree with its statement. The next run then clears the break.
-func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, b ops.Break) ([]Candidate, error) {
+func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, c ops.BreakCase) ([]Candidate, error) {
+	b := c.Break
 	switch {
 	case b.Kind == ops.BreakMissingInStatement:
 		return remediesWithoutRow(ctx, store, t)
@@ -72,7 +73,13 @@ func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, b ops.Break
 	case b.State == string(contract.Aborted):
 		return []Candidate{revise(t, contract.DecideDone, b.Item.Receipt, "Record that it succeeded after all")}, nil
 	}
-	return undoNeverCame(ctx, store, t)
+	for _, r := range t.Payment.Returns { // A row that was read before its return was booked stays with the original.
+		if r.State == payment.ReturnBooked && r.ID != "" && r.ID == b.Item.Receipt {
+			body := Body{"ids": []string{c.ID}, "as": contract.BookMatch, "transactionId": r.TransactionID}
+			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}, nil
+		}
+	}
+	return undoNeverCame(ctx, store, t.TransactionID)
 }
 
 func remediesWithoutRow(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
@@ -80,10 +87,19 @@ func remediesWithoutRow(ctx context.Context, store *ops.Store, t ops.Transfer) (
 	if err != nil {
 		return nil, err
 	}
+	// The return of a rejected payout has no row, and yet its money is the payer's.
+	credits := []string{t.TransactionID}
+	// A collection gets no revision, which could not end if the payee has spent the money. Its reversal opens a receivable.
 	if !t.Payment.Leg(payment.PayerLeg).OnRail() {
-		return append(all, revise(t, contract.DecideRejected, "", "Record that it failed after all")), nil
+		all = append(all, revise(t, contract.DecideRejected, "", "Record that it failed after all"))
+		credits = payment.ReturnBookings(t.Payment)
 	}
-	// A revision could not end if the payee has spent the money, but a reversal opens a receivable.
-	mistaken, err := undoNeverCame(ctx, store, t) // The return of a rejected payout has no row, and yet its money is the payer's.
-	return append(all, mistaken...), err
+	for _, id := range credits {
+		mistaken, err := undoNeverCame(ctx, store, id)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, mistaken...)
+	}
+	return all, nil
 }

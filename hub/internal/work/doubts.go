@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // doubts are the payments that are IN_DOUBT. They count from their start.
@@ -29,7 +30,9 @@ func doubtItem(t ops.Transfer) Item {
 		item.Cause = t.Details.Summary.ReasonCode
 	}
 	item.Summary = cmp.Or(doubtSummaries[item.Cause], "The payment cannot end without an operator.")
-	item.further = returnsOfSurplus
+	if isPaidTwice(t.Payment) {
+		return paidTwiceItem(item, t.Payment)
+	}
 	item.propose(
 		decide(item.key, contract.DecideDone, "Record that it succeeded"),
 		decide(item.key, contract.DecideRejected, "Record that it failed"),
@@ -39,6 +42,25 @@ func doubtItem(t ops.Transfer) Item {
 	if t.HasIncident {
 		item.propose(post("retry", "Retry its failed task", nil, "/api/v1/transfers/{id}/retry", item.key))
 	}
+	return item
+}
+
+// isPaidTwice reports whether the doubt is about undoing a surplus payout, which the hub cannot do. p may be nil.
+func isPaidTwice(p *payment.Payment) bool {
+	if p == nil {
+		return false
+	}
+	o := p.Undecided()
+	return o != nil && o.Kind == payment.Reverse && payment.HasSurplusPayout(p)
+}
+
+func paidTwiceItem(item Item, p *payment.Payment) Item {
+	item.Cause, item.Summary = "PAID_TWICE", "A rail has paid a payout that it had rejected, and another attempt was paid too."
+	for _, id := range payment.ReturnBookings(p) {
+		const label = "First take the returned money back from the payer, because the payee has been paid"
+		item.propose(post("take-back:"+id, label, Body{"to": "write-off", "owed": true}, correctRoute, id))
+	}
+	item.propose(decide(item.key, contract.DecideDone, "End the payment, and leave the surplus to the reconciliation"))
 	return item
 }
 

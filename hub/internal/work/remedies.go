@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -32,7 +33,8 @@ func neverMoved(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candid
 	}
 	draws, err := ops.Draws(ctx, store, t.TransactionID)
 	if payment.Returned(t.Payment).IsPositive() || atPosition(draws) > 0 {
-		return append(all, takeBackAsOwed("correct:owed", "Take the rest back, with a receivable for what is spent", id)), err
+		body := Body{"to": "position", "owed": true}
+		return append(all, post("correct:owed", "Take the rest back, with a receivable for what is spent", body, correctRoute, id)), err
 	}
 	body := Body{"returnId": submission.RejectionOf(o.Reference)}
 	return append(all, post("reverse", "Reverse all of it, because the money never came", body, returnRoute, id)), err
@@ -54,25 +56,6 @@ func atPosition(draws []ops.Transfer) (minor int64) {
 	return minor
 }
 
-func takeBackAsOwed(offer, label, payment string) Candidate {
-	return post(offer, label, Body{"to": "position", "owed": true}, correctRoute, payment)
-}
-
-// returnsOfSurplus takes back what the payer has got for one attempt of a payout, if a rail has paid another attempt since.
-func returnsOfSurplus(_ context.Context, _ *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
-	o := t.Payment.Undecided()
-	if o == nil || o.Kind != payment.Reverse || !t.Payment.PlaceOf(o).OnRail() {
-		return nil, nil
-	}
-	for _, r := range t.Payment.Returns {
-		if r.State == payment.ReturnBooked {
-			const label = "First take the returned money back from the payer, because the payee has been paid"
-			all = append(all, takeBackAsOwed("take-back:"+r.TransactionID, label, r.TransactionID))
-		}
-	}
-	return all, nil
-}
-
 // relinkToHolder moves a reversal of a second credit to the payment that has the same money. All of that credit can then be taken back.
 func relinkToHolder(t ops.Transfer) []Candidate {
 	holder := payment.HolderOf(t.Payment)
@@ -91,12 +74,17 @@ func undo(t ops.Transfer, label string) Candidate {
 }
 
 // undoNeverCame gives back the money that corrections have taken to a rail's position. Its account may be closed by now.
-func undoNeverCame(ctx context.Context, store *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
-	draws, err := ops.Draws(ctx, store, t.TransactionID)
+func undoNeverCame(ctx context.Context, store *ops.Store, id string) (all []Candidate, _ error) {
+	draws, err := ops.Draws(ctx, store, id)
 	for _, draw := range draws {
 		if draw.Payment.Leg(payment.PayeeLeg).Role != payment.RolePosition {
 			continue
 		}
+		first, err := undoSettlements(ctx, store, draw.TransactionID, payment.IsWriteOff)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, first...)
 		elsewhere := post("correct:"+draw.TransactionID, "Credit the corrected money to another account", nil, correctRoute,
 			decimal(draw.InstanceKey))
 		all = append(all, undo(draw, "Undo the correction, because the money has come"), elsewhere)
@@ -104,25 +92,43 @@ func undoNeverCame(ctx context.Context, store *ops.Store, t ops.Transfer) (all [
 	return all, err
 }
 
-// undoRecoveries opens a payout's receivable again where others than its payer have settled it. The payer can then be debited for it.
-func undoRecoveries(ctx context.Context, store *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
-	debtor := t.Payment.Leg(payment.PayerLeg).Debtor
-	if debtor == "" {
-		return nil, nil
-	}
-	draws, err := ops.Draws(ctx, store, t.TransactionID)
+// undoSettlements opens a payment's receivable again where some recoveries have settled it, so that its debtor pays it.
+func undoSettlements(ctx context.Context, store *ops.Store, id string, selects func(*payment.Payment) bool) (all []Candidate, _ error) {
+	draws, err := ops.Draws(ctx, store, id)
 	for _, draw := range draws {
-		if draw.Payment.Terms.Kind == payment.KindRecovery && draw.Payment.Leg(payment.PayerLeg).Account != debtor {
-			all = append(all, undo(draw, "First undo the write-off or the recovery of the payer's debt"))
+		if !payment.SettlesForDebtor(draw.Payment) {
+			continue
 		}
+		if selects(draw.Payment) {
+			all = append(all, undo(draw, "First undo the write-off or the recovery of the debt"))
+		}
+		later, err := undoSettlements(ctx, store, draw.TransactionID, selects) // It may have been undone, and settled again.
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, later...)
 	}
 	return all, err
 }
 
-// beforeReturn undoes what stands in the way of an open return.
+// beforeReturn undoes what stands in the way of an open return, or of moving it here.
 func beforeReturn(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-	if t.Payment.Leg(payment.PayerLeg).OnRail() {
-		return undoNeverCame(ctx, store, t)
+	switch payer := t.Payment.Leg(payment.PayerLeg); {
+	case payer.Debtor != "":
+		return undoSettlements(ctx, store, t.TransactionID, payment.SettlesForDebtor)
+	case !payer.OnRail():
+		return nil, nil
 	}
-	return undoRecoveries(ctx, store, t)
+	all, err := undoNeverCame(ctx, store, t.TransactionID)
+	for _, r := range t.Payment.Returns {
+		if r.State != payment.ReturnOpen || t.Payment.Operation(r.Operation) == nil {
+			continue
+		}
+		ofWrongBooking, err := undoSettlements(ctx, store, refund.BookingID(t.Payment, r), payment.IsWriteOff)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, ofWrongBooking...)
+	}
+	return all, err
 }

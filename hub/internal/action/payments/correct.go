@@ -17,8 +17,9 @@ type Destination string
 const (
 	ToAccount  Destination = "account"
 	ToSuspense Destination = "suspense"
-	ToPosition Destination = "position" // of the rail that has reported money which never came
-	ToSource   Destination = "source"   // undoes an assignment, a correction, a recovery or a write-off
+	ToPosition Destination = "position"  // of the rail that has reported money which never came
+	ToSource   Destination = "source"    // undoes an assignment, a correction, a recovery or a write-off
+	ToWriteOff Destination = "write-off" // only for a return whose payout another rail has paid, to offset that loss
 )
 
 // Correction is the request of [Kinds.Correct]. Without To, it goes to Account.
@@ -105,14 +106,30 @@ func (k *Kinds) destinationOf(ctx context.Context, d drawn, r Correction) (payme
 		return sourceOf(p)
 	case r.To == ToPosition:
 		return k.positionOf(ctx, d)
+	case r.To == ToWriteOff:
+		return payment.JournalLeg(tenant, payment.RoleWriteOff, ""), k.checkReturnsSurplus(ctx, p)
 	case r.namesAccount() && r.Account != suspense:
 		return k.accountLeg(tenant, payment.RolePayee, r.Account), nil
 	case !r.namesAccount() && r.To != ToSuspense:
-		return payment.Leg{}, action.Invalid("to must be account, suspense, position or source")
+		return payment.Leg{}, action.Invalid("to must be account, suspense, position, source or write-off")
 	case suspense == "":
 		return payment.Leg{}, action.Conflict("add one to suspenseAccounts", "the tenant has no suspense account for %s", d.amount.Currency)
 	}
 	return k.accountLeg(tenant, payment.RoleSuspense, suspense), nil
+}
+
+// checkReturnsSurplus rejects a payment unless it has returned a payout that rails have paid twice. Any other credit is its holder's.
+func (k *Kinds) checkReturnsSurplus(ctx context.Context, p *payment.Payment) error {
+	if p.Terms.ReturnOf != "" {
+		payout, err := k.Store.Transfer(ctx, p.Terms.ReturnOf)
+		if err != nil {
+			return err
+		}
+		if payout.Payment != nil && payment.HasSurplusPayout(payout.Payment) {
+			return nil
+		}
+	}
+	return action.Conflict("correct it to an account", "only the return of a payout that was paid twice can go to the write-offs")
 }
 
 // sourceOf returns the party from which an operator's payment has taken its money.

@@ -36,6 +36,37 @@ func (k *Kinds) checkDraw(ctx context.Context, t ops.Transfer, amount money.Amou
 	return action.Conflict("see what has followed from the payment with payhub payment show", "%s", rejection.Reason)
 }
 
+// checkRefund is [Kinds.checkDraw] for money that goes to the payer.
+func (k *Kinds) checkRefund(ctx context.Context, t ops.Transfer, amount money.Amount) error {
+	if err := k.checkDraw(ctx, t, amount); err != nil || k.checkHasLegs(t) != nil {
+		return err
+	}
+	book, err := k.Intake.Refunds().OfRecorded(ctx, t.Payment)
+	if err != nil {
+		return err
+	}
+	rejection, err := book.Unrefundable(ctx)
+	if rejection != nil {
+		return action.Conflict(hintWhereabouts, "%s", rejection.Reason)
+	}
+	return err
+}
+
+// checkDebtor is for an action that gives a payment back to its debtor. It rejects that while some of the debt is written off. It only
+// warns if another account has paid, because that one may be closed by now, so that its payment cannot be undone.
+func checkDebtor(ctx context.Context, e *action.Effect, book *refund.Book) error {
+	settlements, err := book.SettledForDebtor(ctx)
+	for _, p := range settlements {
+		id := p.Terms.TransactionID
+		if payment.IsWriteOff(p) {
+			return action.Conflict("first run payhub payment undo "+id, "the debtor would get money that it never paid, and that is written off")
+		}
+		e.Warn(contract.EffectWarning{Code: "paid-by-another", TransactionID: id},
+			"; the debtor also gets what another account has paid for it, unless you undo the payment %s", id)
+	}
+	return err
+}
+
 // checkWaiver checks that a refund is one which an approver can set aside.
 func (k *Kinds) checkWaiver(ctx context.Context, t ops.Transfer, refundID string) error {
 	if k.Intake == nil || t.Payment == nil {

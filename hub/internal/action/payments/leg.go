@@ -211,6 +211,9 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if c.ByHand {
 		e.Warn(contract.EffectWarning{Code: "debited-by-hand"}, "; the hub posts no debit, so check that staff have posted it")
 	}
+	if err := d.checkCreditOf(ctx, &e, to.Account); err != nil {
+		return e, err
+	}
 	if debit.lacksFunds && a.Kind == contract.ActionCorrect && mayOwe(d.leg) {
 		debit.obstacle += " (with owed, it gets a receivable instead)"
 	}
@@ -219,6 +222,18 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 		e.Warn(contract.EffectWarning{Code: "account-rejects"}, "; that will fail: %s", e.Obstacle)
 	}
 	return e, nil
+}
+
+// checkCreditOf adds what follows if the account that a draw credits is a debtor of its payment.
+func (d drawn) checkCreditOf(ctx context.Context, e *action.Effect, account string) error {
+	switch account {
+	case d.leg.Debtor:
+		e.Warn(contract.EffectWarning{Code: "not-collected"}, "; the new receivable names no debtor and is not collected, "+
+			"but the hub uses this money for whatever else the account owes")
+	case d.book.Original.Leg(payment.PayerLeg).Debtor:
+		return checkDebtor(ctx, e, d.book)
+	}
+	return nil
 }
 
 // side is one account of a draw, as its approver sees it.

@@ -84,7 +84,7 @@ func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (ac
 		back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP)
 	e.Move(from, to, amount)
 	if target.Despite == "" {
-		return e, k.checkDraw(ctx, t, amount)
+		return e, k.checkRefund(ctx, t, amount)
 	}
 	e.Warn(contract.EffectWarning{Code: "unconfirmed-refund", TransactionID: target.Despite},
 		", despite the refund %s: its place has confirmed no rejection, and may still pay it or have paid it. "+

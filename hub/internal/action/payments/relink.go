@@ -50,6 +50,9 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	e.Move(action.PartyOf(booking.Leg(payment.PayeeLeg)), action.PartyOf(booking.Leg(payment.PayerLeg)), r.Amount)
 	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), r.Amount)
 	e.Attempts = append(e.Attempts, r.Operation)
+	if err := checkDebtor(ctx, &e, wrong.Book); err != nil {
+		return e, err
+	}
 	isRailsOwn := func(known payment.Return) bool { return known.TransactionID == wrong.Relink.Booking && known.By == "" }
 	if slices.ContainsFunc(wrong.Returned.Returns, isRailsOwn) {
 		e.Warn(contract.EffectWarning{Code: "reported-there", TransactionID: other},

@@ -67,7 +67,7 @@ func surplusOutcome(p *payment.Payment) rail.Result {
 	}
 	if returned := payment.Returned(p); returned.IsPositive() {
 		reason := "the rail rejected a payout and executed it later. The payer has got back " + returned.String() + " of the other attempt, " +
-			"so the payee was paid twice only for any rest. Take that back by a correction of the return's payment, then decide done"
+			"so the payee was paid twice only for any rest. Decide done once a correction has taken that back to the write-offs"
 		return rail.Result{State: rail.Mismatch, Reason: reason}
 	}
 	return paidTwice

@@ -172,8 +172,8 @@ func (b *Book) inSuspense() bool {
 	return b.Original.Leg(payment.PayeeLeg).Role == payment.RoleSuspense
 }
 
-// Unpayable returns why a refund cannot go to the payer; nil if it can.
-func (b *Book) Unpayable() *payment.Rejection {
+// unpayable is the part of [Book.Unrefundable] that needs no other payment.
+func (b *Book) unpayable() *payment.Rejection {
 	if payment.IsUndeliveredReturn(b.Original) {
 		const reason = "the payment is a returned payout, which its payer may pay again: assign it to the payer, and make a new payout"
 		return &payment.Rejection{Code: contract.CodeNotReversible, Reason: reason}

@@ -97,11 +97,6 @@ func (b *Book) DrawsOnLeg(ctx context.Context, leg string) ([]State, error) {
 // Started reports whether the payment of a draw exists.
 func (s State) Started() bool { return s.transfer != nil }
 
-// Debits reports whether the payment of a draw takes its money from an account.
-func (s State) Debits(account string) bool {
-	return s.transfer != nil && s.transfer.Leg(payment.PayerLeg).Account == account
-}
-
 // Void reports whether a draw has moved no money and will move none.
 func (s State) Void() bool { return s.void }
 

@@ -89,7 +89,10 @@ func (s *search) passedOn(ctx context.Context, b *Book, states []State, leg stri
 		if staysAtHub && draw.Unresolved() {
 			return 0, fmt.Errorf("its money is being moved by the payment %s", draw.TransferID)
 		}
-		if draw.transfer == nil || !draw.transfer.Terms.PassesOn() {
+		if draw.transfer == nil {
+			continue
+		}
+		if terms := draw.transfer.Terms; !terms.PassesOn() && terms.Kind != payment.KindRecovery {
 			continue
 		}
 		if minor, err = s.take(ctx, b.service, draw.transfer, minor); err != nil {
@@ -115,8 +118,13 @@ func (s *search) take(ctx context.Context, service *Service, p *payment.Payment,
 	// An earlier attempt may have reserved here, and is replaced.
 	states = slices.DeleteFunc(states, func(draw State) bool { return draw.TransactionID == s.id || draw.ByFlow })
 	held := b.Original.Leg(payment.PayeeLeg)
-	if own := min(minor, payment.Left(held, drawsOf(states)).Minor); own > 0 && payment.IsHolding(b.Original, held) {
+	hasHolder := payment.IsHolding(b.Original, held) || held.Debtor != ""
+	if own := min(minor, payment.Left(held, drawsOf(states)).Minor); own > 0 && hasHolder {
 		holding := payment.HoldingOf(b.Original, held, own)
+		if held.Debtor != "" { // The money has paid that account's debt.
+			debtor := held.DebtorLeg()
+			holding.Place, holding.Role, holding.Account = debtor.Place, debtor.Role, debtor.Account
+		}
 		if holding.Posting, err = b.reversiblePosting(ctx, s.id, held, own); err != nil {
 			return 0, err
 		}

@@ -38,6 +38,8 @@ type Link struct {
 	State         contract.State          `json:"state"`
 	Tenant        string                  `json:"tenantId"`
 	Amount        money.Amount            `json:"amount"`
+	// WriteOff is true for a recovery at the tenant's own cost.
+	WriteOff bool `json:"writeOff,omitempty"`
 }
 
 // WhereaboutsOf follows the money of a payment through everything that has drawn on it. It reads the engine, so it never lags.
@@ -68,7 +70,7 @@ func (s *Service) follow(ctx context.Context, w *Whereabouts, p *payment.Payment
 		}
 		w.Linked = append(w.Linked, Link{
 			TransactionID: terms.TransactionID, Original: terms.RefundOf, Kind: terms.KindOrDefault(), State: draw.Status.State,
-			Tenant: terms.Owner(), Amount: terms.Refund.Amount,
+			Tenant: terms.Owner(), Amount: terms.Refund.Amount, WriteOff: payment.IsWriteOff(draw.transfer),
 		})
 		if err := s.follow(ctx, w, draw.transfer); err != nil {
 			return err
@@ -143,7 +145,7 @@ func (w *Whereabouts) addParts(p *payment.Payment, states []State) {
 		case l.IsReceivable():
 			part.Account = l.Debtor
 			w.Owed = append(w.Owed, part)
-		case undoesRecovery(p): // The money has gone back to an account that had only paid a debt.
+		case undoesRecovery(p) && l.Role != payment.RoleSuspense: // The money has gone back to an account that had only paid a debt.
 		case payment.IsHolding(p, l):
 			w.Held = append(w.Held, part)
 		}

@@ -102,15 +102,10 @@ func (s Service) checkPayerOwes(ctx context.Context, p *payment.Payment, r payme
 	if err != nil {
 		return payment.Booking{}, err
 	}
-	draws, err := book.DrawsOnLeg(ctx, payer.ID)
-	if err != nil {
+	settlements, err := book.SettledForDebtor(ctx)
+	if len(settlements) == 0 {
 		return payment.Booking{}, err
 	}
-	for _, draw := range draws {
-		if draw.Started() && !draw.Void() && !draw.Debits(payer.Debtor) {
-			return payment.OpenReturn("the payer has not paid all of the payout, and the payment %s has settled its debt. "+
-				"Report the return again to credit the payer, then undo that payment and recover its amount from the payer", draw.TransferID), nil
-		}
-	}
-	return payment.Booking{}, nil
+	return payment.OpenReturn("the payer has not paid all of the payout, and the payment %s has settled its debt. "+
+		"Undo that payment, and report the return again", settlements[0].Terms.TransactionID), nil
 }

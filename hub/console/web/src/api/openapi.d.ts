@@ -2817,6 +2817,8 @@ export interface components {
                 state: string;
                 tenantId: string;
                 amount: components["schemas"]["Amount"];
+                /** @description the recovery is at the tenant's own cost */
+                writeOff?: boolean;
             }[];
         };
         MoneyPart: {
@@ -7950,7 +7952,7 @@ export interface operations {
                      * @default account
                      * @enum {string}
                      */
-                    to?: "account" | "suspense" | "position" | "source";
+                    to?: "account" | "suspense" | "position" | "source" | "write-off";
                     account?: string;
                 };
             };

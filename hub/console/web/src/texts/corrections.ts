@@ -2,6 +2,7 @@
 export const correctionsEn = {
   'kind.correction': 'Correction',
   'kind.recovery': 'Recovery',
+  'kind.write-off': 'Write-off',
   'action.kind.correct': 'Correction',
   'action.kind.recover-receivable': 'Recovery of a receivable',
   'action.kind.write-off': 'Write-off of a receivable',
@@ -71,6 +72,7 @@ export const correctionsEn = {
 export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'kind.correction': 'Correction',
   'kind.recovery': 'Recouvrement',
+  'kind.write-off': 'Passage en perte',
   'action.kind.correct': 'Correction',
   'action.kind.recover-receivable': 'Recouvrement d’une créance',
   'action.kind.write-off': 'Passage en perte d’une créance',

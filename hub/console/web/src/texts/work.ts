@@ -26,6 +26,7 @@ export const workEn = {
   'work.receivables': 'Receivables',
 
   'item.doubts': '{summary}',
+  'item.doubts.PAID_TWICE': '{summary}',
   'item.doubts.OUTCOME_UNKNOWN': '{summary}',
   'item.doubts.JOURNAL_UNREADABLE': '{summary}',
   'item.doubts.POSSIBLE_DUPLICATE': '{summary}',
@@ -148,6 +149,7 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'work.receivables': 'Créances',
 
   'item.doubts': 'Le paiement ne peut pas aboutir sans un opérateur.',
+  'item.doubts.PAID_TWICE': 'Un rail a exécuté un versement qu’il avait rejeté, et une autre tentative a aussi été payée.',
   'item.doubts.OUTCOME_UNKNOWN': 'Un système de comptes ou un rail n’a pas confirmé une opération du paiement.',
   'item.doubts.JOURNAL_UNREADABLE': 'Le journal du paiement est illisible.',
   'item.doubts.POSSIBLE_DUPLICATE': 'Un autre paiement a peut-être le même reçu.',
