@@ -118,6 +118,8 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(row, p, m))
 	case p != nil && p.Kind == "return" && !w.isTrue(m):
 		all = append(all, w.undoChoices(it, m)...)
+	case p != nil && len(p.Returns) > 0 && w.surplus(m) < 0 && p.Legs[0].Rail == "":
+		all = slices.Concat(all, w.undoChoices(it, m), w.takeBackChoices(p, m))
 	case p != nil:
 		all = append(all, w.takeBackChoices(p, m)...)
 	}
@@ -233,6 +235,9 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 
 // lacksReturn reports whether the hub has yet to record the return with an id. One that the rail lacks is an operator's own.
 func (w *world) lacksReturn(id string, m *money) bool {
+	if slices.ContainsFunc(w.rail.bank.rows, func(r *bankRow) bool { return r.isCopy && r.reference == id }) {
+		return false // It recalls a second copy, which is no customer's money.
+	}
 	row := w.rail.byReceipt(id)
 	if row == nil {
 		return !w.isTrue(m) || hasScheme(w) && w.isUnrecorded(w.paymentNamed(id), w.scheme.refunds[id])

@@ -187,11 +187,16 @@ func (w *world) corrects(p *payment) bool {
 	return p.Kind == "correction" || p.Kind == "recovery" && original != nil && original.Kind == "correction"
 }
 
-// forgiven returns what the debtors of corrections have kept, because an approver has written it off or charged it to others.
+// forgiven returns what the debtors of corrections and of moved returns have kept, because an approver has written it off or charged it
+// to others.
 func (w *world) forgiven(m *money) cents {
 	var owed cents
 	for _, p := range w.paymentsOf(m) {
 		if p.Kind == "correction" && p.State == committed && p.has("debit", roleReceivable) {
+			owed += p.Amount
+		}
+		isUndoing := func(other *payment) bool { return other.Kind == "return" && other.Links.Original == p.ID }
+		if p.Kind == "return" && p.has("debit", roleReceivable) && slices.ContainsFunc(w.payments, isUndoing) {
 			owed += p.Amount
 		}
 	}

@@ -165,6 +165,9 @@ func (w *world) uploadOf(rail, day, file string) {
 	body := object{"tenantId": green, "date": day}
 	var content string
 	w.rail.with(func() { content = w.rail.statement(rail, day, file == "short") })
+	if content == "" && w.isSettling && !w.isTrue(nil) { // Only a statement without rows shows that a quiet day has had no money.
+		content = statementHeader
+	}
 	if content != "" && (file != ifChanged || content != w.uploaded[rail+day]) {
 		w.uploaded[rail+day] = content
 		body["statement"] = object{"rail": rail, "content": []byte(content), "replace": file != ""}

@@ -241,8 +241,10 @@ func (p *provider) statement(rail, day string, short bool) string {
 	if len(rows) == 0 {
 		return ""
 	}
-	return "Date,Reference,Details,Amount,Balance,Currency\n" + strings.Join(withBalanceLines(rows), "")
+	return statementHeader + strings.Join(withBalanceLines(rows), "")
 }
+
+const statementHeader = "Date,Reference,Details,Amount,Balance,Currency\n"
 
 // withBalanceLines states the balances of two rows that cancel. Their running balances would fit either order of the rows.
 func withBalanceLines(rows []string) []string {

@@ -10,6 +10,7 @@ import (
 // settle lets the places finish their work, and has the operator empty the list of work.
 func (w *world) settle() {
 	w.hub.trace("everything settles")
+	w.isSettling = true
 	w.observe()
 	clear(w.taken) // An item may have come back since a step has closed it.
 	w.rail.with(func() { w.rail.next = nil })

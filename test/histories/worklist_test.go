@@ -13,6 +13,9 @@ import (
 // maxActions is how many actions an item may need.
 const maxActions = 3
 
+// maxItems ends a history whose actions keep opening new items.
+const maxItems = 100
+
 // workItem is an entry of the list of work.
 type workItem struct {
 	ID, Kind, Cause string
@@ -64,6 +67,8 @@ type working struct {
 	takesShare map[string]bool
 	// postponed has the second halves of steps that the hub was not ready for.
 	postponed []func() string
+	// isSettling is true after the last step.
+	isSettling bool
 	// isReconciled is false once money may have moved since the last reconciliation.
 	isReconciled bool
 	// unmatchedAt is when the hub last got a report that it may have no payment for.
@@ -237,6 +242,9 @@ func (w *world) take(it *workItem, c choice) bool {
 	request := fmt.Sprint(c.offer, body, c.about)
 	if slices.Contains(w.taken[it.ID], request) || len(w.taken[it.ID]) > maxActions {
 		return false
+	}
+	if len(w.taken) > maxItems {
+		stop("the list of work never ends: %s of %s", c.offer, it.Cause)
 	}
 	if c.prepare != nil {
 		c.prepare()
