@@ -208,7 +208,10 @@ func TestAReversalFollowsMoneyThatHasPaidADebt(t *testing.T) {
 		if held := h.whereabouts(paid).Held; len(held) != 1 || held[0].TransactionID != undoing {
 			h.t.Errorf("the money is shown in %+v", held)
 		}
-		h.expectRejected(undoing, "refund", "", "assign its money")
+		h.awaitOffer("assign")
+		if _, isOffered := h.offers()["refund"]; isOffered {
+			h.t.Error("the refund of a correction is offered, and would fail")
+		}
 		h.reverseDeposit(paid, "AGAIN", "10")
 		h.expectJournal(map[string]int{"rail:acme": 0, "receivables": 30, "suspense": 0, "customers": -30})
 		h.expectAt("/api/v1/suspense", `"items":[]`)

@@ -36,10 +36,10 @@ func (k *Kinds) checkDraw(ctx context.Context, t ops.Transfer, amount money.Amou
 	return action.Conflict("see what has followed from the payment with payhub payment show", "%s", rejection.Reason)
 }
 
-// checkRefund is [Kinds.checkDraw] for money that goes to the payer.
-func (k *Kinds) checkRefund(ctx context.Context, t ops.Transfer, amount money.Amount) error {
-	if err := k.checkDraw(ctx, t, amount); err != nil || k.checkHasLegs(t) != nil {
-		return err
+// addRefundObstacle says in an effect why the money of a payment cannot go to its payer.
+func (k *Kinds) addRefundObstacle(ctx context.Context, e *action.Effect, t ops.Transfer) error {
+	if k.checkHasLegs(t) != nil { // Its flow makes the checks.
+		return nil
 	}
 	book, err := k.Intake.Refunds().OfRecorded(ctx, t.Payment)
 	if err != nil {
@@ -47,7 +47,8 @@ func (k *Kinds) checkRefund(ctx context.Context, t ops.Transfer, amount money.Am
 	}
 	rejection, err := book.Unrefundable(ctx)
 	if rejection != nil {
-		return action.Conflict(hintWhereabouts, "%s", rejection.Reason)
+		e.Obstacle = rejection.Reason
+		e.Warn(contract.EffectWarning{Code: "not-refundable"}, "; that will fail: %s", e.Obstacle)
 	}
 	return err
 }

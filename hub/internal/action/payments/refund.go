@@ -83,8 +83,11 @@ func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (ac
 	e := action.Describe("%s %s is refunded from %s to %s as a separate payment",
 		back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP)
 	e.Move(from, to, amount)
+	if err := k.addRefundObstacle(ctx, &e, t); err != nil {
+		return e, err
+	}
 	if target.Despite == "" {
-		return e, k.checkRefund(ctx, t, amount)
+		return e, k.checkDraw(ctx, t, amount)
 	}
 	e.Warn(contract.EffectWarning{Code: "unconfirmed-refund", TransactionID: target.Despite},
 		", despite the refund %s: its place has confirmed no rejection, and may still pay it or have paid it. "+
