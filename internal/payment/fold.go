@@ -278,6 +278,9 @@ func applyCallback(p *Payment, o *Operation, s Signal, now int64) {
 	if s.Action != nil && o.State == Pending {
 		o.Action = *s.Action
 	}
+	if s.Notice == nil && o.State == Rejected && o.Notice != nil {
+		o.CalledBackAgain = true
+	}
 	o.note(s.Notice)
 	if p.Terms.Ruleset().LateCharges {
 		o.adoptCharge()

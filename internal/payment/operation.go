@@ -75,6 +75,8 @@ type Operation struct {
 	Unverified bool `json:"unverified,omitempty"`
 	// Notice is the most that callbacks have proved.
 	Notice *Result `json:"notice,omitempty"`
+	// CalledBackAgain is true if a callback that proves nothing has followed the notice of a rejected operation.
+	CalledBackAgain bool `json:"calledBackAgain,omitempty"`
 	Parking
 }
 

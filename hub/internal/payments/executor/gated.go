@@ -208,11 +208,29 @@ func (g gated) query(ctx context.Context, o *payment.Operation) rail.Result {
 		return creditOnlyOutcome(o)
 	}
 	if answer, proved := noticed(o); proved && !isConfirmed(o) {
-		return answer
+		return g.checkNotice(ctx, o, answer)
 	}
 	if payment.IsMember(o) {
 		return memberOutcome(o)
 	}
+	return g.queryPlace(ctx, o)
+}
+
+// checkNotice returns what a callback has proved, unless a later one has announced the late success of a rejected operation. Some rails
+// cannot be queried for an outcome, so the rejection stands if queries give none for a while.
+func (g gated) checkNotice(ctx context.Context, o *payment.Operation, proved rail.Result) rail.Result {
+	if !o.CalledBackAgain || proved.State != rail.Rejected || payment.IsMember(o) {
+		return proved
+	}
+	answer := g.queryPlace(ctx, o)
+	hasFailed := answer.State == rail.Unknown || answer.State == rail.NotSent
+	if answer.State == rail.Done || hasFailed && payment.Age(o.Since, g.delivery.Now) < maxQueryLag {
+		return answer
+	}
+	return proved
+}
+
+func (g gated) queryPlace(ctx context.Context, o *payment.Operation) rail.Result {
 	call := g.read(laneQuery, o.Reference)
 	call.Kind = "query of " + string(o.Kind)
 	call.Invited = o.Decision != nil // a decision counts only after a real query
