@@ -115,3 +115,16 @@ func TestARowIsMatchedToAReturnThatWasBookedLater(t *testing.T) {
 		h.ExpectReconciled("greenbank", "")
 	})
 }
+
+func TestAListOfTypedRowsMatchesItsReturns(t *testing.T) {
+	for _, heading := range []string{"Original Reference", "other"} {
+		withHub(t, heading, setup{}, func(h *hub) {
+			time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+			h.accepted(h.report("RCP1", `"account":"green-shop"`, "100"))
+			h.reverseDeposit(h.paidOut("green-1", "10"), "BACK1", "10")
+			h.reverseDeposit(h.find("RCP1"), "BACK2", "70")
+			const rows = "RCP1,100,USD,payment,\nR-1,-10,USD,payment,\nBACK1,10,USD,reversal,R-1\nBACK2,-70,USD,reversal,RCP1\n"
+			h.ExpectReconciled("greenbank", "id,amount,currency,type,"+heading+"\n"+rows, "--rail", "acme")
+		})
+	}
+}

@@ -265,16 +265,18 @@ func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 	return errors.Join(r.scratch.err, r.stage.err, ctx.Err())
 }
 
-// refundMadeBy returns the refund that a rail has made by a reversal. Such a row names the refund and moves money the same way, whereas
-// the reversal of a refund moves it back.
+// refundMadeBy returns the refund or the return that a reversal's row stands for. Such a row names it and moves money the same way,
+// whereas the reversal of a refund moves it back. A return is never reversed, so its row needs no direction.
 func refundMadeBy(row statement.Row, payments *scratch) (alias, bool) {
-	if row.Kind != statement.Reversal || row.Status == statement.Reversed || !row.Directed {
+	if row.Kind != statement.Reversal || row.Status == statement.Reversed {
 		return alias{}, false
 	}
+	hasDirection := row.Directed || row.Amount.Minor < 0
 	for _, name := range row.References {
 		match := payments.resolve(name)
-		sameWay := match.Place != "" && match.Incoming == (row.Amount.Minor > 0)
-		if match.Refund && sameWay {
+		sameWay := hasDirection && match.Place != "" && match.Incoming == (row.Amount.Minor > 0)
+		isReturn := match.Returns != "" && !match.Void && !hasDirection
+		if match.Refund && sameWay || isReturn {
 			return match, true
 		}
 	}
