@@ -61,10 +61,19 @@ func (t Terms) Draws() []Refund {
 	if first.Of.ID == "" { // A refund goes from the tenant that was paid to the one that has paid.
 		first.Of = Source{ID: t.RefundOf, Owner: t.PayeeTenant, Payee: first.Tenant}
 	}
-	draws := []Refund{first}
-	for _, h := range first.Followed {
-		if h.Of.ID != "" {
-			draws = append(draws, h.Draw(first.Tenant, first.TransferID))
+	return append([]Refund{first}, DrawsOf(first.Followed, first.Tenant, first.TransferID)...)
+}
+
+// DrawsOf returns the reservations of some holdings for the reversal with an id: one in each payment that has any of them.
+func DrawsOf(holdings []Holding, tenant, id string) (draws []Refund) {
+	for _, h := range holdings {
+		switch i := slices.IndexFunc(draws, func(r Refund) bool { return r.Of == h.Of }); {
+		case h.Of.ID == "":
+		case i < 0:
+			draws = append(draws, h.Draw(tenant, id))
+		default:
+			draws[i].Amount.Minor += h.Amount.Minor
+			draws[i].Parts[h.Leg] += h.Amount.Minor
 		}
 	}
 	return draws

@@ -97,3 +97,30 @@ func WasReinstated(p *Payment) bool {
 	wasMoved := slices.ContainsFunc(p.Returns, func(r Return) bool { return r.MovedTo != "" })
 	return wasMoved && Returned(p) == money.Amount{}
 }
+
+// Share is a number of minor units of one leg.
+type Share struct {
+	Leg   string
+	Minor int64
+}
+
+// SharesBesidePayee returns what a reversal of some minor units takes from the fees, splits and further holders to which a payment has
+// given a wrong reversal back. Each gives in proportion to what earlier reversals have left, so that the last one takes all of it.
+func SharesBesidePayee(p *Payment, minor int64, earlier []Refund) (shares []Share) {
+	if !p.Terms.Unbooks() {
+		return nil
+	}
+	credits := slices.DeleteFunc(p.side(Credit), func(l *Leg) bool {
+		return l.Role == RoleExchange || l.Amount.Currency != p.Leg(PayeeLeg).Amount.Currency
+	})
+	var total int64
+	for _, l := range credits {
+		total += Left(l, earlier).Minor
+	}
+	for _, l := range credits {
+		if l.ID != PayeeLeg && total > 0 {
+			shares = append(shares, Share{Leg: l.ID, Minor: scale(Left(l, earlier).Minor, min(minor, total), total)})
+		}
+	}
+	return shares
+}

@@ -312,6 +312,7 @@ func ReversedCollectionTerms(p *Payment, r Return, reserved Refund) Terms {
 	}
 	if len(reserved.Followed) > 0 && !t.Legs[0].Amount.IsPositive() { // The first payee has none of the money left.
 		first := len(t.Legs) - len(reserved.Followed)
+		first += max(slices.IndexFunc(t.Legs[first:], func(l Leg) bool { return l.Role != RoleFee && l.Role != RoleSplit }), 0)
 		t.Legs[0] = t.Legs[first]
 		t.Legs[0].ID, t.Payer, t.Amount = PayerLeg, t.Legs[0].Party, Wire(r.Amount)
 		t.Legs = slices.Delete(t.Legs, first, first+1)

@@ -217,3 +217,18 @@ func TestAReversalFollowsMoneyThatHasPaidADebt(t *testing.T) {
 		h.expectAt("/api/v1/suspense", `"items":[]`)
 	})
 }
+
+func TestADepositIsReversedAfterAWrongReversalHasMovedAway(t *testing.T) {
+	withHub(t, "with its fee in proportion", setup{tenant: ", hooks: {payee: {fees: {decision: tariff}}}"}, func(h *hub) {
+		deploy(h, table(h.t, "tariff", "role", `"payer"`, "0", "10"))
+		wrong, right := h.deposit("green-shop", "100"), h.deposit("green-1", "100")
+		h.reverseDeposit(wrong, "X", "100")
+		h.relink(right, "X", "100")
+		h.expectBooks("green-1 1000.00, green-fees 10.00, green-shop 90.00")
+		h.reverseDeposit(wrong, "BACK-1", "33.33")
+		h.expectBooks("green-1 1000.00, green-fees 6.67, green-shop 60.00")
+		h.reverseDeposit(wrong, "BACK-2", "66.67")
+		h.expectBooks("green-1 1000.00")
+		h.expectAt("/api/v1/work/items", `"items":[]`)
+	})
+}

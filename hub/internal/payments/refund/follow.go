@@ -13,8 +13,8 @@ import (
 // search finds the present holders of the money that a reversal takes back.
 type search struct {
 	id string
-	// found has a book for each holding that must be reserved.
-	found    []*Book
+	// found has the book of each payment in which holdings must be reserved, by its id.
+	found    map[string]*Book
 	holdings []payment.Holding
 	// atPosition is a correction that has given some of the money back to the rail's position.
 	atPosition string
@@ -32,10 +32,7 @@ func (e neverCameError) Error() string {
 func reserveFollowing(ctx context.Context, b *Book, r payment.Return, wanted payment.Refund, states []State) (payment.Refund, bool, error) {
 	draws := drawsOf(states)
 	planned, beyond := payment.PlanReversal(b.Original, wanted, draws, r.Amount)
-	if beyond.IsPositive() && !r.Confirmed {
-		return planned, false, nil
-	}
-	s := &search{id: wanted.TransactionID}
+	s := &search{id: wanted.TransactionID, found: map[string]*Book{}}
 	var shortfalls []money.Amount
 	planned.FollowedParts = map[string]int64{}
 	for i := range b.Original.Legs {
@@ -102,7 +99,7 @@ func (s *search) passedOn(ctx context.Context, b *Book, states []State, leg stri
 	return minor, nil
 }
 
-// take takes some minor units from the payee of a payment, and then from those to which it was corrected.
+// take takes some minor units from those whom a payment has credited.
 func (s *search) take(ctx context.Context, service *Service, p *payment.Payment, minor int64) (missing int64, err error) {
 	b, err := service.OfRecorded(ctx, p)
 	if err != nil {
@@ -117,7 +114,20 @@ func (s *search) take(ctx context.Context, service *Service, p *payment.Payment,
 	}
 	// An earlier attempt may have reserved here, and is replaced.
 	states = slices.DeleteFunc(states, func(draw State) bool { return draw.TransactionID == s.id || draw.ByFlow })
-	held := b.Original.Leg(payment.PayeeLeg)
+	reversals := slices.DeleteFunc(slices.Clone(states), func(d State) bool { return d.transfer == nil || d.transfer.Terms.ReturnOf == "" })
+	for _, share := range payment.SharesBesidePayee(b.Original, minor, drawsOf(reversals)) {
+		part := min(share.Minor, minor)
+		missing, err := s.takeLeg(ctx, b, states, b.Original.Leg(share.Leg), part)
+		if err != nil {
+			return 0, err
+		}
+		minor -= part - missing
+	}
+	return s.takeLeg(ctx, b, states, b.Original.Leg(payment.PayeeLeg), minor)
+}
+
+// takeLeg takes some minor units from the account of a credit, and then from those to which it was corrected.
+func (s *search) takeLeg(ctx context.Context, b *Book, states []State, held *payment.Leg, minor int64) (missing int64, err error) {
 	hasHolder := payment.IsHolding(b.Original, held) || held.Debtor != ""
 	if own := min(minor, payment.Left(held, drawsOf(states)).Minor); own > 0 && hasHolder {
 		holding := payment.HoldingOf(b.Original, held, own)
@@ -128,7 +138,7 @@ func (s *search) take(ctx context.Context, service *Service, p *payment.Payment,
 		if holding.Posting, err = b.reversiblePosting(ctx, s.id, held, own); err != nil {
 			return 0, err
 		}
-		s.found, s.holdings = append(s.found, b), append(s.holdings, holding)
+		s.found[holding.Of.ID], s.holdings = b, append(s.holdings, holding)
 		minor -= own
 	}
 	if held.Role == payment.RolePosition && payment.Left(held, drawsOf(states)).IsPositive() {
@@ -162,8 +172,8 @@ func (s *search) cameBack(ctx context.Context, b *Book, amount money.Amount) (mo
 
 // reserve reserves the holdings. If one of their journals has grown since it was read, the search must start again.
 func (s *search) reserve(ctx context.Context, tenant string) error {
-	for i, b := range s.found {
-		if err := b.put(ctx, entryReserved, s.holdings[i].Draw(tenant, s.id)); err != nil {
+	for _, draw := range payment.DrawsOf(s.holdings, tenant, s.id) {
+		if err := s.found[draw.Of.ID].put(ctx, entryReserved, draw); err != nil {
 			return err
 		}
 	}
