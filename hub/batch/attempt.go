@@ -30,8 +30,9 @@ const (
 
 // risks are what an approver is told.
 var risks = map[outcome]string{
-	outcomeUnconfirmed:    "its provider has not confirmed the rejection, and may still pay the earlier attempt",
-	outcomeReturnedInPart: "its provider has returned only a part of the earlier attempt, and the whole amount is paid again",
+	outcomeUnconfirmed: "its provider has not confirmed the rejection, and may still pay the earlier attempt",
+	outcomeReturnedInPart: "its provider has returned only a part of the earlier attempt, or only one of two rails that have paid it has " +
+		"returned it, and the whole amount is paid again",
 }
 
 // freesRow reports whether the payee has none of the payment's money, and will get none.

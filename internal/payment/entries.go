@@ -71,7 +71,7 @@ type Debts struct {
 	// Receivables has the ids of the debit legs that become receivables. CollectionEnded is true once none needs a further collection.
 	Receivables     []string `json:"receivables,omitempty"`
 	CollectionEnded bool     `json:"collectionEnded,omitempty"`
-	// Stands stops the unwinding of a payment for which [IsSpentCollection] holds.
+	// Stands stops the unwinding of a payment for which [CannotUnwind] holds.
 	Stands bool `json:"stands,omitempty"`
 	// Uncovered is the part of a late refund that its suspense account no longer has. It becomes a receivable.
 	Uncovered money.Amount `json:"uncovered,omitzero"`

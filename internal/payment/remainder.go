@@ -146,20 +146,34 @@ func (p *Payment) withstands(o *Operation, now int64) bool {
 	return true
 }
 
-// IsSpentCollection reports whether a rail has denied a collection, and an account cannot give its credit back. Unwinding might never
-// end, but the reversal of a payment that stands opens a receivable.
-func IsSpentCollection(p *Payment) bool {
-	o := p.Collection()
+// CannotUnwind reports whether a rail has denied a collection or a payout, and an account is too empty or is closed for the reversal of
+// its leg. Unwinding might never end, but the return of a payment that stands can use a receivable or suspense.
+func CannotUnwind(p *Payment) bool {
+	if len(p.Legs) == 0 || !p.decidingLeg().OnRail() {
+		return false
+	}
+	o := p.first(p.decidingLeg())
 	if o == nil || o.State != Rejected || !p.Terms.Ruleset().Remainder || len(p.allUnresolved()) > 0 {
 		return false
 	}
-	return slices.ContainsFunc(p.side(Credit), func(l *Leg) bool {
+	return slices.ContainsFunc(p.Legs, func(l Leg) bool {
+		if l.Disbursement { // Its loan must be undone, and a return would only repay it.
+			return false
+		}
 		last := p.last(func(o *Operation) bool { return o.Leg == l.ID })
 		if last == nil || last.Kind != Reverse || last.State != Rejected {
 			return false
 		}
 		return last.Code == contract.CodeInsufficientFunds || last.Code == contract.CodeAccountClosed
 	})
+}
+
+func (p *Payment) stopUnwinding(now int64) {
+	why := "It cannot be undone, because an account is closed or no longer has the money"
+	if p.Terms.RefundOf != "" {
+		why += ", so the payment " + p.Terms.RefundOf + " still reads as refunded"
+	}
+	p.contradict(p.first(p.decidingLeg()), why, now)
 }
 
 // contradict puts an operation in doubt until an operator accepts it as it is booked.

@@ -63,8 +63,8 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	applySuspense(p, r.Suspense)
 	applyReceivables(p, r.Receivables)
 	applyUncovered(p, r.Uncovered)
-	if r.Stands && IsSpentCollection(p) {
-		p.contradict(p.Collection(), "It cannot be undone, because an account no longer has the money", now)
+	if r.Stands && CannotUnwind(p) {
+		p.stopUnwinding(now)
 	}
 	p.Remainder.CollectionEnded = p.Remainder.CollectionEnded || r.CollectionEnded
 	p.Remainder.RefundReported = p.Remainder.RefundReported || r.RefundReported

@@ -76,6 +76,9 @@ func (p *Payment) committed() contract.Status {
 	}
 	if returned := Returned(p); returned.IsPositive() {
 		s.Reason = strings.TrimPrefix(s.Reason+"; the rail has returned "+returned.String()+" of it", "; ")
+		if HasSurplusPayout(p) {
+			s.Reason += ", but another attempt was paid too"
+		}
 	}
 	return s
 }

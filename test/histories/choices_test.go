@@ -224,6 +224,12 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if o := it.offer(relink); o != nil && w.isReturnOf(o.Body["returnId"].(string), m) {
 		all = append(all, choice{offer: relink})
 	}
+	for _, o := range it.Offers { // The debt of a wrong booking must be open again before its return can move here.
+		id, isUndo := strings.CutPrefix(o.ID, "undo:")
+		if p := w.paymentNamed(id); isUndo && p != nil && w.owners[p.ID] != m && !w.isTrue(m) {
+			all = append(all, choice{offer: o.ID, record: func() { w.owners[p.ID].noteUndo(p) }})
+		}
+	}
 	if o := it.offer("return"); o != nil && m != nil && w.lacksReturn(o.Body["returnId"].(string), m) {
 		all = slices.Concat(all, w.undoChoices(it, m), []choice{{offer: "return", when: afterRows}})
 	}

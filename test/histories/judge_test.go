@@ -105,14 +105,19 @@ func (w *world) isNamed(m *money) bool {
 	isContradicted := func(old *payment) bool {
 		return slices.ContainsFunc(named, func(p *payment) bool { return p.ID == old.ID && p.State == aborted })
 	}
-	causes := filter(payments, func(p *payment) bool { return !p.isRemedy() })
+	causes := filter(payments, func(p *payment) bool { return !w.isRemedy(p) })
 	return slices.ContainsFunc(w.expired, isContradicted) || len(named) > 0 && len(named) >= min(2, len(causes))
 }
 
-// isRemedy reports whether a payment takes back money that never came, or settles a debt. The item that led to it cannot have named it.
-func (p *payment) isRemedy() bool {
-	undoesDecision := func(l leg) bool { return strings.HasSuffix(l.ProviderReference, ":collect:rejection") }
-	return p.Kind == "recovery" || p.Kind == "return" && slices.ContainsFunc(p.Legs, undoesDecision)
+// isRemedy reports whether a payment takes back money that never moved, assigns that, or settles a debt. The item that led to it cannot
+// have named it.
+func (w *world) isRemedy(p *payment) bool {
+	if original := w.paymentNamed(p.Links.Original); p.Kind == "assignment" && original != nil {
+		return w.isRemedy(original)
+	}
+	undoesDecision := func(l leg) bool { return strings.HasSuffix(l.ProviderReference, ":rejection") }
+	isOperatorsReturn := p.Kind == "return" && strings.HasPrefix(p.CreatedBy, "operator:")
+	return p.Kind == "recovery" || isOperatorsReturn && slices.ContainsFunc(p.Legs, undoesDecision)
 }
 
 // failUnless reports a wrong result, unless it has an excuse and an item has named the payments.

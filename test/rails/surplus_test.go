@@ -82,5 +82,13 @@ func TestThePayerOfAReturnedPayoutThatIsPaidLatePaysOnce(t *testing.T) {
 		h.book("Surplus", "write-off")
 		h.expectAt("/api/v1/work/items", `"items":[]`)
 		h.expectJournalBalances(map[string]int{"rail:acme": -10, "rail:second": 0, "customers": 10})
+		h.expectAt("/api/v1/transfers/"+id, "another attempt was paid too", "PARTLY_RETURNED")
+
+		pushReturn(h, "reference", id+":payout", "BACK2", "10")
+		h.takeOffer("undo:" + h.whereabouts(h.find("BACK")).Linked[0].TransactionID)
+		h.expectBooks("green-1 1000.00")
+		if _, isOffered := h.offers()["return"]; isOffered {
+			t.Error("a second return of the whole amount is offered, and would fail")
+		}
 	})
 }

@@ -60,7 +60,7 @@ func paidTwiceItem(item Item, p *payment.Payment) Item {
 		const label = "First take the returned money back from the payer, because the payee has been paid"
 		item.propose(post("take-back:"+id, label, Body{"to": "write-off", "owed": true}, correctRoute, id))
 	}
-	item.propose(decide(item.key, contract.DecideDone, "End the payment, and leave the surplus to the reconciliation"))
+	item.propose(decide(item.key, contract.DecideDone, "End the payment; its payer keeps any return that was not taken back"))
 	return item
 }
 

@@ -28,7 +28,11 @@ func neverMoved(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candid
 	id := decimal(t.InstanceKey)
 	all := []Candidate{post("correct:position", "Take the money back, because it never came", Body{"to": "position"}, correctRoute, id)}
 	o := payment.Returnable(t.Payment)
-	if o == nil || o.Kind != payment.Collect {
+	if o == nil {
+		return all, nil
+	}
+	isDenied := t.Payment.Remainder.Contradicted == o.Reference && o.ByOperator
+	if o.Kind == payment.Payout && !isDenied {
 		return all, nil
 	}
 	draws, err := ops.Draws(ctx, store, t.TransactionID)
@@ -37,7 +41,7 @@ func neverMoved(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candid
 		return append(all, post("correct:owed", "Take the rest back, with a receivable for what is spent", body, correctRoute, id)), err
 	}
 	body := Body{"returnId": submission.RejectionOf(o.Reference)}
-	return append(all, post("reverse", "Reverse all of it, because the money never came", body, returnRoute, id)), err
+	return append(all, post("reverse", "Reverse all of it, because the money never moved", body, returnRoute, id)), err
 }
 
 // atPosition returns the minor units that some corrections have left at a rail's position.
@@ -117,7 +121,7 @@ func beforeReturn(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Cand
 	case payer.Debtor != "":
 		return undoSettlements(ctx, store, t.TransactionID, payment.SettlesForDebtor)
 	case !payer.OnRail():
-		return nil, nil
+		return undoTakeBacks(ctx, store, t.Payment)
 	}
 	all, err := undoNeverCame(ctx, store, t.TransactionID)
 	for _, r := range t.Payment.Returns {
@@ -131,4 +135,20 @@ func beforeReturn(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Cand
 		all = append(all, ofWrongBooking...)
 	}
 	return all, err
+}
+
+// undoTakeBacks gives the payer the return of one attempt again, once the rail of the other attempt has returned that too.
+func undoTakeBacks(ctx context.Context, store *ops.Store, p *payment.Payment) (all []Candidate, _ error) {
+	for _, id := range payment.ReturnBookings(p) {
+		draws, err := ops.Draws(ctx, store, id)
+		if err != nil {
+			return nil, err
+		}
+		for _, draw := range draws {
+			if draw.Payment.Leg(payment.PayeeLeg).Role == payment.RoleWriteOff {
+				all = append(all, undo(draw, "Give the payer its money again, because both attempts have come back"))
+			}
+		}
+	}
+	return all, nil
 }

@@ -73,7 +73,7 @@ func (k *Kinds) batchApprovalEffect(ctx context.Context, a contract.OperatorActi
 	}
 	if s.RowsAtRisk > 0 {
 		e.Warn(contract.EffectWarning{Code: "rows-at-risk", Count: s.RowsAtRisk}, "; %d of them may be paid twice, because the provider has "+
-			"not confirmed the rejection of the earlier attempt or has returned only a part of it", s.RowsAtRisk)
+			"not confirmed the rejection of the earlier attempt or has returned only a part of it, or two rails have paid it", s.RowsAtRisk)
 	}
 	if s.Status != batch.Held {
 		e.Obstacle = "the batch is " + s.Status + ", and waits for no approval"

@@ -26,6 +26,9 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	if known := payment.FindReturn(p, r); known != nil && known.State == payment.ReturnBooked {
 		return action.Effect{}, action.Conflict(hintWhereabouts, "the return is booked on this payment already")
 	}
+	if known := payment.FindReturn(p, r); known != nil && known.State == "" { // The journal would take the move for a repeat.
+		return action.Effect{}, action.Conflict("wait for its exception", "the return cannot be moved yet, because its booking here is under way")
+	}
 	wrong, err := k.Intake.Refunds().FindWrongBooking(ctx, p, r)
 	if errors.Is(err, refund.ErrNoWrongBooking) {
 		return action.Effect{}, action.Conflict("leave relink out", "%v", err)

@@ -113,6 +113,10 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	}
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
 	AddReturn(&e, t.Payment, o, a.Reference, amount)
+	if known := payment.FindReturn(t.Payment, report); known != nil && known.State == payment.ReturnOpen {
+		report.Confirmed = true
+		e.Obstacle = payment.JudgeReturn(t.Payment, report).Problem
+	}
 	return e, nil
 }
 

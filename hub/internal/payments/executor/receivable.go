@@ -56,9 +56,9 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 	return d.assume(payment.Report{Debts: payment.Debts{Receivables: legs}})
 }
 
-// keepSpent stops the unwinding of a collection whose money is spent, so that an operator can reverse it with a receivable.
+// keepSpent stops an unwinding that an empty or closed account prevents, so that an operator can book a return instead.
 func (d *delivery) keepSpent(ctx context.Context, report *payment.Report) error {
-	if d.Receivables == nil || !payment.IsSpentCollection(d.payment) {
+	if d.Receivables == nil || !payment.CannotUnwind(d.payment) {
 		return nil
 	}
 	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the reversal is tried again as before.
