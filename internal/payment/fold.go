@@ -253,7 +253,7 @@ func (p *Payment) applySignal(e Entry) error {
 		applySubmission(p, o, *s.Submission, e.At)
 	case s.Decision != nil:
 		applyDecision(p, o, s, e.At)
-	case !distrustRejection(p, o, s.Notice):
+	case !distrustRejection(p, o, s.Notice, e.At):
 		applyCallback(p, o, s, e.At)
 	}
 	return nil

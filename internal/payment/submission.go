@@ -23,6 +23,8 @@ type Membership struct {
 	Repeatable bool `json:"repeatable,omitempty"`
 	// Restored is true if a restore may have lost what became of the member.
 	Restored bool `json:"restored,omitempty"`
+	// Distrusted is true once such a member has had a rejection that only an operator can accept.
+	Distrusted bool `json:"distrusted,omitempty"`
 	// Former is the submission that it had joined before a restore lost what became of that. A statement may still name it.
 	Former string `json:"former,omitempty"`
 	// Sequence is that of the last [SubmissionUpdate].
@@ -127,12 +129,22 @@ func release(p *Payment, o *Operation, u SubmissionUpdate, now int64) {
 }
 
 // distrustRejection puts a member in doubt if its rejection would lead to a further attempt, which a restore may have lost.
-func distrustRejection(p *Payment, o *Operation, notice *Result) (distrusted bool) {
+func distrustRejection(p *Payment, o *Operation, notice *Result, now int64) (distrusted bool) {
 	if !o.Member.Restored || notice == nil || notice.Finding != FoundRejected {
 		return false
 	}
 	if !notice.Halted && AfterRejection(p, o) == nil {
 		return false
+	}
+	if p.Terms.Rules >= ThirdRules && !o.Member.Distrusted {
+		o.Member.Distrusted = true
+		if o.done() && o.ByOperator { // The operator has decided without knowing of the rejection.
+			if p.withstands(o, now) {
+				return true
+			}
+			o.State, o.Since, o.Deliveries = Pending, now, nil
+			o.Unverified, o.Decision, o.ByOperator = false, nil, false
+		}
 	}
 	if o.Unresolved() {
 		o.Overdue, o.Reason = true, "it was rejected, and a further attempt may have been made before the hub was restored from a backup"
