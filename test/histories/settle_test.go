@@ -30,6 +30,9 @@ func (w *world) settle() {
 	w.awaitLateOutcomes()
 	w.finishPayments()
 	for _, request := range w.postponed {
+		for w.takeTurn(atOnce, "doubts") { // What it has waited for may need a decision.
+			w.finishPayments()
+		}
 		request()
 		w.finishPayments()
 	}

@@ -62,6 +62,11 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	if slices.ContainsFunc(report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundResumed }) {
 		return d.again(report), nil
 	}
+	// The backoff of an old rejection is long, and the next attempt must not wait for that before its first query.
+	isUnqueried := func(o *payment.Operation) bool { return o.Unverified && o.State == payment.Rejected && !slices.Contains(planned, o) }
+	if len(report.Results) > 0 && slices.ContainsFunc(next.Operations, isUnqueried) {
+		return d.again(report), nil
+	}
 	pause, waitsFor := d.backoff(ctx, next.Operations)
 	if len(report.Results) == 0 {
 		return d.wait(nil, pause, waitsFor), nil
