@@ -142,9 +142,10 @@ func (all floats) book(day *ops.DayFigures) {
 		item.Returns = cmp.Or(item.Returns, earlier.Returns)
 		item.Amount = add(item.Currency, earlier.Amount, item.Amount)
 		f.open[item.Reference] = item
-		if isZero(item.Amount) {
-			delete(f.open, item.Reference)
-		}
+	}
+	// A sum that is zero only in between must keep the payment that it returns, whatever the order of the items.
+	for _, f := range all {
+		maps.DeleteFunc(f.open, func(_ string, item ops.OpenItem) bool { return isZero(item.Amount) })
 	}
 }
 
