@@ -73,11 +73,16 @@ type Operation struct {
 	// Unverified is true while the place must be queried about a resolved operation: an operator has decided it, a callback has
 	// come since, or another delivery may have sent it too.
 	Unverified bool `json:"unverified,omitempty"`
+	Callbacks
+	Parking
+}
+
+// Callbacks is what a place has reported about an operation without a query.
+type Callbacks struct {
 	// Notice is the most that callbacks have proved.
 	Notice *Result `json:"notice,omitempty"`
 	// CalledBackAgain is true if a callback that proves nothing has followed the notice of a rejected operation.
 	CalledBackAgain bool `json:"calledBackAgain,omitempty"`
-	Parking
 }
 
 // Outcome is what a place, or an operator, has said about an operation.

@@ -63,7 +63,9 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 		return d.again(report), nil
 	}
 	// The backoff of an old rejection is long, and the next attempt must not wait for that before its first query.
-	isUnqueried := func(o *payment.Operation) bool { return o.Unverified && o.State == payment.Rejected && !slices.Contains(planned, o) }
+	isUnqueried := func(o *payment.Operation) bool {
+		return o.Unverified && o.State == payment.Rejected && !slices.Contains(planned, o)
+	}
 	if len(report.Results) > 0 && slices.ContainsFunc(next.Operations, isUnqueried) {
 		return d.again(report), nil
 	}
