@@ -181,7 +181,7 @@ function closing() {
     assert.ok(await press(owed, ada, 'Write off', { fields: { Amount: '0.06' }, effect: '0.06 USD of the receivable' }));
     await hub.approve('Write off');
     await ada.getByText('dan-1 owes 6.00 USD').waitFor();
-    await ada.getByRole('link', { name: 'Recovery, 0.06 USD' }).click();
+    await ada.getByRole('link', { name: 'Write-off, 0.06 USD' }).click();
     assert.ok(await press(ada, ada, 'Undo', { effect: '0.06 USD' }));
     await close('approvals', 'Correction', 'Reject');
     await close('receivables', '6.00 USD', 'Recover', { fields: { Account: 'green-1' }, effect: /green-1.*before.*after/ });
