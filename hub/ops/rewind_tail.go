@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 )
 
@@ -78,14 +79,27 @@ func relatedKeys(t *transaction, f facts) (keys []int64) {
 	return keys
 }
 
+// withRelated adds the related payments to some keys, and theirs in turn: a correction can draw on another correction.
+func withRelated(t *transaction, keys []int64) []int64 {
+	found := map[int64]bool{}
+	for len(keys) > 0 {
+		for _, key := range keys {
+			found[key] = true
+		}
+		var next []int64
+		for _, p := range t.storedPayments(keys) {
+			next = append(next, relatedKeys(t, readFacts([]byte(p.facts)))...)
+		}
+		keys = slices.DeleteFunc(next, func(key int64) bool { return found[key] })
+	}
+	return slices.Sorted(maps.Keys(found))
+}
+
 // copyToTail copies the rows of some keys, and those of the related payments.
 func (r *rewind) copyToTail(ctx context.Context, keys []int64) error {
 	var images map[int64]image
 	err := r.update(ctx, func(t *transaction) {
-		for _, p := range t.storedPayments(keys) {
-			keys = append(keys, relatedKeys(t, readFacts([]byte(p.facts)))...)
-		}
-		images = readImages(t, entityTables, keys)
+		images = readImages(t, entityTables, withRelated(t, keys))
 	})
 	if err != nil {
 		return err

@@ -110,6 +110,10 @@ func (r *run) reserve(ctx context.Context, service *refund.Service, t ops.Transf
 		return
 	}
 	appended, err := service.Restore(ctx, terms)
+	// A debt can outlive the payment that it has drawn on. One from before the backup was not lost, so its retention has passed.
+	if errors.Is(err, refund.ErrNoLegs) && t.StartedAt < r.period().From {
+		return
+	}
 	if err != nil {
 		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("reserve it in payment %s: %w", original, err)))
 	} else if appended {
