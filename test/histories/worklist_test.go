@@ -193,7 +193,7 @@ func (w *world) emptyList() {
 			w.passDays(2) // A rejected debit becomes a receivable after a day.
 			mayPassDays, w.isReconciled = false, false
 		case mayAwaitPlaces && slices.ContainsFunc(items, func(it *workItem) bool { return it.Kind == "placesDown" }):
-			time.Sleep(5 * time.Minute) // A place that has had no request since it came back looks down for that long.
+			time.Sleep(5 * time.Minute) // An operation that has failed at a rail, and is not tried again, looks down for that long.
 			mayAwaitPlaces = false
 		case !w.workOn(items, afterAWhile):
 			return

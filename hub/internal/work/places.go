@@ -15,6 +15,11 @@ func placesDown(d Dependencies) source {
 			if status.State != gate.StateDown || !q.covers(ctx, p.Tenant) {
 				continue
 			}
+			kind := p.Gate.OnlyFailingKind()
+			respondsAgain := kind == "" && !p.Gate.Down()
+			if respondsAgain && status.Backlog == 0 { // Only its next payment can prove that it works, so a person has nothing to do.
+				continue
+			}
 			since := status.LastErrorAt // A gate does not record when its place went down.
 			if status.Oldest != nil {
 				since = status.Oldest.AcceptedAt
@@ -23,7 +28,7 @@ func placesDown(d Dependencies) source {
 				key: p.Place.String(), Tenant: p.Tenant, Since: max(0, since.UnixMilli()), About: Subject{Rail: p.Rail, System: p.System},
 				Summary: fmt.Sprintf("The place %s does not respond, and its payments wait.", p.Place),
 			}
-			if kind := p.Gate.OnlyFailingKind(); kind != "" {
+			if kind != "" {
 				item.Summary = fmt.Sprintf("The place %s fails the operation %q, and serves its others.", p.Place, kind)
 			}
 			if on := d.Rails.Find(p.Tenant, p.Rail); on != nil && !on.KnownToBePaused(ctx) {
