@@ -130,3 +130,21 @@ func TestAStatementGivesChargesSweepsAndTheFirstOpeningPosition(t *testing.T) {
 		t.Errorf("an amount has the type %v, and the signer is %q with the formula %q", amountType, signer, formula)
 	}
 }
+
+func TestAReturnOffsetsItsPayoutAgainWhenItsCorrectionIsUndoneOnALaterDay(t *testing.T) {
+	item := func(reference, amount, returns string) ops.OpenItem {
+		return ops.OpenItem{Place: "rail:acme", Currency: "USD", Reference: reference, Amount: amount, Returns: returns}
+	}
+	all := floats{}
+	all.open(Account{Place: "rail:acme", Currency: "USD"}, "2026-03-02", "100.00")
+	all.book(&ops.DayFigures{
+		Date: "2026-03-02",
+		Open: []ops.OpenItem{item("payout", "10.00", ""), item("return", "-10.00", "payout"), item("return", "10.00", "")},
+	})
+	all.book(&ops.DayFigures{Date: "2026-03-03", Open: []ops.OpenItem{item("return", "-10.00", "")}})
+	rail := all[positionKey{"rail:acme", "USD"}]
+	rail.cancelReturns()
+	if len(rail.open) > 0 {
+		t.Errorf("these items stay open: %v", rail.open)
+	}
+}

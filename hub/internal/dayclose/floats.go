@@ -143,14 +143,15 @@ func (all floats) book(day *ops.DayFigures) {
 		item.Amount = add(item.Currency, earlier.Amount, item.Amount)
 		f.open[item.Reference] = item
 	}
-	// A sum that is zero only in between must keep the payment that it returns, whatever the order of the items.
+	// A return keeps the payment that it belongs to, because a correction that has offset it can be undone on any later day.
 	for _, f := range all {
-		maps.DeleteFunc(f.open, func(_ string, item ops.OpenItem) bool { return isZero(item.Amount) })
+		maps.DeleteFunc(f.open, func(_ string, item ops.OpenItem) bool { return isZero(item.Amount) && item.Returns == "" })
 	}
 }
 
 // cancelReturns removes each payment that its returns offset in full. No statement need ever have a row of either.
 func (f *float) cancelReturns() {
+	maps.DeleteFunc(f.open, func(_ string, item ops.OpenItem) bool { return isZero(item.Amount) })
 	returns := map[string][]ops.OpenItem{}
 	for _, item := range f.open {
 		returns[item.Returns] = append(returns[item.Returns], item)
