@@ -295,8 +295,8 @@ func RefundTerms(p *Payment, r Refund) Terms {
 	}
 	from, to := payee.reversed(PayerLeg, r), payer.reversed(PayeeLeg, r)
 	from.Role, to.Role, to.Returns = RolePayer, RolePayee, p.receipt()
-	if payee.Role == RoleSuspense {
-		from.Role = RoleSuspense
+	if payee.Role == RoleSuspense || payee.Role == RoleFee {
+		from.Role = payee.Role
 	}
 	t.Legs = []Leg{from, to}
 	for i, l := range p.Legs {

@@ -367,3 +367,22 @@ func TestAMisdirectedDepositThatIsPartlySpentBecomesAReceivable(t *testing.T) {
 		h.expectJournal(map[string]int{"rail:acme": 50, "receivables": 0, "customers": -50})
 	})
 }
+
+func TestAFeeAccountThatAnOperatorNamesIsInTheJournalAsFeeIncome(t *testing.T) {
+	withHub(t, "in both directions", setup{}, func(h *hub) {
+		_, reversal := h.spentAndReversed("30")
+		unknown := h.deposit("typo", "40")
+		h.onPayment(unknown, "assign", `,"account":"green-fees"`)
+		misdirected := h.deposit("green-1", "35")
+		h.approved(misdirected, "correct", `,"account":"green-fees"`)
+		recovery := h.approved(reversal, "recover", `,"account":"green-fees"`)
+		h.expectBooks("green-1 1030.00, green-fees 45.00")
+		h.expectJournal(map[string]int{"fee-income": -45, "customers": -30, "receivables": 0})
+
+		h.approved(recovery, "correct", `,"to":"source"`)
+		h.reverseDeposit(misdirected, "BACK-2", "35")
+		h.onPayment(h.whereabouts(unknown).Linked[0].TransactionID, "refund", "")
+		h.expectBooks("green-1 1030.00, green-suspense 40.00")
+		h.expectJournal(map[string]int{"fee-income": 0, "customers": -30, "receivables": 30, "suspense": -40})
+	})
+}

@@ -3,6 +3,8 @@ package intake
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -63,7 +65,8 @@ func (s *Service) AssignPart(ctx context.Context, a Assignment) (id string, stat
 	if err != nil {
 		return "", status, err
 	}
-	from, to := payment.AccountLeg(held.Place, payment.RoleSuspense, held.Account), payment.AccountLeg(held.Place, payment.RolePayee, account)
+	from := payment.AccountLeg(held.Place, payment.RoleSuspense, held.Account)
+	to := payment.AccountLeg(held.Place, s.RoleAt(tenantID, account, payment.RolePayee), account)
 	from.ID, from.Side, from.Amount = payment.PayerLeg, payment.Debit, held.Amount
 	to.ID, to.Side, to.Amount = payment.PayeeLeg, payment.Credit, held.Amount
 	terms := payment.Terms{
@@ -75,4 +78,15 @@ func (s *Service) AssignPart(ctx context.Context, a Assignment) (id string, stat
 		},
 	}
 	return s.startDraw(ctx, terms, "assigned from suspense")
+}
+
+// RoleAt returns the role of a leg at an account that an operator has named. The day's journal posts by role, and the tenant's fee
+// accounts are not its customers'.
+func (s *Service) RoleAt(tenantID, account string, ofCustomer payment.Role) payment.Role {
+	owner, _ := s.Tenants.Get(tenantID)
+	feeAccounts := slices.AppendSeq([]string{owner.Hooks.Payer.FeeAccount}, maps.Values(owner.Fees.Accounts))
+	if slices.Contains(feeAccounts, account) {
+		return payment.RoleFee
+	}
+	return ofCustomer
 }

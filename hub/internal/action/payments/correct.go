@@ -109,7 +109,7 @@ func (k *Kinds) destinationOf(ctx context.Context, d drawn, r Correction) (payme
 	case r.To == ToWriteOff:
 		return payment.JournalLeg(tenant, payment.RoleWriteOff, ""), k.checkReturnsSurplus(ctx, p)
 	case r.namesAccount() && r.Account != suspense:
-		return k.accountLeg(tenant, payment.RolePayee, r.Account), nil
+		return k.accountLeg(tenant, k.Intake.RoleAt(tenant, r.Account, payment.RolePayee), r.Account), nil
 	case !r.namesAccount() && r.To != ToSuspense:
 		return payment.Leg{}, action.Invalid("to must be account, suspense, position, source or write-off")
 	case suspense == "":

@@ -60,7 +60,8 @@ func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (
 	if r.Account == k.Suspense(d.leg.Tenant, d.amount.Currency) {
 		return action.Plan{}, action.Conflict("give that money's payment as from", "the suspense account has the money of other payments")
 	}
-	return d.plan(r.Reason, k.accountLeg(d.leg.Tenant, payment.RolePayer, r.Account)), nil
+	role := k.Intake.RoleAt(d.leg.Tenant, r.Account, payment.RolePayer)
+	return d.plan(r.Reason, k.accountLeg(d.leg.Tenant, role, r.Account)), nil
 }
 
 func (k *Kinds) planRecoveryFromSuspense(ctx context.Context, r Recovery) (action.Plan, error) {
