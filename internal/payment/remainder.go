@@ -22,6 +22,8 @@ type Remainder struct {
 	Started []string `json:"started,omitempty"`
 	// Contradicted is the reference of the operation that its place has denied after its money was drawn on or spent.
 	Contradicted string `json:"contradicted,omitempty"`
+	// Undeliverable is true once a credit that its account system has denied must go to suspense, because the payment cannot be undone.
+	Undeliverable bool `json:"undeliverable,omitempty"`
 	// CollectionEnded is true once the settlement has stopped collecting the payment's receivables.
 	CollectionEnded bool `json:"collectionEnded,omitempty"`
 	// RefundReported is true once the payout of [Evidence.RefundedTransfer], or else the exception queue, has learned of the payment.
@@ -146,13 +148,18 @@ func (p *Payment) withstands(o *Operation, now int64) bool {
 	return true
 }
 
-// CannotUnwind reports whether a rail has denied a collection or a payout, and an account is too empty or is closed for the reversal of
-// its leg. Unwinding might never end, but the return of a payment that stands can use a receivable or suspense.
+// CannotUnwind reports whether a place has denied the deciding operation, and an account is too empty or is closed for the reversal of
+// another leg. Unwinding might never end, but a payment that stands can use a receivable or suspense.
 func CannotUnwind(p *Payment) bool {
-	if len(p.Legs) == 0 || !p.decidingLeg().OnRail() {
+	if len(p.Legs) == 0 || p.MustComplete() {
 		return false
 	}
-	o := p.first(p.decidingLeg())
+	deciding := p.decidingLeg()
+	mayBeDiverted := deciding.Side == Credit && p.mayRepeat(deciding)
+	if !deciding.OnRail() && !mayBeDiverted {
+		return false
+	}
+	o := p.first(deciding)
 	if o == nil || o.State != Rejected || !p.Terms.Ruleset().Remainder || len(p.allUnresolved()) > 0 {
 		return false
 	}
@@ -169,6 +176,10 @@ func CannotUnwind(p *Payment) bool {
 }
 
 func (p *Payment) stopUnwinding(now int64) {
+	if !p.decidingLeg().OnRail() {
+		p.Remainder.Undeliverable = true
+		return
+	}
 	why := "It cannot be undone, because an account is closed or no longer has the money"
 	if p.Terms.RefundOf != "" {
 		why += ", so the payment " + p.Terms.RefundOf + " still reads as refunded"

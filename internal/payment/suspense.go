@@ -10,6 +10,10 @@ import (
 
 // undelivered lists the credit legs of money that has arrived and that the flow did not authorise. Crediting them would bypass its checks.
 func undelivered(p *Payment) []*Leg {
+	payee := p.Leg(PayeeLeg)
+	if p.Remainder.Undeliverable && payee.Role != RoleSuspense && p.MayGoToSuspense(payee) {
+		return []*Leg{payee}
+	}
 	if p.Terms.Received == "" && !rejectedCollection(p) {
 		return nil
 	}

@@ -56,7 +56,7 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 	return d.assume(payment.Report{Debts: payment.Debts{Receivables: legs}})
 }
 
-// keepSpent stops an unwinding that an empty or closed account prevents, so that an operator can book a return instead.
+// keepSpent stops an unwinding that an empty or closed account prevents, so that the money gets another exit.
 func (d *delivery) keepSpent(ctx context.Context, report *payment.Report) error {
 	if d.Receivables == nil || !payment.CannotUnwind(d.payment) {
 		return nil
