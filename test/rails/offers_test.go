@@ -128,3 +128,19 @@ func TestAListOfTypedRowsMatchesItsReturns(t *testing.T) {
 		})
 	}
 }
+
+func TestADismissedDifferenceDoesNotHideALaterCorrection(t *testing.T) {
+	withHub(t, "of the same deposit", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+		id := h.deposit("green-shop", "100")
+		statement := "id,amount,currency\n" + id + ",100,USD\n"
+		h.approved(id, "correct", `,"to":"position","amount":"1"`)
+		small := h.Reconcile("greenbank", statement, "--rail", "acme").Breaks[0].Fingerprint
+		h.run("break", "dismiss", small, "--reason", "it is only 1.00")
+		h.expectAt("/api/v1/breaks?state=OPEN", `"items":[]`)
+
+		h.approved(id, "correct", `,"to":"position","amount":"90"`)
+		h.Reconcile("greenbank", statement, "--rail", "acme")
+		h.expectAt("/api/v1/breaks?state=OPEN", `"amount":"91.00"`)
+	})
+}

@@ -225,6 +225,9 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	if p == nil {
 		return f
 	}
+	if p.Transit.NeverCame != 0 && hasRow { // So would one that was dismissed before a further correction.
+		f.subject += fmt.Sprint(" after correcting ", p.Transit.NeverCame)
+	}
 	if !hasRow {
 		f.Item = r.missingItem(p)
 	}
