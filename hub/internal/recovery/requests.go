@@ -23,20 +23,27 @@ func (r *run) recoverRequest(ctx context.Context, t ops.Transfer) error {
 	if err != nil {
 		return err
 	}
-	// The payment of a request over a scheme is found by the key of the request's instance, which a recreation would change.
 	terms := request.Terms
-	if terms.Key.API == "" || terms.PayerRail != "" && terms.Kind == payment.KindRequest {
-		if t.StartedAt >= r.since.UnixMilli() {
-			r.Released = append(r.Released, itemOf(t, errors.New("this request went over a scheme, or its key was not recorded")))
-		}
+	if terms.Key.API == "" {
+		r.noteLost(t, "the key of this request was not recorded")
 		return nil
 	}
+	isOverScheme := terms.PayerRail != "" && terms.Kind == payment.KindRequest
 	view, err := r.engine.Lookup(ctx, journal.KeyOf(terms))
-	if err == nil {
+	switch {
+	case err == nil && isOverScheme: // Only the scheme can respond to it.
+		if t.State == string(contract.RequestAccepted) && !view.Ended {
+			r.noteLost(t, lostOverScheme)
+		}
+		return nil
+	case err == nil:
 		return r.keepOutcome(ctx, t, request, view)
-	}
-	if !errors.Is(err, sdk.ErrNotFound) {
+	case !errors.Is(err, sdk.ErrNotFound):
 		return err
+	case isOverScheme && (!request.Ended || t.State != string(contract.RequestRejected)):
+		// Its payment is found by the key of the request's instance, which a recreation would change.
+		r.noteLost(t, lostOverScheme)
+		return nil
 	}
 	once, err := r.requestRecreation(ctx, t.InstanceKey, request)
 	if err != nil {
@@ -53,6 +60,15 @@ func (r *run) recoverRequest(ctx context.Context, t ops.Transfer) error {
 		return err
 	}
 	return nil // It has lost its caller's key to a concurrent refund.
+}
+
+const lostOverScheme = "this request went over a scheme, and its payer may have paid it"
+
+// noteLost lists a request that cannot be recovered, unless the backup has it.
+func (r *run) noteLost(t ops.Transfer, why string) {
+	if t.StartedAt >= r.since.UnixMilli() {
+		r.Released = append(r.Released, itemOf(t, errors.New(why)))
+	}
 }
 
 // requestRecreation is the start of a request that the engine has lost. One that had ended only shows its results. Any other runs its
