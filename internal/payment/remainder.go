@@ -33,7 +33,14 @@ type Remainder struct {
 // IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an
 // operator's, may still turn into a success. A flow without legs proves nothing.
 func IsVoid(p *Payment) bool {
-	return p.Status().State == contract.Aborted && p.Inferred == nil && p.Closed()
+	return p.Status().State == contract.Aborted && p.Inferred == nil && (p.Closed() || onlyVerifiesHolds(p))
+}
+
+// onlyVerifiesHolds reports whether a payment has failed at its holds, whose rejections are queried once more. One that still succeeds is
+// released, and pays nobody.
+func onlyVerifiesHolds(p *Payment) bool {
+	mayMoveMoney := func(o *Operation) bool { return o.Kind != Hold || o.ByOperator || LegOf(p, o).Disbursement }
+	return p.Failure != nil && len(p.Operations) > 0 && !slices.ContainsFunc(p.Operations, mayMoveMoney)
 }
 
 // HasUnconfirmedRejection reports whether a payment is ABORTED by an operator's decision that its place may still contradict.
