@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // Membership is the part of a payout that goes to its rail in a submission. Its transitions are:
@@ -23,8 +25,8 @@ type Membership struct {
 	Repeatable bool `json:"repeatable,omitempty"`
 	// Restored is true if a restore may have lost what became of the member.
 	Restored bool `json:"restored,omitempty"`
-	// Distrusted is true once such a member has had a rejection that only an operator can accept.
-	Distrusted bool `json:"distrusted,omitempty"`
+	// Distrusted is such a member's rejection, if only an operator can accept that.
+	Distrusted *Result `json:"distrustedRejection,omitempty"`
 	// Former is the submission that it had joined before a restore lost what became of that. A statement may still name it.
 	Former string `json:"former,omitempty"`
 	// Sequence is that of the last [SubmissionUpdate].
@@ -74,6 +76,14 @@ func MaySeal(p *Payment, o *Operation) bool {
 
 func hasOutcomeNotice(o *Operation) bool { return o.Notice != nil && o.Notice.Finding != FoundPending }
 
+// ReportOn returns what its provider has reported about a member, even if that awaits an operator; nil if there is nothing.
+func ReportOn(o *Operation) *Result {
+	if hasOutcomeNotice(o) {
+		return o.Notice
+	}
+	return cmp.Or(o.Member.Distrusted, o.Notice)
+}
+
 // waitsForSubmission reports whether a payout is admitted as waiting. No delivery sends it, so a crash leaves nothing in doubt.
 func waitsForSubmission(p *Payment, o *Operation) bool {
 	return isPayout(o) && p.Lookups.Submitter != "" && o.Rail == p.Lookups.Submitter
@@ -104,7 +114,10 @@ func applySubmission(p *Payment, o *Operation, u SubmissionUpdate, now int64) {
 		return
 	}
 	o.Member.Sequence = u.Sequence
+	isGivenUp := u.Decision != nil && u.Decision.Decision == contract.DecideRejected
 	switch {
+	case o.Member.Distrusted != nil && !isGivenUp: // Its provider has rejected it, so no word about the others pays or repeats it.
+		o.Member.Repeatable = u.Repeatable
 	case u.Decision != nil:
 		o.Decision = u.Decision
 	case hasOutcomeNotice(o):
@@ -136,8 +149,8 @@ func distrustRejection(p *Payment, o *Operation, notice *Result, now int64) (dis
 	if !notice.Halted && AfterRejection(p, o) == nil {
 		return false
 	}
-	if p.Terms.Rules >= ThirdRules && !o.Member.Distrusted {
-		o.Member.Distrusted = true
+	if p.Terms.Rules >= ThirdRules && o.Member.Distrusted == nil {
+		o.Member.Distrusted = notice
 		if o.done() && o.ByOperator { // The operator has decided without knowing of the rejection.
 			if p.withstands(o, now) {
 				return true

@@ -131,6 +131,8 @@ func auditMember(ctx context.Context, d *delivery, o *payment.Operation) (found 
 		return nil, "", false
 	case o.State == "": // see suspectNextAttempt
 		return nil, "", true
+	case o.Waiting(), o.Member.Distrusted != nil: // An operator has released it during the audit, or decides it by itself.
+		return nil, "", true
 	case payment.IsMember(o):
 		follows, err := d.Submissions.Follows(ctx, d.payment.PlaceOf(o), o.Member.Submission)
 		if err != nil {

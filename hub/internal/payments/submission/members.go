@@ -103,7 +103,7 @@ func (q *Queue) hasOutcomes(ctx context.Context, id string, members []member) (b
 			return nil
 		}
 		now, err := q.look(ctx, m.candidate)
-		if o := now.operation; o != nil && o.Member.Submission == id && o.Notice != nil {
+		if o := now.operation; o != nil && o.Member.Submission == id && payment.ReportOn(o) != nil {
 			found.Store(true)
 		}
 		return err

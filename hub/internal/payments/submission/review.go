@@ -44,7 +44,8 @@ func wasReportedPaid(o *payment.Operation) bool {
 }
 
 func wasReportedRejected(o *payment.Operation) bool {
-	return o.Notice != nil && o.Notice.Finding == payment.FoundRejected
+	report := payment.ReportOn(o)
+	return report != nil && report.Finding == payment.FoundRejected
 }
 
 func (r *review) run(ctx context.Context) (err error) {
@@ -122,7 +123,7 @@ func (r *review) reviewDebitOfRejected(ctx context.Context) error {
 	}
 	s, err := r.submission(ctx)
 	// A halted member is about to be sent again, and the debit of a refused one means that the provider has taken its refusal back.
-	if err != nil || o.Notice.Halted || s.isItsRefusal(o.Notice) {
+	if rejection := payment.ReportOn(o); err != nil || rejection.Halted || s.isItsRefusal(rejection) {
 		return err
 	}
 	held := heldDebit{o.Reference, r.result.ProviderReference}

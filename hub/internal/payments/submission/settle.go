@@ -61,8 +61,9 @@ func (q *Queue) pay(ctx context.Context, s *state, whole settlement, h *handling
 	paid = slices.DeleteFunc(paid, func(p rail.Push) bool { return h.exempted[p.Reference] || blamed[p.Reference] })
 	err = each(ctx, paid, func(ctx context.Context, _ int, push rail.Push) error {
 		return q.pushOne(ctx, push, false, h, func(_ *payment.Payment, o *payment.Operation) bool {
-			hasOwnOutcome := o.Notice != nil && o.Notice.Finding != payment.FoundPending // an earlier response has listed it
-			return !hasOwnOutcome || s.isItsRefusal(o.Notice)
+			own := payment.ReportOn(o)
+			hasOwnOutcome := own != nil && own.Finding != payment.FoundPending // an earlier response has listed it
+			return !hasOwnOutcome || s.isItsRefusal(own)
 		})
 	})
 	q.wake(s.id)

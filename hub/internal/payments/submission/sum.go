@@ -167,7 +167,7 @@ func (d sum) paid(ctx context.Context, s *state, members []member, h *handling) 
 		switch found = h.withDraft(found); {
 		case blamed[m.Reference]:
 			shares[i].Standing = Rejected
-		case found.operation != nil && !s.isItsRefusal(found.operation.Notice):
+		case found.operation != nil && !s.isItsRefusal(payment.ReportOn(found.operation)):
 			shares[i].Standing = StandingOf(found.payment, found.operation)
 		}
 		return err
