@@ -86,6 +86,7 @@ func (p *provider) execute(member *operation) {
 			sum.amount, sum.replaces = sum.amount+o.paid.amount, append(sum.replaces, o.paid)
 		case p.bank.books == wholeSum:
 			sum.amount -= p.addRow("Rejected item", o, +1).amount
+			o.looksReturned = o.unreported
 		}
 	}
 }

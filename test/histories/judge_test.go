@@ -106,6 +106,9 @@ func (w *world) isNamed(m *money) bool {
 		return slices.ContainsFunc(named, func(p *payment) bool { return p.ID == old.ID && p.State == aborted })
 	}
 	causes := filter(payments, func(p *payment) bool { return !w.isRemedy(p) })
+	if m.orders == 0 && w.received(m) > 0 { // A cancelled order was paid, and a refund can only lessen that.
+		causes = filter(causes, func(p *payment) bool { return p.Kind != "refund" })
+	}
 	return slices.ContainsFunc(w.expired, isContradicted) || len(named) > 0 && len(named) >= min(2, len(causes))
 }
 
@@ -183,7 +186,19 @@ func (w *world) received(m *money) (sum cents) {
 			sum += e.change()
 		}
 	}
-	return sum - w.forgiven(m)
+	return sum - w.forgiven(m) - w.correctedFromReturns(m)
+}
+
+// correctedFromReturns is what operators have passed on of a payout that came back to suspense, because its payer could not take it.
+func (w *world) correctedFromReturns(m *money) (sum cents) {
+	for _, p := range w.paymentsOf(m) {
+		back := w.paymentNamed(p.Links.Original)
+		isOfReturnedPayout := isWallet(m.payee) && back != nil && back.Kind == "return"
+		if p.Kind == "correction" && isOfReturnedPayout {
+			sum -= min(p.postings()[suspense], 0)
+		}
+	}
+	return sum
 }
 
 // corrects reports whether a payment is a correction, or collects what the holder owes for one.
@@ -218,6 +233,11 @@ func (w *world) hasLoser(m *money) bool {
 		mayLose := m.charged[holder] + w.passedOn(m, holder)
 		if holder == m.payee && w.hasPayeeFee() {
 			mayLose += payeeFee * cents(len(filter(w.paymentsOf(m), func(p *payment) bool { return p.has("credit", "fee") })))
+		}
+		for _, p := range w.paymentsOf(m) {
+			if p.Links.StartedBy != "" && p.Refunded.Amount > 0 && p.postings()[holder] == p.Amount-payeeFee {
+				mayLose += payeeFee // It is the payee of a started payment.
+			}
 		}
 		if holder != m.payer && holder != boughtEuros && change < -mayLose {
 			return true

@@ -274,6 +274,9 @@ func bookRow(as string) func(*world, *item, step) {
 		}
 		warned := as == "credit" && m.undoes != nil && strings.Contains(shown, "may be the return of")
 		it.money.creditedAsNew = it.money.creditedAsNew || warned
+		if warned && body["account"] == "shop" { // The tenant's flow splits all new money of the shop.
+			it.money.mayCredit[partner] = true
+		}
 		it.booked = d.ID
 		if as == "write-off" {
 			it.money.noteWriteOff(d)

@@ -42,6 +42,8 @@ type operation struct {
 	isMute bool
 	// unreported means that the rail has not called back or pushed since the state changed.
 	unreported bool
+	// looksReturned means that a bank has debited it and credited it back before reporting its rejection.
+	looksReturned bool
 }
 
 // movement is a row of the rail's books.

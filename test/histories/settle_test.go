@@ -72,6 +72,12 @@ func (w *world) notifyLate() (delivered bool) {
 		if d := it.deposit; d != nil && !d.notified && strings.Contains(d.reference+d.text, d.receipt) {
 			w.notify(it, step{})
 			w.finishPayments()
+			for _, back := range w.rail.returnsOf(d) {
+				if back.rail != w.rail.id { // The hub gets no statement under the rail's former id.
+					w.report(nil, back.report(), "push")
+					w.finishPayments()
+				}
+			}
 			delivered = true
 		}
 	}

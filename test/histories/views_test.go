@@ -97,6 +97,9 @@ func (w *world) judgeOperations(p *payment) {
 		if o.isMute && o.paid == nil && isReversed { // Its money has gone back, and only an operator has ever said why.
 			continue
 		}
+		if o.looksReturned && o.paid == nil && isReversed && w.left(p) == 0 { // The hub shows what the bank's books do.
+			continue
+		}
 		isRenamed := w.rail.id != firstRail && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Rail == firstRail })
 		onlyRowShowsIt := o.paid != nil && (o.isMute || isRenamed)
 		if onlyRowShowsIt && len(m.rowsWrittenOff) > 0 { // An approver has booked that row as something else.

@@ -71,6 +71,8 @@ type working struct {
 	isSettling bool
 	// isReconciled is false once money may have moved since the last reconciliation.
 	isReconciled bool
+	// owedAtReconciliation is true if that one began with an open receivable.
+	owedAtReconciliation bool
 	// unmatchedAt is when the hub last got a report that it may have no payment for.
 	unmatchedAt time.Time
 }
@@ -159,6 +161,9 @@ func (w *world) emptyList() {
 	if w.hasOpaqueRows() && slices.ContainsFunc(w.monies, (*money).isUnlinked) {
 		clear(w.uploaded) // Only a statement that is newer than a notification shows that its row is missing.
 	}
+	if slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.isMute && o.paid == nil }) {
+		clear(w.uploaded) // The same holds for a payout that only an operator calls paid.
+	}
 	for w.takeTurn(atOnce, "doubts") { // A row whose payment is in doubt cannot be booked.
 		w.finishPayments()
 	}
@@ -170,6 +175,9 @@ func (w *world) emptyList() {
 		}
 		w.judgeCollections()
 		items := w.workItems()
+		if len(items) == 0 && w.owedAtReconciliation { // The hub may have collected that since.
+			w.isReconciled = false
+		}
 		switch {
 		case w.workOn(items, atOnce), w.workOn(items, afterRows):
 			waited = 0
@@ -204,6 +212,7 @@ func (w *world) emptyList() {
 
 // reconcile compares every day with its statement.
 func (w *world) reconcile() {
+	w.owedAtReconciliation = len(w.listReceivables()) > 0
 	for _, day := range w.days {
 		w.upload(day, ifChanged)
 	}
