@@ -41,20 +41,6 @@ func (all accountSums) add(s *sourced) {
 	}
 }
 
-// closeUnmoved follows a statement that has no balance in a currency. Running balances give none if their rows add up to nothing. Such
-// an account closes as it has opened, and not as an earlier statement of the day has left it.
-func (all accountSums) closeUnmoved(rail string, stated []ops.StatementBalance) {
-	for a, sum := range all {
-		isStated := slices.ContainsFunc(stated, func(b ops.StatementBalance) bool { return b.Currency == a.Currency })
-		if a.Place != rail || isStated {
-			continue
-		}
-		if sum.moved == 0 && len(sum.openings) > 0 {
-			sum.closings = append(sum.closings, sum.openings[0])
-		}
-	}
-}
-
 // span returns the balances before and after the day's rows. The day's files may overlap and come in any order, so it looks for the pair
 // that the rows explain. starts are the balances that the day may begin with.
 func (a *accountSum) span(starts []int64) (opening, closing int64) {
@@ -78,9 +64,6 @@ func (r *intake) chainBalances(ctx context.Context, sums accountSums) error {
 	next := ""
 	for _, s := range slices.SortedFunc(slices.Values(r.statements), byAge) {
 		rail := dayclose.RailOf(&s)
-		if s.Date == r.date {
-			sums.closeUnmoved(rail, s.Summary.Balances)
-		}
 		for _, b := range s.Summary.Balances {
 			switch {
 			case rail == "":

@@ -103,6 +103,13 @@ func (r *rules) itemOf(l line, p *payment, kind ops.BreakKind) *ops.BreakItem {
 		}
 	}
 	if !l.Directed || !l.moves() {
+		if l.moves() && dayclose.RailOf(from) != "" && p != nil && p.isReversedBy(l) {
+			item.Direction, item.Amount = "in", l.size().money().Decimal()
+			if p.Transit.Incoming {
+				item.Direction, item.Amount = "out", l.size().money().Neg().Decimal()
+			}
+			offer(true, contract.BookReturn)
+		}
 		offer(l.moves(), contract.BookMatch)
 		return item
 	}
@@ -122,6 +129,12 @@ func (r *rules) itemOf(l line, p *payment, kind ops.BreakKind) *ops.BreakItem {
 	offer(onRail && p == nil, contract.BookReturn)
 	offer(true, contract.BookWriteOff)
 	return item
+}
+
+// isReversedBy reports whether a row without a direction gives some of the payment back. A negative one is always money out.
+func (p *payment) isReversedBy(l line) bool {
+	mayGoBack := p.Transit.Incoming || l.Amount.Minor > 0
+	return l.Kind == statement.Reversal && mayGoBack && p.HasLegs && p.State == contract.Committed
 }
 
 // mismatched reports whether an operator has matched a row to a payment that cannot be its own.
@@ -187,7 +200,10 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 	if b.Kind != contract.BookCredit && b.Kind != contract.BookReturn {
 		return "", nil
 	}
-	if slices.ContainsFunc(all, func(o ops.Booking) bool { return o.Row == b.Row && o.ReversedAt == 0 && o.Kind != contract.BookMatch }) {
+	hasMovedMoney := func(o ops.Booking) bool {
+		return o.Row == b.Row && o.ReversedAt == 0 && (o.Kind == contract.BookCredit || o.Kind == contract.BookReturn)
+	}
+	if booked.amounts[b.Row] != 0 || slices.ContainsFunc(all, hasMovedMoney) {
 		return "the row is booked under another break", nil
 	}
 	return s.findLatePayment(ctx, tenant, b, names)

@@ -222,10 +222,13 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	if l.booked != 0 && kind == ops.BreakDifferentAmount { // The break that was booked is closed, and would hide this new difference.
 		f.subject += fmt.Sprint(" after booking ", l.booked)
 	}
+	if cancellation, wasBooked := r.bookings.ofRows[l.ID]; wasBooked && l.booked == 0 { // The row was withdrawn, and is back.
+		f.subject += " after cancelling by " + cancellation.Break
+	}
 	if p == nil {
 		return f
 	}
-	if p.Transit.NeverCame != 0 && hasRow { // So would one that was dismissed before a further correction.
+	if p.Transit.NeverCame != 0 && hasRow { // A break that was dismissed must not hide a further correction.
 		f.subject += fmt.Sprint(" after correcting ", p.Transit.NeverCame)
 	}
 	if !hasRow {
@@ -270,8 +273,13 @@ func (r *rules) reportDiscrepancies(g *group, v *verdict) {
 	}
 }
 
-// due reports whether a committed payment must have a row by now: the statements of both its start and its end were compared.
+// due reports whether a committed payment must have a row by now: the statements of both its start and its end were compared, or
+// one of the day whose row it has credited.
 func (r *rules) due(p *payment) bool {
+	hadItsRow := func(s ops.StoredStatement) bool { return s.Date == p.Transit.RowDay && covers(&s, p) }
+	if slices.ContainsFunc(r.statements, hadItsRow) {
+		return true
+	}
 	covered := func(at int64) bool {
 		return slices.ContainsFunc(r.statements, func(s ops.StoredStatement) bool { return s.From <= at && at < s.To && covers(&s, p) })
 	}

@@ -199,3 +199,33 @@ func TestARowThatIsCorrectedToAnotherReferenceIsNotCreditedAgain(t *testing.T) {
 		expect(t, check(), "")
 	})
 }
+
+func TestARowThatIsBackAfterItsBookingWasCancelledIsOpenAgain(t *testing.T) {
+	withBank(t, "twice", false, func(t *testing.T, m *month) {
+		const stray = "01/01/2000,X1,,7,93\n"
+		for _, rows := range []string{stray, sweep1, stray, sweep1, stray} {
+			m.upload(upload{day: 1, file: heading + rows, replace: true})
+			open := m.openBreaks()
+			if len(open) != 1 {
+				t.Fatalf("after %q, the open breaks are %+v, want one", rows, open)
+			}
+			m.decide(open[0], &contract.Booking{Kind: contract.BookTransfer})
+			time.Sleep(time.Minute)
+		}
+		expect(t, m.standing(), "1: transfers -7.00, 1: 93.00 of 93.00")
+	})
+}
+
+func TestRowsThatAddUpToNothingMustContinueTheBalance(t *testing.T) {
+	const columns = "Date,Reference,Type,Amount,Balance\n"
+	for name, c := range map[string]struct{ rows, want string }{
+		"oldest first": {"02/01/2000,,Sweep,25,115\n02/01/2000,,Sweep,-25,90\n", "CLEAN"},
+		"newest first": {"02/01/2000,,Sweep,-25,90\n02/01/2000,,Sweep,25,115\n", "CLEAN"},
+		"a gap":        {"02/01/2000,,Sweep,25,525\n02/01/2000,,Sweep,-25,500\n", "BREAKS"},
+	} {
+		withBank(t, name, false, func(t *testing.T, m *month) {
+			m.upload(on(1, sweep1))
+			expect(t, m.upload(upload{day: 2, file: columns + c.rows}), c.want)
+		})
+	}
+}

@@ -41,6 +41,8 @@ type transit struct {
 	Undoes string `json:",omitempty"`
 	// Returns is the key of the original of any return.
 	Returns string `json:",omitempty"`
+	// RowDay is the day of the statement from whose row an operator has credited the payment.
+	RowDay string `json:",omitempty"`
 	// NeverCame is what corrections have taken back of money that a rail has reported. If that is all of it, the payment is Void too.
 	NeverCame int64 `json:",omitempty"`
 }

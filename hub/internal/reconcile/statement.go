@@ -201,6 +201,7 @@ func (r *intake) readRows(ctx context.Context, content []byte, options statement
 		return summary, err
 	}
 	summary.Balances = slices.DeleteFunc(summary.Balances, func(b statement.Balance) bool { return selects && b.Account != r.options.Account })
+	summary.Unmoved = slices.DeleteFunc(summary.Unmoved, func(u statement.Unmoved) bool { return selects && u.Account != r.options.Account })
 	for i, b := range summary.Balances {
 		summary.Balances[i].Account = r.noteAccount(b.Account, b.Opening.Currency)
 	}
@@ -325,6 +326,9 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 	c.From, c.To = r.day.from.UnixMilli(), min(r.day.to.UnixMilli(), r.began.Add(cutoffMargin).UnixMilli()+1)
 	if summary.Window != "" && s.first > 0 {
 		c.From, c.To = s.first-cutoffMargin.Milliseconds(), s.last+cutoffMargin.Milliseconds()+1
+	}
+	for _, u := range summary.Unmoved {
+		r.addUnmoved(c, u)
 	}
 	r.statements = slices.DeleteFunc(r.statements, func(old ops.StoredStatement) bool {
 		if !replaces(c, &old, declared.Replace) {

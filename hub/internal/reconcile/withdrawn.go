@@ -29,7 +29,9 @@ func (r *intake) findWithdrawn(ctx context.Context, present map[string]bool) err
 
 // withdrawnFinding returns the break whose booking cancels that of a withdrawn row.
 func (x bookings) withdrawnFinding(g *group, b *contract.Booking, current *ops.StoredStatement) finding {
-	detail := fmt.Sprintf("the row %s is booked as a %s, but no statement has it now: book this break to cancel that", b.Key, b.Kind)
+	const gone = "a row of %s is booked as a %s, but it is gone, or its amount, date or references have changed: " +
+		"book this break to cancel that booking"
+	detail := fmt.Sprintf(gone, b.Key, b.Kind)
 	f := newFinding(g, nil, ops.BreakBalanceGap, sourceStatement, "", detail)
 	f.found(amount{-x.amounts[b.Row], money.Currency(b.Amount.Currency)})
 	f.Place, f.carried = b.Place, placeOf(current) != b.Place

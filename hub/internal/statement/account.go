@@ -29,7 +29,11 @@ type account struct {
 	// rows counts the settled rows, balances those with a balance, and repeats those with the balance of the row before.
 	rows, balances, repeats int
 	lastBalance             int64
+	// firstBalances are those of the first maxCandidates rows.
+	firstBalances []money.Amount
 }
+
+const maxCandidates = 1000
 
 // figure is an amount in minor units that a line states. line is 0 if there is none.
 type figure struct {
@@ -88,6 +92,9 @@ func (a *account) add(r Row, balance number) error {
 		a.repeats++
 	}
 	a.balances, a.lastBalance = a.balances+1, balance.minor
+	if len(a.firstBalances) < maxCandidates {
+		a.firstBalances = append(a.firstBalances, a.amount(balance.minor))
+	}
 	a.gross.link(balance.minor-r.Amount.Minor, balance.minor, r.Line)
 	a.net.link(balance.minor-r.Amount.Minor+r.Fee, balance.minor, r.Line)
 	return nil
@@ -195,6 +202,10 @@ func (a *account) followBalance(s *Summary) {
 		return
 	}
 	if len(starts) == 0 { // the rows add up to nothing
+		if a.opening.line == 0 || a.closing.line == 0 {
+			s.Unmoved = append(s.Unmoved, Unmoved{a.name, slices.Insert(a.firstBalances, 0, a.amount(a.lastBalance))})
+			s.FeesIncluded = s.FeesIncluded || a.settled.fees > 0 && len(a.gross) == 0
+		}
 		return
 	}
 	a.opening, a.closing = cmp.Or(a.opening, starts[0]), cmp.Or(a.closing, ends[0])

@@ -104,6 +104,7 @@ func (c copies) add(file Summary, rows []*Row) (isCopy bool) {
 func (s *Summary) include(name string, part Summary) {
 	s.Skipped += part.Skipped
 	s.Balances = append(s.Balances, part.Balances...)
+	s.Unmoved = append(s.Unmoved, part.Unmoved...)
 	s.FeesIncluded = s.FeesIncluded || part.FeesIncluded
 	where := ""
 	if name != "" {

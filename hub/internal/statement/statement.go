@@ -113,6 +113,8 @@ type Summary struct {
 	// Skipped counts totals, balances, headings, notes, and the rows of other settlement windows.
 	Skipped  int64
 	Balances []Balance
+	// Unmoved are the accounts whose running balances end where they begin, so that they give no [Balance] by themselves.
+	Unmoved []Unmoved
 	// FeesIncluded reports that the amounts are known to be all that the rows have moved, whatever their fees.
 	FeesIncluded bool
 	// Discrepancies are the totals and balances that do not agree with the rows.
@@ -127,6 +129,13 @@ type Summary struct {
 type Balance struct {
 	Account          string
 	Opening, Closing money.Amount
+}
+
+// Unmoved is an account whose rows add up to nothing. They may be in any order, so it opens and closes at one of several balances.
+type Unmoved struct {
+	Account string
+	// Candidates begin with the last row's balance, which is right if the oldest row comes first.
+	Candidates []money.Amount
 }
 
 // Discrepancy is a figure of a statement that its rows contradict.
