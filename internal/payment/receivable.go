@@ -31,6 +31,9 @@ func PositionOf(account string) string {
 // IsReceivable reports whether a leg is a debit that no account has paid, so that the tenant is owed its amount.
 func (l *Leg) IsReceivable() bool { return l.Role == RoleReceivable && l.Side == Debit }
 
+// IsCustomers reports whether a credit leg is a customer's. The tenant's own accounts, such as those for fees, cannot be its debtors.
+func (l *Leg) IsCustomers() bool { return l.Role == RolePayee || l.Role == RoleSplit }
+
 // PartyAccount returns the account of a leg's party. That is the debtor's once a debit has become a receivable.
 func (l *Leg) PartyAccount() string {
 	if l.IsReceivable() && l.Debtor != "" {

@@ -119,9 +119,9 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	case p != nil && p.Kind == "return" && !w.isTrue(m):
 		all = append(all, w.undoChoices(it, m)...)
 	case p != nil && len(p.Returns) > 0 && w.surplus(m) < 0 && p.Legs[0].Rail == "":
-		all = slices.Concat(all, w.undoChoices(it, m), w.takeBackChoices(p, m))
+		all = slices.Concat(all, w.undoChoices(it, m), w.takeBackChoices(it, p, m))
 	case p != nil:
-		all = append(all, w.takeBackChoices(p, m)...)
+		all = append(all, w.takeBackChoices(it, p, m)...)
 	}
 	switch {
 	case w.isTrue(m):
@@ -167,11 +167,17 @@ func (w *world) rowChoices(row *movement, compared *payment, m *money) (all []ch
 }
 
 // takeBackChoices undo a payment whose money its rail has not moved.
-func (w *world) takeBackChoices(p *payment, m *money) (all []choice) {
+func (w *world) takeBackChoices(it *workItem, p *payment, m *money) (all []choice) {
 	if w.isTrue(m) || w.hasOwnMovement(p) || p.State != committed || p.Kind == "return" {
 		return nil
 	}
-	for _, offer := range []string{"decide:rejected", "reverse", "correct:position", "correct:owed"} {
+	offers := []string{"decide:rejected", "reverse", "correct:position", "correct:owed"}
+	for _, o := range it.Offers {
+		if strings.HasPrefix(o.ID, "take-back:") {
+			offers = append(offers, o.ID)
+		}
+	}
+	for _, offer := range offers {
 		all = append(all, choice{offer: offer, when: afterRows, prepare: func() { m.reversed = true }})
 	}
 	return all
@@ -219,7 +225,7 @@ func (w *world) suspenseChoices(it *workItem, m *money) []choice {
 
 func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if p := w.paymentNamed(it.About.TransactionID); p != nil && m != nil {
-		all = w.takeBackChoices(p, m)
+		all = w.takeBackChoices(it, p, m)
 	}
 	if o := it.offer(relink); o != nil && w.isReturnOf(o.Body["returnId"].(string), m) {
 		all = append(all, choice{offer: relink})

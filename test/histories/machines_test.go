@@ -141,6 +141,11 @@ func (w *world) moveAlias(step) {
 	c := w.cores[green]
 	c.with(func() { c.aliases[w.phones["ann"]], c.aliases[newPhone] = "bob", "ann" })
 	w.phones["ann"] = newPhone
+	for _, it := range w.items {
+		if hasScheme(w) && w.scheme.refunds[it.id] != nil && w.paymentOf(it).ID == "" { // It goes to whoever has the number by then.
+			it.money.mayCredit["bob"] = true
+		}
+	}
 }
 
 func (w *world) restart(meanwhile func()) {

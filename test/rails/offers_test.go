@@ -141,6 +141,46 @@ func TestADismissedDifferenceDoesNotHideALaterCorrection(t *testing.T) {
 
 		h.approved(id, "correct", `,"to":"position","amount":"90"`)
 		h.Reconcile("greenbank", statement, "--rail", "acme")
-		h.expectAt("/api/v1/breaks?state=OPEN", `"amount":"91.00"`)
+		h.expectAt("/api/v1/breaks?state=OPEN", `"amount":"9.00"`)
+	})
+}
+
+func TestTheFeeOfMoneyThatNeverCameHasAnOffer(t *testing.T) {
+	withHub(t, "after a correction", setup{tenant: ", hooks: {payee: {fees: {decision: tariff}}}"}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+		deploy(h, table(h.t, "tariff", "role", `"payer"`, "0", "10"))
+		id := h.deposit("green-shop", "100")
+		h.approved(id, "correct", `,"to":"position"`)
+		h.Reconcile("greenbank", "id,amount,currency\n", "--rail", "acme")
+		h.takeOffer("take-back:" + id + "/payeetariff")
+		h.expectBooks("green-1 1000.00")
+	})
+}
+
+func TestAPartialReversalOnAListWithoutDirectionsHasAnOffer(t *testing.T) {
+	withHub(t, "of a deposit", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+		id := h.deposit("green-shop", "41")
+		rows := "id,amount,currency,type,Original Reference\nT2,-7,USD,reversal," + id + "\n" + id + ",41,USD,payment,\n"
+		h.Reconcile("greenbank", rows, "--rail", "acme")
+		h.takeOffer("book:return")
+		h.expectBooks("green-1 1000.00, green-shop 34.00")
+		h.expectJournal(map[string]int{"rail:acme": 34, "customers": -34})
+	})
+}
+
+func TestACreditedRowThatAnEarlierDayLosesIsABreakAtOnce(t *testing.T) {
+	withHub(t, "before today's statement", setup{}, func(h *hub) {
+		time.Sleep(time.Hour)
+		day := time.Now().UTC().AddDate(0, 0, -3).Format(time.DateOnly)
+		const columns = "Date,Reference,Details,Amount,Balance,Currency\n"
+		h.Reconcile("greenbank", columns+day+",X3000001,Paybill,40,140,USD\n", "--rail", "acme", "--date", day)
+		h.book("Paybill", "credit --account green-shop")
+		h.expectBooks("green-1 1000.00, green-shop 40.00")
+		h.expectAt("/api/v1/breaks?state=OPEN", `"items":[]`)
+
+		h.Reconcile("greenbank", columns+day+",X4000001,Other,-1,99,USD\n", "--rail", "acme", "--date", day, "--replace")
+		h.takeOffer("correct:position")
+		h.expectBooks("green-1 1000.00")
 	})
 }

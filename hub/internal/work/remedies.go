@@ -38,10 +38,32 @@ func neverMoved(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candid
 	draws, err := ops.Draws(ctx, store, t.TransactionID)
 	if payment.Returned(t.Payment).IsPositive() || atPosition(draws) > 0 {
 		body := Body{"to": "position", "owed": true}
-		return append(all, post("correct:owed", "Take the rest back, with a receivable for what is spent", body, correctRoute, id)), err
+		all = append(all, post("correct:owed", "Take the rest back, with a receivable for what is spent", body, correctRoute, id))
+		return append(all, fromOtherHolders(t, draws)...), err
 	}
 	body := Body{"returnId": submission.RejectionOf(o.Reference)}
 	return append(all, post("reverse", "Reverse all of it, because the money never moved", body, returnRoute, id)), err
+}
+
+// fromOtherHolders takes money that never came back from a payment's fees and splits, and from those to whom it was passed on.
+func fromOtherHolders(t ops.Transfer, draws []ops.Transfer) (all []Candidate) {
+	offer := func(holder ops.Transfer, l *payment.Leg, label string) {
+		if payment.IsHolding(holder.Payment, l) {
+			body := Body{"to": "position", "leg": l.ID, "owed": l.IsCustomers()}
+			all = append(all, post("take-back:"+holder.TransactionID+"/"+l.ID, label, body, correctRoute, decimal(holder.InstanceKey)))
+		}
+	}
+	for _, l := range t.Payment.Legs {
+		if l.ID != payment.PayeeLeg {
+			offer(t, &l, "Take a fee or a split back")
+		}
+	}
+	for _, draw := range draws {
+		if draw.Payment.Terms.PassesOn() {
+			offer(draw, draw.Payment.Leg(payment.PayeeLeg), "Take back what was corrected or assigned to another account")
+		}
+	}
+	return all
 }
 
 // atPosition returns the minor units that some corrections have left at a rail's position.

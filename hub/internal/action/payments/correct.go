@@ -34,9 +34,6 @@ type Correction struct {
 // decideOwed marks a correction whose debit is a receivable.
 const decideOwed contract.Decision = "owed"
 
-// mayOwe reports whether a credit leg is a customer's. The tenant's own accounts, such as those for fees, cannot be its debtors.
-func mayOwe(l *payment.Leg) bool { return l.Role == payment.RolePayee || l.Role == payment.RoleSplit }
-
 // Correct takes money that a payment has credited, and puts it elsewhere in the same tenant. It sends nothing to a rail.
 func (k *Kinds) Correct() action.Kind[Correction] {
 	return action.Kind[Correction]{
@@ -90,7 +87,7 @@ func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correctio
 		return action.Plan{}, action.Conflict("undo the payment", "the leg %s is in the day's journal, and at no account", d.leg.ID)
 	case to.Account == d.leg.Account:
 		return action.Plan{}, action.Conflict(hintWhereabouts, "the money is in that account already")
-	case r.Owed && (r.ByHand || !mayOwe(d.leg)):
+	case r.Owed && (r.ByHand || !d.leg.IsCustomers()):
 		return action.Plan{}, action.Invalid("owed is only for a customer's account that staff have not debited")
 	case r.Owed:
 		d.debit = decideOwed

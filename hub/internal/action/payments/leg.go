@@ -214,7 +214,7 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if err := d.checkCreditOf(ctx, &e, to.Account); err != nil {
 		return e, err
 	}
-	if debit.lacksFunds && a.Kind == contract.ActionCorrect && mayOwe(d.leg) {
+	if debit.lacksFunds && a.Kind == contract.ActionCorrect && d.leg.IsCustomers() {
 		debit.obstacle += " (with owed, it gets a receivable instead)"
 	}
 	e.Obstacle = strings.Trim(debit.obstacle+"; "+credit.obstacle, "; ")

@@ -110,6 +110,9 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	sentence := "the payer is credited %s that has come back from %s, as a separate payment"
 	if o.Kind == payment.Collect {
 		sentence = "the payee is debited %s that %s has taken back, as a separate payment"
+		if len(t.Payment.Legs) > 2 {
+			sentence += ", less what its fees and splits give back"
+		}
 	}
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
 	AddReturn(&e, t.Payment, o, a.Reference, amount)
