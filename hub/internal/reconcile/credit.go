@@ -217,7 +217,26 @@ func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p paym
 	if lacksRow, err := c.lacksRow(ctx, t, p, booked); !lacksRow {
 		return "", err
 	}
+	if isUndoing, err := c.undoesDeniedPayout(ctx, p); isUndoing || err != nil {
+		return "", err
+	}
 	return "the row may be the payment " + p.ID + ", which no statement has: match it to that, or book that payment's own break first", nil
+}
+
+// undoesDeniedPayout reports whether a payment is the return of a payout that its rail has never made, so that no row can be its own.
+// A bank may have debited the member of a submission all the same.
+func (c Credit) undoesDeniedPayout(ctx context.Context, p payment) (isUndoing bool, err error) {
+	if p.Transit.Returns == "" {
+		return false, nil
+	}
+	err = ops.NewPaymentRecords(c.service.store).Named(ctx, []string{p.Transit.Returns}, func(t *ops.PaymentRecord) error {
+		if t.TransactionID == p.Transit.Returns && t.Payment != nil {
+			denied := t.Payment.Operation(t.Payment.Remainder.Contradicted)
+			isUndoing = denied != nil && denied.ByOperator && !model.IsMember(denied)
+		}
+		return nil
+	})
+	return isUndoing, err
 }
 
 func (c Credit) lacksRow(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (bool, error) {
