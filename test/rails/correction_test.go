@@ -386,3 +386,27 @@ func TestAFeeAccountThatAnOperatorNamesIsInTheJournalAsFeeIncome(t *testing.T) {
 		h.expectJournal(map[string]int{"fee-income": 0, "customers": -30, "receivables": 30, "suspense": -40})
 	})
 }
+
+func TestTwoCorrectionsThatAreApprovedAtOnceTakeTheMoneyOnce(t *testing.T) {
+	withHub(t, "although the account has more", setup{}, func(h *hub) {
+		h.deposit("green-shop", "500")
+		id := h.deposit("green-shop", "100")
+		first := h.awaitsApprover(id, "correct", `,"account":"green-1"`)
+		second := h.awaitsApprover(id, "correct", `,"to":"suspense"`)
+		var both sync.WaitGroup
+		for _, waiting := range []string{first, second} {
+			both.Go(func() {
+				h.Ask(http.MethodPost, "/api/v1/actions/"+waiting+"/approve", `{"reason":"r"}`, asJSON, "X-Operator: grace")
+			})
+		}
+		both.Wait()
+		h.expectAt("/api/v1/actions", `"state":"DONE"`, `"state":"FAILED"`)
+		linked := h.whereabouts(id).Linked
+		if len(linked) != 1 {
+			h.t.Fatalf("the deposit has the corrections %v, want one", linked)
+		}
+		h.expectAt("/api/v1/transfers?state=COMMITTED", linked[0].TransactionID)
+		h.approved(linked[0].TransactionID, "correct", `,"to":"source"`)
+		h.expectBooks("green-1 1000.00, green-shop 600.00")
+	})
+}
