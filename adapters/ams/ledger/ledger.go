@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/internal/platform/gather"
 )
 
 //go:embed migrations/*/*.sql
@@ -48,6 +49,7 @@ type Ledger struct {
 	now      func() time.Time
 	writes   *sql.DB
 	reads    *reader
+	parties  *gather.Reader[ams.PartyID, *ams.Party] // nil for a file
 	identity *atomic.Pointer[string]
 	witness  *atomic.Pointer[Witness]
 	store    store
@@ -100,6 +102,9 @@ func Open(ctx context.Context, options Options) (*Ledger, error) {
 	l.identity, l.witness = &w.identity, &w.witness
 	if l.reads, err = l.store.openReader(cmp.Or(options.Connections, DefaultConnections) - 1); err != nil {
 		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), w.close(), l.writes.Close())
+	}
+	if l.store.remote {
+		l.parties = gather.NewReader(l.readPartiesOnServer)
 	}
 	go func() {
 		defer close(l.ended)

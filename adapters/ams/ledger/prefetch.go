@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // readSet names the rows that a decision may read. The account of each hold is implied.
@@ -66,17 +67,18 @@ func (w *writer) prefetch(reads *readSet) (*prefetched, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows := &prefetched{unused: map[ams.Reference]bool{}}
-	if err := json.Unmarshal(result, rows); err != nil {
+	rows, err := fastjson.Decode[prefetched](result)
+	if err != nil {
 		return nil, err
 	}
 	if rows.Known > 0 || !hasAll(rows.Holds, reads.Holds) || !hasAll(rows.Accounts, reads.Accounts) {
 		return nil, nil
 	}
+	rows.unused = map[ams.Reference]bool{}
 	for _, reference := range reads.References {
 		rows.unused[reference] = true
 	}
-	return rows, nil
+	return &rows, nil
 }
 
 func hasAll[K comparable, V any](rows map[K]V, keys []K) bool {

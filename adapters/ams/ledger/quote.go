@@ -13,7 +13,8 @@ func (l *Ledger) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcom
 	if err := request.Reference.Check(); err != nil {
 		return ams.Rejected[ams.Quote](ams.CodeInvalidRequest, "quote: %s", err)
 	}
-	_, no, err := l.judge(ctx, ams.OperationQuote, ams.ValidateRequest{Account: request.Account, Direction: request.Direction, Amount: request.Amount})
+	posting := ams.ValidateRequest{Account: request.Account, Direction: request.Direction, Amount: request.Amount}
+	_, no, err := l.judge(ctx, ams.OperationQuote, posting, l.lookedUpAccount)
 	switch {
 	case err != nil:
 		return ams.NotSent[ams.Quote](err)

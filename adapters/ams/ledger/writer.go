@@ -9,10 +9,14 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/internal/platform/gather"
 )
 
 // mostPerCommit bounds how many operations share a commit, and with it how long the first of them waits for the last.
 const mostPerCommit = 256
+
+// longestCommitPause bounds how long operations gather after a commit on a server, which costs as much as several operations do.
+const longestCommitPause = 80 * time.Millisecond
 
 // request is one operation on its way to the writer. run decides it on the books; it must not keep anything of the batch, and may
 // be run again when its neighbours made the first try fail. done gets nil after the commit.
@@ -182,6 +186,7 @@ func (w *writer) close() error {
 func (l *Ledger) write(w *writer) {
 	defer func() { _ = w.close() }() // read-only by then: every commit has been answered
 	batch := make([]request, 0, mostPerCommit)
+	pacer := gather.Pacer{Longest: longestCommitPause}
 	for {
 		var idle <-chan time.Time
 		if w.store.remote && w.conn != nil {
@@ -209,19 +214,9 @@ func (l *Ledger) write(w *writer) {
 		began := time.Now()
 		w.commit(batch, l.now().UTC().Truncate(time.Millisecond))
 		if w.store.remote {
-			time.Sleep(commitDelay(len(batch), time.Since(began)))
+			time.Sleep(pacer.Pause(len(batch), time.Since(began)))
 		}
 	}
-}
-
-// commitDelay is how long operations collect after a commit on a server, where a commit costs as much as several operations do.
-// There is no delay while operations come one by one, or once the commits are large.
-func commitDelay(operations int, took time.Duration) time.Duration {
-	const large, longest = 32, 20 * time.Millisecond
-	if operations == 1 || operations >= large {
-		return 0
-	}
-	return min(3*took, longest)
 }
 
 // commit carries out requests in one transaction and responds to each. When one of them fails, each half is tried again, until that one
