@@ -2,8 +2,6 @@ package ops
 
 import (
 	"context"
-	"encoding/json"
-	"slices"
 	"strings"
 )
 
@@ -22,27 +20,6 @@ func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, er
 	among := "IN (?" + strings.Repeat(", ?", len(ids)-1) + ")"
 	condition := "instance_key IN (SELECT instance_key FROM payment_names WHERE name " + among + ") AND transaction_id " + among
 	return s.transfersWhere(ctx, condition+" ORDER BY started_at, instance_key", append(args, args...))
-}
-
-const anyNamed = "SELECT EXISTS (SELECT 1 FROM json_each(?) AS wanted JOIN payment_names ON name = wanted.value)"
-
-// anyNamedOnServer has the same plan for any names, so PostgreSQL plans it once.
-const anyNamedOnServer = `SELECT count((SELECT 1 FROM payment_names WHERE name = wanted ORDER BY instance_key LIMIT 1)) > 0
-	FROM json_array_elements_text(?::json) AS wanted`
-
-// lacksNames reports whether the store certainly has no payment under these names. Each new payment asks for ids that are almost
-// never there, and planning the whole query would cost several times as much as running it.
-func lacksNames(ctx context.Context, s *Store, names []string) (bool, error) {
-	if slices.ContainsFunc(names, func(name string) bool { return storable(name) != name }) {
-		return false, nil
-	}
-	list, _ := json.Marshal(names) // strings only
-	query, found := anyNamed, false
-	if s.server {
-		query = anyNamedOnServer
-	}
-	err := s.one(ctx, query, []any{string(list)}, func(r row) error { return r.Scan(&found) })
-	return !found, err
 }
 
 // RefundsOf returns the payments with legs that refund a payment, oldest first and without their steps.

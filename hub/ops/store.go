@@ -19,6 +19,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/payhub/payhub/internal/platform/gather"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
@@ -48,6 +49,7 @@ type Store struct {
 	outlines outlineCache
 	blocks   blockCodec
 	queries  preparedQueries
+	names    *gather.Reader[[]string, bool] // for lacksNames on a server
 
 	migrating singleflight.Group
 	life      context.Context // ends when the store is closed
@@ -80,6 +82,7 @@ func Jobs(runner *periodic.Runner) Option { return func(o *options) { o.jobs = r
 // this version's schema; at a server that happens when it first answers, so that a node starts without it. Close it.
 func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err error) {
 	s = &Store{options: options{log: slog.New(slog.DiscardHandler)}, blocks: newBlockCodec()}
+	s.names = gather.NewReader(s.haveNames)
 	for _, choose := range chosen {
 		choose(&s.options)
 	}
