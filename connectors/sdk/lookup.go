@@ -57,6 +57,20 @@ func (c *Client) LookupInstance(ctx context.Context, processInstanceKey int64) (
 	return c.lookup(ctx, &enginepb.LookupRequest{By: &enginepb.LookupRequest_ProcessInstanceKey{ProcessInstanceKey: processInstanceKey}})
 }
 
+// KeyOwners returns those of some tenants that may have created an instance with a key, in their order. It spares a Lookup for each of
+// the others. An engine of an earlier release cannot tell, and all are returned then.
+func (c *Client) KeyOwners(ctx context.Context, tenants []string, api, key string) ([]string, error) {
+	search := &enginepb.KeyOwners{TenantIds: tenants, Api: api, Key: key}
+	response, err := c.engine.Lookup(ctx, &enginepb.LookupRequest{By: &enginepb.LookupRequest_KeyOwners{KeyOwners: search}})
+	if status.Code(err) == codes.InvalidArgument { // If the key is the cause, its Lookup reports that.
+		return tenants, nil
+	}
+	if err != nil {
+		return nil, engineError(err)
+	}
+	return response.GetTenantIds(), nil
+}
+
 func (c *Client) lookup(ctx context.Context, request *enginepb.LookupRequest) (InstanceView, error) {
 	a, err := c.engine.Lookup(ctx, request)
 	if status.Code(err) == codes.NotFound {

@@ -24,6 +24,7 @@ type Instance struct {
 	EndedAt              int64           // ms since the epoch, 0 or less while running
 	Incidents            []OpenIncident
 	Journal              []record.JournalEntry
+	Owners               string // as in core.Lookup
 }
 
 // OpenIncident is an incident that nobody has resolved yet.
@@ -100,7 +101,7 @@ func lookUpHere(ctx context.Context, local Local, request LookupRequest, wait ti
 	instance := Instance{
 		ProcessInstanceKey: found.ProcessInstanceKey, ProcessDefinitionKey: found.ProcessDefinitionKey,
 		BpmnProcessID: found.BpmnProcessID, Version: found.Version, State: found.State, Variables: found.Variables,
-		CreatedAt: found.CreatedAt, EndedAt: found.EndedAt, Journal: found.Journal,
+		CreatedAt: found.CreatedAt, EndedAt: found.EndedAt, Journal: found.Journal, Owners: found.Owners,
 	}
 	for _, i := range found.Incidents {
 		instance.Incidents = append(instance.Incidents, OpenIncident{Key: i.Key, Incident: i.Incident})
@@ -116,12 +117,15 @@ func codeRequest(c *record.Codec, request *LookupRequest, wait *time.Duration) {
 	if !c.Decoding() || len(c.Bytes()) > 0 { // a node of an earlier version does not know of waiting
 		c.Int((*int64)(wait))
 	}
-	if c.Tail(request.MessageName != "" || request.JournalLength > 0) {
+	if c.Tail(request.MessageName != "" || request.JournalLength > 0 || request.Tenants != "") {
 		c.String(&request.MessageName)
 		c.String(&request.CorrelationKey)
 	}
-	if c.Tail(request.JournalLength > 0) {
+	if c.Tail(request.JournalLength > 0 || request.Tenants != "") {
 		c.Int32(&request.JournalLength)
+	}
+	if c.Tail(request.Tenants != "") {
+		c.String(&request.Tenants)
 	}
 }
 
@@ -140,7 +144,10 @@ func (l *lookup) code(c *record.Codec) {
 		c.Int(&i.CreatedAt)
 		i.Incident.Fields(c)
 	})
-	if c.Tail(len(l.Journal) > 0) {
+	if c.Tail(len(l.Journal) > 0 || l.Owners != "") {
 		record.List(c, &l.Journal, (*record.JournalEntry).Fields)
+	}
+	if c.Tail(l.Owners != "") {
+		c.String(&l.Owners)
 	}
 }

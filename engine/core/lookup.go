@@ -2,6 +2,7 @@ package core
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
@@ -17,6 +18,8 @@ type LookupRequest struct {
 	MessageName, CorrelationKey string
 	// JournalLength, if above 0, makes a lookup that waits do so for as long as the journal has this many entries.
 	JournalLength int32
+	// Tenants, if set, replaces TenantID by several ids, with a zero byte after each. The result then has only Owners.
+	Tenants string
 }
 
 // Lookup is what the partition knows of an instance, as of the last committed batch.
@@ -37,12 +40,17 @@ type Lookup struct {
 	Journal   []record.JournalEntry
 	// Settlement is the running instance of the journal's settlement process, or 0.
 	Settlement int64
+	// Owners has a byte for each of the request's Tenants, which is 1 if that tenant has created an instance with the key.
+	Owners string
 }
 
 // Lookup reads an instance and the variables of its root scope.
 func (c *Core) Lookup(request LookupRequest) Lookup {
 	if request.MessageName != "" {
 		return c.receipt(c.view.FirstMessage(record.DefaultTenant, request.MessageName, request.CorrelationKey))
+	}
+	if request.Tenants != "" {
+		return Lookup{Found: true, Owners: c.owners(request)}
 	}
 	if request.API == record.RestoreAPI { // format 1 has no journal in which a client could record the recovery
 		return Lookup{Found: c.cursors.format >= 2, State: record.InstanceCompleted, EndedAt: c.view.RestoredAt()}
@@ -82,6 +90,19 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 	found.Variables = c.view.Variables(key)
 	found.Incidents = openIncidents(c.view, key, nil)
 	return found
+}
+
+func (c *Core) owners(request LookupRequest) string {
+	owners := make([]byte, strings.Count(request.Tenants, "\x00"))
+	rest := request.Tenants
+	for i := range owners {
+		var tenant string
+		tenant, rest, _ = strings.Cut(rest, "\x00")
+		if c.view.CreatedOnce(tenant, request.API, request.IdempotencyKey) != nil {
+			owners[i] = 1
+		}
+	}
+	return string(owners)
 }
 
 // receipt reads the receipt of a message that an instance has consumed.

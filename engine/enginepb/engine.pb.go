@@ -1039,6 +1039,7 @@ type LookupRequest struct {
 	//	*LookupRequest_ProcessInstanceKey
 	//	*LookupRequest_IdempotencyKey
 	//	*LookupRequest_FirstMessage
+	//	*LookupRequest_KeyOwners
 	By isLookupRequest_By `protobuf_oneof:"by"`
 	// ms to wait for the end of an instance that runs, at most 60,000: the answer comes
 	// when it and its settlement process have ended, or when the time is over and says how it is then. 0 = at once.
@@ -1114,6 +1115,15 @@ func (x *LookupRequest) GetFirstMessage() *FirstMessage {
 	return nil
 }
 
+func (x *LookupRequest) GetKeyOwners() *KeyOwners {
+	if x != nil {
+		if x, ok := x.By.(*LookupRequest_KeyOwners); ok {
+			return x.KeyOwners
+		}
+	}
+	return nil
+}
+
 func (x *LookupRequest) GetWait() int64 {
 	if x != nil {
 		return x.Wait
@@ -1144,11 +1154,17 @@ type LookupRequest_FirstMessage struct {
 	FirstMessage *FirstMessage `protobuf:"bytes,4,opt,name=first_message,json=firstMessage,proto3,oneof"`
 }
 
+type LookupRequest_KeyOwners struct {
+	KeyOwners *KeyOwners `protobuf:"bytes,6,opt,name=key_owners,json=keyOwners,proto3,oneof"`
+}
+
 func (*LookupRequest_ProcessInstanceKey) isLookupRequest_By() {}
 
 func (*LookupRequest_IdempotencyKey) isLookupRequest_By() {}
 
 func (*LookupRequest_FirstMessage) isLookupRequest_By() {}
+
+func (*LookupRequest_KeyOwners) isLookupRequest_By() {}
 
 // FirstMessage selects the receipt of the first indexed message with a name and a correlation key.
 type FirstMessage struct {
@@ -1203,6 +1219,68 @@ func (x *FirstMessage) GetCorrelationKey() string {
 	return ""
 }
 
+// KeyOwners finds which of some tenants have created an instance with an idempotency key, in one read for each partition. The response
+// has only tenant_ids. An engine of data format 5 or earlier rejects it as INVALID_ARGUMENT.
+type KeyOwners struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	TenantIds     []string               `protobuf:"bytes,1,rep,name=tenant_ids,json=tenantIds,proto3" json:"tenant_ids,omitempty"`
+	Api           string                 `protobuf:"bytes,2,opt,name=api,proto3" json:"api,omitempty"`
+	Key           string                 `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeyOwners) Reset() {
+	*x = KeyOwners{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeyOwners) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeyOwners) ProtoMessage() {}
+
+func (x *KeyOwners) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeyOwners.ProtoReflect.Descriptor instead.
+func (*KeyOwners) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *KeyOwners) GetTenantIds() []string {
+	if x != nil {
+		return x.TenantIds
+	}
+	return nil
+}
+
+func (x *KeyOwners) GetApi() string {
+	if x != nil {
+		return x.Api
+	}
+	return ""
+}
+
+func (x *KeyOwners) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
 type LookupResponse struct {
 	state                protoimpl.MessageState `protogen:"open.v1"`
 	ProcessInstanceKey   int64                  `protobuf:"varint,1,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
@@ -1215,13 +1293,15 @@ type LookupResponse struct {
 	EndedAt              int64                  `protobuf:"varint,8,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`
 	Incidents            []*Incident            `protobuf:"bytes,9,rep,name=incidents,proto3" json:"incidents,omitempty"` // open ones
 	Journal              []*JournalEntry        `protobuf:"bytes,10,rep,name=journal,proto3" json:"journal,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// For key_owners, in the request's order. During a rolling upgrade it may also have tenants that lack the key.
+	TenantIds     []string `protobuf:"bytes,11,rep,name=tenant_ids,json=tenantIds,proto3" json:"tenant_ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LookupResponse) Reset() {
 	*x = LookupResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1233,7 +1313,7 @@ func (x *LookupResponse) String() string {
 func (*LookupResponse) ProtoMessage() {}
 
 func (x *LookupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1246,7 +1326,7 @@ func (x *LookupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookupResponse.ProtoReflect.Descriptor instead.
 func (*LookupResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{13}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *LookupResponse) GetProcessInstanceKey() int64 {
@@ -1319,6 +1399,13 @@ func (x *LookupResponse) GetJournal() []*JournalEntry {
 	return nil
 }
 
+func (x *LookupResponse) GetTenantIds() []string {
+	if x != nil {
+		return x.TenantIds
+	}
+	return nil
+}
+
 // Incident is a place where an instance waits for a person.
 type Incident struct {
 	state              protoimpl.MessageState `protogen:"open.v1"`
@@ -1335,7 +1422,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1347,7 +1434,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1360,7 +1447,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{14}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Incident) GetKey() int64 {
@@ -1425,7 +1512,7 @@ type BindRequest struct {
 
 func (x *BindRequest) Reset() {
 	*x = BindRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1437,7 +1524,7 @@ func (x *BindRequest) String() string {
 func (*BindRequest) ProtoMessage() {}
 
 func (x *BindRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1450,7 +1537,7 @@ func (x *BindRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindRequest.ProtoReflect.Descriptor instead.
 func (*BindRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{15}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *BindRequest) GetKey() *IdempotencyKey {
@@ -1484,7 +1571,7 @@ type BindResponse struct {
 
 func (x *BindResponse) Reset() {
 	*x = BindResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1496,7 +1583,7 @@ func (x *BindResponse) String() string {
 func (*BindResponse) ProtoMessage() {}
 
 func (x *BindResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1509,7 +1596,7 @@ func (x *BindResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindResponse.ProtoReflect.Descriptor instead.
 func (*BindResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{16}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *BindResponse) GetBound() bool {
@@ -1538,7 +1625,7 @@ type WithdrawRequest struct {
 
 func (x *WithdrawRequest) Reset() {
 	*x = WithdrawRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1550,7 +1637,7 @@ func (x *WithdrawRequest) String() string {
 func (*WithdrawRequest) ProtoMessage() {}
 
 func (x *WithdrawRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1563,7 +1650,7 @@ func (x *WithdrawRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawRequest.ProtoReflect.Descriptor instead.
 func (*WithdrawRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{17}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *WithdrawRequest) GetName() string {
@@ -1614,7 +1701,7 @@ type PublishWithOutcomeRequest struct {
 
 func (x *PublishWithOutcomeRequest) Reset() {
 	*x = PublishWithOutcomeRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[18]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1626,7 +1713,7 @@ func (x *PublishWithOutcomeRequest) String() string {
 func (*PublishWithOutcomeRequest) ProtoMessage() {}
 
 func (x *PublishWithOutcomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[18]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1639,7 +1726,7 @@ func (x *PublishWithOutcomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishWithOutcomeRequest.ProtoReflect.Descriptor instead.
 func (*PublishWithOutcomeRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{18}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PublishWithOutcomeRequest) GetName() string {
@@ -1713,7 +1800,7 @@ type CorrelateRequest struct {
 
 func (x *CorrelateRequest) Reset() {
 	*x = CorrelateRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[19]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1725,7 +1812,7 @@ func (x *CorrelateRequest) String() string {
 func (*CorrelateRequest) ProtoMessage() {}
 
 func (x *CorrelateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[19]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1738,7 +1825,7 @@ func (x *CorrelateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CorrelateRequest.ProtoReflect.Descriptor instead.
 func (*CorrelateRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{19}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CorrelateRequest) GetName() string {
@@ -1818,7 +1905,7 @@ type PublishWithOutcomeResponse struct {
 
 func (x *PublishWithOutcomeResponse) Reset() {
 	*x = PublishWithOutcomeResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[20]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1830,7 +1917,7 @@ func (x *PublishWithOutcomeResponse) String() string {
 func (*PublishWithOutcomeResponse) ProtoMessage() {}
 
 func (x *PublishWithOutcomeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[20]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1843,7 +1930,7 @@ func (x *PublishWithOutcomeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishWithOutcomeResponse.ProtoReflect.Descriptor instead.
 func (*PublishWithOutcomeResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{20}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *PublishWithOutcomeResponse) GetMessageKey() int64 {
@@ -1876,7 +1963,7 @@ type DescribeRequest struct {
 
 func (x *DescribeRequest) Reset() {
 	*x = DescribeRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[21]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1888,7 +1975,7 @@ func (x *DescribeRequest) String() string {
 func (*DescribeRequest) ProtoMessage() {}
 
 func (x *DescribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[21]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1901,7 +1988,7 @@ func (x *DescribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeRequest.ProtoReflect.Descriptor instead.
 func (*DescribeRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{21}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *DescribeRequest) GetBpmnProcessIds() []string {
@@ -1921,7 +2008,7 @@ type DescribeResponse struct {
 
 func (x *DescribeResponse) Reset() {
 	*x = DescribeResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[22]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1933,7 +2020,7 @@ func (x *DescribeResponse) String() string {
 func (*DescribeResponse) ProtoMessage() {}
 
 func (x *DescribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[22]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1946,7 +2033,7 @@ func (x *DescribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribeResponse.ProtoReflect.Descriptor instead.
 func (*DescribeResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{22}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *DescribeResponse) GetDataFormat() int32 {
@@ -1976,7 +2063,7 @@ type LatestProcess struct {
 
 func (x *LatestProcess) Reset() {
 	*x = LatestProcess{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[23]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1988,7 +2075,7 @@ func (x *LatestProcess) String() string {
 func (*LatestProcess) ProtoMessage() {}
 
 func (x *LatestProcess) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[23]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2001,7 +2088,7 @@ func (x *LatestProcess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LatestProcess.ProtoReflect.Descriptor instead.
 func (*LatestProcess) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{23}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *LatestProcess) GetBpmnProcessId() string {
@@ -2110,17 +2197,24 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x0eIdempotencyKey\x12\x1b\n" +
 	"\ttenant_id\x18\x01 \x01(\tR\btenantId\x12\x10\n" +
 	"\x03api\x18\x02 \x01(\tR\x03api\x12\x10\n" +
-	"\x03key\x18\x03 \x01(\tR\x03key\"\x8a\x02\n" +
+	"\x03key\x18\x03 \x01(\tR\x03key\"\xc1\x02\n" +
 	"\rLookupRequest\x122\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03H\x00R\x12processInstanceKey\x12D\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\v2\x19.payhub.v1.IdempotencyKeyH\x00R\x0eidempotencyKey\x12>\n" +
-	"\rfirst_message\x18\x04 \x01(\v2\x17.payhub.v1.FirstMessageH\x00R\ffirstMessage\x12\x12\n" +
+	"\rfirst_message\x18\x04 \x01(\v2\x17.payhub.v1.FirstMessageH\x00R\ffirstMessage\x125\n" +
+	"\n" +
+	"key_owners\x18\x06 \x01(\v2\x14.payhub.v1.KeyOwnersH\x00R\tkeyOwners\x12\x12\n" +
 	"\x04wait\x18\x03 \x01(\x03R\x04wait\x12%\n" +
 	"\x0ejournal_length\x18\x05 \x01(\x05R\rjournalLengthB\x04\n" +
 	"\x02by\"K\n" +
 	"\fFirstMessage\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12'\n" +
-	"\x0fcorrelation_key\x18\x02 \x01(\tR\x0ecorrelationKey\"\xa8\x03\n" +
+	"\x0fcorrelation_key\x18\x02 \x01(\tR\x0ecorrelationKey\"N\n" +
+	"\tKeyOwners\x12\x1d\n" +
+	"\n" +
+	"tenant_ids\x18\x01 \x03(\tR\ttenantIds\x12\x10\n" +
+	"\x03api\x18\x02 \x01(\tR\x03api\x12\x10\n" +
+	"\x03key\x18\x03 \x01(\tR\x03key\"\xc7\x03\n" +
 	"\x0eLookupResponse\x120\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03R\x12processInstanceKey\x124\n" +
 	"\x16process_definition_key\x18\x02 \x01(\x03R\x14processDefinitionKey\x12&\n" +
@@ -2133,7 +2227,9 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\bended_at\x18\b \x01(\x03R\aendedAt\x121\n" +
 	"\tincidents\x18\t \x03(\v2\x13.payhub.v1.IncidentR\tincidents\x121\n" +
 	"\ajournal\x18\n" +
-	" \x03(\v2\x17.payhub.v1.JournalEntryR\ajournal\"\xe9\x01\n" +
+	" \x03(\v2\x17.payhub.v1.JournalEntryR\ajournal\x12\x1d\n" +
+	"\n" +
+	"tenant_ids\x18\v \x03(\tR\ttenantIds\"\xe9\x01\n" +
 	"\bIncident\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\x03R\x03key\x12\x1d\n" +
 	"\n" +
@@ -2233,7 +2329,7 @@ func file_engine_enginepb_engine_proto_rawDescGZIP() []byte {
 }
 
 var file_engine_enginepb_engine_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_engine_enginepb_engine_proto_goTypes = []any{
 	(InstanceState)(0),                 // 0: payhub.v1.InstanceState
 	(Outcome)(0),                       // 1: payhub.v1.Outcome
@@ -2250,17 +2346,18 @@ var file_engine_enginepb_engine_proto_goTypes = []any{
 	(*IdempotencyKey)(nil),             // 12: payhub.v1.IdempotencyKey
 	(*LookupRequest)(nil),              // 13: payhub.v1.LookupRequest
 	(*FirstMessage)(nil),               // 14: payhub.v1.FirstMessage
-	(*LookupResponse)(nil),             // 15: payhub.v1.LookupResponse
-	(*Incident)(nil),                   // 16: payhub.v1.Incident
-	(*BindRequest)(nil),                // 17: payhub.v1.BindRequest
-	(*BindResponse)(nil),               // 18: payhub.v1.BindResponse
-	(*WithdrawRequest)(nil),            // 19: payhub.v1.WithdrawRequest
-	(*PublishWithOutcomeRequest)(nil),  // 20: payhub.v1.PublishWithOutcomeRequest
-	(*CorrelateRequest)(nil),           // 21: payhub.v1.CorrelateRequest
-	(*PublishWithOutcomeResponse)(nil), // 22: payhub.v1.PublishWithOutcomeResponse
-	(*DescribeRequest)(nil),            // 23: payhub.v1.DescribeRequest
-	(*DescribeResponse)(nil),           // 24: payhub.v1.DescribeResponse
-	(*LatestProcess)(nil),              // 25: payhub.v1.LatestProcess
+	(*KeyOwners)(nil),                  // 15: payhub.v1.KeyOwners
+	(*LookupResponse)(nil),             // 16: payhub.v1.LookupResponse
+	(*Incident)(nil),                   // 17: payhub.v1.Incident
+	(*BindRequest)(nil),                // 18: payhub.v1.BindRequest
+	(*BindResponse)(nil),               // 19: payhub.v1.BindResponse
+	(*WithdrawRequest)(nil),            // 20: payhub.v1.WithdrawRequest
+	(*PublishWithOutcomeRequest)(nil),  // 21: payhub.v1.PublishWithOutcomeRequest
+	(*CorrelateRequest)(nil),           // 22: payhub.v1.CorrelateRequest
+	(*PublishWithOutcomeResponse)(nil), // 23: payhub.v1.PublishWithOutcomeResponse
+	(*DescribeRequest)(nil),            // 24: payhub.v1.DescribeRequest
+	(*DescribeResponse)(nil),           // 25: payhub.v1.DescribeResponse
+	(*LatestProcess)(nil),              // 26: payhub.v1.LatestProcess
 }
 var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	4,  // 0: payhub.v1.CreateOnceRequest.journal:type_name -> payhub.v1.OpenJournal
@@ -2270,35 +2367,36 @@ var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	6,  // 4: payhub.v1.JournalRules.steps:type_name -> payhub.v1.StepRules
 	12, // 5: payhub.v1.LookupRequest.idempotency_key:type_name -> payhub.v1.IdempotencyKey
 	14, // 6: payhub.v1.LookupRequest.first_message:type_name -> payhub.v1.FirstMessage
-	0,  // 7: payhub.v1.LookupResponse.state:type_name -> payhub.v1.InstanceState
-	16, // 8: payhub.v1.LookupResponse.incidents:type_name -> payhub.v1.Incident
-	7,  // 9: payhub.v1.LookupResponse.journal:type_name -> payhub.v1.JournalEntry
-	12, // 10: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
-	1,  // 11: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
-	25, // 12: payhub.v1.DescribeResponse.processes:type_name -> payhub.v1.LatestProcess
-	2,  // 13: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
-	2,  // 14: payhub.v1.Engine.CreateWithSteps:input_type -> payhub.v1.CreateOnceRequest
-	13, // 15: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
-	20, // 16: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
-	21, // 17: payhub.v1.Engine.Correlate:input_type -> payhub.v1.CorrelateRequest
-	19, // 18: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
-	17, // 19: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
-	8,  // 20: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
-	23, // 21: payhub.v1.Engine.Describe:input_type -> payhub.v1.DescribeRequest
-	10, // 22: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
-	10, // 23: payhub.v1.Engine.CreateWithSteps:output_type -> payhub.v1.CreateOnceResponse
-	15, // 24: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
-	22, // 25: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
-	22, // 26: payhub.v1.Engine.Correlate:output_type -> payhub.v1.PublishWithOutcomeResponse
-	22, // 27: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
-	18, // 28: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
-	9,  // 29: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
-	24, // 30: payhub.v1.Engine.Describe:output_type -> payhub.v1.DescribeResponse
-	22, // [22:31] is the sub-list for method output_type
-	13, // [13:22] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	15, // 7: payhub.v1.LookupRequest.key_owners:type_name -> payhub.v1.KeyOwners
+	0,  // 8: payhub.v1.LookupResponse.state:type_name -> payhub.v1.InstanceState
+	17, // 9: payhub.v1.LookupResponse.incidents:type_name -> payhub.v1.Incident
+	7,  // 10: payhub.v1.LookupResponse.journal:type_name -> payhub.v1.JournalEntry
+	12, // 11: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
+	1,  // 12: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
+	26, // 13: payhub.v1.DescribeResponse.processes:type_name -> payhub.v1.LatestProcess
+	2,  // 14: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
+	2,  // 15: payhub.v1.Engine.CreateWithSteps:input_type -> payhub.v1.CreateOnceRequest
+	13, // 16: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
+	21, // 17: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
+	22, // 18: payhub.v1.Engine.Correlate:input_type -> payhub.v1.CorrelateRequest
+	20, // 19: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
+	18, // 20: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
+	8,  // 21: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
+	24, // 22: payhub.v1.Engine.Describe:input_type -> payhub.v1.DescribeRequest
+	10, // 23: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
+	10, // 24: payhub.v1.Engine.CreateWithSteps:output_type -> payhub.v1.CreateOnceResponse
+	16, // 25: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
+	23, // 26: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
+	23, // 27: payhub.v1.Engine.Correlate:output_type -> payhub.v1.PublishWithOutcomeResponse
+	23, // 28: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
+	19, // 29: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
+	9,  // 30: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
+	25, // 31: payhub.v1.Engine.Describe:output_type -> payhub.v1.DescribeResponse
+	23, // [23:32] is the sub-list for method output_type
+	14, // [14:23] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_engine_enginepb_engine_proto_init() }
@@ -2310,6 +2408,7 @@ func file_engine_enginepb_engine_proto_init() {
 		(*LookupRequest_ProcessInstanceKey)(nil),
 		(*LookupRequest_IdempotencyKey)(nil),
 		(*LookupRequest_FirstMessage)(nil),
+		(*LookupRequest_KeyOwners)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -2317,7 +2416,7 @@ func file_engine_enginepb_engine_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_engine_enginepb_engine_proto_rawDesc), len(file_engine_enginepb_engine_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   24,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

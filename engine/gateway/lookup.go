@@ -15,6 +15,9 @@ const longestWait = time.Minute
 
 // Lookup implements enginepb.EngineServer.
 func (s *Server) Lookup(ctx context.Context, request *enginepb.LookupRequest) (*enginepb.LookupResponse, error) {
+	if search := request.GetKeyOwners(); search != nil {
+		return s.keyOwners(ctx, search)
+	}
 	partition, what, err := s.lookupRequest(request)
 	if err != nil {
 		return nil, err

@@ -250,6 +250,9 @@ func (d *Directory) Get(id string) (Tenant, bool) {
 	return t, ok
 }
 
+// IDs lists the ids of the tenants in the order they were given.
+func (d *Directory) IDs() []string { return slices.Clone(d.ids) }
+
 // All lists the tenants in the order they were given.
 func (d *Directory) All() []Tenant {
 	out, byID := make([]Tenant, 0, len(d.ids)), *d.tenants.Load()

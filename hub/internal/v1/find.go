@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -47,12 +48,8 @@ func (f finder) named(r *rest.Request) (p found, err error) {
 }
 
 func (f finder) byID(ctx context.Context, viewer public.Viewer, id string) (found, error) {
-	for _, key := range f.keysOf(viewer.Tenant, id) {
-		switch p, err := f.byKey(ctx, key); {
-		case errors.Is(err, sdk.ErrNotFound):
-		case err != nil, viewer.Sees(p.Payment):
-			return p, err
-		}
+	if p, err := f.inEngine(ctx, viewer, id); !errors.Is(err, sdk.ErrNotFound) {
+		return p, err
 	}
 	if p, err := f.recorded(ctx, viewer, id); !errors.Is(err, sdk.ErrNotFound) {
 		return p, err
@@ -60,23 +57,44 @@ func (f finder) byID(ctx context.Context, viewer public.Viewer, id string) (foun
 	return f.byOutsideID(ctx, viewer, id)
 }
 
-// keysOf lists where the engine may have a payment. The tenant's own come first, and then those in which it is the other side.
-func (f finder) keysOf(tenantID, id string) (keys []sdk.OnceKey) {
-	add := func(owner string, apis ...string) {
-		for _, api := range apis {
-			keys = append(keys, sdk.OnceKey{Tenant: owner, API: api, Key: id})
+// namespaces lists where the engine may have a payment, in the order of the search.
+var namespaces = []struct {
+	api string
+	// ofOthers selects the keys of the other tenants, whose payments may have the viewer's tenant as their other side.
+	ofOthers bool
+}{
+	{api: journal.APITransfer},
+	{api: journal.APICollection},
+	{api: journal.APIRequest},
+	{api: journal.APIRefund},
+	{api: contract.APISchemeTransfers},
+	{api: journal.APITransfer, ofOthers: true},
+	{api: journal.APIRequest, ofOthers: true},
+	{api: journal.APIRefund, ofOthers: true},
+	{api: journal.APIGSMATransfer},
+	{api: journal.APIGSMADeposit},
+	{api: journal.APIGSMATransaction},
+}
+
+// inEngine returns the first payment with an id that a viewer may see.
+func (f finder) inEngine(ctx context.Context, viewer public.Viewer, id string) (_ found, err error) {
+	others := slices.DeleteFunc(f.Tenants.IDs(), func(tenant string) bool { return tenant == viewer.Tenant })
+	for _, namespace := range namespaces {
+		owners := []string{viewer.Tenant}
+		if namespace.ofOthers {
+			if owners, err = f.Engine.KeyOwners(ctx, others, namespace.api, id); err != nil {
+				return found{}, err
+			}
 		}
-	}
-	add(tenantID, journal.APITransfer, journal.APICollection, journal.APIRequest, journal.APIRefund, contract.APISchemeTransfers)
-	for _, api := range []string{journal.APITransfer, journal.APIRequest, journal.APIRefund} {
-		for _, other := range f.Tenants.All() {
-			if other.ID != tenantID {
-				add(other.ID, api)
+		for _, owner := range owners {
+			switch p, err := f.byKey(ctx, sdk.OnceKey{Tenant: owner, API: namespace.api, Key: id}); {
+			case errors.Is(err, sdk.ErrNotFound):
+			case err != nil, viewer.Sees(p.Payment):
+				return p, err
 			}
 		}
 	}
-	add(tenantID, journal.APIGSMATransfer, journal.APIGSMADeposit, journal.APIGSMATransaction)
-	return keys
+	return found{}, sdk.ErrNotFound
 }
 
 func (f finder) byKey(ctx context.Context, key sdk.OnceKey) (found, error) {
@@ -134,11 +152,7 @@ func (f finder) recorded(ctx context.Context, viewer public.Viewer, id string) (
 	if f.Store == nil {
 		return found{}, sdk.ErrNotFound
 	}
-	ids := []string{id}
-	for _, t := range f.Tenants.All() {
-		ids = append(ids, refund.TransferID(t.ID, id))
-	}
-	rows, err := ops.TransfersByID(ctx, f.Store, ids...)
+	rows, err := f.rowsOf(ctx, viewer, id)
 	if err != nil {
 		return found{}, err
 	}
@@ -164,6 +178,26 @@ func (f finder) recorded(ctx context.Context, viewer public.Viewer, id string) (
 		return best, sdk.ErrNotFound
 	}
 	return best, nil
+}
+
+// rowsOf returns the rows with an id, and those of the transfer that a request with that id has started. The transfer's id depends on the
+// payer's tenant, which is the viewer's or that of the request's row.
+func (f finder) rowsOf(ctx context.Context, viewer public.Viewer, id string) ([]ops.Transfer, error) {
+	ids := []string{id, refund.TransferID(viewer.Tenant, id)}
+	rows, err := ops.TransfersByID(ctx, f.Store, ids...)
+	if err != nil {
+		return nil, err
+	}
+	queried := len(ids)
+	for _, row := range rows {
+		if transfer := refund.TransferID(row.Tenant, id); row.Request && !slices.Contains(ids, transfer) {
+			ids = append(ids, transfer)
+		}
+	}
+	if len(ids) == queried {
+		return rows, nil
+	}
+	return ops.TransfersByID(ctx, f.Store, ids...)
 }
 
 // current returns the payment of a row from the engine, or else the final state that the store has.

@@ -65,11 +65,7 @@ func (s *Server) read(route Route, r *http.Request) (*Request, error) {
 func (s *Server) tenantOf(r *http.Request) (tenant.Tenant, error) {
 	ids := r.Header.Values(headerTenant)
 	if len(ids) == 0 {
-		for _, t := range s.Tenants.All() {
-			if auth.CheckTenant(r.Context(), t.ID) == nil {
-				ids = append(ids, t.ID)
-			}
-		}
+		ids = slices.DeleteFunc(s.Tenants.IDs(), func(id string) bool { return auth.CheckTenant(r.Context(), id) != nil })
 	}
 	if len(ids) != 1 {
 		return tenant.Tenant{}, Invalid(headerTenant, "must name one tenant, unless the credential has only one")

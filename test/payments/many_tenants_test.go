@@ -1,0 +1,62 @@
+package payments_test
+
+import (
+	"fmt"
+	"net/http"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+// allocatedByReads returns the bytes that each kind of read allocates in a hub with a number of tenants.
+func allocatedByReads(t *testing.T, tenants int) map[string]uint64 {
+	var others strings.Builder
+	for i := range tenants - 2 {
+		fmt.Fprintf(&others, "{id: bank-%d}, ", i)
+	}
+	allocated := map[string]uint64{}
+	hubtest.Run(t, fmt.Sprint(tenants), func(t *testing.T) {
+		hub := dev.Start(t, "", "--hub.tenants", "["+others.String()+"{id: greenbank, defaultPayee: bluebank}, {id: bluebank}]")
+		id := hub.Begin("invoice", dev.TransferBody("1.00", "USD"))
+		hub.AwaitEnd(id)
+		time.Sleep(2 * time.Second) // The store catches up.
+		measure := func(name, tenant, id string, status int) {
+			const reads = 50
+			var before, after runtime.MemStats
+			for i := range reads + 1 {
+				if i == 1 { // The first read fills the caches.
+					runtime.ReadMemStats(&before)
+				}
+				if got := hub.Ask(http.MethodGet, "/v1/payments/"+id, "", "Platform-TenantId: "+tenant); got.Status != status {
+					t.Fatalf("%s: got %d, want %d: %s", name, got.Status, status, got.Body)
+				}
+			}
+			runtime.ReadMemStats(&after)
+			allocated[name] = (after.TotalAlloc - before.TotalAlloc) / reads
+		}
+		measure("the payer's read", "greenbank", id, http.StatusOK)
+		measure("the payee's read", "bluebank", id, http.StatusOK)
+		measure("the read of an unknown id", "bluebank", "unknown", http.StatusNotFound)
+		if tenants > 2 {
+			if got := hub.Ask(http.MethodGet, "/v1/payments/"+id, "", "Platform-TenantId: bank-0"); got.Status != http.StatusNotFound {
+				t.Errorf("a tenant that is no party got %d: %s", got.Status, got.Body)
+			}
+		}
+	})
+	return allocated
+}
+
+// A further tenant costs a search only its id. A call to the engine for each tenant would cost several times the whole read.
+func TestAReadMakesNoCallForEachTenant(t *testing.T) {
+	amongTwo, amongForty := allocatedByReads(t, 2), allocatedByReads(t, 40)
+	for name, bytes := range amongForty {
+		t.Logf("%s allocates %d bytes among two tenants, and %d among forty", name, amongTwo[name], bytes)
+		if bytes > amongTwo[name]*3/2 {
+			t.Errorf("%s allocates over half as much again", name)
+		}
+	}
+}
