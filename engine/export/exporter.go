@@ -21,7 +21,7 @@ type Exporter interface {
 	// Open connects. An error is retried.
 	Open(context.Context) error
 	// Export takes one record, in order of position. It may keep it for Flush, but not beyond
-	// Close. The record must not be changed.
+	// Close. The record must not be changed. Records that follow one another closely come together, just before their Flush.
 	Export(context.Context, *record.Record) error
 	// Flush makes durable everything exported before. After it, these records are acknowledged
 	// and never come again. What it returns is kept in the log with the acknowledgement and is

@@ -36,6 +36,8 @@ type line struct {
 	worth bool      // whether a record other than an acknowledgement came since acked
 	idle  bool      // whether a LogExporter was told that the log is idle, and no entry came since
 
+	readAt time.Time // when the latest read of the log began
+
 	lock   sync.Mutex
 	status Status
 }
@@ -83,6 +85,7 @@ func (l *line) readOn(ctx context.Context) error {
 	if err := l.config.Comparison.obstacle(l.entry.ID); err != nil {
 		return err
 	}
+	l.readAt = time.Now()
 	next, err := l.config.Source.Read(ctx, l.next, func(index uint64, entry []byte) error {
 		if err := l.exportEntry(ctx, index, entry); err != nil {
 			return err
@@ -133,7 +136,9 @@ func (l *line) exportEntry(ctx context.Context, index uint64, entry []byte) erro
 	}
 	l.bytes += record.DecodedSize(entry)
 	full := l.count > 0 && l.bytes >= l.config.FlushBytes
-	if (full || l.due()) && !l.flush(ctx) {
+	// What gathered during a wait belongs to the flush that is due. Only a backlog is flushed in parts.
+	overdue := l.due() && time.Since(l.readAt) >= l.config.FlushInterval
+	if (full || overdue) && !l.flush(ctx) {
 		return ctx.Err()
 	}
 	return nil
@@ -219,11 +224,15 @@ func (l *line) acknowledge(ctx context.Context) bool {
 	return true
 }
 
-// wait waits for the next entry, but not beyond the time of the next Flush or acknowledgement;
-// false when the context ended.
+// wait lets entries gather while records wait for Flush. Otherwise it waits for the next entry, but not beyond the time of the next
+// acknowledgement. It returns false when the context has ended.
 func (l *line) wait(ctx context.Context) bool {
+	if !l.since.IsZero() {
+		// No record leaves before the flush, and one pass over many entries costs less than a wake-up for each.
+		return retry.Sleep(ctx, min(l.untilDue(), l.config.FlushInterval))
+	}
 	waiting := ctx
-	if !l.since.IsZero() || l.worth && l.entry.Acknowledged.Record > l.acked.position {
+	if l.worth && l.entry.Acknowledged.Record > l.acked.position {
 		var cancel context.CancelFunc
 		waiting, cancel = context.WithTimeout(ctx, l.untilDue())
 		defer cancel()
