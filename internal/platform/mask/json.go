@@ -3,7 +3,6 @@ package mask
 import (
 	"bytes"
 	"encoding/json"
-	"slices"
 
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -335,6 +334,9 @@ func (p *pass) plain(start int, raw []byte) []byte {
 	if bytes.IndexByte(raw, '\\') < 0 {
 		return raw
 	}
+	if text, ok := unescapeASCII(raw); ok {
+		return text
+	}
 	text, err := fastjson.Decode[string](p.in[start:p.at])
 	if err != nil {
 		return raw
@@ -342,11 +344,43 @@ func (p *pass) plain(start int, raw []byte) []byte {
 	return []byte(text)
 }
 
+// unescapeASCII reads printable ASCII in which only quotes and backslashes are escaped, as in the usual value of a variable.
+func unescapeASCII(raw []byte) (text []byte, ok bool) {
+	text = make([]byte, 0, len(raw))
+	escaped := false
+	for _, c := range raw {
+		switch {
+		case !isPrintable(c), escaped && !needsEscape(c):
+			return nil, false
+		case c == '\\' && !escaped:
+			escaped = true
+		default:
+			text, escaped = append(text, c), false
+		}
+	}
+	return text, !escaped
+}
+
+func isPrintable(c byte) bool { return c >= ' ' && c <= '~' }
+
+func needsEscape(c byte) bool { return c == '"' || c == '\\' }
+
 // quote writes a text as a string.
 func quote(text []byte) []byte {
-	if !slices.ContainsFunc(text, func(c byte) bool { return c < 0x20 || c == '"' || c == '\\' || c >= 0x80 }) {
-		return append(append([]byte{'"'}, text...), '"')
+	quoted := append(make([]byte, 0, len(text)+len(text)/2+2), '"')
+	for _, c := range text {
+		if !isPrintable(c) {
+			return quoteAny(text)
+		}
+		if needsEscape(c) {
+			quoted = append(quoted, '\\')
+		}
+		quoted = append(quoted, c)
 	}
+	return append(quoted, '"')
+}
+
+func quoteAny(text []byte) []byte {
 	var out bytes.Buffer
 	e := json.NewEncoder(&out)
 	e.SetEscapeHTML(false)
