@@ -24,7 +24,8 @@
   let reason = $state('');
   let preview = $state.raw<Preview>();
   let previewed = $state.raw<object>(); // the body that preview is for
-  let problem = $state.raw<Problem>();
+  let previewProblem = $state.raw<Problem>();
+  let problem = $state.raw<Problem>(); // of the request itself, or of a file
   let result = $state.raw<Action>();
   let busy = $state(false);
   let copied = $state(false);
@@ -41,30 +42,37 @@
   const command = $derived(['payhub', ...act.command(values), ...why]
     .map((w, i) => (i === 0 ? w : quoted(w))).join(' '));
 
-  let soon: ReturnType<typeof setTimeout> | undefined;
+  const shownProblem = $derived(problem ?? previewProblem);
+  $effect(() => { if (body) problem = undefined; }); // it was about the earlier values
+
+  async function loadPreview(asked: object | undefined): Promise<void> {
+    try {
+      const found = await post<Preview>(act.path, { ...asked, reason: 'preview' }, { dryRun: true });
+      if (asked === body) { preview = found; previewed = asked; previewProblem = undefined; }
+    } catch (e) {
+      if (asked === body) { preview = undefined; previewProblem = problemOf(e); }
+    }
+  }
+
+  // A preview that overlaps the action itself would report that the action is no longer possible.
+  let previewing: Promise<unknown> = Promise.resolve();
   $effect(() => {
-    if (act.effect || act.send || !complete || result) return;
+    if (act.effect || act.send || !complete || busy || result) return;
     const asked = body;
-    soon = setTimeout(async () => {
-      try {
-        const found = await post<Preview>(act.path, { ...asked, reason: 'preview' }, { dryRun: true });
-        if (asked === body) { preview = found; previewed = asked; problem = undefined; }
-      } catch (e) {
-        if (asked === body) { preview = undefined; problem = problemOf(e); }
-      }
-    }, preview || problem ? 350 : 0);
+    const soon = setTimeout(() => { previewing = Promise.all([previewing, loadPreview(asked)]); }, preview || previewProblem ? 350 : 0);
     return () => clearTimeout(soon);
   });
 
   async function submit(e: SubmitEvent) {
     e.preventDefault();
     if (busy || !ready || !(act.send || reason.trim())) return;
-    clearTimeout(soon); // what would happen is asked no more: it happens
     busy = true;
     problem = undefined;
+    const confirmed = body;
     try {
-      if (act.send) await act.send(body!);
-      else result = await post<Action>(act.path, { ...body, reason }, {}, { 'X-CorrelationID': id });
+      await previewing;
+      if (act.send) await act.send(confirmed!);
+      else result = await post<Action>(act.path, { ...confirmed, reason }, {}, { 'X-CorrelationID': id });
       done();
       if (act.send) close();
     } catch (thrown) {
@@ -119,9 +127,9 @@
         <label><span>{t(act.reason ?? 'act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} /></label>
       {/if}
       <div class="effect" aria-live="polite">
-        {#if act.effect}<p>{worded(act.effect)}</p>{:else if checked}<p class="wrap" class:bad={checked.blocks}><strong>{checked.text}</strong></p>{#if preview?.approval && ready}<p class="wait">{t('act.approval')}</p>{/if}{:else if act.check && !complete}<p class="soft">{t('act.check')}</p>{:else if preview && !act.check}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !problem}<p class="soft pulse">{t('act.preview')}</p>{/if}
+        {#if act.effect}<p>{worded(act.effect)}</p>{:else if checked}<p class="wrap" class:bad={checked.blocks}><strong>{checked.text}</strong></p>{#if preview?.approval && ready}<p class="wait">{t('act.approval')}</p>{/if}{:else if act.check && !complete}<p class="soft">{t('act.check')}</p>{:else if preview && !act.check}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !shownProblem}<p class="soft pulse">{t('act.preview')}</p>{/if}
       </div>
-      {#if problem}<Trouble {problem} />{/if}
+      {#if shownProblem}<Trouble problem={shownProblem} />{/if}
       <div class="row buttons">
         <button type="button" onclick={close}>{t(act.dismiss ?? 'cancel')}</button>
         <button type="submit" class={act.danger ? 'danger' : 'main'} disabled={busy || !ready}>{busy ? t('act.busy') : worded(act.button)}</button>
