@@ -17,6 +17,7 @@ type options struct {
 	history                           string
 	quick, noZeebe, alone, profile    bool
 	runs, waiting, rows, finished     int
+	aged                              int
 	soak, usualWindow, timeout        time.Duration
 }
 

@@ -70,19 +70,16 @@ func measureEventTopics(ctx context.Context, b *bench) error {
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
 	const removeTopics = `/^  - id: events$/,/^      retention:/d`
-	var rounds []variant
+	var sides []*installation
 	for _, edit := range []string{removeTopics, ""} {
 		s, err := install(ctx, b, setup{flags: "--kafka " + broker.Address, edit: edit})
 		if err != nil {
 			return err
 		}
 		defer s.end()
-		if _, err := s.round(ctx); err != nil { // The first round only warms up.
-			return err
-		}
-		rounds = append(rounds, func() (result, error) { return s.round(ctx) })
+		sides = append(sides, s)
 	}
-	r, err := b.inTurns(rounds...)
+	r, err := b.compareRounds(ctx, throughV1, sides...)
 	if err == nil {
 		b.table.add(figure{
 			name: "production with the events and actions topics: CPU of all nodes", unit: "ms", value: r[1].cpu, baseline: r[0].cpu,

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/sim/chaos/bank"
@@ -32,10 +33,15 @@ type installation struct {
 	setup    setup
 }
 
-// setup has further flags of init, and a sed script that edits each node's configuration.
-type setup struct{ flags, edit string }
+// setup is how an installation differs from what `payhub init` writes.
+type setup struct {
+	// flags are further flags of init, and edit is a sed script for each node's configuration.
+	flags, edit string
+	// serverSettings are SQL statements that take effect with a restart of PostgreSQL.
+	serverSettings []string
+}
 
-// install starts a new installation in which each caller has an account at both banks. The caller ends it.
+// install starts and warms up a new installation in which each caller has an account at both banks. The caller ends it.
 func install(ctx context.Context, b *bench, with setup) (_ *installation, err error) {
 	s := &installation{bench: b, setup: with}
 	if s.dir, err = os.MkdirTemp(b.folder, "init-"); err != nil {
@@ -44,7 +50,7 @@ func install(ctx context.Context, b *bench, with setup) (_ *installation, err er
 	if s.database, err = ledgertest.StartDurablePostgres(ctx, b.data); err != nil {
 		return nil, err
 	}
-	for _, step := range []func(context.Context) error{s.writeFiles, s.startNodes, s.openAccounts} {
+	for _, step := range []func(context.Context) error{s.prepareDatabase, s.writeFiles, s.startNodes, s.openAccounts, s.warmUp} {
 		if err := step(ctx); err != nil {
 			s.end()
 			return nil, err
@@ -72,14 +78,33 @@ func (s *installation) shell(ctx context.Context, script string) (string, error)
 	return strings.TrimSpace(string(out)), nil
 }
 
-// writeFiles changes one setting of init: the streams rotate sooner, so that a short window has the cost of their compression.
+func (s *installation) prepareDatabase(ctx context.Context) error {
+	if len(s.setup.serverSettings) == 0 {
+		return nil
+	}
+	for _, statement := range s.setup.serverSettings {
+		if err := s.database.Exec(ctx, statement); err != nil {
+			return err
+		}
+	}
+	if err := s.database.Kill(); err != nil {
+		return err
+	}
+	return s.database.Start(ctx)
+}
+
+func (s *installation) warmUp(ctx context.Context) error {
+	_, err := s.round(ctx, throughV1, payers, 4*time.Second)
+	return err
+}
+
 func (s *installation) writeFiles(ctx context.Context) error {
 	port, err := freePorts(installedNodes * portsPerNode)
 	if err != nil {
 		return err
 	}
 	const script = `"$HUB" init . --first-port %d --tenants %s --postgres '%s' %s >/dev/null
-		sed -i -e 's/^    kind: file$/&\n    fileMiB: 2/' -e '%s' node-*/payhub.yaml
+		sed -i -e '%s' node-*/payhub.yaml
 		ln -s "$HUB" payhub
 		cat schemas.sql`
 	schemas, err := s.shell(ctx, fmt.Sprintf(script, port, strings.Join(banks[:], ","), s.database.URL(""), s.setup.flags, s.setup.edit))

@@ -53,6 +53,8 @@ var groups = []group{
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "Fineract payments/s with three replicas, against one node", measureReplicatedPayments},
 	{"production", "three nodes from payhub init with PostgreSQL, against the last release: the basis of sizing", measureProduction},
+	{"aged", "those three nodes after 20,000 payments and after -aged, against a new cluster and the last release; sizes", measureAged},
+	{"statements", "SQL statements for a payment of those three nodes under 32 callers", measureStatements},
 	{"one-node", "a local payment, a Mojaloop payment and a one-task instance, against the last release", measureOneNode},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},
 	{"mojaloop", "the protocol of one Mojaloop payment per side, signed and checked, beside raw RSA", measureMojaloop},
@@ -79,6 +81,7 @@ func main() {
 	flag.DurationVar(&o.timeout, "timeout", 0, "time after which a group fails and the next one starts (default: none)")
 	flag.IntVar(&o.rows, "rows", 100_000, "number of rows of the payroll")
 	flag.IntVar(&o.finished, "finished", 1_000_000, "number of finished payments in the group history")
+	flag.IntVar(&o.aged, "aged", 200_000, "number of payments before the last comparison of the group aged; 0 leaves that out")
 	flag.StringVar(&o.history, "history", "", "folder in which the group history keeps its payments for the next run (default: none)")
 	flag.IntVar(&o.waiting, "waiting", 10_000_000, "number of waiting instances")
 	flag.DurationVar(&o.soak, "soak", time.Hour, "duration of the soak")

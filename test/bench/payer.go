@@ -40,15 +40,16 @@ func to(payee string) parties {
 
 // payer is a client of the payment API.
 type payer struct {
-	bases   []string
-	tenant  string
-	apiKey  string
-	parties parties
-	http    *http.Client
-	run     int64        // keeps the keys apart from those of other clients of the same servers
-	made    atomic.Int64 // payments, those of warm-ups included
-	shed    atomic.Int64 // requests that were rejected for overload
-	dropped atomic.Int64 // requests whose connection closed without a response
+	entrance entrance
+	bases    []string
+	tenant   string
+	apiKey   string
+	parties  parties
+	http     *http.Client
+	run      int64        // keeps the keys apart from those of other clients of the same servers
+	made     atomic.Int64 // payments, those of warm-ups included
+	shed     atomic.Int64 // requests that were rejected for overload
+	dropped  atomic.Int64 // requests whose connection closed without a response
 
 	unavailable atomic.Int64 // responses with 503
 }
@@ -59,7 +60,7 @@ func (n nodes) newPayer(between parties) *payer {
 	transport.TLSClientConfig = &tls.Config{RootCAs: n[0].roots}
 	return &payer{
 		bases: n.paymentAPIs(), tenant: bank.PayerTenant, parties: between, run: time.Now().UnixNano(),
-		http: &http.Client{Transport: transport}, apiKey: n[0].apiKey,
+		http: &http.Client{Transport: transport}, apiKey: n[0].apiKey, entrance: throughV1,
 	}
 }
 
@@ -76,23 +77,26 @@ func (c *payer) one(ctx context.Context, caller int, id string) error {
 
 func (c *payer) body(caller int) string {
 	payer, payee := c.parties(caller)
-	return `{"from":{"type":"MSISDN","id":"` + payer + `"},"to":{"type":"MSISDN","id":"` + payee + `"},"amount":"0.01","currency":"USD"}`
+	return fmt.Sprintf(c.entrance.body, payer, payee)
 }
 
 // pay is one, and also returns the payment's id.
-func (c *payer) pay(ctx context.Context, caller int, id string) (string, error) {
-	base, body := c.bases[caller%len(c.bases)], c.body(caller)
-	var payment struct{ ID, State string }
-	err := c.call(ctx, http.MethodPost, base+"/v1/payments", id, body, &payment)
-	for err == nil && (payment.State == "RECEIVED" || payment.State == "RESERVED") {
-		if err = pause(ctx, lookAgain); err == nil {
-			err = c.call(ctx, http.MethodGet, base+"/v1/payments/"+payment.ID, id, "", &payment)
+func (c *payer) pay(ctx context.Context, caller int, key string) (string, error) {
+	payments := c.bases[caller%len(c.bases)] + c.entrance.path
+	var shown shownPayment
+	err := c.call(ctx, http.MethodPost, payments, key, c.body(caller), &shown)
+	for err == nil && shown.isOpen() {
+		if shown.state() != "" { // The POST of /channel does not wait, and has no state.
+			err = pause(ctx, lookAgain)
+		}
+		if err == nil {
+			err = c.call(ctx, http.MethodGet, payments+"/"+shown.id(), key, "", &shown)
 		}
 	}
-	if err == nil && payment.State != "COMMITTED" {
-		err = fmt.Errorf("payment %s is %s", payment.ID, payment.State)
+	if err == nil && shown.state() != "COMMITTED" {
+		err = fmt.Errorf("payment %s is %s", shown.id(), shown.state())
 	}
-	return payment.ID, err
+	return shown.id(), err
 }
 
 func (c *payer) call(ctx context.Context, method, url, id, body string, into any) error {
@@ -103,6 +107,9 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("Platform-TenantId", c.tenant)
 	request.Header.Set("Idempotency-Key", id)
+	if c.entrance == throughChannel {
+		request.Header.Set("X-CorrelationID", id)
+	}
 	if strings.HasSuffix(url, batchFiles) {
 		request.Header.Set("X-CorrelationID", id)
 		request.Header.Set("Type", "raw")

@@ -109,11 +109,15 @@ func (b *bench) paymentLoop(servers nodes) work {
 
 // pay makes payments in a closed loop: a POST, then a GET that waits until both sides have booked it.
 func (n nodes) pay(ctx context.Context, name string, w work, between parties) (result, error) {
+	return n.payAs(ctx, name, w, n.newPayer(between))
+}
+
+// payAs is pay with a new client that the caller has set up.
+func (n nodes) payAs(ctx context.Context, name string, w work, c *payer) (result, error) {
 	before, err := n.spent(ctx) // on the flows that are deployed at the start
 	if err != nil {
 		return result{}, err
 	}
-	c := n.newPayer(between)
 	r, err := n.exported(ctx, func() (result, error) {
 		defer n[0].profile(ctx, name, w)()
 		return callInALoop(ctx, w, c.next(ctx))

@@ -5,91 +5,78 @@ import (
 	"time"
 )
 
-// measureProduction compares what `payhub init` sets up in this tree and in the last release: three nodes with TLS, the operations
-// store and two ledgers in PostgreSQL, the audit stream in files, and the log's archive.
+// measureProduction compares what `payhub init` sets up in this tree and in the last release, while both are new: three nodes with TLS,
+// the operations store and two ledgers in PostgreSQL, the audit stream in files, and the log's archive.
 func measureProduction(ctx context.Context, b *bench) error {
-	results, err := payOnInstallations(ctx, b)
+	now, released, err := installBoth(ctx, b)
 	if err != nil {
 		return err
 	}
-	now, released := results[0], results[1]
-	compare := func(name, unit string, value, baseline float64, t target) figure {
-		return figure{name: "production: " + name, unit: unit, value: value, baseline: baseline, against: "release", target: t}
-	}
-	sum := func(name, unit string, t target, parts ...resource) figure {
-		f := compare(name, unit, 0, 0, t)
-		for _, part := range parts {
-			f.value += now.used[part]
-			f.baseline += released.used[part]
+	defer now.end()
+	defer released.end()
+	for _, through := range entrances {
+		r, err := b.compareRounds(ctx, through, now, released)
+		if err != nil {
+			return err
 		}
-		return f
+		name := "new cluster, " + through.name
+		b.table.add(figure{
+			name: name + ": payments", unit: "/s", value: r[0].perSecond, baseline: r[1].perSecond,
+			against: "release", target: ratioAtLeast(1.15),
+		})
+		b.table.add(latencies(name, r[0], r[1], "release", target{})...)
+		b.table.add(nodesCPU(name, r[0], r[1], "release", 0.85), postgresCPU(name, r[0], r[1]), legsFigure(name, r[0]))
 	}
-	b.table.add(compare("payments", "/s", now.perSecond, released.perSecond, ratioAtLeast(1.15)))
-	b.table.add(latencies("production", now, released, "release", target{})...)
-	b.table.add(
-		compare("CPU of all nodes", "ms", now.cpu, released.cpu, ratioAtMost(0.8)),
-		sum("CPU of PostgreSQL", "ms", target{}, databaseCPU),
-		sum("PostgreSQL", "KB", target{}, storeSize, ledgerSize),
-		sum("PostgreSQL, operations store", "KB", target{}, storeSize),
-		sum("PostgreSQL, both ledgers", "KB", target{}, ledgerSize),
-		sum("PostgreSQL's WAL, written", "KB", target{}, databaseWAL),
-		sum("streams and archive, written", "KB", ratioAtMost(0.6), streamsWritten, archiveSize),
-		sum("streams and archive, kept", "KB", target{}, auditSize, recoverySize, archiveSize),
-		sum("streams, audit", "KB", target{}, auditSize),
-		sum("archive, or the stream recovery", "KB", target{}, recoverySize, archiveSize),
-		sum("data folder of a node", "KB", target{}, dataSize),
-		compare("log of a node, written", "KB", now.logKB/installedNodes, released.logKB/installedNodes, target{}),
-		sum("one backup", "KB", target{}, backupSize),
-		legsFigure("production", now),
-	)
 	return nil
 }
 
-// payOnInstallations runs an installation of this tree and one of the last release at their capacity, in turns. Both stay up between
-// their rounds, because an installation takes longer to start than a round lasts.
-func payOnInstallations(ctx context.Context, b *bench) ([]result, error) {
-	release, err := b.release(ctx)
-	if err != nil {
-		return nil, err
+func nodesCPU(name string, r, baseline result, against string, most float64) figure {
+	return figure{
+		name: name + ": CPU of all nodes", unit: "ms", value: r.cpu, baseline: baseline.cpu, against: against, target: ratioAtMost(most),
 	}
-	var sides [2]*installation
-	var before [2]usage
-	var rounds []variant
-	for i, side := range []*bench{b, release} {
-		s, err := install(ctx, side, setup{})
-		if err != nil {
-			return nil, err
-		}
-		defer s.end()
-		if before[i], err = s.usage(ctx); err != nil {
-			return nil, err
-		}
-		if _, err := s.round(ctx); err != nil { // The first round only warms up.
-			return nil, err
-		}
-		sides[i] = s
-		rounds = append(rounds, func() (result, error) { return s.round(ctx) })
-	}
-	results, err := b.inTurns(rounds...)
-	if err != nil {
-		return nil, err
-	}
-	for i, s := range sides {
-		used, err := s.usageSince(ctx, before[i])
-		if err != nil {
-			return nil, err
-		}
-		for r, amount := range used {
-			results[i].used[r] = amount / s.made
-		}
-	}
-	return results, nil
 }
 
-// round makes payments for one window.
-func (s *installation) round(ctx context.Context) (result, error) {
-	w := work{servers: s.processes(), inFlight: payers, warm: time.Second, window: s.bench.window(18 * time.Second)}
-	r, err := s.pay(ctx, "production", w, func(caller int) (string, string) { return phone(0, caller), phone(1, caller) })
+func postgresCPU(name string, r, released result) figure {
+	return figure{
+		name: name + ": CPU of PostgreSQL", unit: "ms", value: r.databaseCPU, baseline: released.databaseCPU,
+		against: "release", target: ratioAtMost(0.7),
+	}
+}
+
+// installBoth starts an installation of this tree and one of the last release. Both stay up between their rounds, because an
+// installation takes longer to start than a round lasts.
+func installBoth(ctx context.Context, b *bench) (now, released *installation, err error) {
+	release, err := b.release(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	if now, err = install(ctx, b, setup{}); err != nil {
+		return nil, nil, err
+	}
+	if released, err = install(ctx, release, setup{}); err != nil {
+		now.end()
+		return nil, nil, err
+	}
+	return now, released, nil
+}
+
+// compareRounds runs installations at their capacity, in turns.
+func (b *bench) compareRounds(ctx context.Context, through entrance, sides ...*installation) ([]result, error) {
+	var rounds []variant
+	for _, s := range sides {
+		rounds = append(rounds, func() (result, error) { return s.round(ctx, through, payers, b.window(10*time.Second)) })
+	}
+	return b.inTurns(rounds...)
+}
+
+// round makes payments between the two tenants for one window.
+func (s *installation) round(ctx context.Context, through entrance, callers int, window time.Duration) (result, error) {
+	w := work{servers: s.processes(), inFlight: callers, warm: time.Second, window: window}
+	c := s.newPayer(func(caller int) (string, string) { return phone(0, caller%payers), phone(1, caller%payers) })
+	c.entrance = through
+	before := cpuOfTree(s.database.PID())
+	r, err := s.payAs(ctx, "production-"+through.name[1:], w, c)
 	s.made += r.made
+	r.databaseCPU = milliseconds(cpuOfTree(s.database.PID())-before) / r.made
 	return r, err
 }

@@ -15,7 +15,7 @@ type result struct {
 	withLegs        float64 // share of the payments
 	refused, failed int
 	made            float64 // payments, including those of the warm-up
-	used            usage   // per payment
+	databaseCPU     float64 // ms per payment
 }
 
 // resultOf summarizes the durations of the units that ended in a window. There must be at least one.
@@ -35,7 +35,7 @@ func mean(results []result) (m result) {
 		m = result{
 			perSecond: m.perSecond + r.perSecond/n, cpu: m.cpu + r.cpu/n, p50: m.p50 + r.p50/n, p99: m.p99 + r.p99/n,
 			logKB: m.logKB + r.logKB/n, commands: m.commands + r.commands/n, withLegs: m.withLegs + r.withLegs/n,
-			refused: m.refused + r.refused, failed: m.failed + r.failed,
+			refused: m.refused + r.refused, failed: m.failed + r.failed, databaseCPU: m.databaseCPU + r.databaseCPU/n,
 		}
 	}
 	return m

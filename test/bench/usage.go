@@ -27,17 +27,17 @@ const (
 	storeSize
 	ledgerSize
 	databaseWAL
-	streamsWritten // before their compaction
+	auditWritten // before its compaction
 	auditSize
-	recoverySize
+	logWritten
 	archiveSize
 	dataSize
 	backupSize
 	resources
 )
 
-// streams has the ids of the exporters.
-var streams = map[resource]string{auditSize: "audit", recoverySize: "recovery"}
+// auditExporter is the id of the audit stream's exporter.
+const auditExporter = "audit"
 
 // usage has an amount of each resource.
 type usage [resources]float64
@@ -59,12 +59,14 @@ func (s *installation) usage(ctx context.Context) (u usage, err error) {
 	if err := conn.QueryRow(ctx, sizes, storeSchema, ledgerSchemas).Scan(&u[storeSize], &u[ledgerSize], &u[databaseWAL]); err != nil {
 		return u, err
 	}
-	for r, exporter := range streams {
-		if u[r], _, err = s.measureStream(exporter); err != nil {
-			return u, err
-		}
-		u[streamsWritten] += u[r]
+	if u[auditWritten], _, err = s.measureStream(auditExporter); err != nil {
+		return u, err
 	}
+	spent, err := s.spent(ctx)
+	if err != nil {
+		return u, err
+	}
+	u[logWritten] = spent.logged / 1024 / installedNodes
 	backups := filepath.Join(s.dir, "backups")
 	u[archiveSize] = folderSize(filepath.Join(backups, "archive")) * 1024
 	earlier := folderSize(backups)
@@ -104,7 +106,7 @@ func (s *installation) measureStream(exporter string) (linesKB, share float64, e
 	return float64(lines) / 1024, float64(after) / float64(max(before, 1)), nil
 }
 
-// usageSince returns what the installation has used since an earlier measurement, with the streams as they are once they are rotated.
+// usageSince returns what the installation has used since an earlier measurement, with the audit stream as it is once it is rotated.
 func (s *installation) usageSince(ctx context.Context, before usage) (usage, error) {
 	u, err := s.usage(ctx)
 	if err != nil {
@@ -113,15 +115,10 @@ func (s *installation) usageSince(ctx context.Context, before usage) (usage, err
 	for r := range u {
 		u[r] -= before[r]
 	}
-	for r, exporter := range streams {
-		_, share, err := s.measureStream(exporter)
-		if err != nil {
-			return u, err
-		}
-		if share == 0 && u[r] > 0 { // Only earlier releases have the stream "recovery".
-			return u, errors.New("too few payments were made to rotate the streams: raise -window")
-		}
-		u[r] *= share
+	_, share, err := s.measureStream(auditExporter)
+	if err == nil && share == 0 {
+		err = errors.New("too few payments were made to rotate the audit stream")
 	}
-	return u, nil
+	u[auditSize] = u[auditWritten] * share
+	return u, err
 }
