@@ -97,8 +97,11 @@ format:
 fmt: ## format every Go file
 	$(TOOL) gofumpt -w $$(.ci/go-files)
 
+# vet opens the source of a cgo package at the path where the cache first saw it, which may be a checkout that is gone. The define
+# gives such a package a cache entry for this checkout.
 vet:
-	$(GO) vet ./...
+	$(GO) vet $$($(GO) list -f '{{if not .CgoFiles}}{{.ImportPath}}{{end}}' ./...)
+	CGO_CPPFLAGS="-DCHECKOUT=$$(pwd | cksum | cut -d' ' -f1)" $(GO) vet $$($(GO) list -f '{{if .CgoFiles}}{{.ImportPath}}{{end}}' ./...)
 	$(GO) -C deploy/dist vet .
 
 lint:
