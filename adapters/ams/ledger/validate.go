@@ -26,7 +26,9 @@ func (l *Ledger) Validate(ctx context.Context, request ams.ValidateRequest) ams.
 type accountReader func(context.Context, ams.Account) (*account, error)
 
 // judge is what a validation and a quote have in common: everything but the funds.
-func (l *Ledger) judge(ctx context.Context, op ams.Operation, request ams.ValidateRequest, read accountReader) (*account, *ams.Rejection, error) {
+func (l *Ledger) judge(
+	ctx context.Context, op ams.Operation, request ams.ValidateRequest, read accountReader,
+) (*account, *ams.Rejection, error) {
 	if no := positive(op, request.Amount); no != nil {
 		return nil, no, nil
 	}
