@@ -187,6 +187,7 @@ func (l *Ledger) write(w *writer) {
 	defer func() { _ = w.close() }() // read-only by then: every commit has been answered
 	batch := make([]request, 0, mostPerCommit)
 	pacer := gather.Pacer{Longest: longestCommitPause}
+	var pauseEnd time.Time
 	for {
 		var idle <-chan time.Time
 		if w.store.remote && w.conn != nil {
@@ -202,19 +203,11 @@ func (l *Ledger) write(w *writer) {
 		case <-l.stop:
 			return
 		}
-		for len(batch) < mostPerCommit {
-			select {
-			case r := <-l.queue:
-				batch = append(batch, r)
-				continue
-			default:
-			}
-			break
-		}
+		batch = gather.Collect(batch, l.queue, pauseEnd)
 		began := time.Now()
 		w.commit(batch, l.now().UTC().Truncate(time.Millisecond))
 		if w.store.remote {
-			time.Sleep(pacer.Pause(len(batch), time.Since(began)))
+			pauseEnd = time.Now().Add(pacer.Pause(len(batch), time.Since(began)))
 		}
 	}
 }

@@ -135,9 +135,25 @@ func TestAPauseFollowsTheLoad(t *testing.T) {
 	expect(1, time.Second, 0)
 	expect(2, time.Millisecond, 3*time.Millisecond)
 	expect(2, time.Second, p.Longest)
-	expect(32, time.Second, 0)
+	expect(16, time.Second, 0)
 	for range 7 {
 		expect(1, time.Millisecond, 3*time.Millisecond)
 	}
 	expect(1, time.Millisecond, 0)
+}
+
+func TestAPauseEndsOnceTheRoundIsLarge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for waiting, want := range map[int]time.Duration{0: time.Second, 15: time.Second, 16: 0, 30: 0} {
+			queue := make(chan int, waiting)
+			for item := range waiting {
+				queue <- item
+			}
+			began := time.Now()
+			round := gather.Collect(make([]int, 0, 20), queue, began.Add(time.Second))
+			if took := time.Since(began); len(round) != min(waiting, 20) || took != want {
+				t.Errorf("of %d items, %d were collected in %v", waiting, len(round), took)
+			}
+		}
+	})
 }
