@@ -8,6 +8,8 @@ STAY ?= 1
 # The time of make torture. PARTS names some of its parts; the default is all.
 BUDGET ?= 75m
 DIST ?= dist
+# The profile for which make dist optimises. That compiles every package again, which PGO=off spares.
+PGO ?= deploy/dist/cpu.pprof
 # Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
 SEED ?= 1
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
@@ -54,7 +56,7 @@ build: setup ## build bin/payhub
 	$(GO) build -v -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/payhub
 
 dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian or Ubuntu)
-	$(GO) -C deploy/dist run . -out '$(DIST)' -version '$(or $(VERSION),devel)'
+	$(GO) -C deploy/dist run . -out '$(DIST)' -version '$(or $(VERSION),devel)' -pgo '$(PGO)'
 
 setup: ## install what is missing to build
 	@.ci/setup build

@@ -45,8 +45,8 @@ func owned(path string) (f systemFile, err error) {
 
 func (r *release) binaryPath() string { return filepath.Join(r.work, "payhub") }
 
-// link builds the binary. The linker searches a folder with only static libraries first, so nothing has to be compiled
-// differently from `make build`.
+// link builds the binary. The linker searches a folder with only static libraries first, so without a profile nothing has to be
+// compiled differently from `make build`.
 func (r *release) link() error {
 	flags := "-static-libgcc -L" + r.work
 	for _, name := range staticLibraries {
@@ -63,7 +63,7 @@ func (r *release) link() error {
 		r.linked, flags = append(r.linked, f), flags+" -l"+name
 	}
 	ldflags := fmt.Sprintf("-s -w -buildid= -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=%s -extldflags '%s -lm'", r.version, flags)
-	if _, err := run("go", "build", "-trimpath", "-ldflags", ldflags, "-o", r.binaryPath(), "./cmd/payhub"); err != nil {
+	if _, err := run("go", "build", "-trimpath", "-pgo="+r.profile, "-ldflags", ldflags, "-o", r.binaryPath(), "./cmd/payhub"); err != nil {
 		return err
 	}
 	var err error

@@ -24,6 +24,7 @@ type release struct {
 	number  string    // as packageVersion writes it
 	date    time.Time // of every file, so that one commit always gives the same artefacts
 	work    string    // a temporary folder
+	profile string    // the value of go build -pgo
 
 	binary    []byte
 	linked    []systemFile // static libraries in the binary
@@ -36,18 +37,19 @@ func main() {
 	root := flag.String("root", "../..", "the checkout")
 	out := flag.String("out", "dist", "the folder for the artefacts, relative to the checkout")
 	version := flag.String("version", "devel", "the version, such as v1.2.3")
+	profile := flag.String("pgo", "off", "the CPU profile that guides the compiler, relative to the checkout")
 	flag.Parse()
 	log.SetFlags(0)
 	if err := os.Chdir(*root); err != nil {
 		log.Fatal("dist: ", err)
 	}
-	if err := build(*out, *version); err != nil {
+	if err := build(*out, *version, *profile); err != nil {
 		log.Fatal("dist: ", err)
 	}
 }
 
-func build(out, version string) (err error) {
-	r := &release{version: version, number: packageVersion(version), date: sourceDate()}
+func build(out, version, profile string) (err error) {
+	r := &release{version: version, number: packageVersion(version), date: sourceDate(), profile: profile}
 	if r.work, err = os.MkdirTemp("", "payhub-dist-"); err != nil {
 		return err
 	}

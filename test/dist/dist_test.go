@@ -56,7 +56,9 @@ func readJSON(t *testing.T, file string, into any) {
 func TestEachArtefactMakesAPayment(t *testing.T) {
 	testkit.Integration(t)
 	out := t.TempDir()
-	t.Log(run(t, "../..", "make", "--silent", "dist", "DIST="+out, "VERSION="+version))
+	// The profile would have every package compiled again, so the compiler's own tool only checks that it can be read.
+	run(t, "../..", "go", "tool", "preprofile", "-i", "deploy/dist/cpu.pprof", "-o", os.DevNull)
+	t.Log(run(t, "../..", "make", "--silent", "dist", "DIST="+out, "VERSION="+version, "PGO=off"))
 	if checked := run(t, out, "sha256sum", "--check", "--strict", "SHA256SUMS"); strings.Count(checked, ": OK") != 4 {
 		t.Errorf("the checksums cover:\n%s", checked)
 	}
