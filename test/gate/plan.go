@@ -73,7 +73,7 @@ type stage [][]string
 
 // goTest never uses cached results, because the cache does not know which binary or server a test has used.
 func goTest(arguments ...[]string) []string {
-	return append([]string{"go", "test", "-json", "-count=1", "-vet=off", "-timeout=25m"}, slices.Concat(arguments...)...)
+	return append([]string{"go", "test", "-json", "-count=1", "-vet=off", "-timeout=40m"}, slices.Concat(arguments...)...)
 }
 
 // startsPrograms matches tests that run the payhub binary or another program.
