@@ -3,7 +3,7 @@
 //
 //	go run ./test/bench                      every figure
 //	go run ./test/bench -only throughput     one group: see -list
-//	go run ./test/bench -summary             the figures of docs/benchmarks.md, in about five minutes
+//	go run ./test/bench -summary             the main figures, in about five minutes
 //	go run ./test/bench -quick               short windows and small sizes
 package main
 
@@ -67,7 +67,7 @@ var summary = map[string]string{"only": "production,one-node,scaling", "window":
 
 func main() {
 	var o options
-	flag.BoolFunc("summary", "measure what docs/benchmarks.md shows; flags after it override its groups and sizes", func(string) error {
+	flag.BoolFunc("summary", "measure the main figures in short windows; flags after it override its groups and sizes", func(string) error {
 		var errs []error
 		for name, value := range summary {
 			errs = append(errs, flag.Set(name, value))
