@@ -36,6 +36,7 @@ type machine struct {
 	confAt  uint64
 	changed signal
 	bytes   atomic.Int64 // applied since the last snapshot
+	scratch []byte       // has the rows of the entry in hand
 }
 
 // proposal lets the leader apply the rows it has instead of decoding them again.
@@ -101,8 +102,14 @@ func (m *machine) rows(l *raft.Log) ([]record.Row, error) {
 	if p := m.pending.Load(); p != nil && len(l.Data) > 0 && len(p.entry) > 0 && &p.entry[0] == &l.Data[0] {
 		return p.rows, nil
 	}
-	return record.DecodeRows(l.Data)
+	if size := record.DecodedSize(l.Data); size > len(m.scratch) && size <= maxScratch {
+		m.scratch = make([]byte, min(2*size, maxScratch))
+	}
+	return record.DecodeRowsIn(m.scratch, l.Data)
 }
+
+// maxScratch bounds the buffer that a follower reuses, so that one large entry does not keep its memory for good.
+const maxScratch = 1 << 20
 
 // decidedIn is the term an entry was decided in.
 func decidedIn(l *raft.Log) uint64 {

@@ -17,7 +17,7 @@ type State interface {
 	// RLocker is held by readers on other goroutines; no row changes meanwhile.
 	RLocker() sync.Locker
 	// ApplyNoted writes the rows of the log entry at index, and replaces the note unless it is nil.
-	// An index that was applied before is skipped.
+	// An index that was applied before is skipped. It copies what it keeps.
 	ApplyNoted(index uint64, rows []record.Row, note []byte)
 	// Renote replaces the note alone.
 	Renote(note []byte)

@@ -126,15 +126,22 @@ func DecodedSize(src []byte) int {
 
 // DecodeRows reads only the rows of a coded batch, which is all that a state machine needs to
 // apply it, and the row of the batch's hash. The rows point into src.
-func DecodeRows(src []byte) ([]Row, error) {
-	c, err := open(src)
+func DecodeRows(src []byte) ([]Row, error) { return DecodeRowsIn(nil, src) }
+
+// DecodeRowsIn is [DecodeRows] for a caller that keeps no row. If a compressed batch fits into scratch, the rows point there.
+func DecodeRowsIn(scratch, src []byte) ([]Row, error) {
+	c, err := openIn(scratch, src)
 	if err != nil {
 		return nil, err
 	}
 	b := Batch{}
 	b.head(&c)
-	rows(&c, &b.Rows)
-	return append(b.Rows, Row{Op: RowPut, Key: []byte(HashRowKey), Value: src[len(src)-HashSize:]}), c.err
+	count := c.length(0)
+	decoded := make([]Row, count, count+1)
+	for i := range decoded {
+		rowFields(&decoded[i], &c)
+	}
+	return append(decoded, Row{Op: RowPut, Key: []byte(HashRowKey), Value: src[len(src)-HashSize:]}), c.err
 }
 
 // VerifyHash checks a coded batch against its hash. The checksum only detects accidents, and the hash also detects a forgery.
@@ -147,7 +154,9 @@ func VerifyHash(src []byte) error {
 }
 
 // open checks version and checksum and gives a decoder of the content.
-func open(src []byte) (Codec, error) {
+func open(src []byte) (Codec, error) { return openIn(nil, src) }
+
+func openIn(scratch, src []byte) (Codec, error) {
 	if len(src) < 5+HashSize {
 		return Codec{}, ErrBatchDamaged
 	}
@@ -161,7 +170,7 @@ func open(src []byte) (Codec, error) {
 	if src[0] != compressedVersion {
 		return NewDecoder(content), nil
 	}
-	content, err := s2.Decode(nil, content)
+	content, err := s2.Decode(scratch, content)
 	if err != nil {
 		return Codec{}, fmt.Errorf("%w: %w", ErrBatchDamaged, err)
 	}
@@ -179,7 +188,7 @@ func (b *Batch) head(c *Codec) {
 
 func (b *Batch) fields(c *Codec, version byte) {
 	b.head(c)
-	rows(c, &b.Rows)
+	List(c, &b.Rows, rowFields)
 	List(c, &b.Records, func(r *Record, c *Codec) { r.fields(c, b.FirstPosition, b.Now) })
 	List(c, &b.Sends, func(s *Send, c *Codec) {
 		if version == 1 {
@@ -191,17 +200,14 @@ func (b *Batch) fields(c *Codec, version byte) {
 	})
 }
 
-// rows passes a list of rows to the codec.
-func rows(c *Codec, list *[]Row) {
-	List(c, list, func(r *Row, c *Codec) {
-		op := uint8(r.Op)
-		c.Byte(&op)
-		r.Op = RowOp(op)
-		c.Blob(&r.Key)
-		if r.Op != RowDelete {
-			c.Blob(&r.Value)
-		}
-	})
+func rowFields(r *Row, c *Codec) {
+	op := uint8(r.Op)
+	c.Byte(&op)
+	r.Op = RowOp(op)
+	c.Blob(&r.Key)
+	if r.Op != RowDelete {
+		c.Blob(&r.Value)
+	}
 }
 
 // AppliedRows are the rows as every node applies them: those of the batch and the one that keeps

@@ -50,8 +50,6 @@ func (l *layer) apply(r *record.Row, ordered func(byte) bool) {
 	old, known := l.cells[key]
 	if known {
 		l.live -= cost(key, old)
-	} else {
-		key = unsafe.String(unsafe.SliceData(l.arena.keep(r.Key)), len(r.Key))
 	}
 	c := cell{state: put}
 	switch r.Op {
@@ -77,6 +75,8 @@ func (l *layer) apply(r *record.Row, ordered func(byte) bool) {
 	default:
 		panic("storage: a row with an unknown operation")
 	}
+	// An assignment also replaces the key of a known cell, which would then point into the caller's row.
+	key = unsafe.String(unsafe.SliceData(l.arena.keep(r.Key)), len(r.Key))
 	l.cells[key] = c
 	l.live += cost(key, c)
 	if !known && ordered(key[0]) {

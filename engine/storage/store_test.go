@@ -426,3 +426,17 @@ func (tw *twin) checkpoint(t *rapid.T) {
 	}
 	tw.must(t, tw.s.Install(dir))
 }
+
+func TestAStoreKeepsNothingOfTheRowsThatItIsGiven(t *testing.T) {
+	s := open(t, t.TempDir(), still())
+	defer closeStore(t, s)
+	for i, value := range []string{"first", "second"} {
+		r := row(record.RowPut, "a-key", value)
+		s.Apply(uint64(i+1), []record.Row{r})
+		clear(r.Key)
+		clear(r.Value)
+		if got, _ := s.Get([]byte("a-key")); string(got) != value {
+			t.Fatalf("the row has %q and not %q", got, value)
+		}
+	}
+}
