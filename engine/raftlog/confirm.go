@@ -13,6 +13,8 @@ import (
 // Raft's own verification only sends the heartbeats here. It also counts answers that were on their way before it was asked, which
 // a leader finds in its sockets when it wakes from a freeze.
 func (r *Replica) Confirm(term uint64) error {
+	r.transport.confirming.Add(1)
+	defer r.transport.confirming.Add(-1)
 	since := r.transport.calls.Load()
 	for r.leadsIn(term) {
 		if r.majority(func(id raft.ServerID) bool { return r.transport.followed(id, term, since) }) {

@@ -174,7 +174,7 @@ func (r *Replica) start() error {
 	if !ok {
 		return fmt.Errorf("a transport of type %T does not support pre-vote", under)
 	}
-	r.transport = watch(t, r.replicates)
+	r.transport = watch(t, r.replicates, r.config.Heartbeat/heartbeatsPerTimeout)
 	if err := r.align(voters); err != nil {
 		return err
 	}

@@ -43,6 +43,8 @@ type watched struct {
 	replicates func(id raft.ServerID, term uint64) bool // see Replica.replicates
 	calls      atomic.Uint64                            // numbers the calls with entries or a heartbeat as they begin
 	hurried    signal
+	beat       time.Duration // raft's shortest pause between two heartbeats
+	confirming atomic.Int32  // counts the calls of Replica.Confirm that wait for heartbeats
 
 	mu        sync.Mutex
 	followers map[raft.ServerID]match
@@ -54,6 +56,7 @@ type match struct {
 	term, index uint64
 	call        uint64    // the newest that it has answered
 	heard       time.Time // when it last responded
+	fed         time.Time // when it last accepted entries
 	installing  uint64    // the index of the newest state that was sent to it
 }
 
@@ -64,9 +67,9 @@ type transport interface {
 	raft.WithPreVote
 }
 
-func watch(t transport, replicates func(raft.ServerID, uint64) bool) *watched {
+func watch(t transport, replicates func(raft.ServerID, uint64) bool, beat time.Duration) *watched {
 	return &watched{
-		Transport: t, WithPreVote: t, gone: make(chan raft.ServerID, 1), replicates: replicates,
+		Transport: t, WithPreVote: t, gone: make(chan raft.ServerID, 1), replicates: replicates, beat: beat,
 		followers: map[raft.ServerID]match{}, voters: map[raft.ServerID]time.Time{},
 	}
 }
@@ -84,6 +87,10 @@ func (w *watched) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 	if sent == 0 && !w.replicates(id, args.Term) {
 		return raft.ErrNotLeader
 	}
+	if sent == 0 && w.needsNoHeartbeat(id, args.Term) {
+		resp.Term, resp.Success = args.Term, true
+		return nil
+	}
 	err := w.appendInParts(id, target, args, resp)
 	if err != nil && sent > 0 {
 		w.awaitReturn(id, args.Term)
@@ -94,7 +101,11 @@ func (w *watched) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 	if sent == 0 && w.matched(id, args.Term) > 0 {
 		sent = resp.LastLog
 	}
-	w.agrees(id, match{term: args.Term, index: sent, call: call, heard: time.Now()})
+	news := match{term: args.Term, index: sent, call: call, heard: time.Now()}
+	if len(args.Entries) > 0 {
+		news.fed = news.heard
+	}
+	w.agrees(id, news)
 	return nil
 }
 
@@ -151,6 +162,9 @@ func (w *watched) agrees(id raft.ServerID, news match) {
 		known.installing = max(known.installing, news.installing)
 		if news.heard.After(known.heard) {
 			known.heard = news.heard
+		}
+		if news.fed.After(known.fed) {
+			known.fed = news.fed
 		}
 		w.followers[id] = known
 	}

@@ -67,3 +67,16 @@ func (w *watched) awaitReturn(id raft.ServerID, term uint64) {
 
 // hurry unblocks awaitReturn. A leadership transfer to an absent follower may wait for it, and rejects all proposals meanwhile.
 func (w *watched) hurry() { w.hurried.notify() }
+
+// heartbeatsPerTimeout is fixed in raft.
+const heartbeatsPerTimeout = 10
+
+// needsNoHeartbeat reports whether entries have just done a heartbeat's work. Raft then hears of a response that the follower has not
+// given. That only extends its lease by one beat, because a read relies on the calls that were really made.
+func (w *watched) needsNoHeartbeat(id raft.ServerID, term uint64) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	m := w.followers[id]
+	isFed := m.term == term && time.Since(m.fed) < w.beat
+	return isFed && w.confirming.Load() == 0
+}
