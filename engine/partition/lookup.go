@@ -17,7 +17,7 @@ func (p *Partition) Lookup(ctx context.Context, request LookupRequest, wait time
 	var end *end
 	var awaited milestone
 	deadline := time.Now().Add(wait)
-	err = p.Query(ctx, func(m Machine) {
+	q, err := p.read(ctx, func(m Machine) {
 		l, ok := m.(interface {
 			Lookup(core.LookupRequest) core.Lookup
 		})
@@ -33,12 +33,14 @@ func (p *Partition) Lookup(ctx context.Context, request LookupRequest, wait time
 			end = p.ends.await(awaited)
 		}
 	})
-	if end == nil {
-		return found, err
+	if end != nil {
+		defer p.ends.leave(awaited, end)
 	}
-	defer p.ends.leave(awaited, end)
 	if err != nil {
 		return found, err
+	}
+	if end == nil { // A lookup that waits reads again, and only its last read needs the proof.
+		return found, p.confirm(q)
 	}
 	late := time.NewTimer(wait)
 	defer late.Stop()

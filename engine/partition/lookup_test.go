@@ -100,3 +100,19 @@ func TestWhoWaitsForAnEndIsToldWhenTheLeaderIsLost(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 }
+
+func TestALookupThatWaitsIsConfirmedOnlyAtItsEnd(t *testing.T) {
+	ended, confirmations := false, 0
+	w := open(t, func(c *Config) {
+		newMachine := c.NewMachine
+		c.NewMachine = func() Machine { return running{newMachine().(*fakeMachine), &ended} }
+		c.Confirm = func(uint64) error {
+			confirmations++
+			return ErrNotLeader
+		}
+	})
+	_, err := w.Lookup(background, LookupRequest{ProcessInstanceKey: 7}, time.Millisecond)
+	if !errors.Is(err, ErrNotLeader) || confirmations != 1 {
+		t.Errorf("a deposed leader gives %v after %d confirmations", err, confirmations)
+	}
+}

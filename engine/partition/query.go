@@ -23,25 +23,39 @@ type query struct {
 // gets ErrNotLeader instead of an old answer. A busy partition proves that it leads by committing its next decision, one at rest
 // by Config.Confirm.
 func (p *Partition) Query(ctx context.Context, ask func(Machine)) error {
+	q, err := p.read(ctx, ask)
+	if err != nil {
+		return err
+	}
+	return p.confirm(q)
+}
+
+// read is [Partition.Query] without the proof that this node still leads.
+func (p *Partition) read(ctx context.Context, ask func(Machine)) (*query, error) {
 	if !p.leads.Load() {
-		return ErrNotLeader
+		return nil, ErrNotLeader
 	}
 	q := &query{ask: ask, done: make(chan struct{})}
 	p.leave(func() { p.queries = append(p.queries, q) })
 	select {
 	case <-q.done:
-		if q.err != nil || q.confirmed {
-			return q.err
-		}
-		return p.config.Confirm(q.term)
+		return q, q.err
 	case <-ctx.Done():
 		q.mu.Lock()
 		defer q.mu.Unlock()
 		q.ask = nil
-		return ctx.Err()
+		return nil, ctx.Err()
 	case <-p.done:
-		return ErrStopped
+		return nil, ErrStopped
 	}
+}
+
+// confirm proves that what a query has read was the newest state.
+func (p *Partition) confirm(q *query) error {
+	if q.confirmed {
+		return nil
+	}
+	return p.config.Confirm(q.term)
 }
 
 // answer lets a question read the state. Its caller waits until the decision in hand is over.
