@@ -39,6 +39,20 @@ const formatKey = "\x00format"
 // Format is the data format that the partition writes, from the entry of its log on that has put this row: every replica switches at
 // the same place, whoever leads. What depends on the format, in a decision and in the form of a batch, asks here and nowhere else.
 func (v *View) Format() int {
+	if v.format != 0 {
+		return v.format
+	}
+	format := v.readFormat()
+	if v.overlay == nil { // Others change the store under such a view.
+		return format
+	}
+	if _, isUncommitted := v.overlay.Own([]byte(formatKey)); !isUncommitted {
+		v.format = format
+	}
+	return format
+}
+
+func (v *View) readFormat() int {
 	value, found := v.reader.Get([]byte(formatKey))
 	if !found {
 		return 1
@@ -49,6 +63,7 @@ func (v *View) Format() int {
 
 // PutFormat writes the data format.
 func (t *Tables) PutFormat(format int) {
+	t.format = 0
 	t.overlay.put([]byte(formatKey), binary.AppendUvarint(nil, uint64(format)))
 }
 
