@@ -2,7 +2,6 @@ package refund
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // Restore reserves a refund again whose transfer was recorded before a restore. There is no limit, because its money may have moved.
@@ -97,8 +97,8 @@ func madeAt(view sdk.InstanceView) time.Time {
 		if e.Kind != record.JournalReport {
 			continue
 		}
-		var report payment.Report
-		if err := json.Unmarshal(e.Variables, &report); err != nil || len(report.Results) > 0 {
+		report, err := fastjson.Decode[payment.Report](e.Variables)
+		if err != nil || len(report.Results) > 0 {
 			break
 		}
 		if report.Audited && view.ProcessID != flows.PaymentRecord {
