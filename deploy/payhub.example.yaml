@@ -20,6 +20,8 @@ engine:
   zone: ""
   # heartbeat timeout, after which followers start an election
   heartbeat: 300ms
+  # longest pause in which concurrent commands gather for one commit; it trades latency for CPU
+  commitDelay: 0s
   # shared secret that authenticates nodes without certificates
   secret: ""
   disk:

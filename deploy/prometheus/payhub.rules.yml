@@ -100,8 +100,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'The ledger of {{ $labels.tenant }} was set back'
-          description: 'It lacks postings that it has confirmed. Its payments wait for an approved repair.'
+          summary: 'The ledger of {{ $labels.tenant }} is stopped'
+          description: 'It lacks postings that it has confirmed, or that cannot be ruled out after a restart. Its payments wait.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#ledgerstopped
       - alert: PlaceBacklogOld
         # A payment leaves the backlog for a moment whenever it is polled.

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/steady"
+	"github.com/payhub/payhub/internal/platform/gather"
 )
 
 // owner is what belongs to the one goroutine that decides.
@@ -38,6 +39,8 @@ type owner struct {
 	again bool // something is due already
 	idle  bool // the last decision came to nothing
 	pacer pacer
+
+	commits gather.Pacer
 }
 
 const (
@@ -54,6 +57,7 @@ const (
 
 func (o *owner) init(p *Partition) {
 	o.p, o.waiting = p, map[uint64]*request{}
+	o.commits.Longest = p.config.CommitDelay
 	o.timer = time.NewTimer(time.Hour)
 	o.timer.Stop()
 }
@@ -77,9 +81,10 @@ func (o *owner) run() {
 			o.refuse(ErrNotLeader)
 			continue
 		}
-		n := len(o.taken)
+		n, began := len(o.taken), time.Now()
 		if o.turn(); n > 0 {
 			o.p.overload.decided()
+			time.Sleep(o.commits.Pause(n, time.Since(began))) // The next commit then takes more commands.
 		}
 	}
 }

@@ -46,6 +46,8 @@ type Config struct {
 	QueueLatency time.Duration
 	// MaxCommands is how many commands one decision takes at most; 256.
 	MaxCommands int
+	// CommitDelay bounds the pause after a commit, in which the commands of concurrent callers gather for the next; none.
+	CommitDelay time.Duration
 	// Now is the wall clock in milliseconds since the epoch; time.Now.
 	Now func() int64
 	// Seed feeds what expressions draw at random; a random number.

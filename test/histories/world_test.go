@@ -274,7 +274,7 @@ func (w *world) flags() []string {
 		if w.isInit() {
 			tenants[tenant]["duplicateBatches"] = "hold"
 			tenants[tenant]["fees"] = object{"maxPercent": 25}
-			tenants[tenant]["checks"] = object{"strict": true, "knownPayers": true, "authorizedStarts": true}
+			tenants[tenant]["checks"] = object{"strict": true, "knownPayers": true, "authorizedStarts": true, "ledgerRestarts": true}
 			tenants[tenant]["reconciliation"] = object{
 				"daily": "02:00", "timeZone": "UTC", "compareSuspense": true, "maxExplained": object{"charge": object{"USD": "50.00"}},
 			}

@@ -53,7 +53,9 @@ var layers = []layer{
 	{"engine/sim/check", []string{"engine/record"}},
 	{"engine/sim/workload", []string{"engine/record", "engine/sim/check", "flows", "flows/contract", "internal/payment"}},
 	{"engine/export", []string{"engine/record", "internal/platform/retry"}},
-	{"engine/partition", []string{"engine/core", "engine/export", "engine/record", "engine/state", "engine/steady"}},
+	{"engine/partition", []string{
+		"engine/core", "engine/export", "engine/record", "engine/state", "engine/steady", "internal/platform/gather",
+	}},
 	{"engine/meter", []string{"engine/record"}},
 	{"engine/storage", []string{"engine/record", "engine/state"}},
 	{"engine/raftlog", []string{

@@ -21,7 +21,7 @@ func (x examiner) troubledPlaces(ctx context.Context) (findings []doctor.Finding
 		if reason := p.WhyStopped(ctx); reason != "" {
 			findings = append(findings, doctor.Finding{
 				Check: "places", Level: doctor.Error, Problem: fmt.Sprintf("The ledger of %s is stopped: %s.", p.Place, reason),
-				Fix: "Restore its database to the latest time if you can. The action's --dry-run shows what is still missing.",
+				Fix: "Follow docs/guides/operate/ledger-accounts.md#a-ledger-that-was-set-back.",
 			})
 		}
 		// A place that responds to reads again is shown as down until its next send. That needs no fix while nothing waits.

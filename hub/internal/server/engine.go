@@ -42,7 +42,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		},
 		GRPCAddress: p.listeners.address(listenGRPC), FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
 		MinFree: uint64(n.Engine.Disk.MinFreeMiB) << 20, IdempotencyRetention: n.Engine.Idempotency.Retention,
-		Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
+		CommitDelay: n.Engine.CommitDelay, Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
 	}
 	// The engine calls this once it has locked the data folder.
 	c.Exporters = func() (exporters []enginenode.Exporter, err error) {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/repost"
 	"github.com/payhub/payhub/hub/internal/payments/setback"
+	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -36,21 +36,29 @@ func ledgerWitness(h *Host, t config.Tenant) *setback.Witness {
 	return witness
 }
 
-// auditLedgers lets each witness compare its ledger with the operations store. catchUp waits until that has all of the log.
-func auditLedgers(h *Host, directory *places.Directory, store *ops.Store, catchUp func(context.Context) error) {
-	for _, place := range directory.All {
-		if place.Witness == nil {
+// auditLedgers lets each witness compare its ledger with the operations store, which may be nil.
+func auditLedgers(h *Host, store *ops.Store) error {
+	directory, err := h.places()
+	if err != nil || store == nil {
+		return err
+	}
+	log := reconcile.New(store, reconcile.Options{Engine: h.Client, Partitions: partitionCount(h.Client), Now: time.Now})
+	for _, t := range h.Hub.Tenants {
+		witness := ledgerWitness(h, t)
+		if witness == nil {
 			continue
 		}
-		place.Witness.AuditWith(func(ctx context.Context, since time.Time) ([]ledger.Record, error) {
-			if err := catchUp(ctx); err != nil {
+		findLost := func(ctx context.Context, since time.Time) ([]ledger.Record, error) {
+			if err := log.CatchUp(ctx); err != nil {
 				return nil, err
 			}
-			source, err := repost.SourceOf(ctx, store, directory, h.ledgers, place.Tenant)
+			source, err := repost.SourceOf(ctx, store, directory, h.ledgers, t.ID)
 			if err != nil {
 				return nil, err
 			}
 			return source.FindLost(ctx, since)
-		})
+		}
+		h.onActive(func() { witness.AuditWith(findLost, t.Checks.LedgerRestarts) })
 	}
+	return nil
 }

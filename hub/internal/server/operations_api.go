@@ -71,9 +71,6 @@ func addTenantParts(parts *backoffice.Dependencies, h *Host, payments *paymentPa
 	if err != nil {
 		return err
 	}
-	if parts.Store != nil && reconciler != nil {
-		h.onActive(func() { auditLedgers(h, directory, parts.Store, reconciler.CatchUp) })
-	}
 	parts.Tenants = tenantIDs(h.Hub.Tenants)
 	parts.Payments = backoffice.PaymentParts{
 		Refunds: h.intake, Intake: h.intake, Drafter: payments.batches, Systems: systems,

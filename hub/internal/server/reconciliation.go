@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
@@ -72,16 +73,20 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 			rules, err := intake.Rules(ctx, client)
 			return rules == payment.FirstRules, err
 		},
-		Partitions: func(ctx context.Context) (int, error) {
-			topology, err := client.Gateway().Topology(ctx, &gatewaypb.TopologyRequest{})
-			return int(topology.GetPartitionsCount()), err
-		},
+		Partitions: partitionCount(client),
 	})
 	n.background(r.Serve)
 	n.startJob(periodic.ReconciliationSchedule, func(ctx context.Context, _ time.Time) error { return r.Schedule(ctx) })
 	n.startJob(periodic.ReconciliationRetention, r.Expire)
 	n.telemetry.WatchReconciliation(r)
 	return r, nil
+}
+
+func partitionCount(client *sdk.Client) func(context.Context) (int, error) {
+	return func(ctx context.Context) (int, error) {
+		topology, err := client.Gateway().Topology(ctx, &gatewaypb.TopologyRequest{})
+		return int(topology.GetPartitionsCount()), err
+	}
 }
 
 func comparedSuspense(t config.Tenant) map[string]string {

@@ -39,7 +39,7 @@ func startRoles(ctx context.Context, p process) error {
 		h.refunds = refund.New(h.Client, nil, h.archive, time.Now)
 		h.ledgers, err = openLedgers(ctx, h.node)
 		if err == nil && h.HasRole("connectors") {
-			err = startConnectors(ctx, h)
+			err = startConnectors(ctx, h, store)
 		}
 		if err == nil && h.HasRole("hub") {
 			err = startHub(h, gateway, store)
@@ -82,7 +82,7 @@ func startCluster(ctx context.Context, p process) (g *ownGateway, store *ops.Sto
 }
 
 // startConnectors serves the jobs of the general connectors, the account systems and the hold reaper.
-func startConnectors(ctx context.Context, h *Host) error {
+func startConnectors(ctx context.Context, h *Host, store *ops.Store) error {
 	general, err := generalHandlers(h)
 	if err != nil {
 		return startFailure(err)
@@ -93,6 +93,9 @@ func startConnectors(ctx context.Context, h *Host) error {
 	}
 	handlers, err := accountSystemHandlers(h)
 	if err != nil {
+		return err
+	}
+	if err := auditLedgers(h, store); err != nil {
 		return err
 	}
 	h.workers.serve("ams", handlers)

@@ -12,10 +12,13 @@ import (
 func stops(d Dependencies) source {
 	return source{kind: "stops", list: fromAll(func(ctx context.Context, q query) (items []Item, _ error) {
 		for _, p := range d.Places {
-			if q.covers(ctx, p.Tenant) && p.WhyStopped(ctx) != "" {
+			if !q.covers(ctx, p.Tenant) {
+				continue
+			}
+			if reason := p.WhyStopped(ctx); reason != "" {
 				items = append(items, Item{
 					key: p.Place.String(), Tenant: p.Tenant, Cause: "ledger",
-					Summary: fmt.Sprintf("The ledger of %s was set back, and its payments wait for payhub place resume-ledger.", p.Place),
+					Summary: fmt.Sprintf("The ledger of %s is stopped: %s.", p.Place, reason),
 				})
 			}
 		}

@@ -131,7 +131,7 @@ func (p *Place) Status(ctx context.Context) Status {
 	return s
 }
 
-// WhyStopped returns "" unless the place is a built-in ledger that was set back.
+// WhyStopped returns "" unless the place is a built-in ledger that was set back, or may have been.
 func (p *Place) WhyStopped(ctx context.Context) string {
 	_, _ = p.Witness.Check(ctx) // It reads the log. Its error also covers the short wait after a restart, which is no stop.
 	return p.Witness.Reason()

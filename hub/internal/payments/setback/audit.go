@@ -11,7 +11,7 @@ import (
 // other nodes compare those with a server that has restarted.
 
 const (
-	// auditWait is how long payments wait for that audit. It goes on beside them, because the operations store may be down for long.
+	// auditWait is how long payments wait for that audit, unless it is required. It then goes on beside them.
 	auditWait = 20 * time.Second
 	// auditTimeout bounds one attempt.
 	auditTimeout = 10 * time.Minute
@@ -41,11 +41,12 @@ type sighting struct {
 
 func (a audit) isDue() bool { return !a.restartedAt.IsZero() }
 
-// AuditWith sets the source of the audits. A node without one relies on those of the others.
-func (w *Witness) AuditWith(find FindLost) {
+// AuditWith sets the source of the audits. If they are required, payments wait for each for as long as it takes. A node without an
+// operations store has no source, and relies on the audits of the others.
+func (w *Witness) AuditWith(find FindLost, isRequired bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.findLost = find
+	w.findLost, w.requiresAudits = find, isRequired
 	signal(w.wakeAudit)
 }
 
@@ -63,8 +64,14 @@ func (w *Witness) lastAudited() sighting {
 	return w.seen
 }
 
+// awaitsAudit reports whether payments wait for an audit that is not late yet.
 func (w *Witness) awaitsAudit() bool {
 	return w.findLost != nil && w.audit.isDue() && w.now().Sub(w.audit.restartedAt) < auditWait
+}
+
+// lacksRequiredAudit reports whether payments wait for an audit that is late.
+func (w *Witness) lacksRequiredAudit() bool {
+	return w.requiresAudits && w.audit.isDue() && w.now().Sub(w.audit.restartedAt) >= auditWait
 }
 
 func (w *Witness) runAudits(ctx context.Context) {

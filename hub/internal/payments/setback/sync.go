@@ -183,6 +183,9 @@ func (w *Witness) adopt(stop Stop, marks []ledger.Mark) bool {
 	if stop.lifts() > w.lifts {
 		w.marks, w.missing, w.own = nil, nil, ownMark{server: w.own.server}
 	}
+	if w.audit.restartedAt.Before(stop.LiftedAt) { // An operator has repaired or accepted whatever that restart has lost.
+		w.audit = audit{}
+	}
 	if stop.Active && !w.stop.Active {
 		w.slog.Error("a ledger was set back, and its payments wait; run payhub place resume-ledger", "intactUntil", stop.IntactUntil)
 	}

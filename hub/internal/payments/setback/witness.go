@@ -95,6 +95,8 @@ type Witness struct {
 	seen     sighting
 	audit    audit
 	findLost FindLost
+	// requiresAudits is the tenant's checks.ledgerRestarts.
+	requiresAudits bool
 }
 
 // view says how far a node can rely on what it has read from the log.
@@ -170,18 +172,24 @@ func (w *Witness) reason() string {
 	if w.stop.Active {
 		missing = w.stop.Missing
 	}
-	if len(missing) == 0 {
-		return ""
+	if len(missing) > 0 {
+		confirmed := time.UnixMilli(missing[0].At).UTC().Format(time.RFC3339)
+		return "it was set back, and lacks an operation that it confirmed at " + confirmed + ". Run payhub place resume-ledger"
 	}
-	confirmed := time.UnixMilli(missing[0].At).UTC().Format(time.RFC3339)
-	return "it was set back, and lacks an operation that it confirmed at " + confirmed + ". Run payhub place resume-ledger"
+	if w.lacksRequiredAudit() {
+		return "its server has restarted, and it cannot be compared with the operations store yet. " +
+			"Repair the store, or turn off the tenant's checks.ledgerRestarts"
+	}
+	return ""
 }
 
 func (w *Witness) obstacle() error {
+	// This comes first, so that the end of the usual wait cannot fall between the two readings of the clock.
+	awaitsAudit := w.awaitsAudit()
 	if reason := w.reason(); reason != "" {
 		return fmt.Errorf("%w: %s", ErrStopped, reason)
 	}
-	if !w.view.current || w.awaitsAudit() {
+	if !w.view.current || awaitsAudit {
 		return fmt.Errorf("%w until this node knows what the ledger has confirmed to the others", ErrStopped)
 	}
 	return nil

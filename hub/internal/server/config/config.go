@@ -46,7 +46,8 @@ type Engine struct {
 	Idempotency          Kept     `koanf:"idempotency"`
 	Disk                 Disk     `koanf:"disk"`
 
-	Heartbeat time.Duration `koanf:"heartbeat"`
+	Heartbeat   time.Duration `koanf:"heartbeat"`
+	CommitDelay time.Duration `koanf:"commitDelay"`
 }
 
 // Disk says how much room the engine leaves on its disk.

@@ -42,6 +42,7 @@ var settings = []Setting{
 	{"engine.clusterId", "name of the cluster; nodes of other clusters are rejected", text, "payhub"},
 	{"engine.zone", "region or zone of this node; replicas are spread over zones", text, ""},
 	{"engine.heartbeat", "heartbeat timeout, after which followers start an election", duration, "300ms"},
+	{"engine.commitDelay", "longest pause in which concurrent commands gather for one commit; it trades latency for CPU", duration, "0s"},
 	{"engine.secret", "shared secret that authenticates nodes without certificates", text, ""},
 	{"engine.disk.minFreeMiB", "free disk space in MiB below which new work is rejected", number, 256},
 	{"engine.flush.interval", "time between two flushes of the state to disk", duration, "1s"},

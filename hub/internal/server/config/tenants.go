@@ -93,7 +93,7 @@ type Fees struct {
 	MaxFlat map[string]string `koanf:"maxFlat"`
 }
 
-// Checks are a tenant's guards against mistakes in flows and hooks.
+// Checks are a tenant's guards against mistakes in flows and hooks, and against a ledger that was set back.
 type Checks struct {
 	// Strict rejects what is usually a mistake, such as a null input of a leg or an unknown output of a hook.
 	Strict bool `koanf:"strict"`
@@ -103,6 +103,9 @@ type Checks struct {
 	// AuthorizedStarts lets hub.transfer.start debit its accounts only as payhub.payment.start may, or for a checked refund or a consented
 	// request. By default that job pays from any account.
 	AuthorizedStarts bool `koanf:"authorizedStarts"`
+	// LedgerRestarts lets payments wait after a restart of the built-in ledger's PostgreSQL until the ledger has been compared with the
+	// operations store. By default they wait for at most 20 seconds, and can then spend debits again that the ledger has lost.
+	LedgerRestarts bool `koanf:"ledgerRestarts"`
 	// ExchangeRates bound the rates of the exchanges that flows add. With strict, any other exchange is rejected.
 	ExchangeRates []RateBand `koanf:"exchangeRates"`
 }

@@ -22,6 +22,9 @@ const maxPartitions = 8191
 // garbage collector or the disk would cost the leadership.
 const minHeartbeat = 20 * time.Millisecond
 
+// maxCommitDelay is half of the wait at which a partition counts as overloaded.
+const maxCommitDelay = 100 * time.Millisecond
+
 // validate refuses what cannot run. Every error names the key, where its value came from, and
 // the cure.
 func (l *Loaded) validate() error {
@@ -83,6 +86,9 @@ func (l *Loaded) validate() error {
 	}
 	if e.Heartbeat < minHeartbeat {
 		refuse("engine.heartbeat", "is %s: must be at least %s", e.Heartbeat, minHeartbeat)
+	}
+	if e.CommitDelay < 0 || e.CommitDelay > maxCommitDelay {
+		refuse("engine.commitDelay", "is %s: must be from 0 to %s", e.CommitDelay, maxCommitDelay)
 	}
 	atLeast("engine.disk.minFreeMiB", e.Disk.MinFreeMiB, 1)
 	atLeast("gateway.security.rateLimit", l.Gateway.Security.RateLimit, 0)

@@ -14,7 +14,7 @@ var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func healthy() Facts {
 	daily := config.Reconciliation{Daily: "02:00"}
-	strict := config.Checks{Strict: true, KnownPayers: true}
+	strict := config.Checks{Strict: true, KnownPayers: true, LedgerRestarts: true}
 	c := &config.Config{
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Engine: config.Engine{ClusterSize: 3},
 		Node:       config.Peer{Security: config.Certificates{Cert: "node.crt"}},
@@ -61,6 +61,7 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"warning retention: Backups":                                 func(f *Facts) { f.Config.Backup.Retention = 0 },
 		"warning money-jobs":                                         func(f *Facts) { f.Config.Gateway.Security.MoneyJobs = "" },
 		"warning known-payers":                                       func(f *Facts) { f.Config.Hub.Tenants[0].Checks.KnownPayers = false },
+		"warning ledger-restarts":                                    func(f *Facts) { f.Config.Hub.Tenants[0].Checks.LedgerRestarts = false },
 		"warning strict-checks":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Checks.Strict = false },
 		"warning unbounded-fees":                                     func(f *Facts) { f.Config.Hub.Tenants[0].Fees.MaxPercent = 0 },
 		"warning duplicate-batches":                                  func(f *Facts) { f.Config.Hub.Tenants[0].DuplicateBatches = "" },

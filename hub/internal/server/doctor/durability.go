@@ -114,6 +114,13 @@ func (e *examination) ledgers() {
 				"The database of the ledger of %q replicates asynchronously, so a failover can lose postings of committed payments.", l.Tenant)
 		}
 	}
+	for _, t := range e.Config.Hub.Tenants {
+		isOnServer := slices.ContainsFunc(e.Ledgers, func(l Ledger) bool { return l.Tenant == t.ID })
+		if isOnServer && !t.Checks.LedgerRestarts {
+			e.find("ledger-restarts", Warning, "Set the tenant's checks.ledgerRestarts.",
+				"If the database of the ledger of %q is set back while a node and the operations store are down, lost debits can be spent.", t.ID)
+		}
+	}
 }
 
 func (e *examination) tenants() {

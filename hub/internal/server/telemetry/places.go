@@ -21,7 +21,7 @@ var (
 	placeOldestMetric = prometheus.NewDesc("payhub_place_oldest_waiting_seconds",
 		"Age of the oldest payment that waits for an account system or a rail.", placeLabels, nil)
 	ledgerStoppedMetric = prometheus.NewDesc("payhub_ledger_stopped",
-		"1 while a built-in ledger is stopped because it was set back.", placeLabels, nil)
+		"1 while a built-in ledger is stopped because it was set back, or may have been.", placeLabels, nil)
 )
 
 type placeMetrics struct{ *places.Directory }
