@@ -45,7 +45,7 @@ func InProcess(s *Server, interceptors ...grpc.UnaryServerInterceptor) grpc.Dial
 		if err != nil {
 			return asStatus(err)
 		}
-		copyResponse(result, response)
+		copyMessage(result, response)
 		return nil
 	})
 }
@@ -65,20 +65,17 @@ func chain(first, second grpc.UnaryServerInterceptor) grpc.UnaryServerIntercepto
 	}
 }
 
-// transfer copies a message through its encoding, which also rejects a string that is not UTF-8.
+// transfer copies a request. It encodes it only to reject a string that is not UTF-8, as a socket would.
 func transfer(from, to any) error {
-	encoded, err := proto.Marshal(from.(proto.Message))
-	if err == nil {
-		err = proto.Unmarshal(encoded, to.(proto.Message))
-	}
-	if err != nil {
+	if _, err := proto.Marshal(from.(proto.Message)); err != nil {
 		return status.Errorf(codes.Internal, "the message cannot be encoded: %v", err)
 	}
+	copyMessage(from, to)
 	return nil
 }
 
-// copyResponse copies a message without encoding it. The copy shares only strings with the original.
-func copyResponse(from, to any) {
+// copyMessage copies a message without encoding it. The copy shares only strings with the original.
+func copyMessage(from, to any) {
 	proto.Reset(to.(proto.Message))
 	proto.Merge(to.(proto.Message), from.(proto.Message))
 }

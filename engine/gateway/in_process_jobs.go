@@ -66,7 +66,7 @@ func (w *workerEnd) RecvMsg(into any) error {
 	if !open {
 		return w.err
 	}
-	copyResponse(job, into)
+	copyMessage(job, into)
 	return nil
 }
 

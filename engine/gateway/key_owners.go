@@ -52,13 +52,18 @@ func (s *Server) keyOwners(ctx context.Context, search *enginepb.KeyOwners) (*en
 
 // ownersAt returns a byte for each tenant whose home is a partition, as core.Lookup defines it.
 func (s *Server) ownersAt(ctx context.Context, partition int32, homes []int32, search *enginepb.KeyOwners) (string, error) {
+	count, size := 0, 0
+	for i, tenant := range search.GetTenantIds() {
+		if homes[i] == partition {
+			count, size = count+1, size+len(tenant)+1
+		}
+	}
 	var tenants strings.Builder
-	count := 0
+	tenants.Grow(size)
 	for i, tenant := range search.GetTenantIds() {
 		if homes[i] == partition {
 			tenants.WriteString(tenant)
 			tenants.WriteByte(0)
-			count++
 		}
 	}
 	request := LookupRequest{Tenants: tenants.String(), API: search.GetApi(), IdempotencyKey: search.GetKey()}

@@ -55,8 +55,8 @@ func TestAReadMakesNoCallForEachTenant(t *testing.T) {
 	amongTwo, amongForty := allocatedByReads(t, 2), allocatedByReads(t, 40)
 	for name, bytes := range amongForty {
 		t.Logf("%s allocates %d bytes among two tenants, and %d among forty", name, amongTwo[name], bytes)
-		if bytes > amongTwo[name]*3/2 {
-			t.Errorf("%s allocates over half as much again", name)
+		if bytes > amongTwo[name]*5/4 {
+			t.Errorf("%s allocates over a quarter more", name)
 		}
 	}
 }
