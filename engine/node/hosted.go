@@ -76,7 +76,7 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 	_, bootstrapped := n.configuration().Partition(id)
 	h.exporting.held.Store(!bootstrapped)
 	h.Partition = partition.Open(partition.Config{
-		ID: id, Log: h.Replica, Reading: h.Replica.Store().RLocker(), Logger: log, CommitDelay: n.config.CommitDelay,
+		ID: id, Log: h.Replica, Reading: h.Replica.Store().RLocker(), Logger: log,
 		NewMachine:    func() partition.Machine { return core.New(id, count, h.Replica.Store(), limits) },
 		Now:           n.now,
 		Format:        func() int { return n.configuration().Format },

@@ -21,7 +21,8 @@ func (l steadyLog) Propose(term uint64, entry []byte, rows []record.Row) error {
 // submitEach submits 120 commands, one after each interval, and returns their commits and the longest time that one of them took.
 func submitEach(t *testing.T, interval, delay time.Duration) (commits int, longest time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
-		w := open(t, func(c *Config) { c.Log, c.CommitDelay = steadyLog{c.Log}, delay })
+		w := open(t, func(c *Config) { c.Log = steadyLog{c.Log} })
+		w.SetCommitDelay(delay)
 		var callers sync.WaitGroup
 		var mu sync.Mutex
 		for range 120 {

@@ -39,8 +39,6 @@ type owner struct {
 	again bool // something is due already
 	idle  bool // the last decision came to nothing
 	pacer pacer
-
-	commits gather.Pacer
 }
 
 const (
@@ -57,7 +55,6 @@ const (
 
 func (o *owner) init(p *Partition) {
 	o.p, o.waiting = p, map[uint64]*request{}
-	o.commits.Longest = p.config.CommitDelay
 	o.timer = time.NewTimer(time.Hour)
 	o.timer.Stop()
 }
@@ -67,6 +64,7 @@ func (o *owner) run() {
 	defer close(o.p.done)
 	defer o.timer.Stop()
 	defer o.stepDown(ErrStopped)
+	var commits gather.Pacer
 	for {
 		if !o.wait() {
 			return
@@ -84,7 +82,7 @@ func (o *owner) run() {
 		n, began := len(o.taken), time.Now()
 		if o.turn(); n > 0 {
 			o.p.overload.decided()
-			time.Sleep(o.commits.Pause(n, time.Since(began))) // The next commit then takes more commands.
+			o.p.delayNextCommit(&commits, n, time.Since(began))
 		}
 	}
 }

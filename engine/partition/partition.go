@@ -46,8 +46,6 @@ type Config struct {
 	QueueLatency time.Duration
 	// MaxCommands is how many commands one decision takes at most; 256.
 	MaxCommands int
-	// CommitDelay bounds the pause after a commit, in which the commands of concurrent callers gather for the next; none.
-	CommitDelay time.Duration
 	// Now is the wall clock in milliseconds since the epoch; time.Now.
 	Now func() int64
 	// Seed feeds what expressions draw at random; a random number.
@@ -161,6 +159,8 @@ type Partition struct {
 	ends     ends
 	overload overload
 	watch    atomic.Pointer[func([]record.Record)]
+
+	commitDelay atomic.Int64 // ns
 
 	mu       sync.Mutex // guards what others leave for the owner
 	left     atomic.Bool

@@ -14,7 +14,9 @@ type accepting struct {
 	heartbeats int
 }
 
-func (a *accepting) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, r *raft.AppendEntriesRequest, to *raft.AppendEntriesResponse) error {
+func (a *accepting) AppendEntries(
+	_ raft.ServerID, _ raft.ServerAddress, r *raft.AppendEntriesRequest, to *raft.AppendEntriesResponse,
+) error {
 	if len(r.Entries) == 0 {
 		a.heartbeats++
 	}

@@ -42,7 +42,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		},
 		GRPCAddress: p.listeners.address(listenGRPC), FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
 		MinFree: uint64(n.Engine.Disk.MinFreeMiB) << 20, IdempotencyRetention: n.Engine.Idempotency.Retention,
-		CommitDelay: n.Engine.CommitDelay, Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
+		Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
 	}
 	// The engine calls this once it has locked the data folder.
 	c.Exporters = func() (exporters []enginenode.Exporter, err error) {
@@ -60,7 +60,11 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		return nil, failed("start", "metrics: "+err.Error(), "")
 	}
 	n.background(partitions.LogEnds)
-	c.Watch.Opened, c.Watch.Closed = partitions.Opened, partitions.Closed
+	c.Watch.Closed = partitions.Closed
+	c.Watch.Opened = func(h *enginenode.Hosted) {
+		h.Partition.SetCommitDelay(n.Engine.CommitDelay)
+		partitions.Opened(h)
+	}
 	if n.Clustered() {
 		if c.Network, err = clusterNetwork(n, p.listeners); err != nil {
 			return nil, err
@@ -185,7 +189,7 @@ func engineWarnings(engine *enginenode.Node) (list []string) {
 		}
 		for _, e := range h.Exporters() {
 			if e.Failure != "" {
-				list = append(list, fmt.Sprintf("exporter %s is failing on partition %d: %s (payments continue; it retries automatically)", e.ID, h.ID, e.Failure))
+				list = append(list, fmt.Sprintf("exporter %s is failing on partition %d: %s (it retries automatically)", e.ID, h.ID, e.Failure))
 			}
 		}
 	}

@@ -57,9 +57,6 @@ func (l *Loaded) validate() error {
 	if e.Data == "" {
 		refuse("engine.data", "is empty: name a folder")
 	}
-	if e.Flush.Interval <= 0 {
-		refuse("engine.flush.interval", "is %s: must be more than 0", e.Flush)
-	}
 	if l.Hub.MaxJobs < 1 || l.Hub.MaxJobs > 10_000 {
 		refuse("hub.maxJobs", "is %d: must be from 1 to 10000", l.Hub.MaxJobs)
 	}
@@ -75,14 +72,31 @@ func (l *Loaded) validate() error {
 	if u, err := url.Parse(l.Hub.CallbackProxy); l.Hub.CallbackProxy != "" && (err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https") {
 		refuse("hub.callbackProxy", "is not an address such as http://proxy.example:3128") // not quoted: it may hold a password
 	}
+	if e.ClusterID == "" || strings.ContainsAny(e.ClusterID, " \t\r\n/") {
+		refuse("engine.clusterId", "is %q: must be a name without blanks or slashes", e.ClusterID)
+	}
+	atLeast("engine.disk.minFreeMiB", e.Disk.MinFreeMiB, 1)
+	atLeast("gateway.security.rateLimit", l.Gateway.Security.RateLimit, 0)
+	atLeast("gateway.security.grpcRateLimit", l.Gateway.Security.GRPCRateLimit, 0)
+	atLeast("gateway.security.maxConnections", l.Gateway.Security.MaxConnections, 0)
+	l.validateEngineTimes(refuse)
+	l.validateBackup(refuse)
+	l.validateChoices(refuse)
+	l.validateListeners(refuse)
+	l.validateSecurity(refuse)
+	return errors.Join(wrong...)
+}
+
+func (l *Loaded) validateEngineTimes(refuse func(key, format string, args ...any)) {
+	e := &l.Engine
+	if e.Flush.Interval <= 0 {
+		refuse("engine.flush.interval", "is %s: must be more than 0", e.Flush)
+	}
 	if e.Idempotency.Retention <= 0 {
 		refuse("engine.idempotency.retention", "is %s: must be more than 0", e.Idempotency.Retention)
 	}
 	if e.Snapshot.Interval <= 0 {
 		refuse("engine.snapshot.interval", "is %s: must be more than 0", e.Snapshot)
-	}
-	if e.ClusterID == "" || strings.ContainsAny(e.ClusterID, " \t\r\n/") {
-		refuse("engine.clusterId", "is %q: must be a name without blanks or slashes", e.ClusterID)
 	}
 	if e.Heartbeat < minHeartbeat {
 		refuse("engine.heartbeat", "is %s: must be at least %s", e.Heartbeat, minHeartbeat)
@@ -90,15 +104,6 @@ func (l *Loaded) validate() error {
 	if e.CommitDelay < 0 || e.CommitDelay > maxCommitDelay {
 		refuse("engine.commitDelay", "is %s: must be from 0 to %s", e.CommitDelay, maxCommitDelay)
 	}
-	atLeast("engine.disk.minFreeMiB", e.Disk.MinFreeMiB, 1)
-	atLeast("gateway.security.rateLimit", l.Gateway.Security.RateLimit, 0)
-	atLeast("gateway.security.grpcRateLimit", l.Gateway.Security.GRPCRateLimit, 0)
-	atLeast("gateway.security.maxConnections", l.Gateway.Security.MaxConnections, 0)
-	l.validateBackup(refuse)
-	l.validateChoices(refuse)
-	l.validateListeners(refuse)
-	l.validateSecurity(refuse)
-	return errors.Join(wrong...)
 }
 
 // minOperationsRetention is the shortest time that the operations store keeps what has ended: people look at it.
