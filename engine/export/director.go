@@ -40,7 +40,7 @@ type Config struct {
 	// AcknowledgeInterval is the shortest time between two acknowledgements of an exporter, each
 	// of which is a record in the log: 1 s.
 	AcknowledgeInterval time.Duration
-	// LongestBackOff is the longest wait between two tries of what fails: 30 s. The first is
+	// LongestBackOff is the longest wait between two tries of what fails: 5 s. The first is
 	// 100 ms.
 	LongestBackOff time.Duration
 }
@@ -166,7 +166,7 @@ func (c *Config) applyDefaults() {
 	}
 	setDefault(&c.FlushInterval, 200*time.Millisecond)
 	setDefault(&c.AcknowledgeInterval, time.Second)
-	setDefault(&c.LongestBackOff, 30*time.Second)
+	setDefault(&c.LongestBackOff, 5*time.Second)
 	if c.FlushRecords <= 0 {
 		c.FlushRecords = 20_000
 	}
