@@ -68,6 +68,9 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 		}
 		return a.print(p, func(w io.Writer) {
 			fmt.Fprintf(w, "this touches %d: %s\n", p.Touches, p.Effect)
+			for _, line := range actiontext.Movements(p.TypedEffect) {
+				fmt.Fprintln(w, line)
+			}
 			if p.Approval {
 				fmt.Fprintln(w, "the action needs an approval")
 			}

@@ -80,6 +80,9 @@ func Request(a contract.OperatorAction) []string {
 		add("variables", string(a.Variables))
 	}
 	add("effect", a.Effect)
+	if a.TypedEffect != nil {
+		lines = append(lines, Movements(*a.TypedEffect)...)
+	}
 	return lines
 }
 
