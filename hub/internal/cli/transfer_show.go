@@ -68,16 +68,20 @@ func transferShowCommand(a *app) *cobra.Command {
 			var err error
 			shown.channelTransfer, err = transferState(c.Context(), a, "payment show", tenant, args[0])
 			if err != nil && shown.Details == nil && !c.Flags().Changed("tenant") && asFailure(err).code == exitFailed {
-				if shown.Details = awaitDetails(c.Context(), a, args[0]); shown.Details == nil {
+				var unread error
+				shown.Details, unread = awaitDetails(c.Context(), a, args[0], time.Second, func(*ops.Transfer) bool { return true })
+				if hasStatus(unread, http.StatusServiceUnavailable) {
+					return unread
+				}
+				if shown.Details == nil {
 					return failed("payment show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why,
 						"pass the payment id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
 				}
 				shown.channelTransfer, err = transferState(c.Context(), a, "payment show", shown.Details.Tenant, args[0])
 			}
-			if err != nil && asFailure(err).httpStatus == http.StatusForbidden { // a user has no role at the payment API
+			if hasStatus(err, http.StatusForbidden) { // a user has no role at the payment API
 				if shown.Details == nil { // the cause is then that of the operations store
-					stored := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(args[0])}
-					if err := a.callHTTP(c.Context(), "payment show", stored, &shown.Details); err != nil {
+					if shown.Details, err = readDetails(c.Context(), a, args[0]); err != nil {
 						return err
 					}
 				}
@@ -104,21 +108,32 @@ func transferState(ctx context.Context, a *app, what, tenant, id string) (t chan
 // transferDetails asks the operations store; nil when it does not know the payment, yet or at
 // all.
 func transferDetails(ctx context.Context, a *app, id string) *ops.Transfer {
-	var details ops.Transfer
-	if a.callHTTP(ctx, "payment show", httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(id)}, &details) != nil {
-		return nil
-	}
-	return &details
-}
-
-// awaitDetails gives the operations store, which lags behind the log, a second to learn of a new payment.
-func awaitDetails(ctx context.Context, a *app, id string) (details *ops.Transfer) {
-	for try := 0; try < 10 && details == nil && ctx.Err() == nil; try++ {
-		time.Sleep(100 * time.Millisecond)
-		details = transferDetails(ctx, a, id)
-	}
+	details, _ := readDetails(ctx, a, id)
 	return details
 }
+
+func readDetails(ctx context.Context, a *app, id string) (*ops.Transfer, error) {
+	var details ops.Transfer
+	call := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(id)}
+	if err := a.callHTTP(ctx, "payment show", call, &details); err != nil {
+		return nil, err
+	}
+	return &details, nil
+}
+
+// awaitDetails gives the operations store, which lags behind the log, some time to have a payment as it is wanted. It stops at any
+// other failure than a missing payment, because each denied request is a warning in the hub's log.
+func awaitDetails(ctx context.Context, a *app, id string, wait time.Duration, isWanted func(*ops.Transfer) bool) (*ops.Transfer, error) {
+	for deadline := time.Now().Add(wait); ; time.Sleep(50 * time.Millisecond) {
+		details, err := readDetails(ctx, a, id)
+		lags := err == nil && !isWanted(details) || hasStatus(err, http.StatusNotFound)
+		if !lags || time.Now().After(deadline) {
+			return details, err
+		}
+	}
+}
+
+func hasStatus(err error, status int) bool { return err != nil && asFailure(err).httpStatus == status }
 
 func (s shownTransfer) text(w io.Writer) {
 	state, why := s.TransferState, s.why()

@@ -58,7 +58,8 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
-	details := t.details(ctx, id)
+	// A caller who may not read the operations store gets no steps.
+	details, _ := awaitDetails(ctx, t.app, id, 3*time.Second, func(d *ops.Transfer) bool { return d.EndedAt > 0 })
 	if details != nil {
 		t.say("steps    (instance %d)", details.InstanceKey)
 		if t.app.output == "text" {
@@ -81,17 +82,6 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 	return nil
 }
 
-// details waits a little for the operations store, which is behind the log.
-func (t transferWatch) details(ctx context.Context, id string) *ops.Transfer {
-	for deadline := time.Now().Add(3 * time.Second); ; {
-		details := transferDetails(ctx, t.app, id)
-		if details != nil && details.EndedAt > 0 || time.Now().After(deadline) || ctx.Err() != nil {
-			return details
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
-}
-
 // ledgers prints the two parties' accounts in dev's ledgers; elsewhere there is nothing to show.
 func (t transferWatch) ledgers(ctx context.Context, when string) {
 	for _, side := range []struct{ tenant, party string }{{t.order.tenant, t.order.payer}, {t.order.payeeTenant, t.order.payee}} {
@@ -100,7 +90,11 @@ func (t transferWatch) ledgers(ctx context.Context, when string) {
 		}
 		var answer simLedger
 		call := httpCall{method: http.MethodGet, path: "/sim/ledgers/" + url.PathEscape(side.tenant) + "/accounts"}
-		if t.app.callHTTP(ctx, "ledgers", call, &answer) != nil {
+		err := t.app.callHTTP(ctx, "ledgers", call, &answer)
+		if hasStatus(err, http.StatusForbidden) {
+			return
+		}
+		if err != nil {
 			continue
 		}
 		for _, account := range answer.Accounts {
