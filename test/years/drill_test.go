@@ -68,7 +68,7 @@ func TestADrillReachesNothing(t *testing.T) {
 			t.Errorf("the drill lists %v, want %v", got, want)
 		}
 		s.expectRefusal("This is a drill", admin+inDrill, "doctor")
-		s.expectRefusal("is not available", client+inDrill,
+		s.expectRefusal("is not available. This is a drill", client+inDrill,
 			"transfer create --tenant greenbank --amount 1 --currency USD --payer", s.payer, "--payee", s.payee)
 		s.stop()
 		if calls := core.calls.Load() + receiver.calls.Load(); calls > 0 {

@@ -40,6 +40,9 @@ type examiner struct {
 func ApprovableActions() []string { return access.Approvable() }
 
 func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) backoffice.Diagnosis {
+	if x.IsDrill {
+		return diagnoseDrill(x.node)
+	}
 	ctx, cancel := context.WithTimeout(ctx, doctorTimeout)
 	defer cancel()
 	f := doctor.Facts{Config: &x.Config, Now: time.Now(), Actions: ApprovableActions(), NewestFormat: dataformat.Known().Newest}

@@ -4,12 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 const (
@@ -18,6 +22,7 @@ const (
 	// drillEnvironment is the file that points payhub's commands at a running drill.
 	drillEnvironment = "drill.env"
 	drillNotice      = "This is a drill. It pays nothing, and reaches no account system, rail, webhook or production store."
+	drillCure        = "Stop it and delete its folder when you are done."
 )
 
 // MarkDrill creates the data folder of a drill. It must be absent or empty, but for the mark of an attempt that failed early.
@@ -59,4 +64,15 @@ func announceDrill(n *node, addresses map[string]string) error {
 	text := fmt.Sprintf("export PAYHUB_ADDRESS='%s'\nexport PAYHUB_HTTP_ADDRESS='%s'\nexport PAYHUB_MANAGEMENT_ADDRESS='%s'\n",
 		addresses[listenGRPC], addresses[listenHTTP], addresses[listenManagement])
 	return startFailure(atomicfile.Write(filepath.Join(n.Engine.Data, drillEnvironment), []byte(text)))
+}
+
+// notFoundInDrill responds for the payment APIs, which a drill lacks.
+func notFoundInDrill(w http.ResponseWriter, r *http.Request) {
+	httpguard.Reject(w, http.StatusNotFound, r.Method+" "+r.URL.Path+" is not available. "+drillNotice)
+}
+
+// diagnoseDrill replaces the doctor's checks, whose advice is for production. Its error keeps a script from taking a drill for that.
+func diagnoseDrill(n *node) backoffice.Diagnosis {
+	notice := doctor.Finding{Check: "drill", Level: doctor.Error, Problem: drillNotice, Fix: drillCure}
+	return backoffice.Diagnosis{NodeID: n.Engine.NodeID, Findings: []backoffice.DoctorFinding{backoffice.DoctorFinding(notice)}}
 }

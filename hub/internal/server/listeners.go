@@ -156,7 +156,11 @@ func (l *listeners) secure() (err error) {
 
 // serveRoutes serves the HTTP listener.
 func (l *listeners) serveRoutes() {
-	l.routes.HandleFunc("/", notFound)
+	unknown := notFound
+	if l.node.IsDrill {
+		unknown = notFoundInDrill
+	}
+	l.routes.HandleFunc("/", unknown)
 	handler := httpguard.RateLimit(l.node.Gateway.Security.RateLimit, time.Now, l.node.telemetry.Instrument(l.routes))
 	if l.access.Guard != nil {
 		handler = l.access.Guard.HTTP(handler)

@@ -71,7 +71,7 @@ func clusterFacts(ctx context.Context, p process) backoffice.Cluster {
 	}
 	facts.Findings = p.listeners.access.Findings()
 	if p.IsDrill {
-		drill := backoffice.Finding{Level: backoffice.Wait, What: drillNotice, Cure: "Stop it and delete its folder when you are done."}
+		drill := backoffice.Finding{Level: backoffice.Wait, What: drillNotice, Cure: drillCure}
 		facts.Findings = append(facts.Findings, drill)
 	}
 	m := p.cluster.member()
