@@ -147,7 +147,7 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 		return refuse(http.StatusUnprocessableEntity, "filter by time, id or state", "the query was aborted because it reads too many rows")
 	case errors.Is(err, ops.ErrUnavailable):
 		p = refuse(http.StatusServiceUnavailable,
-			"payments are not affected unless their ledger is on the same server; see payhub place list, and the log for the error",
+			"payments continue unless payhub place list shows their ledger as down; see the log for the error",
 			"the operations store is unavailable")
 	case errors.Is(err, sdk.ErrNotSupported):
 		p = refuse(http.StatusNotImplemented, "use payhub's own engine", "this hub runs on Zeebe, which does not support this operation")

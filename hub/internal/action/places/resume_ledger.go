@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/payments/repost"
 	"github.com/payhub/payhub/hub/internal/payments/setback"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -87,8 +88,10 @@ func (k *Kinds) stopOf(ctx context.Context, a contract.OperatorAction) (stoppedL
 	switch {
 	case err != nil:
 		return l, err
+	case !l.stop.Active && l.witness.Reason() != "":
+		return l, action.Conflict("see payhub doctor", "no loss of the ledger of %s is known yet: %s", tenant, l.witness.Reason())
 	case l.stop.Number == 0:
-		return l, action.Conflict("see payhub place list", "the ledger of %s has not been set back", tenant)
+		return l, action.Conflict("see payhub place list", "the ledger of %s has not been set back, as far as the hub has found", tenant)
 	case strconv.Itoa(l.stop.Number) != a.Reference:
 		return l, action.Conflict("request the action again", "the ledger of %s was set back again", tenant)
 	}
@@ -104,6 +107,10 @@ func (k *Kinds) findLoss(request context.Context, l stoppedLedger) (repost.Plan,
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	defer context.AfterFunc(request, cancel)()
+	if _, err := ops.CompleteUntil(ctx, k.Store, 1); err != nil { // CatchUp would wait minutes for a store that is down.
+		k.Log.Warn("the operations store cannot be read", "error", err)
+		return repost.Plan{}, action.Unavailable("bring it back, or accept the loss", "a repair needs the operations store, which is down")
+	}
 	if err := k.CatchUp(ctx); err != nil {
 		k.Log.Warn("the operations store does not catch up", "error", err)
 		return repost.Plan{}, action.Unavailable("see payhub doctor, and rebuild the store if it was set back too",
