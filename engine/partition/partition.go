@@ -162,14 +162,18 @@ type Partition struct {
 
 	commitDelay atomic.Int64 // ns
 
-	mu       sync.Mutex // guards what others leave for the owner
+	mailbox
+	requests sync.Pool // of *request
+	owner    owner
+}
+
+// mailbox is what others leave for the owner.
+type mailbox struct {
+	mu       sync.Mutex
 	left     atomic.Bool
 	internal []core.Command
 	queries  []*query
 	gone     []uint64 // requests whose callers no longer wait
-
-	requests sync.Pool // of *request
-	owner    owner
 }
 
 // Open starts the partition. It decides once its log says that this node leads.

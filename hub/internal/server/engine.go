@@ -55,15 +55,8 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		audit, err := configuredExporters(n, keys, store, sinks)
 		return slices.Concat(exporters, audit, archiveExporters(n, keys, c.Backups.Store)), err
 	}
-	partitions, err := n.telemetry.WatchPartitions()
-	if err != nil {
-		return nil, failed("start", "metrics: "+err.Error(), "")
-	}
-	n.background(partitions.LogEnds)
-	c.Watch.Closed = partitions.Closed
-	c.Watch.Opened = func(h *enginenode.Hosted) {
-		h.Partition.SetCommitDelay(n.Engine.CommitDelay)
-		partitions.Opened(h)
+	if c.Watch, err = watchPartitions(n); err != nil {
+		return nil, err
 	}
 	if n.Clustered() {
 		if c.Network, err = clusterNetwork(n, p.listeners); err != nil {
@@ -92,6 +85,20 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	startArchiveJobs(n, engine, c.Backups.Store)
 	reportEngine(n, engine)
 	return store, nil
+}
+
+// watchPartitions gives each partition that the node opens its commit delay and its metrics.
+func watchPartitions(n *node) (enginenode.Watch, error) {
+	partitions, err := n.telemetry.WatchPartitions()
+	if err != nil {
+		return enginenode.Watch{}, failed("start", "metrics: "+err.Error(), "")
+	}
+	n.background(partitions.LogEnds)
+	opened := func(h *enginenode.Hosted) {
+		h.Partition.SetCommitDelay(n.Engine.CommitDelay)
+		partitions.Opened(h)
+	}
+	return enginenode.Watch{Opened: opened, Closed: partitions.Closed}, nil
 }
 
 // reportEngine adds the engine to the node's health and metrics.
