@@ -8,6 +8,9 @@ import (
 // firstAge is a number of payments at which the log's first segments are being freed, and the audit stream has rotated.
 const firstAge = 20_000
 
+// agedWindow includes the work that comes in lumps: a memtable is written every 30 s, and an audit file rotates about as often.
+const agedWindow = time.Minute
+
 // agingCallers make the payments that are not measured. More callers share more work, so that takes less time.
 const agingCallers = 4 * payers
 
@@ -50,7 +53,7 @@ func compareWithNew(ctx context.Context, b *bench, aged *installation, age int, 
 	}
 	defer young.end()
 	for _, through := range entrances {
-		r, err := b.compareRounds(ctx, through, append([]*installation{aged, young}, released...)...)
+		r, err := b.compareRounds(ctx, through, agedWindow, append([]*installation{aged, young}, released...)...)
 		if err != nil {
 			return err
 		}

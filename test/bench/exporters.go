@@ -79,7 +79,7 @@ func measureEventTopics(ctx context.Context, b *bench) error {
 		defer s.end()
 		sides = append(sides, s)
 	}
-	r, err := b.compareRounds(ctx, throughV1, sides...)
+	r, err := b.compareRounds(ctx, throughV1, defaultWindow, sides...)
 	if err == nil {
 		b.table.add(figure{
 			name: "production with the events and actions topics: CPU of all nodes", unit: "ms", value: r[1].cpu, baseline: r[0].cpu,

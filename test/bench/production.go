@@ -15,7 +15,7 @@ func measureProduction(ctx context.Context, b *bench) error {
 	defer now.end()
 	defer released.end()
 	for _, through := range entrances {
-		r, err := b.compareRounds(ctx, through, now, released)
+		r, err := b.compareRounds(ctx, through, defaultWindow, now, released)
 		if err != nil {
 			return err
 		}
@@ -61,10 +61,10 @@ func installBoth(ctx context.Context, b *bench) (now, released *installation, er
 }
 
 // compareRounds runs installations at their capacity, in turns.
-func (b *bench) compareRounds(ctx context.Context, through entrance, sides ...*installation) ([]result, error) {
+func (b *bench) compareRounds(ctx context.Context, through entrance, window time.Duration, sides ...*installation) ([]result, error) {
 	var rounds []variant
 	for _, s := range sides {
-		rounds = append(rounds, func() (result, error) { return s.round(ctx, through, payers, b.window(10*time.Second)) })
+		rounds = append(rounds, func() (result, error) { return s.round(ctx, through, payers, b.window(window)) })
 	}
 	return b.inTurns(rounds...)
 }
