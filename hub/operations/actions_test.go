@@ -391,7 +391,7 @@ func TestAStoreThatIsAway(t *testing.T) {
 	d := newDesk(t)
 	d.store.Close()
 	for _, path := range []string{"/api/v1/transfers", "/api/v1/overview", "/api/v1/search?q=x", "/api/v1/transfers.csv"} {
-		if got := d.call("GET", path, ""); got.status != 503 || !strings.Contains(got.text, "not affected unless their ledger") {
+		if got := d.call("GET", path, ""); got.status != 503 || !strings.Contains(got.text, "payments continue unless") {
 			t.Errorf("%s: %d %s", path, got.status, got.text)
 		}
 	}
