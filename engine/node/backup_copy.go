@@ -27,14 +27,15 @@ func (b *Backups) taken(h *Hosted, id int64) error {
 	if b.config.Store == nil {
 		return errors.New("backups are not configured on this node (set backup.store on all nodes)")
 	}
+	m := backup.Manifest{ID: id, Partition: h.ID, Node: b.n.config.ID, Version: b.n.config.Program.Zeebe, Created: time.Now().UnixMilli()}
+	var needed int32
+	err := h.Replica.ReadState(func(view *state.View) { m.Position, needed = position(view), highestPartition(view) })
+	if err != nil {
+		return err
+	}
 	c := copying{id, h.ID}
 	b.set(c, true)
 	dir := filepath.Join(b.folder(), fmt.Sprintf("%d-%d", id, h.ID))
-	m := backup.Manifest{
-		ID: id, Partition: h.ID, Node: b.n.config.ID, Version: b.n.config.Program.Zeebe, Position: position(h), Created: time.Now().UnixMilli(),
-	}
-	needed := highestPartition(h)
-	var err error
 	if m.Index, err = h.Replica.Checkpoint(dir); err == nil {
 		var info raftlog.CheckpointInfo
 		info, err = raftlog.ReadCheckpoint(dir)
@@ -50,20 +51,11 @@ func (b *Backups) taken(h *Hosted, id int64) error {
 }
 
 // position is the last record that the partition has written.
-func position(h *Hosted) int64 {
-	lock := h.Replica.Store().RLocker()
-	lock.Lock()
-	defer lock.Unlock()
-	return state.NewView(h.Replica.Store(), state.NewDefinitions()).Meta().NextPosition - 1
-}
+func position(view *state.View) int64 { return view.Meta().NextPosition - 1 }
 
 // highestPartition returns the highest partition that a partition's state has added, or still has commands for. Acknowledged commands
 // do not count: an added partition gets the checkpoint's number with its deployments, and its acknowledgement forces the checkpoint.
-func highestPartition(h *Hosted) (highest int32) {
-	lock := h.Replica.Store().RLocker()
-	lock.Lock()
-	defer lock.Unlock()
-	view := state.NewView(h.Replica.Store(), state.NewDefinitions())
+func highestPartition(view *state.View) (highest int32) {
 	if routing := view.Routing(); routing != nil {
 		highest = routing.Partitions
 	}

@@ -70,10 +70,10 @@ func (n *Node) ClockJumped() bool {
 // TimeAhead returns the partition here whose last decision is furthest ahead of this node's clock; 0 if none is ahead.
 func (n *Node) TimeAhead() (partition int32, by time.Duration) {
 	for _, h := range n.Hosted() {
-		lock := h.Replica.Store().RLocker()
-		lock.Lock()
-		decidedAt := state.NewView(h.Replica.Store(), nil).Meta().Now
-		lock.Unlock()
+		var decidedAt int64
+		if h.Replica.ReadState(func(view *state.View) { decidedAt = view.Meta().Now }) != nil {
+			continue // The partition has left this node.
+		}
 		if ahead := time.UnixMilli(decidedAt).Sub(n.config.Now()); ahead > by {
 			partition, by = h.ID, ahead
 		}

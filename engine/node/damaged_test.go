@@ -24,9 +24,15 @@ func TestACopyThatWasFoundWrongComesBackAnew(t *testing.T) {
 	w := newWorld(t, shape{nodes: 3, partitions: 1, factor: 3})
 	w.deploy(w.node(0))
 	old := w.node(wrong).generation()
-	deployed := position(w.awaitLeader(1).partition(1))
+	written := func(h *Hosted) (last int64) {
+		if err := h.Replica.ReadState(func(view *state.View) { last = position(view) }); err != nil {
+			t.Fatal(err)
+		}
+		return last
+	}
+	deployed := written(w.awaitLeader(1).partition(1))
 	w.waitFor("it has rows", func() error {
-		if position(w.node(wrong).partition(1)) < deployed {
+		if written(w.node(wrong).partition(1)) < deployed {
 			return errors.New("the deployment has not reached it")
 		}
 		return nil

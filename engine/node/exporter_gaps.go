@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 )
 
 // gapSuffix makes the id under which an exporter's newest gap is stored. A gap is stored as an acknowledgement, which
@@ -31,11 +32,16 @@ func (x *exporting) gap(id string) *export.Gap {
 // reposition commits where an exporter continues that is being enabled, and the gap that this leaves. It returns nil
 // if the exporter continues where it was.
 func (h *Hosted) reposition(ctx context.Context, c exporterChange) (*export.Position, error) {
-	now := export.Position{Index: h.Replica.Store().AppliedIndex()} // before the position: what is between is read again, and skipped
-	now.Record = position(h)
-	var own, begin export.Position
-	status := h.exporterStatus(c.ID)
-	err := h.Partition.Query(ctx, func(m partition.Machine) {
+	var now, own, begin export.Position
+	var status string
+	err := h.Replica.ReadState(func(view *state.View) {
+		now = export.Position{Index: h.Replica.Store().AppliedIndex(), Record: position(view)}
+		status = view.ExporterStatus(c.ID)
+	})
+	if err != nil {
+		return nil, err
+	}
+	err = h.Partition.Query(ctx, func(m partition.Machine) {
 		if machine, ok := m.(*core.Core); ok {
 			own, begin = continuation(machine.Exporters(), c, status, now)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 )
 
 // ExporterLag is how far an exporter is behind in a partition that this node leads.
@@ -23,17 +24,23 @@ func (h *Hosted) ExporterLags() []ExporterLag {
 	if len(statuses) == 0 {
 		return nil
 	}
-	last := position(h)
 	lags := make([]ExporterLag, 0, len(statuses))
-	for _, s := range statuses {
-		lag := ExporterLag{Status: s, Wanted: h.exporterStatus(s.ID), Behind: max(0, last-s.Flushed)}
-		if record.HoldsLog(lag.Wanted) {
-			lag.Held = h.Replica.KeptFor(s.ID)
+	err := h.Replica.ReadState(func(view *state.View) {
+		last := position(view)
+		for _, s := range statuses {
+			lags = append(lags, ExporterLag{Status: s, Wanted: view.ExporterStatus(s.ID), Behind: max(0, last-s.Flushed)})
+		}
+	})
+	if err != nil { // This node no longer holds the partition, so it must not say that an exporter has caught up.
+		return nil
+	}
+	for i := range lags {
+		if lag := &lags[i]; record.HoldsLog(lag.Wanted) {
+			lag.Held = h.Replica.KeptFor(lag.ID)
 			if lag.Behind > 0 && lag.Waiting == 0 {
-				lag.Waiting = h.timeAfter(s)
+				lag.Waiting = h.timeAfter(lag.Status)
 			}
 		}
-		lags = append(lags, lag)
 	}
 	return lags
 }

@@ -15,12 +15,11 @@ import (
 
 const manageExporter = "partition.exporter"
 
-// exporterStatus is what the state of this replica says of an exporter.
-func (h *Hosted) exporterStatus(id string) string {
-	lock := h.Replica.Store().RLocker()
-	lock.Lock()
-	defer lock.Unlock()
-	return state.NewView(h.Replica.Store(), state.NewDefinitions()).ExporterStatus(id)
+// exporterIs reports whether the state of this replica can be read, and gives an exporter this status.
+func (h *Hosted) exporterIs(id, status string) bool {
+	var stored string
+	err := h.Replica.ReadState(func(view *state.View) { stored = view.ExporterStatus(id) })
+	return err == nil && stored == status
 }
 
 // exporterChange is what is asked of a partition's leader.

@@ -41,8 +41,8 @@ func TestAnAddedPartitionInheritsTheStatusOfEachExporter(t *testing.T) {
 	w.changed(0, Wish{Scale: &Scale{Partitions: 2}})
 	testkit.Eventually(t, "the enabled exporter starts", started[record.ExporterEnabled].Load)
 	for _, id := range off {
-		if status := w.awaitLeader(2).partition(2).exporterStatus(id); status != id || started[id].Load() {
-			t.Errorf("the %s exporter is %s on the added partition; started: %v", id, status, started[id].Load())
+		if kept := w.awaitLeader(2).partition(2).exporterIs(id, id); !kept || started[id].Load() {
+			t.Errorf("the %s exporter kept its status on the added partition: %v; started: %v", id, kept, started[id].Load())
 		}
 		w.want(id, record.ExporterEnabled, "")
 		testkit.Eventually(t, "the exporter starts once it is enabled", started[id].Load)

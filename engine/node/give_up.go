@@ -54,7 +54,7 @@ func burden(exporters []Exporter, kept map[string]int64, worth int64) (id string
 // givenUp are the exporters that were given up for room on a disk, and that nobody has enabled since.
 func (n *Node) givenUp() (ids []string) {
 	for _, e := range n.exporters {
-		if slices.ContainsFunc(n.Hosted(), func(h *Hosted) bool { return h.exporterStatus(e.ID) == record.ExporterGivenUp }) {
+		if slices.ContainsFunc(n.Hosted(), func(h *Hosted) bool { return h.exporterIs(e.ID, record.ExporterGivenUp) }) {
 			ids = append(ids, e.ID)
 		}
 	}

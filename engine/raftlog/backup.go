@@ -65,7 +65,11 @@ func (r *Replica) checkpoint(dir string) (index uint64, err error) {
 	if err := writeEntriesFile(filepath.Join(dir, entriesName), r.view, s); err != nil {
 		return 0, err
 	}
-	info := CheckpointInfo{Format: r.format(), Partition: r.config.Partition, Index: index}
+	format, err := r.format()
+	if err != nil {
+		return 0, err
+	}
+	info := CheckpointInfo{Format: format, Partition: r.config.Partition, Index: index}
 	if hash, ok := r.HashAt(index); ok {
 		info.Hash = fmt.Sprintf("%x", hash)
 	}

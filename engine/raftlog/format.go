@@ -25,9 +25,7 @@ func (n *Node) RaiseFormat(format int) error {
 
 // format is the data format that the partition writes, as its log says. What is made of log and state for other nodes and for backups
 // follows it, too.
-func (r *Replica) format() int {
-	lock := r.store.RLocker()
-	lock.Lock()
-	defer lock.Unlock()
-	return state.NewView(r.store, nil).Format()
+func (r *Replica) format() (format int, err error) {
+	err = r.ReadState(func(view *state.View) { format = view.Format() })
+	return format, err
 }

@@ -118,22 +118,24 @@ func (r *Replica) exported(ids []string) uint64 {
 	if len(ids) == 0 {
 		return math.MaxUint64
 	}
-	lock := r.store.RLocker()
-	lock.Lock()
-	defer lock.Unlock()
-	view := state.NewView(r.store, state.NewDefinitions())
+	var limit uint64
 	acknowledged := map[string]uint64{}
-	view.Exporters(func(e *record.Exporter) bool {
-		acknowledged[e.ExporterID] = e.Index
-		return true
+	err := r.ReadState(func(view *state.View) {
+		view.Exporters(func(e *record.Exporter) bool {
+			acknowledged[e.ExporterID] = e.Index
+			return true
+		})
+		view.ExporterStatuses(func(s *record.ExporterStatus) bool {
+			if !record.HoldsLog(s.Status) {
+				acknowledged[s.ExporterID] = math.MaxUint64
+			}
+			return true
+		})
+		limit = r.store.AppliedIndex() // not all: one that is enabled again needs what comes from then on
 	})
-	view.ExporterStatuses(func(s *record.ExporterStatus) bool {
-		if !record.HoldsLog(s.Status) {
-			acknowledged[s.ExporterID] = math.MaxUint64
-		}
-		return true
-	})
-	limit := r.store.AppliedIndex() // not all: one that is enabled again needs what comes from then on
+	if err != nil {
+		return 0
+	}
 	for _, id := range ids {
 		limit = min(limit, acknowledged[id])
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/engine/partition"
+	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
 )
 
@@ -158,7 +159,11 @@ func (c *ReplicaConfig) setDefaults(n *Node) {
 // start brings state and log into line and starts raft.
 func (r *Replica) start() error {
 	if r.store.AppliedIndex() > 0 { // an empty state has no format yet
-		if err := r.node.opts.Formats.Check("the state", r.format(), ""); err != nil { // of a backup
+		format, err := r.format()
+		if err != nil {
+			return err
+		}
+		if err := r.node.opts.Formats.Check("the state", format, ""); err != nil { // of a backup
 			return err
 		}
 	}
@@ -250,8 +255,21 @@ func (r *Replica) current() *raft.Raft { return r.raft.Load() }
 // Partition is the partition's number.
 func (r *Replica) Partition() uint16 { return r.config.Partition }
 
-// Store is the partition's state. Readers that do not run between two proposals hold its RLocker.
+// Store is the partition's state. Readers that do not run between two proposals use ReadState.
 func (r *Replica) Store() State { return r.store }
+
+// ReadState calls a function with the state, from any goroutine; no row changes meanwhile. After an error, what the function
+// has read is worthless, because the rows of a closed or failing state appear to be missing.
+func (r *Replica) ReadState(read func(*state.View)) error {
+	lock := r.store.RLocker()
+	lock.Lock()
+	defer lock.Unlock()
+	if r.closed.Load() {
+		return ErrStopped
+	}
+	read(state.NewView(r.store, state.NewDefinitions()))
+	return r.store.Err()
+}
 
 // Err is the first error of log or state, nil while there is none.
 func (r *Replica) Err() error {

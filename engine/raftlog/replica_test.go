@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -456,4 +457,19 @@ func TestADiskThatFailsBetweenTwoTermsIsAnErrorNotAPanic(t *testing.T) {
 	time.Sleep(200 * time.Millisecond) // several election timeouts of a node that lost its leadership
 	r.Close()
 	n.Close()
+}
+
+// Metrics and operators' requests may hold a replica while its partition leaves the node.
+func TestAClosedReplicaSaysThatItCannotBeRead(t *testing.T) {
+	r := start(t, t.TempDir(), quiet())
+	r.put(t, "a1", "x")
+	applied := r.Store().AppliedIndex()
+	must(t, r.ReadState(func(*state.View) {}))
+	r.stop(t)
+	if err := r.ReadState(func(*state.View) { t.Error("the closed state was read") }); !errors.Is(err, ErrStopped) {
+		t.Errorf("ReadState returned %v", err)
+	}
+	if hash, ok := r.HashAt(applied); ok {
+		t.Errorf("the hash is %x, which other replicas would take for a divergence", hash)
+	}
 }

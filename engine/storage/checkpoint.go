@@ -12,9 +12,6 @@ import (
 // disk. It holds everything that was applied when it was called; index and note are those of the
 // copy. The copy can be opened as a store, installed in another, or sent as files.
 func (s *Store) Checkpoint(dir string) (index uint64, note []byte, err error) {
-	if s.closed.Load() {
-		return 0, nil, ErrClosed
-	}
 	s.flushing.Lock()
 	defer s.flushing.Unlock()
 	if err := s.flushLocked(true); err != nil {
@@ -65,10 +62,10 @@ func (s *Store) Install(dir string) error {
 	defer s.mu.Unlock()
 	s.readers.Lock()
 	defer s.readers.Unlock()
-	if err := s.Err(); err != nil {
+	if err := s.usable(); err != nil {
 		return err
 	}
-	s.db.close()
+	s.closeRocks()
 	old := s.dir + ".old"
 	steps := []struct {
 		what string

@@ -57,12 +57,7 @@ func (s *Store) lastSafe() time.Time {
 
 // Flush writes everything that was applied to disk and waits for it; afterwards FlushedIndex is at
 // least what AppliedIndex was.
-func (s *Store) Flush() error {
-	if s.closed.Load() {
-		return ErrClosed
-	}
-	return s.flush(true)
-}
+func (s *Store) Flush() error { return s.flush(true) }
 
 // flush moves the dirty layer into RocksDB, and with safe also RocksDB's memtable to disk.
 func (s *Store) flush(safe bool) error {
@@ -71,8 +66,19 @@ func (s *Store) flush(safe bool) error {
 	return s.flushLocked(safe)
 }
 
-func (s *Store) flushLocked(safe bool) error {
+// usable returns why the database must not be used, or nil. The caller holds flushing.
+func (s *Store) usable() error {
 	if err := s.Err(); err != nil {
+		return err
+	}
+	if s.db == nil {
+		return ErrClosed
+	}
+	return nil
+}
+
+func (s *Store) flushLocked(safe bool) error {
+	if err := s.usable(); err != nil {
 		return err
 	}
 	l, renoted := s.freeze()

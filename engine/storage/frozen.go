@@ -33,9 +33,6 @@ const visitPortion = 512
 // Freeze keeps the rows as of AppliedIndex readable, whatever is applied later. The caller is the
 // goroutine that applies.
 func (s *Store) Freeze() (Frozen, error) {
-	if s.closed.Load() {
-		return nil, ErrClosed
-	}
 	s.flushing.Lock()
 	defer s.flushing.Unlock()
 	if err := s.flushLocked(false); err != nil {

@@ -20,7 +20,7 @@ func (s *Store) Get(key []byte) ([]byte, bool) {
 			return value, found
 		}
 	}
-	if l.highs.above(key) {
+	if s.db == nil || l.highs.above(key) {
 		return nil, false
 	}
 	value, found, err := s.db.get(key)
@@ -47,7 +47,8 @@ func (s *Store) Scan(from, to []byte, visit func(key, value []byte) bool) {
 	if l.frozen != nil && !l.clean {
 		m.add(l.frozen, from)
 	}
-	if !oneTable(from, to) || !l.highs.above(from) {
+	mayBeOnDisk := !oneTable(from, to) || !l.highs.above(from)
+	if s.db != nil && mayBeOnDisk {
 		m.disk.open(s.db, from, to)
 		defer m.disk.close()
 	}

@@ -94,7 +94,7 @@ type Store struct {
 	durable atomic.Uint64
 	note    atomic.Pointer[[]byte] // the note that is in force at applied
 
-	db       *rocks
+	db       *rocks     // nil once closed; changed under flushing and readers, so either is enough to use it
 	flushing sync.Mutex // one flush, checkpoint or install at a time
 	batch    []byte
 	renoted  bool      // a note without an entry of its own waits to be safe; guarded by mu
@@ -297,8 +297,17 @@ func (s *Store) fail(what string, err error) error {
 	return s.Err()
 }
 
-// Close flushes everything and closes the database. It returns the first error of the disk, if
-// there was one.
+// closeRocks closes the database if it is open. The caller holds flushing and readers, because RocksDB
+// aborts the process when it is closed during a call.
+func (s *Store) closeRocks() {
+	if s.db != nil {
+		s.db.close()
+		s.db = nil
+	}
+}
+
+// Close flushes everything, waits for the readers and closes the database. It returns the first error of
+// the disk, if there was one. Later reads miss rows.
 func (s *Store) Close() error {
 	if s.closed.Swap(true) {
 		return ErrClosed
@@ -311,7 +320,9 @@ func (s *Store) Close() error {
 	err := s.flush(true)
 	s.flushing.Lock()
 	defer s.flushing.Unlock()
-	s.db.close()
+	s.readers.Lock()
+	defer s.readers.Unlock()
+	s.closeRocks()
 	return err
 }
 
@@ -336,7 +347,7 @@ func (s *Store) Stats() Stats {
 	s.mu.Unlock()
 	s.flushing.Lock()
 	defer s.flushing.Unlock()
-	if !s.closed.Load() {
+	if s.db != nil {
 		st.DiskBytes, st.MemoryBytes = s.db.sizes()
 	}
 	return st
