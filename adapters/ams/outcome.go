@@ -68,32 +68,37 @@ func (o Outcome[T]) Rejection() (Rejection, bool) { return o.rejection, o.kind =
 
 // Err is nil for Done, the Rejection for Rejected, and for Unknown and NotSent an error with the cause that errors.Is finds as
 // ErrUnknown or ErrNotSent.
-func (o Outcome[T]) Err() error {
-	switch o.kind {
+func (o Outcome[T]) Err() error { return o.kind.asError(o.rejection, o.cause) }
+
+// String is for logs: the kind, then the value, the rejection or the cause.
+func (o Outcome[T]) String() string { return o.kind.describe(o.value, o.rejection, o.cause) }
+
+// asError and describe are not generic, because each package that uses a System compiles the methods of every Outcome again.
+func (k Kind) asError(rejection Rejection, cause error) error {
+	switch k {
 	case KindDone:
 		return nil
 	case KindRejected:
-		return o.rejection
+		return rejection
 	case KindNotSent:
-		return fmt.Errorf("%w: %w", ErrNotSent, o.because())
+		return fmt.Errorf("%w: %w", ErrNotSent, orNoCause(cause))
 	default:
-		return fmt.Errorf("%w: %w", ErrUnknown, o.because())
+		return fmt.Errorf("%w: %w", ErrUnknown, orNoCause(cause))
 	}
 }
 
-func (o Outcome[T]) because() error {
-	if o.cause == nil {
+func (k Kind) describe(value any, rejection Rejection, cause error) string {
+	if k == KindDone {
+		return fmt.Sprintf("Done(%+v)", value)
+	}
+	return fmt.Sprintf("%s(%v)", k, k.asError(rejection, cause))
+}
+
+func orNoCause(cause error) error {
+	if cause == nil {
 		return errors.New("the account system's adapter gave no cause")
 	}
-	return o.cause
-}
-
-// String is for logs: the kind, then the value, the rejection or the cause.
-func (o Outcome[T]) String() string {
-	if o.kind == KindDone {
-		return fmt.Sprintf("Done(%+v)", o.value)
-	}
-	return fmt.Sprintf("%s(%v)", o.kind, o.Err())
+	return cause
 }
 
 // Match takes an outcome apart. Every caller says what it does with each of the four kinds.
@@ -104,9 +109,9 @@ func Match[T, R any](o Outcome[T], done func(T) R, rejected func(Rejection) R, u
 	case KindRejected:
 		return rejected(o.rejection)
 	case KindNotSent:
-		return notSent(o.because())
+		return notSent(orNoCause(o.cause))
 	default:
-		return unknown(o.because())
+		return unknown(orNoCause(o.cause))
 	}
 }
 

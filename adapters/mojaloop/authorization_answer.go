@@ -13,8 +13,7 @@ import (
 // authorizationAnswer serves contract.JobAuthorizationAnswer: what the payer did at our customer's device (API §6.6.4.1).
 func authorizationAnswer(all Participants) sdk.Handler {
 	return serve(all, contract.JobAuthorizationAnswer, func(r contract.AuthorizationReply) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.AuthorizationReply]) sdk.Outcome[answer] {
-			r := t.request
+		func(ctx context.Context, t task, r contract.AuthorizationReply) sdk.Outcome[answer] {
 			body := fspiop.AuthorizationsPut{ResponseType: r.Response}
 			if r.Response == fspiop.ResponseEntered {
 				body.AuthenticationInfo = &fspiop.AuthenticationInfo{Authentication: fspiop.AuthenticationOTP, AuthenticationValue: r.Password}

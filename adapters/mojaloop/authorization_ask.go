@@ -14,8 +14,7 @@ import (
 // authorizationAsk serves contract.JobAuthorizationAsk: have the payer enter the one-time password at the payee's device (API §6.6.3.1).
 func authorizationAsk(all Participants) sdk.Handler {
 	return serve(all, contract.JobAuthorizationAsk, func(r contract.AuthorizationAsk) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.AuthorizationAsk]) sdk.Outcome[answer] {
-			r := t.request
+		func(ctx context.Context, t task, r contract.AuthorizationAsk) sdk.Outcome[answer] {
 			amount := amountOf(r.Amount)
 			query := url.Values{
 				"authenticationType": {fspiop.AuthenticationOTP}, "retriesLeft": {strconv.Itoa(r.RetriesLeft)}, "amount": {amount.Amount}, "currency": {amount.Currency},

@@ -24,8 +24,8 @@ const (
 // §6.10.4.1).
 func bulkAnswer(all Participants, engine JobEngine) sdk.Handler {
 	return serve(all, contract.JobBulkAnswer, func(r contract.BulkStep) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.BulkStep]) sdk.Outcome[answer] {
-			b, parts, err := t.bulk(ctx, engine, fspiop.Resource(t.request.Resource), t.request.BulkID)
+		func(ctx context.Context, t task, in contract.BulkStep) sdk.Outcome[answer] {
+			b, parts, err := t.bulk(ctx, engine, fspiop.Resource(in.Resource), in.BulkID)
 			if errors.Is(err, sdk.ErrNotFound) {
 				return sdk.Fatal[answer](fmt.Errorf("the bulk is not in the log any more: %w", err))
 			}

@@ -14,8 +14,8 @@ import (
 // One that does not hear it asks for itself.
 func bulkTell(all Participants, engine JobEngine) sdk.Handler {
 	return serve(all, contract.JobBulkTell, func(r contract.BulkNews) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.BulkNews]) sdk.Outcome[answer] {
-			_, parts, err := t.bulk(ctx, engine, fspiop.BulkTransfers, t.request.BulkID)
+		func(ctx context.Context, t task, in contract.BulkNews) sdk.Outcome[answer] {
+			_, parts, err := t.bulk(ctx, engine, fspiop.BulkTransfers, in.BulkID)
 			if err != nil {
 				return sdk.NotSent[answer](err)
 			}
@@ -25,15 +25,15 @@ func bulkTell(all Participants, engine JobEngine) sdk.Handler {
 			}
 			group, running := errgroup.WithContext(ctx)
 			group.SetLimit(partsAtOnce)
-			for _, transfer := range t.request.Transfers {
+			for _, transfer := range in.Transfers {
 				if !own[transfer.TransferID] {
 					continue
 				}
 				group.Go(func() error {
-					if hasLegs, err := tellWithLegs(running, t.legs, t.request, transfer); hasLegs || err != nil {
+					if hasLegs, err := tellWithLegs(running, t.legs, in, transfer); hasLegs || err != nil {
 						return err
 					}
-					return tellWithoutLegs(running, engine, t.request, transfer)
+					return tellWithoutLegs(running, engine, in, transfer)
 				})
 			}
 			if err := group.Wait(); err != nil {

@@ -15,8 +15,7 @@ import (
 // errorAnswer serves contract.JobErrorAnswer: PUT …/error of any resource.
 func errorAnswer(all Participants) sdk.Handler {
 	return serve(all, contract.JobErrorAnswer, func(r contract.ErrorReply) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.ErrorReply]) sdk.Outcome[answer] {
-			r := t.request
+		func(ctx context.Context, t task, r contract.ErrorReply) sdk.Outcome[answer] {
 			resource := fspiop.Resource(r.Resource)
 			var path strings.Builder
 			for segment := range strings.SplitSeq(r.ID, "/") {
@@ -27,7 +26,7 @@ func errorAnswer(all Participants) sdk.Handler {
 }
 
 // deliverError sends an error and answers the job with its code.
-func (t task[In]) deliverError(ctx context.Context, resource fspiop.Resource, path, version, destination, code string) sdk.Outcome[answer] {
+func (t task) deliverError(ctx context.Context, resource fspiop.Resource, path, version, destination, code string) sdk.Outcome[answer] {
 	return t.reply(ctx, t.errorMessage(resource, path, version, destination, fspiop.NewError(code, "")), contract.SchemeResult{SchemeCode: code})
 }
 

@@ -61,22 +61,23 @@ type answer struct {
 }
 
 // task is one job of one participant.
-type task[In any] struct {
+type task struct {
 	*Participant
-	job     sdk.JobInfo
-	request In
+	job sdk.JobInfo
 }
 
 // serve makes the handler of a job type. Everything that is sent here may be sent twice with the same effect, as the API wants it
 // of ids (§9.4), so a message whose delivery is not known is simply sent again; the last attempt answers what is known then, and the
 // flow goes on asking.
-func serve[In any](all Participants, jobType string, tenant func(In) string, do func(context.Context, task[In]) sdk.Outcome[answer]) sdk.Handler {
+func serve[In any](all Participants, jobType string, tenant func(In) string,
+	do func(context.Context, task, In) sdk.Outcome[answer],
+) sdk.Handler {
 	return serveReading(all, jobType, func(v contract.Request[In]) In { return v.Request }, tenant, do)
 }
 
 // serveReading is serve for a job that reads more variables than request.
 func serveReading[Variables, In any](all Participants, jobType string, read func(Variables) In, tenant func(In) string,
-	do func(context.Context, task[In]) sdk.Outcome[answer],
+	do func(context.Context, task, In) sdk.Outcome[answer],
 ) sdk.Handler {
 	how := sdk.Handling[Variables, answer]{Calls: func(v Variables) string { return tenant(read(v)) }}
 	how.Do = func(ctx context.Context, job sdk.Job[Variables]) sdk.Outcome[answer] {
@@ -85,19 +86,19 @@ func serveReading[Variables, In any](all Participants, jobType string, read func
 		if !known {
 			return sdk.Fatal[answer](fmt.Errorf("tenant %q is not a Mojaloop participant: check hub.tenants", tenant(request)))
 		}
-		return do(ctx, task[In]{p, job.JobInfo, request})
+		return do(ctx, task{p, job.JobInfo}, request)
 	}
 	return sdk.HandleWith(jobType, how, sdk.Lease(lease), sdk.Urgent(), sdk.RetryBackoff(backoff), sdk.MaxJobs(128))
 }
 
 // deliver sends a message and answers the job; result is what the job answers beside what became of the message.
-func (t task[In]) deliver(ctx context.Context, m message, result contract.SchemeResult) sdk.Outcome[answer] {
+func (t task) deliver(ctx context.Context, m message, result contract.SchemeResult) sdk.Outcome[answer] {
 	what, err := t.send(ctx, m)
 	return t.said(what, err, result)
 }
 
 // said answers the job by what became of its message.
-func (t task[In]) said(what delivery, err error, result contract.SchemeResult) sdk.Outcome[answer] {
+func (t task) said(what delivery, err error, result contract.SchemeResult) sdk.Outcome[answer] {
 	switch what {
 	case accepted:
 		result.Outcome = contract.Done
@@ -118,14 +119,14 @@ func (t task[In]) said(what delivery, err error, result contract.SchemeResult) s
 }
 
 // ask sends GET {resource}/{id}: what became of something that was sent? The answer comes as a callback.
-func (t task[In]) ask(ctx context.Context, resource fspiop.Resource, id, destination string) sdk.Outcome[answer] {
+func (t task) ask(ctx context.Context, resource fspiop.Resource, id, destination string) sdk.Outcome[answer] {
 	return t.deliver(ctx, message{
 		method: http.MethodGet, resource: resource, path: "/" + url.PathEscape(id), version: t.Version, destination: destination,
 	}, contract.SchemeResult{})
 }
 
 // reply delivers an answer to whom it is for. Without a destination it is part of a bulk's answer, and only noted here.
-func (t task[In]) reply(ctx context.Context, m message, result contract.SchemeResult) sdk.Outcome[answer] {
+func (t task) reply(ctx context.Context, m message, result contract.SchemeResult) sdk.Outcome[answer] {
 	if m.destination == "" {
 		result.Outcome = contract.Done
 		return sdk.Done(answer{Result: result})

@@ -25,7 +25,7 @@ func legacyHandlers(all Participants, engine JobEngine) []sdk.Handler {
 
 // stopsWithoutLegs rejects a quote while the rail is paused. A flow without legs cannot wait for the rail, and the quote is its last
 // step before it holds money. The quote for a one-time password holds none.
-func stopsWithoutLegs(ctx context.Context, t task[quoting]) (_ sdk.Outcome[answer], stops bool) {
+func stopsWithoutLegs(ctx context.Context, t task) (_ sdk.Outcome[answer], stops bool) {
 	paused := t.job.ProcessID != flows.MojaloopAuthorization && t.Paused != nil && t.Paused(ctx)
 	why := contract.Result{
 		Outcome: contract.Rejected, Code: contract.CodeOther, Source: contract.SourceScheme, Reason: "the rail " + railID + " is paused",

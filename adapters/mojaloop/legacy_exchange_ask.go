@@ -17,15 +17,14 @@ import (
 // derive from the transaction: a repeat sends the same bytes.
 func exchangeAsk(all Participants, engine JobEngine) sdk.Handler {
 	return serve(all, contract.JobExchangeAsk, func(r contract.ExchangeAsk) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.ExchangeAsk]) sdk.Outcome[answer] {
-			r := t.request
+		func(ctx context.Context, t task, r contract.ExchangeAsk) sdk.Outcome[answer] {
 			ids, ok := exchangeIDs(r.TransactionID)
 			if !ok {
 				return refuse(fspiop.CodeValidation)
 			}
 			result := contract.SchemeResult{QuoteID: ids.request}
 			if r.Provider == "" {
-				return findProvider(ctx, t, engine, result)
+				return findProvider(ctx, t, r, engine, result)
 			}
 			until, err := pointInTime(r.Until)
 			if err != nil {
@@ -51,8 +50,9 @@ func exchangeAsk(all Participants, engine JobEngine) sdk.Handler {
 
 // findProvider queries the scheme for a provider, unless one is configured. The flow waits for the scheme's callback in both cases, so a
 // configured provider is published as that message.
-func findProvider(ctx context.Context, t task[contract.ExchangeAsk], engine JobEngine, result contract.SchemeResult) sdk.Outcome[answer] {
-	source, target := t.request.PayerCurrency, t.request.Amount.Currency
+func findProvider(ctx context.Context, t task, r contract.ExchangeAsk, engine JobEngine, result contract.SchemeResult,
+) sdk.Outcome[answer] {
+	source, target := r.PayerCurrency, r.Amount.Currency
 	path := "FXP/" + url.PathEscape(source) + "/" + url.PathEscape(target)
 	provider := fxProviderFor(t.FXProviders, source, target)
 	if provider == "" {

@@ -13,8 +13,7 @@ import (
 // in case it never arrived, and asked about, in case the answer did not.
 func exchangeReserve(all Participants, engine Keys) sdk.Handler {
 	return serve(all, contract.JobExchangeReserve, func(r contract.ExchangeReserve) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.ExchangeReserve]) sdk.Outcome[answer] {
-			r := t.request
+		func(ctx context.Context, t task, r contract.ExchangeReserve) sdk.Outcome[answer] {
 			ids, ok := exchangeIDs(r.TransactionID)
 			if !ok {
 				return refuse(fspiop.CodeValidation)

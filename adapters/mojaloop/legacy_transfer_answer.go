@@ -35,10 +35,10 @@ func (f fulfilling) endsOnCompletion() bool {
 func transferAnswer(all Participants, engine Lookup) sdk.Handler {
 	read := func(v fulfilling) fulfilling { return v }
 	return serveReading(all, contract.JobTransferAnswer, read, func(v fulfilling) string { return v.Request.Tenant },
-		func(ctx context.Context, t task[fulfilling]) sdk.Outcome[answer] {
-			reply := t.request.Request
+		func(ctx context.Context, t task, in fulfilling) sdk.Outcome[answer] {
+			reply := in.Request
 			var previous contract.SchemeResult
-			_ = json.Unmarshal(t.request.Answered, &previous) // a custom flow may use the name for something else
+			_ = json.Unmarshal(in.Answered, &previous) // a custom flow may use the name for something else
 			at, err := pointInTime(cmp.Or(previous.At, reply.At))
 			if err != nil {
 				return sdk.Fatal[answer](err)
@@ -51,8 +51,8 @@ func transferAnswer(all Participants, engine Lookup) sdk.Handler {
 			if m.destination == "" {
 				return t.reply(ctx, m, result)
 			}
-			if t.request.endsOnCompletion() {
-				return fulfilAndConfirm(ctx, t, engine, m, at)
+			if in.endsOnCompletion() {
+				return fulfilAndConfirm(ctx, t, in, engine, m, at)
 			}
 			what, err := t.send(ctx, m)
 			if what == refused {

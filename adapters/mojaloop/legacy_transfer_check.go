@@ -20,8 +20,8 @@ import (
 // A transfer that pays a request of ours is found by that request from then on: the request itself never sees the transfer.
 func transferCheck(all Participants, engine Keys) sdk.Handler {
 	return serve(all, contract.JobTransferCheck, func(r incoming) string { return r.Tenant },
-		func(ctx context.Context, t task[incoming]) sdk.Outcome[answer] {
-			packet, err := ilp.Parse(t.request.Body.ILPPacket)
+		func(ctx context.Context, t task, in incoming) sdk.Outcome[answer] {
+			packet, err := ilp.Parse(in.Body.ILPPacket)
 			if err != nil {
 				return refuse(fspiop.CodeValidation)
 			}
@@ -37,10 +37,10 @@ func transferCheck(all Participants, engine Keys) sdk.Handler {
 			case err != nil:
 				return sdk.NotSent[answer](err)
 			}
-			if code := t.compare(t.request, packet, quote, t.Now()); code != "" {
+			if code := t.compare(in, packet, quote, t.Now()); code != "" {
 				return refuse(code)
 			}
-			switch fits, err := claimQuote(ctx, t.Participant, engine, quote, t.request.Body.TransferID, t.job.ProcessInstanceKey); {
+			switch fits, err := claimQuote(ctx, t.Participant, engine, quote, in.Body.TransferID, t.job.ProcessInstanceKey); {
 			case err != nil:
 				return sdk.NotSent[answer](err)
 			case !fits:

@@ -27,8 +27,8 @@ var errUnconfirmed = errors.New("the switch has not yet reported whether it has 
 //
 // After an abort the job sets the flow's credit to unknown, on which copies of the released flow call mojaloop-late-credit and so reverse
 // it. If a flow ends anyway, the abort becomes a late message: the payment is IN_DOUBT and in the exception queue.
-func fulfilAndConfirm(ctx context.Context, t task[fulfilling], engine Lookup, fulfilment message, at time.Time) sdk.Outcome[answer] {
-	reply := t.request.Request
+func fulfilAndConfirm(ctx context.Context, t task, in fulfilling, engine Lookup, fulfilment message, at time.Time) sdk.Outcome[answer] {
+	reply := in.Request
 	sealed, err := ilp.Fulfil(t.Secret, reply.ILPPacket)
 	if err != nil {
 		return sdk.Fatal[answer](err)

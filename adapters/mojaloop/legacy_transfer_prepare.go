@@ -22,10 +22,10 @@ type preparing struct {
 func transferPrepare(all Participants) sdk.Handler {
 	read := func(v preparing) preparing { return v }
 	return serveReading(all, contract.JobTransferPrepare, read, func(v preparing) string { return v.Request.Tenant },
-		func(ctx context.Context, t task[preparing]) sdk.Outcome[answer] {
-			r := t.request.Request
+		func(ctx context.Context, t task, in preparing) sdk.Outcome[answer] {
+			r := in.Request
 			var quote echoed
-			_ = json.Unmarshal(t.request.Terms, &quote) // without it, the parties come from the ILP packet
+			_ = json.Unmarshal(in.Terms, &quote) // without it, the parties come from the ILP packet
 			expires, err := pointInTime(r.Expiration)
 			if err != nil {
 				return sdk.Fatal[answer](err)

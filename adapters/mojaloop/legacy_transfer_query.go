@@ -11,7 +11,7 @@ import (
 // transferQuery serves contract.JobTransferQuery: ask the scheme what became of a transfer (API §6.7.3.1).
 func transferQuery(all Participants) sdk.Handler {
 	return serve(all, contract.JobTransferQuery, func(r contract.TransferQuery) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.TransferQuery]) sdk.Outcome[answer] {
-			return t.ask(ctx, fspiop.Transfers, t.request.TransferID, t.request.Destination)
+		func(ctx context.Context, t task, in contract.TransferQuery) sdk.Outcome[answer] {
+			return t.ask(ctx, fspiop.Transfers, in.TransferID, in.Destination)
 		})
 }

@@ -159,7 +159,7 @@ const reasonUnconfirmed = "the scheme's oracle has not confirmed the DFSP that r
 
 // stopsAtWrongDFSP checks the DFSP that a flow has got from a lookup. The flow cannot repeat that lookup. If no flow has recently
 // looked the party up without naming a DFSP, this one has chosen the DFSP itself.
-func stopsAtWrongDFSP[In any](ctx context.Context, t task[In], engine Keys, party contract.Party, fsp string) (sdk.Outcome[answer], bool) {
+func stopsAtWrongDFSP(ctx context.Context, t task, engine Keys, party contract.Party, fsp string) (sdk.Outcome[answer], bool) {
 	if party.FSP != "" {
 		return nil, false
 	}

@@ -24,8 +24,7 @@ type Password struct {
 // otpSend serves contract.JobPasswordSend. What is sent twice is the same password.
 func otpSend(all Participants, engine Lookup) sdk.Handler {
 	return serve(all, contract.JobPasswordSend, func(r contract.PasswordSend) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.PasswordSend]) sdk.Outcome[answer] {
-			r := t.request
+		func(ctx context.Context, t task, r contract.PasswordSend) sdk.Outcome[answer] {
 			if t.SendPassword == nil {
 				return sdk.Fatal[answer](fmt.Errorf("tenant %s has no way to send one-time passwords: name one in hub.tenants, mojaloop.passwords", t.Tenant))
 			}

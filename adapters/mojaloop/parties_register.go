@@ -15,12 +15,12 @@ import (
 // what came of each by PUT /participants/{ID}.
 func partiesRegister(all Participants) sdk.Handler {
 	return serve(all, contract.JobPartiesRegister, func(r contract.PartiesRequest) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.PartiesRequest]) sdk.Outcome[answer] {
-			if uuid.Validate(t.request.RequestID) != nil {
+		func(ctx context.Context, t task, in contract.PartiesRequest) sdk.Outcome[answer] {
+			if uuid.Validate(in.RequestID) != nil {
 				return refuse(fspiop.CodeValidation)
 			}
-			body := fspiop.ParticipantsPost{RequestID: t.request.RequestID}
-			for _, party := range t.request.Parties {
+			body := fspiop.ParticipantsPost{RequestID: in.RequestID}
+			for _, party := range in.Parties {
 				body.PartyList = append(body.PartyList, partyID(party, t.FSPID))
 			}
 			return t.deliver(ctx, message{method: http.MethodPost, resource: fspiop.Participants, version: t.Version, body: body}, contract.SchemeResult{})

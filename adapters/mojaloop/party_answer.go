@@ -20,8 +20,8 @@ type describing struct {
 func partyAnswer(all Participants) sdk.Handler {
 	read := func(v describing) describing { return v }
 	return serveReading(all, contract.JobPartyAnswer, read, func(v describing) string { return v.Request.Tenant },
-		func(ctx context.Context, t task[describing]) sdk.Outcome[answer] {
-			r := t.request.Request
+		func(ctx context.Context, t task, in describing) sdk.Outcome[answer] {
+			r := in.Request
 			m := message{
 				method: http.MethodPut, resource: fspiop.Resource(r.Resource), path: partyPath(r.Party), version: t.version(r.Version), destination: r.Destination,
 				body: fspiop.ParticipantsTypeIDPut{FSPID: t.FSPID},
@@ -35,7 +35,7 @@ func partyAnswer(all Participants) sdk.Handler {
 					contract.LookupResult
 					Attributes map[string]string `json:"attributes"`
 				}
-				_ = json.Unmarshal(t.request.Lookup, &found)                     // a custom flow may use the name for something else
+				_ = json.Unmarshal(in.Lookup, &found)                            // a custom flow may use the name for something else
 				if len(found.Attributes) > 0 && m.version.AtLeast(fspiop.V1_1) { // 1.0 has no extensions of a party
 					party.Describe(party.Name, "", extensionsOf(found.Attributes))
 				}

@@ -13,9 +13,9 @@ import (
 // who the party is.
 func partyHolder(all Participants) sdk.Handler {
 	return serve(all, contract.JobPartyHolder, func(r contract.PartyRequest) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.PartyRequest]) sdk.Outcome[answer] {
+		func(ctx context.Context, t task, in contract.PartyRequest) sdk.Outcome[answer] {
 			return t.deliver(ctx, message{
-				method: http.MethodGet, resource: fspiop.Participants, path: partyPath(t.request.Party), version: t.Version,
+				method: http.MethodGet, resource: fspiop.Participants, path: partyPath(in.Party), version: t.Version,
 			}, contract.SchemeResult{})
 		})
 }

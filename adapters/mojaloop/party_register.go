@@ -13,9 +13,9 @@ import (
 // PUT /participants/{Type}/{ID}; the same again changes nothing there.
 func partyRegister(all Participants) sdk.Handler {
 	return serve(all, contract.JobPartyRegister, func(r contract.PartyRequest) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.PartyRequest]) sdk.Outcome[answer] {
+		func(ctx context.Context, t task, in contract.PartyRequest) sdk.Outcome[answer] {
 			return t.deliver(ctx, message{
-				method: http.MethodPost, resource: fspiop.Participants, path: partyPath(t.request.Party), version: t.Version,
+				method: http.MethodPost, resource: fspiop.Participants, path: partyPath(in.Party), version: t.Version,
 				body: fspiop.ParticipantsTypeIDPost{FSPID: t.FSPID},
 			}, contract.SchemeResult{FSP: t.FSPID})
 		})

@@ -13,14 +13,14 @@ import (
 // PUT /participants/{Type}/{ID}.
 func partyRemove(all Participants) sdk.Handler {
 	return serve(all, contract.JobPartyRemove, func(r contract.PartyRemoval) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.PartyRemoval]) sdk.Outcome[answer] {
-			if holder := t.request.Holder; holder != "" && holder != t.FSPID {
+		func(ctx context.Context, t task, in contract.PartyRemoval) sdk.Outcome[answer] {
+			if holder := in.Holder; holder != "" && holder != t.FSPID {
 				return sdk.Done(answer{Result: contract.SchemeResult{Result: contract.Result{
 					Outcome: contract.Rejected, Code: contract.CodePartyNotFound, Reason: "another institution holds the party", Source: contract.SourceScheme,
 				}}})
 			}
 			return t.deliver(ctx, message{
-				method: http.MethodDelete, resource: fspiop.Participants, path: partyPath(t.request.Party), version: t.Version,
+				method: http.MethodDelete, resource: fspiop.Participants, path: partyPath(in.Party), version: t.Version,
 			}, contract.SchemeResult{})
 		})
 }

@@ -16,14 +16,14 @@ import (
 // partyRequest serves contract.JobPartyRequest: ask the scheme for a party (API §6.3.3.1).
 func partyRequest(all Participants, engine Keys) sdk.Handler {
 	return serve(all, contract.JobPartyRequest, func(r contract.PartyRequest) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.PartyRequest]) sdk.Outcome[answer] {
-			awaitStaleResponses(ctx, engine, t.Participant, t.request.Party)
-			if err := t.RecordLookup(ctx, engine, t.request.Party, t.job.ProcessInstanceKey); err != nil {
+		func(ctx context.Context, t task, in contract.PartyRequest) sdk.Outcome[answer] {
+			awaitStaleResponses(ctx, engine, t.Participant, in.Party)
+			if err := t.RecordLookup(ctx, engine, in.Party, t.job.ProcessInstanceKey); err != nil {
 				return sdk.NotSent[answer](err)
 			}
 			return t.deliver(ctx, message{
-				method: http.MethodGet, resource: fspiop.Parties, path: partyPath(t.request.Party), version: t.Version,
-				destination: lookupDestination(ctx, t.Participant, t.request.Party.FSP),
+				method: http.MethodGet, resource: fspiop.Parties, path: partyPath(in.Party), version: t.Version,
+				destination: lookupDestination(ctx, t.Participant, in.Party.FSP),
 			}, contract.SchemeResult{})
 		})
 }

@@ -43,35 +43,35 @@ func (v quoteAnswering) reply() quoteReply {
 // quote and the payee's hooks, so that an attempt after a crash answers the same.
 func quoteAnswer(all Participants) sdk.Handler {
 	return serveReading(all, contract.JobQuoteAnswer, quoteAnswering.reply, func(r quoteReply) string { return r.Tenant },
-		func(ctx context.Context, t task[quoteReply]) sdk.Outcome[answer] {
-			at, err := pointInTime(t.request.Now)
+		func(ctx context.Context, t task, in quoteReply) sdk.Outcome[answer] {
+			at, err := pointInTime(in.Now)
 			if err != nil {
 				return sdk.Fatal[answer](err)
 			}
 			reject := func(code string) sdk.Outcome[answer] {
-				return t.deliverError(ctx, fspiop.Quotes, "/"+t.request.Body.QuoteID, t.request.Version, t.request.Destination, code)
+				return t.deliverError(ctx, fspiop.Quotes, "/"+in.Body.QuoteID, in.Version, in.Destination, code)
 			}
-			if ends, ok := fspiop.ParseDateTime(t.request.Body.Expiration); ok && t.Now().After(ends) {
+			if ends, ok := fspiop.ParseDateTime(in.Body.Expiration); ok && t.Now().After(ends) {
 				return reject(fspiop.CodeQuoteExpired)
 			}
-			checks, err := checkQuote(ctx, t.Participant, t.request)
+			checks, err := checkQuote(ctx, t.Participant, in)
 			switch {
 			case err != nil && t.job.Retries > 1:
 				return sdk.NotSent[answer](err)
 			case err != nil:
-				t.Log.Warn("the payee's hooks have no result for a quote", "quoteId", t.request.Body.QuoteID, "error", err)
+				t.Log.Warn("the payee's hooks have no result for a quote", "quoteId", in.Body.QuoteID, "error", err)
 				return reject(fspiop.CodeServiceUnavailable)
 			case checks.Outcome == contract.Rejected:
-				t.Log.Info("the payee's hooks have rejected a quote", "quoteId", t.request.Body.QuoteID, "code", checks.Code)
+				t.Log.Info("the payee's hooks have rejected a quote", "quoteId", in.Body.QuoteID, "code", checks.Code)
 				return reject(schemeCode(checks.Code, fspiop.Quotes))
 			}
-			fees := payeeFees{charge: t.request.Fee, tariff: checks.PayeeFee.Fee, open: withholdsPromise(ctx, t.Participant, t.request.Body)}
-			terms, err := t.terms(t.request.Body, fees, at)
+			fees := payeeFees{charge: in.Fee, tariff: checks.PayeeFee.Fee, open: withholdsPromise(ctx, t.Participant, in.Body)}
+			terms, err := t.terms(in.Body, fees, at)
 			if err != nil {
 				return reject(fspiop.CodeValidation)
 			}
-			m := t.quoteMessage(t.request.Body.QuoteID, terms, t.request.Version, t.request.Destination)
-			return t.reply(ctx, m.repeating(t.request.echoed), contract.SchemeResult{Terms: &terms})
+			m := t.quoteMessage(in.Body.QuoteID, terms, in.Version, in.Destination)
+			return t.reply(ctx, m.repeating(in.echoed), contract.SchemeResult{Terms: &terms})
 		})
 }
 

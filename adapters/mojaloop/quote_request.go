@@ -39,8 +39,8 @@ func readChannelRequest(variable json.RawMessage) (r channelRequest) {
 // the quote's id leads to the payment in the engine's log: an answer is known to be that payment's also when nobody waits for it.
 func quoteRequest(all Participants, engine Keys) sdk.Handler {
 	return serveReading(all, contract.JobQuoteRequest, func(v quoting) quoting { return v }, func(v quoting) string { return v.Request.Tenant },
-		func(ctx context.Context, t task[quoting]) sdk.Outcome[answer] {
-			r := t.request.Request
+		func(ctx context.Context, t task, in quoting) sdk.Outcome[answer] {
+			r := in.Request
 			id, ok := quoteID(r.TransactionID)
 			if !ok {
 				return refuse(fspiop.CodeValidation)
@@ -60,7 +60,7 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 				Payee:           fspiop.Party{PartyIDInfo: partyID(r.Payee, r.PayeeFSP)},
 				TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"},
 			}
-			body.Describe(readChannelRequest(t.request.ChannelRequest).QuoteDetails)
+			body.Describe(readChannelRequest(in.ChannelRequest).QuoteDetails)
 			if r.TransactionRequestID != "" {
 				body.TransactionType.Initiator = "PAYEE"
 			}
@@ -78,7 +78,7 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 }
 
 // leadsHere makes the id of a question lead to the instance that asks it.
-func (t task[In]) leadsHere(ctx context.Context, engine Keys, id string) error {
+func (t task) leadsHere(ctx context.Context, engine Keys, id string) error {
 	return bindIfFree(ctx, engine, sdk.OnceKey{Tenant: t.Tenant, API: contract.APISchemeQuotesSent, Key: id}, t.job.ProcessInstanceKey)
 }
 

@@ -13,8 +13,8 @@ import (
 // requestAnswer serves contract.JobRequestAnswer: what becomes of a request to pay (API §6.4.4.1).
 func requestAnswer(all Participants) sdk.Handler {
 	return serve(all, contract.JobRequestAnswer, func(r contract.RequestReply) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.RequestReply]) sdk.Outcome[answer] {
-			return t.deliver(ctx, t.requestMessage(t.request), contract.SchemeResult{})
+		func(ctx context.Context, t task, in contract.RequestReply) sdk.Outcome[answer] {
+			return t.deliver(ctx, t.requestMessage(in), contract.SchemeResult{})
 		})
 }
 

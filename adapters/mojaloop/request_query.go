@@ -11,7 +11,7 @@ import (
 // requestQuery serves contract.JobRequestQuery: ask the scheme what became of a request to pay (API §6.4.3.1).
 func requestQuery(all Participants) sdk.Handler {
 	return serve(all, contract.JobRequestQuery, func(r contract.RequestQuery) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.RequestQuery]) sdk.Outcome[answer] {
-			return t.ask(ctx, fspiop.TransactionRequests, t.request.RequestID, t.request.Destination)
+		func(ctx context.Context, t task, in contract.RequestQuery) sdk.Outcome[answer] {
+			return t.ask(ctx, fspiop.TransactionRequests, in.RequestID, in.Destination)
 		})
 }

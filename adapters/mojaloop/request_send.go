@@ -40,8 +40,8 @@ func (v requesting) describe(body *fspiop.TransactionRequestsPost) {
 func requestSend(all Participants, engine Keys) sdk.Handler {
 	tenant := func(v requesting) string { return v.Request.Tenant }
 	return serveReading(all, contract.JobRequestSend, func(v requesting) requesting { return v }, tenant,
-		func(ctx context.Context, t task[requesting]) sdk.Outcome[answer] {
-			r := t.request.Request
+		func(ctx context.Context, t task, in requesting) sdk.Outcome[answer] {
+			r := in.Request
 			if uuid.Validate(r.RequestID) != nil {
 				return refuse(fspiop.CodeValidation)
 			}
@@ -61,7 +61,7 @@ func requestSend(all Participants, engine Keys) sdk.Handler {
 				Payee: fspiop.Party{PartyIDInfo: partyID(r.Payee, t.FSPID)}, Payer: partyID(r.Payer, r.PayerFSP),
 				TransactionType: kind, AuthenticationType: r.AuthenticationType,
 			}
-			t.request.describe(&body)
+			in.describe(&body)
 			return t.deliver(ctx, message{
 				method: http.MethodPost, resource: fspiop.TransactionRequests, version: t.Version, destination: r.PayerFSP, body: body,
 			}, contract.SchemeResult{})

@@ -14,8 +14,7 @@ import (
 // payment's id leads to who asks: the answer counts from that institution only.
 func transactionQuery(all Participants, engine Keys) sdk.Handler {
 	return serve(all, contract.JobTransactionQuery, func(r contract.TransactionQuery) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.TransactionQuery]) sdk.Outcome[answer] {
-			r := t.request
+		func(ctx context.Context, t task, r contract.TransactionQuery) sdk.Outcome[answer] {
 			if err := t.leadsHere(ctx, engine, r.TransactionID); err != nil {
 				return sdk.NotSent[answer](err)
 			}

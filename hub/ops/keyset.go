@@ -37,7 +37,7 @@ func pageOf[T any](items []T, orders []Order, p Page, valuesOf func(*T) []any) (
 		page.Items = append(page.Items, items[r.key])
 		cursors = append(cursors, (&place{values: r.values}).cursor())
 	}
-	page.finish(p, cursors)
+	finishPage(&page, p, cursors)
 	return page, nil
 }
 

@@ -214,12 +214,13 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 		page.Items, cursors = append(page.Items, item), append(cursors, at.cursor())
 		return nil
 	})
-	page.finish(p, cursors)
+	finishPage(&page, p, cursors)
 	return page, err
 }
 
-// finish cuts off the row that only tells that there are more, and sets the cursors.
-func (l *List[T]) finish(p Page, cursors []string) {
+// finishPage cuts off the row that only tells that there are more, and sets the cursors. It is no method, because each package that
+// uses a Store would compile that for every kind of list.
+func finishPage[T any](l *List[T], p Page, cursors []string) {
 	more := len(l.Items) > p.limit()
 	if more {
 		l.Items, cursors = l.Items[:p.limit()], cursors[:p.limit()]

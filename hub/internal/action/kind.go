@@ -112,18 +112,24 @@ func (k Kind[R]) With(r R) Request {
 
 // Declaration is a [Kind] of any request type.
 type Declaration interface {
-	declare() (declared, error)
+	declare() declared
 }
 
 // declared is what the service needs of a kind once a request is planned.
 type declared struct {
 	Rules
+	plans     bool
 	effect    func(context.Context, contract.OperatorAction) (Effect, error)
 	run       RunFunc
 	submitted func(context.Context, contract.OperatorAction) error
 }
 
-func (k Kind[R]) declare() (declared, error) {
+func (k Kind[R]) declare() declared {
+	return declared{Rules: k.Rules, plans: k.Plan != nil, effect: k.Effect, run: k.Run, submitted: k.Submitted}
+}
+
+// check returns an error for each required field that the kind lacks.
+func (k declared) check() error {
 	var missing []error
 	require := func(field string, present bool) {
 		if !present {
@@ -135,10 +141,10 @@ func (k Kind[R]) declare() (declared, error) {
 	require("Approval", k.Approval != "")
 	require("Restore", k.Restore != "")
 	require("Moves", k.Moves != "")
-	require("Plan", k.Plan != nil)
-	require("Effect", k.Effect != nil)
-	require("Run", k.Run != nil)
-	return declared{Rules: k.Rules, effect: k.Effect, run: k.Run, submitted: k.Submitted}, errors.Join(missing...)
+	require("Plan", k.plans)
+	require("Effect", k.effect != nil)
+	require("Run", k.run != nil)
+	return errors.Join(missing...)
 }
 
 // Succeeded is the result of a target that is done.

@@ -47,8 +47,8 @@ func New(d Dependencies) *Service {
 // Register adds kinds. It fails for one that is incomplete or already registered.
 func (s *Service) Register(kinds ...Declaration) error {
 	for _, k := range kinds {
-		kind, err := k.declare()
-		if err != nil {
+		kind := k.declare()
+		if err := kind.check(); err != nil {
 			return err
 		}
 		if _, taken := s.kinds[kind.Name]; taken {
