@@ -52,6 +52,11 @@ func Load(resourceName string, resource []byte) (*Resource, error) {
 	return r, nil
 }
 
+// Parser is Read and Load, or functions that return the same, such as a cache.
+type Parser struct {
+	Read, Load func(resourceName string, resource []byte) (*Resource, error)
+}
+
 func parse(resourceName string, resource []byte) (doc *node, err error) {
 	switch strings.ToLower(path.Ext(resourceName)) {
 	case ".bpmn", ".xml":

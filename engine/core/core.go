@@ -60,6 +60,11 @@ type Core struct {
 // partitions with which the cluster was formed, over which correlation keys are hashed for ever;
 // that there are more by now is in the state of partition 1 (record.Routing).
 func New(partition, count int32, reader state.Reader, limits Limits) *Core {
+	return NewWith(partition, count, reader, limits, state.NewDefinitions())
+}
+
+// NewWith is New with empty definitions of the caller's, whose parser may be a cache. No other core may use them.
+func NewWith(partition, count int32, reader state.Reader, limits Limits, definitions *state.Definitions) *Core {
 	if limits.MaxRecords == 0 {
 		limits.MaxRecords = 5000
 	}
@@ -69,7 +74,6 @@ func New(partition, count int32, reader state.Reader, limits Limits) *Core {
 	if limits.IdempotencyRetention == 0 {
 		limits.IdempotencyRetention = defaultRetention
 	}
-	definitions := state.NewDefinitions()
 	overlay := state.NewOverlay(reader)
 	c := &Core{
 		reader: reader, overlay: overlay, limits: limits,

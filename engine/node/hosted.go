@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/export"
+	"github.com/payhub/payhub/engine/internal/modelcache"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/engine/record"
@@ -77,7 +78,7 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 	h.exporting.held.Store(!bootstrapped)
 	h.Partition = partition.Open(partition.Config{
 		ID: id, Log: h.Replica, Reading: h.Replica.Store().RLocker(), Logger: log,
-		NewMachine:    func() partition.Machine { return core.New(id, count, h.Replica.Store(), limits) },
+		NewMachine:    func() partition.Machine { return h.newCore(count, limits) },
 		Now:           n.now,
 		Format:        func() int { return n.configuration().Format },
 		RestoredAt:    n.restoreNote().At,
@@ -104,6 +105,13 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 	go h.follow()
 	n.router.Host(id, h.Partition)
 	return h, nil
+}
+
+// newCore makes what decides during one term of leadership.
+func (h *Hosted) newCore(count int32, limits core.Limits) *core.Core {
+	definitions := state.NewDefinitions()
+	definitions.Parser = modelcache.Parser
+	return core.NewWith(h.ID, count, h.Replica.Store(), limits, definitions)
 }
 
 // becomes notes the newest role; it is called by the goroutine that decides and returns at once.

@@ -79,7 +79,7 @@ func read(s *step.Step, v, created *record.Deployment) (processes []incoming, pr
 			}
 			continue
 		}
-		resource, err := bpmn.Read(r.ResourceName, r.Resource)
+		resource, err := s.View.Parser().Read(r.ResourceName, r.Resource)
 		if err == nil {
 			err = checkFormat3(s, r.ResourceName, resource.NeedsFormat3)
 		}

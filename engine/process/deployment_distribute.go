@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/step"
 )
@@ -43,7 +42,7 @@ func distributed(s *step.Step, v *record.Deployment, metadata *record.ProcessMet
 		if r.ResourceName != metadata.ResourceName {
 			continue
 		}
-		resource, err := bpmn.Load(r.ResourceName, r.Resource)
+		resource, err := s.View.Parser().Load(r.ResourceName, r.Resource)
 		if err != nil {
 			return incoming{}, err
 		}

@@ -43,6 +43,9 @@ func (d *Definition) Headers(e *bpmn.Element) record.Document { return d.headers
 
 // Definitions keeps read definitions; they never change, so they are read once.
 type Definitions struct {
+	// Parser parses BPMN resources. It may be replaced before the first decision.
+	Parser bpmn.Parser
+
 	byKey map[int64]*Definition
 	// latest are the newest versions as committed. A decision that adds a version forgets the
 	// one before it; until it is committed the new one is found in the overlay.
@@ -74,10 +77,14 @@ type processName struct{ tenant, id string }
 // NewDefinitions makes an empty cache.
 func NewDefinitions() *Definitions {
 	return &Definitions{
-		byKey: map[int64]*Definition{}, latest: map[processName]int64{}, models: map[string]*dmn.Model{},
+		Parser: bpmn.Parser{Read: bpmn.Read, Load: bpmn.Load},
+		byKey:  map[int64]*Definition{}, latest: map[processName]int64{}, models: map[string]*dmn.Model{},
 		journalRules: map[string]*record.JournalRules{},
 	}
 }
+
+// Parser is what parses the partition's BPMN resources.
+func (v *View) Parser() bpmn.Parser { return v.definitions.Parser }
 
 // Definition finds a process definition by its key, even a deleted one, which instances may still run on; nil if there is none.
 func (v *View) Definition(key int64) *Definition {
@@ -88,7 +95,7 @@ func (v *View) Definition(key int64) *Definition {
 	if !ok {
 		return nil
 	}
-	resource, err := bpmn.Load(p.ResourceName, p.Resource)
+	resource, err := v.Parser().Load(p.ResourceName, p.Resource)
 	if err != nil {
 		panic("state: a deployed resource is damaged: " + err.Error())
 	}

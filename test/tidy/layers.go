@@ -56,6 +56,7 @@ var layers = []layer{
 	{"engine/partition", []string{
 		"engine/core", "engine/export", "engine/record", "engine/state", "engine/steady", "internal/platform/gather",
 	}},
+	{"engine/internal/modelcache", []string{"engine/bpmn"}},
 	{"engine/meter", []string{"engine/record"}},
 	{"engine/storage", []string{"engine/record", "engine/state"}},
 	{"engine/raftlog", []string{
@@ -69,7 +70,7 @@ var layers = []layer{
 	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat", "internal/platform/network"}},
 	{"engine/node", []string{
 		"engine/backup", "engine/cluster", "engine/raftlog", "engine/storage", "engine/partition", "engine/export", "engine/core",
-		"engine/state", "engine/record", "engine/delivery", "engine/dataformat", "engine/nodepb",
+		"engine/state", "engine/record", "engine/delivery", "engine/dataformat", "engine/nodepb", "engine/internal/modelcache",
 		"internal/platform/atomicfile", "internal/platform/certificate", "internal/platform/periodic", "internal/platform/retry",
 	}},
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},

@@ -144,46 +144,54 @@ func (b *builder) field(t reflect.Type, f reflect.StructField, name, options str
 			panic(fmt.Sprintf("schema: field %s of %s: tag %s: %v", f.Name, t, tag, err))
 		}
 	}
-	required := f.Tag.Get("required") == "true"
+	required := tagOf(f, "required") == "true"
 	s.Nullable = !required
 	for _, text := range []struct {
 		tag string
 		to  *string
 	}{{"label", &s.Title}, {"doc", &s.Description}, {"default", &s.Default}} {
-		if v := f.Tag.Get(text.tag); v != "" {
+		if v := tagOf(f, text.tag); v != "" {
 			*text.to = v
 		}
 	}
-	s.Secret = s.Secret || f.Tag.Get("secret") == "true"
-	s.scalars = f.Tag.Get("scalars") == "true"
+	s.Secret = s.Secret || tagOf(f, "secret") == "true"
+	s.scalars = tagOf(f, "scalars") == "true"
 	values := s
 	if s.Type == "array" {
 		values = s.Items
 	}
 	for _, tag := range []string{"enum", "format", "pattern", "min", "max"} {
-		if f.Tag.Get(tag) != "" {
+		if tagOf(f, tag) != "" {
 			s.innate, values.innate = false, false
 		}
 	}
-	if v := f.Tag.Get("enum"); v != "" {
-		values.Enum, values.IgnoreCase = strings.Split(v, ","), f.Tag.Get("ignoreCase") == "true"
+	if v := tagOf(f, "enum"); v != "" {
+		values.Enum, values.IgnoreCase = strings.Split(v, ","), tagOf(f, "ignoreCase") == "true"
 	}
-	if v := f.Tag.Get("format"); v != "" {
+	if v := tagOf(f, "format"); v != "" {
 		values.Format = v
 	}
-	if v := f.Tag.Get("pattern"); v != "" {
+	if v := tagOf(f, "pattern"); v != "" {
 		values.Pattern = v
 		_, err := regexp.Compile(v)
 		mistake("pattern", err)
 	}
 	for tag, to := range map[string]*string{"min": &s.Min, "max": &s.Max} {
-		if v := f.Tag.Get(tag); v != "" {
+		if v := tagOf(f, tag); v != "" {
 			_, err := strconv.ParseFloat(v, 64)
 			mistake(tag, err)
 			*to = v
 		}
 	}
-	return Field{Name: name, Required: required, Schema: s, RequiredByHandler: f.Tag.Get("required") == "handler"}
+	return Field{Name: name, Required: required, Schema: s, RequiredByHandler: tagOf(f, "required") == "handler"}
+}
+
+// tagOf is the value of a field's tag. Most are absent, and reflect would parse all the others, with their long texts, to find that out.
+func tagOf(f reflect.StructField, name string) string {
+	if !strings.Contains(string(f.Tag), name) {
+		return ""
+	}
+	return f.Tag.Get(name)
 }
 
 // definitionName is a type's name with what JSON pointers do not like replaced.
