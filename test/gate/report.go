@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -120,14 +121,23 @@ func (r *report) packageEnded(pkg string, e event) {
 		fmt.Fprintf(r.out, "ok    %s  %.1fs\n", pkg, e.Elapsed)
 		return
 	}
+	failure := pkg
 	for id, lines := range r.output { // a panic or a timeout leaves its test unfinished
 		if id.pkg == pkg {
-			fmt.Fprint(r.out, strings.Join(lines, ""))
+			text := strings.Join(lines, "")
+			fmt.Fprint(r.out, text)
 			delete(r.output, id)
+			if cause := crash.FindString(text); cause != "" {
+				failure += ":\n" + cause
+			}
 		}
 	}
-	r.failures = append(r.failures, pkg)
+	r.failures = append(r.failures, failure)
 }
+
+// crash matches the cause of a crash, with the line before it and the first frames. The summary repeats it, because the stacks of all
+// goroutines follow, and a CI service may keep only the end of a log.
+var crash = regexp.MustCompile(`(?m)(^.*\n)?^(panic|fatal error|SIG[A-Z]+): (.*\n){1,25}`)
 
 func (r *report) commandEnded(line []string, used cpuTime, err error) {
 	r.mu.Lock()

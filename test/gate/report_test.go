@@ -48,3 +48,16 @@ func TestVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSummaryRepeatsTheCauseOfACrash(t *testing.T) {
+	const cause = "db.cc:465: Assertion failed.\nSIGABRT: abort\n"
+	r := newReport(&strings.Builder{})
+	for _, text := range []string{"a line of the log\n", cause, strings.Repeat("a frame\n", 1000)} {
+		r.add(event{Action: "output", Package: "p", Test: "TestA", Output: text})
+	}
+	r.add(event{Action: "fail", Package: "p"})
+	err := r.summarize(true, true)
+	if err == nil || !strings.Contains(err.Error(), "p:\n"+cause+"a frame\n") || strings.Count(err.Error(), "\n") > 30 {
+		t.Errorf("the summary is %v", err)
+	}
+}
