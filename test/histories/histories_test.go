@@ -6,7 +6,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -27,10 +26,7 @@ var (
 // progressEvery is the number of histories between two lines of progress.
 const progressEvery = 50
 
-func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // each history leaves a whole hub as garbage
-	dev.Main(m)
-}
+func TestMain(m *testing.M) { dev.Main(m) }
 
 // shrinkTime is zero for a traced script, whose log is to show one run.
 func shrinkTime() time.Duration {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"testing"
 	"time"
 
@@ -31,6 +32,7 @@ func run(m *testing.M) int {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
+	debug.SetGCPercent(400) // Each test leaves a whole hub as garbage.
 	running := goleak.IgnoreCurrent()
 	code := m.Run()
 	sharedTransport.CloseIdleConnections()
