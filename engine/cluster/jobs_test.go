@@ -93,6 +93,8 @@ func TestCreditsGoToWhoUsesThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer stream.Close()
+		// Late news of a leader would let the idle partitions' last credits go round, too.
+		time.Sleep(time.Second)
 		stream.Grant(64)
 		for range 100 {
 			if _, err := e.create(0, 3, "work", ""); err != nil {
