@@ -13,7 +13,7 @@ import (
 )
 
 // releaseCommit is the last release.
-const releaseCommit = "a03b6996"
+const releaseCommit = "a52903fe"
 
 // release returns a bench that measures the last release in place of this tree. Its figures are not printed.
 func (b *bench) release(ctx context.Context) (*bench, error) {

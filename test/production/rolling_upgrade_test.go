@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const lastRelease = "a03b6996"
+const lastRelease = "a52903fe"
 
 // releasedBinary builds the last release from the history, unless RELEASE_BIN names its binary.
 func releasedBinary(t *testing.T) string {

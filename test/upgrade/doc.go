@@ -8,4 +8,5 @@
 //	go test ./test/upgrade -release /path/to/the/released/payhub
 //
 // testdata/stranded5.tar.gz has the money that a03b6996 could not put right. The flag -stranded-by records it.
+// testdata/mishaps6.tar.gz has the corrections, debts and mistakes that a52903fe has stored. The flag -mishaps-by records it.
 package upgrade

@@ -13,8 +13,8 @@ import (
 var release = flag.String("release", "", "record the data and the responses of this released binary, then test them")
 
 // releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, 3 by a10c71ce,
-// 4 by 5571df25, and 5 by a03b6996.
-var releasedFormats = []int{1, 2, 3, 4, 5}
+// 4 by 5571df25, 5 by a03b6996, and 6 by a52903fe.
+var releasedFormats = []int{1, 2, 3, 4, 5, 6}
 
 func archive(format int) string { return fmt.Sprintf("testdata/format%d.tar.gz", format) }
 

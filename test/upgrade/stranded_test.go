@@ -32,10 +32,14 @@ func (h *hub) act(path, fields string) {
 	}
 }
 
-func (h *hub) deposit(tenant, receipt, account, amount string) string {
+func (h *hub) reportDeposit(tenant, receipt, account, amount string) string {
 	const report = `{"providerReference":%q,"account":%q,"payer":{"partyIdType":"MSISDN","partyIdentifier":"254708374149"},` +
 		`"amount":{"amount":%q,"currency":"USD"}}`
-	id := h.create(receipt, "/rails/incoming/"+tenant+"/acme", fmt.Sprintf(report, receipt, account, amount), "transactionId")
+	return h.create(receipt, "/rails/incoming/"+tenant+"/acme", fmt.Sprintf(report, receipt, account, amount), "transactionId")
+}
+
+func (h *hub) deposit(tenant, receipt, account, amount string) string {
+	id := h.reportDeposit(tenant, receipt, account, amount)
 	h.awaitGet("/api/v1/transfers/"+id, `"state":"COMMITTED"`)
 	return id
 }

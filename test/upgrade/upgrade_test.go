@@ -134,7 +134,7 @@ func (h *hub) checkUpgradedFlows() {
 }
 
 // releasedRules has the rules version of the payments that start on each released data format.
-var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1, 5: 2}
+var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1, 5: 2, 6: 3}
 
 // checkRules makes a payment, and checks that its terms have the rules that every node of a data format knows.
 func (h *hub) checkRules(key string, format int) {
