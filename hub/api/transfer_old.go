@@ -81,6 +81,7 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 	if err != nil {
 		return t, err
 	}
+	t.TransferDetails = detailsOf(book.Original) // That has the late returns.
 	t.Refunds, err = refundStates(ctx, book)
 	return t, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // Transfer is the answer of GET /channel/transfer/{transactionId}.
@@ -109,17 +110,19 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	return seen{s, t}, err
 }
 
-func refundStates(ctx context.Context, book *refund.Book) ([]RefundState, error) {
-	refunds, err := book.List(ctx)
-	var states []RefundState
-	for _, r := range refunds {
-		if r.ByFlow {
-			continue
-		}
-		state, _ := channelState(r.Status)
-		states = append(states, RefundState{r.TransactionID, payment.Wire(r.Amount), state})
+func refundStates(ctx context.Context, book *refund.Book) (states []RefundState, _ error) {
+	l, err := book.Lineage(ctx)
+	if err != nil {
+		return nil, err
 	}
-	return states, err
+	for _, d := range l.Draws {
+		hasPassedCheck := d.IsRecorded && d.Amount.IsPositive()
+		if hasPassedCheck && d.Kind != lineage.Start {
+			state, _ := channelState(d.Status)
+			states = append(states, RefundState{d.TransactionID, payment.Wire(d.Amount), state})
+		}
+	}
+	return states, nil
 }
 
 // Status is a payment as a callback tells it; sdk.ErrNotFound when there is none. It implements [callback.Payments].

@@ -30,8 +30,11 @@ func withMoneyBack(ctx context.Context, engine Engine, s Summary, batch sdk.Inst
 	}
 	refunds := refund.New(engine, nil, nil, time.Now)
 	refundedOf := func(ctx context.Context, p *payment.Payment) (money.Amount, error) {
-		balance, err := refunds.BalanceOf(ctx, p)
-		return balance.Refunded, err
+		l, err := refunds.Lineage(ctx, p)
+		if err != nil {
+			return money.Amount{}, err
+		}
+		return l.Refunded(), nil
 	}
 	refunded, err := addUp(ctx, engine, s, markedRows(batch, entryRefunded, time.Time{}), refundedOf)
 	s.Returned, s.Refunded = returned.rows, refunded.rows

@@ -53,6 +53,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	}
 
 	p := f.Payment
+	moneyBefore := moneyColumnsOf(p)
 	var changes public.Tracker
 	if p == nil {
 		p = &payment.Payment{}
@@ -90,6 +91,9 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 		before.startedAt, change.ChangedAt, endedAt, stored)
 	noteSchedule(t, key, f.Payment)
 	t.replaceNames(key, named, f.names())
+	if columns := moneyColumnsOf(p); columns != (moneyColumns{}) || columns != moneyBefore {
+		columns.write(t, key, change.ChangedAt)
+	}
 	sums.add(&f, state, 1)
 	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: stored, endedAt: endedAt}
 	counted.tenantVolume(&f, &after, 1)

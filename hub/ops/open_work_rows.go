@@ -101,28 +101,13 @@ func (o OpenWork) SuspenseRows(ctx context.Context, f SuspenseFilter, p WorkPage
 	if o.store.server {
 		known = "SELECT CAST(unnest(string_to_array(?, ',')) AS BIGINT)"
 	}
-	// The plus keeps the planner on the index payments_suspense, which is in the order of the list.
-	where := wentToSuspense + " AND (started_at >= ? OR +instance_key IN (" + known + ")) AND NOT (" + leftAtOnce + ")"
-	for {
-		found, err := oldest(ctx, o.store, transferList, "started_at", p, where, f.Before, string(keys))
-		if err != nil {
-			return open, err
-		}
-		for _, t := range found {
-			if err := AddSuspense(ctx, o.store, &t.Row); err != nil {
-				return open, err
-			}
-			if inSuspense(&t.Row) {
-				open = append(open, t)
-			}
-			if p.At, p.Seq = t.At, t.Seq; len(open) == p.Limit {
-				return open, nil
-			}
-		}
-		if len(found) < p.Limit {
-			return open, nil
-		}
+	// The plus keeps the planner on the index payments_suspended, which is in the order of the list.
+	candidates := "(started_at >= ? OR +instance_key IN (" + known + ")) AND " + maySuspend
+	rows, err := openMoney[Transfer]{o.store, candidates, ifInSuspense}.rows(ctx, p, f.Before, string(keys))
+	for _, r := range rows {
+		open = append(open, WorkRow[Transfer]{Row: r.Row[0], At: r.At, Seq: r.Seq})
 	}
+	return open, err
 }
 
 // oldest reads a page of a listing in the order of a column of times.

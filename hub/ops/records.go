@@ -53,3 +53,11 @@ func (s *Store) transfersWhere(ctx context.Context, condition string, args []any
 	}
 	return found, nil
 }
+
+func drawsOnPayment(t *Transfer, id string) bool {
+	if t.Payment == nil {
+		return false
+	}
+	_, hasFollowed := t.Payment.Terms.DrawOn(id)
+	return hasFollowed || t.Payment.Terms.RefundOf == id
+}

@@ -8,35 +8,49 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
+// deposit returns a COMMITTED payment that has put 5.00 USD into suspense.
+func deposit(id string) *payment.Payment {
+	amount := money.Amount{Minor: 500, Currency: "USD"}
+	return committed(payment.Terms{TransactionID: id, Amount: payment.Wire(amount), Legs: []payment.Leg{
+		{ID: payment.PayerLeg, Side: payment.Debit, Amount: amount},
+		{ID: payment.PayeeLeg, Side: payment.Credit, Role: payment.RoleSuspense, Amount: amount, Account: "suspense"},
+	}})
+}
+
+func committed(terms payment.Terms) *payment.Payment {
+	return &payment.Payment{Terms: terms, Legs: terms.Legs, Operations: []*payment.Operation{{Kind: payment.Transfer, State: payment.Done}}}
+}
+
+func assignment(id string, of *payment.Payment, minor int64) *payment.Payment {
+	wanted := lineage.Request{Kind: lineage.Assignment, ID: id, Leg: payment.PayeeLeg, Amount: money.Amount{Minor: minor, Currency: "USD"}}
+	reserved, _ := lineage.Unread(of, nil).Plan(wanted, lineage.Policy{})
+	return committed(payment.CorrectionTerms(of, reserved, payment.Leg{Account: "ann"}))
+}
+
+// The rows are written as an earlier release does, without the columns.
 func TestOpenSuspenseOutlivesTheRetention(t *testing.T) {
 	s := manyPayments(t, 6)
-	for _, row := range []struct {
-		key      int
-		side     payment.Side
-		minor    int64
-		refundOf string
-	}{
-		{2, payment.Credit, 500, ""},
-		{3, payment.Debit, 200, "t-0000002"},
-		{4, payment.Credit, 500, ""},
-		{5, payment.Debit, 500, "t-0000004"},
-	} {
-		amount := money.Amount{Minor: row.minor, Currency: "USD"}
-		leg := payment.Leg{ID: payment.PayeeLeg, Side: row.side, Role: payment.RoleSuspense, Amount: amount, Account: "suspense"}
-		other := payment.Leg{ID: payment.PayerLeg, Amount: amount}
-		p := payment.Payment{Terms: payment.Terms{RefundOf: row.refundOf}, Legs: []payment.Leg{other, leg}}
-		facts, err := json.Marshal(legFacts{Payment: &p})
-		const update = "UPDATE payments SET facts = ?, amount = ?, reason = iif(?, 'leg payee " + suspenseReason + "', '') WHERE instance_key = ?"
-		err = errors.Join(err, errorOf(s.write.ExecContext(t.Context(), update, string(facts), amount.Decimal(), row.refundOf == "", row.key)),
-			errorOf(s.write.ExecContext(t.Context(), "INSERT INTO payment_names VALUES (?, ?)", row.refundOf, row.key)))
+	partly, wholly := deposit("t-0000002"), deposit("t-0000004")
+	for i, p := range []*payment.Payment{partly, assignment("t-0000003", partly, 200), wholly, assignment("t-0000005", wholly, 500)} {
+		facts, err := json.Marshal(legFacts{Payment: p})
+		const update = "UPDATE payments SET facts = ?, reason = ?, tenant = 'green' WHERE instance_key = ?"
+		err = errors.Join(err, errorOf(s.write.ExecContext(t.Context(), update, string(facts), p.Status().Reason, i+2)),
+			errorOf(s.write.ExecContext(t.Context(), "INSERT INTO payment_names VALUES (?, ?)", p.Terms.RefundOf, i+2)))
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	if n, err := s.countUpTo(t.Context(), "SELECT 1 FROM payments WHERE "+leftAtOnce, nil, 9); n != 1 || err != nil {
-		t.Errorf("the query recognizes %d settled payments: %v", n, err)
+	if err := backfillMoney(t.Context(), s); err != nil {
+		t.Fatal(err)
+	}
+	if n, err := s.countUpTo(t.Context(), "SELECT 1 FROM payments WHERE "+maySuspend, nil, 9); n != 1 || err != nil {
+		t.Errorf("the query selects %d candidates: %v", n, err)
+	}
+	if _, err := s.write.ExecContext(t.Context(), "UPDATE payments SET reason = 'another sentence'"); err != nil {
+		t.Fatal(err)
 	}
 	if n, err := s.forget(t.Context(), 1_000_000); n != 4 || err != nil {
 		t.Fatalf("%d payments were deleted: %v", n, err)

@@ -40,7 +40,7 @@ const (
 	// payeeHooks selects the hook processes that run for the payee's tenant.
 	payeeHooks = `SELECT 1 FROM @payee_instances AS side JOIN @instances AS hook ON hook.key = side.instance_key
 		JOIN @instances AS caller ON caller.key = hook.parent_key WHERE caller.process_id = '` + contract.PaymentHooks + `'`
-	instanceOwner = `CASE WHEN EXISTS (` + payeeHooks + ` AND side.instance_key IN (` + lineage + `))
+	instanceOwner = `CASE WHEN EXISTS (` + payeeHooks + ` AND side.instance_key IN (` + callers + `))
 		THEN payee_tenant ELSE ` + paymentOwner + ` END`
 )
 
@@ -52,8 +52,8 @@ var tenantViews = []struct{ table, condition string }{
 	{"batches", ofTenant},
 	{"batch_sums", "EXISTS (SELECT 1 FROM batches AS own WHERE own.id = t.batch_id)"},
 	// An instance belongs to the payment or batch that it is, or that has called it, up to four levels down.
-	{"instances", `EXISTS (SELECT 1 FROM payments WHERE instance_key IN (` + lineage + `) AND ` + instanceOwner + ` IN (SELECT id FROM scope))
-		OR EXISTS (SELECT 1 FROM batches WHERE instance_key IN (` + lineage + `))`},
+	{"instances", `EXISTS (SELECT 1 FROM payments WHERE instance_key IN (` + callers + `) AND ` + instanceOwner + ` IN (SELECT id FROM scope))
+		OR EXISTS (SELECT 1 FROM batches WHERE instance_key IN (` + callers + `))`},
 	{"payee_instances", ofInstance},
 	{"histories", ofOwnHistory},
 	{"history_parts", ofOwnHistory},
@@ -101,7 +101,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"work_notices", noRows},
 }
 
-const lineage = `t.key, t.parent_key, (SELECT parent_key FROM @instances AS p WHERE p.key = t.parent_key),
+const callers = `t.key, t.parent_key, (SELECT parent_key FROM @instances AS p WHERE p.key = t.parent_key),
 	(SELECT g.parent_key FROM @instances AS p JOIN @instances AS g ON g.key = p.parent_key WHERE p.key = t.parent_key),
 	(SELECT h.parent_key FROM @instances AS p JOIN @instances AS g ON g.key = p.parent_key JOIN @instances AS h ON h.key = g.parent_key
 		WHERE p.key = t.parent_key)`

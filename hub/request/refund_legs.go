@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -29,15 +30,8 @@ func (s starter) checkWithLegs(ctx context.Context, job sdk.Job[refundInput], bo
 	if outcome, claimed := s.claimKey(ctx, in); !claimed {
 		return outcome
 	}
-	rejection, err := book.Unrefundable(ctx)
-	if err != nil {
-		return sdk.NotSent[refundAnswer](err)
-	}
-	if rejection != nil {
-		return rejectCheck(rejection.Code, "%s", rejection.Reason)
-	}
 	amount := *cmp.Or(in.Request.Amount, new(payment.RefundableAmount(original, in.ReturnFees)))
-	wanted := payment.Refund{TransactionID: in.TransactionID, TransferID: TransferID(in.Request.Tenant, in.TransactionID), Fees: in.ReturnFees}
+	wanted := lineage.Request{ID: in.TransactionID, TransferID: TransferID(in.Request.Tenant, in.TransactionID), Fees: in.ReturnFees}
 	terms, rejection, err := reserve(ctx, book, wanted, amount)
 	if err != nil {
 		return sdk.NotSent[refundAnswer](err)
@@ -56,16 +50,17 @@ func (s starter) checkWithLegs(ctx context.Context, job sdk.Job[refundInput], bo
 }
 
 // reserve reserves an amount for a refund, and returns the terms of its transfer.
-func reserve(ctx context.Context, book *refund.Book, r payment.Refund, amount contract.Amount) (payment.Terms, *payment.Rejection, error) {
+func reserve(ctx context.Context, book *refund.Book, r lineage.Request, amount contract.Amount) (payment.Terms, *payment.Rejection, error) {
 	var err error
 	if r.Amount, err = money.Parse(amount.Value, amount.Currency); err != nil {
 		return payment.Terms{}, &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: "the amount to refund: " + err.Error()}, nil
 	}
-	r, rejection, err := book.Reserve(ctx, r)
+	r.Kind = lineage.Refund
+	reserved, rejection, err := book.Reserve(ctx, r)
 	if rejection != nil || err != nil {
 		return payment.Terms{}, rejection, err
 	}
-	return payment.RefundTerms(book.Original, r), nil, nil
+	return payment.RefundTerms(book.Original, reserved), nil, nil
 }
 
 // create starts a transfer. If it refunds a payment with legs, it gets the reversed legs of that payment.
@@ -86,7 +81,7 @@ func (s starter) create(ctx context.Context, transfer intake.Request, in startIn
 // createRefund reserves again, because a tenant's flow may have changed the amount since the check, or may have no check.
 func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput, book *refund.Book) (*payment.Rejection, error) {
 	request := in.Request
-	wanted := payment.Refund{TransactionID: cmp.Or(in.TransactionID, request.Origin), TransferID: once.Key, Fees: in.ReturnFees}
+	wanted := lineage.Request{ID: cmp.Or(in.TransactionID, request.Origin), TransferID: once.Key, Fees: in.ReturnFees}
 	terms, rejection, err := reserve(ctx, book, wanted, request.Amount)
 	if rejection != nil || err != nil {
 		return rejection, err

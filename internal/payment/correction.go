@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -61,16 +62,18 @@ func (t Terms) Draws() []Refund {
 	if first.Of.ID == "" { // A refund goes from the tenant that was paid to the one that has paid.
 		first.Of = Source{ID: t.RefundOf, Owner: t.PayeeTenant, Payee: first.Tenant}
 	}
-	return append([]Refund{first}, DrawsOf(first.Followed, first.Tenant, first.TransferID)...)
+	return append([]Refund{first}, first.Further()...)
 }
 
-// DrawsOf returns the reservations of some holdings for the reversal with an id: one in each payment that has any of them.
-func DrawsOf(holdings []Holding, tenant, id string) (draws []Refund) {
-	for _, h := range holdings {
-		switch i := slices.IndexFunc(draws, func(r Refund) bool { return r.Of == h.Of }); {
+// Further returns the reservations that a draw needs beside its own: one in each payment from which it takes a holding.
+func (r Refund) Further() (draws []Refund) {
+	for _, h := range r.Followed {
+		switch i := slices.IndexFunc(draws, func(other Refund) bool { return other.Of == h.Of }); {
 		case h.Of.ID == "":
 		case i < 0:
-			draws = append(draws, h.Draw(tenant, id))
+			draw := h.Draw(r.Tenant, r.TransactionID)
+			draw.TransferID = r.TransferID
+			draws = append(draws, draw)
 		default:
 			draws[i].Amount.Minor += h.Amount.Minor
 			draws[i].Parts[h.Leg] += h.Amount.Minor
@@ -86,6 +89,17 @@ func (t Terms) DrawOn(id string) (Refund, bool) {
 		return draws[i], true
 	}
 	return Refund{}, false
+}
+
+// ReservedIn returns a payment's reservation in another one as that journal has it, if it has one. Both sides of a scheme's transfer
+// may be on this hub, under one id.
+func (t Terms) ReservedIn(original *Payment) (Refund, bool) {
+	r, drawsHere := t.DrawOn(original.Terms.TransactionID)
+	if r.Leg != "" {
+		return r, r.Of.Owner == original.Terms.Owner()
+	}
+	r.Of = Source{}
+	return r, drawsHere && r.Tenant == original.Leg(PayeeLeg).Tenant
 }
 
 // PassesOn reports whether a payment moves its original's money to another holder, where a reversal can follow it.
@@ -108,12 +122,12 @@ func IsHolding(p *Payment, l *Leg) bool {
 	if l.Side != Credit || l.OnRail() || l.InJournal() || l.Role == RoleExchange {
 		return false
 	}
-	return !WentBack(p) || l.ID != PayeeLeg
+	return !wentBack(p) || l.ID != PayeeLeg
 }
 
-// WentBack reports whether a payment has undone an assignment or a correction. Its money then belongs to the payment that this had drawn
+// wentBack reports whether a payment has undone an assignment or a correction. Its money then belongs to the payment that this had drawn
 // on.
-func WentBack(p *Payment) bool {
+func wentBack(p *Payment) bool {
 	r := p.Terms.Refund
 	if r == nil || !r.ToSuspense && !r.Undoes {
 		return false
@@ -133,7 +147,7 @@ func PlanCorrection(p *Payment, r Refund, others []Refund) (Refund, *Rejection) 
 		return r, refundRejection(contract.CodeNotReversible, "the payment is %s, and only a COMMITTED one can be corrected", state)
 	case l == nil:
 		return r, refundRejection(contract.CodeInvalidRequest, "the payment has no leg %q", r.Leg)
-	case l.ID == PayeeLeg && WentBack(p):
+	case l.ID == PayeeLeg && wentBack(p):
 		return r, refundRejection(contract.CodeNotReversible, "the money is back where it was: correct the payment that brought it there")
 	case !IsHolding(p, l) && !l.IsReceivable() && !undoesJournalEntry(p, l) && !IsSoldForPayout(p, l):
 		return r, refundRejection(contract.CodeNotReversible, "the leg %s is no credit to an account of the tenant", l.ID)
@@ -157,11 +171,18 @@ func AccountLeg(at Place, role Role, account string) Leg {
 	return Leg{Role: role, Place: at, Party: contract.Party{Type: "ACCOUNT_ID", ID: account}, Account: account}
 }
 
-// CorrectionTerms returns the terms of the payment that makes a planned correction or recovery. other is the party that a correction
-// credits, or that a recovery debits.
+// CorrectionTerms returns the terms of the payment that makes a planned assignment, correction or recovery. other is the party that
+// is credited, or that a recovery debits.
 func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
-	drawn := p.Leg(r.Leg)
+	drawn := p.Leg(cmp.Or(r.Leg, PayeeLeg))
 	from, to, kind := AccountLeg(drawn.Place, drawn.Role, drawn.Account), other, KindCorrection
+	controls := Controls{Origin: OriginOf(p, drawn)}
+	if r.Leg == "" { // The reservation of an assignment has the form of a refund.
+		kind, controls.AssignedReceipt = KindAssignment, ProviderReceiptOf(p)
+	}
+	if r.Undoes && r.ToSuspense { // A credit with the role suspense would be an item of its own.
+		to.Role = RolePayee
+	}
 	// A recovery keeps the debtor, so that undoing it can name that again. Money that goes back to the debtor is not collected again.
 	if drawn.Role == RoleReceivable && (drawn.IsReceivable() || other.Account != drawn.Debtor) {
 		from.Diversion = drawn.Diversion
@@ -180,7 +201,7 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	to.ID, to.Side, to.Amount = PayeeLeg, Credit, r.Amount
 	return Terms{
 		TransactionID: r.TransferID, Tenant: r.Tenant, PayeeTenant: r.Tenant, Payer: from.Party, Payee: to.Party, Amount: Wire(r.Amount),
-		RefundOf: p.Terms.TransactionID, Refund: &r, Legs: []Leg{from, to}, Controls: Controls{Origin: OriginOf(p, drawn)},
+		RefundOf: p.Terms.TransactionID, Refund: &r, Legs: []Leg{from, to}, Controls: controls,
 		Instruction: Instruction{Kind: kind, From: p.Terms.From, Description: p.Terms.Description},
 	}
 }

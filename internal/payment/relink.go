@@ -51,6 +51,9 @@ func UnbookingTerms(booking *Payment, reserved Refund, relink Relink) Terms {
 		Instruction: Instruction{Kind: KindReturn, ReturnOf: was.ReturnOf, Original: was.TransactionID, Description: "Undo " + was.Description},
 	}
 	for _, l := range booking.Legs {
+		if l.ID == reserved.Leg && l.IsReceivable() { // It is cancelled, so its debtor gets no credit.
+			l.Diversion = Diversion{}
+		}
 		undone := l.reversed(l.ID, Refund{Parts: map[string]int64{l.ID: l.Amount.Minor}})
 		switch undone.Role {
 		case RolePayer:

@@ -199,6 +199,16 @@ func ReturnBookings(p *Payment) (ids []string) {
 	return ids
 }
 
+// EverBooked is [ReturnBookings] with the bookings that were undone, which may have left a receivable.
+func EverBooked(p *Payment) (ids []string) {
+	for _, r := range p.Returns {
+		if r.State == ReturnBooked || r.MovedTo != "" {
+			ids = append(ids, r.TransactionID)
+		}
+	}
+	return ids
+}
+
 // name is unique among the returns of a rail.
 func (r Return) name() string { return cmp.Or(r.ID, r.Operation+":return") }
 

@@ -110,3 +110,6 @@ func LeavesSuspense(t Terms) bool {
 	payer := findLeg(t.Legs, PayerLeg)
 	return payer != nil && payer.Role == RoleSuspense
 }
+
+// GoesBackToSuspense reports whether a payment undoes an assignment, or a correction out of suspense.
+func GoesBackToSuspense(t Terms) bool { return t.Refund != nil && t.Refund.ToSuspense }

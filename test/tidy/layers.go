@@ -92,13 +92,16 @@ var layers = []layer{
 	{"connectors/mpesa/mpesasim", []string{"internal/sim/darajasim"}},
 	{"connectors/phee", []string{"adapters", "connectors", "flows/contract", "internal/legacy"}},
 	{"internal/payment/.", []string{"engine/record", "flows/contract"}}, // the pure model alone
+	{"internal/payment/lineage", []string{"flows/contract", "internal/payment/."}},
 	{"internal/payment", []string{"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/legacy"}},
 	{"internal/legacy", slices.Concat(belowHub, []string{"hub/ops", "hub/callback"})},
 	{"adapters", []string{"connectors/rail", "connectors/sdk", "flows", "internal/legacy", "internal/payment"}},
 	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},
 	{"exporter/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/payment"}},
 	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth"})},
-	{"hub/internal/payments", slices.Concat(belowHub, []string{"hub/internal/authoring/deployed", "hub/ops", "hub/tenant"})},
+	{"hub/internal/payments", slices.Concat(belowHub, []string{
+		"hub/internal/authoring/deployed", "hub/internal/opsmoney", "hub/ops", "hub/tenant",
+	})},
 	{"hub/internal/payments/returns", slices.Concat(belowHub, []string{
 		"hub/internal/intake", "hub/internal/payments", "hub/ops", "hub/tenant",
 	})},
@@ -169,7 +172,7 @@ func (l layer) permits(target string) bool {
 		return true
 	}
 	return slices.ContainsFunc(l.allows, func(allowed string) bool {
-		return allowed == everything || within(target, allowed)
+		return allowed == everything || within(target+"/.", allowed)
 	})
 }
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/payments"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // showWhereabouts serves GET /api/v1/transfers/{id}/money.
@@ -24,9 +24,9 @@ func (a *API) showWhereabouts(r *request) (any, error) {
 	}
 	w, err := a.kinds.payments.Whereabouts(r.Context(), t)
 	isHidden := func(tenant string) bool { return action.CheckTenant(r.Context(), tenant) != nil }
-	isHiddenPart := func(p refund.Part) bool { return isHidden(p.Tenant) }
+	isHiddenPart := func(p lineage.Part) bool { return isHidden(p.Tenant) }
 	w.Held, w.Owed = slices.DeleteFunc(w.Held, isHiddenPart), slices.DeleteFunc(w.Owed, isHiddenPart)
-	w.Linked = slices.DeleteFunc(w.Linked, func(l refund.Link) bool { return isHidden(l.Tenant) })
+	w.Linked = slices.DeleteFunc(w.Linked, func(l lineage.Link) bool { return isHidden(l.Tenant) })
 	return w, err
 }
 

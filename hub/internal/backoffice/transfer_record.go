@@ -13,22 +13,21 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // paymentRecord is the response of GET /api/v1/transfers/{id}/record.
 type paymentRecord struct {
 	Refunds []recordedRefund `json:"refunds"`
 	// Refunded is the sum of the COMMITTED refunds, and Refundable the most that a new refund may return. Each is empty if it is zero.
-	Refunded       string `json:"refunded,omitempty"`
-	Refundable     string `json:"refundable,omitempty"`
-	PartialRefunds bool   `json:"partialRefunds"`
-	// corrected is what corrections have taken from the payee, in minor units.
-	corrected int64
-
-	Callbacks []recordedCallback `json:"callbacks"`
-	Journal   []sdk.JournalEntry `json:"journal"`
+	Refunded       string             `json:"refunded,omitempty"`
+	Refundable     string             `json:"refundable,omitempty"`
+	PartialRefunds bool               `json:"partialRefunds"`
+	Callbacks      []recordedCallback `json:"callbacks"`
+	Journal        []sdk.JournalEntry `json:"journal"`
 	// JournalExpired is true after the engine's retention. Operations then has what the store has kept of the journal.
 	JournalExpired bool                 `json:"journalExpired,omitempty"`
 	Operations     []*payment.Operation `json:"operations,omitempty"`
@@ -86,10 +85,9 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 			return nil, err
 		}
 		record.PartialRefunds = a.refunds != nil && a.refunds.AllowsPartialRefunds(t.PayeeTenant)
-		if record.corrected, err = ops.Corrected(r.Context(), a.store, t.TransactionID); err != nil {
+		if err := a.addBalance(r.Context(), &record, t); err != nil {
 			return nil, err
 		}
-		record.sumRefunds(t)
 	}
 	// The engine applies no tenant scope, so it is read only if the store shows the payment's instance to this caller.
 	if record.Incomplete = a.engine == nil || len(detail.Instances) == 0; record.Incomplete {
@@ -154,66 +152,31 @@ func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recorde
 	return refunds, nil
 }
 
-// sumRefunds sets Refunded and Refundable. A refund that is not ABORTED reserves its amount, as it does in the journal.
-func (r *paymentRecord) sumRefunds(t ops.Transfer) {
-	var returned int64
-	if t.Payment != nil && t.Payment.Inferred == nil {
-		t.Amount, returned = payment.RefundableAmount(t.Payment, false).Value, everReturned(t.Payment)
+// addBalance sets Refunded and Refundable.
+func (a *transferAPI) addBalance(ctx context.Context, record *paymentRecord, t ops.Transfer) error {
+	if t.Payment == nil || len(t.Payment.Legs) == 0 {
+		record.addBalanceWithoutLegs(t)
+		return nil
 	}
-	left, err := money.Parse(t.Amount, t.Currency)
+	l, err := opsmoney.Of(a.store).Lineage(ctx, t.Payment)
 	if err != nil {
-		return
+		return err
 	}
-	refunded, allowed := money.Amount{Currency: left.Currency}, t.State == string(contract.Committed)
-	if t.Payment != nil && payment.IsUndeliveredReturn(t.Payment) {
-		allowed = false
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	refundable, err := a.refundable(ctx, t)
+	if err != nil { // The engine cannot be read, so the store's lineage is the best that is known.
+		refundable = l.Most(lineage.Request{Kind: lineage.Refund}, lineage.Policy{PartialRefunds: record.PartialRefunds})
 	}
-	if t.Payment != nil && (t.Payment.Terms.Kind == payment.KindCorrection || t.Payment.Terms.Kind == payment.KindRecovery) {
-		allowed = false
-	}
-	if t.Payment != nil && t.Payment.Terms.IsRelink() {
-		allowed = false
-	}
-	for _, l := range t.Details.Legs {
-		if l.ID == payment.PayeeLeg && l.OnRail() { // the hub cannot take a payout back
-			allowed = false
-		}
-	}
-	for _, refund := range r.Refunds {
-		if refund.State == contract.Aborted {
-			continue
-		}
-		amount, err := money.Parse(refund.Amount, t.Currency)
-		allowed = allowed && r.PartialRefunds && err == nil
-		left.Minor -= amount.Minor
-		if refund.State == contract.Committed {
-			refunded.Minor += amount.Minor
-		}
-	}
-	if refunded.IsPositive() {
-		r.Refunded = refunded.Decimal()
-	}
-	// Corrections and reversals draw on the same money, and what is in suspense may leave in parts.
-	left.Minor -= returned + r.corrected
-	for _, held := range t.Details.Suspense {
-		if held.Account == t.Payment.Leg(payment.PayeeLeg).Account {
-			left, allowed = held.Free, held.Assignable
-		}
-	}
-	if allowed && left.IsPositive() {
-		r.Refundable = left.Decimal()
-	}
+	record.Refunded, record.Refundable = unlessZero(l.Refunded()), unlessZero(refundable)
+	return nil
 }
 
-// everReturned includes the returns that have moved to another payment. The payment that has undone such a booking holds that money now.
-func everReturned(p *payment.Payment) int64 {
-	minor := payment.Returned(p).Minor
-	for _, r := range p.Returns {
-		if r.MovedTo != "" {
-			minor += r.Amount.Minor
-		}
+func unlessZero(amount money.Amount) string {
+	if !amount.IsPositive() {
+		return ""
 	}
-	return minor
+	return amount.Decimal()
 }
 
 // callbacksOf lists the callbacks that the caller of a payment or request asked for. After an error it returns those read so far.

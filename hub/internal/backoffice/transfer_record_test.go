@@ -29,7 +29,7 @@ func TestRefundedAndRefundableAmounts(t *testing.T) {
 		{"fully refunded", contract.Committed, true, []recordedRefund{refund("10", contract.Committed), refund("0.50", contract.Committed)}, "10.50", ""},
 	} {
 		r := paymentRecord{Refunds: c.refunds, PartialRefunds: c.partial}
-		r.sumRefunds(ops.Transfer{Amount: "10.50", Currency: "USD", State: string(c.state)})
+		r.addBalanceWithoutLegs(ops.Transfer{Amount: "10.50", Currency: "USD", State: string(c.state)})
 		if r.Refunded != c.refunded || r.Refundable != c.refundable {
 			t.Errorf("%s: refunded %q and refundable %q, want %q and %q", c.name, r.Refunded, r.Refundable, c.refunded, c.refundable)
 		}

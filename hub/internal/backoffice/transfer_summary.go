@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -32,14 +33,24 @@ func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfe
 		if t.State != string(contract.Committed) || !refunded[t.TransactionID] {
 			continue
 		}
-		var record paymentRecord
-		if record.Refunds, err = refundsOf(ctx, store, *t); err != nil {
+		sum, err := refundedOf(ctx, store, *t)
+		if err != nil {
 			return err
 		}
-		record.sumRefunds(*t)
-		noteRefunded(t, record.Refunded)
+		noteRefunded(t, sum)
 	}
 	return nil
+}
+
+func refundedOf(ctx context.Context, store *ops.Store, t ops.Transfer) (string, error) {
+	if t.Payment == nil {
+		return refundedWithoutLegs(ctx, store, t)
+	}
+	l, err := opsmoney.Of(store).Lineage(ctx, t.Payment)
+	if err != nil {
+		return "", err
+	}
+	return unlessZero(l.Refunded()), nil
 }
 
 // noteRefunded adds the sum of a payment's COMMITTED refunds, which may be empty, to its summary.

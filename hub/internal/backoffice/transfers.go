@@ -1,11 +1,13 @@
 package backoffice
 
 import (
+	"context"
 	"log/slog"
 	"net/url"
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/ops"
@@ -25,6 +27,8 @@ type transferAPI struct {
 	refunds payments.Refunds
 	log     *slog.Logger
 	phee    *pheeAPI
+	// refundable returns the largest refund that an operator can request.
+	refundable func(context.Context, ops.Transfer) (money.Amount, error)
 }
 
 // listTransfers serves GET /api/v1/transfers. With page or size among its parameters the caller speaks the form of Payment Hub

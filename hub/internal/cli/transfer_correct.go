@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // drawCommand returns a command that draws on one leg of a payment. fields are the rest of the request.
@@ -83,7 +83,7 @@ func transferMoneyCommand(a *app) *cobra.Command {
 		Use: "money PAYMENT-ID", Short: "show where a payment's money is now, and every linked payment",
 		Args: arguments(1, 1, "one payment id"), Example: "  payhub payment money 6f2d0c1e-…",
 		RunE: func(c *cobra.Command, args []string) error {
-			var found refund.Whereabouts
+			var found lineage.Whereabouts
 			call := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(args[0]) + "/money"}
 			if err := a.callHTTP(c.Context(), "payment money", call, &found); err != nil {
 				return err
@@ -93,7 +93,7 @@ func transferMoneyCommand(a *app) *cobra.Command {
 	}
 }
 
-func printWhereabouts(w io.Writer, found refund.Whereabouts) {
+func printWhereabouts(w io.Writer, found lineage.Whereabouts) {
 	var parts, links [][]string
 	for _, p := range found.Held {
 		parts = append(parts, []string{p.Account, p.Amount.String(), "", p.TransactionID, p.Leg})

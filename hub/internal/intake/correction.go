@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // CorrectionFormat is the first data format in which every node knows corrections and receivables.
@@ -29,25 +30,22 @@ type Correction struct {
 	Other payment.Leg
 	// Source is set for a recovery that takes what another payment has in suspense. Other is then that suspense account.
 	Source *refund.Book
+	// Assigns is true if it takes money out of suspense as an assignment.
+	Assigns bool
 	// ByHand is true if staff have posted the debit, and Owed is true if it is to be a receivable.
 	ByHand, Owed bool
 	// By names the actor, if that is not the caller. An automatic collection has the actor of the payment that is owed.
 	By string
 }
 
-// Draw returns what a correction reserves of a payment.
-func (c Correction) Draw(original *payment.Payment) payment.Refund {
-	id := journal.TransactionID(original.Terms.Owner(), "correct", c.Key)
-	draw := payment.Refund{TransactionID: id, TransferID: id, Leg: c.Leg, Amount: c.Amount, Owed: c.Owed}
-	if c.Owed { // The account gives nothing back, so the money is this payment's own.
-		return draw
+// Request returns what a correction asks of a payment's lineage.
+func (c Correction) Request(original *payment.Payment) lineage.Request {
+	r := lineage.Request{Kind: lineage.Correction, Leg: c.Leg, Amount: c.Amount, To: c.Other.Account, Owed: c.Owed}
+	r.ID = journal.TransactionID(original.Terms.Owner(), "correct", c.Key)
+	if c.Assigns {
+		r.Kind, r.ID = lineage.Assignment, journal.TransactionID(c.Other.Tenant, "assign", c.Key)
 	}
-	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
-	source := original.Leg(payment.PayerLeg)
-	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand
-	draw.Undoes = original.Terms.PassesOn() && c.Other.Account == source.Account && wasHeld
-	draw.ToSuspense = draw.Undoes && source.Role == payment.RoleSuspense
-	return draw
+	return r
 }
 
 // Correct starts a correction, once for its key, and returns the id and the status of its payment. The status is ABORTED without an id if
@@ -59,6 +57,9 @@ func (s *Service) Correct(ctx context.Context, book *refund.Book, c Correction) 
 	}
 	if err != nil {
 		return "", status, err
+	}
+	if c.Assigns {
+		return s.startDraw(ctx, terms, "assigned from suspense")
 	}
 	return s.startDraw(ctx, terms, "correction")
 }
@@ -85,18 +86,15 @@ func Recover(ctx context.Context, client *sdk.Client, book *refund.Book, c Corre
 
 func (c Correction) reserve(ctx context.Context, book *refund.Book) (payment.Refund, *payment.Rejection, error) {
 	if c.Source != nil {
-		return book.ReserveWith(ctx, c.Draw(book.Original), c.Source)
+		return book.ReserveWith(ctx, c.Request(book.Original), c.Source)
 	}
-	return book.ReserveLeg(ctx, c.Draw(book.Original))
+	return book.Reserve(ctx, c.Request(book.Original))
 }
 
 func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (payment.Terms, *payment.Rejection, error) {
 	reserved, rejection, err := c.reserve(ctx, book)
 	if rejection != nil || err != nil {
 		return payment.Terms{}, rejection, err
-	}
-	if reserved.ToSuspense { // A credit with the role suspense would be an item of its own.
-		c.Other.Role = payment.RolePayee
 	}
 	terms := payment.CorrectionTerms(book.Original, reserved, c.Other)
 	if debit := &terms.Legs[0]; c.ByHand {

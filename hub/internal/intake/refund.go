@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -219,7 +220,7 @@ func (o RefundOrder) checkSuspense(original *payment.Payment) error {
 func (o RefundOrder) check(ctx context.Context, book *refund.Book, id string) error {
 	wanted := cmp.Or(o.Amount, new(payment.RefundableAmount(book.Original, o.ReturnFees)))
 	amount, _ := money.Parse(wanted.Value, wanted.Currency) // it was validated
-	rejection, err := refund.Check(ctx, book, payment.Refund{TransactionID: id, Amount: amount, Fees: o.ReturnFees})
+	_, rejection, err := book.Plan(ctx, lineage.Request{Kind: lineage.Refund, ID: id, Amount: amount, Fees: o.ReturnFees})
 	if err == nil && rejection != nil {
 		return &ConflictError{Field: "transactionId", Reason: rejection.Reason}
 	}
@@ -279,7 +280,21 @@ func (s *Service) RefundOf(ctx context.Context, tenantID, original string) (stri
 	if err != nil {
 		return "", contract.Status{}, err
 	}
-	return book.Latest(ctx)
+	l, err := book.Lineage(ctx)
+	if err != nil {
+		return "", contract.Status{}, err
+	}
+	refunds := l.Select(func(d lineage.Draw) bool { return d.IsRecorded && d.IsListedAsRefund() })
+	if len(refunds) == 0 {
+		return "", contract.Status{}, sdk.ErrNotFound
+	}
+	latest := refunds[len(refunds)-1]
+	for _, d := range refunds {
+		if d.Status.State != contract.Aborted {
+			latest = d
+		}
+	}
+	return latest.TransactionID, latest.Status, nil
 }
 
 // RefundStatus returns the status of a tenant's refund; sdk.ErrNotFound if there is none.

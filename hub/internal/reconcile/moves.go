@@ -51,7 +51,7 @@ type transit struct {
 func signedLegs(source *model.Payment) (legs []signedLeg) {
 	for _, line := range source.Statement() {
 		l := signedLeg{Place: line.Place, role: line.Role, amount: parseAmount(line.Amount.Value, line.Amount.Currency), account: line.Account}
-		if r := source.Terms.Refund; r != nil && r.ToSuspense && line.ID == model.PayeeLeg {
+		if model.GoesBackToSuspense(source.Terms) && line.ID == model.PayeeLeg {
 			l.role = model.RoleSuspense
 		}
 		if line.Side == model.Debit {

@@ -144,22 +144,24 @@ func (h payments) showAfter(r *rest.Request, p found, wait time.Duration) (rest.
 
 // Show is [public.Of] with what other payments have refunded or returned, or have taken out of suspense.
 func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error) {
-	p, isOld, err := a.Refunds.Latest(ctx, p)
-	if err != nil {
-		return public.Payment{}, err
-	}
-	shown := public.Of(p, viewer)
-	mayBeDrawnOn := (isOld || len(p.Remainder.Draws) > 0) && viewer.IsParty(p)
-	if !shown.InSuspense && !mayBeDrawnOn {
+	shown, isOld := public.Of(p, viewer), a.Refunds.IsOld(p)
+	if !shown.InSuspense && !isOld && len(p.Remainder.Draws) == 0 {
 		return shown, nil
 	}
-	balance, err := a.Refunds.BalanceOf(ctx, p)
+	l, err := a.Refunds.Lineage(ctx, p)
 	if err != nil {
 		return shown, err
 	}
-	shown.InSuspense, shown.Version = balance.InSuspense, shown.Version+balance.Changes
-	if balance.Refunded.IsPositive() {
-		shown.Refunded = payment.Wire(balance.Refunded)
+	if isOld {
+		shown = public.Of(l.Payment, viewer)
+	}
+	if !shown.InSuspense && !viewer.IsParty(p) {
+		return shown, nil
+	}
+	shown.InSuspense = shown.InSuspense && l.Leg(payment.PayeeLeg).Held.IsPositive()
+	shown.Version += l.Changes()
+	if refunded := l.Refunded(); refunded.IsPositive() {
+		shown.Refunded = payment.Wire(refunded)
 	}
 	return shown, nil
 }

@@ -225,14 +225,11 @@ func (b *Board) Complete(ctx context.Context, item *Item) (err error) {
 	if err != nil || item.further == nil {
 		return err
 	}
-	t, err := b.store.Transfer(ctx, item.About.payment())
-	if errors.Is(err, ops.ErrNotFound) || err == nil && (t.Payment == nil || t.Payment.Inferred != nil) {
-		return nil
-	}
-	if err != nil {
+	m, err := findSubject(ctx, b.store, item.About.payment())
+	if m == nil || err != nil {
 		return err
 	}
-	further, err := item.further(ctx, b.store, t)
+	further, err := item.further(*m)
 	item.Candidates = append(further, item.Candidates...)
 	return err
 }

@@ -2,7 +2,6 @@ package work
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -46,9 +45,7 @@ func breakItem(c ops.BreakCase) Item {
 		stale := Body{"ids": []string{b.Item.StaleBooking}}
 		item.propose(post("reverse-booking", "Reverse the earlier booking", stale, "/api/v1/breaks/reverse"))
 	} else if b.InstanceKey != 0 && b.Source == "statement" {
-		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-			return remedies(ctx, store, t, c)
-		}
+		item.further = func(m subject) ([]Candidate, error) { return remedies(m, c), nil }
 	}
 	if b.Item != nil {
 		for _, as := range b.Item.Bookings {
@@ -63,43 +60,34 @@ func breakItem(c ops.BreakCase) Item {
 }
 
 // remedies make a payment agree with its statement. The next run then clears the break.
-func remedies(ctx context.Context, store *ops.Store, t ops.Transfer, c ops.BreakCase) ([]Candidate, error) {
+func remedies(m subject, c ops.BreakCase) []Candidate {
 	b := c.Break
 	switch {
 	case b.Kind == ops.BreakMissingInStatement:
-		return remediesWithoutRow(ctx, store, t)
+		return remediesWithoutRow(m)
 	case b.Item == nil:
-		return nil, nil
+		return nil
 	case b.State == string(contract.Aborted):
-		return []Candidate{revise(t, contract.DecideDone, b.Item.Receipt, "Record that it succeeded after all")}, nil
+		return []Candidate{revise(m, contract.DecideDone, b.Item.Receipt, "Record that it succeeded after all")}
 	}
-	for _, r := range t.Payment.Returns { // A row that was read before its return was booked stays with the original.
+	for _, r := range m.Payment.Returns { // A row that was read before its return was booked stays with the original.
 		if r.State == payment.ReturnBooked && r.ID != "" && r.ID == b.Item.Receipt {
 			body := Body{"ids": []string{c.ID}, "as": contract.BookMatch, "transactionId": r.TransactionID}
-			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}, nil
+			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}
 		}
 	}
-	return undoNeverCame(ctx, store, t.TransactionID)
+	return undoNeverCame(m.Lineage)
 }
 
-func remediesWithoutRow(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-	all, err := neverMoved(ctx, store, t)
-	if err != nil {
-		return nil, err
-	}
-	// The return of a rejected payout has no row, and yet its money is the payer's.
-	credits := []string{t.TransactionID}
+func remediesWithoutRow(m subject) []Candidate {
+	all := neverMoved(m)
 	// A collection gets no revision, which could not end if the payee has spent the money. Its reversal opens a receivable.
-	if !t.Payment.Leg(payment.PayerLeg).OnRail() {
-		all = append(all, revise(t, contract.DecideRejected, "", "Record that it failed after all"))
-		credits = payment.ReturnBookings(t.Payment)
+	if m.Payment.Leg(payment.PayerLeg).OnRail() {
+		return append(all, undoNeverCame(m.Lineage)...)
 	}
-	for _, id := range credits {
-		mistaken, err := undoNeverCame(ctx, store, id)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, mistaken...)
+	all = append(all, revise(m, contract.DecideRejected, "", "Record that it failed after all"))
+	for _, booking := range m.Booked() { // The return of a rejected payout has no row, and yet its money is the payer's.
+		all = append(all, undoNeverCame(booking)...)
 	}
-	return all, nil
+	return all
 }

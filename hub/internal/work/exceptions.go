@@ -71,10 +71,7 @@ func exceptionItem(m ops.Inbound) Item {
 	case openReturn:
 		item.further = beforeReturn
 	case contradicted, creditedTwice:
-		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-			takeBack, err := neverMoved(ctx, store, t)
-			return append(relinkToHolder(t), takeBack...), err
-		}
+		item.further = func(s subject) ([]Candidate, error) { return append(relinkToHolder(s), neverMoved(s)...), nil }
 	}
 	if m.Name == openReturn {
 		item.propose(returnCandidates(m)...)

@@ -43,12 +43,12 @@ func dismissIfSettled(ctx context.Context, d Dependencies, m ops.Inbound) error 
 	if isSettled == nil {
 		return nil
 	}
-	t, err := d.Store.Transfer(ctx, paymentOf(m))
-	hasGone := err == nil && t.Payment != nil && isSettled(t.Payment)
-	if err == nil && t.Payment != nil && !hasGone && m.Name == creditedTwice {
-		hasGone, err = isTakenBack(ctx, d.Store, t)
+	s, err := findSubject(ctx, d.Store, paymentOf(m))
+	if s == nil || err != nil {
+		return err
 	}
-	if hasGone {
+	isTakenBack := m.Name == creditedTwice && s.AtPosition() == s.Payment.Leg(payment.PayerLeg).Amount.Minor
+	if isSettled(s.Payment) || isTakenBack {
 		_, _, err = d.Exceptions.Decide(ctx, m.Key, contract.InboxDecision{
 			Action: contract.InboxDismiss, By: "payhub", Note: "its payment has been settled", ActionID: "settled-" + m.Key,
 		})
@@ -69,15 +69,6 @@ func isReturned(p *payment.Payment) bool {
 		return payment.Returned(p) == p.Leg(payment.PayerLeg).Amount
 	}
 	return payment.ReturnedInFull(p)
-}
-
-// isTakenBack reports whether corrections have given all that a payment has credited back to the position of its rail.
-func isTakenBack(ctx context.Context, store *ops.Store, t ops.Transfer) (bool, error) {
-	draws, err := ops.Draws(ctx, store, t.TransactionID)
-	if err != nil {
-		return false, err
-	}
-	return atPosition(draws) == t.Payment.Leg(payment.PayerLeg).Amount.Minor, nil
 }
 
 // isContradictionSettled reports whether the place has confirmed the operation after all, or its money has gone back. An operator's

@@ -6,12 +6,10 @@
 package work
 
 import (
-	"context"
 	"hash/fnv"
 	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
 )
 
 // Item is one piece of open work. No field may hold personal data, or text that a caller or a provider has written, because viewers
@@ -33,7 +31,7 @@ type Item struct {
 	Candidates []Candidate `json:"-"`
 
 	// further is optional. It proposes what depends on the item's payment, which only [Board.Complete] reads.
-	further func(context.Context, *ops.Store, ops.Transfer) ([]Candidate, error)
+	further func(subject) ([]Candidate, error)
 	// key names it within its kind, and seq orders the items of a kind that have the same Since.
 	key string
 	seq int64

@@ -2,12 +2,15 @@ package work
 
 import (
 	"context"
+	"errors"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 const (
@@ -16,76 +19,76 @@ const (
 	returnRoute  = "/api/v1/transfers/{id}/return"
 )
 
-func revise(t ops.Transfer, d contract.Decision, receipt, label string) Candidate {
-	c := decide(decimal(t.InstanceKey), d, label)
+// subject is the payment that an item is about.
+type subject struct {
+	*lineage.Lineage
+	// instance names it in a route, because the two sides of a scheme's payment can share a transaction id.
+	instance string
+	// find loads any other payment in the same way.
+	find func(id string) (*subject, error)
+}
+
+// findSubject returns nil if no payment with legs has the id.
+func findSubject(ctx context.Context, store *ops.Store, id string) (*subject, error) {
+	t, err := store.Transfer(ctx, id)
+	if errors.Is(err, ops.ErrNotFound) || err == nil && (t.Payment == nil || len(t.Payment.Legs) == 0) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	l, err := opsmoney.Of(store).Lineage(ctx, t.Payment)
+	find := func(id string) (*subject, error) { return findSubject(ctx, store, id) }
+	return &subject{Lineage: l, instance: decimal(t.InstanceKey), find: find}, err
+}
+
+func revise(m subject, d contract.Decision, receipt, label string) Candidate {
+	c := decide(m.instance, d, label)
 	c.Body["revise"], c.Body["reference"] = true, receipt
 	return c
 }
 
 // neverMoved takes back money that no rail has delivered. A correction takes the payee's credit. A reversal also takes fees and splits,
 // follows the money, and opens a receivable for what is gone, but only if none of it has gone back to the rail yet.
-func neverMoved(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-	id := decimal(t.InstanceKey)
+func neverMoved(m subject) []Candidate {
+	id, p := m.instance, m.Payment
 	all := []Candidate{post("correct:position", "Take the money back, because it never came", Body{"to": "position"}, correctRoute, id)}
-	o := payment.Returnable(t.Payment)
+	o := payment.Returnable(p)
 	if o == nil {
-		return all, nil
+		return all
 	}
-	isDenied := t.Payment.Remainder.Contradicted == o.Reference && o.ByOperator
+	isDenied := p.Remainder.Contradicted == o.Reference && o.ByOperator
 	if o.Kind == payment.Payout && !isDenied {
-		return all, nil
+		return all
 	}
-	draws, err := ops.Draws(ctx, store, t.TransactionID)
-	if payment.Returned(t.Payment).IsPositive() || atPosition(draws) > 0 {
+	if payment.Returned(p).IsPositive() || m.AtPosition() > 0 {
 		body := Body{"to": "position", "owed": true}
 		all = append(all, post("correct:owed", "Take the rest back, with a receivable for what is spent", body, correctRoute, id))
-		return append(all, fromOtherHolders(t, draws)...), err
+		return append(all, fromOtherHolders(m)...)
 	}
 	body := Body{"returnId": submission.RejectionOf(o.Reference)}
-	return append(all, post("reverse", "Reverse all of it, because the money never moved", body, returnRoute, id)), err
+	return append(all, post("reverse", "Reverse all of it, because the money never moved", body, returnRoute, id))
 }
 
 // fromOtherHolders takes money that never came back from a payment's fees and splits, and from those to whom it was passed on.
-func fromOtherHolders(t ops.Transfer, draws []ops.Transfer) (all []Candidate) {
-	offer := func(holder ops.Transfer, l *payment.Leg, label string) {
-		if payment.IsHolding(holder.Payment, l) {
-			body := Body{"to": "position", "leg": l.ID, "owed": l.IsCustomers()}
-			all = append(all, post("take-back:"+holder.TransactionID+"/"+l.ID, label, body, correctRoute, decimal(holder.InstanceKey)))
+func fromOtherHolders(m subject) (all []Candidate) {
+	for _, holder := range m.Holders() {
+		id, label := holder.ID(), "Take back what was corrected or assigned to another account"
+		if holder.Lineage == m.Lineage {
+			id, label = m.instance, "Take a fee or a split back"
 		}
-	}
-	for _, l := range t.Payment.Legs {
-		if l.ID != payment.PayeeLeg {
-			offer(t, &l, "Take a fee or a split back")
-		}
-	}
-	for _, draw := range draws {
-		if draw.Payment.Terms.PassesOn() {
-			offer(draw, draw.Payment.Leg(payment.PayeeLeg), "Take back what was corrected or assigned to another account")
+		if holder.Credit != m.Payment.Leg(payment.PayeeLeg) {
+			body := Body{"to": "position", "leg": holder.Credit.ID, "owed": holder.Credit.IsCustomers()}
+			all = append(all, post("take-back:"+holder.ID()+"/"+holder.Credit.ID, label, body, correctRoute, id))
 		}
 	}
 	return all
 }
 
-// atPosition returns the minor units that some corrections have left at a rail's position.
-func atPosition(draws []ops.Transfer) (minor int64) {
-	for _, draw := range draws {
-		if draw.State != string(contract.Committed) {
-			continue
-		}
-		if to := draw.Payment.Leg(payment.PayeeLeg); to.Role == payment.RolePosition {
-			minor += to.Amount.Minor
-		}
-		if from := draw.Payment.Leg(payment.PayerLeg); from.Role == payment.RolePosition {
-			minor -= from.Amount.Minor
-		}
-	}
-	return minor
-}
-
 // relinkToHolder moves a reversal of a second credit to the payment that has the same money. All of that credit can then be taken back.
-func relinkToHolder(t ops.Transfer) []Candidate {
-	holder := payment.HolderOf(t.Payment)
-	for _, r := range t.Payment.Returns {
+func relinkToHolder(m subject) []Candidate {
+	holder := payment.HolderOf(m.Payment)
+	for _, r := range m.Payment.Returns {
 		_, isRemedy := submission.RejectedPayout(r.ID)
 		if holder != "" && r.State == payment.ReturnBooked && r.ID != "" && !isRemedy {
 			body := Body{"returnId": r.ID, "amount": r.Amount.Decimal(), "relink": true}
@@ -95,82 +98,65 @@ func relinkToHolder(t ops.Transfer) []Candidate {
 	return nil
 }
 
-func undo(t ops.Transfer, label string) Candidate {
-	return post("undo:"+t.TransactionID, label, Body{"to": "source"}, correctRoute, decimal(t.InstanceKey))
+func undo(id, label string) Candidate {
+	return post("undo:"+id, label, Body{"to": "source"}, correctRoute, id)
 }
 
 // undoNeverCame gives back the money that corrections have taken to a rail's position. Its account may be closed by now.
-func undoNeverCame(ctx context.Context, store *ops.Store, id string) (all []Candidate, _ error) {
-	draws, err := ops.Draws(ctx, store, id)
-	for _, draw := range draws {
-		if draw.Payment.Leg(payment.PayeeLeg).Role != payment.RolePosition {
+func undoNeverCame(l *lineage.Lineage) (all []Candidate) {
+	for _, move := range l.Moves()[1:] {
+		if lineage.ToPosition(move.Payment) <= 0 {
 			continue
 		}
-		first, err := undoSettlements(ctx, store, draw.TransactionID, payment.IsWriteOff)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, first...)
-		elsewhere := post("correct:"+draw.TransactionID, "Credit the corrected money to another account", nil, correctRoute,
-			decimal(draw.InstanceKey))
-		all = append(all, undo(draw, "Undo the correction, because the money has come"), elsewhere)
+		elsewhere := post("correct:"+move.ID(), "Credit the corrected money to another account", nil, correctRoute, move.ID())
+		all = append(all, undoSettlements(move, payment.IsWriteOff)...)
+		all = append(all, undo(move.ID(), "Undo the correction, because the money has come"), elsewhere)
 	}
-	return all, err
+	return all
 }
 
 // undoSettlements opens a payment's receivable again where some recoveries have settled it, so that its debtor pays it.
-func undoSettlements(ctx context.Context, store *ops.Store, id string, selects func(*payment.Payment) bool) (all []Candidate, _ error) {
-	draws, err := ops.Draws(ctx, store, id)
-	for _, draw := range draws {
-		if !payment.SettlesForDebtor(draw.Payment) {
-			continue
+func undoSettlements(l *lineage.Lineage, selects func(*payment.Payment) bool) (all []Candidate) {
+	for _, settlement := range l.SettledForDebtor() {
+		if selects(settlement) {
+			all = append(all, undo(settlement.Terms.TransactionID, "First undo the write-off or the recovery of the debt"))
 		}
-		if selects(draw.Payment) {
-			all = append(all, undo(draw, "First undo the write-off or the recovery of the debt"))
-		}
-		later, err := undoSettlements(ctx, store, draw.TransactionID, selects) // It may have been undone, and settled again.
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, later...)
 	}
-	return all, err
+	return all
 }
 
 // beforeReturn undoes what stands in the way of an open return, or of moving it here.
-func beforeReturn(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-	switch payer := t.Payment.Leg(payment.PayerLeg); {
+func beforeReturn(m subject) ([]Candidate, error) {
+	switch payer := m.Payment.Leg(payment.PayerLeg); {
 	case payer.Debtor != "":
-		return undoSettlements(ctx, store, t.TransactionID, payment.SettlesForDebtor)
+		return undoSettlements(m.Lineage, payment.SettlesForDebtor), nil
 	case !payer.OnRail():
-		return undoTakeBacks(ctx, store, t.Payment)
+		return undoTakeBacks(m.Lineage), nil
 	}
-	all, err := undoNeverCame(ctx, store, t.TransactionID)
-	for _, r := range t.Payment.Returns {
-		if r.State != payment.ReturnOpen || t.Payment.Operation(r.Operation) == nil {
+	all := undoNeverCame(m.Lineage)
+	for _, r := range m.Payment.Returns {
+		if r.State != payment.ReturnOpen || m.Payment.Operation(r.Operation) == nil {
 			continue
 		}
-		ofWrongBooking, err := undoSettlements(ctx, store, refund.BookingID(t.Payment, r), payment.IsWriteOff)
+		wrong, err := m.find(refund.BookingID(m.Payment, r))
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, ofWrongBooking...)
-	}
-	return all, err
-}
-
-// undoTakeBacks gives the payer the return of one attempt again, once the rail of the other attempt has returned that too.
-func undoTakeBacks(ctx context.Context, store *ops.Store, p *payment.Payment) (all []Candidate, _ error) {
-	for _, id := range payment.ReturnBookings(p) {
-		draws, err := ops.Draws(ctx, store, id)
-		if err != nil {
-			return nil, err
-		}
-		for _, draw := range draws {
-			if draw.Payment.Leg(payment.PayeeLeg).Role == payment.RoleWriteOff {
-				all = append(all, undo(draw, "Give the payer its money again, because both attempts have come back"))
-			}
+		if wrong != nil {
+			all = append(all, undoSettlements(wrong.Lineage, payment.IsWriteOff)...)
 		}
 	}
 	return all, nil
+}
+
+// undoTakeBacks gives the payer the return of one attempt again, once the rail of the other attempt has returned that too.
+func undoTakeBacks(l *lineage.Lineage) (all []Candidate) {
+	for _, booking := range l.Booked() {
+		for _, move := range booking.Moves() {
+			if move.Payment.Leg(payment.PayeeLeg).Role == payment.RoleWriteOff {
+				all = append(all, undo(move.ID(), "Give the payer its money again, because both attempts have come back"))
+			}
+		}
+	}
+	return all
 }

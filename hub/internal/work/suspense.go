@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // suspense has the payments that still have money in a suspense account.
@@ -50,69 +51,56 @@ func suspenseItem(t ops.Transfer) Item {
 		}
 		isAssignable = isAssignable || s.Assignable
 	}
-	item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-		recoveries, err := payShortfalls(ctx, store, t)
-		return append(correctOtherLegs(t), recoveries...), err
+	item.further = func(m subject) ([]Candidate, error) {
+		return append(correctOtherLegs(m), payShortfalls(m.Lineage)...), nil
 	}
 	if !isAssignable {
+		return item
+	}
+	item.propose(post("assign", "Assign it to an account", nil, "/api/v1/transfers/{id}/assign", item.key))
+	if t.Payment.Leg(payment.PayeeLeg).Role != payment.RoleSuspense {
 		return item
 	}
 	var refund Body
 	if s := t.Details.Suspense[0]; len(t.Details.Suspense) == 1 && s.Free != s.Amount {
 		refund = Body{"amount": payment.Wire(s.Free)}
 	}
-	item.propose(
-		post("assign", "Assign it to an account", nil, "/api/v1/transfers/{id}/assign", item.key),
-		post("refund", "Refund it to its payer", refund, "/api/v1/transfers/{id}/refund", item.key),
-	)
+	item.propose(post("refund", "Refund it to its payer", refund, "/api/v1/transfers/{id}/refund", item.key))
 	return item
 }
 
-// correctOtherLegs moves the fees and splits that are in suspense. An assignment takes only the payee's money.
-func correctOtherLegs(t ops.Transfer) (all []Candidate) {
-	for _, l := range t.Payment.Legs {
-		if l.Role == payment.RoleSuspense && l.Side == payment.Credit && l.ID != payment.PayeeLeg {
-			all = append(all, post("correct:"+l.ID, "Move a fee or a split to an account", Body{"leg": l.ID}, correctRoute, decimal(t.InstanceKey)))
+// correctOtherLegs moves each fee or split that is in suspense.
+func correctOtherLegs(m subject) (all []Candidate) {
+	for _, l := range lineage.InSuspense(m.Payment) {
+		if l.ID != payment.PayeeLeg {
+			all = append(all, post("correct:"+l.ID, "Move a fee or a split to an account", Body{"leg": l.ID}, correctRoute, m.instance))
 		}
 	}
 	return all
 }
 
-// payShortfalls uses the money for the receivables of its own reversals.
-func payShortfalls(ctx context.Context, store *ops.Store, t ops.Transfer) (all []Candidate, _ error) {
-	draws, err := ops.Draws(ctx, store, t.TransactionID)
-	for _, reversal := range draws {
-		if err == nil && reversal.Payment.Terms.ReturnOf == t.TransactionID {
-			var candidates []Candidate
-			candidates, err = payShortfallOf(ctx, store, reversal, t.TransactionID)
-			all = append(all, candidates...)
+// payShortfalls uses the money for what its own reversals could take from no account. If that was settled otherwise, it must first be
+// undone, which moves the receivable to the undoing payment.
+func payShortfalls(l *lineage.Lineage) (all []Candidate) {
+	for _, reversal := range l.Next(lineage.Reversal) {
+		for _, later := range reversal.Walk(lineage.Recovery, lineage.Correction) {
+			all = append(all, payShortfallOf(later.Payment, l.ID())...)
 		}
 	}
-	return all, err
+	return all
 }
 
-// payShortfallOf recovers what a payment could take from no account, from the suspense of another. If that was settled otherwise, it must
-// first be undone, which moves the receivable to the undoing payment.
-func payShortfallOf(ctx context.Context, store *ops.Store, t ops.Transfer, source string) (all []Candidate, _ error) {
-	for _, owed := range payment.Receivables(t.Payment) {
+func payShortfallOf(p *payment.Payment, source string) (all []Candidate) {
+	id := p.Terms.TransactionID
+	for _, owed := range payment.Receivables(p) {
 		if owed.Debtor == "" {
-			const label = "Use it for the receivable of its reversal"
-			all = append(all, post("recover:"+t.TransactionID, label, Body{"leg": owed.ID, "from": source}, recoverRoute, decimal(t.InstanceKey)))
+			body := Body{"leg": owed.ID, "from": source}
+			all = append(all, post("recover:"+id, "Use it for the receivable of its reversal", body, recoverRoute, id))
 		}
 	}
-	if t.Payment.Terms.Kind == payment.KindRecovery {
-		if t.Payment.Leg(payment.PayerLeg).Role == payment.RoleSuspense || t.Payment.Leg(payment.PayeeLeg).Debtor != "" {
-			return nil, nil
-		}
-		all = append(all, undo(t, "First undo the write-off or the recovery of that receivable"))
+	paysShortfall := p.Terms.Kind == payment.KindRecovery && p.Leg(payment.PayeeLeg).Debtor == ""
+	if paysShortfall && p.Leg(payment.PayerLeg).Role != payment.RoleSuspense {
+		all = append(all, undo(id, "First undo the write-off or the recovery of that receivable"))
 	}
-	draws, err := ops.Draws(ctx, store, t.TransactionID)
-	for _, draw := range draws {
-		if err == nil && draw.Payment.Terms.RefundOf == t.TransactionID {
-			var candidates []Candidate
-			candidates, err = payShortfallOf(ctx, store, draw, source)
-			all = append(all, candidates...)
-		}
-	}
-	return all, err
+	return all
 }

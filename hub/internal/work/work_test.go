@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -86,19 +87,28 @@ func (f filled) board() *Board {
 	return NewBoard(Dependencies{Store: f.store, Log: slog.New(slog.DiscardHandler), HeldBatches: noBatches})
 }
 
-// suspenseFacts are those of a payment that credits or debits 5 USD in suspense.
-func suspenseFacts(side payment.Side, refundOf string) string {
-	amount := money.Amount{Minor: 500, Currency: "USD"}
-	leg := payment.Leg{ID: payment.PayeeLeg, Side: side, Role: payment.RoleSuspense, Amount: amount, Account: "suspense"}
-	leg.Tenant = "green"
-	p := payment.Payment{Terms: payment.Terms{RefundOf: refundOf}, Legs: []payment.Leg{{ID: payment.PayerLeg, Amount: amount}, leg}}
-	text, _ := json.Marshal(map[string]any{"$payment": p}) // A payment always has a JSON form.
-	return string(text)
+// suspenseFacts returns the facts of the payment ORIGINAL, which puts 5 USD into suspense, and those of its assignment EXIT.
+func suspenseFacts() (original, exit string) {
+	amount, green := money.Amount{Minor: 500, Currency: "USD"}, payment.Place{Tenant: "green"}
+	commit := func(terms payment.Terms) (*payment.Payment, string) {
+		p := &payment.Payment{Terms: terms, Legs: terms.Legs, Operations: []*payment.Operation{{Kind: payment.Transfer, State: payment.Done}}}
+		text, _ := json.Marshal(map[string]any{"$payment": p}) // A payment always has a JSON form.
+		return p, string(text)
+	}
+	p, original := commit(payment.Terms{TransactionID: "ORIGINAL", Amount: payment.Wire(amount), Legs: []payment.Leg{
+		{ID: payment.PayerLeg, Side: payment.Debit, Amount: amount, Place: green},
+		{ID: payment.PayeeLeg, Side: payment.Credit, Role: payment.RoleSuspense, Amount: amount, Place: green, Account: "suspense"},
+	}})
+	wanted := lineage.Request{Kind: lineage.Assignment, ID: "EXIT", Leg: payment.PayeeLeg, Amount: amount}
+	reserved, _ := lineage.Unread(p, nil).Plan(wanted, lineage.Policy{})
+	_, exit = commit(payment.CorrectionTerms(p, reserved, payment.AccountLeg(green, payment.RolePayee, "ann")))
+	return original, exit
 }
 
 // fill adds payments. Of the newest, every second is in doubt and the others are in suspense. Of the older ones, every five-hundredth
 // has gone to suspense, and the next one has taken it out.
 func (f filled) fill(payments, open int) {
+	original, exit := suspenseFacts()
 	f.exec(`INSERT INTO payments (instance_key, kind, transaction_id, client_ref, correlation_id, tenant, payee_tenant, payer, payee,
 		payer_fsp, payee_fsp, amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts)
 	WITH RECURSIVE numbers (i) AS (SELECT CAST(1 AS BIGINT) UNION ALL SELECT i + 1 FROM numbers WHERE i < %[1]d),
@@ -107,8 +117,9 @@ func (f filled) fill(payments, open int) {
 	SELECT i, 'TRANSFER', 't-' || i, '', '', 'green', 'green', 'MSISDN:1', 'MSISDN:2', '', '', '5.00', '5', 'USD', '',
 		CASE what WHEN 'doubt' THEN 'IN_DOUBT' ELSE 'COMMITTED' END,
 		CASE what WHEN 'suspense' THEN 'leg payee is in the suspense account' ELSE '' END, '', 0, at, at, at,
-		CASE what WHEN 'suspense' THEN '%[4]s' WHEN 'exit' THEN replace('%[5]s', 'ORIGINAL', 't-' || (i - 1)) ELSE '{}' END FROM drawn`,
-		payments, payments-open, start.UnixMilli(), suspenseFacts(payment.Credit, ""), suspenseFacts(payment.Debit, "ORIGINAL"))
+		CASE what WHEN 'suspense' THEN replace('%[4]s', 'ORIGINAL', 't-' || i)
+			WHEN 'exit' THEN replace(replace('%[5]s', 'EXIT', 't-' || i), 'ORIGINAL', 't-' || (i - 1)) ELSE '{}' END FROM drawn`,
+		payments, payments-open, start.UnixMilli(), original, exit)
 	f.exec(`INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments
 		UNION ALL SELECT 't-' || (instance_key - 1), instance_key FROM payments WHERE instance_key %% 500 = 11 AND instance_key <= %d`,
 		payments-open)
@@ -165,10 +176,11 @@ func moneyThatComesBackToSuspenseIsListedAfterARefresh(t *testing.T, f filled) {
 	}
 	refresh()
 	f.expectIDs(b, filter, "suspense:21")
-	f.exec("UPDATE payments SET state = 'ABORTED' WHERE instance_key = 11")
+	const changeExit = `UPDATE payments SET facts = replace(facts, '"%s"', '"%s"'), changed_at = changed_at + 1 WHERE instance_key = 11`
+	f.exec(changeExit, payment.Done, payment.Rejected)
 	refresh()
 	f.expectIDs(b, filter, "suspense:10", "suspense:21")
-	f.exec("UPDATE payments SET state = 'COMMITTED' WHERE instance_key = 11")
+	f.exec(changeExit, payment.Rejected, payment.Done)
 	f.expectIDs(b, filter, "suspense:21")
 }
 

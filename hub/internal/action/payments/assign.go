@@ -3,6 +3,7 @@ package payments
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strconv"
 	"time"
 
@@ -10,11 +11,10 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // Assignment is the request of [Kinds.Assign]. Without an amount it takes all that is left.
@@ -47,80 +47,89 @@ func (k *Kinds) planAssignment(ctx context.Context, _ action.Caller, r Assignmen
 	if err := checkAccount(r.Account); err != nil {
 		return action.Plan{}, err
 	}
-	t, amount, err := k.toAssign(ctx, r)
+	d, err := k.toAssign(ctx, r, "")
 	if err != nil {
 		return action.Plan{}, err
 	}
-	target := contract.ActionTarget{
-		TransactionID: t.TransactionID, Tenant: suspenseLeg(t).Tenant, Instance: t.InstanceKey, Account: r.Account,
-	}
-	k.LookUpHolder(ctx, &target, amount)
+	target := contract.ActionTarget{TransactionID: d.ID(), Tenant: d.leg.Tenant, Instance: d.transfer.InstanceKey, Account: r.Account}
+	k.LookUpHolder(ctx, &target, d.amount)
 	plan := action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{target}}
 	if k.assignsParts(ctx) { // More may be left by the time of the approval, and the approver has seen this amount.
-		plan.Details.Amount = new(payment.Wire(amount))
+		plan.Details.Amount = new(payment.Wire(d.amount))
+	}
+	if d.leg.ID != payment.PayeeLeg {
+		plan.Details.From = d.leg.ID
 	}
 	return plan, nil
 }
 
 func (k *Kinds) assignmentInputs(ctx context.Context, r Assignment) ([]string, error) {
-	t, amount, err := k.toAssign(ctx, r)
+	d, err := k.toAssign(ctx, r, "")
 	if err != nil || r.Account != "" {
 		return nil, err
 	}
-	return []string{"account"}, k.checkDraw(ctx, t, amount)
+	return []string{"account"}, k.checkAssignment(ctx, d)
 }
 
 func (k *Kinds) assignmentOutline(ctx context.Context, r Assignment) (action.Plan, error) {
-	t, _, err := k.toAssign(ctx, r)
+	d, err := k.toAssign(ctx, r, "")
 	if err != nil {
 		return action.Plan{}, err
 	}
-	return action.Plan{Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: suspenseLeg(t).Tenant}}}, nil
+	return action.Plan{Targets: []contract.ActionTarget{{TransactionID: d.ID(), Tenant: d.leg.Tenant}}}, nil
 }
 
-// suspenseLeg returns the payee's leg if it has gone to suspense, or nil.
-func suspenseLeg(t ops.Transfer) *payment.Leg {
-	if t.Payment == nil {
-		return nil
+// toAssign resolves a request. Without a leg it takes the first one that has money left in suspense, which is usually the payee's.
+func (k *Kinds) toAssign(ctx context.Context, r Assignment, leg string) (d drawn, err error) {
+	if d.transfer, err = k.Store.Transfer(ctx, r.Payment); err != nil {
+		return d, err
 	}
-	if leg := t.Payment.Leg(payment.PayeeLeg); leg != nil && leg.Role == payment.RoleSuspense {
-		return leg
+	notThere := action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account")
+	if d.transfer.Payment == nil || len(d.transfer.Payment.Legs) == 0 {
+		return d, notThere
 	}
-	return nil
-}
-
-// toAssign returns the payment of a request, and the amount that it names or else what is left in suspense.
-func (k *Kinds) toAssign(ctx context.Context, r Assignment) (t ops.Transfer, amount money.Amount, err error) {
-	if t, err = k.Store.Transfer(ctx, r.Payment); err != nil {
-		return t, amount, err
+	if d.funds, err = k.fundsOf(ctx, d.transfer.Payment); err != nil {
+		return d, err
 	}
-	held := suspenseLeg(t)
-	if held == nil {
-		return t, amount, action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account")
-	}
-	if r.Amount == "" {
-		amount, err = k.leftInSuspense(ctx, t, held)
-		return t, amount, err
-	}
-	amount, err = money.Parse(r.Amount, string(held.Amount.Currency))
-	if err != nil || !amount.IsPositive() || amount.Minor > held.Amount.Minor {
-		return t, amount, action.Invalid("amount must be a positive decimal of at most %s", held.Amount)
-	}
-	if !k.assignsParts(ctx) {
-		return t, amount, action.Conflict("finish the upgrade with payhub cluster raise-format", "a part needs data format 5")
-	}
-	return t, amount, nil
-}
-
-func (k *Kinds) leftInSuspense(ctx context.Context, t ops.Transfer, held *payment.Leg) (money.Amount, error) {
-	err := ops.AddSuspense(ctx, k.Store, &t)
-	for _, s := range t.Details.Suspense {
-		isPart := s.Free.IsPositive() && s.Free != s.Amount
-		if isPart && s.Account == held.Account {
-			return money.Amount{Minor: min(s.Free.Minor, held.Amount.Minor), Currency: held.Amount.Currency}, err
+	for _, held := range lineage.InSuspense(d.Payment) {
+		if !d.amount.IsPositive() && held.ID == cmp.Or(leg, held.ID) {
+			d.leg, d.amount = held, d.Most(lineage.Request{Kind: lineage.Assignment, Leg: held.ID}, d.policy)
 		}
 	}
-	return held.Amount, err
+	switch {
+	case d.leg == nil:
+		return d, notThere
+	case !d.amount.IsPositive(): // The plan says why.
+		d.amount = d.leg.Amount
+	}
+	if r.Amount == "" {
+		return d, nil
+	}
+	d.amount, err = money.Parse(r.Amount, string(d.leg.Amount.Currency))
+	if err != nil || !d.amount.IsPositive() || d.amount.Minor > d.leg.Amount.Minor {
+		return d, action.Invalid("amount must be a positive decimal of at most %s", d.leg.Amount)
+	}
+	if !k.assignsParts(ctx) {
+		return d, action.Conflict("finish the upgrade with payhub cluster raise-format", "a part needs data format 5")
+	}
+	return d, nil
+}
+
+// storedAssignment reads back what [Kinds.planAssignment] has stored.
+func (k *Kinds) storedAssignment(ctx context.Context, a contract.OperatorAction) (drawn, error) {
+	d, err := k.toAssign(ctx, Assignment{Payment: strconv.FormatInt(a.Targets[0].Instance, 10)}, cmp.Or(a.From, payment.PayeeLeg))
+	if err == nil && a.Amount != nil {
+		d.amount, err = parseAmount(*a.Amount)
+	}
+	return d, err
+}
+
+func (k *Kinds) checkAssignment(ctx context.Context, d drawn) error {
+	planned, err := d.funds.plan(lineage.Request{Kind: lineage.Assignment, Leg: d.leg.ID, Amount: d.amount})
+	if err == nil && planned.Leg != "" { // It is stored as a correction.
+		return k.checkCorrectable(ctx, d.transfer)
+	}
+	return err
 }
 
 // assignsParts reports whether every node reads the amount of an assignment. An older one would assign everything.
@@ -155,23 +164,21 @@ func (k *Kinds) LookUpHolder(ctx context.Context, target *contract.ActionTarget,
 
 func (k *Kinds) assignmentEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
 	target := a.Targets[0]
-	t, amount, err := k.toAssign(ctx, Assignment{Payment: strconv.FormatInt(target.Instance, 10)})
-	if err == nil && a.Amount != nil {
-		amount, err = parseAmount(*a.Amount)
-	}
+	d, err := k.storedAssignment(ctx, a)
 	if err == nil {
-		err = k.checkDraw(ctx, t, amount)
+		err = k.checkAssignment(ctx, d)
 	}
 	if err != nil {
 		return action.Effect{}, err
 	}
+	amount := d.amount
 	e := action.Describe("%s goes from the suspense account to the account %s, as a separate payment", amount, target.Account)
 	// An approver who was shown no holder has accepted that.
 	if wasChecked := target.Holder != "" || target.AccountCode != ""; wasChecked {
 		e.Obstacle = k.LookUpHolder(ctx, &target, amount)
 	}
 	to := contract.EffectParty{Role: string(payment.RolePayee), Tenant: target.Tenant, Account: target.Account, Holder: target.Holder}
-	e.Move(action.PartyOf(suspenseLeg(t)), to, amount)
+	e.Move(action.PartyOf(d.leg), to, amount)
 	switch {
 	case target.AccountCode != "":
 		e.Obstacle = cmp.Or(e.Obstacle, string(target.AccountCode))
@@ -192,12 +199,14 @@ func (k *Kinds) startAssignment(
 	if a.Amount == nil {
 		return k.Refunds.Assign(ctx, t.Tenant, t.TransactionID, a.ID, t.Account)
 	}
-	amount, err := money.Parse(a.Amount.Value, a.Amount.Currency)
-	if err != nil || k.Intake == nil {
-		return "", contract.Status{State: contract.Aborted, Reason: "this hub cannot assign that amount"}, nil
+	d, err := k.storedAssignment(ctx, a)
+	if rejection, isRejected := errors.AsType[*action.Error](err); isRejected {
+		return "", contract.Status{State: contract.Aborted, Reason: rejection.Message}, nil
 	}
-	part := intake.Assignment{Tenant: t.Tenant, Payment: t.TransactionID, Key: a.ID, Account: t.Account, Amount: amount}
-	return k.Intake.AssignPart(ctx, part)
+	if err != nil || k.Intake == nil {
+		return "", contract.Status{State: contract.Aborted, Reason: "this hub cannot assign that amount"}, err
+	}
+	return k.Intake.AssignPart(ctx, d.book, d.leg, a.ID, t.Account, d.amount)
 }
 
 // assign starts the transfer and waits for its end. Doing it again finds the first one.

@@ -49,7 +49,7 @@ func (k *Kinds) Correct() action.Kind[Correction] {
 			if err != nil {
 				return action.Plan{}, err
 			}
-			return d.outline(ctx)
+			return d.outline()
 		},
 	}
 }
@@ -96,7 +96,7 @@ func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correctio
 }
 
 func (k *Kinds) destinationOf(ctx context.Context, d drawn, r Correction) (payment.Leg, error) {
-	p, tenant := d.book.Original, d.leg.Tenant
+	p, tenant := d.Payment, d.leg.Tenant
 	suspense := k.Suspense(tenant, d.amount.Currency)
 	switch {
 	case r.To == ToSource:
@@ -148,7 +148,7 @@ func sourceOf(p *payment.Payment) (payment.Leg, error) {
 
 // positionOf returns the position of the rail that has reported the money, which earlier corrections may have moved since.
 func (k *Kinds) positionOf(ctx context.Context, d drawn) (payment.Leg, error) {
-	p := d.book.Original
+	p := d.Payment
 	for p.Terms.PassesOn() {
 		t, err := k.Store.Transfer(ctx, p.Terms.RefundOf)
 		if err == nil {

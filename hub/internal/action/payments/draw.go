@@ -7,9 +7,11 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 func parseAmount(wire contract.Amount) (money.Amount, error) {
@@ -20,44 +22,39 @@ func parseAmount(wire contract.Amount) (money.Amount, error) {
 	return amount, nil
 }
 
-// checkDraw checks a refund or an assignment against what is left of its payment now. It reserves nothing.
-func (k *Kinds) checkDraw(ctx context.Context, t ops.Transfer, amount money.Amount) error {
-	if k.Intake == nil || t.Payment == nil {
-		return nil
-	}
-	book, err := k.Intake.Refunds().OfRecorded(ctx, t.Payment)
-	if err != nil {
-		return err
-	}
-	rejection, err := refund.Check(ctx, book, payment.Refund{Amount: amount})
-	if err != nil || rejection == nil {
-		return err
-	}
-	return action.Conflict("see what has followed from the payment with payhub payment show", "%s", rejection.Reason)
+// funds are what an action knows of a payment's money. They are read once, so that all parts of an effect agree.
+type funds struct {
+	*lineage.Lineage
+	book   *refund.Book
+	policy lineage.Policy
 }
 
-// addRefundObstacle says in an effect why the money of a payment cannot go to its payer.
-func (k *Kinds) addRefundObstacle(ctx context.Context, e *action.Effect, t ops.Transfer) error {
-	if k.checkHasLegs(t) != nil { // Its flow makes the checks.
-		return nil
+// fundsOf reads the money of a payment with legs from the engine. A program that does its own wiring has only the store, and no book.
+func (k *Kinds) fundsOf(ctx context.Context, p *payment.Payment) (f funds, err error) {
+	if k.Intake == nil {
+		f.policy.PartialRefunds = k.Refunds != nil && k.Refunds.AllowsPartialRefunds(p.Terms.PayeeTenant)
+		f.Lineage, err = opsmoney.Of(k.Store).Lineage(ctx, p)
+		return f, err
 	}
-	book, err := k.Intake.Refunds().OfRecorded(ctx, t.Payment)
-	if err != nil {
-		return err
+	if f.book, err = k.Intake.Refunds().OfRecorded(ctx, p); err == nil {
+		f.Lineage, f.policy, err = f.book.Read(ctx)
 	}
-	rejection, err := book.Unrefundable(ctx)
+	return f, err
+}
+
+// plan returns the reservation that a draw would get now, or its rejection.
+func (f funds) plan(r lineage.Request) (payment.Refund, error) {
+	planned, rejection := f.Plan(r, f.policy)
 	if rejection != nil {
-		e.Obstacle = rejection.Reason
-		e.Warn(contract.EffectWarning{Code: "not-refundable"}, "; that will fail: %s", e.Obstacle)
+		return planned, action.Conflict(hintWhereabouts, "%s", rejection.Reason)
 	}
-	return err
+	return planned, nil
 }
 
 // checkDebtor is for an action that gives a payment back to its debtor. It rejects that while some of the debt is written off. It only
 // warns if another account has paid, because that one may be closed by now, so that its payment cannot be undone.
-func checkDebtor(ctx context.Context, e *action.Effect, book *refund.Book) error {
-	settlements, err := book.SettledForDebtor(ctx)
-	for _, p := range settlements {
+func checkDebtor(e *action.Effect, l *lineage.Lineage) error {
+	for _, p := range l.SettledForDebtor() {
 		id := p.Terms.TransactionID
 		if payment.IsWriteOff(p) {
 			return action.Conflict("first run payhub payment undo "+id, "the debtor would get money that it never paid, and that is written off")
@@ -65,7 +62,7 @@ func checkDebtor(ctx context.Context, e *action.Effect, book *refund.Book) error
 		e.Warn(contract.EffectWarning{Code: "paid-by-another", TransactionID: id},
 			"; the debtor also gets what another account has paid for it, unless you undo the payment %s", id)
 	}
-	return err
+	return nil
 }
 
 // checkWaiver checks that a refund is one which an approver can set aside.

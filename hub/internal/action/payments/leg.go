@@ -10,11 +10,11 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // LegOrder is the part of a request that draws on one leg of a payment.
@@ -34,19 +34,25 @@ const hintWhereabouts = "see where the payment's money is with payhub payment mo
 // drawn is a leg with the amount that an action takes from it.
 type drawn struct {
 	transfer ops.Transfer
-	book     *refund.Book
-	leg      *payment.Leg
-	amount   money.Amount
+	funds
+	leg    *payment.Leg
+	amount money.Amount
+	// source is set for a recovery from suspense.
+	source funds
 	// debit is [decideByHand], [decideOwed], or empty if the hub posts the debit.
 	debit contract.Decision
 }
 
 // Whereabouts says where the money of a payment is now.
-func (k *Kinds) Whereabouts(ctx context.Context, t ops.Transfer) (refund.Whereabouts, error) {
+func (k *Kinds) Whereabouts(ctx context.Context, t ops.Transfer) (lineage.Whereabouts, error) {
 	if err := k.checkHasLegs(t); err != nil {
-		return refund.Whereabouts{}, err
+		return lineage.Whereabouts{}, err
 	}
-	return k.Intake.Refunds().WhereaboutsOf(ctx, t.Payment)
+	l, err := k.Intake.Refunds().Lineage(ctx, t.Payment)
+	if err != nil {
+		return lineage.Whereabouts{}, err
+	}
+	return l.Whereabouts(), nil
 }
 
 func (k *Kinds) checkHasLegs(t ops.Transfer) error {
@@ -82,11 +88,11 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 	if r.ByHand {
 		d.debit = decideByHand
 	}
-	if d.book, err = k.Intake.Refunds().OfRecorded(ctx, d.transfer.Payment); err != nil {
+	if d.funds, err = k.fundsOf(ctx, d.transfer.Payment); err != nil {
 		return d, err
 	}
-	if d.leg = d.book.Original.Leg(r.Leg); r.Leg == "" {
-		d.leg = defaultLeg(d.book.Original)
+	if d.leg = d.Payment.Leg(r.Leg); r.Leg == "" {
+		d.leg = defaultLeg(d.Payment)
 	}
 	if d.leg == nil && r.Leg == "" {
 		return d, action.Conflict(hintWhereabouts, "the payment has no receivable of its own, but a linked payment may have one")
@@ -95,7 +101,7 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 		return d, action.Conflict(hintWhereabouts, "the payment has no such leg")
 	}
 	if r.Amount == "" {
-		if d.amount, err = d.book.Left(ctx, d.leg); err == nil && !d.amount.IsPositive() {
+		if d.amount = d.Leg(d.leg.ID).Free; !d.amount.IsPositive() {
 			err = action.Conflict(hintWhereabouts, "nothing is left of the leg %s", d.leg.ID)
 		}
 		return d, err
@@ -117,8 +123,8 @@ func (d drawn) plan(reason string, other payment.Leg) action.Plan {
 }
 
 // outline returns the plan of a draw whose other side is not known yet.
-func (d drawn) outline(ctx context.Context) (action.Plan, error) {
-	_, err := d.check(ctx)
+func (d drawn) outline() (action.Plan, error) {
+	_, err := d.check()
 	return d.plan("", payment.Leg{}), err
 }
 
@@ -138,7 +144,8 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other}
 	c.ByHand, c.Owed = d.debit == decideByHand, d.debit == decideOwed
 	if a.Reference != "" {
-		c.Source, err = k.findSuspended(ctx, a.Reference, d.leg)
+		d.source, err = k.findSuspended(ctx, a.Reference, d.leg)
+		c.Source = d.source.book
 	}
 	return d, c, err
 }
@@ -156,13 +163,8 @@ func checkAccount(account string) error {
 	return nil
 }
 
-// check returns the reservation that a draw would get now, or its rejection.
-func (d drawn) check(ctx context.Context) (payment.Refund, error) {
-	planned, rejection, err := d.book.PlanLeg(ctx, payment.Refund{Leg: d.leg.ID, Amount: d.amount})
-	if rejection != nil {
-		return planned, action.Conflict(hintWhereabouts, "%s", rejection.Reason)
-	}
-	return planned, err
+func (d drawn) check() (payment.Refund, error) {
+	return d.funds.plan(lineage.Request{Kind: lineage.Correction, Leg: d.leg.ID, Amount: d.amount})
 }
 
 // drawEffect is the Effect of every kind that draws on a leg. It shows each account before and after.
@@ -171,11 +173,11 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if err != nil {
 		return action.Effect{}, err
 	}
-	planned, err := d.check(ctx)
+	planned, err := d.check()
 	if err != nil {
 		return action.Effect{}, err
 	}
-	if err := checkSource(ctx, c); err != nil {
+	if err := d.checkSource(); err != nil {
 		return action.Effect{}, err
 	}
 	from, to := d.leg, &c.Other
@@ -211,7 +213,7 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if c.ByHand {
 		e.Warn(contract.EffectWarning{Code: "debited-by-hand"}, "; the hub posts no debit, so check that staff have posted it")
 	}
-	if err := d.checkCreditOf(ctx, &e, to.Account); err != nil {
+	if err := d.checkCreditOf(&e, to.Account); err != nil {
 		return e, err
 	}
 	if debit.lacksFunds && a.Kind == contract.ActionCorrect && d.leg.IsCustomers() {
@@ -225,13 +227,13 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 }
 
 // checkCreditOf adds what follows if the account that a draw credits is a debtor of its payment.
-func (d drawn) checkCreditOf(ctx context.Context, e *action.Effect, account string) error {
+func (d drawn) checkCreditOf(e *action.Effect, account string) error {
 	switch account {
 	case d.leg.Debtor:
 		e.Warn(contract.EffectWarning{Code: "not-collected"}, "; the new receivable names no debtor and is not collected, "+
 			"but the hub uses this money for whatever else the account owes")
-	case d.book.Original.Leg(payment.PayerLeg).Debtor:
-		return checkDebtor(ctx, e, d.book)
+	case d.Payment.Leg(payment.PayerLeg).Debtor:
+		return checkDebtor(e, d.Lineage)
 	}
 	return nil
 }

@@ -6,10 +6,9 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // Recovery is the request of [Kinds.RecoverReceivable].
@@ -41,7 +40,7 @@ func (k *Kinds) RecoverReceivable() action.Kind[Recovery] {
 			if err != nil {
 				return action.Plan{}, err
 			}
-			return d.outline(ctx)
+			return d.outline()
 		},
 	}
 }
@@ -76,41 +75,36 @@ func (k *Kinds) planRecoveryFromSuspense(ctx context.Context, r Recovery) (actio
 	if err != nil {
 		return action.Plan{}, err
 	}
-	held := source.Original.Leg(payment.PayeeLeg)
-	if r.Amount == "" {
-		left, err := source.Left(ctx, held)
-		if err != nil {
-			return action.Plan{}, err
-		}
-		if left.IsPositive() { // Otherwise the effect says that nothing is left.
-			d.amount.Minor = min(d.amount.Minor, left.Minor)
-		}
+	held := source.Payment.Leg(payment.PayeeLeg)
+	if left := source.Leg(held.ID).Free; r.Amount == "" && left.IsPositive() { // Otherwise the effect says that nothing is left.
+		d.amount.Minor = min(d.amount.Minor, left.Minor)
 	}
 	plan := d.plan(r.Reason, *held)
-	plan.Details.Reference = source.Original.Terms.TransactionID
+	plan.Details.Reference = source.Payment.Terms.TransactionID
 	return plan, nil
 }
 
-// findSuspended returns the book of a payment whose payee's money is in suspense, and can pay a receivable.
-func (k *Kinds) findSuspended(ctx context.Context, id string, owed *payment.Leg) (*refund.Book, error) {
+// findSuspended returns the money of a payment whose payee's credit is in suspense, and can pay a receivable.
+func (k *Kinds) findSuspended(ctx context.Context, id string, owed *payment.Leg) (funds, error) {
 	t, err := Find(ctx, k.Store, id)
 	if err != nil {
-		return nil, err
+		return funds{}, err
 	}
-	held := suspenseLeg(t)
-	if held == nil || held.Tenant != owed.Tenant || held.Amount.Currency != owed.Amount.Currency {
-		return nil, action.Conflict("see payhub payment suspense", "the payment %s has no %s in the tenant's suspense account",
+	canPay := func(l *payment.Leg) bool {
+		return l.ID == payment.PayeeLeg && l.Tenant == owed.Tenant && l.Amount.Currency == owed.Amount.Currency
+	}
+	if t.Payment == nil || !slices.ContainsFunc(lineage.InSuspense(t.Payment), canPay) {
+		return funds{}, action.Conflict("see payhub payment suspense", "the payment %s has no %s in the tenant's suspense account",
 			t.TransactionID, owed.Amount.Currency)
 	}
-	return k.Intake.Refunds().OfRecorded(ctx, t.Payment)
+	return k.fundsOf(ctx, t.Payment)
 }
 
 // checkSource rejects a recovery that needs more than its source has left in suspense.
-func checkSource(ctx context.Context, c intake.Correction) error {
-	if c.Source == nil {
-		return nil
+func (d drawn) checkSource() (err error) {
+	if d.source.Lineage != nil {
+		_, err = d.source.plan(lineage.Request{Kind: lineage.Recovery, Leg: payment.PayeeLeg, Amount: d.amount})
 	}
-	_, err := drawn{book: c.Source, leg: c.Source.Original.Leg(payment.PayeeLeg), amount: c.Amount}.check(ctx)
 	return err
 }
 
@@ -128,9 +122,10 @@ func (k *Kinds) findOwed(ctx context.Context, r LegOrder) (drawn, error) {
 	if !d.leg.IsReceivable() {
 		return d, action.Conflict(hintWhereabouts, "the leg %s is no receivable", d.leg.ID)
 	}
-	draws, err := d.book.DrawsOnLeg(ctx, d.leg.ID)
-	if i := slices.IndexFunc(draws, refund.State.Unresolved); i >= 0 {
-		return d, action.Conflict("wait for it, or decide it", "the payment %s is recovering some of the receivable", draws[i].TransferID)
+	for _, draw := range d.Select(lineage.Draw.Unresolved) {
+		if draw.Leg == d.leg.ID {
+			return d, action.Conflict("wait for it, or decide it", "the payment %s is recovering some of the receivable", draw.TransferID)
+		}
 	}
-	return d, err
+	return d, nil
 }

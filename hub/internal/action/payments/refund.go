@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // RefundOrder is the request of [Kinds.Refund].
@@ -83,16 +84,43 @@ func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (ac
 	e := action.Describe("%s %s is refunded from %s to %s as a separate payment",
 		back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP)
 	e.Move(from, to, amount)
-	if err := k.addRefundObstacle(ctx, &e, t); err != nil {
+	if err := k.checkRefund(ctx, &e, t, lineage.Request{Kind: lineage.Refund, ID: target.Despite, Amount: amount}); err != nil {
 		return e, err
 	}
 	if target.Despite == "" {
-		return e, k.checkDraw(ctx, t, amount)
+		return e, nil
 	}
 	e.Warn(contract.EffectWarning{Code: "unconfirmed-refund", TransactionID: target.Despite},
 		", despite the refund %s: its place has confirmed no rejection, and may still pay it or have paid it. "+
 			"The payer would then get the money twice", target.Despite)
 	return e, k.checkWaiver(ctx, t, target.Despite)
+}
+
+// checkRefund checks a refund against what is left of its payment now. If no amount could go to the payer, the effect says why.
+func (k *Kinds) checkRefund(ctx context.Context, e *action.Effect, t ops.Transfer, wanted lineage.Request) error {
+	if t.Payment == nil { // Its flow makes the checks.
+		return nil
+	}
+	f, err := k.fundsOf(ctx, t.Payment)
+	if err != nil {
+		return err
+	}
+	if rejection := f.Unrefundable(f.policy); rejection != nil && payment.Refundable(f.Payment) == nil {
+		e.Obstacle = rejection.Reason
+		e.Warn(contract.EffectWarning{Code: "not-refundable"}, "; that will fail: %s", e.Obstacle)
+		return nil
+	}
+	_, err = f.plan(wanted)
+	return err
+}
+
+// MostRefundable returns the largest refund of a payment with legs that an operator can request now.
+func (k *Kinds) MostRefundable(ctx context.Context, t ops.Transfer) (money.Amount, error) {
+	f, err := k.fundsOf(ctx, t.Payment)
+	if err != nil {
+		return money.Amount{}, err
+	}
+	return f.Most(lineage.Request{Kind: lineage.Refund}, f.policy), nil
 }
 
 func schemeRefundEffect(tenant string, part *contract.Amount) (action.Effect, error) {

@@ -53,7 +53,11 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	e.Move(action.PartyOf(booking.Leg(payment.PayeeLeg)), action.PartyOf(booking.Leg(payment.PayerLeg)), r.Amount)
 	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), r.Amount)
 	e.Attempts = append(e.Attempts, r.Operation)
-	if err := checkDebtor(ctx, &e, wrong.Book); err != nil {
+	booked, err := wrong.Lineage(ctx)
+	if err != nil {
+		return e, err
+	}
+	if err := checkDebtor(&e, booked); err != nil {
 		return e, err
 	}
 	isRailsOwn := func(known payment.Return) bool { return known.TransactionID == wrong.Relink.Booking && known.By == "" }
@@ -71,12 +75,12 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 
 // checkRoom rejects a relink that the payment's own returns would leave open.
 func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Return) error {
-	takenBack, err := k.Intake.Refunds().TakenBack(ctx, p)
+	l, err := k.Intake.Refunds().Lineage(ctx, p)
 	if err != nil {
 		return err
 	}
 	r.Confirmed = true
-	if booking := payment.JudgeReturn(payment.WithReturns(p, takenBack), r); booking.State == payment.ReturnOpen {
+	if booking := payment.JudgeReturn(payment.WithReturns(p, l.TakenBack()), r); booking.State == payment.ReturnOpen {
 		const hint = "if this payment has the same return under another id, first correct that return's payment with --to position"
 		return action.Conflict(hint, "the return cannot be moved here: %s", booking.Problem)
 	}

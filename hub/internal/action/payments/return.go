@@ -86,6 +86,9 @@ func ReturnedOperation(t ops.Transfer, id string) (*payment.Operation, error) {
 
 func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
 	t, err := OfInstance(ctx, k.Store, a.Targets[0].Instance)
+	if err == nil {
+		err = ops.AddLateReturns(ctx, k.Store, &t)
+	}
 	if err != nil {
 		return action.Effect{}, err
 	}

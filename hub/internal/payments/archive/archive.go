@@ -136,21 +136,17 @@ func (a *Archive) records(ctx context.Context, ids ...string) ([]Record, error) 
 }
 
 // Refunds returns what the refunds of a payment have reserved, oldest first. It has only those whose transfer was started.
-func (a *Archive) Refunds(ctx context.Context, id string) ([]payment.Refund, error) {
+func (a *Archive) Refunds(ctx context.Context, p *payment.Payment) ([]payment.Refund, error) {
 	if a == nil {
 		return nil, nil
 	}
-	transfers, err := ops.RefundsOf(ctx, a.store, id)
+	transfers, err := ops.RefundsOf(ctx, a.store, p.Terms.TransactionID)
 	if err != nil {
 		return nil, unavailable(err)
 	}
 	var refunds []payment.Refund
 	for _, t := range transfers {
-		draw, drawsHere := t.Payment.Terms.DrawOn(id)
-		if drawsHere && draw.Leg == "" { // It is listed as it was reserved.
-			draw.Of = payment.Source{}
-		}
-		if drawsHere {
+		if draw, drawsHere := t.Payment.Terms.ReservedIn(p); drawsHere {
 			refunds = append(refunds, draw)
 		}
 	}

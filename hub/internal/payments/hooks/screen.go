@@ -24,7 +24,7 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 		switch {
 		case call.Hook == contract.HookScreening:
 			checks.Screenings = append(checks.Screenings, call)
-		case terms.PassesOn(), payment.LeavesSuspense(terms), terms.Refund != nil && terms.Refund.ToSuspense:
+		case terms.PassesOn(), payment.LeavesSuspense(terms), payment.GoesBackToSuspense(terms):
 			continue
 		default:
 			checks.FeeHooks, call.QuotedFee = true, terms.QuotedFee

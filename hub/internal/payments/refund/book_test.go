@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // engine has one COMMITTED payment of 150.00 USD from green to blue, and counts its lookups.
@@ -77,8 +78,8 @@ func find(t *testing.T, s *refund.Service) *refund.Book {
 	return book
 }
 
-func dollar(id string) payment.Refund {
-	return payment.Refund{TransactionID: id, TransferID: "transfer of " + id, Amount: money.Amount{Minor: 100, Currency: "USD"}}
+func dollar(id string) lineage.Request {
+	return lineage.Request{Kind: lineage.Refund, ID: id, TransferID: "transfer of " + id, Amount: money.Amount{Minor: 100, Currency: "USD"}}
 }
 
 func TestARefundThatFitsLooksUpNoEarlierOne(t *testing.T) {
@@ -100,7 +101,7 @@ func TestARefundThatFitsLooksUpNoEarlierOne(t *testing.T) {
 
 func TestAClaimWhoseRefundNeverStartsExpires(t *testing.T) {
 	s, e := newService(t, false)
-	claim := func(id string) *refund.State {
+	claim := func(id string) *lineage.Draw {
 		other, err := find(t, s).Claim(t.Context(), id)
 		if err != nil {
 			t.Fatal(err)

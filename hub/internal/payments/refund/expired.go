@@ -32,13 +32,16 @@ func (s *Service) findRecorded(ctx context.Context, tenantID, id string) (*Book,
 	return book, err
 }
 
-// OfRecorded returns the refunds of a payment with legs that was read from the operations store.
+// OfRecorded returns the refunds of a payment with legs that was read from the operations store, with its late returns.
 func (s *Service) OfRecorded(ctx context.Context, p *payment.Payment) (*Book, error) {
 	view, err := s.engine.Lookup(ctx, journal.KeyOf(p.Terms))
 	if current := journal.WithLegs(view); err == nil && current != nil {
 		return s.Of(current, view), nil
 	}
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+		return nil, err
+	}
+	if p, err = s.WithLateReturns(ctx, p); err != nil {
 		return nil, err
 	}
 	b := &Book{Original: p, service: s, expired: true}
@@ -124,12 +127,10 @@ func (b *Book) seed(ctx context.Context, recorded []reservation) error {
 
 // recorded lists the payment's refunds whose transfers are in the operations store.
 func (b *Book) recorded(ctx context.Context) ([]reservation, error) {
-	refunds, err := b.service.archive.Refunds(ctx, b.Original.Terms.TransactionID)
+	refunds, err := b.service.archive.Refunds(ctx, b.Original)
 	var recorded []reservation
 	for _, r := range refunds {
-		if r.Tenant == b.tenant() || r.Leg != "" {
-			recorded = append(recorded, reservation{Refund: r})
-		}
+		recorded = append(recorded, reservation{Refund: r})
 	}
 	return recorded, err
 }

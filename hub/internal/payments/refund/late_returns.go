@@ -21,14 +21,8 @@ func lateReturnsKey(tenant, id string) sdk.OnceKey {
 	return sdk.OnceKey{Tenant: tenant, API: "return.journal", Key: id}
 }
 
-// Latest completes a payment that may have left the engine with its late returns. Its own journal may then lack refunds too.
-func (s *Service) Latest(ctx context.Context, p *payment.Payment) (latest *payment.Payment, isOld bool, err error) {
-	if !s.archive.IsOld(p) {
-		return p, false, nil
-	}
-	latest, err = s.WithLateReturns(ctx, p)
-	return latest, true, err
-}
+// IsOld reports whether a payment may have left the engine, so that its own journal may lack draws and returns.
+func (s *Service) IsOld(p *payment.Payment) bool { return s.archive.IsOld(p) }
 
 // WithLateReturns adds the returns of [LateReturnsKey] to a payment from the operations store. A restore may have lost some of them,
 // and the recovery brings back only their payments, so those count too.

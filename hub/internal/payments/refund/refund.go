@@ -1,6 +1,6 @@
-// Package refund keeps the refunds of a payment with legs within the amount that was paid.
+// Package refund loads the lineage of a payment from the engine, and reserves the draws that package lineage plans.
 //
-// Each refund is reserved in a journal by compare-and-append, before its transfer starts. That is the journal of the payment, or a
+// Each draw is reserved in a journal by compare-and-append, before its transfer starts. That is the journal of the payment, or a
 // reopened one if the payment has left the engine. A reservation counts until an entry frees it, so a refund that fits costs no lookup
 // of the earlier ones:
 //

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -37,32 +36,6 @@ type WrongBooking struct {
 	*Book
 	Returned *payment.Payment
 	Relink   payment.Relink
-}
-
-// ToUndo returns the booking as a draw undoes it. A receivable that the draw cancels has no debtor to credit.
-func (w WrongBooking) ToUndo(draw payment.Refund) *payment.Payment {
-	booking := *w.Original
-	booking.Legs = slices.Clone(booking.Legs)
-	cancelled := booking.Leg(draw.Leg)
-	if cancelled.IsReceivable() {
-		cancelled.Debtor, cancelled.DivertedFrom = "", ""
-	}
-	return &booking
-}
-
-// cancelDebt returns the draw that cancels a receivable of which nothing is paid, or else the given one. A credit would give its debtor
-// money that it has never paid, and the hub collects nothing from a loan.
-func (w WrongBooking) cancelDebt(draw payment.Refund, others []payment.Refund) payment.Refund {
-	booking := w.Original
-	if own := w.find(draw.TransactionID); own != nil && !own.freed && own.Leg == draw.Leg || booking.Leg(draw.Leg).IsReceivable() {
-		return draw
-	}
-	for _, owed := range payment.Receivables(booking) {
-		if payment.Left(owed, others) == owed.Amount {
-			return payment.HoldingOf(booking, owed, owed.Amount.Minor).Draw(booking.Terms.Owner(), draw.TransactionID)
-		}
-	}
-	return draw
 }
 
 // RebookingID returns the id of the payment that books the return anew.
@@ -100,44 +73,28 @@ func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r pa
 	if err != nil {
 		return WrongBooking{}, fmt.Errorf("find the payment %s, on which the return is booked: %w", terms.ReturnOf, err)
 	}
-	w := WrongBooking{Book: wrong, Relink: payment.Relink{ReturnID: r.ID, Booking: terms.TransactionID, To: p.Terms.TransactionID}}
-	w.Returned, err = s.WithLateReturns(ctx, returned.Original)
-	return w, err
+	relink := payment.Relink{ReturnID: r.ID, Booking: terms.TransactionID, To: p.Terms.TransactionID}
+	return WrongBooking{Book: wrong, Returned: returned.Original, Relink: relink}, nil
 }
 
 // Plan returns the reservation of the payment that undoes the booking, or why the return cannot move to p.
 func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Return) (draw payment.Refund, problem string, err error) {
-	booking, id := w.Original, w.Relink.Booking
-	atRail, isReversal := payment.RailLeg(booking), p.Operation(r.Operation).Kind == payment.Collect
-	draw, isSingle := payment.UnbookingDraw(booking, followingID("unbook", id))
-	isRecorded := slices.ContainsFunc(w.Returned.Returns, func(known payment.Return) bool { return known.TransactionID == id })
-	switch state := booking.Status().State; {
-	case state != contract.Committed:
-		return draw, fmt.Sprintf("its booking %s is %s", id, state), nil
-	case !isRecorded: // It would be recorded after the move, and that payment would read as returned again.
+	id := w.Relink.Booking
+	atRail, isReversal := payment.RailLeg(w.Original), p.Operation(r.Operation).Kind == payment.Collect
+	switch {
+	case !slices.Contains(payment.EverBooked(w.Returned), id): // It would be recorded after the move, and read as returned again.
 		return draw, "its booking " + id + " is not finished", nil
 	case atRail.Amount != r.Amount:
 		return draw, fmt.Sprintf("its booking %s has the amount %s", id, atRail.Amount), nil
 	case isReversal != (atRail.Side == payment.Credit):
 		return draw, "its booking " + id + " has moved money in the other direction", nil
-	case !isSingle:
-		return draw, "its booking " + id + " has several receivables without a debtor: recover them or write them off", nil
 	}
-	states, err := w.all(ctx)
+	l, err := w.Lineage(ctx)
 	if err != nil {
 		return draw, "", err
 	}
-	var others []payment.Refund
-	for _, other := range drawsOf(states) {
-		if other.TransactionID != draw.TransactionID {
-			others = append(others, other)
-		}
-	}
-	draw = w.cancelDebt(draw, others)
-	if payment.Left(booking.Leg(draw.Leg), others) != draw.Amount {
-		return draw, "other payments have drawn on its booking " + id + ": undo those first", nil
-	}
-	return draw, "", nil
+	draw, problem = l.PlanUnbooking(followingID("unbook", id))
+	return draw, problem, nil
 }
 
 // Reserve reserves the draw of [WrongBooking.Plan], once.
@@ -152,48 +109,4 @@ func (w WrongBooking) Reserve(ctx context.Context, p *payment.Payment, r payment
 		return w.put(ctx, entryReserved, draw)
 	})
 	return draw, problem, err
-}
-
-// TakenBack returns the entries that end those returns of a payout whose credit corrections have given back to the rail's position. A
-// return that was also booked on a wrong payment was credited twice, and can move here once its own credit is taken back.
-func (s *Service) TakenBack(ctx context.Context, p *payment.Payment) (entries []payment.Return, err error) {
-	for _, r := range p.Returns {
-		if r.State != payment.ReturnBooked {
-			continue
-		}
-		booking, err := s.FindReceived(ctx, p.Terms.Owner(), r.TransactionID)
-		if errors.Is(err, ErrNoLegs) {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		correction, err := booking.correctionToPosition(ctx)
-		if err != nil {
-			return nil, err
-		}
-		if correction != "" {
-			r.State, r.MovedTo = payment.ReturnMatched, correction
-			entries = append(entries, r)
-		}
-	}
-	return entries, nil
-}
-
-// correctionToPosition returns the id of the correction that has taken all of the payee's credit to a rail's position, or "".
-func (b *Book) correctionToPosition(ctx context.Context) (string, error) {
-	draws, err := b.DrawsOnLeg(ctx, payment.PayeeLeg)
-	if err != nil {
-		return "", err
-	}
-	for _, draw := range draws {
-		if draw.Status.State != contract.Committed || draw.Amount != b.Original.Leg(payment.PayeeLeg).Amount {
-			continue
-		}
-		isUndone := len(draw.transfer.Remainder.Draws) > 0
-		if draw.transfer.Leg(payment.PayeeLeg).Role == payment.RolePosition && !isUndone {
-			return draw.TransferID, nil
-		}
-	}
-	return "", nil
 }

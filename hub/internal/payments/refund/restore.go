@@ -8,7 +8,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
@@ -56,22 +58,38 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (excess s
 	if err != nil {
 		return "", err
 	}
-	var others []State
+	var l *lineage.Lineage
 	err = b.update(ctx, func() (err error) {
 		if _, err := reserveAgain(ctx, b, *transfer.Refund); err != nil {
 			return err
 		}
-		others, err = b.freeAborted(ctx, transfer.Refund.TransactionID)
+		l, err = b.recount(ctx, transfer.Refund.TransactionID)
 		return err
 	})
-	if err != nil || !payment.Exceeds(b.Original, append(drawsOf(others), *transfer.Refund)) {
+	if err != nil || !l.Exceeds(*transfer.Refund) {
 		return "", err
 	}
 	var ids []string
-	for _, other := range others {
+	for _, other := range l.Without(transfer.Refund.TransactionID).Select(lineage.Draw.Counts) {
 		ids = append(ids, other.TransactionID)
 	}
 	return payment.ExcessReason(transfer.RefundOf, ids), nil
+}
+
+// Lacking returns the part of a late refund that the other draws on its original have taken from suspense.
+func (s *Service) Lacking(ctx context.Context, transfer payment.Terms) (money.Amount, error) {
+	b, err := s.originalOf(ctx, transfer)
+	if errors.Is(err, ErrNoLegs) { // Nothing tells what is left.
+		return money.Amount{}, nil
+	}
+	if err != nil {
+		return money.Amount{}, err
+	}
+	l, err := b.Lineage(ctx)
+	if err != nil {
+		return money.Amount{}, err
+	}
+	return l.Lacking(*transfer.Refund), nil
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/google/uuid"
 
@@ -35,37 +34,32 @@ func ExceptionOf(p *payment.Payment, r payment.Return, problem string) contract.
 	}
 }
 
-// unbookedReversals returns what the rail may have taken back of a book's money without a booking. The payer has that money already, so
-// nothing else may draw on it. An open reversal counts until an operator dismisses its exception.
-func unbookedReversals(ctx context.Context, b *Book) (reversals []payment.Refund, err error) {
-	source, err := sourceOf(ctx, b)
+// unbookedReversals returns the minor units that the rail may have taken back of a book's money without a booking. An open reversal
+// counts until an operator dismisses its exception.
+func (b *Book) unbookedReversals(ctx context.Context) (minor int64, err error) {
+	first, err := sourceOf(ctx, b)
 	if err != nil {
-		return nil, err
+		return 0, err
 	}
-	p := source.Original
-	if source.expired {
-		if p, err = b.service.WithLateReturns(ctx, p); err != nil {
-			return nil, err
-		}
-	}
+	p := first.Original
 	for _, r := range p.Returns {
 		counts, err := awaitsBooking(ctx, b.service.engine, p, r)
 		if err != nil {
-			return nil, err
+			return 0, err
 		}
 		if !r.Amount.IsPositive() { // It may be of any amount.
 			r.Amount = p.Leg(payment.PayerLeg).Amount
 		}
 		if counts {
-			reversals = append(reversals, payment.Refund{Amount: r.Amount})
+			minor += r.Amount.Minor
 		}
 	}
-	return reversals, nil
+	return minor, nil
 }
 
 // sourceOf returns the book of the payment that has first brought some money. That is another one if a refund has come back to suspense.
 func sourceOf(ctx context.Context, b *Book) (*Book, error) {
-	if b.Original.Terms.ReturnOf == "" {
+	if b.Original.Terms.ReturnOf == "" || b.Original.Terms.PaidOut != "" {
 		return b, nil
 	}
 	own := []string{b.tenant()}
@@ -94,16 +88,6 @@ func awaitsBooking(ctx context.Context, engine Engine, p *payment.Payment, r pay
 	return !exception.Ended, err
 }
 
-// checkReversals rejects draws that would leave too little for the unbooked reversals.
-func checkReversals(original *payment.Payment, reversals, draws []payment.Refund) *payment.Rejection {
-	if len(reversals) == 0 || !payment.Exceeds(original, slices.Concat(reversals, draws)) {
-		return nil
-	}
-	const reason = "the rail has reported a reversal of the payment, which is not booked yet and needs that money. " +
-		"An operator must book it, or dismiss its exception"
-	return &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}
-}
-
 // WhyNotSend returns a reason if a reversal that was reported after a refund's reservation needs its money, and otherwise "".
 func WhyNotSend(ctx context.Context, s *Service, transfer payment.Terms) (string, error) {
 	b, err := s.originalOf(ctx, transfer)
@@ -113,12 +97,12 @@ func WhyNotSend(ctx context.Context, s *Service, transfer payment.Terms) (string
 	if err != nil {
 		return "", err
 	}
-	reversals, err := unbookedReversals(ctx, b)
-	if err != nil || len(reversals) == 0 {
+	policy, err := b.policy(ctx)
+	if err != nil || policy.Unbooked == 0 {
 		return "", err
 	}
-	states, err := b.states(ctx)
-	if err != nil || checkReversals(b.Original, reversals, drawsOf(states)) == nil {
+	l, err := b.Lineage(ctx)
+	if err != nil || l.CheckUnbooked(policy) == nil {
 		return "", err
 	}
 	return "the rail has reported a reversal of the original", nil

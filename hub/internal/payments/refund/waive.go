@@ -4,30 +4,22 @@ import (
 	"context"
 	"errors"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 // ErrNotWaivable means that an id names no refund of the payment that has stopped.
 var ErrNotWaivable = errors.New("the payment has no ABORTED refund with that id, and none whose flow has ended without a transfer")
 
-// isWaivable reports whether nothing in the hub works on a refund that is not known to be paid. Without a transfer, a refund is in doubt
-// only if its flow has ended, and no decision can settle that.
-func (s State) isWaivable() bool {
-	wasAbandoned := s.transfer == nil && s.Status.State == contract.InDoubt
-	return wasAbandoned || s.Status.State == contract.Aborted
-}
-
 // Waivable returns a refund that an approver can set aside, or [ErrNotWaivable].
 func (b *Book) Waivable(ctx context.Context, id string) (payment.Refund, error) {
-	states, err := b.states(ctx)
-	for _, s := range states {
-		if s.TransactionID == id && s.isWaivable() {
-			return s.Refund, nil
-		}
-	}
+	l, err := b.Lineage(ctx)
 	if err != nil {
 		return payment.Refund{}, err
+	}
+	for _, d := range l.Draws {
+		if d.TransactionID == id && d.IsWaivable() {
+			return d.Refund, nil
+		}
 	}
 	return payment.Refund{}, ErrNotWaivable
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // maxFailedCollections bounds the journal of a receivable whose debtor shows funds and then rejects each debit. An operator takes over.
@@ -34,10 +35,11 @@ func (c Collector) Collect(ctx context.Context, p *payment.Payment, owed *paymen
 	if err != nil {
 		return false, err
 	}
-	draws, err := book.DrawsOnLeg(ctx, owed.ID)
+	l, err := book.Lineage(ctx)
 	if err != nil {
 		return false, err
 	}
+	draws := l.Select(func(d lineage.Draw) bool { return d.Leg == owed.ID })
 	// The key of the nth collection is the same on every node, so two deliveries start one. An operator's draw may come between any two.
 	collection := func(n int, amount money.Amount) intake.Correction {
 		key := fmt.Sprintf("collection %d of leg %s of %s", n, owed.ID, p.Terms.TransactionID)
@@ -45,25 +47,25 @@ func (c Collector) Collect(ctx context.Context, p *payment.Payment, owed *paymen
 	}
 	next, failed := 0, 0
 	for ; ; next++ {
-		id := collection(next, money.Amount{}).Draw(p).TransactionID
-		i := slices.IndexFunc(draws, func(draw refund.State) bool { return draw.TransactionID == id })
+		id := collection(next, money.Amount{}).Request(p).ID
+		i := slices.IndexFunc(draws, func(draw lineage.Draw) bool { return draw.TransactionID == id })
 		if i < 0 {
 			break
 		}
-		if draws[i].Unresolved() && !draws[i].Started() { // A crash came between its reservation and its start.
+		if draws[i].Unresolved() && draws[i].Lineage == nil { // A crash came between its reservation and its start.
 			_, _, err := intake.Recover(ctx, c.Engine, book, collection(next, draws[i].Amount))
 			return false, err
 		}
-		if draws[i].Void() {
+		if !draws[i].Counts() {
 			failed++
 		}
 	}
-	if slices.ContainsFunc(draws, refund.State.Unresolved) {
+	if slices.ContainsFunc(draws, lineage.Draw.Unresolved) {
 		return false, nil
 	}
-	left, err := book.Left(ctx, owed)
-	if err != nil || !left.IsPositive() || failed >= maxFailedCollections {
-		return err == nil, err
+	left := l.Leg(owed.ID).Free
+	if !left.IsPositive() || failed >= maxFailedCollections {
+		return true, nil
 	}
 	amount := collectable(ctx, debtor, owed, left)
 	if amount.IsPositive() {
@@ -98,13 +100,13 @@ func (s Service) checkPayerOwes(ctx context.Context, p *payment.Payment, r payme
 	if _, err := s.Engine.Lookup(ctx, key); !errors.Is(err, sdk.ErrNotFound) { // An earlier delivery may have started it.
 		return payment.Booking{}, err
 	}
-	book, err := s.Refunds.OfRecorded(ctx, p)
+	l, err := s.Refunds.Lineage(ctx, p)
 	if err != nil {
 		return payment.Booking{}, err
 	}
-	settlements, err := book.SettledForDebtor(ctx)
+	settlements := l.SettledForDebtor()
 	if len(settlements) == 0 {
-		return payment.Booking{}, err
+		return payment.Booking{}, nil
 	}
 	return payment.OpenReturn("the payer has not paid all of the payout, and the payment %s has settled its debt. "+
 		"Undo that payment, and report the return again", settlements[0].Terms.TransactionID), nil

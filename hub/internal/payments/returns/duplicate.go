@@ -38,8 +38,8 @@ func (s Service) passToHolder(ctx context.Context, p *payment.Payment, r payment
 
 // noteOpen adds an open return to a payment, unless that has the report.
 func (s Service) noteOpen(ctx context.Context, p *payment.Payment, r payment.Return) error {
-	p, err := s.Refunds.WithLateReturns(ctx, p)
-	if err != nil || payment.FindReturn(p, r) != nil {
+	book, err := s.Refunds.OfRecorded(ctx, p)
+	if err != nil || payment.FindReturn(book.Original, r) != nil {
 		return err
 	}
 	if err := s.updateExceptions(ctx, p, r, r.Booking); err != nil {

@@ -47,10 +47,11 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 
 // endTakenBack makes room for a return that moves here, and returns the payment as it is then.
 func (s Service) endTakenBack(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
-	entries, err := s.Refunds.TakenBack(ctx, p)
+	l, err := s.Refunds.Lineage(ctx, p)
 	if err != nil {
 		return nil, err
 	}
+	entries := l.TakenBack()
 	for _, entry := range entries {
 		if err := s.note(ctx, p, entry); err != nil {
 			return nil, err
@@ -61,7 +62,7 @@ func (s Service) endTakenBack(ctx context.Context, p *payment.Payment) (*payment
 
 // unbook undoes a wrong booking, and takes the return from the payment that it was booked on.
 func (s Service) unbook(ctx context.Context, wrong refund.WrongBooking, draw payment.Refund, operator string) error {
-	terms := payment.UnbookingTerms(wrong.ToUndo(draw), draw, wrong.Relink)
+	terms := payment.UnbookingTerms(wrong.Original, draw, wrong.Relink)
 	terms.CreatedBy, terms.TimeoutMillis = operator, wrong.Original.Terms.TimeoutMillis
 	key := sdk.OnceKey{Tenant: terms.Tenant, API: journal.APITransfer, Key: terms.TransactionID}
 	if err := intake.Return(ctx, s.Engine, key, terms); err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // RejectedError means that a start has ordered nothing. It becomes a BPMN error.
@@ -154,8 +155,8 @@ func FromLeg(parent *payment.Payment, r Request, id string, others []payment.Ref
 	if err != nil {
 		return Plan{}, err
 	}
-	wanted := payment.Refund{TransactionID: id, TransferID: id, Leg: credit.ID, Amount: maxDebit, ByFlow: true}
-	draw, rejection := payment.PlanCorrection(parent, wanted, others)
+	wanted := lineage.Request{Kind: lineage.Start, ID: id, Leg: credit.ID, Amount: maxDebit}
+	draw, rejection := lineage.Unread(parent, others).Plan(wanted, lineage.Policy{})
 	if rejection != nil {
 		return Plan{}, (*RejectedError)(rejection)
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // format is the first data format in which every node supplies a job's origin, and holds a started payment to its authority.
@@ -164,7 +164,9 @@ func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) autho
 			if err := s.checkDebts(ctx, book, p); err != nil {
 				return err
 			}
-			reserved, rejection, err := book.ReserveLeg(ctx, p.Start.Draw)
+			draw := p.Start.Draw
+			wanted := lineage.Request{Kind: lineage.Start, ID: draw.TransactionID, Leg: draw.Leg, Amount: draw.Amount}
+			reserved, rejection, err := book.Reserve(ctx, wanted)
 			switch {
 			case err != nil:
 				return err
@@ -185,12 +187,7 @@ func (s *Service) checkDebts(ctx context.Context, book *refund.Book, p Plan) err
 	if debt == nil {
 		return err
 	}
-	draws, err := book.DrawsOnLeg(ctx, p.Start.Draw.Leg)
-	if err != nil {
-		return err
-	}
-	isOwn := func(draw refund.State) bool { return draw.TransactionID == p.Start.Draw.TransactionID }
-	if slices.ContainsFunc(draws, isOwn) { // An earlier delivery was admitted, and may still start the payment.
+	if book.Has(p.Start.Draw.TransactionID) { // An earlier delivery was admitted, and may still start the payment.
 		return nil
 	}
 	return reject(contract.CodeNotAdmitted, "the account owes %s for the payment %s, and its money stays until that is collected",

@@ -1,0 +1,162 @@
+package lineage
+
+import (
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Balance is what is left of one leg. For example, a credit of 100 with a paid refund of 30 and a pending one of 20 has 70 held and 50
+// free.
+type Balance struct {
+	// Held is what a credit still has in its account, or what a receivable is still owed.
+	Held money.Amount
+	// Free is what a new draw can take.
+	Free money.Amount
+}
+
+// Leg returns the balance of one of the payment's legs.
+func (l *Lineage) Leg(id string) Balance {
+	leg := l.Payment.Leg(id)
+	var debited []payment.Refund
+	for _, d := range l.Draws {
+		if d.Counts() && d.hasDebited(leg) {
+			debited = append(debited, d.net(l.Payment, Draw.isCommitted))
+		}
+	}
+	return Balance{Held: payment.Left(leg, debited), Free: payment.Left(leg, l.reserved())}
+}
+
+// reserved returns what the draws have taken, or may still take.
+func (l *Lineage) reserved() []payment.Refund {
+	var all []payment.Refund
+	for _, d := range l.Select(Draw.Counts) {
+		all = append(all, d.net(l.Payment, Draw.isFinal))
+	}
+	return all
+}
+
+// Taken returns the minor units that a draw takes from a leg, before any undoing.
+func (l *Lineage) Taken(d Draw, leg string) int64 {
+	return d.net(l.Payment, func(Draw) bool { return false }).Parts[leg]
+}
+
+// Refunded returns the sum of the COMMITTED refunds, or the zero value. Assignments and a rail's reversals are no refunds.
+func (l *Lineage) Refunded() (sum money.Amount) {
+	for _, d := range l.Select(Draw.isCommitted) {
+		if d.Leg == "" && d.Lineage.Payment.Terms.KindOrDefault() == payment.KindRefund {
+			sum = money.Amount{Minor: sum.Minor + d.Amount.Minor, Currency: d.Amount.Currency}
+		}
+	}
+	return sum
+}
+
+// Corrected returns the minor units that draws on the payee's leg alone have taken from it.
+func (l *Lineage) Corrected() int64 {
+	free := l.with(func(d Draw) bool { return d.Leg == payment.PayeeLeg }).Leg(payment.PayeeLeg).Free
+	return l.Payment.Leg(payment.PayeeLeg).Amount.Minor - free.Minor
+}
+
+// Changes counts the payments that have changed the balances. It never falls.
+func (l *Lineage) Changes() (count int32) {
+	for _, d := range l.Select(Draw.isCommitted) {
+		count++
+		for _, undo := range d.Undoings() {
+			if undo.isCommitted() {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// AtPosition returns the minor units of the payment's money that corrections have given back to a rail's position.
+func (l *Lineage) AtPosition() (minor int64) {
+	for _, move := range l.Moves()[1:] {
+		if stands(move.Payment) {
+			minor += ToPosition(move.Payment)
+		}
+	}
+	return minor
+}
+
+// ToPosition returns the minor units that a payment credits to a rail's position. They are negative for a debit.
+func ToPosition(p *payment.Payment) (minor int64) {
+	for _, l := range p.Legs {
+		switch {
+		case l.Role != payment.RolePosition:
+		case l.Side == payment.Credit:
+			minor += l.Amount.Minor
+		default:
+			minor -= l.Amount.Minor
+		}
+	}
+	return minor
+}
+
+// stands reports whether a payment's postings are in the books. They stay there while a place contradicts the payment.
+func stands(p *payment.Payment) bool {
+	return p.Status().State == contract.Committed || p.Contradiction() != nil
+}
+
+// InSuspense lists the credits by which a payment has put money into suspense.
+func InSuspense(p *payment.Payment) []*payment.Leg {
+	return standingLegs(p, func(l *payment.Leg) bool { return l.Role == payment.RoleSuspense && l.Side == payment.Credit })
+}
+
+// Receivables lists the debits of a payment that have become receivables.
+func Receivables(p *payment.Payment) []*payment.Leg {
+	return standingLegs(p, (*payment.Leg).IsReceivable)
+}
+
+func standingLegs(p *payment.Payment, matches func(*payment.Leg) bool) (legs []*payment.Leg) {
+	for i := range p.Legs {
+		if l := &p.Legs[i]; matches(l) && stands(p) {
+			legs = append(legs, l)
+		}
+	}
+	return legs
+}
+
+// Cleared returns the minor units of its original's suspense or receivable that a payment certainly settles, unless it is undone. A
+// store adds them up to skip the payments that have nothing open, so a draw on several payments counts for none.
+func Cleared(p *payment.Payment) int64 {
+	r := p.Terms.Refund
+	if r == nil || len(r.Followed) > 0 || hasOtherPayer(p) || !stands(p) {
+		return 0
+	}
+	if p.Terms.Kind == payment.KindRecovery {
+		return r.Amount.Minor
+	}
+	if debit := p.Leg(payment.PayerLeg); debit.Role == payment.RoleSuspense {
+		return debit.Amount.Minor
+	}
+	return 0
+}
+
+// SettledForDebtor lists the write-offs of a payment's receivables, and their recoveries from other accounts, unless they are undone.
+// Whatever gives the payment back to its debtor would give it that money too, although it has never paid it.
+func (l *Lineage) SettledForDebtor() (settlements []*payment.Payment) {
+	if payment.SettlesForDebtor(l.Payment) && l.Leg(payment.PayeeLeg).Free.IsPositive() {
+		settlements = append(settlements, l.Payment)
+	}
+	// A recovery draws on the receivable, and its undoing has the receivable again.
+	for _, d := range l.Select(Draw.Counts) {
+		drawn := l.Payment.Leg(d.Leg)
+		if d.Lineage != nil && drawn != nil && drawn.Debtor != "" {
+			settlements = append(settlements, d.Lineage.SettledForDebtor()...)
+		}
+	}
+	return settlements
+}
+
+// Exceeds reports whether a refund that has succeeded late no longer fits beside the other draws.
+func (l *Lineage) Exceeds(late payment.Refund) bool {
+	return payment.Exceeds(l.Payment, append(l.Without(late.TransactionID).reserved(), late))
+}
+
+// Lacking returns the part of a late refund that the other draws have taken from the payee's credit.
+func (l *Lineage) Lacking(late payment.Refund) money.Amount {
+	free := l.Without(late.TransactionID).Leg(payment.PayeeLeg).Free
+	return money.Amount{Minor: max(late.Parts[payment.PayeeLeg]-free.Minor, 0), Currency: free.Currency}
+}

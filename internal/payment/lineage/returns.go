@@ -1,0 +1,69 @@
+package lineage
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Booked lists the payments of a payout's returns that still stand.
+func (l *Lineage) Booked() (all []*Lineage) {
+	for _, id := range payment.ReturnBookings(l.Payment) {
+		if booking := l.Return(id); booking != nil && !payment.IsVoid(booking.Payment) {
+			all = append(all, booking)
+		}
+	}
+	return all
+}
+
+// TakenBack returns the entries that end those returns of a payout whose credit corrections have given back to the rail's position. A
+// return that was also booked on a wrong payment was credited twice, and can move here once its own credit is taken back.
+func (l *Lineage) TakenBack() (entries []payment.Return) {
+	for _, r := range l.Payment.Returns {
+		booking := l.Return(r.TransactionID)
+		if r.State != payment.ReturnBooked || booking == nil || booking.AtPosition() != r.Amount.Minor {
+			continue
+		}
+		for _, correction := range booking.Moves()[1:] {
+			if ToPosition(correction.Payment) > 0 {
+				r.State, r.MovedTo = payment.ReturnMatched, correction.ID()
+			}
+		}
+		entries = append(entries, r)
+	}
+	return entries
+}
+
+// PlanUnbooking returns what the payment with an id reserves to undo the booking of a return, or what stands against that.
+func (l *Lineage) PlanUnbooking(id string) (draw payment.Refund, problem string) {
+	booking := l.Payment
+	draw, isSingle := payment.UnbookingDraw(booking, id)
+	switch state := booking.Status().State; {
+	case state != contract.Committed:
+		return draw, fmt.Sprintf("its booking %s is %s", l.ID(), state)
+	case !isSingle:
+		return draw, "its booking " + l.ID() + " has several receivables without a debtor: recover them or write them off"
+	}
+	if own := l.Select(func(d Draw) bool { return d.Counts() && d.TransactionID == id }); len(own) > 0 {
+		return own[0].Refund, ""
+	}
+	// A debt of which nothing is paid is cancelled. A credit would give its debtor money that it has never paid, and the hub collects
+	// nothing from a loan.
+	for _, owed := range payment.Receivables(booking) {
+		if !booking.Leg(draw.Leg).IsReceivable() && l.Leg(owed.ID).Free == owed.Amount {
+			draw = payment.HoldingOf(booking, owed, owed.Amount.Minor).Draw(booking.Terms.Owner(), id)
+		}
+	}
+	var first []string
+	for _, other := range l.reserved() {
+		if other.Parts[draw.Leg] > 0 {
+			first = append(first, other.TransferID)
+		}
+	}
+	if len(first) > 0 {
+		return draw, "other payments have drawn on its booking " + l.ID() + ": undo those first (" + strings.Join(first, ", ") + ")"
+	}
+	return draw, ""
+}

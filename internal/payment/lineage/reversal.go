@@ -1,0 +1,128 @@
+package lineage
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// ReversalRequest is a rail's reversal of a deposit or a collection.
+type ReversalRequest struct {
+	// ID is that of the payment which will book it.
+	ID     string
+	Report payment.Return
+	// Follows lets the reversal follow its money through corrections, which needs data format 6.
+	Follows bool
+	// AwaitsUnsent lets it wait for a refund that has not reached its rail. Such a refund finds the report, and gives way.
+	AwaitsUnsent bool
+}
+
+// PlanReversal returns the reservation of a reversal. If it must move no money, the booking has a state instead. An error means that
+// another payment must end first.
+func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.Refund, payment.Booking, error) {
+	s := &search{id: request.ID, policy: policy}
+	l = s.view(l)
+	r, wanted := request.Report, l.wantedBy(request)
+	if booking, err := l.matchOwnRefund(r); booking.State != "" || err != nil {
+		return wanted, booking, err
+	}
+	others := l.reserved()
+	if !request.Follows {
+		others = l.reservedLessReturned()
+	}
+	planned, rejection := payment.PlanRefund(l.Payment, wanted, others)
+	switch {
+	case rejection == nil && planned.Parts[payment.PayerLeg] != r.Amount.Minor:
+		return wanted, payment.OpenReturn("%s cannot be divided among the payment's legs", r.Amount), nil
+	case rejection == nil:
+		if request.Follows {
+			planned.Postings = l.postings(planned, policy)
+		}
+		return planned, payment.Booking{}, nil
+	}
+	open := payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason)
+	if rejection.Code != contract.CodeLimitExceeded {
+		return wanted, open, nil
+	}
+	if request.AwaitsUnsent && slices.ContainsFunc(l.Draws, Draw.isUnsent) {
+		return wanted, payment.Booking{}, errors.New("a refund that waits for its rail must be cancelled first")
+	}
+	if slices.ContainsFunc(l.Draws, Draw.goesOverRail) {
+		open.Problem += ". If the rail has returned one of the refunds, report that return first"
+	}
+	if !request.Follows {
+		return wanted, open, nil
+	}
+	planned, beyond := payment.PlanReversal(l.Payment, wanted, others, r.Amount)
+	planned = s.follow(l, planned, beyond)
+	planned.Postings = l.postings(planned, policy)
+	switch {
+	case s.busy != "":
+		return wanted, payment.Booking{}, fmt.Errorf("its money is being moved by the payment %s", s.busy)
+	case s.isShort && s.atPosition != "":
+		const problem = "the correction %s says that this money never came. Undo that, and report the reversal again"
+		return wanted, payment.OpenReturn(problem, s.atPosition), nil
+	case s.isShort && !r.Confirmed:
+		open.Problem += ". If you confirm it, what is missing becomes a receivable"
+		return wanted, open, nil
+	}
+	return planned, payment.Booking{}, nil
+}
+
+func (l *Lineage) wantedBy(request ReversalRequest) payment.Refund {
+	p, reported := l.Payment, request.Report.Amount
+	wanted := payment.Refund{
+		TransactionID: request.ID, TransferID: request.ID, Tenant: p.Leg(payment.PayeeLeg).Tenant, Amount: reported, ByRail: request.Follows,
+	}
+	// The payer has paid its fees on top of the amount, so a reversal of all that it paid takes those back too.
+	amount, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
+	isWhole := reported == p.Leg(payment.PayerLeg).Amount && len(p.Legs) > 2
+	if err == nil && isWhole && reported.Minor > amount.Minor {
+		wanted.Amount, wanted.Fees = amount, true
+	}
+	return wanted
+}
+
+// matchOwnRefund finds the refund that a provider reports as a reversal. Booking that again would debit the payee twice.
+func (l *Lineage) matchOwnRefund(r payment.Return) (booking payment.Booking, err error) {
+	for _, own := range l.Draws {
+		if own.Stage == Unknown && own.Amount.IsPositive() && !r.Confirmed { // It has expired, and this node has no operations store.
+			booking = payment.OpenReturn("it may be our own refund %s, which cannot be read. %s", own.TransactionID, payment.ConfirmAdvice)
+		}
+		if own.Kind == Reversal || !own.goesOverRail() || own.isUnsent() {
+			continue
+		}
+		transfer := own.Lineage.Payment
+		paid := payment.Returnable(transfer)
+		hasAmount := transfer.Leg(payment.PayeeLeg).Amount == r.Amount
+		hasID := paid != nil && (r.ID == "" || r.ID == paid.ProviderReference || r.ID == paid.Reference)
+		switch {
+		case hasAmount && hasID:
+			return payment.Booking{State: payment.ReturnMatched, TransactionID: own.TransactionID}, nil
+		case hasAmount && own.Status.State == contract.Reserved && transfer.AwaitsPlace():
+			err = fmt.Errorf("it may be the refund %s, which is pending", own.TransactionID)
+		case !r.Confirmed: // A provider may also report the sum of several refunds.
+			booking = payment.OpenReturn("it may be, or include, our own refund %s. %s", own.TransactionID, payment.ConfirmAdvice)
+		}
+	}
+	return booking, err
+}
+
+func (d Draw) goesOverRail() bool { return d.Lineage != nil && d.Lineage.Payment.Terms.PayeeRail != "" }
+
+// isUnsent reports whether a refund waits for a rail that has never got it, and can still be withdrawn.
+func (d Draw) isUnsent() bool {
+	if d.Lineage == nil || !d.Lineage.Payment.Terms.Ruleset().Queues {
+		return false
+	}
+	for _, o := range d.Lineage.Payment.Operations {
+		if o.Kind == payment.Payout {
+			return o.Waiting() && o.Losses == 0 && d.Lineage.Payment.MayVoid(o)
+		}
+	}
+	return false
+}

@@ -1,0 +1,102 @@
+package lineage
+
+import (
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Whereabouts says where the money of a payment is now.
+type Whereabouts struct {
+	// Held are the credits that still have some of it, in this payment and in its corrections. Owed are its receivables.
+	Held []Part `json:"held"`
+	Owed []Part `json:"owed"`
+	// Linked are the payments that have drawn on it, or on one of those, and that are not void.
+	Linked []Link `json:"linked"`
+}
+
+// Part is what is left of one leg.
+type Part struct {
+	TransactionID string       `json:"transactionId"`
+	Leg           string       `json:"leg"`
+	Role          payment.Role `json:"role"`
+	Tenant        string       `json:"tenantId"`
+	// Account is the holder's or the debtor's. It is empty for a receivable without a debtor.
+	Account string       `json:"account,omitempty"`
+	Amount  money.Amount `json:"amount"`
+}
+
+// Link is a payment that has drawn on another one.
+type Link struct {
+	TransactionID string                  `json:"transactionId"`
+	Original      string                  `json:"originalTransactionId"`
+	Kind          payment.InstructionKind `json:"kind"`
+	State         contract.State          `json:"state"`
+	Tenant        string                  `json:"tenantId"`
+	Amount        money.Amount            `json:"amount"`
+	// WriteOff is true for a recovery at the tenant's own cost.
+	WriteOff bool `json:"writeOff,omitempty"`
+}
+
+// Whereabouts follows the money of the payment through everything that has drawn on it.
+func (l *Lineage) Whereabouts() Whereabouts {
+	w := Whereabouts{Held: []Part{}, Owed: []Part{}, Linked: []Link{}}
+	w.follow(l)
+	return w
+}
+
+func (w *Whereabouts) follow(l *Lineage) {
+	w.addParts(l)
+	for _, d := range l.Select(Draw.Counts) {
+		switch {
+		case d.Lineage == nil:
+		case d.Kind == Start:
+			w.link(d.Lineage.Payment, l.ID(), d.Amount)
+		case w.link(d.Lineage.Payment, d.Lineage.Payment.Terms.RefundOf, d.Lineage.Payment.Terms.Refund.Amount):
+			w.follow(d.Lineage)
+		}
+	}
+	for _, booking := range l.Returns {
+		if w.link(booking.Payment, l.ID(), booking.Payment.Leg(payment.PayerLeg).Amount) {
+			w.follow(booking)
+		}
+	}
+}
+
+// link lists a payment, and reports whether it is new. A reversal may have drawn on several payments.
+func (w *Whereabouts) link(p *payment.Payment, original string, amount money.Amount) bool {
+	if slices.ContainsFunc(w.Linked, func(l Link) bool { return l.TransactionID == p.Terms.TransactionID }) {
+		return false
+	}
+	w.Linked = append(w.Linked, Link{
+		TransactionID: p.Terms.TransactionID, Original: original, Kind: p.Terms.KindOrDefault(), State: p.Status().State,
+		Tenant: p.Terms.Owner(), Amount: amount, WriteOff: payment.IsWriteOff(p),
+	})
+	return true
+}
+
+func (w *Whereabouts) addParts(l *Lineage) {
+	for _, leg := range standingLegs(l.Payment, func(leg *payment.Leg) bool { return leg.IsReceivable() || l.holds(leg) }) {
+		part := Part{TransactionID: l.ID(), Leg: leg.ID, Role: leg.Role, Tenant: leg.Tenant, Account: leg.Account, Amount: l.Leg(leg.ID).Held}
+		switch {
+		case !part.Amount.IsPositive():
+		case leg.IsReceivable():
+			part.Account = leg.Debtor
+			w.Owed = append(w.Owed, part)
+		case undoesRecovery(l.Payment) && leg.Role != payment.RoleSuspense: // The money has gone back to an account that had only paid a debt.
+		default:
+			w.Held = append(w.Held, part)
+		}
+	}
+}
+
+// holds reports whether the money of a leg is this payment's own, and in an account.
+func (l *Lineage) holds(leg *payment.Leg) bool {
+	return payment.IsHolding(l.Payment, leg) && !(l.wentBack && leg.ID == payment.PayeeLeg)
+}
+
+func undoesRecovery(p *payment.Payment) bool {
+	return p.Terms.Kind == payment.KindCorrection && p.Leg(payment.PayerLeg).IsReceivable() && !p.Terms.Refund.Owed
+}
