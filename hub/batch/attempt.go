@@ -3,9 +3,11 @@ package batch
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -63,7 +65,7 @@ func seemedFailed(p *payment.Payment) bool {
 	return p != nil && (p.History.First == contract.Aborted || outcomeOf(p) == outcomeUnconfirmed)
 }
 
-// load returns a payment with any late success; nil if there is none.
+// load returns a payment with any late success, and only with the returns that its payer still has; nil if there is none.
 func load(ctx context.Context, engine Engine, key sdk.OnceKey) (*payment.Payment, error) {
 	view, err := engine.Lookup(ctx, key)
 	if errors.Is(err, sdk.ErrNotFound) {
@@ -72,7 +74,15 @@ func load(ctx context.Context, engine Engine, key sdk.OnceKey) (*payment.Payment
 	if err != nil {
 		return nil, err
 	}
-	return journal.Load(ctx, engine, key.Tenant, key.Key, view)
+	p, err := journal.Load(ctx, engine, key.Tenant, key.Key, view)
+	if err != nil || !payment.Returned(p).IsPositive() {
+		return p, err
+	}
+	l, err := refund.New(engine, nil, nil, time.Now).Of(p, view).Lineage(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return l.Standing(), nil
 }
 
 // EarlierAttempts returns the ids of the payments that a row of a retry repeats, and none for any other batch.

@@ -4,22 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
-
-func init() {
-	opsmoney.Of = func(store any) opsmoney.Queries { return moneyQueries{store.(*Store)} }
-}
-
-type moneyQueries struct{ store *Store }
-
-// Lineage implements [opsmoney.Queries].
-func (q moneyQueries) Lineage(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error) {
-	l, err := loadLineage(ctx, q.store, p)
-	return l.Lineage, err
-}
 
 // storedLineage is a lineage with the rows of the payments that have followed from the first, by their ids.
 type storedLineage struct {

@@ -2,9 +2,11 @@ package ops
 
 import (
 	"context"
+	"encoding/json"
 	"strconv"
 	"strings"
 
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -14,6 +16,7 @@ import (
 //
 //	suspended, owed   the minor units that it has put into suspense, and those of its receivables
 //	cleared           those of the payment cleared_of that it settles
+//	debts             the receivables that the hub still collects, as JSON
 //	money_at          the changed_at for which they were written
 const (
 	maySuspend = "suspended > 0 AND " + isUncleared
@@ -28,7 +31,7 @@ const (
 // moneyColumns are zero for most payments, which then cost no statement.
 type moneyColumns struct {
 	suspended, owed, cleared int64
-	clearedOf                string
+	clearedOf, debts         string
 }
 
 // moneyColumnsOf returns the columns of a payment, which may be nil.
@@ -39,8 +42,16 @@ func moneyColumnsOf(p *payment.Payment) (c moneyColumns) {
 	for _, l := range lineage.InSuspense(p) {
 		c.suspended += l.Amount.Minor
 	}
+	var debts []opsmoney.Debt
 	for _, l := range lineage.Receivables(p) {
 		c.owed += l.Amount.Minor
+		if l.Debtor != "" && !p.Remainder.CollectionEnded {
+			debts = append(debts, opsmoney.Debt{Of: payment.SourceOf(p), Leg: l.ID, Tenant: l.Tenant, Account: l.Debtor})
+		}
+	}
+	if len(debts) > 0 {
+		text, _ := json.Marshal(debts) // Strings always have a JSON form.
+		c.debts = string(text)
 	}
 	if c.cleared = lineage.Cleared(p); c.cleared > 0 {
 		c.clearedOf = p.Terms.RefundOf
@@ -50,8 +61,8 @@ func moneyColumnsOf(p *payment.Payment) (c moneyColumns) {
 
 // write does nothing if the row has changed since the payment was read.
 func (c moneyColumns) write(t *transaction, key, changedAt int64) {
-	t.exec(`UPDATE payments SET suspended = ?, owed = ?, cleared = ?, cleared_of = ?, money_at = changed_at
-		WHERE instance_key = ? AND changed_at = ?`, c.suspended, c.owed, c.cleared, c.clearedOf, key, changedAt)
+	t.exec(`UPDATE payments SET suspended = ?, owed = ?, cleared = ?, cleared_of = ?, debts = ?, money_at = changed_at
+		WHERE instance_key = ? AND changed_at = ?`, c.suspended, c.owed, c.cleared, c.clearedOf, c.debts, key, changedAt)
 }
 
 // openMoney finds the open items of one kind.

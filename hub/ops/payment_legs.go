@@ -63,6 +63,9 @@ func drawnNames(p *payment.Payment) (ids []string) {
 	if p.Terms.Unbooks() {
 		ids = append(ids, p.Terms.ReturnOf)
 	}
+	if rail := payment.AdjustedRail(p); rail != "" { // A reconciliation finds it by that position, as it finds a correction.
+		ids = append(ids, payment.JournalLeg("", payment.RolePosition, rail).Account)
+	}
 	return ids
 }
 

@@ -34,16 +34,24 @@ func OpenReceivables(ctx context.Context, s *Store, started Period, p Page) (Lis
 
 // DebtInCollection returns the oldest receivable that the hub still collects from an account, or [ErrNotFound].
 func DebtInCollection(ctx context.Context, s *Store, tenant, account string) (debt Receivable, err error) {
-	ofAccount := func(ctx context.Context, t Transfer, l storedLineage) []Receivable {
-		return slices.DeleteFunc(receivablesOf(ctx, t, l), func(r Receivable) bool {
-			return r.Tenant != tenant || r.Account != account || t.Payment.Remainder.CollectionEnded
-		})
+	debts, err := moneyQueries{s}.Debts(ctx)
+	for _, d := range debts {
+		if d.Tenant != tenant || d.Account != account {
+			continue
+		}
+		t, err := s.Transfer(ctx, d.Of.ID)
+		if err != nil {
+			return debt, err
+		}
+		open, err := openMoney[Receivable]{s, mayOwe, receivablesOf}.of(ctx, t)
+		if err != nil {
+			return debt, err
+		}
+		if i := slices.IndexFunc(open, func(r Receivable) bool { return r.Leg == d.Leg }); i >= 0 {
+			return open[i], nil
+		}
 	}
-	open, err := openMoney[Receivable]{s, mayOwe, ofAccount}.list(ctx, Period{}, Page{})
-	if len(open.Items) == 0 {
-		return debt, cmp.Or(err, ErrNotFound)
-	}
-	return open.Items[0], err
+	return debt, cmp.Or(err, ErrNotFound)
 }
 
 // ReceivableRows lists the open receivables of each payment that has some.

@@ -94,7 +94,7 @@ func (s *TransferSummary) noteReturned(p *payment.Payment) {
 		return
 	}
 	s.Undone = PartlyReturned
-	if o := payment.Returnable(p); o != nil && returned == p.Leg(o.Leg).Amount && !payment.HasSurplusPayout(p) {
+	if o := payment.Returnable(p); o != nil && returned.Minor >= p.Leg(o.Leg).Amount.Minor && !payment.HasSurplusPayout(p) {
 		s.Undone = Returned
 	}
 }

@@ -183,6 +183,13 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	if r.Undoes && r.ToSuspense { // A credit with the role suspense would be an item of its own.
 		to.Role = RolePayee
 	}
+	if drawn.OnRail() { // The rail has moved more than the payment has booked, in the same direction.
+		controls.Origin = p.PlaceOf(Returnable(p)).Rail
+		from = JournalLeg(drawn.Tenant, RolePosition, controls.Origin)
+		if drawn.Side == Credit {
+			from, to = to, from
+		}
+	}
 	// A recovery keeps the debtor, so that undoing it can name that again. Money that goes back to the debtor is not collected again.
 	if drawn.Role == RoleReceivable && (drawn.IsReceivable() || other.Account != drawn.Debtor) {
 		from.Diversion = drawn.Diversion
@@ -204,6 +211,11 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 		RefundOf: p.Terms.TransactionID, Refund: &r, Legs: []Leg{from, to}, Controls: controls,
 		Instruction: Instruction{Kind: kind, From: p.Terms.From, Description: p.Terms.Description},
 	}
+}
+
+// CheckCorrected rejects a refund whose parts need more of a leg than its corrections have left.
+func CheckCorrected(p *Payment, r Refund, others []Refund) *Rejection {
+	return checkCorrected(p, r, others, r.Amount)
 }
 
 // checkCorrected rejects a refund that needs money which corrections have taken from a leg.

@@ -209,8 +209,10 @@ func (p *Payment) allLegs(state LegState) bool {
 // MustComplete reports whether the payment is past its point of no return: the payee was paid, money was taken from a payer on a rail,
 // or the payer's posting was reversed. A [Relink] begins there, and a payment that cannot be undone stays there.
 func (p *Payment) MustComplete() bool {
-	return p.Terms.IsRelink() || p.Remainder.Undeliverable || p.State(p.decidingLeg()) == LegDone
+	return p.Terms.cannotFail() || p.Remainder.Undeliverable || p.State(p.decidingLeg()) == LegDone
 }
+
+func (t Terms) cannotFail() bool { return t.IsRelink() || t.Refund != nil && t.Refund.Due }
 
 // decidingLeg is the leg whose outcome decides whether the payment completes or is unwound.
 func (p *Payment) decidingLeg() *Leg {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // JournalSystem stands for the account system of a leg that exists only in the day's journal. Its operations call nothing, and always
@@ -78,12 +80,21 @@ func MayBecomeReceivable(p *Payment, l *Leg) bool {
 }
 
 // BecomesReceivableAt returns the time from which a rejected debit is given up, in ms since the epoch. What a rail has undone does not
-// wait, so that the rail's position is right on its day.
-func BecomesReceivableAt(p *Payment) int64 {
-	if p.Terms.ReturnOf != "" || len(p.Returns) > 0 {
+// wait, so that the rail's position is right on its day. Nor does an account that lacks funds, whose customer could withdraw the rest.
+func BecomesReceivableAt(p *Payment, rejected *Operation) int64 {
+	if p.Terms.ReturnOf != "" || len(p.Returns) > 0 || rejected.Code == contract.CodeInsufficientFunds {
 		return 0
 	}
 	return max(p.History.AcceptedAt, p.History.ChangedAt) + debitGrace.Milliseconds()
+}
+
+// YieldsToDebts reports whether an operation takes money from a customer's account at that customer's order. The account's debts are
+// collected first. What the hub or an operator takes does not wait, and a flow's start has a check of its own.
+func YieldsToDebts(p *Payment, o *Operation) bool {
+	t := p.Terms
+	debitsPayer := o.Kind == Transfer || o.Kind == Hold && o.Leg == PayerLeg
+	isRemedy := t.PassesOn() || t.Kind == KindRecovery || t.Refund != nil && (t.Refund.ToSuspense || len(t.Refund.Followed) > 0)
+	return debitsPayer && !isRemedy && t.Start == nil && p.MayVoid(o)
 }
 
 // applyReceivables turns debit legs into receivables, as [applySuspense] sends credits to suspense.

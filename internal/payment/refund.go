@@ -36,7 +36,10 @@ type Refund struct {
 	Undoes bool `json:"undoes,omitempty"`
 	// Owed is true for a correction that does not debit the account, which has spent the money. The account owes it as a receivable.
 	Owed bool `json:"owed,omitempty"`
-	// ByRail is true for a rail's reversal, which also returns its share of the payee's fees. Followed is what it takes from later holders.
+	// Due is true for a correction that gives a payer the fee of a rejected payout. It cannot fail, and needs data format 7.
+	Due bool `json:"due,omitempty"`
+	// ByRail is true for a rail's reversal, which also returns its share of the payee's fees. Followed is what a draw takes from
+	// later holders.
 	ByRail   bool      `json:"byRail,omitempty"`
 	Followed []Holding `json:"followed,omitempty"`
 	// FollowedParts are the minor units of each leg's share that Parts lacks, because corrections had moved them.
@@ -304,6 +307,26 @@ func RefundTerms(p *Payment, r Refund) Terms {
 			// The original's id would collide with a leg that the refund's own hooks add.
 			t.Legs = append(t.Legs, l.reversed("return"+strconv.Itoa(i), r))
 		}
+	}
+	return withHolders(t, r.Followed)
+}
+
+// withHolders adds a debit for each later holder from which a refund or a reversal takes money.
+func withHolders(t Terms, holdings []Holding) Terms {
+	for i, h := range holdings {
+		l := AccountLeg(h.Place, h.Role, h.Account)
+		l.ID, l.Side, l.Amount, l.Reverses = "holder"+strconv.Itoa(i), Debit, h.Amount, h.Posting
+		if l.Role == RolePayee {
+			l.Role = RolePayer
+		}
+		t.Legs = append(t.Legs, l)
+	}
+	if len(holdings) > 0 && !t.Legs[0].Amount.IsPositive() { // The first payee has none of the money left.
+		first := len(t.Legs) - len(holdings)
+		first += max(slices.IndexFunc(t.Legs[first:], func(l Leg) bool { return l.Role != RoleFee && l.Role != RoleSplit }), 0)
+		t.Legs[0] = t.Legs[first]
+		t.Legs[0].ID, t.Payer = PayerLeg, t.Legs[0].Party
+		t.Legs = slices.Delete(t.Legs, first, first+1)
 	}
 	return t
 }

@@ -16,6 +16,9 @@ type Relink struct {
 	ReturnID string `json:"returnId"`
 	Booking  string `json:"booking"`
 	To       string `json:"to"`
+	// Alone is true for one of the two without the other: an operator's undo, or the booking of a return that was undone before. It changes
+	// the rail's position, and needs data format 7.
+	Alone bool `json:"alone,omitempty"`
 }
 
 // IsRelink reports whether a payment is one of the two of a [Relink].
@@ -51,10 +54,12 @@ func UnbookingTerms(booking *Payment, reserved Refund, relink Relink) Terms {
 		Instruction: Instruction{Kind: KindReturn, ReturnOf: was.ReturnOf, Original: was.TransactionID, Description: "Undo " + was.Description},
 	}
 	for _, l := range booking.Legs {
-		if l.ID == reserved.Leg && l.IsReceivable() { // It is cancelled, so its debtor gets no credit.
-			l.Diversion = Diversion{}
+		var cancelled Diversion
+		if l.ID == reserved.Leg && l.IsReceivable() { // Its debtor gets no credit, and is named as in a recovery.
+			cancelled, l.Diversion = l.Diversion, Diversion{}
 		}
 		undone := l.reversed(l.ID, Refund{Parts: map[string]int64{l.ID: l.Amount.Minor}})
+		undone.Diversion = cancelled
 		switch undone.Role {
 		case RolePayer:
 			undone.Role = RolePayee
@@ -84,11 +89,21 @@ func Relinked(t Terms, tenant string, relink Relink) Terms {
 	return t
 }
 
-// MovedReturn returns the entry that takes a booked return from a payment. It reports false if the payment has no such booking.
-func MovedReturn(p *Payment, relink Relink) (Return, bool) {
+// MovedReturn returns the entry by which an unbooking takes a return from a payment. It reports false if that has no such booking.
+func MovedReturn(p *Payment, unbooking Terms) (Return, bool) {
+	relink := unbooking.Relink
+	r, isBooked := BookedAs(p, relink.Booking)
+	r.State, r.MovedTo = ReturnMatched, relink.To
+	if relink.Alone {
+		r.MovedTo, r.Undone = unbooking.TransactionID, append(slices.Clip(r.Undone), relink.Booking)
+	}
+	return r, isBooked
+}
+
+// BookedAs returns the return of a payment that a booking stands for, unless that was undone.
+func BookedAs(p *Payment, bookingID string) (Return, bool) {
 	for _, r := range p.Returns {
-		if r.State == ReturnBooked && r.TransactionID == relink.Booking {
-			r.State, r.MovedTo = ReturnMatched, relink.To
+		if r.State == ReturnBooked && r.TransactionID == bookingID {
 			return r, true
 		}
 	}
@@ -97,7 +112,7 @@ func MovedReturn(p *Payment, relink Relink) (Return, bool) {
 
 // WasReinstated reports whether a payment has read as returned by mistake, so that others may have paid it again.
 func WasReinstated(p *Payment) bool {
-	wasMoved := slices.ContainsFunc(p.Returns, func(r Return) bool { return r.MovedTo != "" })
+	wasMoved := slices.ContainsFunc(p.Returns, func(r Return) bool { return r.MovedTo != "" || len(r.Undone) > 0 })
 	return wasMoved && Returned(p) == money.Amount{}
 }
 

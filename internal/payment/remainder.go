@@ -55,7 +55,7 @@ func HasUnconfirmedRejection(p *Payment) bool {
 // ReturnedInFull reports whether the rail has given all of a payout back.
 func ReturnedInFull(p *Payment) bool {
 	o := Returnable(p)
-	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount && !HasSurplusPayout(p)
+	return o != nil && o.Kind == Payout && Returned(p).Minor >= p.Leg(PayeeLeg).Amount.Minor && !HasSurplusPayout(p)
 }
 
 // HasUnconfirmedSuccess reports whether only an operator says that a payment's rail has moved the money, and the rail may still do so.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -28,6 +28,12 @@ type Return struct {
 	Receipt string `json:"providerReference,omitempty"`
 	// By is the operator who has reported it, and empty if the rail has.
 	By string `json:"by,omitempty"`
+	// AlsoByRail is true if the rail has reported it as well as that operator.
+	AlsoByRail bool `json:"alsoByRail,omitempty"`
+	// Shown has the accounts whose debit an approver has seen, one on each line. Its key is one that exports mask.
+	Shown string `json:"shownAccountNumber,omitempty"`
+	// Undone has the ids of its bookings that operators have undone, oldest first. It needs data format 7.
+	Undone []string `json:"undone,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
 	Confirmed bool `json:"confirmed,omitempty"`
 	// Relinks is true if an approver has allowed a [Relink] to this payment.
@@ -45,7 +51,7 @@ type Booking struct {
 	TransactionID string `json:"transactionId,omitempty"`
 	// Problem is why the return is open.
 	Problem string `json:"problem,omitempty"`
-	// MovedTo is set if the return was booked here by mistake. It is the right payment, or the correction that has taken the credit back.
+	// MovedTo is set if the return was booked here by mistake. It is the right payment, or the one that has undone the booking.
 	MovedTo string `json:"movedTo,omitempty"`
 }
 
@@ -79,28 +85,54 @@ func FindReturn(p *Payment, r Return) *Return {
 	return &p.Returns[i]
 }
 
+// IsByRail reports whether the rail itself has reported the return.
+func (r Return) IsByRail() bool { return r.By == "" || r.AlsoByRail }
+
+// IsUndone reports whether an operator has undone the return, and no report has come since.
+func (r Return) IsUndone() bool { return r.MovedTo != "" && slices.Contains(r.Undone, r.TransactionID) }
+
+// IsNewReport reports whether a report would change the payment's record. Otherwise it is a repeat.
+func IsNewReport(p *Payment, r Return) bool {
+	known := FindReturn(p, r)
+	return known == nil || r.IsByRail() && !known.IsByRail() || reopens(r, *known)
+}
+
 // noteReturns records reports and their bookings.
-func noteReturns(p *Payment, reports []Return) {
-	for _, r := range reports {
-		known := FindReturn(p, r)
-		switch {
-		case known == nil:
-			p.Returns = append(p.Returns, r)
-		case known.State == "" && known.Confirmed == r.Confirmed, r.State == ReturnBooked, r.MovedTo != "":
-			known.Booking = r.Booking
-		case r.State == "" && Reopens(r, *known):
-			if known.Problem != "" && !slices.Contains(known.FormerProblems, known.Problem) {
-				known.FormerProblems = append(slices.Clip(known.FormerProblems), known.Problem)
-			}
-			known.By, known.Confirmed, known.Relinks, known.Booking = r.By, true, r.Relinks, Booking{}
+func noteReturns(p *Payment, entries []Return) {
+	for _, entry := range entries {
+		if known := FindReturn(p, entry); known != nil {
+			known.note(entry)
+		} else {
+			p.Returns = append(p.Returns, entry)
 		}
 	}
 }
 
-// Reopens reports whether an operator's report has a known return judged again: it confirms an open one, or moves one back.
-func Reopens(report, known Return) bool {
+// note applies a further report of the return, or a booking.
+func (r *Return) note(entry Return) {
+	isByRail := r.IsByRail() || entry.IsByRail()
+	switch {
+	case len(entry.Undone) > len(r.Undone):
+		*r = entry
+	case len(entry.Undone) < len(r.Undone) && entry.State != "": // It is about a booking that was undone since.
+	case r.State == "" && r.Confirmed == entry.Confirmed, entry.State == ReturnBooked, entry.MovedTo != "":
+		r.Booking = entry.Booking
+	case entry.State == "" && reopens(entry, *r):
+		if r.Problem != "" && !slices.Contains(r.FormerProblems, r.Problem) {
+			r.FormerProblems = append(slices.Clip(r.FormerProblems), r.Problem)
+		}
+		r.By, r.Shown, r.Confirmed, r.Relinks, r.Booking = entry.By, entry.Shown, true, entry.Relinks, Booking{}
+	}
+	if isByRail && r.IsUndone() { // The rail contradicts the undo, whichever of the two came first.
+		r.By, r.Confirmed, r.Relinks, r.Booking = "", false, false, Booking{}
+	}
+	r.AlsoByRail = isByRail && r.By != ""
+}
+
+// reopens reports whether an operator's report has a known return judged again: it confirms an open or undone one, or moves one back.
+func reopens(report, known Return) bool {
 	movesBack := report.Relinks && known.MovedTo != ""
-	return report.By != "" && (known.State == ReturnOpen || movesBack)
+	return report.By != "" && (known.State == ReturnOpen || known.IsUndone() || movesBack)
 }
 
 // WithReturns returns a copy of a payment that has left the engine, with the reports and bookings that have come since.
@@ -112,43 +144,52 @@ func WithReturns(p *Payment, reports []Return) *Payment {
 	return &later
 }
 
-// WithReturnPayments returns a copy of a payment with the returns that some payments have booked, unless it has a record of them.
+// WithReturnPayments returns a payment with the returns that some payments have booked or undone, oldest first, unless it has a record
+// of them. It does not change p.
 func WithReturnPayments(p *Payment, bookings []*Payment) *Payment {
-	var undone []string
 	for _, b := range bookings {
+		entry, isNews := MovedReturn(p, b.Terms)
 		if !b.Terms.Unbooks() {
-			continue
+			entry, isNews = bookedBy(p, b)
 		}
-		undone = append(undone, b.Terms.Relink.Booking)
-		if moved, isBooked := MovedReturn(p, b.Terms.Relink); isBooked {
-			p = WithReturns(p, []Return{moved})
+		if isNews {
+			p = WithReturns(p, []Return{entry})
 		}
 	}
-	var reports []Return
-	for _, b := range bookings {
-		t := b.Terms
-		if t.Unbooks() || slices.Contains(undone, t.TransactionID) {
-			continue
-		}
-		r := Return{ID: cmp.Or(t.PaidOut, t.Received, t.Relink.ReturnID), Operation: Returnable(p).Reference}
-		isKnown := func(known Return) bool {
-			// An operator may have confirmed an open return since, and a rail may have repeated a report whose booking a restore has lost.
-			isSettled := known.State != ReturnOpen && known.State != "" && known.MovedTo == ""
-			return known.TransactionID == t.TransactionID || known.name() == r.ID && isSettled
-		}
-		if IsVoid(b) || slices.ContainsFunc(p.Returns, isKnown) {
-			continue
-		}
-		if r.ID == (Return{Operation: r.Operation}).name() { // The provider has given it no id.
-			r.ID = ""
-		}
-		r.Booking, r.Amount = Booking{State: ReturnBooked, TransactionID: t.TransactionID}, b.Leg(PayerLeg).Amount
-		if t.Refund != nil {
-			r.Amount = t.Refund.Amount
-		}
-		reports = append(reports, r)
+	return p
+}
+
+// bookedBy returns the entry of the return that a payment has booked. It reports false if the original has a record of that.
+func bookedBy(p, booking *Payment) (Return, bool) {
+	t := booking.Terms
+	r := Return{ID: cmp.Or(t.PaidOut, t.Received, t.Relink.ReturnID), Operation: Returnable(p).Reference}
+	// An operator may have confirmed an open return since, and a rail may have repeated a report whose booking a restore has lost.
+	isSettled := func(known Return) bool {
+		return known.name() == r.ID && known.State != ReturnOpen && known.State != "" && known.MovedTo == ""
 	}
-	return WithReturns(p, reports)
+	if IsVoid(booking) || slices.Contains(EverBooked(p), t.TransactionID) || slices.ContainsFunc(p.Returns, isSettled) {
+		return r, false
+	}
+	if r.ID == (Return{Operation: r.Operation}).name() { // The provider has given it no id.
+		r.ID = ""
+	}
+	if !strings.HasPrefix(t.CreatedBy, CreatedByRail("")) {
+		r.By = t.CreatedBy
+	}
+	r.Booking, r.Amount = Booking{State: ReturnBooked, TransactionID: t.TransactionID}, RailLeg(booking).Amount
+	if known := FindReturn(p, r); known != nil {
+		r.Undone = known.Undone
+	}
+	return r, true
+}
+
+// UnbookedReturn returns the oldest return of a COMMITTED payment that waits for its booking; nil if there is none. It need not wait
+// for the end of the flow.
+func UnbookedReturn(p *Payment) *Return {
+	if p.History.Final != contract.Committed {
+		return nil
+	}
+	return nextReturn(p)
 }
 
 // nextReturn returns the oldest return that waits for its booking, once the payment is booked itself; nil if there is none.
@@ -176,7 +217,19 @@ func Returnable(p *Payment) *Operation {
 	if p.Terms.ReturnOf != "" || p.Inferred != nil {
 		return nil
 	}
-	return p.last(func(o *Operation) bool { return o.done() && (o.Kind == Payout || o.Kind == Collect) })
+	return p.unreturned(p.last(func(o *Operation) bool { return o.done() && (o.Kind == Payout || o.Kind == Collect) }))
+}
+
+// unreturned returns the attempt that stands in place of a payout whose return has ended a double payment, and otherwise o. The
+// earlier attempt is always the one that the payment tries to reverse, but either rail may give its money back.
+func (p *Payment) unreturned(o *Operation) *Operation {
+	for _, r := range p.Returns {
+		reversal := surplusReversal(p, r)
+		if reversal != nil && p.Operation(r.Operation) == o && p.Terms.Ruleset().NamesPaidRail {
+			return p.Operation(reversal.Target)
+		}
+	}
+	return o
 }
 
 // Returned is the sum of the returns that are booked. They all have the currency of the leg on the rail.
@@ -202,7 +255,8 @@ func ReturnBookings(p *Payment) (ids []string) {
 // EverBooked is [ReturnBookings] with the bookings that were undone, which may have left a receivable.
 func EverBooked(p *Payment) (ids []string) {
 	for _, r := range p.Returns {
-		if r.State == ReturnBooked || r.MovedTo != "" {
+		ids = append(ids, r.Undone...)
+		if r.State == ReturnBooked || r.MovedTo != "" && !r.IsUndone() {
 			ids = append(ids, r.TransactionID)
 		}
 	}
@@ -216,15 +270,16 @@ func (r Return) name() string { return cmp.Or(r.ID, r.Operation+":return") }
 func SurplusReturn(p *Payment) (name string, found bool) {
 	for _, r := range p.Returns {
 		whole := r.Amount == p.Leg(PayeeLeg).Amount
-		if r.State == "" && whole && !offsetsSurplus(p, r) {
+		if r.State == "" && whole && surplusReversal(p, r) == nil {
 			return r.name(), true
 		}
 	}
 	return "", false
 }
 
-func offsetsSurplus(p *Payment, r Return) bool {
-	return p.last(func(o *Operation) bool { return o.Kind == Reverse && o.done() && o.ProviderReference == r.name() }) != nil
+// surplusReversal returns the reversal of a surplus payout that a return has stood for; nil if there is none.
+func surplusReversal(p *Payment, r Return) *Operation {
+	return p.last(func(o *Operation) bool { return o.Kind == Reverse && o.done() && o.ProviderReference == r.name() })
 }
 
 // JudgeReturn returns the booking of a return that must move no money. Its state is empty if the journal has no objection.
@@ -240,12 +295,19 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	switch {
 	case !r.Amount.IsPositive() || r.Amount.Currency != moved.Currency:
 		return OpenReturn("the report has no amount in %s", moved.Currency)
-	case r.Amount == moved && offsetsSurplus(p, r):
+	case r.Amount == moved && surplusReversal(p, r) != nil:
 		return Booking{State: ReturnMatched}
+	case IsRejection(r) && r.By == "" && ReturnedInFull(p): // The rail has credited the payout back before it gave the reason.
+		return Booking{State: ReturnMatched}
+	case len(r.Undone) > 0 && !r.Confirmed:
+		return OpenReturn("an operator has undone its booking %s, and the rail now reports it. %s", r.Undone[len(r.Undone)-1], ConfirmAdvice)
 	case r.Amount.Minor > moved.Minor-Returned(p).Minor:
 		return OpenReturn("with the payment's other returns, %s exceeds the %s that has moved", r.Amount, moved)
 	case !r.Confirmed && p.last(func(other *Operation) bool { return isPayout(other) && other.done() && other != o }) != nil:
 		return OpenReturn("the payee was paid twice, so the money may be the tenant's own. If the payer is owed it, report it again")
+	}
+	if HasTakenID(p, r) {
+		return OpenReturn("its id was booked with another amount, and stays taken after the undo: report it under another id")
 	}
 	for _, earlier := range p.Returns {
 		if earlier.State != ReturnBooked {
@@ -261,6 +323,14 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	return Booking{}
 }
 
+// HasTakenID reports whether a booking that no longer stands has had the id of a return, with another amount.
+func HasTakenID(p *Payment, r Return) bool {
+	return slices.ContainsFunc(p.Returns, func(earlier Return) bool {
+		wasUndone := earlier.MovedTo != "" || len(earlier.Undone) > 0
+		return wasUndone && earlier.name() == r.name() && earlier.Amount != r.Amount
+	})
+}
+
 // mayBeSame reports whether two reports may be about one return. Only two ids that the rail itself has given prove that they are not.
 func mayBeSame(a, b Return) bool {
 	namedByRail := func(r Return) bool { return r.ID != "" && r.By == "" }
@@ -270,119 +340,6 @@ func mayBeSame(a, b Return) bool {
 // ReturnKey identifies a return among all those of its tenant.
 func ReturnKey(p *Payment, r Return) string {
 	return p.PlaceOf(p.Operation(r.Operation)).Rail + "\x00" + r.name()
-}
-
-// ReturnedPayoutTerms returns the terms of the payment that credits the payer of a payout with what came back. Fees stay where they are.
-// changesBack undoes the payout's exchange, which every node must know.
-func ReturnedPayoutTerms(p *Payment, r Return, id string, changesBack bool) Terms {
-	at := p.PlaceOf(p.Operation(r.Operation))
-	payer, payee := p.Leg(PayerLeg), p.Leg(PayeeLeg)
-	from := Leg{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: r.Amount, Place: at, Party: payee.Party, Name: payee.Name}
-	if payer.Debtor != "" { // The receivable stands, and its collection takes the money from there.
-		debtor, owed := payer.DebtorLeg(), payer
-		payer, debtor.Party = &debtor, owed.Party
-	}
-	to := Leg{ID: PayeeLeg, Side: Credit, Role: RolePayee, Amount: r.Amount, Place: payer.Place, Party: payer.Party, Account: payer.Account}
-	to.Disbursement = payer.Disbursement
-	if payer.Role == RoleSuspense {
-		to.Role = RoleSuspense
-	}
-	legs := []Leg{from, to}
-	if exchange := undoExchange(p, r.Amount); exchange != nil && changesBack {
-		legs[1].Amount = exchange[1].Amount
-		legs = append(legs, exchange...)
-	}
-	var mentions []string // A statement may name the return by its payout alone.
-	if payout := p.Operation(r.Operation).ProviderReference; payout != "" && payout != r.name() {
-		mentions = []string{payout}
-	}
-	if r.Receipt != "" && !slices.Contains(mentions, r.Receipt) {
-		mentions = append(mentions, r.Receipt)
-	}
-	instruction := returnInstruction(p, r, at)
-	instruction.RefundReturned = p.Terms.RefundOf != ""
-	return Terms{
-		TransactionID: id, PayeeTenant: payer.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, Amount: Wire(r.Amount),
-		PayerRail: at.Rail, Received: r.name(), Legs: legs, Instruction: instruction,
-		Controls: Controls{Evidence: Evidence{Mentions: mentions}},
-	}
-}
-
-// ReversedCollectionTerms returns the terms of the payment that debits those who got a collection. It is a refund whose payout is done.
-func ReversedCollectionTerms(p *Payment, r Return, reserved Refund) Terms {
-	t := RefundTerms(p, reserved)
-	t.CorrelationID, t.PaidOut, t.Instruction = "", r.name(), returnInstruction(p, r, p.Leg(PayerLeg).Place)
-	for i, h := range reserved.Followed {
-		l := AccountLeg(h.Place, h.Role, h.Account)
-		l.ID, l.Side, l.Amount, l.Reverses = "holder"+strconv.Itoa(i), Debit, h.Amount, h.Posting
-		if l.Role == RolePayee {
-			l.Role = RolePayer
-		}
-		t.Legs = append(t.Legs, l)
-	}
-	if len(reserved.Followed) > 0 && !t.Legs[0].Amount.IsPositive() { // The first payee has none of the money left.
-		first := len(t.Legs) - len(reserved.Followed)
-		first += max(slices.IndexFunc(t.Legs[first:], func(l Leg) bool { return l.Role != RoleFee && l.Role != RoleSplit }), 0)
-		t.Legs[0] = t.Legs[first]
-		t.Legs[0].ID, t.Payer, t.Amount = PayerLeg, t.Legs[0].Party, Wire(r.Amount)
-		t.Legs = slices.Delete(t.Legs, first, first+1)
-	}
-	return t
-}
-
-// undoExchange returns the legs that change what came back of a payout into the payer's currency, through the position accounts and at
-// the original rate: a credit and a debit. It returns nil if the payout had no exchange, or if the amount is too small to change.
-func undoExchange(p *Payment, back money.Amount) []Leg {
-	sold, bought, exchanged := exchangeOf(p)
-	if !exchanged || bought.Amount.Currency != back.Currency {
-		return nil
-	}
-	// Rounding applies to the sum of all returns, so returns that add up to the payout undo the exchange exactly.
-	changed := func(minor int64) int64 { return scale(sold.Amount.Minor, minor, bought.Amount.Minor) }
-	earlier := Returned(p).Minor
-	parts := Refund{Parts: map[string]int64{bought.ID: back.Minor, sold.ID: changed(earlier+back.Minor) - changed(earlier)}}
-	if parts.Parts[sold.ID] <= 0 {
-		return nil
-	}
-	return []Leg{bought.reversed(returnBoughtLeg, parts), sold.reversed(returnSoldLeg, parts)}
-}
-
-// exchangeOf returns the credit and the debit of the position accounts through which a payment changes its payer's currency. A refund or
-// a return that undoes an exchange makes the opposite one.
-func exchangeOf(p *Payment) (sold, bought *Leg, exchanged bool) {
-	sold, bought = p.Leg(soldLeg), p.Leg(boughtLeg)
-	if sold != nil && bought != nil { // A leg that went to suspense has lost its role.
-		return sold, bought, bought.Side == Debit
-	}
-	withRole := func(side Side) *Leg {
-		legs := p.side(side)
-		if i := slices.IndexFunc(legs, func(l *Leg) bool { return l.Role == RoleExchange }); i >= 0 {
-			return legs[i]
-		}
-		return nil
-	}
-	sold, bought = withRole(Credit), withRole(Debit)
-	return sold, bought, sold != nil && bought != nil
-}
-
-// The ids of the legs by which a returned payout undoes an exchange.
-const (
-	returnBoughtLeg = "returnbought"
-	returnSoldLeg   = "returnsold"
-)
-
-// undoesExchange reports whether a payment is a returned payout that is changed back into its payer's currency.
-func undoesExchange(t Terms) bool { return t.ReturnOf != "" && findLeg(t.Legs, returnSoldLeg) != nil }
-
-func returnInstruction(p *Payment, r Return, at Place) Instruction {
-	description := "Return"
-	if p.Terms.Description != "" {
-		description += " of " + p.Terms.Description
-	}
-	return Instruction{
-		Kind: KindReturn, ReturnOf: p.Terms.TransactionID, From: p.Terms.To, To: p.Terms.From,
-		Description: description, CreatedBy: cmp.Or(r.By, CreatedByRail(at.Rail)),
-	}
 }
 
 // ReturnLine is a return as callers and operators see it.

@@ -49,7 +49,7 @@ func (p *Payment) finalState() contract.State {
 		return contract.Committed
 	}
 	over := p.Failure != nil || p.Closing || p.Flow.Ended
-	mayAbort := p.Restore == nil && !p.Terms.IsRelink()
+	mayAbort := p.Restore == nil && !p.Terms.cannotFail()
 	if over && mayAbort && p.allLegs(LegIdle) {
 		return contract.Aborted
 	}

@@ -43,7 +43,7 @@ func (p *Payment) Statement() []Line {
 		line := Line{ID: l.ID, Side: l.Side, Role: l.Role, Amount: Wire(l.Amount), Place: l.Place, Account: l.Account, State: p.State(l)}
 		if o := p.last(func(o *Operation) bool { return o.Leg == l.ID || o.Kind == Transfer }); o != nil {
 			if l.firstKind() == Payout && p.first(l) != nil { // the attempt that counts may not be the latest
-				o = p.first(l)
+				o = p.unreturned(p.first(l))
 			}
 			line.Reference, line.ProviderReference, line.Rail = o.Reference, o.ProviderReference, cmp.Or(o.Rail, l.Rail)
 		}

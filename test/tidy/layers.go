@@ -103,7 +103,7 @@ var layers = []layer{
 		"hub/internal/authoring/deployed", "hub/internal/opsmoney", "hub/ops", "hub/tenant",
 	})},
 	{"hub/internal/payments/returns", slices.Concat(belowHub, []string{
-		"hub/internal/intake", "hub/internal/payments", "hub/ops", "hub/tenant",
+		"hub/internal/intake", "hub/internal/opsmoney", "hub/internal/payments", "hub/ops", "hub/tenant",
 	})},
 	{"hub/internal/payments/starts", slices.Concat(belowHub, []string{
 		"hub/internal/authoring/deployed", "hub/internal/intake", "hub/internal/payments", "hub/internal/server/config",

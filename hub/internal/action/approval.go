@@ -1,11 +1,9 @@
 package action
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -30,45 +28,6 @@ func (s *Service) needsApproval(kind Rules, details contract.ActionDetails) bool
 	isRisky := len(details.Variables) > 0 || details.Attach != nil || details.Pending
 	isListed := slices.Contains(s.FourEyes, kind.Name) || slices.Contains(s.FourEyes, kind.ListedWith)
 	return kind.Approval != IfListed || isListed || isRisky
-}
-
-// checkNotPending rejects an action if one of its kind already waits for an approval of the same target, because two approvals would
-// do it twice.
-func (s *Service) checkNotPending(ctx context.Context, a contract.OperatorAction) error {
-	if s.Store == nil {
-		return nil
-	}
-	const mostChecked = 10
-	for _, t := range a.Targets[:min(len(a.Targets), mostChecked)] {
-		name := storedName(t)
-		if name == "" { // The store has no name for a place, and its outage must not keep an operator from pausing one.
-			continue
-		}
-		filter := ops.ActionFilter{State: string(contract.ActionStateWaiting), Kind: string(a.Kind), Target: name}
-		waiting, err := ops.NewJournal(s.Store).Actions(ctx, filter, ops.Page{Limit: 1})
-		if err != nil {
-			return err
-		}
-		for _, other := range waiting.Items {
-			if other.Action.ID != a.ID {
-				return Conflict("approve or refuse that one first",
-					"%s already requested this: action %s is pending approval", other.Action.By, other.Action.ID)
-			}
-		}
-	}
-	return nil
-}
-
-// storedName returns the name by which the operations store finds the actions on a target, or "".
-func storedName(t contract.ActionTarget) string {
-	if t.Statement != nil {
-		return t.Statement.Run
-	}
-	name, key := cmp.Or(t.TransactionID, t.Message, t.Batch, t.Break), cmp.Or(t.Incident, t.Instance)
-	if name == "" && key != 0 {
-		return strconv.FormatInt(key, 10)
-	}
-	return name
 }
 
 // Answer approves or refuses an action. Its requester may refuse it, which withdraws it.

@@ -76,6 +76,9 @@ func (s *Service) Submit(ctx context.Context, caller Caller, r Request) error {
 		err = s.admit(ctx, &d)
 	}
 	if err == nil {
+		err = s.claimTarget(ctx, d.OperatorAction)
+	}
+	if err == nil {
 		return s.store(ctx, d.OperatorAction, caller.Fingerprint)
 	}
 	if rejection, ok := errors.AsType[*Error](err); !ok || rejection.Code == CodeForbidden {

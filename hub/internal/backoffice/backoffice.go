@@ -22,6 +22,7 @@ import (
 	placeactions "github.com/payhub/payhub/hub/internal/action/places"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
@@ -64,7 +65,8 @@ type PaymentParts struct {
 	Suspense func(tenant string, currency money.Currency) string
 	// Systems finds a tenant's account system.
 	Systems func(tenant string) (ams.System, bool)
-	// BookExpired books the return of a payment that has left the engine.
+	Returns *returns.Service
+	// BookExpired is as in [payments.Kinds].
 	BookExpired func(context.Context, *payment.Payment, payment.Return) (payment.Booking, error)
 	Exceptions  breaks.ExceptionQueue
 	Reconciler  *reconcile.Service
@@ -141,7 +143,8 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	}
 	k.payments = &payments.Kinds{
 		Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, Tenants: d.Tenants,
-		Refunds: d.Payments.Refunds, Intake: d.Payments.Intake, Systems: systems, BookExpired: d.Payments.BookExpired,
+		Refunds: d.Payments.Refunds, Intake: d.Payments.Intake, Systems: systems,
+		Returns: d.Payments.Returns, BookExpired: d.Payments.BookExpired,
 		Client: d.Payments.Client, Suspense: d.Payments.Suspense, Places: &d.Places.Directory,
 	}
 	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, MakerChecker: len(d.FourEyes) > 0}

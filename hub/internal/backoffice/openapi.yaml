@@ -1960,7 +1960,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, owed: {type: boolean, description: "the account has spent the money, and owes it as a receivable"}, to: {type: string, enum: [account, suspense, position, source, write-off], default: account}, account: {type: string}}}
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, owed: {type: boolean, description: "the account has spent the money, and owes it as a receivable"}, to: {type: string, enum: [account, suspense, position, source, write-off], default: account}, account: {type: string}, break: {type: string, description: "a break with another amount, whose difference is settled with the customer. It stands in place of to, leg and amount"}}}
             example: {reason: the payer typed another account, account: green-1}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -2856,6 +2856,7 @@ components:
         comment: {type: string, maxLength: 512, description: Payment Hub EE's name of the reason}
         amount: {$ref: "#/components/schemas/Amount"}
         despite: {type: string, description: "an ABORTED refund whose rejection its place has not confirmed, or one whose flow has ended without a transfer. It stops counting, and the action needs an approver"}
+        holder: {type: string, description: "the payment from whose credit the money comes, if assignments or corrections have moved it. The action needs an approver"}
         tenantId: {type: string, description: "the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id"}
     Amount:
       type: object

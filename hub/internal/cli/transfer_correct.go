@@ -43,9 +43,14 @@ func transferCorrectCommand(a *app) *cobra.Command {
 	c := drawCommand(a, "correct", "correct", "move money that a payment has credited to where it belongs",
 		"--account green-1 --reason 'the payer typed another account'",
 		func(c *cobra.Command) map[string]any {
-			return map[string]any{"account": flagText(c, "account"), "to": flagText(c, "to")}
+			fields := map[string]any{"account": flagText(c, "account"), "to": flagText(c, "to")}
+			if id := flagText(c, "break"); id != "" {
+				fields["break"] = id
+			}
+			return fields
 		})
 	c.Flags().String("account", "", "the account that gets the money")
+	c.Flags().String("break", "", "a break with another amount, whose difference is settled with the customer")
 	c.Flags().String("to", "", "in place of an account: suspense, position if the money never came, or write-off for a surplus payout")
 	return withOwed(c)
 }
@@ -56,7 +61,7 @@ func withOwed(c *cobra.Command) *cobra.Command {
 }
 
 func transferUndoCommand(a *app) *cobra.Command {
-	c := drawCommand(a, "undo", "correct", "undo an assignment, a correction, a recovery or a write-off",
+	c := drawCommand(a, "undo", "correct", "undo an assignment, a correction, a recovery, a write-off or a recorded return",
 		"--reason 'it was the wrong account'", func(*cobra.Command) map[string]any { return map[string]any{"to": "source"} })
 	return withOwed(c)
 }

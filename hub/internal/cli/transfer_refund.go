@@ -8,7 +8,7 @@ import (
 
 func transferRefundCommand(a *app) *cobra.Command {
 	var o act
-	var amount, currency, tenant, despite string
+	var amount, currency, tenant, despite, holder string
 	c := &cobra.Command{
 		Use: "refund PAYMENT-ID", Short: "refund all or part of a payment", Args: arguments(1, 1, "one payment id"),
 		Example: "  payhub payment refund 6f2d0c1e-… --reason 'paid twice'\n" +
@@ -25,6 +25,9 @@ func transferRefundCommand(a *app) *cobra.Command {
 			if despite != "" {
 				body["despite"] = despite
 			}
+			if holder != "" {
+				body["holder"] = holder
+			}
 			if tenant != "" {
 				body["tenantId"] = tenant
 			}
@@ -36,5 +39,6 @@ func transferRefundCommand(a *app) *cobra.Command {
 	c.Flags().StringVar(&currency, "currency", "", "currency of the amount")
 	c.Flags().StringVar(&tenant, "tenant", "", "the tenant that was paid, when the payment came over a scheme; the id is then the scheme's transfer id")
 	c.Flags().StringVar(&despite, "despite", "", "a rejected or abandoned refund that still counts, to refund anyway; needs an approver")
+	c.Flags().StringVar(&holder, "holder", "", "the payment that has the money now, from payhub payment money; needs an approver")
 	return c
 }

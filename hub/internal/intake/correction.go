@@ -20,6 +20,9 @@ import (
 // CorrectionFormat is the first data format in which every node knows corrections and receivables.
 const CorrectionFormat = 6
 
+// UndoFormat is the first one in which every node knows undone returns, supplements, and refunds from a later holder.
+const UndoFormat = 7
+
 // Correction draws on one leg of a payment. It moves the money of a credit elsewhere, or recovers a receivable.
 type Correction struct {
 	// Key is the idempotency key.
@@ -32,6 +35,9 @@ type Correction struct {
 	Source *refund.Book
 	// Assigns is true if it takes money out of suspense as an assignment.
 	Assigns bool
+	// Due and Moved are as in [lineage.Request]. Moved makes it a supplement.
+	Due   bool
+	Moved money.Amount
 	// ByHand is true if staff have posted the debit, and Owed is true if it is to be a receivable.
 	ByHand, Owed bool
 	// By names the actor, if that is not the caller. An automatic collection has the actor of the payment that is owed.
@@ -40,8 +46,11 @@ type Correction struct {
 
 // Request returns what a correction asks of a payment's lineage.
 func (c Correction) Request(original *payment.Payment) lineage.Request {
-	r := lineage.Request{Kind: lineage.Correction, Leg: c.Leg, Amount: c.Amount, To: c.Other.Account, Owed: c.Owed}
+	r := lineage.Request{Kind: lineage.Correction, Leg: c.Leg, Amount: c.Amount, To: c.Other.Account, Owed: c.Owed, Due: c.Due}
 	r.ID = journal.TransactionID(original.Terms.Owner(), "correct", c.Key)
+	if c.Moved.Currency != "" {
+		r.Kind, r.Moved = lineage.Supplement, c.Moved
+	}
 	if c.Assigns {
 		r.Kind, r.ID = lineage.Assignment, journal.TransactionID(c.Other.Tenant, "assign", c.Key)
 	}
@@ -64,7 +73,8 @@ func (s *Service) Correct(ctx context.Context, book *refund.Book, c Correction) 
 	return s.startDraw(ctx, terms, "correction")
 }
 
-// Recover is [Service.Correct] for a receivable. Its payment gets no hooks and limits, because the money is already owed.
+// Recover is [Service.Correct] for a receivable, or for a correction that is due. Its payment gets no hooks and limits, because
+// the money is already owed.
 func Recover(ctx context.Context, client *sdk.Client, book *refund.Book, c Correction) (id string, status contract.Status, err error) {
 	terms, rejection, err := reserveCorrection(ctx, book, c)
 	if rejection != nil {
@@ -73,7 +83,7 @@ func Recover(ctx context.Context, client *sdk.Client, book *refund.Book, c Corre
 	if err != nil {
 		return "", status, err
 	}
-	if terms.Kind != payment.KindRecovery {
+	if terms.Kind != payment.KindRecovery && !c.Due {
 		return "", status, errors.New("the leg is no receivable")
 	}
 	key := drawKey(terms)

@@ -3,7 +3,6 @@ package intake
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,7 +14,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -43,6 +41,8 @@ type RefundOrder struct {
 	SharedKey bool
 
 	byOperator bool
+	// fromHolder has a Holder if an approver lets the refund take the money from there.
+	fromHolder lineage.Request
 }
 
 // refundVariables are what a refund's flow starts with.
@@ -180,6 +180,9 @@ func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string
 	}
 	slot := refundSlot{original: book.Original}
 	slot.id, err = s.idFor(ctx, o.Tenant.ID, RefundKeys, o.Key)
+	if err == nil && o.fromHolder.Holder != "" {
+		return slot, o.reserveFromHolder(ctx, book, slot.id)
+	}
 	if err == nil && o.Original != nil {
 		err = o.check(ctx, book, slot.id)
 	}
@@ -251,60 +254,4 @@ func (o RefundOrder) terms(slot refundSlot, originalID string) payment.Terms {
 		t.Amount = *o.Amount
 	}
 	return t
-}
-
-// Refund is [Service.SubmitRefund] for an operator's action, and returns the refund's id. It implements operations.Refunds.
-func (s *Service) Refund(ctx context.Context, tenantID, original, key string, amount *contract.Amount, reason string) (string, error) {
-	caller, known := s.Tenants.Get(tenantID)
-	if !known {
-		return "", &UnsupportedError{Reason: "the institution that was paid is not a tenant of this hub: only it can refund the payment"}
-	}
-	content, err := json.Marshal(map[string]any{"amount": amount, "reason": reason})
-	if err != nil {
-		return "", err
-	}
-	envelope := Envelope{Tenant: caller, Key: key, Content: content, CreatedBy: auth.Origin(ctx)}
-	accepted, err := s.SubmitRefund(ctx, RefundOrder{Envelope: envelope, Of: original, Amount: amount, Reason: reason, byOperator: true})
-	if err != nil {
-		return "", err
-	}
-	return accepted.Key.Key, nil
-}
-
-// RefundOf returns a tenant's latest refund of a payment that is not ABORTED, or else its last; sdk.ErrNotFound if there is none.
-func (s *Service) RefundOf(ctx context.Context, tenantID, original string) (string, contract.Status, error) {
-	book, err := s.Refunds().Find(ctx, tenantID, original)
-	if errors.Is(err, refund.ErrNoLegs) {
-		return s.latestNumberedRefund(ctx, tenantID, original)
-	}
-	if err != nil {
-		return "", contract.Status{}, err
-	}
-	l, err := book.Lineage(ctx)
-	if err != nil {
-		return "", contract.Status{}, err
-	}
-	refunds := l.Select(func(d lineage.Draw) bool { return d.IsRecorded && d.IsListedAsRefund() })
-	if len(refunds) == 0 {
-		return "", contract.Status{}, sdk.ErrNotFound
-	}
-	latest := refunds[len(refunds)-1]
-	for _, d := range refunds {
-		if d.Status.State != contract.Aborted {
-			latest = d
-		}
-	}
-	return latest.TransactionID, latest.Status, nil
-}
-
-// RefundStatus returns the status of a tenant's refund; sdk.ErrNotFound if there is none.
-func (s *Service) RefundStatus(ctx context.Context, tenantID, id string) (contract.Status, error) {
-	seen, err := s.Look(ctx, sdk.OnceKey{Tenant: tenantID, API: journal.APIRefund, Key: id})
-	return seen.Status, err
-}
-
-// AllowsPartialRefunds reports whether a tenant may give a payment back in several parts.
-func (s *Service) AllowsPartialRefunds(tenantID string) bool {
-	t, _ := s.Tenants.Get(tenantID)
-	return t.PartialRefunds
 }

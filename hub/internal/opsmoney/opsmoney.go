@@ -13,6 +13,20 @@ import (
 type Queries interface {
 	// Lineage loads what has followed from a payment with legs. It lags the engine, and lacks the draws that have not started.
 	Lineage(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error)
+	// Named lists the payments with legs that are found by a name, oldest first, however many they are.
+	Named(ctx context.Context, name string) ([]*payment.Payment, error)
+	// Debts lists the receivables that the hub still collects, oldest first.
+	Debts(ctx context.Context) ([]Debt, error)
+	// EachWithRunningFlow visits the COMMITTED payments with legs whose flow has not ended, each with the key of its instance.
+	EachWithRunningFlow(ctx context.Context, visit func(p *payment.Payment, instance int64)) error
+}
+
+// Debt is the receivable Leg of the payment Of, which an account owes. The store keeps this form.
+type Debt struct {
+	Of      payment.Source `json:"of"`
+	Leg     string         `json:"leg"`
+	Tenant  string         `json:"tenantId"`
+	Account string         `json:"account"`
 }
 
 // Of returns the queries of an *ops.Store. Package ops sets it.

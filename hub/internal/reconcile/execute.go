@@ -135,7 +135,7 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 	r := &run{
 		rules: rules{tenant: request.Tenant, rails: e.Rails[request.Tenant], date: request.Date, day: day, began: e.Now()},
 		id:    request.ID, options: request.Statement, recorder: e,
-		payments: ops.NewPaymentRecords(e.store), history: historyOf(e.store),
+		payments: storedPayments{ops.NewPaymentRecords(e.store), e.store}, history: historyOf(e.store),
 		system: tenant.System, catchUp: e.CatchUp,
 	}
 	r.limits, r.dayLimits, r.suspense = tenant.MaxExplained, tenant.MaxExplainedPerDay, tenant.SuspenseAccounts

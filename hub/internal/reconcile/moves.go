@@ -43,7 +43,7 @@ type transit struct {
 	Returns string `json:",omitempty"`
 	// RowDay is the day of the statement from whose row an operator has credited the payment.
 	RowDay string `json:",omitempty"`
-	// NeverCame is what corrections have taken back of money that a rail has reported. If that is all of it, the payment is Void too.
+	// NeverCame is what later payments have given to the rail's position for this one. If nothing is left, the payment is Void too.
 	NeverCame int64 `json:",omitempty"`
 }
 

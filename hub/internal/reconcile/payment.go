@@ -19,6 +19,8 @@ type Payments interface {
 	Started(ctx context.Context, tenant string, when ops.Period, visit func(*ops.PaymentRecord) error) error
 	Unfinished(ctx context.Context, tenant string, at int64, visit func(*ops.PaymentRecord) error) error
 	Named(ctx context.Context, names []string, visit func(*ops.PaymentRecord) error) error
+	// AllNamed is Named for one name that any number of payments with legs may have.
+	AllNamed(ctx context.Context, name string) ([]*model.Payment, error)
 	History(ctx context.Context, instance int64) ([]ops.Event, error)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
+	model "github.com/payhub/payhub/internal/payment"
 )
 
 var nairobi = time.FixedZone("EAT", 3*60*60)
@@ -95,6 +96,16 @@ func (w *world) Named(_ context.Context, names []string, visit func(*ops.Payment
 	return w.each(func(t *ops.PaymentRecord) bool {
 		return slices.ContainsFunc(t.References(), func(name string) bool { return slices.Contains(names, name) })
 	}, visit)
+}
+
+func (w *world) AllNamed(ctx context.Context, name string) (all []*model.Payment, _ error) {
+	err := w.Named(ctx, []string{name}, func(t *ops.PaymentRecord) error {
+		if t.Payment != nil {
+			all = append(all, t.Payment)
+		}
+		return nil
+	})
+	return all, err
 }
 
 // noHistory is the history before the first run.

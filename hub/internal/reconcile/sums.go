@@ -58,8 +58,7 @@ func (t *transit) addPayout(source *model.Payment) {
 		t.Undoes = source.Terms.Relink.Booking
 	}
 	for _, r := range source.Returns {
-		_, isRejection := submission.RejectedPayout(r.ID)
-		t.Void = t.Void || isRejection && r.State == model.ReturnBooked
+		t.Void = t.Void || model.IsRejection(r) && r.State == model.ReturnBooked
 	}
 }
 

@@ -189,7 +189,7 @@ func isUpToDate(current, recorded *payment.Payment) bool {
 			return true
 		}
 		isSettled := r.State == payment.ReturnBooked || r.MovedTo != ""
-		return isSettled && known.State != r.State
+		return isSettled && known.State != r.State || len(r.Undone) > len(known.Undone) || r.IsByRail() && !known.IsByRail()
 	}
 	sameEnd := current.History.Final != "" && current.History.Final == recorded.History.Final
 	// A late success must not use the reference of a credit again that was made and reversed.

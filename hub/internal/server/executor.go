@@ -2,21 +2,17 @@ package server
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
+	"time"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // newExecutor returns the executor of the money tasks of all tenants.
@@ -32,7 +28,8 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
 	e.LoanCents = loanCentsAccounts(h)
 	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
-	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds}
+	debtors := &returns.Debtors{Read: h.archive.Debts, Now: time.Now, Log: h.log}
+	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds, Debtors: debtors}
 	return e
 }
 
@@ -60,24 +57,5 @@ func loanCentsAccounts(h *Host) func(context.Context, string, money.Currency) (s
 			return "", err
 		}
 		return account, nil
-	}
-}
-
-func newReturns(h *Host, box *inbox.Inbox) returns.Service {
-	return returns.Service{
-		Engine: h.Client, Refunds: h.refunds, Archive: h.archive, Receive: box.Receive,
-		Decide: func(ctx context.Context, key string, d contract.InboxDecision) error {
-			if _, _, err := box.Decide(ctx, key, d); !errors.Is(err, inbox.ErrNotWaiting) {
-				return err
-			}
-			return nil
-		},
-		Rail: func(at payment.Place) (*places.Configured, error) { return findRail(h, at) },
-		Changed: func(ctx context.Context, p *payment.Payment) error {
-			return batch.RecordChange(ctx, h.Client, endedPayment(p.Terms))
-		},
-		Reinstated: func(ctx context.Context, p *payment.Payment) error {
-			return rowChanged(ctx, h.Client, endedPayment(p.Terms))
-		},
 	}
 }

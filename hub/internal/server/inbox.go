@@ -58,7 +58,8 @@ func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
 		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
 			return paymentChanged(ctx, client, payment, change)
 		}))
-	callbacks.Receive, callbacks.Archive, callbacks.BookExpired = box.Receive, h.archive, newReturns(h, box).BookExpired
+	callbacks.Receive, callbacks.Archive, callbacks.Report = box.Receive, h.archive, newReturns(h, box).Report
+	bookWaitingReturns(h, newReturns(h, box), *callbacks)
 	callbacks.Register(h.listeners.routes)
 	runSubmissions(h, callbacks)
 	box.Register(h.listeners.routes)

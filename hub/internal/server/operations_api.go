@@ -74,7 +74,7 @@ func addTenantParts(parts *backoffice.Dependencies, h *Host, payments *paymentPa
 	parts.Tenants = tenantIDs(h.Hub.Tenants)
 	parts.Payments = backoffice.PaymentParts{
 		Refunds: h.intake, Intake: h.intake, Drafter: payments.batches, Systems: systems,
-		BookExpired: newReturns(h, payments.inbox).BookExpired, Exceptions: payments.inbox, Reconciler: reconciler,
+		Returns: new(newReturns(h, payments.inbox)), Exceptions: payments.inbox, Reconciler: reconciler,
 		Client: h.Client, Suspense: suspenseAccounts(h.Hub.Tenants),
 	}
 	parts.Places.Directory, parts.Places.Rails, parts.Places.Submissions = *directory, rails, h.submissions()

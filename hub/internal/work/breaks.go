@@ -3,6 +3,7 @@ package work
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -64,7 +65,7 @@ func remedies(m subject, c ops.BreakCase) []Candidate {
 	b := c.Break
 	switch {
 	case b.Kind == ops.BreakMissingInStatement:
-		return remediesWithoutRow(m)
+		return slices.Concat(remediesWithoutRow(m), undoReturns(m.Lineage), settleDifference(m, c))
 	case b.Item == nil:
 		return nil
 	case b.State == string(contract.Aborted):
@@ -76,18 +77,19 @@ func remedies(m subject, c ops.BreakCase) []Candidate {
 			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}
 		}
 	}
-	return undoNeverCame(m.Lineage)
+	return slices.Concat(undoAdjustments(m.Lineage), undoReturns(m.Lineage), settleDifference(m, c))
 }
 
 func remediesWithoutRow(m subject) []Candidate {
 	all := neverMoved(m)
 	// A collection gets no revision, which could not end if the payee has spent the money. Its reversal opens a receivable.
 	if m.Payment.Leg(payment.PayerLeg).OnRail() {
-		return append(all, undoNeverCame(m.Lineage)...)
+		return append(all, undoAdjustments(m.Lineage)...)
 	}
 	all = append(all, revise(m, contract.DecideRejected, "", "Record that it failed after all"))
+	all = append(all, undoAdjustments(m.Lineage)...)
 	for _, booking := range m.Booked() { // The return of a rejected payout has no row, and yet its money is the payer's.
-		all = append(all, undoNeverCame(booking)...)
+		all = append(all, undoAdjustments(booking)...)
 	}
 	return all
 }

@@ -3,6 +3,7 @@ package work
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/opsmoney"
@@ -102,15 +103,37 @@ func undo(id, label string) Candidate {
 	return post("undo:"+id, label, Body{"to": "source"}, correctRoute, id)
 }
 
-// undoNeverCame gives back the money that corrections have taken to a rail's position. Its account may be closed by now.
-func undoNeverCame(l *lineage.Lineage) (all []Candidate) {
+// undoAdjustments takes back what operators have changed of a payment's money at its rail.
+func undoAdjustments(l *lineage.Lineage) (all []Candidate) {
 	for _, move := range l.Moves()[1:] {
-		if lineage.ToPosition(move.Payment) <= 0 {
-			continue
+		switch toPosition := lineage.ToPosition(move.Payment); {
+		case !move.Leg(payment.PayeeLeg).Free.IsPositive():
+		case slices.Contains(l.Next(lineage.Supplement), move):
+			all = append(all, undoSettlements(move, payment.IsWriteOff)...)
+			all = append(all, undo(move.ID(), "Undo the settlement of the difference"))
+		case toPosition > 0: // Its account may be closed by now.
+			elsewhere := post("correct:"+move.ID(), "Credit the corrected money to another account", nil, correctRoute, move.ID())
+			all = append(all, undoSettlements(move, payment.IsWriteOff)...)
+			all = append(all, undo(move.ID(), "Undo the correction, because the money has come"), elsewhere)
 		}
-		elsewhere := post("correct:"+move.ID(), "Credit the corrected money to another account", nil, correctRoute, move.ID())
-		all = append(all, undoSettlements(move, payment.IsWriteOff)...)
-		all = append(all, undo(move.ID(), "Undo the correction, because the money has come"), elsewhere)
+	}
+	return all
+}
+
+// undoReturns takes back the returns that only operators have recorded. For the booking of a return, it takes back that or its undoing.
+func undoReturns(l *lineage.Lineage) (all []Candidate) {
+	bookings := slices.Concat(l.Booked(), l.Next(lineage.Reversal))
+	if l.Payment.Terms.ReturnOf != "" {
+		bookings = []*lineage.Lineage{l}
+	}
+	for _, booking := range bookings {
+		if r, isBooked := payment.BookedAs(l.Payment, booking.ID()); booking == l || isBooked && !r.IsByRail() {
+			all = append(all, undoSettlements(booking, payment.IsWriteOff)...)
+			all = append(all, undo(booking.ID(), "Undo the return that an operator has recorded"))
+		}
+	}
+	for _, unbooking := range l.Next(lineage.Unbooking) {
+		all = append(all, undo(unbooking.ID(), "Book the undone return again"))
 	}
 	return all
 }
@@ -127,13 +150,28 @@ func undoSettlements(l *lineage.Lineage, selects func(*payment.Payment) bool) (a
 
 // beforeReturn undoes what stands in the way of an open return, or of moving it here.
 func beforeReturn(m subject) ([]Candidate, error) {
+	all, err := undoObstacles(m)
+	for _, r := range m.Payment.Returns {
+		renamed := r
+		if renamed.ID += "/" + r.Amount.Decimal(); r.State != payment.ReturnOpen || payment.FindReturn(m.Payment, renamed) != nil {
+			continue
+		}
+		if payment.HasTakenID(m.Payment, r) {
+			body := Body{"returnId": renamed.ID, "amount": r.Amount.Decimal()}
+			all = append(all, post("return:renamed", "Book the return under an id of its own", body, returnRoute, m.instance))
+		}
+	}
+	return append(all, undoReturns(m.Lineage)...), err
+}
+
+func undoObstacles(m subject) ([]Candidate, error) {
 	switch payer := m.Payment.Leg(payment.PayerLeg); {
 	case payer.Debtor != "":
 		return undoSettlements(m.Lineage, payment.SettlesForDebtor), nil
 	case !payer.OnRail():
 		return undoTakeBacks(m.Lineage), nil
 	}
-	all := undoNeverCame(m.Lineage)
+	all := undoAdjustments(m.Lineage)
 	for _, r := range m.Payment.Returns {
 		if r.State != payment.ReturnOpen || m.Payment.Operation(r.Operation) == nil {
 			continue

@@ -70,30 +70,6 @@ func (l *Lineage) Changes() (count int32) {
 	return count
 }
 
-// AtPosition returns the minor units of the payment's money that corrections have given back to a rail's position.
-func (l *Lineage) AtPosition() (minor int64) {
-	for _, move := range l.Moves()[1:] {
-		if stands(move.Payment) {
-			minor += ToPosition(move.Payment)
-		}
-	}
-	return minor
-}
-
-// ToPosition returns the minor units that a payment credits to a rail's position. They are negative for a debit.
-func ToPosition(p *payment.Payment) (minor int64) {
-	for _, l := range p.Legs {
-		switch {
-		case l.Role != payment.RolePosition:
-		case l.Side == payment.Credit:
-			minor += l.Amount.Minor
-		default:
-			minor -= l.Amount.Minor
-		}
-	}
-	return minor
-}
-
 // stands reports whether a payment's postings are in the books. They stay there while a place contradicts the payment.
 func stands(p *payment.Payment) bool {
 	return p.Status().State == contract.Committed || p.Contradiction() != nil
@@ -152,11 +128,24 @@ func (l *Lineage) SettledForDebtor() (settlements []*payment.Payment) {
 
 // Exceeds reports whether a refund that has succeeded late no longer fits beside the other draws.
 func (l *Lineage) Exceeds(late payment.Refund) bool {
-	return payment.Exceeds(l.Payment, append(l.Without(late.TransactionID).reserved(), late))
+	if len(late.Followed) > 0 {
+		return l.Lacking(late).IsPositive()
+	}
+	// The money of a refund from a later holder counts already, with the correction that has taken it there.
+	others := l.Without(late.TransactionID).with(func(d Draw) bool { return !d.refundsFromHolder() })
+	return payment.Exceeds(l.Payment, append(others.reserved(), late))
 }
 
-// Lacking returns the part of a late refund that the other draws have taken from the payee's credit.
+// Lacking returns the part of a late refund that other draws have taken from the credit which was to pay it.
 func (l *Lineage) Lacking(late payment.Refund) money.Amount {
-	free := l.Without(late.TransactionID).Leg(payment.PayeeLeg).Free
-	return money.Amount{Minor: max(late.Parts[payment.PayeeLeg]-free.Minor, 0), Currency: free.Currency}
+	from, leg, needed := l, payment.PayeeLeg, late.Parts[payment.PayeeLeg]
+	for _, holding := range late.Followed {
+		h, isHolder := l.holder(holding.Of.ID, holding.Leg)
+		if !isHolder {
+			return holding.Amount
+		}
+		from, leg, needed = h.Lineage, holding.Leg, holding.Amount.Minor
+	}
+	free := from.Without(late.TransactionID).Leg(leg).Free
+	return money.Amount{Minor: max(needed-free.Minor, 0), Currency: free.Currency}
 }

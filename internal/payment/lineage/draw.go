@@ -21,6 +21,7 @@ const (
 	Reversal   Kind = "reversal"   // books what a rail has taken back
 	Recovery   Kind = "recovery"   // pays a receivable, or writes it off
 	Unbooking  Kind = "unbooking"  // undoes the booking of a return
+	Supplement Kind = "supplement" // books what a rail has moved beyond the payment's amount
 	Start      Kind = "start"      // is a payment that the flow has started
 )
 
@@ -70,7 +71,7 @@ func drawOf(original *payment.Payment, record Record) Draw {
 	if p != nil && p.Terms.RefundOf != "" && p.Terms.RefundOf != id {
 		followed, drawsHere := p.Terms.DrawOn(id)
 		if drawsHere {
-			d.Refund = followed
+			d.Refund, d.Waived = followed, d.Waived
 		} else { // The caller's key has refunded another payment, or a reversal has found its money elsewhere.
 			p, record.Abandoned = nil, true
 		}
@@ -107,13 +108,15 @@ func kindOf(original *payment.Payment, r payment.Refund, drawing *payment.Paymen
 		return Unbooking
 	case terms.ReturnOf != "", r.ByRail:
 		return Reversal
+	case leg != nil && leg.OnRail() && original.Terms.ReturnOf == "":
+		return Supplement
 	case terms.Kind == payment.KindAssignment:
 		return Assignment
 	case terms.Kind == payment.KindRecovery, leg != nil && leg.IsReceivable():
 		return Recovery
 	case r.Undoes, leg == nil && original.Terms.Kind == payment.KindAssignment:
 		return Undo
-	case leg == nil:
+	case leg == nil, r.TransactionID != r.TransferID: // Only a refund has a request before its payment.
 		return Refund
 	}
 	return Correction
@@ -138,7 +141,9 @@ func (d Draw) Counts() bool { return d.Stage != Void }
 func (d Draw) Unresolved() bool { return d.Counts() && d.Status.State != contract.Committed }
 
 // IsListedAsRefund reports whether the rule of one refund applies to the draw. It also covers assignments and reversals.
-func (d Draw) IsListedAsRefund() bool { return d.Of.ID == "" }
+func (d Draw) IsListedAsRefund() bool { return d.Of.ID == "" && !d.refundsFromHolder() }
+
+func (d Draw) refundsFromHolder() bool { return d.Kind == Refund && len(d.Followed) > 0 }
 
 // IsWaivable reports whether nothing in the hub works on a refund that is not known to be paid. Without a payment, a refund is in doubt
 // only if its flow has ended, and no decision can settle that.
@@ -169,6 +174,10 @@ func (d Draw) isCommitted() bool { return d.Stage == Committed }
 // net returns what a draw takes from its payment, less those of its undoings that satisfy a condition.
 func (d Draw) net(original *payment.Payment, isBack func(Draw) bool) payment.Refund {
 	r := d.Refund
+	// Some draws concern only money that has come beside the payment's own amount.
+	if d.Kind == Supplement || d.refundsFromHolder() && len(d.FollowedParts) == 0 {
+		return payment.Refund{TransactionID: r.TransactionID, TransferID: r.TransferID}
+	}
 	if d.Lineage == nil {
 		return r
 	}

@@ -106,10 +106,12 @@ func (s *search) takeLeg(l *Lineage, leg *payment.Leg, minor int64) (missing int
 	return s.takePassedOn(l, leg, minor)
 }
 
-// CameBack lists the payments by which the rail has given back refunds, and those that have undone a wrongly booked reversal.
-func (l *Lineage) CameBack() (all []*Lineage) {
-	for _, gone := range l.Next(Refund, Reversal) {
-		all = slices.Concat(all, gone.Next(Unbooking), gone.Booked())
+// CameBack lists the payments that have brought a deposit's money beside its own amount: the undoings of its reversals, the returns
+// of its refunds, and its supplements.
+func (l *Lineage) CameBack() []*Lineage {
+	all := l.unreversed()
+	for _, refund := range l.Next(Refund) {
+		all = append(all, refund.Booked()...)
 	}
-	return all
+	return append(all, l.Next(Supplement)...)
 }

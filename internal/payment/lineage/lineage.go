@@ -126,8 +126,24 @@ func (l *Lineage) Next(kinds ...Kind) []*Lineage {
 	return next
 }
 
-// Moves lists the lineage, and the assignments and corrections that have moved its money within the tenant.
-func (l *Lineage) Moves() []*Lineage { return l.Walk(Assignment, Correction, Undo) }
+// Moves lists the lineage, and the assignments, corrections and supplements that have moved its money within the tenant.
+func (l *Lineage) Moves() []*Lineage {
+	moves := l.Walk(Assignment, Correction, Undo, Supplement)
+	for _, unbooking := range l.unreversed() {
+		moves = append(moves, unbooking.Moves()[1:]...)
+	}
+	return moves
+}
+
+// unreversed lists the payments that have undone a reversal of a deposit, and so hold that money now.
+func (l *Lineage) unreversed() (all []*Lineage) {
+	for _, reversal := range l.Next(Reversal) {
+		if reversal.Payment.Terms.RefundOf == l.ID() {
+			all = append(all, reversal.Next(Unbooking)...)
+		}
+	}
+	return all
+}
 
 // Return returns the lineage of the payment that books a return of a payout; nil if there is none.
 func (l *Lineage) Return(bookingID string) *Lineage {

@@ -16,14 +16,18 @@ type Request struct {
 	Kind Kind
 	// ID is the one that the caller knows, and TransferID is that of a refund's payment. A preview needs neither.
 	ID, TransferID string
-	// Leg is empty for a refund.
-	Leg    string
-	Amount money.Amount
+	// Leg is empty for a refund, unless that takes the money of a later holder: the leg Leg of the payment Holder.
+	Leg, Holder string
+	Amount      money.Amount
 	// Fees makes a refund return the payment's fees too.
 	Fees bool
 	// To is the account that a correction credits. Owed makes its debit a receivable.
 	To   string
 	Owed bool
+	// Due makes a correction one that cannot fail.
+	Due bool
+	// Moved is what [Lineage.Moved] was when the amount of a supplement was found.
+	Moved money.Amount
 	// From is the money in suspense that pays a recovery, if any does.
 	From []payment.Holding
 }
@@ -58,11 +62,16 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 		if rejection := l.checkRefund(r, policy); rejection != nil {
 			return wanted, rejection
 		}
+		if r.Holder != "" {
+			return l.planFromHolder(r, wanted, policy)
+		}
 		return l.planRefund(wanted, policy)
+	case r.Kind == Supplement:
+		return l.planSupplement(r, wanted)
 	case r.Kind == Assignment && r.Leg == payment.PayeeLeg && payment.Refundable(l.Payment) == nil:
 		return l.planRefund(wanted, policy) // Every data format knows that form.
 	}
-	wanted.Leg, wanted.Owed, wanted.ByFlow, wanted.Followed = r.Leg, r.Owed, r.Kind == Start, r.From
+	wanted.Leg, wanted.Owed, wanted.Due, wanted.ByFlow, wanted.Followed = r.Leg, r.Owed, r.Due, r.Kind == Start, r.From
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
 	source := l.Payment.Leg(payment.PayerLeg)
 	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand
@@ -76,7 +85,10 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 func (l *Lineage) Most(r Request, policy Policy) money.Amount {
 	full := payment.RefundableAmount(l.Payment, r.Fees)
 	r.Amount, _ = money.Parse(full.Value, full.Currency) // The payment has started with it.
-	if r.Leg != "" {
+	if h, isHolder := l.holder(r.Holder, r.Leg); isHolder {
+		r.Amount.Minor = max(r.Amount.Minor, h.Credit.Amount.Minor) // A supplement may exceed its payment.
+	}
+	if r.Kind != Refund {
 		r.Amount = l.Leg(r.Leg).Free
 	}
 	if _, rejection := l.Plan(r, policy); rejection == nil {
@@ -99,7 +111,7 @@ func (l *Lineage) checkRefund(r Request, policy Policy) *payment.Rejection {
 	if rejection := cmp.Or(payment.Refundable(l.Payment), l.Unrefundable(policy)); rejection != nil {
 		return rejection
 	}
-	mayBeSeveral := policy.PartialRefunds || payment.LeavesInParts(l.Payment)
+	mayBeSeveral := policy.PartialRefunds || payment.LeavesInParts(l.Payment) || r.Holder != ""
 	if earlier := l.Refunds(); len(earlier) > 0 && !mayBeSeveral {
 		return reject(contract.CodeLimitExceeded, "a payment is refunded once, and it has the refund %s", earlier[0].TransactionID)
 	}
@@ -122,7 +134,7 @@ func (l *Lineage) Unrefundable(policy Policy) *payment.Rejection {
 	case payment.IsUndeliveredReturn(p):
 		return reject(code, "the payment is a returned payout, which its payer may pay again: assign it to the payer, and make a new payout")
 	case p.Terms.Kind == payment.KindCorrection:
-		return reject(code, "the payment is a correction: assign its money, or undo it")
+		return reject(code, "the payment is a correction, so only an operator can refund its money")
 	case p.Terms.IsRelink():
 		return reject(code, "the payment has moved a return between two payments: assign or correct its money")
 	case policy.RailIsGone:

@@ -2,6 +2,7 @@ package lineage
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -66,4 +67,17 @@ func (l *Lineage) PlanUnbooking(id string) (draw payment.Refund, problem string)
 		return draw, "other payments have drawn on its booking " + l.ID() + ": undo those first (" + strings.Join(first, ", ") + ")"
 	}
 	return draw, ""
+}
+
+// PlanUndo is [Lineage.PlanUnbooking] for an operator's undo of the booking of one of a payment's returns.
+func (l *Lineage) PlanUndo(id string, original *payment.Payment) (draw payment.Refund, problem string) {
+	r, isBooked := payment.BookedAs(original, l.ID())
+	hasItsReceipt := func(other payment.Return) bool { return other.Receipt != "" && other.Receipt == r.ID }
+	switch {
+	case !isBooked:
+		return draw, "its booking " + l.ID() + " is not finished, or is undone already"
+	case r.IsByRail(), slices.ContainsFunc(original.Returns, hasItsReceipt):
+		return draw, "the rail has reported it. If it is another payment's, report it there with relink"
+	}
+	return l.PlanUnbooking(id)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -69,6 +70,12 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 	case s.isShort && !r.Confirmed:
 		open.Problem += ". If you confirm it, what is missing becomes a receivable"
 		return wanted, open, nil
+	}
+	for _, holding := range s.holdings {
+		if r.Shown != "" && !slices.Contains(strings.Split(r.Shown, "\n"), holding.Account) {
+			const problem = "the payment %s has moved the money to an account that the approver has not seen. Report the reversal again"
+			return wanted, payment.OpenReturn(problem, holding.Of.ID), nil
+		}
 	}
 	return planned, payment.Booking{}, nil
 }

@@ -120,8 +120,10 @@ func (k *Kinds) addReturn(ctx context.Context, e *action.Effect, target contract
 	if !row.IsPositive() {
 		row = row.Neg()
 	}
-	payments.AddReturn(e, t.Payment, o, target.Booking.Reference, row)
-	return nil
+	if t, _, err = k.Payments.Returnable(ctx, t); err != nil {
+		return err
+	}
+	return k.Payments.AddReturn(ctx, e, t.Payment, payment.Return{ID: target.Booking.Reference, Operation: o.Reference, Amount: row})
 }
 
 // book carries out the booking of one break. The store keeps it when it gets the result.

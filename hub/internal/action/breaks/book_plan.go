@@ -176,6 +176,9 @@ func (k *Kinds) addTarget(ctx context.Context, p *action.Plan, body *RowBooking,
 		}
 		target.TransactionID, target.Instance, b.Reference = t.TransactionID, t.InstanceKey, t.TransactionID
 		if body.As == contract.BookReturn {
+			if _, t.Payment, err = k.Payments.Returnable(ctx, t); err != nil {
+				return err
+			}
 			if p.Details.Operation, b.Reference, err = planReturn(t, item, amount, body.Reference); err != nil {
 				return err
 			}

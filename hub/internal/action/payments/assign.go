@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -127,7 +128,7 @@ func (k *Kinds) storedAssignment(ctx context.Context, a contract.OperatorAction)
 func (k *Kinds) checkAssignment(ctx context.Context, d drawn) error {
 	planned, err := d.funds.plan(lineage.Request{Kind: lineage.Assignment, Leg: d.leg.ID, Amount: d.amount})
 	if err == nil && planned.Leg != "" { // It is stored as a correction.
-		return k.checkCorrectable(ctx, d.transfer)
+		return k.checkFormat(ctx, d.transfer, intake.CorrectionFormat)
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package payments
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -18,7 +19,7 @@ const (
 	ToAccount  Destination = "account"
 	ToSuspense Destination = "suspense"
 	ToPosition Destination = "position"  // of the rail that has reported money which never came
-	ToSource   Destination = "source"    // undoes an assignment, a correction, a recovery or a write-off
+	ToSource   Destination = "source"    // undoes what an operator has done
 	ToWriteOff Destination = "write-off" // only for a return whose payout another rail has paid, to offset that loss
 )
 
@@ -29,6 +30,8 @@ type Correction struct {
 	Account string      `json:"account"`
 	// Owed is for money that its holder has spent: the destination is credited in full, and the holder gets a receivable.
 	Owed bool `json:"owed"`
+	// Break is a difference in amount that the correction settles with the customer. It stands in place of To, Leg and Amount.
+	Break string `json:"break"`
 }
 
 // decideOwed marks a correction whose debit is a receivable.
@@ -41,11 +44,11 @@ func (k *Kinds) Correct() action.Kind[Correction] {
 			Name: contract.ActionCorrect, Needs: auth.Money, Approval: action.Always, Restore: action.WithItsPayment, Moves: action.Money,
 		},
 		Plan:   k.planCorrection,
-		Effect: k.drawEffect,
-		Run:    k.runDraw,
+		Effect: k.correctionEffect,
+		Run:    k.runCorrection,
 		Inputs: correctionInputs,
 		Outline: func(ctx context.Context, r Correction) (action.Plan, error) {
-			d, err := k.findDrawn(ctx, r.LegOrder, payeeLeg)
+			d, err := k.toCorrect(ctx, r)
 			if err != nil {
 				return action.Plan{}, err
 			}
@@ -56,7 +59,7 @@ func (k *Kinds) Correct() action.Kind[Correction] {
 
 func payeeLeg(p *payment.Payment) *payment.Leg { return p.Leg(payment.PayeeLeg) }
 
-func (r Correction) namesAccount() bool { return r.To == "" || r.To == ToAccount }
+func (r Correction) namesAccount() bool { return r.Break == "" && (r.To == "" || r.To == ToAccount) }
 
 func correctionInputs(_ context.Context, r Correction) ([]string, error) {
 	if !r.namesAccount() || r.Account != "" {
@@ -66,6 +69,9 @@ func correctionInputs(_ context.Context, r Correction) ([]string, error) {
 }
 
 func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correction) (action.Plan, error) {
+	if r.Break != "" {
+		return k.planDifference(ctx, r)
+	}
 	if r.namesAccount() {
 		if err := checkAccount(r.Account); err != nil {
 			return action.Plan{}, err
@@ -73,10 +79,51 @@ func (k *Kinds) planCorrection(ctx context.Context, _ action.Caller, r Correctio
 	} else if r.Account != "" {
 		return action.Plan{}, action.Invalid("only a correction to an account has one")
 	}
-	d, err := k.findDrawn(ctx, r.LegOrder, payeeLeg)
+	if plan, isAboutReturn, err := k.planUndo(ctx, r); isAboutReturn || err != nil {
+		return plan, err
+	}
+	d, err := k.toCorrect(ctx, r)
 	if err != nil {
 		return action.Plan{}, err
 	}
+	return k.planMove(ctx, d, r)
+}
+
+// toCorrect finds the money of a correction. If the named payment has passed all of it on, that is its one present holder.
+func (k *Kinds) toCorrect(ctx context.Context, r Correction) (drawn, error) {
+	d, rejection := k.findDrawn(ctx, r.LegOrder, payeeLeg)
+	if d.leg == nil || d.leg.InJournal() || r.Leg != "" || r.To == ToSource || r.To == ToWriteOff {
+		return d, rejection
+	}
+	h, err := k.findHolding(ctx, d.transfer, d.ID())
+	if err != nil || !h.isElsewhere(d.ID()) {
+		return d, cmp.Or(err, rejection)
+	}
+	r.Payment, r.Leg = h.at.ID(), h.at.Credit.ID
+	return k.findDrawn(ctx, r.LegOrder, nil)
+}
+
+func (k *Kinds) correctionEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
+	switch a.Decision {
+	case decideUndoReturn:
+		return k.undoEffect(ctx, a)
+	case decideRedoReturn:
+		return k.returnEffect(ctx, a)
+	}
+	return k.drawEffect(ctx, a)
+}
+
+func (k *Kinds) runCorrection(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+	switch {
+	case a.Approval && a.Decision == decideUndoReturn:
+		return k.runUndo(ctx, a, t)
+	case a.Approval && a.Decision == decideRedoReturn:
+		return k.ReportReturn(ctx, a, t)
+	}
+	return k.runDraw(ctx, a, t)
+}
+
+func (k *Kinds) planMove(ctx context.Context, d drawn, r Correction) (action.Plan, error) {
 	to, err := k.destinationOf(ctx, d, r)
 	switch {
 	case err != nil:
@@ -134,7 +181,8 @@ func sourceOf(p *payment.Payment) (payment.Leg, error) {
 	source := *p.Leg(payment.PayerLeg)
 	switch {
 	case !p.Terms.PassesOn() && p.Terms.Kind != payment.KindRecovery:
-		return source, action.Conflict("refund it, or correct it to an account", "only an assignment, a correction or a recovery can be undone")
+		return source, action.Conflict("refund it, or correct it to an account",
+			"only an assignment, a correction, a recovery, or a return that an operator has recorded can be undone")
 	case p.Terms.Refund != nil && p.Terms.Refund.Owed: // The debtor gets the money, and its debt is collected from that.
 		source = source.DebtorLeg()
 		source.Role = payment.RolePayee
@@ -148,17 +196,11 @@ func sourceOf(p *payment.Payment) (payment.Leg, error) {
 
 // positionOf returns the position of the rail that has reported the money, which earlier corrections may have moved since.
 func (k *Kinds) positionOf(ctx context.Context, d drawn) (payment.Leg, error) {
-	p := d.Payment
-	for p.Terms.PassesOn() {
-		t, err := k.Store.Transfer(ctx, p.Terms.RefundOf)
-		if err == nil {
-			err = k.checkHasLegs(t)
-		}
-		if err != nil {
-			return payment.Leg{}, err
-		}
-		p = t.Payment
+	root, err := k.rootOf(ctx, d.transfer)
+	if err != nil {
+		return payment.Leg{}, err
 	}
+	p := root.Payment
 	payer := p.Leg(payment.PayerLeg)
 	if !payer.OnRail() || payer.Tenant != d.leg.Tenant || payer.Amount.Currency != d.amount.Currency {
 		return payment.Leg{}, action.Conflict("correct it to an account",

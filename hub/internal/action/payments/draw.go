@@ -1,8 +1,10 @@
 package payments
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -93,4 +95,16 @@ func (k *Kinds) waive(ctx context.Context, t contract.ActionTarget, refundID str
 		return err.Error(), nil
 	}
 	return "", err
+}
+
+// addDebits adds the movements of a refund or a reversal to an effect. It names the accounts unless the payee's is the only one.
+func addDebits(e *action.Effect, p *payment.Payment, debits []payment.Leg) {
+	var parts []string
+	for _, debit := range debits {
+		e.Move(action.PartyOf(&debit), action.PartyOf(p.Leg(payment.PayerLeg)), debit.Amount)
+		parts = append(parts, debit.Amount.String()+" from "+cmp.Or(journalAccounts[debit.Role], "the account "+debit.Account))
+	}
+	if len(debits) > 1 || debits[0].Account != p.Leg(payment.PayeeLeg).Account {
+		e.Sentence += "; it takes " + strings.Join(parts, ", and ")
+	}
 }

@@ -1,6 +1,7 @@
 package payments
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 	"strings"
@@ -13,7 +14,6 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
@@ -37,6 +37,8 @@ type drawn struct {
 	funds
 	leg    *payment.Leg
 	amount money.Amount
+	// moved is set for a supplement, as in [lineage.Request].
+	moved money.Amount
 	// source is set for a recovery from suspense.
 	source funds
 	// debit is [decideByHand], [decideOwed], or empty if the hub posts the debit.
@@ -65,14 +67,14 @@ func (k *Kinds) checkHasLegs(t ops.Transfer) error {
 	return nil
 }
 
-// checkCorrectable is [Kinds.checkHasLegs] for an action that every node must know.
-func (k *Kinds) checkCorrectable(ctx context.Context, t ops.Transfer) error {
+// checkFormat is [Kinds.checkHasLegs] for an action that every node must know.
+func (k *Kinds) checkFormat(ctx context.Context, t ops.Transfer, format int) error {
 	if err := k.checkHasLegs(t); err != nil {
 		return err
 	}
-	isRaised, err := k.Extensions.WritesFormat(ctx, intake.CorrectionFormat)
+	isRaised, err := k.Extensions.WritesFormat(ctx, format)
 	if err == nil && !isRaised {
-		return action.Conflict("finish the upgrade with payhub cluster raise-format", "this needs data format %d", intake.CorrectionFormat)
+		return action.Conflict("finish the upgrade with payhub cluster raise-format", "this needs data format %d", format)
 	}
 	return err
 }
@@ -82,7 +84,7 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 	if d.transfer, err = Find(ctx, k.Store, r.Payment); err != nil {
 		return d, err
 	}
-	if err := k.checkCorrectable(ctx, d.transfer); err != nil {
+	if err := k.checkFormat(ctx, d.transfer, intake.CorrectionFormat); err != nil {
 		return d, err
 	}
 	if r.ByHand {
@@ -143,6 +145,11 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 	}
 	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other}
 	c.ByHand, c.Owed = d.debit == decideByHand, d.debit == decideOwed
+	if t.Break != "" && d.leg.OnRail() {
+		var found difference
+		found, err = k.findDifference(ctx, t.Break)
+		d.moved, c.Moved = found.booked, found.booked
+	}
 	if a.Reference != "" {
 		d.source, err = k.findSuspended(ctx, a.Reference, d.leg)
 		c.Source = d.source.book
@@ -164,7 +171,7 @@ func checkAccount(account string) error {
 }
 
 func (d drawn) check() (payment.Refund, error) {
-	return d.funds.plan(lineage.Request{Kind: lineage.Correction, Leg: d.leg.ID, Amount: d.amount})
+	return d.funds.plan(intake.Correction{Leg: d.leg.ID, Amount: d.amount, Moved: d.moved}.Request(d.Payment))
 }
 
 // drawEffect is the Effect of every kind that draws on a leg. It shows each account before and after.
@@ -177,13 +184,10 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if err != nil {
 		return action.Effect{}, err
 	}
-	if err := d.checkSource(); err != nil {
+	if err := cmp.Or(d.checkSource(), k.checkDifference(ctx, a.Targets[0].Break)); err != nil {
 		return action.Effect{}, err
 	}
-	from, to := d.leg, &c.Other
-	if d.leg.IsReceivable() {
-		from, to = to, from
-	}
+	from, to := d.sides(&c.Other)
 	var debit side
 	switch {
 	case c.ByHand:
@@ -213,10 +217,10 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if c.ByHand {
 		e.Warn(contract.EffectWarning{Code: "debited-by-hand"}, "; the hub posts no debit, so check that staff have posted it")
 	}
-	if err := d.checkCreditOf(&e, to.Account); err != nil {
+	if err := k.addRisks(ctx, &e, d, from, to); err != nil {
 		return e, err
 	}
-	if debit.lacksFunds && a.Kind == contract.ActionCorrect && d.leg.IsCustomers() {
+	if debit.lacksFunds && a.Kind == contract.ActionCorrect && from.IsCustomers() {
 		debit.obstacle += " (with owed, it gets a receivable instead)"
 	}
 	e.Obstacle = strings.Trim(debit.obstacle+"; "+credit.obstacle, "; ")
@@ -224,6 +228,32 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 		e.Warn(contract.EffectWarning{Code: "account-rejects"}, "; that will fail: %s", e.Obstacle)
 	}
 	return e, nil
+}
+
+// sides returns the account that a draw debits, and the one that it credits.
+func (d drawn) sides(other *payment.Leg) (from, to *payment.Leg) {
+	own := d.leg
+	if own.OnRail() {
+		own = new(payment.JournalLeg(own.Tenant, payment.RolePosition, d.Payment.PlaceOf(payment.Returnable(d.Payment)).Rail))
+	}
+	chargesPayer := d.leg.OnRail() && d.leg.Side == payment.Credit
+	if d.leg.IsReceivable() || chargesPayer {
+		return other, own
+	}
+	return own, other
+}
+
+func (k *Kinds) addRisks(ctx context.Context, e *action.Effect, d drawn, from, to *payment.Leg) error {
+	isAccount := !from.InJournal() && from.Role != payment.RoleSuspense
+	if d.leg.IsReceivable() && d.leg.Debtor != "" && isAccount && from.Account != d.leg.Debtor {
+		e.Warn(contract.EffectWarning{Code: "not-the-debtor"}, "; that is not the debtor's account, so check that its holder has agreed")
+	}
+	if payout := d.Payment.Terms.ReturnOf; payout != "" && to.Role == payment.RolePosition {
+		if err := k.warnOfRetry(ctx, e, d.leg.Tenant, payout); err != nil {
+			return err
+		}
+	}
+	return d.checkCreditOf(e, to.Account)
 }
 
 // checkCreditOf adds what follows if the account that a draw credits is a debtor of its payment.
@@ -236,73 +266,6 @@ func (d drawn) checkCreditOf(e *action.Effect, account string) error {
 		return checkDebtor(e, d.Lineage)
 	}
 	return nil
-}
-
-// side is one account of a draw, as its approver sees it.
-type side struct {
-	party           contract.EffectParty
-	words, obstacle string
-	lacksFunds      bool
-}
-
-var journalAccounts = map[payment.Role]string{
-	payment.RoleReceivable: "the receivables", payment.RoleWriteOff: "the write-offs", payment.RolePosition: "the position of the rail ",
-	payment.RoleByHand: "the account that was debited by hand, where staff must take that debit back",
-}
-
-func errSystemSilent() error {
-	return action.Unavailable("see payhub place list", "the account system does not respond, so its accounts cannot be shown")
-}
-
-// describeRepayment is [Kinds.describeSide] for a debit that reverses the posting of a repayment.
-func describeRepayment(l *payment.Leg) side {
-	party := contract.EffectParty{Role: string(l.Role), Tenant: l.Tenant, Account: l.Account}
-	return side{party: party, words: "the account " + l.Account + ", whose repayment is reversed,"}
-}
-
-// describeDebtor is [Kinds.describeSide] for a debit that is to be a receivable.
-func describeDebtor(l *payment.Leg) side {
-	party := contract.EffectParty{Role: string(payment.RoleReceivable), Tenant: l.Tenant, Account: l.Account}
-	return side{party: party, words: "a receivable, which is collected from the account " + l.Account + " as it has money,"}
-}
-
-// describeSide fails if the account system does not respond, because an approver must see whose money moves.
-func (k *Kinds) describeSide(ctx context.Context, l *payment.Leg, direction ams.Direction, amount money.Amount) (side, error) {
-	s := side{party: contract.EffectParty{Role: string(l.Role), Tenant: l.Tenant}}
-	if l.InJournal() {
-		s.party.Rail = payment.PositionOf(l.Account)
-		s.words = journalAccounts[l.Role] + s.party.Rail
-		return s, nil
-	}
-	s.party.Account, s.words = l.Account, "the account "+l.Account
-	system, known := k.Systems(l.Tenant)
-	if !known {
-		return s, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-	defer cancel()
-	account := ams.Account(l.Account)
-	outcome := system.Validate(ctx, ams.ValidateRequest{Account: account, Direction: direction, Amount: amount})
-	if rejection, rejected := outcome.Rejection(); rejected {
-		s.obstacle, s.lacksFunds = amscall.Reason(rejection), rejection.Code == ams.CodeInsufficientFunds
-		return s, nil
-	}
-	holder, valid := outcome.Value()
-	if !valid {
-		return s, errSystemSilent()
-	}
-	if s.party.Holder = holder.Name; holder.Name != "" {
-		s.words += " of " + holder.Name
-	}
-	if balance, known := system.Balance(ctx, account).Value(); known && balance.Available.Currency == amount.Currency {
-		if direction == ams.DirectionDebit {
-			amount = amount.Neg()
-		}
-		if after, err := balance.Available.Add(amount); err == nil {
-			s.words += " (available: " + balance.Available.Decimal() + " before, " + after.Decimal() + " after)"
-		}
-	}
-	return s, nil
 }
 
 // runDraw is the Run of every kind that draws on a leg.
@@ -318,7 +281,11 @@ func (k *Kinds) runDraw(ctx context.Context, a contract.OperatorAction, _ contra
 		case d.leg.IsReceivable():
 			return intake.Recover(ctx, k.Client, d.book, c)
 		}
-		return k.Intake.Correct(ctx, d.book, c)
+		id, status, err := k.Intake.Correct(ctx, d.book, c)
+		if err == nil && status.State == contract.Committed && c.Other.Role == payment.RolePosition {
+			err = k.noteTakenBack(ctx, d.Payment)
+		}
+		return id, status, err
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -33,7 +34,9 @@ type Kinds struct {
 	Systems func(tenant string) (ams.System, bool)
 	// Places has the account systems and rails of this node.
 	Places *places.Directory
-	// BookExpired books the return of a payment that has left the engine. It is nil on a node that serves no payments.
+	// Returns is nil on a node that serves no payments, and in a program that does its own wiring. That may set BookExpired, which books
+	// the return of a payment that has left the engine.
+	Returns     *returns.Service
 	BookExpired func(context.Context, *payment.Payment, payment.Return) (payment.Booking, error)
 }
 

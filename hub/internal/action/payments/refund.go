@@ -27,6 +27,8 @@ type RefundOrder struct {
 	Tenant string `json:"tenantId"`
 	// Despite is an earlier refund whose rejection its place has not confirmed.
 	Despite string `json:"despite"`
+	// Holder is the payment from whose credit the money comes, if assignments or corrections have moved it to several.
+	Holder string `json:"holder"`
 }
 
 // Refund has the tenant that was paid give a payment back, as a separate payment.
@@ -42,14 +44,23 @@ func (k *Kinds) Refund() action.Kind[RefundOrder] {
 }
 
 func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) (action.Plan, error) {
-	if r.Tenant != "" && r.Despite != "" {
-		return action.Plan{}, action.Invalid("despite: name the payment by its own id, without tenantId")
+	if r.Tenant != "" && r.Despite+r.Holder != "" {
+		return action.Plan{}, action.Invalid("with despite or holder, name the payment by its own id, without tenantId")
 	}
 	target := contract.ActionTarget{TransactionID: r.Payment, Tenant: r.Tenant}
 	if r.Tenant == "" {
 		t, err := Find(ctx, k.Store, r.Payment)
 		if err != nil {
 			return action.Plan{}, err
+		}
+		if k.checkHasLegs(t) == nil {
+			from, err := k.toRefund(ctx, t, r.Holder)
+			if err != nil {
+				return action.Plan{}, err
+			}
+			if t = from.root; from.isElsewhere(t.TransactionID) {
+				return k.planFromHolder(ctx, from, r)
+			}
 		}
 		target = contract.ActionTarget{TransactionID: t.TransactionID, Tenant: t.PayeeTenant, Instance: t.InstanceKey, Despite: r.Despite}
 	}
@@ -65,7 +76,7 @@ func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (ac
 		return schemeRefundEffect(target.Tenant, a.Amount)
 	}
 	t, err := OfInstance(ctx, k.Store, target.Instance)
-	if err == nil {
+	if err == nil && a.Reference == "" {
 		err = k.refundable(ctx, t, a.Amount, target.Despite)
 	}
 	if err != nil {
@@ -83,9 +94,12 @@ func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (ac
 	}
 	e := action.Describe("%s %s is refunded from %s to %s as a separate payment",
 		back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP)
-	e.Move(from, to, amount)
-	if err := k.checkRefund(ctx, &e, t, lineage.Request{Kind: lineage.Refund, ID: target.Despite, Amount: amount}); err != nil {
+	wanted := lineage.Request{Kind: lineage.Refund, ID: target.Despite, Amount: amount, Holder: a.Reference, Leg: a.From}
+	if err := k.checkRefund(ctx, &e, t, wanted); err != nil {
 		return e, err
+	}
+	if len(e.Movements) == 0 {
+		e.Move(from, to, amount)
 	}
 	if target.Despite == "" {
 		return e, nil
@@ -96,7 +110,8 @@ func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (ac
 	return e, k.checkWaiver(ctx, t, target.Despite)
 }
 
-// checkRefund checks a refund against what is left of its payment now. If no amount could go to the payer, the effect says why.
+// checkRefund checks a refund against what is left of its payment now, and adds its movements to the effect. If no amount could go
+// to the payer, the effect says why.
 func (k *Kinds) checkRefund(ctx context.Context, e *action.Effect, t ops.Transfer, wanted lineage.Request) error {
 	if t.Payment == nil { // Its flow makes the checks.
 		return nil
@@ -110,17 +125,11 @@ func (k *Kinds) checkRefund(ctx context.Context, e *action.Effect, t ops.Transfe
 		e.Warn(contract.EffectWarning{Code: "not-refundable"}, "; that will fail: %s", e.Obstacle)
 		return nil
 	}
-	_, err = f.plan(wanted)
-	return err
-}
-
-// MostRefundable returns the largest refund of a payment with legs that an operator can request now.
-func (k *Kinds) MostRefundable(ctx context.Context, t ops.Transfer) (money.Amount, error) {
-	f, err := k.fundsOf(ctx, t.Payment)
-	if err != nil {
-		return money.Amount{}, err
+	planned, err := f.plan(wanted)
+	if err == nil && wanted.Amount.IsPositive() {
+		addDebits(e, f.Payment, f.Debits(planned))
 	}
-	return f.Most(lineage.Request{Kind: lineage.Refund}, f.policy), nil
+	return err
 }
 
 func schemeRefundEffect(tenant string, part *contract.Amount) (action.Effect, error) {
@@ -194,7 +203,7 @@ func (k *Kinds) refund(
 			return action.Failed("%s", problem), err
 		}
 	}
-	id, err := k.Refunds.Refund(auth.WithOperator(ctx, a.By), t.Tenant, t.TransactionID, a.ID, a.Amount, a.Reason)
+	id, err := k.startRefund(auth.WithOperator(ctx, a.By), a, t)
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return action.Failed("the payment already has another refund"), nil
 	}

@@ -4,11 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -19,7 +18,7 @@ const decideRelink contract.Decision = "relink"
 
 // relinkEffect shows both halves of a [payment.Relink], and any row that has paid the other payment again.
 func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Return) (action.Effect, error) {
-	if err := k.checkCorrectable(ctx, t); err != nil {
+	if err := k.checkFormat(ctx, t, intake.CorrectionFormat); err != nil {
 		return action.Effect{}, err
 	}
 	p := t.Payment
@@ -49,26 +48,21 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	other := wrong.Returned.Terms.TransactionID
 	e := action.Describe("the return of %s moves here from the payment %s, whose booking is undone. "+
 		"What an account cannot pay becomes a receivable", r.Amount, other)
-	booking := wrong.Original
-	e.Move(action.PartyOf(booking.Leg(payment.PayeeLeg)), action.PartyOf(booking.Leg(payment.PayerLeg)), r.Amount)
-	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), r.Amount)
-	e.Attempts = append(e.Attempts, r.Operation)
 	booked, err := wrong.Lineage(ctx)
+	if err == nil && !wrong.Relink.Alone {
+		err = k.addUnbooking(ctx, &e, booked)
+	}
 	if err != nil {
 		return e, err
 	}
-	if err := checkDebtor(&e, booked); err != nil {
-		return e, err
+	r.Confirmed = true
+	err = k.addMovements(ctx, &e, p, r)
+	isRailsOwn := func(known payment.Return) bool {
+		return known.TransactionID == wrong.Relink.Booking && known.IsByRail()
 	}
-	isRailsOwn := func(known payment.Return) bool { return known.TransactionID == wrong.Relink.Booking && known.By == "" }
 	if slices.ContainsFunc(wrong.Returned.Returns, isRailsOwn) {
 		e.Warn(contract.EffectWarning{Code: "reported-there", TransactionID: other},
 			"; the rail itself has reported the return for that payment, so move it only if the rail was wrong")
-	}
-	retry, err := batch.RepeatOf(ctx, k.Client, wrong.Returned.Terms.Tenant, other, time.Now())
-	if retry != "" {
-		e.Warn(contract.EffectWarning{Code: "paid-again", TransactionID: other},
-			"; the batch %s has paid that payment again, so its payee has got the money twice", retry)
 	}
 	return e, err
 }
@@ -80,7 +74,7 @@ func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Ret
 		return err
 	}
 	r.Confirmed = true
-	if booking := payment.JudgeReturn(payment.WithReturns(p, l.TakenBack()), r); booking.State == payment.ReturnOpen {
+	if booking := payment.JudgeReturn(payment.WithReturns(l.Supplemented(p), l.TakenBack()), r); booking.State == payment.ReturnOpen {
 		const hint = "if this payment has the same return under another id, first correct that return's payment with --to position"
 		return action.Conflict(hint, "the return cannot be moved here: %s", booking.Problem)
 	}
@@ -93,7 +87,7 @@ func (k *Kinds) checkNotElsewhere(ctx context.Context, p *payment.Payment, r pay
 		return nil
 	}
 	wrong, err := k.Intake.Refunds().FindWrongBooking(ctx, p, r)
-	if errors.Is(err, refund.ErrNoWrongBooking) {
+	if errors.Is(err, refund.ErrNoWrongBooking) || err == nil && wrong.Returned.Terms.TransactionID == p.Terms.TransactionID {
 		return nil
 	}
 	if err != nil {

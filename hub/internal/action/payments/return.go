@@ -6,7 +6,6 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
@@ -14,6 +13,7 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // ReturnReport is the request of [Kinds.Return]. Without an amount, all of the payment has come back.
@@ -51,7 +51,11 @@ func (k *Kinds) planReturn(ctx context.Context, _ action.Caller, r ReturnReport)
 	if err != nil {
 		return action.Plan{}, err
 	}
-	moved := t.Payment.Leg(o.Leg).Amount
+	_, supplemented, err := k.Returnable(ctx, t)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	moved := supplemented.Leg(o.Leg).Amount
 	amount, err := money.Parse(cmp.Or(r.Amount, moved.Decimal()), string(moved.Currency))
 	if err != nil || !amount.IsPositive() || amount.Minor > moved.Minor {
 		return action.Plan{}, action.Invalid("amount must be what came back, and at most the %s that has moved", moved)
@@ -61,10 +65,24 @@ func (k *Kinds) planReturn(ctx context.Context, _ action.Caller, r ReturnReport)
 		Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.Payment.Terms.Owner(), Instance: t.InstanceKey}},
 		Details: contract.ActionDetails{Operation: OperationName(t.Payment, o), Reference: id, Amount: new(payment.Wire(amount))},
 	}
+	plan.Approval = id == payment.ShortfallID(o, amount) // It books a difference to a statement.
 	if r.Relink {
 		plan.Approval, plan.Details.Decision = true, decideRelink
 	}
 	return plan, nil
+}
+
+// Returnable returns a payment with its latest returns, and a copy whose amount at the rail includes its supplements.
+func (k *Kinds) Returnable(ctx context.Context, t ops.Transfer) (latest ops.Transfer, supplemented *payment.Payment, _ error) {
+	if t.Payment == nil || payment.Returnable(t.Payment) == nil {
+		return t, t.Payment, nil
+	}
+	f, err := k.fundsOf(ctx, t.Payment)
+	if err != nil {
+		return t, nil, err
+	}
+	t.Payment = f.Payment
+	return t, f.Supplemented(f.Payment), nil
 }
 
 // ReturnedOperation returns the operation that the return with an id undoes. An open return names its own, since two rails may have paid.
@@ -86,9 +104,10 @@ func ReturnedOperation(t ops.Transfer, id string) (*payment.Operation, error) {
 
 func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
 	t, err := OfInstance(ctx, k.Store, a.Targets[0].Instance)
-	if err == nil {
-		err = ops.AddLateReturns(ctx, k.Store, &t)
+	if err != nil {
+		return action.Effect{}, err
 	}
+	t, supplemented, err := k.Returnable(ctx, t)
 	if err != nil {
 		return action.Effect{}, err
 	}
@@ -101,7 +120,8 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 		return action.Effect{}, err
 	}
 	report := payment.Return{ID: a.Reference, Operation: o.Reference, Amount: amount}
-	if a.Decision == decideRelink {
+	known := cmp.Or(payment.FindReturn(t.Payment, report), &report)
+	if report.Undone = known.Undone; a.Decision == decideRelink {
 		return k.relinkEffect(ctx, t, report)
 	}
 	if err := k.checkNotElsewhere(ctx, t.Payment, report); err != nil {
@@ -113,23 +133,54 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	sentence := "the payer is credited %s that has come back from %s, as a separate payment"
 	if o.Kind == payment.Collect {
 		sentence = "the payee is debited %s that %s has taken back, as a separate payment"
-		if len(t.Payment.Legs) > 2 {
-			sentence += ", less what its fees and splits give back"
+		if len(t.Payment.Legs) > 2 || len(t.Payment.Remainder.Draws) > 0 {
+			sentence = "%s that %s has taken back is debited where the money is now, as a separate payment"
 		}
 	}
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
-	AddReturn(&e, t.Payment, o, a.Reference, amount)
-	if known := payment.FindReturn(t.Payment, report); known != nil && known.State == payment.ReturnOpen {
+	if known.State == payment.ReturnOpen || known.IsUndone() {
 		report.Confirmed = true
-		e.Obstacle = payment.JudgeReturn(t.Payment, report).Problem
+		e.Obstacle = payment.JudgeReturn(supplemented, report).Problem
 	}
-	return e, nil
+	err = k.AddReturn(ctx, &e, t.Payment, report)
+	return e, err
 }
 
-// AddReturn adds the movement and the risks of a return to an effect.
-func AddReturn(e *action.Effect, p *payment.Payment, undone *payment.Operation, id string, amount money.Amount) {
-	e.Move(action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg)), amount)
-	e.Attempts = append(e.Attempts, undone.Reference)
+// addMovements adds what a return moves to an effect. A reversal debits the accounts that have the money now.
+func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.Payment, r payment.Return) error {
+	e.Attempts = append(e.Attempts, r.Operation)
+	payer, payee := p.Leg(payment.PayerLeg), p.Leg(payment.PayeeLeg)
+	var debits []payment.Leg
+	if payer.OnRail() {
+		f, err := k.fundsOf(ctx, p)
+		if err != nil {
+			return err
+		}
+		request := lineage.ReversalRequest{Report: r, Follows: true}
+		if known := payment.FindReturn(p, r); known != nil && known.State == payment.ReturnBooked { // A repeat shows its booking.
+			request.ID = known.TransactionID
+		}
+		// If it cannot be booked now, the payee is shown. Its booking then debits no later holder.
+		if planned, booking, busy := f.PlanReversal(request, f.policy); booking.State == "" && busy == nil {
+			debits = f.Debits(planned)
+		}
+	}
+	if len(debits) == 0 {
+		e.Move(action.PartyOf(payee), action.PartyOf(payer), r.Amount)
+		return nil
+	}
+	addDebits(e, p, debits)
+	return nil
+}
+
+// AddReturn adds the movements and the risks of a return to an effect.
+func (k *Kinds) AddReturn(ctx context.Context, e *action.Effect, p *payment.Payment, r payment.Return) error {
+	if known := payment.FindReturn(p, r); known != nil && known.State == payment.ReturnOpen {
+		r.Confirmed = true
+	}
+	if err := k.addMovements(ctx, e, p, r); err != nil {
+		return err
+	}
 	e.Sentence += "; if the return is another payment's, the wrong customer's money moves and this one reads as returned"
 	if payment.HasUnconfirmedSuccess(p) {
 		e.Warn(contract.EffectWarning{Code: "unconfirmed-success"},
@@ -139,11 +190,12 @@ func AddReturn(e *action.Effect, p *payment.Payment, undone *payment.Operation, 
 		e.Warn(contract.EffectWarning{Code: "earlier-returns", Amount: payment.Wire(booked)}, "; returns of %s are booked already", booked)
 	}
 	for _, known := range p.Returns {
-		if known.ID == id && known.State == payment.ReturnOpen {
+		if known.ID == r.ID && known.State == payment.ReturnOpen {
 			e.Warn(contract.EffectWarning{Code: "open-return", Amount: payment.Wire(known.Amount)}, "; a return with this id is open: %s",
 				known.Problem)
 		}
 	}
+	return nil
 }
 
 // ReportReturn appends the report to the payment's journal, and waits for its booking.
@@ -162,15 +214,19 @@ func (k *Kinds) ReportReturn(
 		By: auth.Origin(auth.WithOperator(ctx, a.By)), Relinks: a.Decision == decideRelink && a.Approval,
 	}
 	report.Confirmed = report.Relinks // Its approver has seen both payments.
-	_, _, err = k.Extensions.AppendJournal(ctx, sdk.Append{
-		Instance: t.Instance, Name: payment.SignalReturn + a.ID, Unique: true, Signal: true,
-		Variables: payment.Signal{Returns: []payment.Return{report}},
-	})
-	if errors.Is(err, sdk.ErrNotFound) {
-		return k.reportExpiredReturn(ctx, t.TransactionID, report)
+	if a.Approval && a.TypedEffect != nil {
+		for _, m := range a.TypedEffect.Movements {
+			report.Shown = strings.TrimSpace(report.Shown + "\n" + m.From.Account)
+		}
 	}
-	if err != nil {
+	booking, err := k.storeReport(ctx, t, report, a.ID)
+	switch {
+	case action.IsTransient(err):
 		return contract.ActionItem{}, err
+	case err != nil:
+		return action.Failed("the return may not be booked yet, and can safely be reported again: %v", err), nil
+	case booking.State != "":
+		return describeBooking(booking), nil
 	}
 	// The report is stored, so a failed read only leaves its booking unknown here.
 	_ = action.Poll(ctx, paymentTimeout, func(ctx context.Context) (bool, error) {
@@ -183,19 +239,18 @@ func (k *Kinds) ReportReturn(
 	return describeBooking(report.Booking), nil
 }
 
-func (k *Kinds) reportExpiredReturn(ctx context.Context, id string, report payment.Return) (contract.ActionItem, error) {
-	if k.BookExpired == nil {
-		return action.Failed("the payment is older than engine.idempotency.retention, so report its return to a node with the role hub"), nil
+func (k *Kinds) storeReport(ctx context.Context, target contract.ActionTarget, r payment.Return, key string) (payment.Booking, error) {
+	t, err := OfInstance(ctx, k.Store, target.Instance)
+	if errors.Is(err, ops.ErrUnavailable) {
+		return payment.Booking{}, action.Retry(err)
 	}
-	t, err := k.Store.Transfer(ctx, id)
 	if err != nil {
-		return contract.ActionItem{}, err
+		return payment.Booking{}, err
 	}
-	booking, err := k.BookExpired(ctx, t.Payment, report)
-	if err != nil {
-		return action.Failed("the return may not be booked yet, and can safely be reported again: %v", err), nil
+	if k.Returns == nil {
+		return k.storeReportWithoutService(ctx, t, r, key)
 	}
-	return describeBooking(booking), nil
+	return k.Returns.Report(ctx, t.Payment, r, key)
 }
 
 func describeBooking(b payment.Booking) contract.ActionItem {

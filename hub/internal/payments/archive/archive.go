@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -163,6 +164,22 @@ func (a *Archive) Returns(ctx context.Context, id string) ([]*payment.Payment, e
 		return nil, unavailable(err)
 	}
 	return returns[id], nil
+}
+
+// Debts lists the receivables that the hub still collects, oldest first.
+func (a *Archive) Debts(ctx context.Context) ([]opsmoney.Debt, error) {
+	if a == nil {
+		return nil, nil
+	}
+	return opsmoney.Of(a.store).Debts(ctx)
+}
+
+// EachWithRunningFlow visits the COMMITTED payments whose flow has not ended.
+func (a *Archive) EachWithRunningFlow(ctx context.Context, visit func(p *payment.Payment, instance int64)) error {
+	if a == nil {
+		return nil
+	}
+	return opsmoney.Of(a.store).EachWithRunningFlow(ctx, visit)
 }
 
 // DebtInCollection returns a receivable that the hub still collects from an account; nil if the store has none.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
 )
@@ -16,6 +17,10 @@ type Receivables interface {
 	Allowed(ctx context.Context) (bool, error)
 	// Collect takes what the debtor of a leg has available, and reports whether the leg needs no further call. It is idempotent.
 	Collect(ctx context.Context, p *payment.Payment, owed *payment.Leg, debtor ams.System) (ended bool, err error)
+	// Owes reports whether the account of a debit has a debt in collection. It must be cheap, because every payment calls it.
+	Owes(ctx context.Context, debit *payment.Leg) bool
+	// CollectFirst collects those debts for a debit that has waited since a time, and reports whether it must go on waiting.
+	CollectFirst(ctx context.Context, debit *payment.Leg, debtor ams.System, since int64) (mustWait bool, err error)
 }
 
 // The pause between two looks at a debtor's account is a tenth of the receivable's age, within these bounds.
@@ -35,14 +40,15 @@ func journalOutcome(o *payment.Operation) rail.Result {
 
 // oweRejected turns the debits that were just rejected, and that the payment cannot do without, into receivables.
 func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) error {
-	if d.Receivables == nil || d.Now < payment.BecomesReceivableAt(d.payment) {
+	if d.Receivables == nil {
 		return nil
 	}
 	var legs []string
 	for _, result := range report.Results {
 		o := d.payment.Operation(result.Reference)
 		isDebit := o.Kind == payment.Hold || o.ReversesPosting()
-		if isDebit && o.State == payment.Rejected && payment.MayBecomeReceivable(d.payment, d.payment.Leg(o.Leg)) {
+		isGivenUp := o.State == payment.Rejected && d.Now >= payment.BecomesReceivableAt(d.payment, o)
+		if isDebit && isGivenUp && payment.MayBecomeReceivable(d.payment, d.payment.Leg(o.Leg)) {
 			legs = append(legs, o.Leg)
 		}
 	}
@@ -98,4 +104,28 @@ func (d *delivery) collect(ctx context.Context, owed *payment.Leg) (ended bool, 
 	ctx, cancel := context.WithTimeout(ctx, 2*amscall.Timeout(system))
 	defer cancel()
 	return d.Receivables.Collect(ctx, d.payment, owed, system)
+}
+
+// debtsComeFirst reports whether the operation would take money from an account that owes the tenant some.
+func (u unsent) debtsComeFirst(ctx context.Context) bool {
+	return u.Receivables != nil && payment.YieldsToDebts(u.payment, u.o) && u.Receivables.Owes(ctx, u.payment.Leg(payment.PayerLeg))
+}
+
+// awaitDebts collects the payer's debts. It returns nil once the account has paid what it can.
+func (u unsent) awaitDebts(ctx context.Context) *gate.Wait {
+	payer := u.payment.Leg(payment.PayerLeg)
+	system, known := u.systemAt(payer.Place)
+	if !known || !u.debtsComeFirst(ctx) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*amscall.Timeout(system))
+	defer cancel()
+	mustWait, err := u.Receivables.CollectFirst(ctx, payer, system, u.o.ParkedAt)
+	if err != nil {
+		u.warn("the payer's debt cannot be collected", "error", err)
+	}
+	if !mustWait {
+		return nil
+	}
+	return &gate.Wait{Reason: "a debt of the payer is collected first"}
 }

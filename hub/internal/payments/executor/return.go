@@ -15,6 +15,11 @@ type BookReturn func(ctx context.Context, p *payment.Payment, r payment.Return) 
 
 const returnBackoff = 15 * time.Second
 
+// hasUnbookedReturn reports whether a return has come before its payment was COMMITTED. It is booked before the flow goes on to wait.
+func (d *delivery) hasUnbookedReturn() bool {
+	return d.BookReturn != nil && payment.UnbookedReturn(d.payment) != nil
+}
+
 // runReturn books one return. The next one is judged by a journal that has this booking.
 func runReturn(ctx context.Context, d *delivery, r payment.Return) (Verdict, error) {
 	if d.BookReturn == nil {

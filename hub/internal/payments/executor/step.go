@@ -63,6 +63,8 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return d.runUncovered(ctx, plan.Operations)
 	case len(plan.Operations) > 0:
 		return d.runOperations(ctx, plan.Operations)
+	case d.hasUnbookedReturn():
+		return runReturn(ctx, d, *payment.UnbookedReturn(p))
 	}
 	return d.end(payment.Report{}, plan.Rejection), nil
 }
@@ -84,6 +86,9 @@ func (d *delivery) assume(r payment.Report) error {
 
 // end completes the job, or throws the rejection. The report has been assumed.
 func (d *delivery) end(r payment.Report, rejection *payment.Rejection) Verdict {
+	if rejection == nil && d.hasUnbookedReturn() {
+		return d.again(r)
+	}
 	r.Step, r.Closed = d.Step, d.payment.Closed()
 	v := Verdict{Report: &r, Rejection: rejection}
 	informs := d.step == contract.StepPrepare || d.step == contract.StepHooks

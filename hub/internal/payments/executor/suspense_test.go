@@ -89,3 +89,5 @@ func TestADeniedCreditWhosePayerIsClosedGoesToSuspense(t *testing.T) {
 		t.Errorf("the payee got %s, although an operator has rejected its credit", paid)
 	}
 }
+
+func (raisedFormat) Owes(context.Context, *payment.Leg) bool { return false }

@@ -23,7 +23,8 @@ type unsent struct {
 // send sends an operation that no other delivery can have sent.
 func (u unsent) send(ctx context.Context) *payment.Result {
 	o := u.o
-	if rules, _ := submissionRules(ctx, u.at, o); rules != nil || u.mustPollFirst() || u.mayBeCancelled(ctx) {
+	awaitsDebts := o.ParkedAt == 0 && u.debtsComeFirst(ctx)
+	if rules, _ := submissionRules(ctx, u.at, o); rules != nil || awaitsDebts || u.mustPollFirst() || u.mayBeCancelled(ctx) {
 		u.delays.add(u.at.at, u.at.sending(o), gate.Wait{Reason: "it is checked before it is sent"})
 		return result(o, payment.FoundParked, rail.Result{})
 	}
@@ -122,6 +123,9 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	}
 	if wait := u.obstacle(ctx); wait != nil {
 		return u.waitForPlace(ctx, *wait)
+	}
+	if wait := u.awaitDebts(ctx); wait != nil {
+		return u.keepWaiting(ctx, *wait)
 	}
 	if submits {
 		return u.gather(ctx)

@@ -69,9 +69,10 @@ type Callbacks struct {
 	Addresses Addresses
 	Now       func() time.Time
 	Log       *slog.Logger
-	// Archive finds payments by a provider's reference, and those that have left the engine. BookExpired books a return of the latter.
-	Archive     Archive
-	BookExpired executor.BookReturn
+	// Archive finds payments by a provider's reference, and those that have left the engine.
+	Archive Archive
+	// Report stores a return with its payment. The key of a rail's report is empty.
+	Report func(ctx context.Context, p *payment.Payment, r payment.Return, key string) (payment.Booking, error)
 }
 
 // Register adds the routes to a mux, and lets the rails push results. Some providers call back with PUT.
@@ -203,6 +204,10 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 	switch {
 	case confirmed && proven.State == rail.Unknown, proven.State == rail.Returned && !isNews:
 		return c.noteReturn(ctx, owner, p, o, proven)
+	case proven.State == rail.Returned && !p.Flow.Ended && p.History.Final == contract.Committed: // No task would read the notice.
+		if err := c.noteReturn(ctx, owner, p, o, proven); err != nil {
+			return err
+		}
 	case proven.State == rail.Returned: // the notice has the return
 	case notice != nil && !isNews:
 		return nil

@@ -15,30 +15,49 @@ import (
 // causes a query. If that gets no response, the journal gets a signal and the settlement repeats the query, because the provider may
 // not call again.
 func (c Callbacks) noteReturn(ctx context.Context, owner int64, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
-	signal := payment.Signal{Reference: o.Reference}
 	if proven.State == rail.Unknown {
 		proven = c.queryDone(ctx, owner, p, o)
 	}
 	switch proven.State {
 	case rail.Returned:
-		returned := executor.ReturnOf(o, *cmp.Or(proven.Return, &rail.Return{}))
-		if payment.FindReturn(p, returned) != nil {
-			return nil
-		}
-		signal.Returns = []payment.Return{returned}
+		return c.reportReturn(ctx, p, o, proven)
 	case rail.Rejected, rail.Unknown, rail.NotSent, rail.None: // a query that lacks a done operation is lagging
-		signal.Requery = true
 	default:
 		return nil
 	}
-	if signal.Requery && o.Unverified && p.Signals >= maxSignalsWhilePolled { // the settlement is still querying
+	if o.Unverified && p.Signals >= maxSignalsWhilePolled { // the settlement is still querying
 		return nil
 	}
 	if p.Signals >= maxSignals {
 		return errTooManySignals
 	}
+	signal := payment.Signal{Reference: o.Reference, Requery: true}
 	_, _, err := c.Engine.AppendJournal(ctx, sdk.Append{Instance: owner, Name: payment.SignalCallback, Variables: signal, Signal: true})
 	return err
+}
+
+func (c Callbacks) reportReturn(ctx context.Context, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
+	returned := executor.ReturnOf(o, *cmp.Or(proven.Return, &rail.Return{}))
+	if !payment.IsNewReport(p, returned) {
+		return nil
+	}
+	if p.Signals >= maxSignals {
+		return errTooManySignals
+	}
+	_, err := c.Report(ctx, p, returned, "")
+	return err
+}
+
+// Requery repeats the query that a callback about a COMMITTED payment has left open, for a payment whose flow has no task to do that.
+func (c Callbacks) Requery(ctx context.Context, owner int64, p *payment.Payment) error {
+	o := payment.Returnable(p)
+	if o == nil || !o.Unverified {
+		return nil
+	}
+	if queried := c.queryDone(ctx, owner, p, o); queried.State == rail.Returned {
+		return c.reportReturn(ctx, p, o, queried)
+	}
+	return nil
 }
 
 // queryDone queries a done operation, unless the rail reads its callbacks itself or has no query.
@@ -117,7 +136,7 @@ func (c Callbacks) applyExpired(
 	case rail.Done:
 		return instance, nil
 	case rail.Returned:
-		_, err := c.BookExpired(ctx, p, executor.ReturnOf(o, *cmp.Or(proven.Return, &rail.Return{})))
+		_, err := c.Report(ctx, p, executor.ReturnOf(o, *cmp.Or(proven.Return, &rail.Return{})), "")
 		if err == nil {
 			return instance, nil
 		}

@@ -1,6 +1,7 @@
 package refund
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -48,7 +50,8 @@ func followingID(step, booking string) string {
 // ErrNoWrongBooking means that no other payment has a booking of a return.
 var ErrNoWrongBooking = errors.New("no other payment has a return with this id")
 
-// FindWrongBooking returns the booking from which a return must move to its payment p. It returns the same one after that has begun.
+// FindWrongBooking returns the booking from which a return must move to its payment p, or its own one that was undone. It returns the
+// same one after the move has begun.
 func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r payment.Return) (WrongBooking, error) {
 	tenant := p.Terms.Owner()
 	var wrong *Book
@@ -61,7 +64,7 @@ func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r pa
 			return WrongBooking{}, err
 		}
 		// The latest booking counts, unless it is the payment's own: the move to it may then be unfinished.
-		if b.Original.Terms.ReturnOf != p.Terms.TransactionID {
+		if b.Original.Terms.ReturnOf != p.Terms.TransactionID || slices.Contains(r.Undone, id) {
 			wrong = b
 		}
 	}
@@ -74,6 +77,9 @@ func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r pa
 		return WrongBooking{}, fmt.Errorf("find the payment %s, on which the return is booked: %w", terms.ReturnOf, err)
 	}
 	relink := payment.Relink{ReturnID: r.ID, Booking: terms.TransactionID, To: p.Terms.TransactionID}
+	relink.Alone = slices.ContainsFunc(returned.Original.Returns, func(r payment.Return) bool {
+		return slices.Contains(r.Undone, relink.Booking)
+	})
 	return WrongBooking{Book: wrong, Returned: returned.Original, Relink: relink}, nil
 }
 
@@ -93,14 +99,20 @@ func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Re
 	if err != nil {
 		return draw, "", err
 	}
-	draw, problem = l.PlanUnbooking(followingID("unbook", id))
+	draw, problem = l.PlanUnbooking(w.UnbookingID())
 	return draw, problem, nil
 }
 
 // Reserve reserves the draw of [WrongBooking.Plan], once.
 func (w WrongBooking) Reserve(ctx context.Context, p *payment.Payment, r payment.Return) (draw payment.Refund, problem string, err error) {
+	return w.reserveOnce(ctx, func() (payment.Refund, string, error) { return w.Plan(ctx, p, r) })
+}
+
+func (w WrongBooking) reserveOnce(
+	ctx context.Context, plan func() (payment.Refund, string, error),
+) (draw payment.Refund, problem string, err error) {
 	err = w.update(ctx, func() error {
-		if draw, problem, err = w.Plan(ctx, p, r); problem != "" || err != nil {
+		if draw, problem, err = plan(); problem != "" || err != nil {
 			return err
 		}
 		if own := w.find(draw.TransactionID); own != nil && !own.freed {
@@ -109,4 +121,40 @@ func (w WrongBooking) Reserve(ctx context.Context, p *payment.Payment, r payment
 		return w.put(ctx, entryReserved, draw)
 	})
 	return draw, problem, err
+}
+
+// ToUndo returns the booking of a return that an operator wants to undo.
+func (s *Service) ToUndo(ctx context.Context, booking *payment.Payment) (WrongBooking, error) {
+	t := booking.Terms
+	book, err := s.OfRecorded(ctx, booking)
+	if err != nil {
+		return WrongBooking{}, err
+	}
+	returned, err := s.FindReceived(ctx, t.Owner(), t.ReturnOf)
+	if err != nil {
+		return WrongBooking{}, fmt.Errorf("find the payment %s, on which the return is booked: %w", t.ReturnOf, err)
+	}
+	relink := payment.Relink{ReturnID: cmp.Or(t.PaidOut, t.Received, t.Relink.ReturnID), Booking: t.TransactionID, Alone: true}
+	return WrongBooking{Book: book, Returned: returned.Original, Relink: relink}, nil
+}
+
+// UnbookingID returns the id of the payment that undoes the booking. An undo and a move share it, so only one of them pays.
+func (w WrongBooking) UnbookingID() string { return followingID("unbook", w.Relink.Booking) }
+
+// ReserveUndo reserves an operator's undo, once. An undo that has begun goes on, whatever the rail has reported since.
+func (w WrongBooking) ReserveUndo(ctx context.Context) (draw payment.Refund, problem string, err error) {
+	if err := restored.CheckReservation(ctx, w.service.engine, w.madeAt); err != nil { // A backup lacks the later draws.
+		return draw, "", err
+	}
+	return w.reserveOnce(ctx, func() (payment.Refund, string, error) {
+		if own := w.find(w.UnbookingID()); own != nil && !own.freed {
+			return own.Refund, "", nil
+		}
+		l, err := w.Lineage(ctx)
+		if err != nil {
+			return payment.Refund{}, "", err
+		}
+		draw, problem := l.PlanUndo(w.UnbookingID(), w.Returned)
+		return draw, problem, nil
+	})
 }

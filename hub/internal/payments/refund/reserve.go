@@ -112,8 +112,13 @@ func (b *Book) reserve(ctx context.Context, wanted lineage.Request) (payment.Ref
 		return payment.Refund{}, nil, err
 	}
 	planned, rejection := l.Plan(wanted, policy)
-	if rejection != nil {
+	switch holder := b.related[wanted.Holder]; {
+	case rejection != nil && holder != nil: // An earlier attempt may have reserved there.
+		return planned, rejection, holder.Free(ctx, wanted.ID)
+	case rejection != nil:
 		return planned, rejection, nil
+	case holder != nil:
+		return planned, nil, b.putFollowing(ctx, planned)
 	}
 	return planned, nil, b.put(ctx, entryReserved, planned)
 }
@@ -132,8 +137,8 @@ func (b *Book) checkRepeat(ctx context.Context, own *reservation, wanted lineage
 		return false, &payment.Rejection{Code: contract.CodeReferenceConflict, Reason: "the refund was started before with other terms"}, nil
 	case !errors.Is(err, sdk.ErrNotFound):
 		return false, nil, err
-	case !mayChange:
-		return false, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: "its reservation has ended"}, nil
+	case !mayChange, len(own.Further()) > 0:
+		return false, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: "its reservation has ended, or has another amount"}, nil
 	}
 	return false, nil, nil
 }

@@ -28,7 +28,7 @@ func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended
 }
 
 func (s *Service) restoreDraw(ctx context.Context, draw payment.Refund) (appended bool, err error) {
-	b, err := s.bookOf(ctx, draw.Of)
+	b, err := s.BookOf(ctx, draw.Of)
 	if err != nil {
 		return false, err
 	}
@@ -93,10 +93,11 @@ func (s *Service) Lacking(ctx context.Context, transfer payment.Terms) (money.Am
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {
-	return s.bookOf(ctx, transfer.Draws()[0].Of)
+	return s.BookOf(ctx, transfer.Draws()[0].Of)
 }
 
-func (s *Service) bookOf(ctx context.Context, of payment.Source) (*Book, error) {
+// BookOf is [Service.Find] for a payment whose tenants are known.
+func (s *Service) BookOf(ctx context.Context, of payment.Source) (*Book, error) {
 	return s.find(ctx, of.Payee, of.ID, []string{of.Owner, of.Payee}) // A collection of /v1 is among the transfers of its payee.
 }
 

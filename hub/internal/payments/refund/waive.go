@@ -31,6 +31,13 @@ func (b *Book) Waive(ctx context.Context, id string) error {
 		if err != nil || r.Waived {
 			return err
 		}
+		for _, draw := range r.Further() {
+			if holder := b.related[draw.Of.ID]; holder != nil {
+				if err := holder.Waive(ctx, id); err != nil {
+					return err
+				}
+			}
+		}
 		r.Waived = true
 		return b.put(ctx, entryFreed, r)
 	})

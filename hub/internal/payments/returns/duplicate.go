@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // passToHolder gives a reversal that a duplicate cannot book to the payment that has credited the money, so that nothing draws on that.
@@ -46,19 +43,4 @@ func (s Service) noteOpen(ctx context.Context, p *payment.Payment, r payment.Ret
 		return err
 	}
 	return s.note(ctx, p, r)
-}
-
-// note records a return with its booking in a payment that is not the one being settled.
-func (s Service) note(ctx context.Context, p *payment.Payment, r payment.Return) error {
-	view, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms))
-	if errors.Is(err, sdk.ErrNotFound) {
-		log := register.Register{Engine: s.Engine, Key: refund.LateReturnsKey(p)}
-		return log.Append(ctx, register.Pin(), sdk.Append{Name: refund.EntryLateReturn, Variables: r})
-	}
-	if err != nil {
-		return err
-	}
-	signal := payment.Signal{Returns: []payment.Return{r}}
-	_, _, err = s.Engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: payment.SignalCallback, Variables: signal, Signal: true})
-	return err
 }

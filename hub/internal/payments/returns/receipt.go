@@ -16,8 +16,12 @@ func (s Service) findByReceipt(ctx context.Context, p *payment.Payment, r paymen
 	}
 	named, matched := r, payment.Booking{State: payment.ReturnMatched}
 	named.ID, named.Receipt = r.Receipt, ""
-	if known := payment.FindReturn(p, named); known != nil && known.State == payment.ReturnBooked {
+	switch known := payment.FindReturn(p, named); {
+	case known == nil:
+	case known.State == payment.ReturnBooked:
 		return matched, nil
+	case len(known.Undone) > 0: // The rail's word opens that one again.
+		return matched, s.note(ctx, p, named)
 	}
 	wrong, err := s.Refunds.FindWrongBooking(ctx, p, named)
 	if errors.Is(err, refund.ErrNoWrongBooking) {

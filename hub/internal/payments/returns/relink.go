@@ -21,6 +21,9 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 	if err != nil {
 		return payment.Booking{}, err
 	}
+	if !r.Relinks && !wrong.Relink.Alone { // It has moved to another payment since its undo, and no approver has allowed a further move.
+		return bookedElsewhere(wrong.Relink.Booking), nil
+	}
 	draw, problem, err := wrong.Reserve(ctx, p, r)
 	if err != nil || problem != "" {
 		return payment.OpenReturn("it cannot be moved to this payment, because %s", problem), err
@@ -30,6 +33,9 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 	terms, booking, err := s.termsOf(ctx, p, r, key)
 	if err != nil {
 		return booking, err
+	}
+	if booking.State != "" && wrong.Relink.Alone {
+		return booking, nil
 	}
 	if booking.State != "" {
 		return booking, wrong.Free(ctx, draw.TransactionID)
@@ -42,7 +48,24 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 	if err != nil {
 		return payment.Booking{}, err
 	}
-	return payment.Booking{State: payment.ReturnBooked, TransactionID: key.Key}, s.unbook(ctx, wrong, draw, r.By)
+	if !wrong.Relink.Alone {
+		err = s.unbook(ctx, wrong, draw, r.By)
+	}
+	return payment.Booking{State: payment.ReturnBooked, TransactionID: key.Key}, err
+}
+
+// Undo takes back the booking of a return that only an operator has recorded. It is idempotent, and returns the id of the payment that
+// gives the money back, or else why there is none.
+func (s Service) Undo(ctx context.Context, booking *payment.Payment, operator string) (id, problem string, err error) {
+	wrong, err := s.Refunds.ToUndo(ctx, booking)
+	if err != nil {
+		return "", "", err
+	}
+	draw, problem, err := wrong.ReserveUndo(ctx)
+	if problem != "" || err != nil {
+		return "", problem, err
+	}
+	return draw.TransferID, "", s.unbook(ctx, wrong, draw, operator)
 }
 
 // endTakenBack makes room for a return that moves here, and returns the payment as it is then.
@@ -68,7 +91,7 @@ func (s Service) unbook(ctx context.Context, wrong refund.WrongBooking, draw pay
 	if err := intake.Return(ctx, s.Engine, key, terms); err != nil {
 		return err
 	}
-	if moved, isBooked := payment.MovedReturn(wrong.Returned, wrong.Relink); isBooked {
+	if moved, isBooked := payment.MovedReturn(wrong.Returned, terms); isBooked {
 		if err := s.note(ctx, wrong.Returned, moved); err != nil {
 			return err
 		}

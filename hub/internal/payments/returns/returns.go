@@ -1,7 +1,7 @@
 // Package returns books what a rail has undone: a payout that came back, or a collection that was reversed.
 //
-// A callback, a query or an operator puts a report into the journal of the original payment. That payment's settlement then calls
-// [Service.Book], which starts a payment for the return, finds that it is our own refund, or opens an exception.
+// A callback, a query or an operator puts a report into the journal of the original payment. Once that is final,
+// [Service.Book] starts a payment for the return, finds that it is our own refund, or opens an exception.
 package returns
 
 import (
@@ -53,7 +53,7 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 	}
 	booking, err = s.findByReceipt(ctx, p, r)
 	if err == nil && booking.State == "" {
-		booking = payment.JudgeReturn(p, r)
+		booking, err = s.judge(ctx, p, r)
 	}
 	if err == nil && booking.State == payment.ReturnOpen {
 		booking, err = s.passToHolder(ctx, p, r, booking)
@@ -70,6 +70,9 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 	if err == nil && booking.State == "" {
 		booking, err = s.start(ctx, p, r)
 	}
+	if err == nil && booking.State != payment.ReturnOpen && payment.IsRejection(r) {
+		err = s.giveFeesBack(ctx, p, r)
+	}
 	if err == nil && booking.State == payment.ReturnBooked && p.Terms.BatchID != "" {
 		err = s.Changed(ctx, p)
 	}
@@ -77,6 +80,18 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 		err = s.updateExceptions(ctx, p, r, booking)
 	}
 	return booking, err
+}
+
+// judge reads the payment's supplements only if its own journal objects to a return.
+func (s Service) judge(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
+	if booking := payment.JudgeReturn(p, r); booking.State != payment.ReturnOpen {
+		return booking, nil
+	}
+	l, err := s.Refunds.Lineage(ctx, p)
+	if err != nil {
+		return payment.Booking{}, err
+	}
+	return payment.JudgeReturn(l.Supplemented(p), r), nil
 }
 
 // findCredit returns the booking of a returned payout whose money another payment has credited, such as a statement's row. Its state is
@@ -131,7 +146,7 @@ func bookedAs(holder, p *payment.Payment, r payment.Return) payment.Booking {
 
 // start starts the payment of a return, once for each of the provider's return ids.
 func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
-	if r.Relinks {
+	if r.Relinks || len(r.Undone) > 0 {
 		return s.relink(ctx, p, r)
 	}
 	key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: journal.APICollection, Key: refund.BookingID(p, r)}

@@ -21,7 +21,7 @@ func (s Service) ReportRefund(ctx context.Context, transfer *payment.Payment) er
 		return err
 	}
 	arrived, named := transfer.Leg(payment.PayerLeg), transfer.Terms.Evidence.RefundedTransfer
-	p, instance, err := s.findPayout(ctx, arrived.Place, named)
+	p, err := s.findPayout(ctx, arrived.Place, named)
 	if err != nil {
 		return err
 	}
@@ -31,19 +31,12 @@ func (s Service) ReportRefund(ctx context.Context, transfer *payment.Payment) er
 		return s.receiveWith(ctx, refund.ExceptionOf(transfer, r, problem), SchemeRefund{Transfer: r.ID, Payout: named})
 	}
 	r.Operation = payoutNamed(p, named).Reference
-	if instance == 0 {
-		_, err := s.BookExpired(ctx, p, r)
-		return err
-	}
-	_, _, err = s.Engine.AppendJournal(ctx, sdk.Append{
-		Instance: instance, Name: payment.SignalReturn + r.ID, Unique: true, Signal: true,
-		Variables: payment.Signal{Returns: []payment.Return{r}},
-	})
+	_, err = s.Report(ctx, p, r, r.ID)
 	return err
 }
 
-// findPayout returns the payment that has sent a transfer from a place; nil if there is none. instance is 0 if it has left the engine.
-func (s Service) findPayout(ctx context.Context, at payment.Place, id string) (_ *payment.Payment, instance int64, err error) {
+// findPayout returns the payment that has sent a transfer from a place; nil if there is none.
+func (s Service) findPayout(ctx context.Context, at payment.Place, id string) (*payment.Payment, error) {
 	hasSent := func(p *payment.Payment) bool {
 		payout := payoutNamed(p, id)
 		return payout != nil && p.PlaceOf(payout) == at
@@ -52,22 +45,18 @@ func (s Service) findPayout(ctx context.Context, at payment.Place, id string) (_
 	for _, api := range []string{journal.APITransfer, contract.APISchemeQuotesSent} {
 		view, err := s.Engine.Lookup(ctx, sdk.OnceKey{Tenant: at.Tenant, API: api, Key: id})
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-			return nil, 0, err
+			return nil, err
 		}
 		if p := journal.WithLegs(view); p != nil && hasSent(p) {
-			return p, view.Key, nil
+			return p, nil
 		}
 	}
 	stored, err := s.Archive.Named(ctx, id)
 	i := slices.IndexFunc(stored, hasSent)
 	if i < 0 {
-		return nil, 0, err
+		return nil, err
 	}
-	view, err := s.Engine.Lookup(ctx, journal.KeyOf(stored[i].Terms))
-	if errors.Is(err, sdk.ErrNotFound) {
-		return stored[i], 0, nil
-	}
-	return stored[i], view.Key, err
+	return stored[i], nil
 }
 
 // payoutNamed returns the payout that a scheme knows by an id; nil if the payment has none. The payment's own id stands for its latest

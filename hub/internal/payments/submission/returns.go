@@ -13,7 +13,7 @@ import (
 // A payout that is rejected after it was reported as paid gets a return, whose id is its reference with rejectionSuffix. The code of that
 // return is certainRejection if the rejection can be neither an old one nor that of another copy.
 const (
-	rejectionSuffix  = ":rejection"
+	rejectionSuffix  = payment.RejectionSuffix
 	certainRejection = "RJCT"
 )
 

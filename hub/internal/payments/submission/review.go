@@ -160,7 +160,7 @@ func (r *review) reviewReturn(ctx context.Context) error {
 		r.outcome = contradicted
 		return nil
 	}
-	if payment.FindReturn(p, reported) != nil {
+	if !payment.IsNewReport(p, reported) {
 		r.outcome = knownReturn
 		return nil
 	}
@@ -193,7 +193,14 @@ func (r *review) reviewLateObjection(ctx context.Context) error {
 		return err
 	}
 	p, o := r.to.payment, r.to.operation
-	if lateRejection(p, o) != nil || payment.Returned(p) == r.op.Amount {
+	late, isBack := lateRejection(p, o), payment.Returned(p) == r.op.Amount
+	returned := &rail.Return{ID: o.Reference + rejectionSuffix, Amount: r.op.Amount, Reason: r.result.Reason}
+	if isBack && late == nil && r.result.State == rail.Rejected && len(p.Legs) > 2 { // The payer has yet to get its fees back.
+		returned.Code = certainRejection
+		r.result, r.outcome = rail.Result{State: rail.Returned, Return: returned}, ""
+		return nil
+	}
+	if isBack || late != nil && !late.IsUndone() {
 		r.result, r.outcome = rail.Result{}, ""
 		return nil
 	}
@@ -205,7 +212,6 @@ func (r *review) reviewLateObjection(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	returned := &rail.Return{ID: o.Reference + rejectionSuffix, Amount: r.op.Amount, Reason: r.result.Reason}
 	isOnlyObjection := r.to.view.Key != 0 && len(earlier) == 0 && !s.isContested()
 	if r.result.State == rail.Rejected && !r.result.Halted && isOnlyObjection && s.sealed != nil && s.isSoleCopy() {
 		returned.Code, r.outcome = certainRejection, ""

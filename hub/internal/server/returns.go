@@ -1,0 +1,48 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/returns"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/periodic"
+)
+
+func newReturns(h *Host, box *inbox.Inbox) returns.Service {
+	return returns.Service{
+		Engine: h.Client, Refunds: h.refunds, Archive: h.archive, Receive: box.Receive,
+		Decide: func(ctx context.Context, key string, d contract.InboxDecision) error {
+			if _, _, err := box.Decide(ctx, key, d); !errors.Is(err, inbox.ErrNotWaiting) {
+				return err
+			}
+			return nil
+		},
+		Rail: func(at payment.Place) (*places.Configured, error) { return findRail(h, at) },
+		Changed: func(ctx context.Context, p *payment.Payment) error {
+			return batch.RecordChange(ctx, h.Client, endedPayment(p.Terms))
+		},
+		Reinstated: func(ctx context.Context, p *payment.Payment) error {
+			return rowChanged(ctx, h.Client, endedPayment(p.Terms))
+		},
+	}
+}
+
+// bookWaitingReturns books the returns that wait behind a flow, because the node that stored the report has not booked them.
+func bookWaitingReturns(h *Host, service returns.Service, callbacks places.Callbacks) {
+	h.startJob(periodic.WaitingReturns, func(ctx context.Context, _ time.Time) (failure error) {
+		err := h.archive.EachWithRunningFlow(ctx, func(p *payment.Payment, instance int64) {
+			failure = cmp.Or(failure, callbacks.Requery(ctx, instance, p))
+			if payment.UnbookedReturn(p) != nil {
+				failure = cmp.Or(failure, service.BookBesideFlow(ctx, p))
+			}
+		})
+		return errors.Join(err, failure)
+	})
+}
