@@ -70,9 +70,9 @@ func (l *Lineage) Changes() (count int32) {
 	return count
 }
 
-// stands reports whether a payment's postings are in the books. They stay there while a place contradicts the payment.
-func stands(p *payment.Payment) bool {
-	return p.Status().State == contract.Committed || p.Contradiction() != nil
+// stands reports whether the payment's postings are in the books. They stay there while a place contradicts the payment.
+func (l *Lineage) stands() bool {
+	return l.status.State == contract.Committed || l.Payment.Contradiction() != nil
 }
 
 // InSuspense lists the credits by which a payment has put money into suspense.
@@ -87,7 +87,7 @@ func Receivables(p *payment.Payment) []*payment.Leg {
 
 func standingLegs(p *payment.Payment, matches func(*payment.Leg) bool) (legs []*payment.Leg) {
 	for i := range p.Legs {
-		if l := &p.Legs[i]; matches(l) && stands(p) {
+		if l := &p.Legs[i]; matches(l) && alone(p).stands() {
 			legs = append(legs, l)
 		}
 	}
@@ -98,7 +98,7 @@ func standingLegs(p *payment.Payment, matches func(*payment.Leg) bool) (legs []*
 // store adds them up to skip the payments that have nothing open, so a draw on several payments counts for none.
 func Cleared(p *payment.Payment) int64 {
 	r := p.Terms.Refund
-	if r == nil || len(r.Followed) > 0 || hasOtherPayer(p) || !stands(p) {
+	if r == nil || len(r.Followed) > 0 || hasOtherPayer(p) || !alone(p).stands() {
 		return 0
 	}
 	if p.Terms.Kind == payment.KindRecovery {

@@ -79,8 +79,8 @@ func drawOf(original *payment.Payment, record Record) Draw {
 	d.Kind = kindOf(original, d.Refund, p)
 	switch {
 	case p != nil:
-		d.Lineage, d.Status, d.IsRecorded = &Lineage{Payment: p}, p.Status(), true
-		d.Stage = stageOf(p, record.Reservation.Waived)
+		d.Lineage, d.IsRecorded = alone(p), true
+		d.Status, d.Stage = d.Lineage.status, stageOf(d.Lineage, record.Reservation.Waived)
 	case record.Request != nil:
 		d.Status, d.Stage, d.IsRecorded = *record.Request, Reserved, true
 	}
@@ -122,13 +122,13 @@ func kindOf(original *payment.Payment, r payment.Refund, drawing *payment.Paymen
 	return Correction
 }
 
-func stageOf(p *payment.Payment, isWaived bool) Stage {
-	switch state := p.Status().State; {
+func stageOf(l *Lineage, isWaived bool) Stage {
+	switch state := l.status.State; {
 	case state == contract.Committed:
 		return Committed
 	case state != contract.Aborted:
 		return Reserved
-	case isWaived, payment.IsVoid(p):
+	case isWaived, payment.IsVoid(l.Payment):
 		return Void
 	}
 	return Unconfirmed
@@ -211,6 +211,9 @@ func hasOtherPayer(p *payment.Payment) bool {
 func (d Draw) hasDebited(drawn *payment.Leg) bool {
 	if d.Lineage == nil { // A tenant's flow may have moved the money by its own tasks.
 		return d.Stage == Unknown || d.Status.State != contract.Received
+	}
+	if d.isCommitted() {
+		return true
 	}
 	p := d.Lineage.Payment
 	debits := slices.DeleteFunc(slices.Clone(p.Legs), func(l payment.Leg) bool { return l.Side != payment.Debit })

@@ -73,7 +73,7 @@ func (s *search) takePassedOn(l *Lineage, leg *payment.Leg, minor int64) (missin
 
 // take takes some minor units from those whom a payment has credited.
 func (s *search) take(l *Lineage, minor int64) (missing int64) {
-	if l.Payment.Status().State != contract.Committed { // Its credit may still go to suspense.
+	if l.status.State != contract.Committed { // Its credit may still go to suspense.
 		s.busy = l.ID()
 		return minor
 	}

@@ -43,7 +43,11 @@ func (h Holder) hasMoney() bool { return h.holds(h.Credit) && h.Leg(h.Credit.ID)
 func (l *Lineage) credits() (all []Holder) {
 	var add func(at *Lineage, origin string)
 	add = func(at *Lineage, origin string) {
-		for _, leg := range standingLegs(at.Payment, func(leg *payment.Leg) bool { return leg.Side == payment.Credit }) {
+		for i := range at.Payment.Legs {
+			leg := &at.Payment.Legs[i]
+			if leg.Side != payment.Credit || !at.stands() {
+				continue
+			}
 			if at == l {
 				origin = leg.ID
 			}

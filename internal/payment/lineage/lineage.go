@@ -12,6 +12,7 @@ package lineage
 import (
 	"slices"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -22,9 +23,12 @@ type Lineage struct {
 	Draws []Draw
 	// Returns are the payments that have credited what a rail gave back of a payout. The reversal of a deposit is a draw instead.
 	Returns []*Lineage
+	status  contract.Status
 	// wentBack is true if the payment has undone a draw, so that its money belongs to an earlier payment again.
 	wentBack bool
 }
+
+func alone(p *payment.Payment) *Lineage { return &Lineage{Payment: p, status: p.Status()} }
 
 // Source fetches the records of a lineage.
 type Source interface {
@@ -41,7 +45,7 @@ func Load(p *payment.Payment, source Source) (*Lineage, error) {
 
 // Unread returns a lineage whose draws are all [Unknown]. Each counts in full, so a request that fits here needs no further read.
 func Unread(p *payment.Payment, reservations []payment.Refund) *Lineage {
-	l := &Lineage{Payment: p}
+	l := alone(p)
 	for _, r := range reservations {
 		l.Draws = append(l.Draws, drawOf(p, Record{Reservation: r}))
 	}
@@ -62,7 +66,7 @@ func (x loader) load(p *payment.Payment) (*Lineage, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Lineage{Payment: p}
+	l := alone(p)
 	x.loaded[l.ID()] = l
 	for _, record := range records {
 		draw := drawOf(p, record)
@@ -155,9 +159,13 @@ func (l *Lineage) Return(bookingID string) *Lineage {
 	return nil
 }
 
-// Select lists the draws that satisfy a condition.
+// Select lists the draws that satisfy a condition. The caller must not change the list.
 func (l *Lineage) Select(matches func(Draw) bool) []Draw {
-	return slices.DeleteFunc(slices.Clone(l.Draws), func(d Draw) bool { return !matches(d) })
+	isOther := func(d Draw) bool { return !matches(d) }
+	if !slices.ContainsFunc(l.Draws, isOther) {
+		return slices.Clip(l.Draws)
+	}
+	return slices.DeleteFunc(slices.Clone(l.Draws), isOther)
 }
 
 // Without returns the lineage as it would be without one of the payment's own draws.

@@ -12,7 +12,7 @@ import (
 // AtPosition returns the minor units of the payment's money that corrections have given back to a rail's position.
 func (l *Lineage) AtPosition() (minor int64) {
 	for _, move := range l.Moves()[1:] {
-		if stands(move.Payment) {
+		if move.stands() {
 			minor += ToPosition(move.Payment)
 		}
 	}

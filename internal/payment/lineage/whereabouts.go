@@ -78,7 +78,11 @@ func (w *Whereabouts) link(p *payment.Payment, original string, amount money.Amo
 }
 
 func (w *Whereabouts) addParts(l *Lineage) {
-	for _, leg := range standingLegs(l.Payment, func(leg *payment.Leg) bool { return leg.IsReceivable() || l.holds(leg) }) {
+	for i := range l.Payment.Legs {
+		leg := &l.Payment.Legs[i]
+		if !l.stands() || !leg.IsReceivable() && !l.holds(leg) {
+			continue
+		}
 		part := Part{TransactionID: l.ID(), Leg: leg.ID, Role: leg.Role, Tenant: leg.Tenant, Account: leg.Account, Amount: l.Leg(leg.ID).Held}
 		switch {
 		case !part.Amount.IsPositive():

@@ -1,0 +1,150 @@
+package lineage
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+func expect[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s is %v, want %v", what, got, want)
+	}
+}
+
+func TestTheStageOfADrawDecidesWhatIsHeldAndFree(t *testing.T) {
+	rejected := func(byOperator bool) func(*Record) {
+		return func(r *Record) {
+			payout := &payment.Operation{Kind: payment.Payout, Leg: payment.PayeeLeg, State: payment.Rejected, Unverified: byOperator}
+			r.Payment.Operations, r.Payment.Failure = []*payment.Operation{payout}, &payment.Rejection{}
+		}
+	}
+	for name, c := range map[string]struct {
+		change     func(*Record)
+		stage      Stage
+		held, free int64
+	}{
+		"paid":        {func(*Record) {}, Committed, 70, 70},
+		"under way":   {func(r *Record) { r.Payment.Operations = nil }, Reserved, 100, 70},
+		"debited":     {func(r *Record) { r.Payment.Operations = r.Payment.Operations[:2] }, Reserved, 70, 70},
+		"requested":   {func(r *Record) { r.Payment, r.Request = nil, &contract.Status{State: contract.Received} }, Reserved, 100, 70},
+		"unreadable":  {func(r *Record) { r.Payment = nil }, Unknown, 70, 70},
+		"abandoned":   {func(r *Record) { r.Payment, r.Abandoned = nil, true }, Void, 100, 100},
+		"rejected":    {rejected(false), Void, 100, 100},
+		"unconfirmed": {rejected(true), Unconfirmed, 100, 70},
+		"waived":      {func(r *Record) { rejected(true)(r); r.Reservation.Waived = true }, Void, 100, 100},
+	} {
+		w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(30)}, payment.Leg{})
+		_, records, _ := w.Read(w[0])
+		c.change(&records[0])
+		l := &Lineage{Payment: w[0], Draws: []Draw{drawOf(w[0], records[0])}}
+		expect(t, name+": the stage", l.Draws[0].Stage, c.stage)
+		expect(t, name+": the balance", l.Leg(payment.PayeeLeg), Balance{Held: usd(c.held), Free: usd(c.free)})
+		expect(t, name+": the largest refund", l.Most(Request{Kind: Refund}, partial), usd(c.free))
+	}
+}
+
+func TestAnAssignmentGoesBackInParts(t *testing.T) {
+	w := pay("acme", "suspense").draw(0, Request{Kind: Assignment, Leg: payment.PayeeLeg, Amount: usd(100)}, account("ann"))
+	w = w.draw(1, Request{Kind: Refund, Amount: usd(30)}, payment.Leg{})
+	expect(t, "the rest of the assignment", w.at(1).Most(Request{Kind: Refund}, Policy{}), usd(70))
+	expect(t, "the money in suspense", w.at(0).Leg(payment.PayeeLeg).Free, usd(30))
+	expect(t, "the number of changes", w.at(0).Changes(), 2)
+}
+
+func TestASplitInSuspenseCanBeAssigned(t *testing.T) {
+	l := pay("acme", "ann", legOf("split", payment.Credit, "suspense", 30)).at(0)
+	expect(t, "the largest assignment", l.Most(Request{Kind: Assignment, Leg: "split"}, Policy{}), usd(30))
+}
+
+func TestARefundFromAHolderTakesTheSplitsShare(t *testing.T) {
+	w := pay("acme", "ann", legOf("split", payment.Credit, "split", 30)).correct(0, "bob", 70)
+	h, _ := w.at(0).Find("0")
+	expect(t, "the largest refund", w.at(0).Most(Request{Kind: Refund, Holder: h.ID(), Leg: h.Credit.ID}, Policy{}), usd(100))
+	expect(t, "the books", fmt.Sprint(w.refund(h, 50).books()), "map[:-50 ann:0 bob:35 split:15]")
+	expect(t, "the books after a reversal", fmt.Sprint(w.refund(h, 50).giveBack(50).books()), "map[:0 ann:0 bob:0 split:0]")
+}
+
+func TestAnOperatorNamesOneOfSeveralHolders(t *testing.T) {
+	l := pay("acme", "ann").correct(0, "bob", 60).correct(0, "suspense", 40).at(0)
+	if _, rejection := l.Find("0"); rejection == nil || !strings.HasSuffix(rejection.Reason, "1, 2") {
+		t.Errorf("the deposit's id gives %+v", rejection)
+	}
+	h, _ := l.Find("2")
+	expect(t, "the named holder", h.Credit.Account, "suspense")
+}
+
+func TestAReversalDebitsNoHolderThatItsApproverHasNotSeen(t *testing.T) {
+	w := pay("acme", "ann").correct(0, "bob", 100)
+	for shown, want := range map[string]payment.ReturnState{"ann": payment.ReturnOpen, "bob": "", "": ""} {
+		report := w.report(100)
+		report.Shown = shown
+		_, booking, err := w.at(0).PlanReversal(ReversalRequest{Report: report, Follows: true}, partial)
+		if booking.State != want || err != nil {
+			t.Errorf("after an approver has seen %q: %+v, %v", shown, booking, err)
+		}
+	}
+}
+
+func TestADifferenceIsSettledOnce(t *testing.T) {
+	for _, w := range []world{pay("acme", "ann"), pay("ann", "acme")} {
+		settle := Request{Kind: Supplement, Amount: usd(900), Moved: usd(100)}
+		w = w.draw(0, settle, account("ann"))
+		expect(t, "the amount at the rail", w.at(0).Moved(), usd(1000))
+		expect(t, "the rejection of a second supplement", w.draw(0, settle, account("ann")) == nil, true)
+		expect(t, "the rejection of a larger return", w.giveBack(1001) == nil, true)
+		expect(t, "the account after a whole return", w.giveBack(1000).books()["ann"], 0)
+	}
+}
+
+func TestAPayoutStandsOnceItsReturnIsTakenBack(t *testing.T) {
+	returned := pay("ann", "acme").giveBack(100)
+	for name, c := range map[string]struct {
+		after world
+		back  int64
+	}{
+		"returned":          {returned, 100},
+		"undone":            {returned.unbook(1), 0},
+		"taken back":        {returned.correct(1, "position", 100), 0},
+		"partly taken back": {returned.correct(1, "position", 30), 70},
+		"given again":       {returned.correct(1, "position", 100).correct(2, "ann", 100), 100},
+		"with another":      {returned.correct(1, "bob", 100), 100},
+	} {
+		expect(t, name+": the returned amount", payment.Returned(c.after.at(0).Standing()).Minor, c.back)
+	}
+	drawnOn := returned.correct(1, "bob", 30)
+	if _, problem := drawnOn.at(1).PlanUndo("3", drawnOn.at(0).Payment); !strings.HasSuffix(problem, "undo those first (2)") {
+		t.Errorf("the undo of a corrected return: %q", problem)
+	}
+}
+
+func TestTheRailsReportOutranksAnUndo(t *testing.T) {
+	w := pay("ann", "acme").giveBack(100)
+	booked := w.at(0).Payment
+	byRail := payment.Return{ID: "R1", Operation: booked.Returns[0].Operation, Amount: usd(100)}
+	if _, problem := w.at(1).PlanUndo("2", payment.WithReturns(booked, []payment.Return{byRail})); !strings.Contains(problem, "relink") {
+		t.Errorf("the undo of a confirmed return: %q", problem)
+	}
+	undo, _ := payment.MovedReturn(booked, w.unbook(1)[2].Terms)
+	stale := booked.Returns[0]
+	for _, entries := range [][]payment.Return{{undo, byRail}, {byRail, undo}, {undo, stale, byRail, undo}} {
+		p := payment.WithReturns(booked, entries)
+		expect(t, "the state of the report", p.Returns[0].State, "")
+		expect(t, "its booking", payment.JudgeReturn(p, p.Returns[0]).State, payment.ReturnOpen)
+	}
+	byRail.Amount, byRail.Confirmed = usd(60), true
+	expect(t, "the booking of another amount", payment.JudgeReturn(w.unbook(1).at(0).Payment, byRail).State, payment.ReturnOpen)
+}
+
+func TestAHundredDrawsAddUp(t *testing.T) {
+	w := pay("acme", "ann")
+	for range 100 {
+		w = w.correct(0, "bob", 1)
+	}
+	expect(t, "the number of holders", len(w.at(0).Holders()), 100)
+	expect(t, "the holders' account after a reversal", w.giveBack(90).books()["bob"], 10)
+}
