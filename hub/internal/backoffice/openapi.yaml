@@ -4478,6 +4478,16 @@ components:
         date: {type: string, format: date}
         timeZone: {type: string}
         state: {type: string, enum: [DRAFT, PENDING, SIGNED]}
+        receivables:
+          type: array
+          description: "the receivables from that day and before that are open now, by currency and by their age now. They are not signed"
+          items:
+            type: object
+            required: [days, count, owed]
+            properties:
+              days: {type: string, enum: ["0-30", "31-60", "61-90", "over 90"]}
+              count: {type: integer}
+              owed: {$ref: "#/components/schemas/Amount"}
         reconciliationId: {type: string, description: "the run that the figures come from"}
         readAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time"}

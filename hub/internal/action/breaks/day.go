@@ -19,6 +19,8 @@ type DayClose struct {
 	State   string                 `json:"state"`
 	Pending *ops.Action            `json:"pending,omitempty"`
 	Journal []dayclose.JournalLine `json:"journal"`
+	// Receivables are those from that day and before that are open now, with their ages now. They are not signed.
+	Receivables []dayclose.AgeBand `json:"receivables,omitempty"`
 }
 
 // The states of a day close.
@@ -100,5 +102,18 @@ func (k *Kinds) Day(ctx context.Context, tenant, date string) (d DayClose, err e
 		err = k.addProgress(ctx, &d)
 	}
 	d.Journal = d.Close.Journal()
+	if err == nil {
+		d.Receivables, err = k.receivableAges(ops.WithTenants(ctx, []string{tenant}), d.EndsAt)
+	}
 	return d, err
+}
+
+func (k *Kinds) receivableAges(ctx context.Context, before int64) ([]dayclose.AgeBand, error) {
+	var all []ops.Receivable
+	for page := (ops.Page{Limit: 1000}); ; {
+		open, err := ops.OpenReceivables(ctx, k.Store, ops.Period{To: before}, page)
+		if all, page.After = append(all, open.Items...), open.Next; err != nil || open.Next == "" {
+			return dayclose.Ages(all, k.Now()), err
+		}
+	}
 }
