@@ -49,6 +49,8 @@ type Booking struct {
 	State ReturnState `json:"state,omitempty"`
 	// TransactionID is the payment that books the return, or the refund that it is.
 	TransactionID string `json:"transactionId,omitempty"`
+	// Surplus is true if it undoes one of two attempts that were both paid. Bookings from before data format 7 lack it, and keep their rail.
+	Surplus bool `json:"surplus,omitempty"`
 	// Problem is why the return is open.
 	Problem string `json:"problem,omitempty"`
 	// MovedTo is set if the return was booked here by mistake. It is the right payment, or the one that has undone the booking.
@@ -224,8 +226,7 @@ func Returnable(p *Payment) *Operation {
 // earlier attempt is always the one that the payment tries to reverse, but either rail may give its money back.
 func (p *Payment) unreturned(o *Operation) *Operation {
 	for _, r := range p.Returns {
-		reversal := surplusReversal(p, r)
-		if reversal != nil && p.Operation(r.Operation) == o && p.Terms.Ruleset().NamesPaidRail {
+		if reversal := surplusReversal(p, r); r.Surplus && reversal != nil && p.Operation(r.Operation) == o {
 			return p.Operation(reversal.Target)
 		}
 	}
@@ -296,7 +297,7 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	case !r.Amount.IsPositive() || r.Amount.Currency != moved.Currency:
 		return OpenReturn("the report has no amount in %s", moved.Currency)
 	case r.Amount == moved && surplusReversal(p, r) != nil:
-		return Booking{State: ReturnMatched}
+		return Booking{State: ReturnMatched, Surplus: true}
 	case IsRejection(r) && r.By == "" && ReturnedInFull(p): // The rail has credited the payout back before it gave the reason.
 		return Booking{State: ReturnMatched}
 	case len(r.Undone) > 0 && !r.Confirmed:
@@ -355,7 +356,7 @@ type ReturnLine struct {
 func ReturnLines(p *Payment) (lines []ReturnLine) {
 	for _, r := range p.Returns {
 		line := ReturnLine{ID: r.ID, Code: r.Code, Reason: r.Reason, Booking: r.Booking}
-		line.State = cmp.Or(r.State, ReturnReported)
+		line.State, line.Surplus = cmp.Or(r.State, ReturnReported), false
 		if r.Amount.IsPositive() {
 			line.Amount = Wire(r.Amount)
 		}

@@ -12,10 +12,8 @@ const (
 	SecondRules RulesVersion = 1
 	// ThirdRules are those of data format 5.
 	ThirdRules RulesVersion = 2
-	// FourthRules are those of data format 6.
-	FourthRules RulesVersion = 3
-	// CurrentRules are those of the payments that start on data format 7.
-	CurrentRules RulesVersion = 4
+	// CurrentRules are those of the payments that start on data format 6 or 7.
+	CurrentRules RulesVersion = 3
 )
 
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
@@ -64,8 +62,6 @@ type Ruleset struct {
 	OpenSplits bool
 	// ClaimsDecisions also requires a [Claim] of a collection that an operator has decided without any reference.
 	ClaimsDecisions bool
-	// NamesPaidRail puts a payout that two rails have paid on the rail that has not returned it.
-	NamesPaidRail bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -88,11 +84,9 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	third.Claims, third.Remainder, third.PinsPayer, third.StopsAfterRestore = true, true, true, true
 	third.StableEvents = true
 	third.SlowRails = true
-	fourth := third
-	fourth.OpenSplits, fourth.ClaimsDecisions = true, true
-	current := fourth
-	current.NamesPaidRail = true
-	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, CurrentRules: current}
+	current := third
+	current.OpenSplits, current.ClaimsDecisions = true, true
+	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, CurrentRules: current}
 }()
 
 // Ruleset returns the rules of the payment. The fold has rejected a version that this release does not know.
