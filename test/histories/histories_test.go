@@ -36,10 +36,26 @@ func shrinkTime() time.Duration {
 	return *shrinkFor
 }
 
+// selected are the kept histories of `make test`.
+var selected = []string{
+	"returned-wage", "bank-whole", "reversal-of-a-corrected-deposit-with-charges", "receivable-and-a-restore", "sequels-after-the-retention",
+}
+
+func TestSelectedHistories(t *testing.T) {
+	for _, name := range selected {
+		playScripts(t, "testdata/"+name+".history")
+	}
+}
+
 func TestKeptHistories(t *testing.T) {
-	files, err := filepath.Glob(*scripts)
+	testkit.Integration(t)
+	playScripts(t, *scripts)
+}
+
+func playScripts(t *testing.T, pattern string) {
+	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
-		t.Fatalf("%s matches no file: %v", *scripts, err)
+		t.Fatalf("%s matches no file: %v", pattern, err)
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".history"), func(t *testing.T) {
@@ -60,6 +76,7 @@ func TestKeptHistories(t *testing.T) {
 
 // TestRandomHistories plays all its seeds, and then reports each kind of failure once.
 func TestRandomHistories(t *testing.T) {
+	testkit.Integration(t)
 	firstSeed := int(testkit.Seed(t))
 	seeds, examples, pairs := map[string][]int{}, map[string]result{}, newCoverage()
 	played, failed := 0, 0

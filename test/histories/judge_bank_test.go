@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // judgeBank requires a break for each second debit that the bank has kept, and none for a submission that it has booked once.
@@ -36,6 +38,7 @@ func (w *world) judgeBank() {
 }
 
 func TestPlantedBugsTripTheChecksOfABank(t *testing.T) {
+	testkit.Integration(t)
 	h := parse(`
 		hub defaults bank=net
 		batch b1 rows=wes:26

@@ -1,9 +1,14 @@
 package histories
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
+)
 
 // The judge accepts a correction that fails, so this is no kept history.
 func TestACorrectionToAPositionOutlastsAnOutage(t *testing.T) {
+	testkit.Integration(t)
 	var played *world
 	r := replay(t, parse(`
 		hub defaults
@@ -18,6 +23,7 @@ func TestACorrectionToAPositionOutlastsAnOutage(t *testing.T) {
 
 // The judge accepts a write-off here, because the rail has broken its contract.
 func TestARevisionOverturnsTheRejectionInASubmission(t *testing.T) {
+	testkit.Integration(t)
 	var played *world
 	r := replay(t, parse(`
 		hub defaults payouts=submitted

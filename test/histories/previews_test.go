@@ -3,9 +3,12 @@ package histories
 import (
 	"strings"
 	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestPreviewsSayWhatBecomesOfTheMoney(t *testing.T) {
+	testkit.Integration(t)
 	expect := func(shown string, parts ...string) {
 		for _, part := range parts {
 			if !strings.Contains(shown, part) {

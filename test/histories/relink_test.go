@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 const relink = "return:relink"
@@ -79,6 +81,7 @@ func (w *world) judgeUnbooked(booking *payment) {
 }
 
 func TestAPlantedBugTripsTheCheckOfAMovedReturn(t *testing.T) {
+	testkit.Integration(t)
 	h := parse(`
 		hub defaults
 		batch b1 rows=wes:26,zoe:26
