@@ -82,11 +82,12 @@ func (w *world) touches(s step) (monies []*money) {
 }
 
 func actionOf(verb string) action {
-	i := slices.IndexFunc(actions, func(a action) bool { return a.verb == verb })
+	all := slices.Concat(actions, expectations)
+	i := slices.IndexFunc(all, func(a action) bool { return a.verb == verb })
 	if i < 0 {
 		stop("there is no action %s", verb)
 	}
-	return actions[i]
+	return all[i]
 }
 
 // play carries a step out, and reports whether it could happen.

@@ -59,12 +59,12 @@ func (p *payment) has(side, role string) bool {
 	return slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Side == side && l.Role == role })
 }
 
-// part applies the option amount=half.
+// part applies the option amount, which is half or a number.
 func part(whole cents, s step) cents {
 	if s.options["amount"] == "half" {
 		return (whole + 1) / 2
 	}
-	return whole
+	return cmp.Or(parseCents(s.options["amount"]), whole)
 }
 
 // holding is a credit that still has some of a payment's money.
@@ -82,9 +82,7 @@ func (w *world) holdingsOf(p *payment) (all []*holding) {
 		}
 	}
 	for _, id := range ids {
-		var shown struct{ Held []*holding }
-		w.hub.get(operator, "/api/v1/transfers/"+id+"/money").into(&shown)
-		all = append(all, filter(shown.Held, func(h *holding) bool { return h.TenantID == green })...)
+		all = append(all, filter(w.whereaboutsOf(id).Held, func(h *holding) bool { return h.TenantID == green })...)
 	}
 	return all
 }

@@ -280,7 +280,7 @@ func (h *hub) call(caller, method, path string, body any, headers ...string) (go
 		}
 		return got.status != 0 && got.status != http.StatusTooManyRequests && got.status != http.StatusServiceUnavailable
 	})
-	if method != http.MethodGet {
+	if method != http.MethodGet && !strings.HasSuffix(path, "?dryRun=true") {
 		h.trace("    %s: %s %.70s %.200s -> %s", caller, method, path, text, got)
 	}
 	return got

@@ -26,7 +26,8 @@ func (w *world) judgeCollections() {
 
 // suspenseItem is an entry of the suspense list.
 type suspenseItem struct {
-	Details struct {
+	TransactionID string
+	Details       struct {
 		Suspense []struct{ Remaining struct{ Amount cents } }
 	}
 }

@@ -36,6 +36,7 @@ func (w *world) settle() {
 		request()
 		w.finishPayments()
 	}
+	w.judgeRemainders() // The operator is about to empty suspense and the receivables.
 	w.emptyList()
 	if w.notifyLate() {
 		w.emptyList()

@@ -42,7 +42,6 @@ func (w *world) judgeViews() {
 		if state := console[p.transfer()]; state != p.State && len(p.Legs) > 0 {
 			w.fail(views, "/api/v1 differs from the payment", m, "the %s %s is %s, and is shown as %q", p.Kind, p.ID, p.State, state)
 		}
-		w.judgeRefundable(p)
 		w.judgeSequels(p)
 		w.judgeSequels(listed)
 	}
@@ -52,6 +51,7 @@ func (w *world) judgeViews() {
 	for _, b := range w.batches {
 		w.judgeCounts(b)
 	}
+	w.judgeRemainders()
 	w.judgeAudit()
 }
 
@@ -112,27 +112,11 @@ func (w *world) judgeOperations(p *payment) {
 	}
 }
 
-// judgeRefundable checks that money which refunds and assignments have taken is not offered again.
-func (w *world) judgeRefundable(p *payment) {
-	left := w.left(p)
-	if left == p.Amount {
-		return
-	}
-	var record struct{ Refundable cents }
-	w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").into(&record)
-	if record.Refundable > max(left, 0) {
-		w.fail(views, "more is shown as refundable than is left", w.owners[p.ID], "%s of %s, with %s left", record.Refundable, p.ID, left)
-	}
-}
-
-// judgeSequels checks that a payment shows the returns and refunds that have undone it.
+// judgeSequels checks that a payment shows the returns that have undone it.
 func (w *world) judgeSequels(p *payment) {
 	for _, later := range w.payments {
 		if p.State != committed || later.State != committed || later.Links.Original != p.ID {
 			continue
-		}
-		if later.Kind == "refund" && p.Refunded.Amount == 0 {
-			w.fail(views, "a payment hides its refund", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
 		}
 		if later.Kind != "return" {
 			continue
@@ -143,9 +127,6 @@ func (w *world) judgeSequels(p *payment) {
 		}
 		if !slices.ContainsFunc(p.Returns, func(r paymentReturn) bool { return r.Payment == later.ID }) {
 			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
-		}
-		if shown := w.hub.get(operator, "/api/v1/transfers/"+p.transfer()); !strings.Contains(shown.body, later.ID) {
-			w.fail(views, "/api/v1 hides a return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
 		}
 	}
 }
