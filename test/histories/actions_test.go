@@ -35,6 +35,10 @@ var actions = slices.Concat(
 	startActions,
 	lenderActions,
 	relinkActions,
+	mistakeActions,
+	differenceActions,
+	debtorActions,
+	waitActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.
@@ -101,6 +105,7 @@ func (w *world) play(s step) bool {
 	w.rail.with(func() {
 		w.rail.next = map[string]string{cmp.Or(s.options["only"], "wes"): s.options["rail"], cmp.Or(s.options["only"], "zoe"): s.options["rail"]}
 	})
+	w.hasRival = s.options["operators"] == "two"
 	if s.isHurried() {
 		w.hub.isHurried.Store(true)
 	}
@@ -114,6 +119,7 @@ func (w *world) play(s step) bool {
 	default:
 		a.onWorld(w, s)
 	}
+	w.hasRival = false
 	synctest.Wait() // What follows must not depend on how far the hub's goroutines have come.
 	if !s.isHurried() {
 		w.observe()

@@ -112,11 +112,11 @@ func (p *provider) addRow(text string, o *operation, sign cents) *bankRow {
 
 // bookedRows returns the rows of the statements, oldest first.
 func (p *provider) bookedRows() []*movement {
-	rows := slices.Clone(p.movements)
+	rows := filter(p.movements, func(m *movement) bool { return m.amount != 0 })
 	for _, r := range p.bank.rows {
 		rows = append(filter(rows, func(m *movement) bool { return !slices.Contains(r.replaces, m) }), &r.movement)
 	}
-	slices.SortStableFunc(rows, func(a, b *movement) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(rows, func(a, b *movement) int { return cmp.Or(strings.Compare(a.day, b.day), a.at.Compare(b.at)) })
 	return rows
 }
 

@@ -190,7 +190,12 @@ func (w *world) refund(original *item, s step) {
 	}
 	switch {
 	case by == "operator":
+		holder := w.holderOf(w.paymentOf(original), w.whereaboutsOf(original.id))
+		for account, change := range holder.postings() {
+			m.mayDebit[account] = m.mayDebit[account] || change > 0 && account != feeAccount
+		}
 		w.adopt(it, func() { w.hub.act("/transfers/"+original.id+"/refund", body) })
+		w.fromHolder[it.id] = !slices.Contains([]string{holder.ID, holder.transfer()}, w.paymentOf(it).Links.Original)
 		return
 	case by == "channel":
 		path = "/channel/transfer/" + original.id + "/refund"
@@ -239,6 +244,10 @@ var batchActions = []action{
 			w.sendBatch(s.options["as"], strings.TrimSuffix("zoe:10,"+rowsOf(kept), ","), s)
 		},
 	},
+	{
+		verb: "pay-again", weight: 1, names: "b", options: railResponses, onBatch: (*world).payAgain,
+		fitsBatch: func(w *world, b *batch) bool { return w.isInit() && len(b.rows) > 0 },
+	},
 	{verb: "repeat-batch", weight: 1, fitsBatch: func(_ *world, b *batch) bool { return b.order != nil }, onBatch: (*world).repeatBatch},
 	{
 		verb: "retry", weight: 8, names: "b", options: railResponses,
@@ -267,6 +276,16 @@ var batchActions = []action{
 func (w *world) repeatBatch(b *batch, _ step) {
 	if id := batchID(w.send(b.order)); id != "" && id != b.id {
 		w.fail(once, "a repeated request makes another batch", nil, "%s", b.name)
+	}
+}
+
+// payAgain sends a file again on purpose, so its approver orders each wage once more.
+func (w *world) payAgain(b *batch, s step) {
+	w.sendBatch(s.options["as"], rowsOf(b.rows), parseStep("batch approval=later"))
+	if again := w.batch(s.options["as"]); again != nil && w.hub.act("/batches/"+again.id+"/approve", object{}) == "" {
+		for _, m := range again.debts {
+			m.orders++
+		}
 	}
 }
 

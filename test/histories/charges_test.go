@@ -55,6 +55,7 @@ func (w *world) ownFlows() map[string]string {
 		flows["payout"] = ownFlow("payout", "exchange", fmt.Sprintf(exchange, eurosPerDollar, soldDollars, boughtEuros), "payment-payout")
 	}
 	w.addSweeps(flows)
+	w.addWaits(flows)
 	return flows
 }
 

@@ -32,10 +32,20 @@ const dismiss = "settle:dismiss"
 func (w *world) choicesFor(it *workItem, m *money) []choice {
 	for _, k := range kindsOfWork {
 		if k.name == it.Kind {
-			return k.choices(w, it, m)
+			return append(w.inventionChoices(it), k.choices(w, it, m)...)
 		}
 	}
 	return nil
+}
+
+// inventionChoices undo the returns that never happened, whichever item names them.
+func (w *world) inventionChoices(it *workItem) (all []choice) {
+	for _, o := range it.Offers {
+		if p := w.paymentNamed(strings.TrimPrefix(o.ID, "undo:")); p != nil && w.isInvented(p) {
+			all = append(all, choice{offer: o.ID, prepare: func() { w.owners[p.ID].allowUndo(p) }})
+		}
+	}
+	return all
 }
 
 // always chooses the first of some offers that an item has.
@@ -112,6 +122,7 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	if w.isAboutCopy(it) { // It is the bank's fault, and no customer's money. A recall is a gain that offsets the loss.
 		return append(all, choice{offer: "book:write-off"})
 	}
+	all = append(all, w.differenceChoices(it, p, m)...)
 	switch {
 	case m == nil:
 	case row != nil:
@@ -189,6 +200,7 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		verb, id, _ := strings.Cut(o.ID, ":")
 		switch p := w.paymentNamed(id); {
 		case p == nil:
+		case p.Kind == "return" && (w.hasOwnMovement(p) || w.isTrue(m)):
 		case verb == "undo":
 			all = append(all, choice{offer: o.ID, prepare: func() { m.allowUndo(p) }, record: func() { m.noteUndo(p) }})
 		case verb == "correct" && it.offer("undo:"+id) == nil:
@@ -232,7 +244,7 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	}
 	for _, o := range it.Offers { // The debt of a wrong booking must be open again before its return can move here.
 		id, isUndo := strings.CutPrefix(o.ID, "undo:")
-		if p := w.paymentNamed(id); isUndo && p != nil && w.owners[p.ID] != m && !w.isTrue(m) {
+		if p := w.paymentNamed(id); isUndo && p != nil && p.Kind != "return" && w.owners[p.ID] != m && !w.isTrue(m) {
 			all = append(all, choice{offer: o.ID, record: func() { w.owners[p.ID].noteUndo(p) }})
 		}
 	}
@@ -258,12 +270,16 @@ func (w *world) lacksReturn(id string, m *money) bool {
 	return w.isReturnOf(id, m) && (booked == nil || booked.Kind == "incoming")
 }
 
-// receivableChoices recover a receivable from the accounts that have its money and can pay, and write the rest off.
-func (w *world) receivableChoices(it *workItem, m *money) (all []choice) {
-	r := first(w.receivables, func(r *receivable) bool {
+func (w *world) receivableAt(it *workItem) *receivable {
+	return first(w.receivables, func(r *receivable) bool {
 		o := it.offer("write-off")
 		return r.TransactionID == it.About.TransactionID && o != nil && o.Body["leg"] == r.Leg
 	})
+}
+
+// receivableChoices recover a receivable from the accounts that have its money and can pay, and write the rest off.
+func (w *world) receivableChoices(it *workItem, m *money) (all []choice) {
+	r := w.receivableAt(it)
 	if r == nil || m == nil {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 var correctionActions = []action{
 	{
 		verb: "correct-credit", weight: 7, names: "k", onItem: (*world).correctCredit,
-		options: "to=bob|bob|shop|suspense|position leg=|||last|fee|split amount=||half owed=||yes",
+		options: "to=bob|bob|shop|suspense|position leg=|||last|fee|split amount=||half owed=||yes id=||first" + twoOperators,
 		fitsItem: func(w *world, it *item) bool {
 			p := w.paymentOf(it)
 			return p.State == committed && (len(p.Returns) > 0 || slices.ContainsFunc(p.Legs, leg.isCustomersCredit))
@@ -17,7 +17,14 @@ var correctionActions = []action{
 	{
 		verb: "undo", weight: 6, names: "k", onItem: (*world).undo,
 		fitsItem: func(w *world, it *item) bool {
-			return slices.Contains([]string{"assignment", "correction", "recovery"}, it.kind) && w.paymentOf(it).State == committed
+			return slices.Contains([]string{"assignment", "correction", "recovery", "return"}, it.kind) && w.paymentOf(it).State == committed
+		},
+	},
+	{
+		verb: "refund-holder", weight: 6, names: "r", options: "amount=||half" + railResponses, onItem: (*world).refundHolder,
+		fitsItem: func(w *world, it *item) bool {
+			hasMoved := func(p *payment) bool { return p.Kind != "refund" }
+			return it.name == it.money.name && it.id != "" && slices.ContainsFunc(w.sequelsOf(w.paymentOf(it)), hasMoved)
 		},
 	},
 	{
@@ -109,15 +116,40 @@ func (w *world) correctCredit(it *item, s step) {
 		body["owed"] = true
 	}
 	m.mayDebit[from.Account] = true
-	w.adopt(corrected, func() { w.hub.act("/transfers/"+from.TransactionID+"/correct", body) })
+	id := from.TransactionID
+	if s.options["id"] == "first" && len(held) == 1 { // The hub finds the only holder itself.
+		id = it.id
+		delete(body, "leg")
+	}
+	w.adopt(corrected, func() { w.hub.act("/transfers/"+id+"/correct", body) })
 	w.takesShare[corrected.id] = from.Role == "fee" || from.Role == "split"
+}
+
+// refundHolder gives the payer what the last holder has of its payment.
+func (w *world) refundHolder(it *item, s step) {
+	m, refund := it.money, w.newItem(s.options["as"], "refund", it.money)
+	from := last(filter(w.holdingsOf(w.paymentOf(it)), (*holding).isPayees))
+	if from == nil {
+		return
+	}
+	body := object{"holder": from.TransactionID}
+	if s.options["amount"] != "" {
+		body["amount"] = usd(part(from.Amount.Amount, s))
+	}
+	m.mayDebit[from.Account], m.mayDebit[partner] = true, true
+	w.adopt(refund, func() { w.hub.act("/transfers/"+it.id+"/refund", body) })
+	w.fromHolder[refund.id] = from.TransactionID != w.paymentOf(it).transfer()
 }
 
 // undo puts all that is left of an operator's payment back.
 func (w *world) undo(it *item, s step) {
 	p := w.paymentOf(it)
 	it.money.allowUndo(p)
-	w.adopt(w.newItem(s.options["as"], "correction", it.money), func() {
+	undoing := w.newItem(s.options["as"], "correction", it.money)
+	if p.Kind == "return" {
+		undoing.kind = p.Kind
+	}
+	w.adopt(undoing, func() {
 		if w.hub.act("/transfers/"+p.transfer()+"/correct", object{"to": "source"}) == "" {
 			it.money.noteUndo(p)
 		}
@@ -156,15 +188,22 @@ func isOwed(w *world, it *item) bool { return w.receivableOf(it.money) != nil }
 
 func (w *world) recoverDebt(r *receivable, account string, amount cents) {
 	w.owners[r.TransactionID].mayDebit[account] = true
-	w.hub.act("/transfers/"+r.TransactionID+"/recover", object{"leg": r.Leg, "account": account, "amount": amount})
+	a, refusal := w.hub.request("/transfers/"+r.TransactionID+"/recover", object{"leg": r.Leg, "account": account, "amount": amount})
+	if refusal == "" && r.Account != "" && a.Action.TypedEffect.warns("not-the-debtor") != (account != r.Account) {
+		w.fail(authority, "the approver of a recovery is misled about the debtor", w.owners[r.TransactionID], "%s pays for %s: %s",
+			account, r.Account, a.Action.Effect)
+	}
 }
 
 func (w *world) writeOffDebt(r *receivable, amount cents) {
 	if w.hub.act("/transfers/"+r.TransactionID+"/write-off", object{"leg": r.Leg, "amount": amount}) == "" {
-		m := w.owners[r.TransactionID]
-		m.writtenOff += amount
-		if r.Account == m.payer {
-			m.givenUp += amount
-		}
+		w.owners[r.TransactionID].noteDebtWrittenOff(r, amount)
+	}
+}
+
+func (m *money) noteDebtWrittenOff(r *receivable, amount cents) {
+	m.writtenOff += amount
+	if r != nil && r.Account == m.payer {
+		m.givenUp += amount
 	}
 }

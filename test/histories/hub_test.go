@@ -84,6 +84,9 @@ type hub struct {
 	// intercept lets a planted bug respond in place of the hub.
 	intercept func(request string) *response
 	trace     func(format string, args ...any)
+	// submit posts the request of an operator's action, and onDone gets each action that is done.
+	submit func(path string, body object) response
+	onDone func(operatorAction)
 }
 
 func newHub(t *testing.T, flags func() []string) *hub {
@@ -344,8 +347,13 @@ func (h *hub) actAtRisk(path string, body object) (shown, problem string) {
 // operatorAction is the zero value for a request that was refused.
 type operatorAction struct {
 	State  string
-	Action struct{ ID, By, Effect string }
+	Action struct {
+		ID, By, Effect string
+		TypedEffect    effect
+	}
 	Result struct{ Items []struct{ Detail string } } `json:"actionResult"`
+
+	isRelink bool
 }
 
 func (a operatorAction) problem() string {
@@ -358,7 +366,7 @@ func (a operatorAction) problem() string {
 // request returns an action as it has ended, or the response that has refused it.
 func (h *hub) request(path string, body object) (action operatorAction, refusal string) {
 	body["reason"] = "a history"
-	if got := h.post(operator, "/api/v1"+path, body); !got.into(&action) {
+	if got := h.submit(path, body); !got.into(&action) {
 		return action, got.String()
 	}
 	address := "/api/v1/actions/" + action.Action.ID
@@ -374,5 +382,8 @@ func (h *hub) request(path string, body object) (action operatorAction, refusal 
 		return action.State != "WAITING" && action.State != "RUNNING"
 	})
 	h.trace("    the action is %s %v", action.State, action.Result.Items)
+	if action.isRelink = body["relink"] == true; action.problem() == "" {
+		h.onDone(action)
+	}
 	return action, ""
 }

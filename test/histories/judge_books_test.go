@@ -89,8 +89,8 @@ func (w *world) judgeJournal() {
 		}
 		for _, line := range shown.Journal {
 			account := line.LedgerAccount
-			if strings.HasPrefix(account, "rail:") { // It may have had two ids.
-				account = "rail"
+			if rail, isPosition := strings.CutPrefix(account, "rail:"); isPosition {
+				account = positionOf(rail)
 			}
 			journal[account] += inDollars(line.Credit-line.Debit, line.Currency)
 		}
@@ -103,7 +103,7 @@ func (w *world) judgeJournal() {
 // judgePositions compares each account of the journal with the books of its place. A credit is positive. No receivable may be left.
 func (w *world) judgePositions(journal, ledger map[string]cents) {
 	for _, moved := range w.allMovements() {
-		ledger["rail"] -= moved.amount
+		ledger[positionOf(moved.rail)] -= moved.amount
 	}
 	ledger["rail"] += w.rail.keptCopies()
 	ledger["write-offs"] -= w.rail.keptCopies()
@@ -117,4 +117,12 @@ func (w *world) judgePositions(journal, ledger map[string]cents) {
 			w.fail(books, "the journal differs from the books at "+account, nil, "it has %s, and they have %s", journal[account], ledger[account])
 		}
 	}
+}
+
+// positionOf names a rail's account in the journal. The first rail may have had two ids.
+func positionOf(rail string) string {
+	if rail == secondRail {
+		return "the second rail"
+	}
+	return "rail"
 }

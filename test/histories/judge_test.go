@@ -69,6 +69,7 @@ func (w *world) judge() {
 	w.observe()
 	for _, m := range w.monies {
 		w.judgeMoney(m)
+		w.judgeEffort(m)
 	}
 	for _, it := range w.items {
 		if it.followsReversal && w.operationOf(it) != nil { // This rail rejects it, and another might pay it.
@@ -77,6 +78,8 @@ func (w *world) judge() {
 	}
 	for _, p := range w.payments {
 		w.judgeOperations(p)
+		w.judgeEffect(p)
+		w.judgeRail(p)
 	}
 	w.judgeScheme()
 	w.judgeEnding()
@@ -143,9 +146,9 @@ func (w *world) judgeMoney(m *money) {
 		wrong("", once, "the accounts have more than the rail has moved")
 	case surplus < 0:
 		wrong("", owed, "the accounts have less than the rail has moved")
-	case w.received(m) > m.amount*cents(m.orders):
+	case w.received(m) > m.amount*cents(m.orders)+m.excess:
 		wrong(m.doubleExcuse, once, "a debt is paid more often than it was ordered")
-	case balances[m.payer] > m.givenUp:
+	case balances[m.payer] > m.givenUp+w.refundedInExcess(m):
 		wrong(m.excuse, once, "the payer has got back more than it paid")
 	case balances[suspense] != 0:
 		wrong("", owed, "money cannot leave suspense")
@@ -195,16 +198,30 @@ func (w *world) correctedFromReturns(m *money) (sum cents) {
 		back := w.paymentNamed(p.Links.Original)
 		isOfReturnedPayout := isWallet(m.payee) && back != nil && back.Kind == "return"
 		if p.Kind == "correction" && isOfReturnedPayout {
-			sum -= min(p.postings()[suspense], 0)
+			sum += max(w.takenFromSuspense(p), 0)
 		}
 	}
 	return sum
 }
 
+// takenFromSuspense is what a correction has taken from suspense, less what later ones have put back.
+func (w *world) takenFromSuspense(p *payment) cents {
+	taken := -p.postings()[suspense]
+	for _, later := range w.sequelsOf(p) {
+		if later.Kind == "correction" || later.postings()[w.owners[p.ID].payer] == 0 {
+			taken += w.takenFromSuspense(later)
+		}
+	}
+	return taken
+}
+
 // corrects reports whether a payment is a correction, or collects what the holder owes for one.
 func (w *world) corrects(p *payment) bool {
 	original := w.paymentNamed(p.Links.Original)
-	return p.Kind == "correction" || p.Kind == "recovery" && original != nil && original.Kind == "correction"
+	if p.Kind == "recovery" && original != nil {
+		return original.Kind == "correction" && w.corrects(original)
+	}
+	return p.Kind == "correction" && !w.chargesDifference(p)
 }
 
 // forgiven returns what the debtors of corrections and of moved returns have kept, because an approver has written it off or charged it
@@ -230,7 +247,7 @@ func (w *world) forgiven(m *money) cents {
 // hasLoser reports whether more was taken back from an account than it got. A refund leaves the payee's fee where it is.
 func (w *world) hasLoser(m *money) bool {
 	for holder, change := range w.balances(m) {
-		mayLose := m.charged[holder] + w.passedOn(m, holder)
+		mayLose := m.charged[holder] + w.passedOn(m, holder) + w.refundedInExcess(m)
 		if holder == m.payee && w.hasPayeeFee() {
 			mayLose += payeeFee * cents(len(filter(w.paymentsOf(m), func(p *payment) bool { return p.has("credit", "fee") })))
 		}
@@ -300,10 +317,13 @@ func (w *world) judgeAuthority() {
 	}
 }
 
-// mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is not taken back.
+// mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is taken back only for a payout
+// that its bank has rejected.
 func (w *world) mayBeDebited(m *money, account string) bool {
 	holdsReversed := m.reversed && m.mayCredit[account] && (account != feeAccount || w.hasPayeeFee())
-	return m.mayDebit[account] || holdsReversed
+	isRejected := func(o *operation) bool { return o.submission != "" && o.wasRejected && w.ownerOf(o.reference) == m }
+	returnsFee := account == feeAccount && slices.ContainsFunc(w.rail.operations, isRejected)
+	return m.mayDebit[account] || holdsReversed || returnsFee
 }
 
 // undoesCredit reports whether a debit takes back what the same payment has credited, as after a contradicted decision.

@@ -9,15 +9,13 @@ import (
 var playedKinds = map[string]string{
 	"assign": "assign", "book": "credit-row", "correct": "correct-credit", "decide": "decide", "decide-submission": "decide-submissions",
 	"recover": "restore", "recover-receivable": "recover-debt", "refund": "refund", "return": "book-return", "write-off": "write-off-debt",
-	"approve-new-rows": "resend", "upload-response": "repeat-entries",
+	"approve-new-rows": "resend", "upload-response": "repeat-entries", "approve-batch": "pay-again", "settle": "take-offer",
 }
 
 // unplayedKinds says why no history has the others.
 var unplayedKinds = map[string]string{
-	"approve-batch": "it pays a held batch again on purpose, and equal rows are one debt here",
 	"fund":          "it needs payhub's own ledger, and these account systems keep their own books",
 	"resume-ledger": "it needs payhub's own ledger too",
-	"settle":        "the operator only dismisses exceptions, and the other settlements are for flows without legs",
 	"skip-recovery": "it accepts the loss of payments, which the judge never does",
 }
 

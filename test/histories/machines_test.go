@@ -81,7 +81,7 @@ func isYoung(w *world) bool { return len(w.days) < 3 }
 
 // isQuiet reports whether nothing is under way. The guide forbids renaming a rail that has open payments.
 func (w *world) isQuiet() bool {
-	if w.played[len(w.played)-1].isHurried() {
+	if w.played[len(w.played)-1].isHurried() || len(w.rail.lateRows()) > 0 {
 		return false
 	}
 	isWaiting := func(it *item) bool { return it.status == "NOT_STARTED" && !it.batch.cancelled }
@@ -158,12 +158,17 @@ func (w *world) restart(meanwhile func()) {
 func (w *world) passDays(days int) {
 	w.restart(func() { time.Sleep(time.Duration(days) * 24 * time.Hour) })
 	w.days = append(w.days, today())
+	for _, m := range w.rail.lateRows() {
+		m.day = today()
+	}
 }
 
 // retention is the default of engine.idempotency.retention.
 const retention = 90 * 24 * time.Hour
 
 func (w *world) passRetention(step) {
+	w.reverseWrongBookings()
+	w.endWaits()
 	w.passDays(91)
 	w.era, w.expired = w.era+1, w.payments
 	w.canRestore = false    // the store keeps a savepoint for 14 days
@@ -304,6 +309,7 @@ func (w *world) restoreBackup() {
 
 // rename gives the rail another id. The operator first books its statements, which the new id does not cover.
 func (w *world) rename(step) {
+	w.reverseWrongBookings()
 	w.reconcile()
 	for w.takeTurn(atOnce, "doubts", "breaks") {
 		w.finishPayments()

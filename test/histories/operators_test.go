@@ -165,7 +165,7 @@ func (w *world) uploadOf(rail, day, file string) {
 	body := object{"tenantId": green, "date": day}
 	var content string
 	w.rail.with(func() { content = w.rail.statement(rail, day, file == "short") })
-	if content == "" && w.isSettling && !w.isTrue(nil) { // Only a statement without rows shows that a quiet day has had no money.
+	if content == "" && (w.isSettling && !w.isTrue(nil) || w.uploaded[rail+day] != "") { // Only a statement without rows shows that a quiet day has had no money.
 		content = statementHeader
 	}
 	if content != "" && (file != ifChanged || content != w.uploaded[rail+day]) {
@@ -229,7 +229,7 @@ func (w *world) openBreaks() []*difference {
 // rowOf returns the movement of an item that most likely has a break: its latest return, or else the deposit or the collection.
 func (w *world) rowOf(it *item) *movement {
 	m := w.movementOf(it)
-	if m = cmp.Or(last(w.rail.returnsOf(m)), m); m == nil || m.rail != w.rail.id {
+	if m = cmp.Or(last(w.rail.returnsOf(m)), m); m == nil || m.rail != w.rail.id || m.day == nextDay {
 		return nil
 	}
 	if m.undoes == nil && w.paymentOf(it).State == committed && m.reference == m.receipt {

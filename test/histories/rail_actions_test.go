@@ -47,11 +47,12 @@ var railActions = []action{
 			o := w.operationOf(it)
 			return o != nil && o.state == rejected && !o.bounced
 		},
-		onItem: func(w *world, it *item, s step) {
-			it.money.excuse = "the rail has executed an operation that it had rejected"
-			it.money.doubleExcuse, w.unmatchedAt = it.money.excuse, time.Now()
-			w.resolve(w.operationOf(it), done, s.options["by"])
-		},
+		onItem: func(w *world, it *item, s step) { w.succeedLate(w.operationOf(it), it.money, s) },
+	},
+	{
+		verb: "former-rail-pays", weight: 6, options: "by=callback|push",
+		fitsItem: func(w *world, it *item) bool { return w.formerAttemptOf(it) != nil },
+		onItem:   func(w *world, it *item, s step) { w.succeedLate(w.formerAttemptOf(it), it.money, s) },
 	},
 	{
 		verb: "rail-returns", weight: 5, options: "amount=||half " + reports + "|", onItem: (*world).giveBack,
@@ -109,7 +110,7 @@ func (w *world) notify(it *item, s step) {
 		account = m.operation.Alias
 	}
 	report := object{
-		"providerReference": m.receipt, "account": account, "amount": usd(m.amount),
+		"providerReference": m.receipt, "account": account, "amount": usd(cmp.Or(m.reported, m.amount)),
 		"payer": object{"partyIdType": "MSISDN", "partyIdentifier": w.phones[m.wallet]},
 	}
 	if w.settings.options["reports"] != "undated" || time.Since(m.at) > retention { // The contract requires the date of old money.
@@ -126,6 +127,19 @@ func (w *world) resolve(o *operation, state, by string) {
 		outcome, o.unreported = w.rail.outcome(o), by == ""
 	})
 	w.report(o, outcome, by)
+}
+
+func (w *world) succeedLate(o *operation, m *money, s step) {
+	m.excuse = "the rail has executed an operation that it had rejected"
+	m.doubleExcuse, w.unmatchedAt = m.excuse, time.Now()
+	w.resolve(o, done, s.options["by"])
+}
+
+// formerAttemptOf returns the operation that the first rail has rejected before the second got an item's payment, or nil.
+func (w *world) formerAttemptOf(it *item) *operation {
+	return first(w.rail.operations, func(o *operation) bool {
+		return w.transferOf(o) == w.paymentOf(it).transfer() && w.hasFailedOver(o) && !o.bounced
+	})
 }
 
 // keepQuiet ends an operation that an operator has decided, and never reports how.

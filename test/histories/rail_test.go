@@ -44,6 +44,8 @@ type operation struct {
 	unreported bool
 	// looksReturned means that a bank has debited it and credited it back before reporting its rejection.
 	looksReturned bool
+	// wasRejected stays true after a late success.
+	wasRejected bool
 }
 
 // movement is a row of the rail's books.
@@ -54,6 +56,8 @@ type movement struct {
 	// amount is in dollars, and positive for money that the tenant has received. The rail shows it in euros if those have moved.
 	amount  cents
 	inEuros bool
+	// reported is the amount of its reports, if that is another.
+	reported cents
 	// A movement has an operation or, as a deposit, its money. A return has those of the movement that it undoes.
 	operation *operation
 	money     *money
@@ -89,6 +93,9 @@ func today() string { return time.Now().UTC().Format(time.DateOnly) }
 func (p *provider) move(prefix string, m movement) *movement {
 	m.receipt = fmt.Sprintf("%s%05d", prefix, len(p.movements)+1)
 	m.reference, m.day, m.rail, m.at = m.receipt, today(), p.id, time.Now()
+	if m.undoes != nil && m.undoes.day == nextDay {
+		m.day = nextDay
+	}
 	if m.operation != nil {
 		m.rail = cmp.Or(m.operation.rail, p.id)
 	}
@@ -99,9 +106,11 @@ func (p *provider) move(prefix string, m movement) *movement {
 // resolve gives an operation a state, and moves its money if that is done.
 func (p *provider) resolve(o *operation, state string) {
 	original := p.byReceipt(o.Refunds.ProviderReference)
-	if len(p.returnsOf(original)) > 0 && p.left(original) < o.Amount.Amount {
-		state = rejected // it refunds no money that it has reversed
+	isChanged := len(p.returnsOf(original)) > 0 || original != nil && original.reported != 0
+	if isChanged && p.left(original) < o.Amount.Amount {
+		state = rejected // it refunds no money that it has reversed, or has never moved
 	}
+	o.wasRejected = o.wasRejected || state == rejected
 	if o.state = state; state != done {
 		return
 	}

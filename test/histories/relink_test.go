@@ -18,7 +18,7 @@ var relinkActions = []action{{
 // intactMovement returns what the rail has moved for an item, if the hub has committed that and nothing of it has gone back.
 func (w *world) intactMovement(it *item) *movement {
 	m, p := w.movementOf(it), w.paymentOf(it)
-	if m == nil || p.State != committed || w.bookingOf(m) != p || !w.isCurrent(m) || w.rail.left(m) != abs(m.amount) {
+	if m == nil || m.amount == 0 || p.State != committed || w.bookingOf(m) != p || !w.isCurrent(m) || w.rail.left(m) != abs(m.amount) {
 		return nil
 	}
 	return m
@@ -75,7 +75,7 @@ func (w *world) isReturnOf(id string, m *money) bool {
 // judgeUnbooked checks that the wrong payment no longer shows a return whose booking is undone.
 func (w *world) judgeUnbooked(booking *payment) {
 	wrong := w.paymentNamed(booking.Links.Original)
-	if wrong != nil && slices.Contains(wrong.Returns, paymentReturn{State: "booked", Payment: booking.ID}) {
+	if _, isBooked := w.returnBookedBy(booking); wrong != nil && isBooked {
 		w.fail(views, "a payment shows a return that has moved", w.owners[wrong.ID], "%s has %s", wrong.ID, booking.ID)
 	}
 }

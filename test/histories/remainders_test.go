@@ -1,13 +1,12 @@
 package histories
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 )
 
 // This file compares the views of what is left of a payment. Some read the engine, and others the operations store.
-
-type wireAmount struct{ Amount cents }
 
 // whereabouts is the response of /api/v1/transfers/{id}/money.
 type whereabouts struct {
@@ -163,9 +162,20 @@ func (w *world) compareRefundable(p *payment, refundable cents, own whereabouts)
 			break
 		}
 	}
-	if left := w.left(p); left != p.Amount && refundable > max(left, 0) {
+	holder := w.holderOf(p, own)
+	if left := w.left(holder); left != holder.Amount && refundable > max(left, 0) {
 		w.fail(views, "more is shown as refundable than is left", m, "%s of %s, with %s left", refundable, p.ID, left)
 	}
+}
+
+// holderOf returns the payment on which an operator's refund of p draws. That is another one if p has passed all of its money on.
+func (w *world) holderOf(p *payment, own whereabouts) *payment {
+	isCustomers := func(h *holding) bool { return h.isPayees() || h.Role == "payee" }
+	held := filter(own.Held, isCustomers)
+	if len(held) == 0 || len(partsOf(p.transfer(), held)) > 0 {
+		return p
+	}
+	return cmp.Or(w.paymentNamed(held[0].TransactionID), p)
 }
 
 // compareAssignable requires that money in suspense can be assigned, unless a reversal or a payment that is under way may need it.

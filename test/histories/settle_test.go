@@ -27,6 +27,7 @@ func (w *world) settle() {
 		}
 	}
 	w.takeTurn(atOnce, "railsPaused", "batches") // Payments wait for these.
+	w.awaitSlowDeposits()
 	w.awaitLateOutcomes()
 	w.finishPayments()
 	for _, request := range w.postponed {
@@ -36,6 +37,11 @@ func (w *world) settle() {
 		request()
 		w.finishPayments()
 	}
+	if len(w.rail.lateRows()) > 0 {
+		w.passDays(1)
+		w.finishPayments()
+	}
+	w.reverseWrongBookings()
 	w.judgeRemainders() // The operator is about to empty suspense and the receivables.
 	w.emptyList()
 	if w.notifyLate() {

@@ -39,7 +39,7 @@ var systemActions = []action{
 		options: "from=" + dan + " to=wes|shop|" + eve + amounts + railResponses,
 	},
 	{
-		verb: "settle-credit", weight: 6, options: "missing=|rejected", onItem: (*world).settleLostCredit,
+		verb: "settle-credit", weight: 6, options: "missing=|rejected" + twoOperators, onItem: (*world).settleLostCredit,
 		fitsItem: func(w *world, it *item) bool { return creditsLoan(w.paymentOf(it)) && !w.paymentOf(it).final() },
 	},
 }

@@ -6,7 +6,17 @@ import "slices"
 
 // bookingOf returns the payment that stands for a movement, or nil.
 func (w *world) bookingOf(m *movement) *payment {
-	return first(w.payments, func(p *payment) bool { return p.State != aborted && w.standsFor(p, m) })
+	return first(w.payments, func(p *payment) bool { return p.State != aborted && w.standsFor(p, m) && !w.isUnbooked(p) })
+}
+
+// isUnbooked reports whether a payment is the booking of a return that is undone, or has undone one.
+func (w *world) isUnbooked(p *payment) bool {
+	if p.Kind != "return" {
+		return false
+	}
+	isReturn := func(other *payment) bool { return other != nil && other.Kind == "return" }
+	_, isBooked := w.returnBookedBy(p)
+	return !isBooked && (isReturn(w.paymentNamed(p.Links.Original)) || slices.ContainsFunc(w.sequelsOf(p), isReturn))
 }
 
 func (w *world) standsFor(p *payment, m *movement) bool {
@@ -26,7 +36,7 @@ func (w *world) hasOwnMovement(p *payment) bool {
 		isRival := func(other *payment) bool {
 			return other.ID != p.ID && other.State == committed && w.standsFor(other, m)
 		}
-		return w.standsFor(p, m) && !slices.ContainsFunc(w.payments, isRival)
+		return m.amount != 0 && w.standsFor(p, m) && !slices.ContainsFunc(w.payments, isRival)
 	})
 }
 
@@ -103,7 +113,8 @@ func (w *world) left(p *payment) cents {
 		}
 		role := drawn.Legs[0].Role
 		takesShare := drawn.Kind == "correction" && (role == "fee" || role == "split" || w.takesShare[drawn.ID])
-		if !takesShare {
+		addsDifference := drawn.Kind == "correction" && role == rolePosition && !p.has("credit", rolePosition)
+		if !takesShare && !addsDifference && !w.fromHolder[drawn.ID] {
 			left -= w.left(drawn)
 		}
 	}

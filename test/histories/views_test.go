@@ -98,6 +98,7 @@ func (w *world) judgeOperations(p *payment) {
 			continue
 		}
 		if o.looksReturned && o.paid == nil && isReversed && w.left(p) == 0 { // The hub shows what the bank's books do.
+			w.judgeFeeOfRejection(p)
 			continue
 		}
 		isRenamed := w.rail.id != firstRail && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Rail == firstRail })
@@ -109,6 +110,30 @@ func (w *world) judgeOperations(p *payment) {
 		if o.paid == nil || w.bookingOf(o.paid) == nil {
 			w.failUnless(m.excuse, views, "a "+p.Kind+" is "+p.State+", and "+o.state+" at the rail", m)
 		}
+	}
+}
+
+// judgeFeeOfRejection requires that a rejected payout which reads as returned has left no fee with the tenant.
+func (w *world) judgeFeeOfRejection(p *payment) {
+	kept := p.postings()[feeAccount]
+	for _, later := range w.sequelsOf(p) {
+		kept += later.postings()[feeAccount]
+	}
+	if kept > 0 {
+		w.fail(owed, "a payout that its bank has rejected costs a fee", w.owners[p.ID], "%s has cost %s", p.ID, kept)
+	}
+}
+
+// judgeRail requires that a payout which two rails have paid, and one has returned, names the other.
+func (w *world) judgeRail(p *payment) {
+	paid := filter(w.rail.operations, func(o *operation) bool { return w.transferOf(o) == p.transfer() && o.paid != nil })
+	kept := filter(paid, func(o *operation) bool { return w.rail.left(o.paid) > 0 })
+	isBooked := func(r paymentReturn) bool { return r.State == "booked" }
+	if len(paid) != 2 || len(kept) != 1 || p.State != committed || slices.ContainsFunc(p.Returns, isBooked) || w.owners[p.ID].isUnlinked() {
+		return
+	}
+	if slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Rail == secondRail }) != (kept[0].rail == secondRail) {
+		w.fail(views, "a payout names the rail that has returned it", w.owners[p.ID], "%+v", p)
 	}
 }
 

@@ -28,6 +28,7 @@ type workItem struct {
 type workOffer struct {
 	ID, Path string
 	Body     object
+	Inputs   []string
 }
 
 func (it *workItem) offer(id string) *workOffer {
@@ -65,6 +66,15 @@ type working struct {
 	uncollected map[string]bool
 	// takesShare has the corrections of a fee or a split. The legs of one that is owed do not show that.
 	takesShare map[string]bool
+	// fromHolder has the refunds that have drawn on another payment than their original.
+	fromHolder map[string]bool
+	// approved has what approvers were shown, by the payment that the action has made.
+	approved map[string]effect
+	// wrongBookings and dismissed are the breaks and items that were closed without a look at the books.
+	wrongBookings []string
+	dismissed     []*workItem
+	// hasRival is true while a second operator sends the same requests.
+	hasRival bool
 	// postponed has the second halves of steps that the hub was not ready for.
 	postponed []func() string
 	// isSettling is true after the last step.
@@ -80,7 +90,7 @@ type working struct {
 func newWorking() working {
 	return working{
 		taken: map[string][]string{}, refusals: map[string]string{}, read: map[string]string{}, uncollected: map[string]bool{},
-		takesShare: map[string]bool{},
+		takesShare: map[string]bool{}, fromHolder: map[string]bool{}, approved: map[string]effect{},
 	}
 }
 
@@ -179,7 +189,7 @@ func (w *world) emptyList() {
 			w.isReconciled = false
 		}
 		switch {
-		case w.workOn(items, atOnce), w.workOn(items, afterRows):
+		case w.workOn(items, atOnce), w.workOn(items, afterRows), w.reconsider():
 			waited = 0
 		case time.Since(w.unmatchedAt) < unmatchedTime:
 			time.Sleep(time.Until(w.unmatchedAt.Add(unmatchedTime)))
@@ -259,18 +269,32 @@ func (w *world) take(it *workItem, c choice) bool {
 		c.prepare()
 	}
 	w.hub.trace("  the operator takes %s of %s (%s)", c.offer, it.ID, it.Cause)
-	action, refusal := w.hub.request(strings.TrimPrefix(o.Path, "/api/v1"), body)
+	action, refusal := w.requestOffer(it, o, body)
 	if w.refusals[it.ID] = refusal + action.problem(); refusal != "" {
 		return false
 	}
 	if c.record != nil && action.problem() == "" {
 		c.record()
 	}
+	if m := w.moneyAt(it); m != nil && w.isSettling {
+		m.repairs = append(m.repairs, c.offer)
+	}
 	w.isReconciled = w.isReconciled && c.offer == dismiss
 	if w.taken[it.ID] = append(w.taken[it.ID], request); len(w.taken[it.ID]) > maxActions {
 		w.fail(ending, "an item of "+it.Kind+" needs more than three actions", w.moneyAt(it), "%q", w.taken[it.ID])
 	}
 	return true
+}
+
+// requestOffer requires the hub to accept an offer that is taken unchanged, unless it has withdrawn that meanwhile.
+func (w *world) requestOffer(it *workItem, o *workOffer, body object) (action operatorAction, refusal string) {
+	action, refusal = w.hub.request(strings.TrimPrefix(o.Path, "/api/v1"), body)
+	isUnchanged := len(o.Inputs) == 0 && len(body) == len(o.Body)+1 // It has a reason.
+	isStillOffered := func(now *workItem) bool { return now.ID == it.ID && now.offer(o.ID) != nil }
+	if refusal != "" && isUnchanged && slices.ContainsFunc(w.workItems(), isStillOffered) {
+		w.fail(views, "an offer of "+it.Kind+" is rejected", w.moneyAt(it), "%s: %s", o.ID, refusal)
+	}
+	return action, refusal
 }
 
 // judgeEnding requires that nothing waits for a person any longer.

@@ -66,6 +66,10 @@ type money struct {
 	doubleExcuse string
 	// creditedAsNew reports that an approver was warned of a return, and has credited its row as new money.
 	creditedAsNew bool
+	// excess is what the rail has moved beyond what it has reported.
+	excess cents
+	// repairs are the offers that the operator has taken after the last step.
+	repairs []string
 	// sentFrom is the payer's number in the last file that had this wage.
 	sentFrom string
 	// steps are those that have touched it.
@@ -103,6 +107,8 @@ type item struct {
 	// order is a caller's request, which can be repeated.
 	order   *order
 	deposit *movement
+	// invented is set for the booking of a return that an operator has made up.
+	invented *movement
 	// typed is the account that the payer of a deposit has named.
 	typed string
 	batch *batch
@@ -133,32 +139,6 @@ type batch struct {
 	// cancelled means that its rows are no longer owed unless they are sent again.
 	cancelled bool
 }
-
-// payment is the payment object of /v1.
-type payment struct {
-	ID, Kind, State, CreatedBy string
-	Version                    int
-	Amount                     cents
-	Refunded                   struct{ Amount cents }
-	InSuspense                 bool
-	NextAction                 struct{ Type string }
-	Failure                    struct{ Code, Message string }
-	Links                      struct{ Batch, Original, Transfer, StartedBy string }
-	Legs                       []leg
-	Returns                    []paymentReturn
-	// onlyBlue means that greenbank does not see it.
-	onlyBlue bool
-}
-
-type leg struct {
-	Side, Role, Tenant, Rail, Account, State, ProviderReference string
-	Amount                                                      cents
-}
-
-func (p *payment) final() bool { return p.State == committed || p.State == aborted }
-
-// transfer is the id that begins the references at the places.
-func (p *payment) transfer() string { return cmp.Or(p.Links.Transfer, p.ID) }
 
 // firstRail is the id of the rail until it is renamed.
 const firstRail = "acme"
@@ -234,6 +214,7 @@ func newWorld(t *testing.T, settings step) *world {
 		reconciling: reconciling{uploaded: map[string]string{}}, closedForGood: map[string]bool{}, working: newWorking(),
 	}
 	w.hub = newHub(t, w.flags)
+	w.hub.submit, w.hub.onDone = w.submitAction, w.noteAction
 	w.urls = map[string]string{"rail": servePlace(t, w.hub.afar(w.rail)), "receiver": hubtest.NewServer(t, w.receiver).URL}
 	for tenant, c := range w.cores {
 		w.urls[tenant] = servePlace(t, w.hub.afar(c.handler()))
@@ -480,5 +461,3 @@ func (w *world) debt(payee string, amount cents) *money {
 	m.mayDebit["ann"] = true
 	return m
 }
-
-type paymentReturn struct{ State, Payment string }

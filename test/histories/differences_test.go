@@ -1,0 +1,96 @@
+package histories
+
+import (
+	"slices"
+	"strings"
+)
+
+// With the option books=differ, the rail's books may have another amount or day than it has reported.
+var differenceActions = []action{
+	{verb: "rail-books", weight: 12, options: "amount=less|less|more|more|none", fitsItem: mayBeMisbooked, onItem: (*world).misbook},
+	{
+		verb: "rail-books-late", weight: 6,
+		fitsItem: func(w *world, it *item) bool { return isYoung(w) && mayBeMisbooked(w, it) },
+		onItem:   func(w *world, it *item, _ step) { w.movementOf(it).day = nextDay },
+	},
+	{
+		verb: settleDifference, weight: 10, names: "k",
+		fitsItem: func(w *world, it *item) bool {
+			m := w.movementOf(it)
+			return m != nil && m.reported != 0
+		},
+		onItem: func(w *world, it *item, s step) {
+			w.takeAnyOffer(it, step{options: map[string]string{"as": s.options["as"], "offer": settleDifference}})
+		},
+	},
+}
+
+const settleDifference = "settle-difference"
+
+// nextDay is the day of a movement that the rail books on the next day on which the hub runs.
+const nextDay = "next"
+
+func (p *provider) lateRows() []*movement {
+	return filter(p.movements, func(m *movement) bool { return m.day == nextDay })
+}
+
+// mayBeMisbooked selects today's movements that the rail has reported. A bank's entry is its report, so the two cannot differ.
+func mayBeMisbooked(w *world, it *item) bool {
+	m := w.intactMovement(it)
+	if w.settings.options["books"] != "differ" || m == nil || m.reported != 0 || m.day != today() {
+		return false
+	}
+	if m.operation == nil {
+		return m.notified && !strings.HasPrefix(w.paymentOf(it).CreatedBy, "operator:")
+	}
+	return !w.rail.isBank() || m.operation.submission == ""
+}
+
+// misbook reveals that the rail has moved another amount than it has reported. A movement of nothing has no row.
+func (w *world) misbook(it *item, s step) {
+	m := w.movementOf(it)
+	w.rail.with(func() {
+		m.reported = m.amount
+		m.amount = map[string]cents{"less": m.amount / 2, "more": m.amount * 10}[s.options["amount"]]
+	})
+	it.money.excess += max(abs(m.amount)-abs(m.reported), 0)
+}
+
+// differenceChoices settle another amount with the customer, who owes what its account lacks. An exchanged payout whose row is larger
+// has no rate for the difference, so that is written off.
+func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
+	row := first(w.rail.movements, func(row *movement) bool { return row.reported != 0 && p != nil && w.standsFor(p, row) })
+	if row == nil || w.isTrue(m) {
+		return nil
+	}
+	if row.inEuros && row.amount < row.reported {
+		return []choice{{offer: "book:write-off", record: func() { m.noteWriteOff(it.difference) }}}
+	}
+	allow := func() { m.reversed = m.reversed || row.amount < row.reported }
+	about := w.surplus(m).String()
+	return []choice{
+		{offer: settleDifference, about: about, prepare: allow},
+		{offer: settleDifference + ":owed", about: about, prepare: allow},
+	}
+}
+
+// refundedInExcess is what the rail has paid a money's payer beyond the refunds that it has reported.
+func (w *world) refundedInExcess(m *money) (sum cents) {
+	for _, row := range w.rail.movements {
+		if w.moneyOf(row) == m && row.wallet == m.payer && row.reported < 0 {
+			sum += max(row.reported-row.amount, 0)
+		}
+	}
+	return sum
+}
+
+// chargesDifference reports whether a correction charges a payer what the rail has paid beyond its payout.
+func (w *world) chargesDifference(p *payment) bool {
+	original := w.paymentNamed(p.Links.Original)
+	if original == nil || p.Kind != "correction" {
+		return false
+	}
+	isPaidOut := slices.ContainsFunc(original.Legs, func(l leg) bool { return l.Side == "credit" && l.Role == "payee" && l.Rail != "" })
+	isUndo := p.has("debit", rolePosition) || original.has("debit", rolePosition) && p.has("credit", rolePosition)
+	return isPaidOut && p.has("credit", rolePosition) || isUndo && w.chargesDifference(original)
+}

@@ -1,0 +1,156 @@
+package histories
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// With the option operator=errs, the operator makes mistakes that no other action describes.
+var mistakeActions = []action{
+	{
+		verb: "invent-return", weight: 10, names: "x", options: "amount=||half" + twoOperators, onItem: (*world).inventReturn,
+		fitsItem: func(w *world, it *item) bool { return w.errs() && w.intactMovement(it) != nil },
+	},
+	{
+		verb: "return-after-all", weight: 4, options: reports, onItem: (*world).returnAfterAll,
+		fitsItem: func(w *world, it *item) bool {
+			r := it.invented
+			return r != nil && w.rail.byReceipt(r.receipt) == nil && w.rail.left(r.undoes) >= r.amount
+		},
+	},
+	{
+		verb: "take-offer", weight: 20, names: "o", options: "offer=0|1|2|3|4|5|6|7|8|9|10|11 file=||short", onItem: (*world).takeAnyOffer,
+		fitsItem: func(w *world, _ *item) bool { return w.errs() },
+	},
+}
+
+func (w *world) errs() bool { return w.settings.options["operator"] == "errs" }
+
+// inventedID begins the id of a return that has not happened.
+const inventedID = "WRONG-"
+
+// inventReturn records a return that the rail has not made. The new item is its booking.
+func (w *world) inventReturn(it *item, s step) {
+	original, booking := w.movementOf(it), w.newItem(s.options["as"], "return", it.money)
+	booking.invented = &movement{
+		receipt: inventedID + strings.ToUpper(booking.name), amount: part(abs(original.amount), s), inEuros: original.inEuros, undoes: original,
+	}
+	it.money.reversed = it.money.reversed || original.amount > 0
+	w.adopt(booking, func() { w.hub.act("/transfers/"+it.id+"/return", booking.invented.returnRequest()) })
+}
+
+// returnAfterAll has the rail make an invented return, under the same id. The operator may have undone it by now.
+func (w *world) returnAfterAll(booking *item, s step) {
+	var back *movement
+	w.rail.with(func() {
+		back = w.rail.giveBack(booking.invented.undoes, booking.invented.amount)
+		back.receipt, back.reference = booking.invented.receipt, booking.invented.receipt
+	})
+	w.report(back.operation, back.report(), s.options["by"])
+}
+
+// returnBookedBy returns the return that a payment books, unless that is undone.
+func (w *world) returnBookedBy(booking *payment) (_ paymentReturn, isBooked bool) {
+	for _, p := range w.payments {
+		for _, r := range p.Returns {
+			if r.State == "booked" && r.Payment == booking.ID {
+				return r, true
+			}
+		}
+	}
+	return paymentReturn{}, false
+}
+
+// isInvented reports whether a payment books an invented return that the rail has not made since.
+func (w *world) isInvented(booking *payment) bool {
+	r, isBooked := w.returnBookedBy(booking)
+	return isBooked && strings.HasPrefix(r.ProviderReference, inventedID) && w.rail.byReceipt(r.ProviderReference) == nil
+}
+
+// takeAnyOffer reconciles the day, and takes an offer of an item about a money without looking at the books. The option offer is its
+// id, or its number among all of them. The new item is the payment that it makes, if any.
+func (w *world) takeAnyOffer(it *item, s step) {
+	m, made := it.money, w.newItem(s.options["as"], "", it.money)
+	w.upload(today(), cmp.Or(s.options["file"], ifChanged))
+	w.observe()
+	var takes []func()
+	number, notNumber := strconv.Atoi(s.options["offer"])
+	for _, open := range filter(w.workItems(), func(open *workItem) bool { return w.moneyAt(open) == m }) {
+		for _, o := range open.Offers {
+			if (notNumber == nil || o.ID == s.options["offer"]) && w.isRepairable(open, o) {
+				takes = append(takes, func() { w.takeBlindly(open, o, it) })
+			}
+		}
+	}
+	if len(takes) == 0 {
+		return
+	}
+	before := len(w.paymentsOf(m))
+	takes[number%len(takes)]()
+	w.observe()
+	if all := w.paymentsOf(m); len(all) > before {
+		made.id, made.kind = all[before].ID, all[before].Kind
+	}
+}
+
+// isRepairable is false for a decision about a credit-only system or a loan. No query or statement ever shows that it was wrong.
+func (w *world) isRepairable(open *workItem, o *workOffer) bool {
+	p := w.paymentNamed(open.About.TransactionID)
+	isAtLoan := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve || isLoan(l.Account) })
+	return !isAtLoan || !strings.HasPrefix(o.ID, "decide:")
+}
+
+// takeBlindly fills an offer's inputs with Bob's account and an item's payment. Its approver authorises what the preview shows.
+func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
+	m, body := it.money, object{}
+	maps.Copy(body, o.Body)
+	for _, input := range o.Inputs {
+		body[input] = object{"account": "bob", "transactionId": it.id}[input]
+	}
+	w.hub.trace("  the operator blindly takes %s of %s (%s)", o.ID, open.ID, open.Cause)
+	a, refusal := w.requestOffer(open, o, body)
+	if refusal+a.problem() != "" {
+		return
+	}
+	shown := a.Action.TypedEffect
+	for _, moved := range shown.Movements {
+		m.mayDebit[moved.From.Account], m.mayCredit[moved.To.Account] = true, true
+	}
+	switch verb, rest, _ := strings.Cut(o.ID, ":"); {
+	case verb == "decide":
+		m.excuse = "the approver was shown that the place may contradict the decision"
+	case verb == "undo" && w.paymentNamed(rest) != nil:
+		m.allowUndo(w.paymentNamed(rest))
+		m.noteUndo(w.paymentNamed(rest))
+	case verb == "write-off":
+		m.noteDebtWrittenOff(w.receivableAt(open), shown.Movements[0].Amount.Amount)
+	case verb == "recover" && rest == "":
+		m.charged[shown.Movements[0].From.Account] += shown.Movements[0].Amount.Amount
+	case verb == "reverse":
+		m.reversed = true
+	case o.ID == "book:credit":
+		m.mayCredit["bob"] = true
+		m.creditedAsNew = m.creditedAsNew || shown.warns("may-be-return")
+	case verb == "book" && rest != "return":
+		w.wrongBookings = append(w.wrongBookings, open.About.BreakID)
+	case o.ID == dismiss:
+		w.dismissed = append(w.dismissed, open)
+	}
+}
+
+// reverseWrongBookings takes back the bookings that the operator has made blindly, last first. Their breaks then open again.
+func (w *world) reverseWrongBookings() {
+	for _, id := range slices.Backward(w.wrongBookings) {
+		w.hub.act("/breaks/reverse", object{"ids": []string{id}})
+	}
+	w.wrongBookings = nil
+}
+
+// reconsider works on the blindly dismissed items whose money is not true, with the offers that they had.
+func (w *world) reconsider() bool {
+	wrong := filter(w.dismissed, func(it *workItem) bool { return !w.isTrue(w.moneyAt(it)) })
+	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows)
+}

@@ -1,0 +1,33 @@
+package histories
+
+import (
+	"cmp"
+)
+
+// payment is the payment object of /v1.
+type payment struct {
+	ID, Kind, State, CreatedBy string
+	Version                    int
+	Amount                     cents
+	Refunded                   struct{ Amount cents }
+	InSuspense                 bool
+	NextAction                 struct{ Type string }
+	Failure                    struct{ Code, Message string }
+	Links                      struct{ Batch, Original, Transfer, StartedBy string }
+	Legs                       []leg
+	Returns                    []paymentReturn
+	// onlyBlue means that greenbank does not see it.
+	onlyBlue bool
+}
+
+type leg struct {
+	Side, Role, Tenant, Rail, Account, State, ProviderReference string
+	Amount                                                      cents
+}
+
+func (p *payment) final() bool { return p.State == committed || p.State == aborted }
+
+// transfer is the id that begins the references at the places.
+func (p *payment) transfer() string { return cmp.Or(p.Links.Transfer, p.ID) }
+
+type paymentReturn struct{ State, Payment, ProviderReference string }
