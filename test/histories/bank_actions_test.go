@@ -97,6 +97,25 @@ func (w *world) twinAt(it *workItem) *movement {
 	return nil
 }
 
+// creditChoices give the credit of rejected members to their payouts. One that reads as paid gets it as a return.
+func (w *world) creditChoices(it *workItem) (all []choice) {
+	row := first(w.rail.bank.rows, func(r *bankRow) bool {
+		return r.rejected != nil && it.difference != nil && r.reference == it.difference.Break.Item.Reference
+	})
+	if row == nil {
+		return nil
+	}
+	all = append(all, choice{offer: "book:suggested"})
+	p := w.paymentNamed(w.transferOf(row.rejected[0]))
+	if p == nil || len(row.rejected) > 1 {
+		return all
+	}
+	if p.State == committed && len(p.Returns) == 0 && row.rejected[0].paid == nil {
+		return append(all, choice{offer: "book:return", inputs: object{"transactionId": p.transfer()}})
+	}
+	return append(all, choice{offer: "book:match", inputs: object{"transactionId": p.transfer()}})
+}
+
 // shareAt returns the payout that a break is about, if its row is the sum of a submission.
 func (w *world) shareAt(it *workItem) *movement {
 	sum := first(w.rail.bank.rows, func(r *bankRow) bool { return !r.isCopy && r.reference == it.difference.Break.Item.Reference })

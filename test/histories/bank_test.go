@@ -17,12 +17,19 @@ const (
 	wholeSum = "whole"
 )
 
-const bankOption = " bank=|||||||||" + eachRow + "|" + netSum + "|" + wholeSum
+const bankOption = " bank=|||||||||" + eachRow + "|" + netSum + "|" + wholeSum + " credits=|" + oneSum + "|" + ownReference
+
+// How a bank credits rejected rows back, if not under their references. With either, one that debits each row also debits those.
+const (
+oneSum = "sum"
+ownReference = "own"
+)
 
 // bank is how the rail books its submissions. The provider's movements stay one for each payout, so the judge needs no sums.
 type bank struct {
 	// books is empty if the rail is no bank.
 	books string
+credits string
 	// rows are on its statements beside the movements, or in their place.
 	rows []*bankRow
 }
@@ -34,6 +41,8 @@ type bankRow struct {
 	submission string
 	// replaces has the movements that a sum stands for.
 	replaces []*movement
+// rejected has the members that a credit brings back.
+rejected []*operation
 	// isCopy is true for the rows of a second execution and of its recall. isRecalled is true once that money is back.
 	isCopy, isRecalled bool
 }
@@ -59,6 +68,13 @@ func (p *provider) receive(members []*operation) {
 		}
 	}
 	p.execute(members[0])
+	if p.bank.books == eachRow && p.bank.credits != "" {
+		failed := filter(members, func(o *operation) bool { return o.state == rejected })
+		for _, o := range failed {
+			p.addRow("Payout", o, -1)
+		}
+		p.creditBack(failed)
+	}
 }
 
 // execute books the sum of a member's submission, once it pays any member. A member that is paid after that gets a row of its own.
@@ -81,14 +97,34 @@ func (p *provider) execute(member *operation) {
 	}
 	sum := p.addSum(member.submission)
 	for _, o := range members {
-		switch {
-		case o.paid != nil:
+		if o.paid != nil {
 			sum.amount, sum.replaces = sum.amount+o.paid.amount, append(sum.replaces, o.paid)
-		case p.bank.books == wholeSum:
-			sum.amount -= p.addRow("Rejected item", o, +1).amount
-			o.looksReturned = o.unreported
 		}
 	}
+	if p.bank.books == wholeSum {
+		sum.amount -= p.creditBack(filter(members, func(o *operation) bool { return o.paid == nil }))
+	}
+}
+
+// creditBack books the credits of a submission's rejected members, and returns their total.
+func (p *provider) creditBack(members []*operation) (total cents) {
+	for _, o := range members {
+		total += inDollars(o.Amount.Amount, o.Amount.Currency)
+		o.looksReturned = o.unreported
+		if p.bank.credits == oneSum {
+			continue
+		}
+		row := p.addRow("Rejected item", o, +1)
+		row.rejected = []*operation{o}
+		if p.bank.credits == ownReference {
+			row.text = "Rejected item"
+		}
+	}
+	if p.bank.credits == oneSum && total > 0 {
+		sum := p.addSum(members[0].submission)
+		sum.amount, sum.rejected = total, members
+	}
+	return total
 }
 
 func (p *provider) add(row *bankRow) *bankRow {
@@ -149,6 +185,7 @@ func (p *provider) entryOf(m *movement) object {
 	switch {
 	case row != nil && row.submission != "":
 		entry["submission"] = row.submission
+	case row != nil && row.rejected != nil && p.bank.credits == ownReference:
 	case m.operation == nil || m.operation.submission == "":
 		return nil
 	case m.amount > 0:

@@ -122,6 +122,7 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	if w.isAboutCopy(it) { // It is the bank's fault, and no customer's money. A recall is a gain that offsets the loss.
 		return append(all, choice{offer: "book:write-off"})
 	}
+	all = append(all, w.creditChoices(it)...)
 	all = append(all, w.differenceChoices(it, p, m)...)
 	switch {
 	case m == nil:

@@ -83,14 +83,3 @@ func (w *world) refundedInExcess(m *money) (sum cents) {
 	}
 	return sum
 }
-
-// chargesDifference reports whether a correction charges a payer what the rail has paid beyond its payout.
-func (w *world) chargesDifference(p *payment) bool {
-	original := w.paymentNamed(p.Links.Original)
-	if original == nil || p.Kind != "correction" {
-		return false
-	}
-	isPaidOut := slices.ContainsFunc(original.Legs, func(l leg) bool { return l.Side == "credit" && l.Role == "payee" && l.Rail != "" })
-	isUndo := p.has("debit", rolePosition) || original.has("debit", rolePosition) && p.has("credit", rolePosition)
-	return isPaidOut && p.has("credit", rolePosition) || isUndo && w.chargesDifference(original)
-}

@@ -89,6 +89,8 @@ func (w *world) judge() {
 	w.judgeJournal()
 	w.judgeBank()
 	w.judgeViews()
+	w.judgeRemainders()
+	w.judgeAudit()
 	if log := w.hub.log.String(); strings.Contains(log, "panic") {
 		w.fail(running, "the hub has panicked", nil, "%.2000s", log[strings.Index(log, "panic"):])
 	}
@@ -189,7 +191,21 @@ func (w *world) received(m *money) (sum cents) {
 			sum += e.change()
 		}
 	}
-	return sum - w.forgiven(m) - w.correctedFromReturns(m)
+	return sum - w.forgiven(m) - w.correctedFromReturns(m) + w.chargedForPayouts(m)
+}
+
+// chargedForPayouts is what corrections have left at the rail's position of a payout's money. It has not been passed on to anyone.
+func (w *world) chargedForPayouts(m *money) (sum cents) {
+	for _, p := range w.paymentsOf(m) {
+		switch {
+		case !isWallet(m.payee), p.Kind != "correction", p.State != committed:
+		case p.has("credit", rolePosition):
+			sum += p.Amount
+		case p.has("debit", rolePosition):
+			sum -= p.Amount
+		}
+	}
+	return sum
 }
 
 // correctedFromReturns is what operators have passed on of a payout that came back to suspense, because its payer could not take it.
@@ -218,10 +234,7 @@ func (w *world) takenFromSuspense(p *payment) cents {
 // corrects reports whether a payment is a correction, or collects what the holder owes for one.
 func (w *world) corrects(p *payment) bool {
 	original := w.paymentNamed(p.Links.Original)
-	if p.Kind == "recovery" && original != nil {
-		return original.Kind == "correction" && w.corrects(original)
-	}
-	return p.Kind == "correction" && !w.chargesDifference(p)
+	return p.Kind == "correction" || p.Kind == "recovery" && original != nil && original.Kind == "correction"
 }
 
 // forgiven returns what the debtors of corrections and of moved returns have kept, because an approver has written it off or charged it

@@ -73,7 +73,7 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 
 // optionalOptions are those without which a step is simpler.
 var optionalOptions = strings.Fields(
-	"refunds systems reports payouts charges exchange rails partitions bank scheme starts lender operator books waits operators " +
+	"refunds systems reports payouts charges exchange rails partitions credits bank scheme starts lender operator books waits operators " +
 		"via wait only start rail row fees next meanwhile lose approval for",
 )
 

@@ -113,6 +113,9 @@ func (w *world) left(p *payment) cents {
 		}
 		role := drawn.Legs[0].Role
 		takesShare := drawn.Kind == "correction" && (role == "fee" || role == "split" || w.takesShare[drawn.ID])
+		if role == suspense && len(p.Legs) > 2 && p.Legs[1].Account != suspense && drawn.Kind != "return" { // Only a share was there.
+continue
+}
 		addsDifference := drawn.Kind == "correction" && role == rolePosition && !p.has("credit", rolePosition)
 		if !takesShare && !addsDifference && !w.fromHolder[drawn.ID] {
 			left -= w.left(drawn)

@@ -51,8 +51,6 @@ func (w *world) judgeViews() {
 	for _, b := range w.batches {
 		w.judgeCounts(b)
 	}
-	w.judgeRemainders()
-	w.judgeAudit()
 }
 
 // postings returns what a payment says that it has added to greenbank's accounts.

@@ -222,7 +222,7 @@ func newWorld(t *testing.T, settings step) *world {
 	for customer, phone := range firstPhones {
 		w.phones[customer] = phone
 	}
-	w.rail.bank.books = settings.options["bank"]
+	w.rail.bank = bank{books: settings.options["bank"], credits: settings.options["credits"]}
 	w.rail.submits = settings.options["payouts"] == "submitted" || w.rail.isBank()
 	w.further = newFurtherSystems(t)
 	w.scheme = newScheme(t, settings)

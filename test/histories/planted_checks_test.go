@@ -1,0 +1,258 @@
+package histories
+
+// fault is a planted bug that is put into a world after its history, and taken out again. So many of them share one hub.
+type fault struct {
+	summary string
+	// plant breaks something, and check must then have a finding whose kind ends with the summary.
+	plant, check func(w *world)
+}
+
+// rewrites changes the responses to the requests that match a pattern.
+func rewrites(request, old, changed string) func(*world) {
+	return func(w *world) {
+		requests, text := regexp.MustCompile(request), regexp.MustCompile(old)
+		w.hub.rewrite = func(request string, got *response) {
+			if requests.MatchString(request) {
+				got.body = text.ReplaceAllString(got.body, changed)
+			}
+		}
+	}
+}
+
+// hides takes a field out of the responses.
+func hides(request, field string) func(*world) { return rewrites(request, `"`+field+`"`, `"hidden"`) }
+
+// responds keeps the requests that match a pattern from the hub.
+func responds(request string, status int, body string) func(*world) {
+	return func(w *world) {
+		requests := regexp.MustCompile(request)
+		w.hub.intercept = func(request string) *response {
+			if requests.MatchString(request) {
+				return &response{status, body}
+			}
+			return nil
+		}
+	}
+}
+
+// moves posts a further amount under the reference of an item's payment.
+func moves(name, from, to string, amount cents) func(*world) {
+	return func(w *world) {
+		c, reference := w.cores[green], w.paymentOf(w.item(name)).transfer()+":planted"
+		c.with(func() {
+			c.entries = append(c.entries,
+				entry{Reference: reference, Account: from, Direction: "DEBIT", Amount: amount},
+				entry{Reference: reference, Account: to, Direction: "CREDIT", Amount: amount})
+		})
+	}
+}
+
+// shows changes an item's payment in the list of /v1.
+func shows(name string, change func(p *payment)) func(*world) {
+	return func(w *world) { change(w.paymentOf(w.item(name))) }
+}
+
+func plays(script string) func(*world) {
+	return func(w *world) {
+		for _, s := range parse(script) {
+			w.play(s)
+		}
+	}
+}
+
+func testFaults(t *testing.T, script string, faults ...fault) {
+	t.Helper()
+	const finished = "every fault was planted"
+	h := parse(script)
+	r := run(t, h[0], nil, func(w *world) {
+		plays(h[1:].String())(w)
+		for _, f := range faults {
+			if !w.finds(f) {
+				t.Errorf("the judge does not find that %s, but %v", f.summary, w.findings)
+			}
+		}
+		stop(finished)
+	})
+	if !r.has(running + ": " + finished) {
+		t.Errorf("the history has stopped:\n%s", r)
+	}
+}
+
+func (w *world) finds(f fault) bool {
+	w.observe()
+	w.findings = nil
+	intercept, c := w.hub.intercept, w.cores[green]
+	f.plant(w)
+	f.check(w)
+	w.hub.intercept, w.hub.rewrite = intercept, nil
+	c.with(func() { c.entries = filter(c.entries, func(e entry) bool { return !strings.HasSuffix(e.Reference, ":planted") }) })
+	return slices.ContainsFunc(w.findings, func(found finding) bool { return strings.HasSuffix(found.kind, f.summary) })
+}
+
+func judgesMoney(name string) func(*world) {
+	return func(w *world) { w.judgeMoney(w.item(name).money) }
+}
+
+func judgesPayment(name string, check func(*world, *payment)) func(*world) {
+	return func(w *world) { check(w, w.paymentOf(w.item(name))) }
+}
+
+const (
+	paidTwice = "a debt is paid more often than it was ordered"
+	// manySequels has each kind of sequel, with money in suspense and a receivable.
+	manySequels = `
+		hub defaults refunds=partial starts=on
+		deposit d1 from=zoe to=shop amount=100 typed=typo
+		assign d1 as=a2 to=bob amount=half
+		pay p3 from=ann to=wes amount=26
+		rail-returns p3 amount=half by=push
+		pay p4 from=ann to=shop amount=10
+		refund p4 as=r5 amount=half
+		batch b6 rows=zoe:26
+		rail-returns b6.1 by=push
+		sweep s7 from=ann to=shop onward=bob amount=26
+		deposit d8 from=zoe to=shop amount=26
+		spend account=shop keep=0
+		rail-returns d8 by=push`
+)
+
+func TestPlantedBugsTripTheChecksOfTheViews(t *testing.T) {
+	testkit.Integration(t)
+	remainders, all := (*world).compareRemainders, (*world).judgeViews
+	const rejection, acceptance = http.StatusConflict, http.StatusOK
+	testFaults(t, manySequels, []fault{
+		{"inSuspense differs from the payment's money", hides("/v1/payments/", "inSuspense"), remainders},
+		{"the suspense list differs from the payment's money", hides("/suspense", "items"), remainders},
+		{"the suspense list differs from the payment's money", hides("/money", "held"), remainders},
+		{"the receivables differ from the payment's money", hides("/receivables", "items"), remainders},
+		{"the receivables differ from the payment's money", hides("/money", "owed"), remainders},
+		{"a payment's money lacks a sequel", hides("/money", "linked"), remainders},
+		{"a linked payment differs from its own view", func(w *world) { hides(w.item("a2").id+"/money", "held")(w) }, remainders},
+		{"refunded differs from the refunds", hides("/record", "refunded"), remainders},
+		{"a refund of more than refundable is accepted", hides("/record", "refundable"), remainders},
+		{"a refund of the refundable amount is rejected", responds("/refund", rejection, "{}"), remainders},
+		{"more is shown as refundable than is left", rewrites("/record", `"refundable":"`, "${0}1"), remainders},
+		{"money in suspense cannot be assigned", responds("/assign", rejection, "{}"), remainders},
+		{"money that has left suspense can be assigned", responds("/assign", acceptance, "{}"), remainders},
+		{"the returns differ in the list", hides("/v1/payments/", "returns"), remainders},
+		{"the returns differ in /api/v1", hides("/api/v1", "returns"), remainders},
+		{"the returns differ in /channel", hides("/channel", "returns"), remainders},
+		{"the returns differ in the preview of another", hides("/return", "warnings"), remainders},
+		{"/api/v1 differs from the payment", hides("/api/v1", "state"), all},
+		{"/channel differs from the payment", hides("/channel", "transferState"), all},
+		{"a batch's counts differ from its payments", hides("/v1/batches", "committed"), all},
+		{"a batch's counts hide a returned row", hides("/v1/batches", "returned"), all},
+		{"a result file hides a returned row", rewrites("result.csv", "RETURNED", ""), all},
+		{"a listed payment cannot be read", responds("/v1/payments/", http.StatusNotFound, "{}"), all},
+		{"an accepted order is not listed", shows("p4", func(p *payment) { p.ID = "other" }), all},
+		{"a payment hides its return", hides("/v1/payments/", "returns"), all},
+		{"a payment's legs differ from the ledger", moves("p4", "ann", "shop", 1), all},
+		{"at the rail", shows("p3", func(p *payment) { p.State = aborted }), judgesPayment("p3", (*world).judgeOperations)},
+		{"the audit stream differs from the payment", shows("p3", func(p *payment) { p.State = aborted }), (*world).judgeAudit},
+	}...)
+}
+
+func TestPlantedBugsTripTheChecksOfMoneyAndRequests(t *testing.T) {
+	testkit.Integration(t)
+	const rejection, acceptance = http.StatusConflict, http.StatusOK
+	authorised, starts := (*world).judgeAuthority, (*world).judgeStarts
+	accepts := responds("POST /v1/", acceptance, `{"id": "other"}`)
+	testFaults(t, manySequels, []fault{
+		{paidTwice, moves("p4", "ann", "shop", 5_01), judgesMoney("p4")},
+		{"the payer has got back more than it paid", moves("p4", "shop", "ann", 7_01), judgesMoney("p4")},
+		{"money cannot leave suspense", moves("p4", "shop", suspense, 1), judgesMoney("p4")},
+		{"stays IN_DOUBT", shows("p4", func(p *payment) { p.State = inDoubt }), judgesMoney("p4")},
+		{"a script expects other balances", moves("p4", "ann", "shop", 1), plays("expect p4 shop=5")},
+		{"is credited with a stranger's money", moves("p4", "ann", heir, 1), authorised},
+		{"names no actor", shows("p4", func(p *payment) { p.CreatedBy = "" }), authorised},
+		{"another actor than its caller", shows("p4", func(p *payment) { p.CreatedBy = "key:other" }), authorised},
+		{"another actor than its operator", hides("/actions", "by"), authorised},
+		{"differs from its preview", shows("a2", func(p *payment) { p.Legs[0].Account = "ann" }), judgesPayment("a2", (*world).judgeEffect)},
+		{"more than it has reserved", shows("s7.sweep", func(p *payment) { p.Legs[0].Amount *= 2 }), starts},
+		{"one start has made two payments", func(w *world) { w.payments = slices.Repeat(w.payments, 2) }, starts},
+		{"the repeat of an accepted request is rejected", responds("POST /v1/", rejection, "{}"), plays("repeat p4")},
+		{"a key is accepted for another request", accepts, plays("reuse-key p4")},
+		{"a repeated request makes another batch", accepts, plays("repeat-batch b6")},
+		{"a repeated request makes another payment", accepts, plays("repeat p4")},
+		{"no new file pays an unpaid wage", responds("POST .*/batch", rejection, "{}"), (*world).payWages},
+		{"is misled about the debtor", hides("/api/v1", "warnings"), plays("recover-debt d8 as=v9 from=bob amount=half")},
+		{"a day cannot be reconciled", responds("/reconciliations", acceptance, `{"state": "FAILED"}`), plays("statement")},
+		{"an offer of suspense is rejected", responds("POST .*/refund", rejection, "{}"), func(w *world) {
+			w.take(first(w.workItems(), func(it *workItem) bool { return it.Kind == "suspense" }), choice{offer: "refund"})
+		}},
+		{
+			"both wait for approval", responds("/correct", acceptance, `{"approval": true}`),
+			plays("correct-credit a2 as=k10 to=shop operators=two"),
+		},
+		{
+			"a debtor pays before its debt is collected", func(w *world) { w.cores[green].with(func() { w.cores[green].hidesFunds = true }) },
+			plays("debtor-withdraws p11 after=cash to=wes amount=1"),
+		},
+		{"a mishap needs more than three actions", func(w *world) {
+			responds("/planted", acceptance, `{"state": "DONE"}`)(w)
+			w.isSettling = true
+			for n := range 2*maxActions + 1 { // The hub renames the item after each action.
+				it := &workItem{ID: fmt.Sprint(n), Offers: []*workOffer{{ID: "retry", Path: "/planted", Body: object{}}}}
+				it.About.TransactionID = w.item("p3").id
+				w.take(it, choice{offer: "retry"})
+			}
+		}, func(w *world) { w.judgeEffort(w.item("p3").money) }},
+		{"a revoked key is accepted", func(w *world) { w.revoked = true }, plays("pay-limited p12 from=shop to=wes key=shop amount=1")},
+		{"money stays held for a final payment", func(w *world) {
+			w.cores[green].with(func() { w.cores[green].holds["planted"] = entry{Reference: w.item("p3").id} })
+		}, (*world).judgeJournal},
+		{"a posting follows from no order", func(w *world) { delete(w.owners, w.item("p3").id) }, authorised},
+		{"a movement at the rail follows from no order", func(w *world) { delete(w.owners, w.item("p3").id) }, authorised},
+	}...)
+}
+
+// Each bug goes just beyond what the judge allows in a kept history.
+func TestPlantedBugsExceedTheAllowances(t *testing.T) {
+	testkit.Integration(t)
+	kept := func(name string) string {
+		script, err := os.ReadFile("testdata/" + name + ".history")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(script)
+	}
+	settled := func(then func(*world)) func(*world) {
+		return func(w *world) {
+			w.settle()
+			then(w)
+		}
+	}
+	testFaults(t, kept("refund-of-a-cancelled-collection"),
+		fault{"no item has named the payments", settled(func(w *world) { clear(w.read) }), judgesMoney("c1")})
+	testFaults(t, kept("corrected-return-of-a-frozen-payer"), fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
+	testFaults(t, kept("undone-correction-of-a-returned-wage"),
+		fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
+	testFaults(t, kept("refund-of-a-started-payment-with-a-fee"),
+		fault{"an account has lost money that it never got", moves("s7", "bob", feeAccount, 1), judgesMoney("s7")})
+	testFaults(t, kept("return-credited-as-new-money-is-split")+"pay p6 from=shop to=wes amount=10\nrail-returns p6 by=push",
+		fault{"partner is credited with a stranger's money", moves("p6", "shop", partner, 1), (*world).judgeAuthority})
+	keepsFee := func(w *world) { w.payments = filter(w.payments, func(p *payment) bool { return p.Kind != "correction" }) }
+	testFaults(t, kept("rejection-that-is-booked-as-a-return"),
+		fault{"its bank has rejected costs a fee", settled(keepsFee), judgesPayment("b1.1", (*world).judgeOperations)})
+	testFaults(t, kept("rows-with-other-amounts"), fault{paidTwice, settled(moves("p2", "ann", suspense, 1)), judgesMoney("p2")})
+	namesSecond := shows("p1", func(p *payment) { p.Legs[1].Rail = secondRail })
+	testFaults(t, kept("second-of-two-rails-returns"),
+		fault{"a payout names the rail that has returned it", settled(namesSecond), judgesPayment("p1", (*world).judgeRail)})
+}
+
+func TestPlantedBugsTripTheChecksOfRepeats(t *testing.T) {
+	testkit.Integration(t)
+	const script = `
+		hub init
+		batch b1 rows=wes:26 rail=rejected
+		deposit d2 from=zoe to=shop amount=26
+		refund d2 as=r3 rail=pending
+		decide r3 outcome=rejected`
+	testFaults(t, script, []fault{
+		{"a retry skips a wage that no other row pays", rewrites("result.csv", committed, "SKIPPED"), plays("retry b1.1 as=b4")},
+		{"is shown a stranger as the payer", responds("/preview", http.StatusOK, `{"holder":"bob"}`), plays("resend b1 as=b5")},
+		{"cannot repeat a rejected refund", responds("/refund", http.StatusConflict, "{}"), plays("refund-anyway r3 as=r6")},
+		{"is not shown its risk", hides("/api/v1", "effect"), plays("refund-anyway r3 as=r7")},
+		{"money is refunded that the rail has reversed", func(w *world) { w.item("r7").followsReversal = true }, (*world).judge},
+	}...)
+}
