@@ -21,15 +21,15 @@ const bankOption = " bank=|||||||||" + eachRow + "|" + netSum + "|" + wholeSum +
 
 // How a bank credits rejected rows back, if not under their references. With either, one that debits each row also debits those.
 const (
-oneSum = "sum"
-ownReference = "own"
+	oneSum       = "sum"
+	ownReference = "own"
 )
 
 // bank is how the rail books its submissions. The provider's movements stay one for each payout, so the judge needs no sums.
 type bank struct {
 	// books is empty if the rail is no bank.
-	books string
-credits string
+	books   string
+	credits string
 	// rows are on its statements beside the movements, or in their place.
 	rows []*bankRow
 }
@@ -41,8 +41,8 @@ type bankRow struct {
 	submission string
 	// replaces has the movements that a sum stands for.
 	replaces []*movement
-// rejected has the members that a credit brings back.
-rejected []*operation
+	// rejected has the members that a credit brings back.
+	rejected []*operation
 	// isCopy is true for the rows of a second execution and of its recall. isRecalled is true once that money is back.
 	isCopy, isRecalled bool
 }

@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"slices"
 	"strings"
 )
 

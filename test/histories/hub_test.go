@@ -84,8 +84,8 @@ type hub struct {
 	// intercept lets a planted bug respond in place of the hub.
 	intercept func(request string) *response
 	// rewrite lets one change a response. It may be nil.
-rewrite func(request string, got *response)
-	trace     func(format string, args ...any)
+	rewrite func(request string, got *response)
+	trace   func(format string, args ...any)
 	// submit posts the request of an operator's action, and onDone gets each action that is done.
 	submit func(path string, body object) response
 	onDone func(operatorAction)
@@ -285,9 +285,9 @@ func (h *hub) call(caller, method, path string, body any, headers ...string) (go
 		}
 		return got.status != 0 && got.status != http.StatusTooManyRequests && got.status != http.StatusServiceUnavailable
 	})
-if h.rewrite != nil {
-h.rewrite(method+" "+path, &got)
-}
+	if h.rewrite != nil {
+		h.rewrite(method+" "+path, &got)
+	}
 	if method != http.MethodGet && !strings.HasSuffix(path, "?dryRun=true") {
 		h.trace("    %s: %s %.70s %.200s -> %s", caller, method, path, text, got)
 	}

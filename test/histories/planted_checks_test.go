@@ -1,5 +1,17 @@
 package histories
 
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
+)
+
 // fault is a planted bug that is put into a world after its history, and taken out again. So many of them share one hub.
 type fault struct {
 	summary string
@@ -85,7 +97,9 @@ func (w *world) finds(f fault) bool {
 	f.plant(w)
 	f.check(w)
 	w.hub.intercept, w.hub.rewrite = intercept, nil
-	c.with(func() { c.entries = filter(c.entries, func(e entry) bool { return !strings.HasSuffix(e.Reference, ":planted") }) })
+	c.with(func() {
+		c.entries = filter(c.entries, func(e entry) bool { return !strings.HasSuffix(e.Reference, ":planted") })
+	})
 	return slices.ContainsFunc(w.findings, func(found finding) bool { return strings.HasSuffix(found.kind, f.summary) })
 }
 
@@ -231,7 +245,9 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 		fault{"an account has lost money that it never got", moves("s7", "bob", feeAccount, 1), judgesMoney("s7")})
 	testFaults(t, kept("return-credited-as-new-money-is-split")+"pay p6 from=shop to=wes amount=10\nrail-returns p6 by=push",
 		fault{"partner is credited with a stranger's money", moves("p6", "shop", partner, 1), (*world).judgeAuthority})
-	keepsFee := func(w *world) { w.payments = filter(w.payments, func(p *payment) bool { return p.Kind != "correction" }) }
+	keepsFee := func(w *world) {
+		w.payments = filter(w.payments, func(p *payment) bool { return p.Kind != "correction" })
+	}
 	testFaults(t, kept("rejection-that-is-booked-as-a-return"),
 		fault{"its bank has rejected costs a fee", settled(keepsFee), judgesPayment("b1.1", (*world).judgeOperations)})
 	testFaults(t, kept("rows-with-other-amounts"), fault{paidTwice, settled(moves("p2", "ann", suspense, 1)), judgesMoney("p2")})

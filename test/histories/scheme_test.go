@@ -152,5 +152,5 @@ func (w *world) isUnrecorded(refund *payment, it *item) bool {
 	if payout == nil || hasExpired || refund.postings()[it.money.payer] <= 0 {
 		return false
 	}
-	return !slices.Contains(payout.Returns, paymentReturn{State: "booked", Payment: refund.ID})
+	return !slices.ContainsFunc(payout.Returns, func(r paymentReturn) bool { return r.State == "booked" && r.Payment == refund.ID })
 }

@@ -75,11 +75,12 @@ func (m *money) loss() cents {
 
 func (w *world) transferOf(o *operation) string { return uuidPattern.FindString(o.reference) }
 
-// hasFailedOver reports whether a rail has rejected an operation, and the other one has got its payment since.
+// hasFailedOver reports whether a rail has rejected an operation, and the other one has got its payment since, or has paid it.
 func (w *world) hasFailedOver(o *operation) bool {
 	isNext := func(next *operation) bool { return next.rail != o.rail && w.transferOf(next) == w.transferOf(o) }
 	later := w.rail.operations[slices.Index(w.rail.operations, o)+1:]
-	return o.state == rejected && slices.ContainsFunc(later, isNext)
+	hasPaid := func(other *operation) bool { return isNext(other) && other.paid != nil }
+	return o.state == rejected && (slices.ContainsFunc(later, isNext) || slices.ContainsFunc(w.rail.operations, hasPaid))
 }
 
 // accountFor returns the account that takes a customer's money, and authorises it. That is the heir's, if greenbank has no
@@ -114,8 +115,8 @@ func (w *world) left(p *payment) cents {
 		role := drawn.Legs[0].Role
 		takesShare := drawn.Kind == "correction" && (role == "fee" || role == "split" || w.takesShare[drawn.ID])
 		if role == suspense && len(p.Legs) > 2 && p.Legs[1].Account != suspense && drawn.Kind != "return" { // Only a share was there.
-continue
-}
+			continue
+		}
 		addsDifference := drawn.Kind == "correction" && role == rolePosition && !p.has("credit", rolePosition)
 		if !takesShare && !addsDifference && !w.fromHolder[drawn.ID] {
 			left -= w.left(drawn)
