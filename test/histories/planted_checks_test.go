@@ -78,6 +78,9 @@ func testFaults(t *testing.T, script string, faults ...fault) {
 	h := parse(script)
 	r := run(t, h[0], nil, func(w *world) {
 		plays(h[1:].String())(w)
+		if w.judgeRemainders(); len(w.findings) > 0 {
+			t.Errorf("the history fails without a bug: %v", w.findings)
+		}
 		for _, f := range faults {
 			if !w.finds(f) {
 				t.Errorf("the judge does not find that %s, but %v", f.summary, w.findings)

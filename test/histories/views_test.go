@@ -148,7 +148,12 @@ func (w *world) judgeSequels(p *payment) {
 			w.judgeUnbooked(p)
 			continue
 		}
-		if !slices.ContainsFunc(p.Returns, func(r paymentReturn) bool { return r.Payment == later.ID }) {
+		isItsReturn := func(r paymentReturn) bool { // A return that was undone and booked again names only its last booking.
+			rebooking := w.paymentNamed(r.Payment)
+			isRebooked := rebooking != nil && (rebooking.has("debit", rolePosition) || rebooking.has("credit", rolePosition))
+			return r.Payment == later.ID || isRebooked && w.isUnbooked(later)
+		}
+		if !slices.ContainsFunc(p.Returns, isItsReturn) {
 			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
 		}
 	}
