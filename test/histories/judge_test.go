@@ -125,7 +125,16 @@ func (w *world) isRemedy(p *payment) bool {
 	}
 	undoesDecision := func(l leg) bool { return strings.HasSuffix(l.ProviderReference, ":rejection") }
 	isOperatorsReturn := p.Kind == "return" && strings.HasPrefix(p.CreatedBy, "operator:")
-	return p.Kind == "recovery" || isOperatorsReturn && slices.ContainsFunc(p.Legs, undoesDecision)
+	return p.Kind == "recovery" || w.returnsFee(p) || isOperatorsReturn && slices.ContainsFunc(p.Legs, undoesDecision)
+}
+
+// returnsFee reports whether a payment gives back the fee of a payout that its rail has rejected.
+func (w *world) returnsFee(p *payment) bool {
+	original := w.paymentNamed(p.Links.Original)
+	if original == nil || p.Kind != "correction" || p.postings()[feeAccount] >= 0 {
+		return false
+	}
+	return slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.wasRejected && w.transferOf(o) == original.transfer() })
 }
 
 // failUnless reports a wrong result, unless it has an excuse and an item has named the payments.
@@ -331,10 +340,10 @@ func (w *world) judgeAuthority() {
 }
 
 // mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is taken back only for a payout
-// that its bank has rejected.
+// that its rail has rejected.
 func (w *world) mayBeDebited(m *money, account string) bool {
 	holdsReversed := m.reversed && m.mayCredit[account] && (account != feeAccount || w.hasPayeeFee())
-	isRejected := func(o *operation) bool { return o.submission != "" && o.wasRejected && w.ownerOf(o.reference) == m }
+	isRejected := func(o *operation) bool { return o.wasRejected && w.ownerOf(o.reference) == m }
 	returnsFee := account == feeAccount && slices.ContainsFunc(w.rail.operations, isRejected)
 	return m.mayDebit[account] || holdsReversed || returnsFee
 }

@@ -162,6 +162,9 @@ func (w *world) compareRefundable(p *payment, refundable cents, own whereabouts)
 			break
 		}
 	}
+	if refundable == 0 {
+		return
+	}
 	holder := w.holderOf(p, own)
 	if left := w.left(holder); left != holder.Amount && refundable > max(left, 0) {
 		w.fail(views, "more is shown as refundable than is left", m, "%s of %s, with %s left", refundable, p.ID, left)
@@ -172,10 +175,16 @@ func (w *world) compareRefundable(p *payment, refundable cents, own whereabouts)
 func (w *world) holderOf(p *payment, own whereabouts) *payment {
 	isCustomers := func(h *holding) bool { return h.isPayees() || h.Role == "payee" }
 	held := filter(own.Held, isCustomers)
-	if len(held) == 0 || len(partsOf(p.transfer(), held)) > 0 {
+	if len(partsOf(p.transfer(), held)) > 0 {
 		return p
 	}
-	return cmp.Or(w.paymentNamed(held[0].TransactionID), p)
+	if h := first(held, func(h *holding) bool { return !w.takesShare[h.TransactionID] }); h != nil {
+		return cmp.Or(w.paymentNamed(h.TransactionID), p)
+	}
+	if original := w.paymentNamed(p.Links.Original); original != nil && p.Kind != "refund" {
+		return w.holderOf(original, w.whereaboutsOf(original.transfer()))
+	}
+	return p
 }
 
 // compareAssignable requires that money in suspense can be assigned, unless a reversal or a payment that is under way may need it.

@@ -42,7 +42,9 @@ func (w *world) settle() {
 		w.finishPayments()
 	}
 	w.reverseWrongBookings()
-	w.judgeRemainders() // The operator is about to empty suspense and the receivables.
+	if len(w.workItems()) > 0 { // The operator is about to empty suspense and the receivables.
+		w.judgeRemainders()
+	}
 	w.emptyList()
 	if w.notifyLate() {
 		w.emptyList()
