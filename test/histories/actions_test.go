@@ -35,6 +35,10 @@ var actions = slices.Concat(
 	startActions,
 	lenderActions,
 	relinkActions,
+	mistakeActions,
+	differenceActions,
+	debtorActions,
+	waitActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.
@@ -82,11 +86,12 @@ func (w *world) touches(s step) (monies []*money) {
 }
 
 func actionOf(verb string) action {
-	i := slices.IndexFunc(actions, func(a action) bool { return a.verb == verb })
+	all := slices.Concat(actions, expectations)
+	i := slices.IndexFunc(all, func(a action) bool { return a.verb == verb })
 	if i < 0 {
 		stop("there is no action %s", verb)
 	}
-	return actions[i]
+	return all[i]
 }
 
 // play carries a step out, and reports whether it could happen.
@@ -100,6 +105,7 @@ func (w *world) play(s step) bool {
 	w.rail.with(func() {
 		w.rail.next = map[string]string{cmp.Or(s.options["only"], "wes"): s.options["rail"], cmp.Or(s.options["only"], "zoe"): s.options["rail"]}
 	})
+	w.hasRival = s.options["operators"] == "two"
 	if s.isHurried() {
 		w.hub.isHurried.Store(true)
 	}
@@ -113,6 +119,7 @@ func (w *world) play(s step) bool {
 	default:
 		a.onWorld(w, s)
 	}
+	w.hasRival = false
 	synctest.Wait() // What follows must not depend on how far the hub's goroutines have come.
 	if !s.isHurried() {
 		w.observe()

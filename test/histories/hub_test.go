@@ -83,7 +83,12 @@ type hub struct {
 	isHurried atomic.Bool
 	// intercept lets a planted bug respond in place of the hub.
 	intercept func(request string) *response
-	trace     func(format string, args ...any)
+	// rewrite lets one change a response. It may be nil.
+	rewrite func(request string, got *response)
+	trace   func(format string, args ...any)
+	// submit posts the request of an operator's action, and onDone gets each action that is done.
+	submit func(path string, body object) response
+	onDone func(operatorAction)
 }
 
 func newHub(t *testing.T, flags func() []string) *hub {
@@ -280,7 +285,10 @@ func (h *hub) call(caller, method, path string, body any, headers ...string) (go
 		}
 		return got.status != 0 && got.status != http.StatusTooManyRequests && got.status != http.StatusServiceUnavailable
 	})
-	if method != http.MethodGet {
+	if h.rewrite != nil {
+		h.rewrite(method+" "+path, &got)
+	}
+	if method != http.MethodGet && !strings.HasSuffix(path, "?dryRun=true") {
 		h.trace("    %s: %s %.70s %.200s -> %s", caller, method, path, text, got)
 	}
 	return got
@@ -344,8 +352,13 @@ func (h *hub) actAtRisk(path string, body object) (shown, problem string) {
 // operatorAction is the zero value for a request that was refused.
 type operatorAction struct {
 	State  string
-	Action struct{ ID, By, Effect string }
+	Action struct {
+		ID, By, Effect string
+		TypedEffect    effect
+	}
 	Result struct{ Items []struct{ Detail string } } `json:"actionResult"`
+
+	isRelink bool
 }
 
 func (a operatorAction) problem() string {
@@ -358,7 +371,7 @@ func (a operatorAction) problem() string {
 // request returns an action as it has ended, or the response that has refused it.
 func (h *hub) request(path string, body object) (action operatorAction, refusal string) {
 	body["reason"] = "a history"
-	if got := h.post(operator, "/api/v1"+path, body); !got.into(&action) {
+	if got := h.submit(path, body); !got.into(&action) {
 		return action, got.String()
 	}
 	address := "/api/v1/actions/" + action.Action.ID
@@ -374,5 +387,8 @@ func (h *hub) request(path string, body object) (action operatorAction, refusal 
 		return action.State != "WAITING" && action.State != "RUNNING"
 	})
 	h.trace("    the action is %s %v", action.State, action.Result.Items)
+	if action.isRelink = body["relink"] == true; action.problem() == "" {
+		h.onDone(action)
+	}
 	return action, ""
 }

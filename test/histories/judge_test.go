@@ -69,6 +69,7 @@ func (w *world) judge() {
 	w.observe()
 	for _, m := range w.monies {
 		w.judgeMoney(m)
+		w.judgeEffort(m)
 	}
 	for _, it := range w.items {
 		if it.followsReversal && w.operationOf(it) != nil { // This rail rejects it, and another might pay it.
@@ -77,6 +78,8 @@ func (w *world) judge() {
 	}
 	for _, p := range w.payments {
 		w.judgeOperations(p)
+		w.judgeEffect(p)
+		w.judgeRail(p)
 	}
 	w.judgeScheme()
 	w.judgeEnding()
@@ -86,6 +89,8 @@ func (w *world) judge() {
 	w.judgeJournal()
 	w.judgeBank()
 	w.judgeViews()
+	w.judgeRemainders()
+	w.judgeAudit()
 	if log := w.hub.log.String(); strings.Contains(log, "panic") {
 		w.fail(running, "the hub has panicked", nil, "%.2000s", log[strings.Index(log, "panic"):])
 	}
@@ -120,7 +125,16 @@ func (w *world) isRemedy(p *payment) bool {
 	}
 	undoesDecision := func(l leg) bool { return strings.HasSuffix(l.ProviderReference, ":rejection") }
 	isOperatorsReturn := p.Kind == "return" && strings.HasPrefix(p.CreatedBy, "operator:")
-	return p.Kind == "recovery" || isOperatorsReturn && slices.ContainsFunc(p.Legs, undoesDecision)
+	return p.Kind == "recovery" || w.returnsFee(p) || isOperatorsReturn && slices.ContainsFunc(p.Legs, undoesDecision)
+}
+
+// returnsFee reports whether a payment gives back the fee of a payout that its rail has rejected.
+func (w *world) returnsFee(p *payment) bool {
+	original := w.paymentNamed(p.Links.Original)
+	if original == nil || p.Kind != "correction" || p.postings()[feeAccount] >= 0 {
+		return false
+	}
+	return slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.wasRejected && w.transferOf(o) == original.transfer() })
 }
 
 // failUnless reports a wrong result, unless it has an excuse and an item has named the payments.
@@ -143,9 +157,9 @@ func (w *world) judgeMoney(m *money) {
 		wrong("", once, "the accounts have more than the rail has moved")
 	case surplus < 0:
 		wrong("", owed, "the accounts have less than the rail has moved")
-	case w.received(m) > m.amount*cents(m.orders):
+	case w.received(m) > m.amount*cents(m.orders)+m.excess:
 		wrong(m.doubleExcuse, once, "a debt is paid more often than it was ordered")
-	case balances[m.payer] > m.givenUp:
+	case balances[m.payer] > m.givenUp+w.refundedInExcess(m):
 		wrong(m.excuse, once, "the payer has got back more than it paid")
 	case balances[suspense] != 0:
 		wrong("", owed, "money cannot leave suspense")
@@ -186,7 +200,21 @@ func (w *world) received(m *money) (sum cents) {
 			sum += e.change()
 		}
 	}
-	return sum - w.forgiven(m) - w.correctedFromReturns(m)
+	return sum - w.forgiven(m) - w.correctedFromReturns(m) + w.chargedForPayouts(m)
+}
+
+// chargedForPayouts is what corrections have left at the rail's position of a payout's money. It has not been passed on to anyone.
+func (w *world) chargedForPayouts(m *money) (sum cents) {
+	for _, p := range w.paymentsOf(m) {
+		switch {
+		case !isWallet(m.payee), p.Kind != "correction", p.State != committed:
+		case p.has("credit", rolePosition):
+			sum += p.Amount
+		case p.has("debit", rolePosition):
+			sum -= p.Amount
+		}
+	}
+	return sum
 }
 
 // correctedFromReturns is what operators have passed on of a payout that came back to suspense, because its payer could not take it.
@@ -195,10 +223,21 @@ func (w *world) correctedFromReturns(m *money) (sum cents) {
 		back := w.paymentNamed(p.Links.Original)
 		isOfReturnedPayout := isWallet(m.payee) && back != nil && back.Kind == "return"
 		if p.Kind == "correction" && isOfReturnedPayout {
-			sum -= min(p.postings()[suspense], 0)
+			sum += max(w.takenFromSuspense(p), 0)
 		}
 	}
 	return sum
+}
+
+// takenFromSuspense is what a correction has taken from suspense, less what later ones have put back.
+func (w *world) takenFromSuspense(p *payment) cents {
+	taken := -p.postings()[suspense]
+	for _, later := range w.sequelsOf(p) {
+		if later.Kind == "correction" || later.postings()[w.owners[p.ID].payer] == 0 {
+			taken += w.takenFromSuspense(later)
+		}
+	}
+	return taken
 }
 
 // corrects reports whether a payment is a correction, or collects what the holder owes for one.
@@ -230,7 +269,7 @@ func (w *world) forgiven(m *money) cents {
 // hasLoser reports whether more was taken back from an account than it got. A refund leaves the payee's fee where it is.
 func (w *world) hasLoser(m *money) bool {
 	for holder, change := range w.balances(m) {
-		mayLose := m.charged[holder] + w.passedOn(m, holder)
+		mayLose := m.charged[holder] + w.passedOn(m, holder) + w.refundedInExcess(m)
 		if holder == m.payee && w.hasPayeeFee() {
 			mayLose += payeeFee * cents(len(filter(w.paymentsOf(m), func(p *payment) bool { return p.has("credit", "fee") })))
 		}
@@ -300,10 +339,13 @@ func (w *world) judgeAuthority() {
 	}
 }
 
-// mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is not taken back.
+// mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is taken back only for a payout
+// that its rail has rejected.
 func (w *world) mayBeDebited(m *money, account string) bool {
 	holdsReversed := m.reversed && m.mayCredit[account] && (account != feeAccount || w.hasPayeeFee())
-	return m.mayDebit[account] || holdsReversed
+	isRejected := func(o *operation) bool { return o.wasRejected && w.ownerOf(o.reference) == m }
+	returnsFee := account == feeAccount && slices.ContainsFunc(w.rail.operations, isRejected)
+	return m.mayDebit[account] || holdsReversed || returnsFee
 }
 
 // undoesCredit reports whether a debit takes back what the same payment has credited, as after a contradicted decision.

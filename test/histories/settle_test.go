@@ -27,6 +27,7 @@ func (w *world) settle() {
 		}
 	}
 	w.takeTurn(atOnce, "railsPaused", "batches") // Payments wait for these.
+	w.awaitSlowDeposits()
 	w.awaitLateOutcomes()
 	w.finishPayments()
 	for _, request := range w.postponed {
@@ -35,6 +36,14 @@ func (w *world) settle() {
 		}
 		request()
 		w.finishPayments()
+	}
+	if len(w.rail.lateRows()) > 0 {
+		w.passDays(1)
+		w.finishPayments()
+	}
+	w.reverseWrongBookings()
+	if len(w.workItems()) > 0 { // The operator is about to empty suspense and the receivables.
+		w.judgeRemainders()
 	}
 	w.emptyList()
 	if w.notifyLate() {

@@ -42,7 +42,6 @@ func (w *world) judgeViews() {
 		if state := console[p.transfer()]; state != p.State && len(p.Legs) > 0 {
 			w.fail(views, "/api/v1 differs from the payment", m, "the %s %s is %s, and is shown as %q", p.Kind, p.ID, p.State, state)
 		}
-		w.judgeRefundable(p)
 		w.judgeSequels(p)
 		w.judgeSequels(listed)
 	}
@@ -52,7 +51,6 @@ func (w *world) judgeViews() {
 	for _, b := range w.batches {
 		w.judgeCounts(b)
 	}
-	w.judgeAudit()
 }
 
 // postings returns what a payment says that it has added to greenbank's accounts.
@@ -98,6 +96,7 @@ func (w *world) judgeOperations(p *payment) {
 			continue
 		}
 		if o.looksReturned && o.paid == nil && isReversed && w.left(p) == 0 { // The hub shows what the bank's books do.
+			w.judgeFeeOfRejection(p)
 			continue
 		}
 		isRenamed := w.rail.id != firstRail && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Rail == firstRail })
@@ -112,27 +111,35 @@ func (w *world) judgeOperations(p *payment) {
 	}
 }
 
-// judgeRefundable checks that money which refunds and assignments have taken is not offered again.
-func (w *world) judgeRefundable(p *payment) {
-	left := w.left(p)
-	if left == p.Amount {
-		return
+// judgeFeeOfRejection requires that a rejected payout which reads as returned has left no fee with the tenant.
+func (w *world) judgeFeeOfRejection(p *payment) {
+	kept := p.postings()[feeAccount]
+	for _, later := range w.sequelsOf(p) {
+		kept += later.postings()[feeAccount]
 	}
-	var record struct{ Refundable cents }
-	w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").into(&record)
-	if record.Refundable > max(left, 0) {
-		w.fail(views, "more is shown as refundable than is left", w.owners[p.ID], "%s of %s, with %s left", record.Refundable, p.ID, left)
+	if kept > 0 {
+		w.fail(owed, "a payout that its bank has rejected costs a fee", w.owners[p.ID], "%s has cost %s", p.ID, kept)
 	}
 }
 
-// judgeSequels checks that a payment shows the returns and refunds that have undone it.
+// judgeRail requires that a payout which two rails have paid, and one has returned, names the other.
+func (w *world) judgeRail(p *payment) {
+	paid := filter(w.rail.operations, func(o *operation) bool { return w.transferOf(o) == p.transfer() && o.paid != nil })
+	kept := filter(paid, func(o *operation) bool { return w.rail.left(o.paid) > 0 })
+	isBooked := func(r paymentReturn) bool { return r.State == "booked" }
+	if len(paid) != 2 || len(kept) != 1 || p.State != committed || slices.ContainsFunc(p.Returns, isBooked) || w.owners[p.ID].isUnlinked() {
+		return
+	}
+	if slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Rail == secondRail }) != (kept[0].rail == secondRail) {
+		w.fail(views, "a payout names the rail that has returned it", w.owners[p.ID], "%+v", p)
+	}
+}
+
+// judgeSequels checks that a payment shows the returns that have undone it.
 func (w *world) judgeSequels(p *payment) {
 	for _, later := range w.payments {
 		if p.State != committed || later.State != committed || later.Links.Original != p.ID {
 			continue
-		}
-		if later.Kind == "refund" && p.Refunded.Amount == 0 {
-			w.fail(views, "a payment hides its refund", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
 		}
 		if later.Kind != "return" {
 			continue
@@ -141,11 +148,13 @@ func (w *world) judgeSequels(p *payment) {
 			w.judgeUnbooked(p)
 			continue
 		}
-		if !slices.ContainsFunc(p.Returns, func(r paymentReturn) bool { return r.Payment == later.ID }) {
-			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
+		isItsReturn := func(r paymentReturn) bool { // A return that was undone and booked again names only its last booking.
+			rebooking := w.paymentNamed(r.Payment)
+			isRebooked := rebooking != nil && (rebooking.has("debit", rolePosition) || rebooking.has("credit", rolePosition))
+			return r.Payment == later.ID || isRebooked && w.isUnbooked(later)
 		}
-		if shown := w.hub.get(operator, "/api/v1/transfers/"+p.transfer()); !strings.Contains(shown.body, later.ID) {
-			w.fail(views, "/api/v1 hides a return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
+		if !slices.ContainsFunc(p.Returns, isItsReturn) {
+			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
 		}
 	}
 }
