@@ -33,6 +33,7 @@ var declinedResults = map[string]decline{
 	"1025":       {contract.CodeOther, "the prompt could not be sent to the customer's phone"},
 	"1032":       {contract.CodeOther, "the customer cancelled"},
 	"1037":       {contract.CodeTimeout, "the customer did not respond in time"},
+	"1101":       {contract.CodeInvalidRequest, "the prompt was not shown, because its text is invalid or too long"},
 	"2001":       {contract.CodeOther, "the customer gave a wrong PIN"},
 	"2028":       {contract.CodeInvalidRequest, "the shortcode does not allow this kind of payment (check shortcode and till)"},
 	"8006":       {contract.CodeAccountFrozen, "the customer's PIN is locked"},

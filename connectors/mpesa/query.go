@@ -18,24 +18,40 @@ const codeProcessing = "500.001.1001"
 // skipV2For is how long an app that lacks version 2 of the query uses version 1 alone. Each denied request costs the app its token.
 const skipV2For = time.Hour
 
+// skipSilentV2For is how long version 1 gets all of a caller's time, after neither version has responded in half of it.
+const skipSilentV2For = 5 * time.Minute
+
 // Query asks what became of a push. It never fails: what cannot be found out is Unknown.
 //
 // Only version 2 of the query returns the receipt. Not every app has that version, so version 1 is the fallback.
 func (c *Client) Query(ctx context.Context, checkoutRequestID string) Answer {
 	ctx = limit.Patient(ctx)
-	var denied bool
+	var denied, silent bool
 	if c.config.Now().Unix() >= c.skipV2Until.Load() {
-		answer, err := c.query(ctx, "v2", checkoutRequestID)
+		answer, err := c.queryV2(ctx, checkoutRequestID)
 		if !needsFallback(err) || ctx.Err() != nil {
 			return answer
 		}
-		denied = deniesEndpoint(err)
+		denied, silent = deniesEndpoint(err), errors.Is(err, context.DeadlineExceeded)
 	}
-	answer, _ := c.query(ctx, "v1", checkoutRequestID)
+	answer, err := c.query(ctx, "v1", checkoutRequestID)
+	if silent && errors.Is(err, context.DeadlineExceeded) {
+		c.skipV2Until.Store(c.config.Now().Add(skipSilentV2For).Unix())
+	}
 	if denied && (answer.Accepted || answer.Outcome != contract.Unknown) { // So the credentials were not the cause.
 		c.skipV2Until.Store(c.config.Now().Add(skipV2For).Unix())
 	}
 	return answer
+}
+
+// queryV2 leaves half of the caller's time to version 1.
+func (c *Client) queryV2(ctx context.Context, checkoutRequestID string) (Answer, error) {
+	if deadline, has := ctx.Deadline(); has {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
+	}
+	return c.query(ctx, "v2", checkoutRequestID)
 }
 
 // needsFallback reports whether a failure may be that of version 2 alone. Daraja gives codeProcessing for several causes.
