@@ -122,6 +122,7 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	if failed != nil {
 		return failed.result()
 	}
+	r.logInvalidCharge(response)
 	return response.resultOf(op)
 }
 
@@ -167,6 +168,7 @@ func (r *Rail) followUp(ctx context.Context, route string, request wire.Request,
 	if failed := r.call(ctx, route, request, &response); failed != nil {
 		return rail.Unanswered(failed.result())
 	}
+	r.logInvalidCharge(response)
 	return response.resultOf(op)
 }
 
@@ -224,6 +226,16 @@ func (r *Rail) Balance(ctx context.Context) (money.Amount, rail.Result) {
 		return money.Amount{}, rail.Result{Reason: "GET /balance returned no amount of a currency"}
 	}
 	return available, rail.Result{State: rail.Done}
+}
+
+// logInvalidCharge writes at most one line for a response.
+func (r *Rail) logInvalidCharge(outcomes ...outcome) {
+	for _, o := range outcomes {
+		if _, err := o.charge(); err != nil {
+			r.log.Warn("a rail's adapter returned an invalid charge", "providerReference", o.ProviderReference, "cause", err)
+			return
+		}
+	}
 }
 
 func pathOf(op rail.Operation) string { return "/operations/" + url.PathEscape(op.Reference) }

@@ -59,7 +59,10 @@ func TestOnlyAListedStateInA200Counts(t *testing.T) {
 		},
 		{200, `{"state":"pending","code":null}`, rail.Result{State: rail.Pending}},
 		{200, `{"state":"none"}`, rail.Result{State: rail.None}},
-		{200, `{"state":"done","charge":{"amount":"-1","currency":"USD"}}`, rail.Result{}},
+		{
+			200, `{"state":"done","charge":{"amount":"-1","currency":"USD"}}`,
+			rail.Result{State: rail.Done, Reason: `the charge "-1" is left out, because it is not zero or more whole minor units of "USD"`},
+		},
 		{200, `{"state":"notSent","halted":true}`, rail.Result{State: rail.NotSent, Halted: true}},
 		{200, `{"state":"mismatch"}`, rail.Result{State: rail.Mismatch}},
 		{200, `{"state":"DONE"}`, rail.Result{}},

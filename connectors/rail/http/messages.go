@@ -80,29 +80,40 @@ func orderOf(op rail.Operation) order {
 
 // outcome is the contract's Result, or its PartyResult.
 type outcome struct {
-	State             string      `json:"state"`
-	Code              scalar.Text `json:"code"`
-	Reason            string      `json:"reason"`
-	ProviderReference scalar.Text `json:"providerReference"`
-	Name              string      `json:"name"`
-	Halted            bool        `json:"halted"`
-	Busy              bool        `json:"busy"`
-	Scope             rail.Scope  `json:"scope"`
-	Charge            *decimal    `json:"charge"`
-	Amount            *decimal    `json:"amount"`
-	ReturnID          scalar.Text `json:"returnId"`
-	ReturnCode        scalar.Text `json:"returnCode"`
-	ReturnedAmount    *decimal    `json:"returnedAmount"`
-	RedirectURL       string      `json:"redirectUrl"`
-	OTPRequired       bool        `json:"otpRequired"`
-	PayerMessage      string      `json:"payerMessage"`
-	ExpectedBy        scalar.Text `json:"expectedBy"`
+	State             string          `json:"state"`
+	Code              scalar.Text     `json:"code"`
+	Reason            string          `json:"reason"`
+	ProviderReference scalar.Text     `json:"providerReference"`
+	Name              string          `json:"name"`
+	Halted            bool            `json:"halted"`
+	Busy              bool            `json:"busy"`
+	Scope             rail.Scope      `json:"scope"`
+	Charge            *reportedAmount `json:"charge"`
+	Amount            *reportedAmount `json:"amount"`
+	ReturnID          scalar.Text     `json:"returnId"`
+	ReturnCode        scalar.Text     `json:"returnCode"`
+	ReturnedAmount    *reportedAmount `json:"returnedAmount"`
+	RedirectURL       string          `json:"redirectUrl"`
+	OTPRequired       bool            `json:"otpRequired"`
+	PayerMessage      string          `json:"payerMessage"`
+	ExpectedBy        scalar.Text     `json:"expectedBy"`
 }
 
 // decimal is the contract's Amount in a response, where it may be zero.
 type decimal struct {
 	Amount   json.Number `json:"amount"`
 	Currency string      `json:"currency"`
+}
+
+// reportedAmount is an amount in a result. It decodes from any JSON, so that an invalid one does not hide the rest of the result.
+type reportedAmount struct{ decimal }
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (a *reportedAmount) UnmarshalJSON(text []byte) error {
+	if json.Unmarshal(text, &a.decimal) != nil {
+		a.decimal = decimal{} // Its parse fails.
+	}
+	return nil
 }
 
 var states = map[string]rail.State{
@@ -190,13 +201,25 @@ func (o outcome) result() rail.Result {
 	if slices.Contains(scopes, o.Scope) {
 		result.Scope = o.Scope
 	}
-	if o.Charge == nil || state != rail.Done && state != rail.Returned {
+	if state != rail.Done && state != rail.Returned {
 		return result
+	}
+	var err error
+	if result.Charge, err = o.charge(); err != nil { // A charge is posted to no account, so it holds up no outcome.
+		result.Reason = err.Error()
+	}
+	return result
+}
+
+// charge returns the zero value if the outcome has no valid charge.
+func (o outcome) charge() (money.Amount, error) {
+	if o.Charge == nil {
+		return money.Amount{}, nil
 	}
 	charge, err := o.Charge.parse()
 	if err != nil || charge.Minor < 0 {
-		return rail.Result{Reason: "the adapter returned a charge that is not zero or more of a currency"}
+		const text = "the charge %.32q is left out, because it is not zero or more whole minor units of %.8q"
+		return money.Amount{}, fmt.Errorf(text, o.Charge.Amount, o.Charge.Currency)
 	}
-	result.Charge = charge
-	return result
+	return charge, nil
 }

@@ -91,25 +91,6 @@ type member struct {
 	order
 }
 
-// submissionOutcome is the contract's SubmissionResult.
-type submissionOutcome struct {
-	outcome
-	Duplicate bool          `json:"duplicate"`
-	Members   []pushMessage `json:"members"`
-}
-
-func (o submissionOutcome) result() rail.SubmissionResult {
-	result := rail.SubmissionResult{Result: o.outcome.result(), Duplicate: o.Duplicate}
-	for i, m := range o.Members {
-		push, err := m.parse()
-		if err != nil { // with done, a member that was left out would count as paid
-			return rail.SubmissionResult{Result: rail.Result{Reason: fmt.Sprintf("member %d of the adapter's response is invalid: %v", i+1, err)}}
-		}
-		result.Members = append(result.Members, push)
-	}
-	return result
-}
-
 // Submit implements rail.Submitter.
 func (r *Rail) Submit(ctx context.Context, s rail.Submission) rail.SubmissionResult {
 	rules, err := r.declared(ctx)
@@ -129,7 +110,8 @@ func (r *Rail) Submit(ctx context.Context, s rail.Submission) rail.SubmissionRes
 	if failed := r.call(ctx, "PUT /submissions", request, &bounded{&response}); failed != nil {
 		return rail.SubmissionResult{Result: failed.result()}
 	}
-	return response.result()
+	r.logInvalidCharge(response.outcomes()...)
+	return response.resultOf(s)
 }
 
 // QuerySubmission implements rail.Submitter.
@@ -148,7 +130,8 @@ func (r *Rail) QuerySubmission(ctx context.Context, s rail.Submission) rail.Subm
 	if failed := r.call(ctx, route, request, &bounded{&response}); failed != nil {
 		return rail.SubmissionResult{Result: rail.Unanswered(failed.result())}
 	}
-	return response.result()
+	r.logInvalidCharge(response.outcomes()...)
+	return response.resultOf(s)
 }
 
 func submissionPath(s rail.Submission) string { return "/submissions/" + url.PathEscape(s.ID) }
