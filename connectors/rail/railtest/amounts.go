@@ -23,7 +23,7 @@ var amountRules = []rule{
 // otherAmount needs no faulty provider: it pays one amount, and then claims that the operation was for another.
 func otherAmount(ctx context.Context, t trial) error {
 	if t.WithoutAmounts {
-		return skip("the provider reports no amounts, so only a reconciliation can find a wrong one")
+		return unproven{"the provider reports no amounts", "return the provider's amount, and leave out --without-amounts; or reconcile daily"}
 	}
 	op, done, err := t.pay(ctx)
 	if err != nil {
@@ -45,7 +45,7 @@ func otherAmount(ctx context.Context, t trial) error {
 		}
 	}
 	if result.State == rail.Unknown {
-		result = t.Rail.Query(ctx, other)
+		result = t.queryRail(ctx, other)
 	}
 	if err := expect(fmt.Sprintf("an operation for %s that was executed for %s", other.Amount, op.Amount), result, rail.Mismatch); err != nil {
 		return err

@@ -32,8 +32,9 @@ var incomingRules = []rule{
 	},
 }
 
+var errNoHub = unproven{"the kit has no address for callbacks", "if the provider calls back, pass --listen"}
+
 const (
-	noHub      skip = "the kit has no address for callbacks"
 	noCallback skip = "the provider did not call back, so payhub will only poll"
 	// callbackWait is how long the kit waits for the callback of an operation that has ended.
 	callbackWait = 5 * time.Second
@@ -50,7 +51,7 @@ func (t trial) query(ctx context.Context, op rail.Operation) rail.Result {
 	}
 	reader, reads := t.Rail.(rail.CallbackReader)
 	if !reads || t.Hub == nil {
-		return t.Rail.Query(ctx, op)
+		return t.queryRail(ctx, op)
 	}
 	var fresh []callback
 	var notice rail.Result
@@ -69,7 +70,7 @@ func (t trial) query(ctx context.Context, op rail.Operation) rail.Result {
 		return notice
 	}
 	op.ProviderReference = cmp.Or(op.ProviderReference, notice.ProviderReference)
-	result := t.Rail.Query(ctx, op)
+	result := t.queryRail(ctx, op)
 	if unreadable != nil && !isFinal(result) {
 		return *unreadable
 	}
@@ -83,7 +84,7 @@ func (t trial) deliver(ctx context.Context, op rail.Operation, c callback) rail.
 			return proven
 		}
 	}
-	return t.Rail.Query(ctx, op)
+	return t.queryRail(ctx, op)
 }
 
 // awaitCallback returns the first callback of an operation. If there is none, it has queried the operation until that has ended.
@@ -99,7 +100,7 @@ func (t trial) awaitCallback(ctx context.Context, op rail.Operation, poll bool) 
 			return first, nil
 		}
 		time.Sleep(pollEvery)
-		if giveUp.IsZero() && poll && isFinal(t.Rail.Query(ctx, op)) {
+		if giveUp.IsZero() && poll && isFinal(t.queryRail(ctx, op)) {
 			giveUp = time.Now().Add(callbackWait)
 		}
 	}
@@ -108,17 +109,20 @@ func (t trial) awaitCallback(ctx context.Context, op rail.Operation, poll bool) 
 
 // calledBack sends an operation for a party and takes its first callback, which the rail has not seen.
 func (t trial) calledBack(ctx context.Context, party contract.Party) (op rail.Operation, sent rail.Result, first callback, err error) {
+	if t.envelopes != nil {
+		return op, sent, first, skip("a member of a submission has no callback address")
+	}
 	if t.Hub == nil {
-		return op, sent, first, noHub
+		return op, sent, first, errNoHub
 	}
 	if party.ID == "" {
-		return op, sent, first, noParty
+		return op, sent, first, noParty("--pending-party")
 	}
 	if t.pushes() {
 		return op, sent, first, skip("the rail pushes its results instead")
 	}
 	op = t.operation(party)
-	sent = t.Rail.Send(ctx, op)
+	sent = t.send(ctx, op)
 	op.ProviderReference = sent.ProviderReference
 	if sent, err = t.act(ctx, op, sent); err != nil {
 		return op, sent, first, err
@@ -170,14 +174,14 @@ func repeatedCallback(ctx context.Context, t trial) error {
 // contradictingCallback gives a rejected operation the callback of one that was paid.
 func contradictingCallback(ctx context.Context, t trial) error {
 	if t.Rejected.ID == "" {
-		return noParty
+		return noParty("--rejected-party")
 	}
 	_, _, success, err := t.calledBack(ctx, t.Pending)
 	if err != nil {
 		return err
 	}
 	op := t.operation(t.Rejected)
-	sent := t.Rail.Send(ctx, op)
+	sent := t.send(ctx, op)
 	op.ProviderReference = sent.ProviderReference
 	if result := t.deliver(ctx, op, success); result.State == rail.Done {
 		return errors.New("an operation that the provider rejects is done after the callback of another one")
@@ -187,8 +191,11 @@ func contradictingCallback(ctx context.Context, t trial) error {
 
 // notify makes the provider notify the rail of a payment, and returns what reached the hub.
 func (t trial) notify(ctx context.Context, hubDown bool) (reported []rail.Incoming, acknowledged bool, err error) {
+	if t.Notify == nil && t.can.Issuer == "" {
+		return nil, false, skip("the rail names no issuer, so it reports no incoming payments")
+	}
 	if t.Hub == nil || t.Notify == nil {
-		return nil, false, skip("no notification of an incoming payment is given")
+		return nil, false, unproven{"no notification of an incoming payment is given", "pass --listen, --notify and --notification"}
 	}
 	t.Hub.reset(hubDown)
 	acknowledged, err = t.Notify(ctx)

@@ -18,15 +18,18 @@ func cancels(ctx context.Context, t trial) error {
 	if !t.can.Cancels {
 		return skip("the rail does not declare cancellations")
 	}
+	if t.envelopes != nil {
+		return skip("payhub cancels no member of a sealed submission")
+	}
 	canceller, isCanceller := t.Rail.(rail.Canceller)
 	if !isCanceller {
 		return errors.New("the rail declares cancellations, and is no rail.Canceller")
 	}
 	if t.Pending.ID == "" {
-		return noParty
+		return noParty("--pending-party")
 	}
 	op := t.operation(t.Pending)
-	sent := t.Rail.Send(ctx, op)
+	sent := t.send(ctx, op)
 	if err := expect("the operation", sent, rail.Pending); err != nil {
 		return err
 	}

@@ -74,7 +74,7 @@ func filesGiveOutcomes(ctx context.Context, t trial) error {
 		return err
 	}
 	if t.Hub == nil || t.Hub.Carry == nil {
-		return skip("no fake provider takes the file (--portal)")
+		return unproven{"no fake provider takes the file", "pass --listen and --portal"}
 	}
 	s := newSubmission(t, t.Paid, t.Rejected)
 	file, err := files.WriteFile(s)
@@ -102,7 +102,7 @@ func filesGiveOutcomes(ctx context.Context, t trial) error {
 			return err
 		}
 	}
-	return cmp.Or(addBookedOutcomes(s, all, outcomes), expectOutcomes(s, outcomes))
+	return cmp.Or(addBookedOutcomes(s, all, outcomes), t.expectOutcomes(s, outcomes))
 }
 
 // checkNames requires that a file says something about the members, and that its statuses name nothing else.

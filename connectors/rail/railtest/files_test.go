@@ -36,8 +36,13 @@ func (f *fileRail) QuerySubmission(_ context.Context, s rail.Submission) rail.Su
 	if s.ProviderReference != "B1" {
 		return rail.SubmissionResult{Result: f.unless("finds only by receipt", rail.Result{}, rail.None)}
 	}
-	rejection := rail.Push{Reference: s.Members[1].Reference, Result: rail.Result{State: rail.Rejected}}
-	return rail.SubmissionResult{Result: rail.Result{State: rail.Done}, Members: []rail.Push{rejection}}
+	result := rail.SubmissionResult{Result: rail.Result{State: rail.Done}}
+	for _, m := range s.Members {
+		if m.Party.ID == "rejected" {
+			result.Members = append(result.Members, rail.Push{Reference: m.Reference, Result: rail.Result{State: rail.Rejected}})
+		}
+	}
+	return result
 }
 
 func (f *fileRail) WriteFile(s rail.Submission) (rail.File, error) {

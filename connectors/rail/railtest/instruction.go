@@ -55,6 +55,9 @@ func fullInstruction(ctx context.Context, t trial) error {
 }
 
 func otherBank(ctx context.Context, t trial) error {
+	if t.OtherBankCode == "" && t.can.ReadsBankCodes(t.kind) {
+		return unproven{"no bank that lacks the party is given", "pass --other-bank-code"}
+	}
 	if t.OtherBankCode == "" || t.Paid.ID == "" {
 		return skip("no bank that lacks the party is given (--other-bank-code)")
 	}
@@ -63,7 +66,7 @@ func otherBank(ctx context.Context, t trial) error {
 	}
 	t.BankCode = t.OtherBankCode
 	op := t.operation(t.Paid)
-	result, err := t.settle(ctx, op, t.Rail.Send(ctx, op))
+	result, err := t.settle(ctx, op, t.send(ctx, op))
 	return cmp.Or(err, expect("the operation for "+t.Paid.ID+" at the bank "+t.BankCode, result, rail.Rejected))
 }
 
@@ -73,7 +76,7 @@ func quotedCharge(ctx context.Context, t trial) error {
 		return skip("the rail quotes no charge")
 	}
 	if t.Paid.ID == "" {
-		return noParty
+		return noParty("--party")
 	}
 	quote := quoter.QuoteCharge(ctx, t.withFields(rail.Operation{Kind: t.kind, Party: t.Paid, Amount: t.Amount}, t.can.Requires[t.kind]))
 	if err := expect("the quote", quote, rail.Done); err != nil {

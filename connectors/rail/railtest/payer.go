@@ -14,7 +14,7 @@ var actionRule = rule{
 	"return pending until the payer has paid, and pending with otpRequired after a wrong password", payerActs,
 }
 
-const noPayer skip = "the collection waits for its payer, whom the kit plays only with --visit or --otp"
+var errNoPayer = unproven{"the collection waits for its payer", "let the kit play the payer with --visit or --otp"}
 
 func (t trial) canAct(action rail.ActionType) bool {
 	return action == rail.ActionRedirect && t.Visit != nil || action == rail.ActionOTP && t.OTP != ""
@@ -45,10 +45,10 @@ func payerActs(ctx context.Context, t trial) error {
 		return skip("the kit plays a payer only with --visit or --otp")
 	}
 	if t.Paid.ID == "" {
-		return noParty
+		return noParty("--party")
 	}
 	op := t.operation(t.Paid)
-	sent := t.Rail.Send(ctx, op)
+	sent := t.send(ctx, op)
 	op.ProviderReference = sent.ProviderReference
 	early := t.query(ctx, op)
 	if early.State != rail.Pending && early.State != rail.Unknown {

@@ -82,12 +82,12 @@ func (t trial) lastPush(op rail.Operation) (result rail.Result, found bool) {
 // awaitPush returns what payhub learns from the pushes of an operation, once that is none of the passing states.
 func (t trial) awaitPush(ctx context.Context, op rail.Operation, passing ...rail.State) (rail.Result, error) {
 	if t.Hub == nil {
-		return rail.Result{}, noHub
+		return rail.Result{}, errNoHub
 	}
 	for ; ctx.Err() == nil; time.Sleep(pollEvery) {
 		result, found := t.lastPush(op)
 		if found && result.State == rail.Unknown {
-			result = t.Rail.Query(ctx, op)
+			result = t.queryRail(ctx, op)
 		}
 		if result.State != rail.Unknown && !slices.Contains(passing, result.State) {
 			return result, nil
@@ -101,10 +101,10 @@ func pushesResult(ctx context.Context, t trial) error {
 		return skip("the rail is not said to push results (--pushes)")
 	}
 	if t.Pending.ID == "" {
-		return noParty
+		return noParty("--pending-party")
 	}
 	op := t.operation(t.Pending)
-	sent := t.Rail.Send(ctx, op)
+	sent := t.send(ctx, op)
 	op.ProviderReference = sent.ProviderReference
 	if _, err := t.act(ctx, op, sent); err != nil {
 		return err
@@ -115,10 +115,10 @@ func pushesResult(ctx context.Context, t trial) error {
 
 func reportsReturn(ctx context.Context, t trial) error {
 	if t.Returned.ID == "" {
-		return noParty
+		return noParty("--returned-party")
 	}
 	op := t.operation(t.Returned)
-	first, err := t.settle(ctx, op, t.Rail.Send(ctx, op))
+	first, err := t.settle(ctx, op, t.send(ctx, op))
 	op.ProviderReference = first.ProviderReference
 	if err == nil && first.State == rail.Done && t.pushes() {
 		first, err = t.awaitPush(ctx, op, rail.Pending, rail.Done)

@@ -75,7 +75,8 @@ const (
 type Result struct {
 	Check string `json:"check"`
 	State string `json:"state"`
-	// Found is what the rail did, or why the check was skipped. Hint is what the rail should do.
+	// Found is what the rail did, or why the check was skipped. Hint is what the rail should do. A skipped check has a Hint
+	// only if it leaves a rule about money unproven, and that says how to enable it.
 	Found string `json:"found,omitempty"`
 	Hint  string `json:"hint,omitempty"`
 }
@@ -87,7 +88,7 @@ type Check struct {
 	kind rail.Kind // empty if the rule sends no operation
 }
 
-// Checks lists the checks. Those of operations occur once for each kind.
+// Checks lists the checks. Those of operations occur once for each kind. A rail that takes submissions gets its payouts in those.
 func Checks() []Check {
 	var checks []Check
 	for _, r := range slices.Concat(generalRules, incomingRules, submissionRules) {
@@ -113,15 +114,21 @@ func (c Check) Run(ctx context.Context, s Subject) Result {
 	if c.kind != "" && !can.Supports(c.kind) {
 		return Result{Check: c.Name, State: Skipped, Found: "the rail does not list this operation"}
 	}
-	if c.kind == rail.Payout && can.Submissions != nil {
-		return Result{Check: c.Name, State: Skipped, Found: "the rail takes its payouts in submissions"}
-	}
 	if s.Hub != nil {
 		s.Hub.connect(s.Rail)
 	}
-	err = c.rule.check(ctx, trial{Subject: s, can: can, kind: c.kind})
+	t := trial{Subject: s, can: can, kind: c.kind}
+	if c.kind == rail.Payout && can.Submissions != nil {
+		t, err = t.inSubmissions()
+	}
+	if err == nil {
+		err = c.rule.check(ctx, t)
+	}
 	var skipped skip
+	var gap unproven
 	switch {
+	case errors.As(err, &gap):
+		return Result{c.Name, Skipped, gap.cause, gap.remedy}
 	case errors.As(err, &skipped):
 		return Result{Check: c.Name, State: Skipped, Found: err.Error()}
 	case err != nil:
@@ -136,13 +143,23 @@ type skip string
 // Error implements error.
 func (s skip) Error() string { return string(s) }
 
-const noParty skip = "no test party is given for this check"
+// unproven is why a check that applies, and that guards money, could not run.
+type unproven struct{ cause, remedy string }
+
+// Error implements error.
+func (u unproven) Error() string { return u.cause }
+
+func noParty(flag string) error {
+	return unproven{"no test party is given for this check", "name a test party with " + flag}
+}
 
 // trial is one run of a check.
 type trial struct {
 	Subject
 	can  rail.Capabilities
 	kind rail.Kind
+	// envelopes is nil unless the operations are members of submissions.
+	envelopes *envelopes
 }
 
 func (t trial) operation(party contract.Party) rail.Operation {
@@ -188,7 +205,7 @@ func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) 
 		select {
 		case <-ctx.Done():
 			if asked != "" && !t.canAct(asked) {
-				return last, noPayer
+				return last, errNoPayer
 			}
 			return last, fmt.Errorf("the operation is still %s at the timeout", describe(last))
 		case <-time.After(pollEvery):
@@ -205,9 +222,9 @@ func (t trial) pay(ctx context.Context) (rail.Operation, rail.Result, error) {
 
 func (t trial) execute(ctx context.Context, op rail.Operation) (rail.Operation, rail.Result, error) {
 	if op.Party.ID == "" {
-		return op, rail.Result{}, noParty
+		return op, rail.Result{}, noParty("--party")
 	}
-	result, err := t.settle(ctx, op, t.Rail.Send(ctx, op))
+	result, err := t.settle(ctx, op, t.send(ctx, op))
 	return op, result, cmp.Or(err, expect("the operation", result, rail.Done))
 }
 

@@ -36,7 +36,7 @@ var operationRules = []rule{
 	{"a rejected operation stays rejected", "list the provider's code as a rejection, for both the response and the query", staysRejected},
 	{"a pending operation ends", "return pending until the provider has finished, and never none", pendingEnds},
 	{"a lost response of the provider is not a rejection", "report an error after a timeout or a broken connection", lostResponse},
-	{"an unlisted code is unknown", "report an error for every code that is not in your table", unlistedCode},
+	{"an unlisted code is unknown", "report an error for every code that is not in your table, or list that member as pending", unlistedCode},
 }
 
 func listsAnOperation(_ context.Context, t trial) error {
@@ -52,7 +52,7 @@ func findsParty(ctx context.Context, t trial) error {
 		return skip("the rail has no party lookup")
 	}
 	if t.Paid.ID == "" {
-		return noParty
+		return noParty("--party")
 	}
 	_, result := finder.FindParty(rail.WithBankCode(ctx, t.BankCode), t.Paid)
 	return expect("the lookup", result, rail.Done)
@@ -67,15 +67,17 @@ func staysDone(ctx context.Context, t trial) error {
 	return expect("a later query", t.query(ctx, op), rail.Done)
 }
 
+const queryByReference = "query by payhub's reference, if the provider can"
+
 func foundWithoutReceipt(ctx context.Context, t trial) error {
 	op, _, err := t.pay(ctx)
 	if err != nil {
 		return err
 	}
-	result := t.query(ctx, op)
+	result := t.queryAfterLoss(ctx, op)
 	switch {
 	case result.State == rail.Unknown:
-		return skip("the rail needs the provider's reference, so each lost response will need an operator")
+		return unproven{"the rail needs the provider's reference, so each lost response will need an operator", queryByReference}
 	case result.State == rail.None && t.can.Idempotent: // payhub sends it again, and gets the first result
 		return nil
 	}
@@ -85,7 +87,7 @@ func foundWithoutReceipt(ctx context.Context, t trial) error {
 func neverSent(ctx context.Context, t trial) error {
 	result := t.query(ctx, t.operation(t.Paid))
 	if result.State == rail.Unknown {
-		return skip("the query is " + describe(result) + ", so each lost request will need an operator")
+		return unproven{"the query is " + describe(result) + ", so each lost request will need an operator", queryByReference}
 	}
 	return expect("the query", result, rail.None)
 }
@@ -100,7 +102,7 @@ func repeated(ctx context.Context, t trial) error {
 	if err != nil {
 		return err
 	}
-	return t.oneReceipt(ctx, op, first, t.Rail.Send(ctx, op))
+	return t.oneReceipt(ctx, op, first, t.send(ctx, op))
 }
 
 func concurrent(ctx context.Context, t trial) error {
@@ -108,12 +110,12 @@ func concurrent(ctx context.Context, t trial) error {
 		return notIdempotent
 	}
 	if t.Paid.ID == "" {
-		return noParty
+		return noParty("--party")
 	}
 	op, results := t.operation(t.Paid), make([]rail.Result, 4)
 	var copies sync.WaitGroup
 	for i := range results {
-		copies.Go(func() { results[i] = t.Rail.Send(ctx, op) })
+		copies.Go(func() { results[i] = t.send(ctx, op) })
 	}
 	copies.Wait()
 	return t.oneReceipt(ctx, op, results...)
@@ -133,14 +135,14 @@ func (t trial) oneReceipt(ctx context.Context, op rail.Operation, copies ...rail
 		}
 	}
 	if receipt == "" {
-		return skip("the rail returns no providerReference, by which two executions could be told apart")
+		return unproven{"two executions cannot be told apart", "return the provider's receipt as providerReference"}
 	}
 	return nil
 }
 
 func observesDeadline(ctx context.Context, t trial) error {
 	if t.Paid.ID == "" {
-		return noParty
+		return noParty("--party")
 	}
 	op := t.operation(t.Paid)
 	op.Deadline = time.Now().Add(-time.Minute)
@@ -149,7 +151,7 @@ func observesDeadline(ctx context.Context, t trial) error {
 	if t.Remote {
 		sending = ctx
 	}
-	for _, result := range []rail.Result{t.Rail.Send(sending, op), t.query(ctx, op)} {
+	for _, result := range []rail.Result{t.send(sending, op), t.query(ctx, op)} {
 		if result.State == rail.Done || result.State == rail.Pending {
 			return fmt.Errorf("an operation whose deadline passed a minute ago is %s", describe(result))
 		}
@@ -159,10 +161,10 @@ func observesDeadline(ctx context.Context, t trial) error {
 
 func staysRejected(ctx context.Context, t trial) error {
 	if t.Rejected.ID == "" {
-		return noParty
+		return noParty("--rejected-party")
 	}
 	op := t.operation(t.Rejected)
-	result, err := t.settle(ctx, op, t.Rail.Send(ctx, op))
+	result, err := t.settle(ctx, op, t.send(ctx, op))
 	if err := cmp.Or(err, expect("the operation for "+t.Rejected.ID, result, rail.Rejected)); err != nil {
 		return err
 	}
@@ -175,23 +177,43 @@ func staysRejected(ctx context.Context, t trial) error {
 
 func pendingEnds(ctx context.Context, t trial) error {
 	if t.Pending.ID == "" {
-		return noParty
+		return noParty("--pending-party")
 	}
 	op := t.operation(t.Pending)
-	sent := t.Rail.Send(ctx, op)
+	sent := t.send(ctx, op)
 	if err := expect("the operation for "+t.Pending.ID, sent, rail.Pending); err != nil {
 		return err
 	}
-	_, err := t.settle(ctx, op, sent)
-	return err
+	ended, err := t.settle(ctx, op, sent)
+	if err != nil || t.envelopes == nil {
+		return err
+	}
+	return outcomeStays(ctx, t, op, ended)
+}
+
+// outcomeStays finds an adapter that gives an outcome to a member that the provider has not finished. The real outcome then differs from
+// it, or brings the receipt that it lacked.
+func outcomeStays(ctx context.Context, t trial, op rail.Operation, first rail.Result) error {
+	for range watchQueries {
+		time.Sleep(pollEvery)
+		later := t.query(ctx, op)
+		switch {
+		case !isFinal(later):
+		case later.State != first.State:
+			return fmt.Errorf("the member was %s, and is later %s", describe(first), describe(later))
+		case later.ProviderReference != first.ProviderReference:
+			return fmt.Errorf("the member was %s before the provider had its receipt %s", describe(first), later.ProviderReference)
+		}
+	}
+	return nil
 }
 
 func lostResponse(ctx context.Context, t trial) error {
 	if t.Lost.ID == "" {
-		return noParty
+		return noParty("--lost-party")
 	}
 	op := t.operation(t.Lost)
-	sent := t.Rail.Send(ctx, op)
+	sent := t.send(ctx, op)
 	if sent.State == rail.Unknown && t.query(ctx, op).State == rail.Unknown && t.needsReceipt(ctx) {
 		return nil // the provider assigns the ids, so unknown is the truth
 	}
@@ -202,15 +224,18 @@ func lostResponse(ctx context.Context, t trial) error {
 // needsReceipt reports whether the rail finds an operation only by the provider's reference.
 func (t trial) needsReceipt(ctx context.Context) bool {
 	op, _, err := t.pay(ctx)
-	return err == nil && t.query(ctx, op).State == rail.Unknown
+	return err == nil && t.queryAfterLoss(ctx, op).State == rail.Unknown
 }
 
 func unlistedCode(ctx context.Context, t trial) error {
 	if t.Unlisted.ID == "" {
-		return noParty
+		return noParty("--unlisted-party")
+	}
+	if t.envelopes != nil {
+		return unlistedMember(ctx, t)
 	}
 	op := t.operation(t.Unlisted)
-	sent := t.Rail.Send(ctx, op)
+	sent := t.send(ctx, op)
 	if sent.State != rail.Pending {
 		return expect("the operation for "+t.Unlisted.ID, sent, rail.Unknown)
 	}

@@ -19,6 +19,7 @@ var submissionRules = []rule{
 		"list each member that is not paid by its reference or short reference, and never return none without the provider's reference",
 		membersEnd,
 	},
+	{"a submission of many members gives each its outcome", "read every page of the provider's results", allPagesRead},
 	{"a submission that was never sent is not known", "return none or an error, and never a refusal", submissionNeverSent},
 	{"a submission's copy is dropped", "return duplicate or the first copy's result, or do not declare dropsDuplicates", copyDropped},
 	{"a submission has one file", "write the same bytes for the same submission, and reject a file that is no response", sameFile},
@@ -37,7 +38,7 @@ func submitter(t trial) (rail.Submitter, error) {
 	case !isSubmitter:
 		return nil, errors.New("the rail declares submissions, and is no rail.Submitter")
 	case t.Paid.ID == "":
-		return nil, noParty
+		return nil, noParty("--party")
 	}
 	return s, t.can.Submissions.Validate()
 }
@@ -112,7 +113,7 @@ func membersEnd(ctx context.Context, t trial) error {
 		return err
 	}
 	outcomes, err := settleSubmission(ctx, to, s, to.Submit(ctx, sent))
-	if err := cmp.Or(err, expectOutcomes(s, outcomes)); err != nil {
+	if err := cmp.Or(err, t.expectOutcomes(s, outcomes)); err != nil {
 		return err
 	}
 	// After a lost response, payhub queries without the provider's reference.
@@ -123,9 +124,13 @@ func membersEnd(ctx context.Context, t trial) error {
 }
 
 // expectOutcomes takes those of a submission for the parties Paid and Rejected.
-func expectOutcomes(s rail.Submission, outcomes []rail.Result) (err error) {
+func (t trial) expectOutcomes(s rail.Submission, outcomes []rail.Result) (err error) {
 	for i, got := range outcomes {
-		err = cmp.Or(err, expect("the member for "+s.Members[i].Party.ID, got, []rail.State{rail.Done, rail.Rejected}[i]))
+		party, want := s.Members[i].Party, rail.Done
+		if party.ID == t.Rejected.ID {
+			want = rail.Rejected
+		}
+		err = cmp.Or(err, expect(fmt.Sprintf("member %d, for %s,", i+1, party.ID), got, want))
 	}
 	return err
 }

@@ -26,7 +26,7 @@ const (
 type Result struct {
 	Check string `json:"check"`
 	State string `json:"state"`
-	// Found is what the adapter did, and Hint what it should do.
+	// Found is what the adapter did, and Hint what it should do. A skipped check with a Hint leaves a rule about money unproven.
 	Found string `json:"found,omitempty"`
 	Hint  string `json:"hint,omitempty"`
 }
@@ -52,11 +52,16 @@ func Checks() (checks []Check) {
 			continue
 		}
 		checks = append(checks, Check{rule.Name, func(t Target) Result {
-			switch r := amstest.Report(t.Subject, []amstest.Rule{rule})[0]; {
+			var s *subject
+			factory := func() (_ amstest.Subject, err error) {
+				s, err = t.subject()
+				return kitSubject{s}, err
+			}
+			switch r := amstest.Report(factory, []amstest.Rule{rule})[0]; {
 			case r.Failed:
 				return Result{rule.Name, Failed, r.Found, "compare the adapter's responses for the accounts kit…-alice and kit…-bob with openapi.yaml"}
 			case r.Skipped:
-				return Result{Check: rule.Name, State: Skipped, Found: r.Found}
+				return Result{rule.Name, Skipped, r.Found, s.remedy}
 			}
 			return Result{Check: rule.Name, State: Passed}
 		}})
@@ -95,7 +100,7 @@ func (c wireCheck) run(t Target) Result {
 	}
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
-		return Result{Check: c.name, State: Skipped, Found: err.Error()}
+		return Result{c.name, Skipped, err.Error(), s.remedy}
 	case err != nil:
 		return Result{c.name, Failed, err.Error(), c.hint}
 	}

@@ -47,6 +47,8 @@ type subject struct {
 	ahead   time.Duration
 	// header goes with each request that bypasses the guard.
 	header http.Header
+	// remedy says how to enable the check, if it is skipped for something that the adapter could serve.
+	remedy string
 }
 
 // Subject is the amstest.Factory of the target.
@@ -107,6 +109,7 @@ func (s *subject) sandbox(account ams.Account, below string, body object) error 
 	r := s.call(http.MethodPut, "/sandbox/accounts/"+url.PathEscape(string(s.Account(account)))+below, body)
 	switch {
 	case r.status == http.StatusNotImplemented:
+		s.remedy = "serve PUT /sandbox/accounts/{account}" + below
 		return fmt.Errorf("%s: %w", r, errors.ErrUnsupported)
 	case r.status/100 != 2:
 		return errors.New(r.String())
