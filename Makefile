@@ -58,6 +58,10 @@ build: setup ## build bin/payhub
 dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian or Ubuntu)
 	$(GO) -C deploy/dist run . -out '$(DIST)' -version '$(or $(VERSION),devel)' -pgo '$(PGO)'
 
+.PHONY: sdks
+sdks: ## wheels, npm packages and jars of the connector SDKs and adapter libraries in dist/sdks (LANGUAGES=python: only those)
+	connectors/package-sdks '$(DIST)/sdks' $(LANGUAGES)
+
 setup: ## install what is missing to build
 	@.ci/setup build
 
@@ -123,8 +127,8 @@ tidy: ## the house rules: imports, purity, sizes, docs
 	$(GO) test -vet=off -count=1 ./test/tidy
 
 generated: ## generated code is current
-	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && \
-	for file in $$(cd "$$out" && find . -name '*.go'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
+	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && OUT=$$out connectors/adapter/generate/run && \
+	for file in $$(cd "$$out" && find . -name '*.go' -o -name '*.py' -o -name '*.ts'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
 
 compat: ## the Go API, commands, flags, settings and routes of the releases still exist; prints new exported names
 	.ci/api-check
@@ -144,6 +148,7 @@ console-check: ## svelte-check, and the committed console and its API types are 
 
 generate: setup ## rebuild generated code
 	$(GO) generate ./...
+	connectors/adapter/generate/run
 
 console: ## generate the API types of the console, and build it (needs Node.js 20.19)
 	cd hub/console/web && npm ci --no-audit --no-fund && npm run types && npm run build

@@ -107,15 +107,7 @@ paths:
         required: true
         content:
           application/json:
-            schema:
-              type: object
-              required: [account, amount, currency]
-              properties:
-                account: {type: string}
-                amount: {$ref: "#/components/schemas/Amount"}
-                currency: {$ref: "#/components/schemas/Currency"}
-                instruction: {$ref: "#/components/schemas/Instruction"}
-                customData: {$ref: "#/components/schemas/CustomData"}
+            schema: {$ref: "#/components/schemas/Validation"}
       responses:
         "200": {$ref: "#/components/responses/Account"}
         "422":
@@ -152,14 +144,7 @@ paths:
         required: true
         content:
           application/json:
-            schema:
-              type: object
-              required: [name, currency, balance, msisdn]
-              properties:
-                name: {type: string}
-                currency: {$ref: "#/components/schemas/Currency"}
-                balance: {$ref: "#/components/schemas/Amount"}
-                msisdn: {type: string}
+            schema: {$ref: "#/components/schemas/SandboxAccount"}
       responses:
         "200": {$ref: "#/components/responses/Account"}
   /sandbox/accounts/{account}/status:
@@ -172,7 +157,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [status], properties: {status: {$ref: "#/components/schemas/Status"}}}
+            schema: {$ref: "#/components/schemas/SandboxStatus"}
       responses:
         "200": {$ref: "#/components/responses/Account"}
         "501": {description: The core has no such status. The checks that need it are skipped.}
@@ -245,7 +230,7 @@ components:
     CustomData:
       type: array
       description: The caller's own data. A credit has it with sendCustomData. Ignore it when you compare the bodies of a reference.
-      items: {type: object, required: [key], properties: {key: {type: string}, value: {description: Any JSON value.}}}
+      items: {$ref: "#/components/schemas/CustomDataEntry"}
     Instruction:
       type: object
       description: Who pays whom, and why. It is sent with sendInstruction. Ignore it when you compare the bodies of a reference.
@@ -285,14 +270,34 @@ components:
         more: {type: boolean}
         lines:
           type: array
-          items:
-            type: object
-            description: "`amount` is negative for a debit, and `balance` is the balance after it. Postings that payhub did not make have no reference."
-            required: [sequence, at, amount, balance]
-            properties:
-              sequence: {type: integer, format: int64, minimum: 1, description: Increases with each line. It may have gaps.}
-              at: {type: string, format: date-time}
-              reference: {type: string}
-              operation: {type: string}
-              amount: {$ref: "#/components/schemas/Amount"}
-              balance: {$ref: "#/components/schemas/Amount"}
+          items: {$ref: "#/components/schemas/StatementLine"}
+    StatementLine:
+      type: object
+      description: "`amount` is negative for a debit, and `balance` is the balance after it. Postings that payhub did not make have no reference."
+      required: [sequence, at, amount, balance]
+      properties:
+        sequence: {type: integer, format: int64, minimum: 1, description: Increases with each line. It may have gaps.}
+        at: {type: string, format: date-time}
+        reference: {type: string}
+        operation: {type: string}
+        amount: {$ref: "#/components/schemas/Amount"}
+        balance: {$ref: "#/components/schemas/Amount"}
+    Validation:
+      type: object
+      required: [account, amount, currency]
+      properties:
+        account: {type: string}
+        amount: {$ref: "#/components/schemas/Amount"}
+        currency: {$ref: "#/components/schemas/Currency"}
+        instruction: {$ref: "#/components/schemas/Instruction"}
+        customData: {$ref: "#/components/schemas/CustomData"}
+    SandboxAccount:
+      type: object
+      required: [name, currency, balance, msisdn]
+      properties:
+        name: {type: string}
+        currency: {$ref: "#/components/schemas/Currency"}
+        balance: {$ref: "#/components/schemas/Amount"}
+        msisdn: {type: string}
+    SandboxStatus: {type: object, required: [status], properties: {status: {$ref: "#/components/schemas/Status"}}}
+    CustomDataEntry: {type: object, required: [key], properties: {key: {type: string}, value: {description: Any JSON value.}}}

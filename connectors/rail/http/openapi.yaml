@@ -43,6 +43,7 @@ paths:
               party: {partyIdType: MSISDN, partyIdentifier: "254708374149"}
               amount: {amount: "10.50", currency: USD}
               deadline: "2030-01-31T12:00:30.000Z"
+              shortReference: b0a19ee0658a50dca2486862c6c20576p00
               callbackUrl: https://hub.bank.example/rails/callbacks/2251799813685251/b0a19ee0-658a-50dc-a248-6862c6c20576:payout/TOKEN
       responses:
         "200": {$ref: "#/components/responses/Result"}
@@ -382,23 +383,11 @@ components:
         unreadable: {type: string, description: "Why the file or a part of it cannot be read, without personal data."}
         results:
           type: array
-          items:
-            type: object
-            description: With submission it is a SubmissionResult. Without, it has only members. Each member has a state.
-            properties:
-              submission: {type: string, description: The id.}
-              state: {type: string, enum: [done, rejected, pending, mismatch]}
-              members: {type: array, items: {$ref: "#/components/schemas/Push"}}
+          items: {$ref: "#/components/schemas/FileResult"}
         movements:
           type: array
           description: The entries of a statement. They complete and return payouts by payhub's reference.
-          items:
-            allOf:
-              - {$ref: "#/components/schemas/Movement"}
-              - type: object
-                properties:
-                  submission: {type: string, description: "In place of reference: the id of a submission that is debited as one sum."}
-                  payee: {type: string, description: The account that a debit has paid.}
+          items: {$ref: "#/components/schemas/FileMovement"}
     Submission:
       type: object
       required: [sealedAt, executionDate, count, total, members]
@@ -411,14 +400,7 @@ components:
         providerReference: {type: string, description: "In a query: the first one that a result has given the whole submission."}
         members:
           type: array
-          items:
-            allOf:
-              - {$ref: "#/components/schemas/QuoteRequest"}
-              - type: object
-                required: [reference, shortReference]
-                properties:
-                  reference: {type: string}
-                  shortReference: {$ref: "#/components/schemas/ShortReference"}
+          items: {$ref: "#/components/schemas/Member"}
     SubmissionResult:
       description: >-
         The state concerns the whole. pending: the provider has it. done: each member that is not listed is paid. rejected: the provider
@@ -435,14 +417,15 @@ components:
       pattern: "^[a-z0-9]{35}$"
       description: A second name of the operation, as unique and as stable as its reference. payhub accepts it wherever it accepts that.
     Push:
-      type: object
       description: >-
-        It has reference or providerReference. With a state it is a Result, and may have its other members. Without one, it makes
+        It has reference or providerReference, of at most 128 bytes. With a state it is a Result. Without one, it makes
         payhub query the operation.
-      properties:
-        reference: {type: string, maxLength: 128, description: The operation's reference or shortReference.}
-        providerReference: {type: string, maxLength: 128}
-        state: {type: string, enum: [done, rejected, pending, mismatch, returned]}
+      allOf:
+        - {$ref: "#/components/schemas/ResultDetails"}
+        - type: object
+          properties:
+            reference: {type: string, maxLength: 128, description: The operation's reference or shortReference.}
+            state: {type: string, enum: [done, rejected, pending, mismatch, returned]}
     QuoteRequest:
       type: object
       required: [kind, party, amount]
@@ -483,28 +466,7 @@ components:
           description: >-
             The parties and amounts that the provider accepts, by the kind of operation. payhub applies them when a caller checks a
             payment. It still sends an operation that breaks one. An absent or empty list allows everything.
-          additionalProperties:
-            type: object
-            properties:
-              parties:
-                type: array
-                items:
-                  type: object
-                  required: [partyIdType]
-                  properties:
-                    partyIdType: {type: string}
-                    pattern: {type: string, description: A regular expression in RE2 syntax that must match the whole identifier.}
-                    hint: {type: string, description: 'Describes the pattern to callers, and continues "must be".'}
-              amounts:
-                type: array
-                items:
-                  type: object
-                  required: [currency]
-                  properties:
-                    currency: {type: string}
-                    unit: {type: string, description: "The smallest unit that the provider moves, such as 1 or 0.05."}
-                    min: {type: string}
-                    max: {type: string}
+          additionalProperties: {$ref: "#/components/schemas/Rules"}
         issuer:
           type: string
           description: >-
@@ -525,7 +487,7 @@ components:
         currency: {type: string, pattern: "^[A-Z]{3}$"}
     Operation:
       type: object
-      required: [kind, party, amount, deadline]
+      required: [kind, party, amount, deadline, shortReference]
       properties:
         kind: {$ref: "#/components/schemas/Kind"}
         party: {$ref: "#/components/schemas/Party"}
@@ -574,18 +536,23 @@ components:
         providerReference: {type: string}
         amount: {$ref: "#/components/schemas/Amount"}
     Result:
+      allOf:
+        - {$ref: "#/components/schemas/ResultDetails"}
+        - type: object
+          required: [state]
+          properties:
+            state:
+              type: string
+              enum: [done, rejected, pending, none, notSent, mismatch, returned]
+              description: |
+                done: the money has moved. rejected: no money has moved, and none will. pending: the provider has accepted the
+                operation and has not finished it. none: the provider has no such operation; only a query can say that.
+                notSent: this request provably did not reach the provider; only the response to a PUT can say that. mismatch: the
+                provider reports something else, such as another amount, and an operator has to decide. returned: the money had moved,
+                and the provider has undone that in whole or in part.
+    ResultDetails:
       type: object
-      required: [state]
       properties:
-        state:
-          type: string
-          enum: [done, rejected, pending, none, notSent, mismatch, returned]
-          description: |
-            done: the money has moved. rejected: no money has moved, and none will. pending: the provider has accepted the
-            operation and has not finished it. none: the provider has no such operation; only a query can say that.
-            notSent: this request provably did not reach the provider; only the response to a PUT can say that. mismatch: the
-            provider reports something else, such as another amount, and an operator has to decide. returned: the money had moved,
-            and the provider has undone that in whole or in part.
         expectedBy:
           type: string
           format: date-time
@@ -646,7 +613,7 @@ components:
       properties:
         state: {type: string, enum: [done, rejected]}
         name: {type: string}
-        code: {type: string, default: PARTY_NOT_FOUND}
+        code: {type: string, description: "With rejected: PARTY_NOT_FOUND by default."}
         reason: {type: string}
     Validation:
       type: object
@@ -656,12 +623,7 @@ components:
         payer: {$ref: "#/components/schemas/Party"}
         payerName: {type: string}
         account: {type: string, maxLength: 128, description: What the customer typed.}
-        amount:
-          type: object
-          required: [currency]
-          properties:
-            amount: {type: string, description: "Without it, the account is only looked up."}
-            currency: {type: string}
+        amount: {$ref: "#/components/schemas/ValidationAmount"}
     ValidationResult:
       type: object
       required: [valid]
@@ -684,3 +646,58 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         paidAt: {type: string, format: date-time, description: "The provider's own time of the payment, and never that of the report."}
         note: {type: string, maxLength: 256}
+    FileResult:
+      description: With submission it is a SubmissionResult. Without, it has only members. Each member has a state.
+      allOf:
+        - {$ref: "#/components/schemas/ResultDetails"}
+        - type: object
+          properties:
+            submission: {type: string, description: The id.}
+            state: {type: string, enum: [done, rejected, pending, mismatch]}
+            duplicate: {type: boolean}
+            members: {type: array, items: {$ref: "#/components/schemas/Push"}}
+    FileMovement:
+      allOf:
+        - {$ref: "#/components/schemas/Movement"}
+        - type: object
+          properties:
+            submission: {type: string, description: "In place of reference: the id of a submission that is debited as one sum."}
+            payee: {type: string, description: The account that a debit has paid.}
+    Member:
+      allOf:
+        - {$ref: "#/components/schemas/QuoteRequest"}
+        - type: object
+          required: [reference, shortReference]
+          properties:
+            reference: {type: string}
+            shortReference: {$ref: "#/components/schemas/ShortReference"}
+    Rules:
+      type: object
+      properties:
+        parties:
+          type: array
+          items: {$ref: "#/components/schemas/PartyRule"}
+        amounts:
+          type: array
+          items: {$ref: "#/components/schemas/AmountRule"}
+    PartyRule:
+      type: object
+      required: [partyIdType]
+      properties:
+        partyIdType: {type: string}
+        pattern: {type: string, description: A regular expression in RE2 syntax that must match the whole identifier.}
+        hint: {type: string, description: 'Describes the pattern to callers, and continues "must be".'}
+    AmountRule:
+      type: object
+      required: [currency]
+      properties:
+        currency: {type: string}
+        unit: {type: string, description: "The smallest unit that the provider moves, such as 1 or 0.05."}
+        min: {type: string}
+        max: {type: string}
+    ValidationAmount:
+      type: object
+      required: [currency]
+      properties:
+        amount: {type: string, description: "Without it, the account is only looked up."}
+        currency: {type: string}

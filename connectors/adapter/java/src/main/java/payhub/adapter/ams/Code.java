@@ -1,0 +1,17 @@
+package payhub.adapter.ams;
+
+/** The causes of a rejection. */
+public enum Code {
+  ACCOUNT_NOT_FOUND,
+  ACCOUNT_CLOSED,
+  ACCOUNT_FROZEN,
+  CURRENCY_MISMATCH,
+  INSUFFICIENT_FUNDS,
+  LIMIT_EXCEEDED,
+  HOLD_NOT_FOUND,
+  REFERENCE_CONFLICT,
+  PARTY_NOT_FOUND,
+  OPERATION_NOT_FOUND,
+  UNSUPPORTED,
+  OTHER
+}

@@ -1,0 +1,22 @@
+"""The exceptions that the server knows."""
+
+import logging
+
+log = logging.getLogger("payhub_adapter")
+
+
+class UnknownOutcomeError(Exception):
+    """The outcome is unknown, as after any exception. Callers read this one's message, so leave personal data out."""
+
+
+class UnauthorizedError(Exception):
+    """The request lacks a valid credential or signature. It gets the status 401."""
+
+
+def explain(error: Exception) -> str:
+    """Logs an exception, and returns a reason for callers. An arbitrary message may name an address or a customer."""
+    if isinstance(error, UnknownOutcomeError):
+        log.warning("the outcome is unknown: %s", error)
+        return str(error)
+    log.warning("the outcome is unknown", exc_info=error)
+    return f"the adapter failed with {type(error).__name__}"

@@ -1,0 +1,16 @@
+"""The base class of the generated types."""
+
+from typing import Any
+
+from pydantic import BaseModel, ConfigDict
+from pydantic.alias_generators import to_camel
+
+
+class Message(BaseModel):
+    """A part of a request or response. Its fields are in snake case here, and in camel case in JSON."""
+
+    model_config = ConfigDict(alias_generator=to_camel, validate_by_name=True, hide_input_in_errors=True)
+
+    def to_wire(self) -> dict[str, Any]:
+        """Returns the message in the form of the contract."""
+        return self.model_dump(mode="json", by_alias=True, exclude_none=True)

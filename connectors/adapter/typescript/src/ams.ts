@@ -1,0 +1,4 @@
+/** All that an account system's adapter needs. Implement AccountSystem, and pass it to serve. */
+export * from './ams-base.js';
+export { serve } from './ams-routes.js';
+export type * from './generated/ams.js';

@@ -1,0 +1,35 @@
+/** The outcome is unknown, as after any error. Callers read this one's message, so leave personal data out. */
+export class UnknownOutcomeError extends Error {}
+
+/** Ends a request with a status that says nothing about an operation. */
+export class HttpError extends Error {
+  constructor(
+    readonly status: number,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+/** The request lacks a valid credential or signature. */
+export class UnauthorizedError extends HttpError {
+  constructor() {
+    super(401, 'the request has no valid credential');
+  }
+}
+
+export function notImplemented(): never {
+  throw new HttpError(501, 'the adapter has no method for this request');
+}
+
+/** Logs an error, and returns a reason for callers. An arbitrary message may name an address or a customer. */
+export function explain(error: unknown): string {
+  if (error instanceof UnknownOutcomeError) {
+    console.warn(`the outcome is unknown: ${error.message}`);
+    return error.message;
+  }
+  // The error itself is not logged, because that of an HTTP client may hold the request's headers.
+  const { name, stack } = error instanceof Error ? error : new Error('a value that is no Error was thrown');
+  console.warn(`the outcome is unknown: ${stack ?? name}`);
+  return `the adapter failed with ${name}`;
+}

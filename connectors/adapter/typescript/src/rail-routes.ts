@@ -1,0 +1,166 @@
+import { notImplemented, UnknownOutcomeError } from './errors.js';
+import { schemas } from './generated/rail.js';
+import type { Capabilities, File, Kind, Operation, Party, QuoteRequest, Result, Submission } from './generated/rail.js';
+import { Hub } from './hub.js';
+import { header, Listener, missing, parameter, time, within } from './listener.js';
+import type { Request } from './listener.js';
+import type { Query, Rail } from './rail-base.js';
+import { notSent } from './results.js';
+import { MAX_BODY, run } from './server.js';
+import { address, readSettings } from './settings.js';
+import type { Settings } from './settings.js';
+
+const MAX_WEBHOOK_BODY = 1 << 20;
+
+function capabilities(rail: Rail): Capabilities {
+  const has = (method: keyof Rail): boolean => rail[method] !== undefined;
+  const hasSubmissions = has('submit') || has('writeFile');
+  if (hasSubmissions && has('payout')) {
+    throw new Error('a rail takes its payouts either singly or in submissions, so remove payout or submit');
+  }
+  if (has('writeFile') !== has('readFile')) throw new Error('writeFile and readFile go together');
+  const operations: Kind[] = [];
+  if (hasSubmissions || has('payout')) operations.push('payout');
+  if (has('collect')) operations.push('collect');
+  const derived = { files: has('writeFile'), manual: !has('submit'), queryWithMembers: true };
+  return {
+    operations,
+    submissions: hasSubmissions ? { ...rail.submissions, ...derived } : undefined,
+    noQuery: !has('query') && !has('querySubmission'),
+    partyLookup: has('findParty'),
+    chargeQuote: has('quote'),
+    balance: has('balance'),
+    statement: has('statement'),
+    cancel: has('cancel'),
+    idempotent: rail.idempotent,
+    resendWithinSeconds: rail.resendWithinSeconds,
+    issuer: rail.issuer,
+    bankCodes: rail.bankCodes,
+    requires: rail.requires,
+    rules: rail.rules,
+  };
+}
+
+/** The call of an optional method. */
+type Call = Promise<Result | undefined> | undefined;
+
+/** Rejects a state that this kind of request cannot prove. */
+async function checked(call: Call, impossible: Result['state']): Promise<Result> {
+  const result = await (call ?? notImplemented());
+  if (!result?.state) throw new UnknownOutcomeError('the adapter returned no result');
+  if (result.state === impossible)
+    throw new UnknownOutcomeError(`the state ${impossible} is not valid for this request`);
+  return result;
+}
+
+function ofSubmission(result: Result): Result {
+  // It would pay each member that the adapter has overlooked.
+  if (result.state === 'done') {
+    throw new UnknownOutcomeError('a submission cannot be done as a whole: return received, and list each paid member');
+  }
+  return result;
+}
+
+async function send(on: Listener, deadline: string | undefined, call: (signal: AbortSignal) => Call): Promise<Result> {
+  const left = deadline ? time(deadline).getTime() - Date.now() : Infinity;
+  // An earlier copy may have been executed, so it is no rejection.
+  if (left <= 0) return notSent('the deadline has passed');
+  return within(Math.min(left, on.settings.timeoutMs), (signal) => checked(call(signal), 'none'));
+}
+
+function queryOf(request: Request): Query {
+  return {
+    reference: request.params.id,
+    shortReference: header(request, 'payhub-short-reference') ?? missing('Payhub-Short-Reference'),
+    kind: (header(request, 'payhub-operation-kind') ?? missing('Payhub-Operation-Kind')) as Kind,
+    providerReference: header(request, 'payhub-provider-reference'),
+    refunds: header(request, 'payhub-refunds'),
+  };
+}
+
+function addOperations(on: Listener, rail: Rail): void {
+  on.route<Operation>('send', 'PUT /operations/:id', 'Operation', ({ params, body }) =>
+    send(on, body.deadline, (signal) => rail[body.kind]?.(params.id, body, signal)),
+  );
+  on.route('query', 'GET /operations/:id', null, (request, signal) =>
+    checked(rail.query?.(queryOf(request), signal), 'notSent'),
+  );
+  on.route<{ otp?: string }>('authorize', 'POST /operations/:id/otp', null, (request, signal) =>
+    checked(rail.authorize?.(queryOf(request), request.body.otp ?? missing('otp'), signal), 'notSent'),
+  );
+  on.route('cancel', 'POST /operations/:id/cancel', null, async (request, signal) => {
+    await (rail.cancel?.(queryOf(request), signal) ?? notImplemented());
+    return {};
+  });
+}
+
+function addSubmissions(on: Listener, rail: Rail): void {
+  on.route<Submission>('submit', 'PUT /submissions/:id', 'Submission', async (request) => {
+    const deadline = header(request, 'payhub-deadline');
+    return ofSubmission(await send(on, deadline, (signal) => rail.submit?.(request.params.id, request.body, signal)));
+  });
+  on.route<Submission>('querySubmissionWithMembers', 'POST /submissions/:id/query', 'Submission', (request, signal) =>
+    checked(rail.querySubmission?.(request.params.id, request.body, signal), 'notSent').then(ofSubmission),
+  );
+  on.route<Submission>(
+    'writeFile',
+    'POST /submissions/:id/file',
+    'Submission',
+    ({ params, body }) => rail.writeFile?.(params.id, body) ?? notImplemented(),
+  );
+  on.route<File>('readFile', 'POST /responses', 'File', ({ body }) => rail.readFile?.(body) ?? notImplemented());
+}
+
+function addReads(on: Listener, rail: Rail): void {
+  const declared = capabilities(rail);
+  on.route('capabilities', 'GET /capabilities', null, () => declared);
+  on.route('findParty', 'GET /parties', null, (request, signal) => {
+    const party = {
+      partyIdType: parameter(request, 'type') as Party['partyIdType'],
+      partyIdentifier: parameter(request, 'id'),
+      partySubIdOrType: request.query.subId,
+    };
+    return rail.findParty?.(party, request.query.bankCode, signal) ?? notImplemented();
+  });
+  on.route<QuoteRequest>(
+    'quoteCharge',
+    'POST /quotes',
+    'QuoteRequest',
+    ({ body }, signal) => rail.quote?.(body, signal) ?? notImplemented(),
+  );
+  on.route('balance', 'GET /balance', null, (_request, signal) => rail.balance?.(signal) ?? notImplemented());
+  on.route('statement', 'GET /statement', null, (request, signal) => {
+    const start = time(parameter(request, 'from'));
+    const end = time(parameter(request, 'to'));
+    return rail.statement?.(start, end, request.query.after, signal) ?? notImplemented();
+  });
+}
+
+function webhooks(rail: Rail, { maxRequests, timeoutMs }: Settings): Listener | undefined {
+  const listen = address('WEBHOOK_LISTEN');
+  if (!listen) return undefined;
+  if (!rail.webhook) throw new Error('WEBHOOK_LISTEN is set, but the adapter has no method webhook');
+  const hub = Hub.fromEnvironment();
+  const on = new Listener({ listen, maxRequests, timeoutMs }, MAX_WEBHOOK_BODY);
+  // A signature is over the bytes that the provider has sent.
+  on.app.removeAllContentTypeParsers();
+  on.app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, next) => {
+    next(null, body);
+  });
+  for (const method of ['GET', 'POST', 'PUT']) {
+    on.route<Buffer | undefined>('webhook', `${method} /*`, null, async ({ url, headers, body = Buffer.alloc(0) }) => {
+      const [path = '', ...query] = url.split('?');
+      return (await rail.webhook?.({ path, query: query.join('?'), headers, body }, hub)) ?? {};
+    });
+  }
+  return on;
+}
+
+/** Serves a rail with the settings of the environment, until SIGTERM or SIGINT. */
+export async function serve(rail: Rail): Promise<void> {
+  const on = new Listener(readSettings(9200), MAX_BODY, schemas);
+  addOperations(on, rail);
+  addSubmissions(on, rail);
+  addReads(on, rail);
+  await run(on, webhooks(rail, on.settings));
+}
