@@ -1,43 +1,28 @@
 """The messages and codes of Airtel Money in one country: collections, payouts, name lookup and the balance.
 
-Errors come with HTTP 200, and status.success is unreliable. The transaction's own status decides, and then the response code.
+Errors come with HTTP 200, and status.success is unreliable. The transaction's own status decides, and then the
+response code.
 """
 
 import hashlib
 import os
 import re
-from typing import Any
+from decimal import Decimal
+from typing import NoReturn
 
-import provider
+from payhub_adapter import rail
+from payhub_adapter.rail import rejected
 
-Json = dict[str, Any]
+from provider import CURRENCY, Client, Json, NotSentError
 
 DIAL_CODE = os.environ["AIRTEL_DIAL_CODE"]
 PIN = os.environ["AIRTEL_ENCRYPTED_PIN"]
 PAYOUTS = f"/standard/{os.environ.get('AIRTEL_PAYOUT_VERSION', 'v2')}/disbursements/"
 
-# What Airtel does with a repeated collection is not documented, so the adapter is not idempotent.
-CAPABILITIES: Json = {
-    "operations": ["payout", "collect"],
-    "idempotent": False,
-    "partyLookup": os.environ.get("AIRTEL_NAME_LOOKUP") != "off",
-    "balance": True,
-    "issuer": "airtel-money",
-}
-
-
-def rejected(code: str, reason: str) -> Json:
-    return {"state": "rejected", "code": code, "reason": reason}
-
-
-def halted(reason: str) -> Json:
-    return {"state": "rejected", "halted": True, "reason": reason}
-
-
 NO_WALLET = rejected("PARTY_NOT_FOUND", "the number has no Airtel Money wallet in this country")
 
 # The codes after which no money has moved. Those that end in 14 and 24 are timeouts, and are deliberately not listed.
-REFUSALS: dict[str, Json] = {
+REFUSALS: dict[str, rail.Result] = {
     "DP00800001002": rejected("PAYER_REJECTED", "the customer gave a wrong PIN"),
     "DP00800001003": rejected("LIMIT_EXCEEDED", "the customer's limit is reached"),
     "DP00800001004": rejected("INVALID_REQUEST", "Airtel does not accept the amount"),
@@ -51,12 +36,14 @@ REFUSALS: dict[str, Json] = {
     "DP00900001003": rejected("LIMIT_EXCEEDED", "a limit at Airtel is reached"),
     "DP00900001004": rejected("INVALID_REQUEST", "Airtel does not accept the amount"),
     "DP00900001005": rejected("OTHER", "Airtel refused the payout"),
-    "DP00900001007": halted("our account at Airtel has insufficient funds"),
+    "DP00900001007": rail.low_float("our account at Airtel has insufficient funds"),
     "DP00900001009": rejected("OTHER", "Airtel refused the payout"),
     "DP00900001010": rejected("OTHER", "Airtel refused the payout"),
     "DP00900001012": NO_WALLET,
     "DP00900001013": rejected("OTHER", "Airtel refused the payout"),
-    "DP00900001016": halted("Airtel requires a signature that the adapter does not send"),
+    "DP00900001016": rail.Result(
+        state="rejected", halted=True, reason="Airtel requires a signature that the adapter does not send"
+    ),
 }
 PAID = {"DP00800001001", "DP00900001001"}
 OPEN = {"DP00800001000", "DP00800001006", "DP00900001000", "DP00900001006"}
@@ -69,105 +56,130 @@ def transaction_id(reference: str) -> str:
     return hashlib.sha256(reference.encode()).hexdigest()[:32]
 
 
-def local_number(kind: str, identifier: str) -> str | None:
+def local_number(party: rail.Party) -> str | None:
     """Airtel's phone numbers have no country code."""
-    digits = identifier.removeprefix("+")
-    if kind != "MSISDN" or not digits.isascii() or not digits.isdigit() or not digits.startswith(DIAL_CODE):
+    digits = party.party_identifier.removeprefix("+")
+    if party.party_id_type != "MSISDN" or not re.fullmatch(f"{DIAL_CODE}[0-9]+", digits):
         return None
     return digits.removeprefix(DIAL_CODE)
 
 
-def send(reference: str, operation: Json) -> Json:
-    number = local_number(operation["party"]["partyIdType"], operation["party"]["partyIdentifier"])
-    if number is None:
-        return NO_WALLET
-    if operation["amount"]["currency"] != provider.CURRENCY:
-        return rejected("CURRENCY_MISMATCH", f"this rail pays {provider.CURRENCY} only")
-    key = transaction_id(reference)
-    transaction = {"amount": provider.Number(operation["amount"]["amount"]), "id": key}
-    if operation["kind"] == "collect":
-        path = "/merchant/v1/payments/"
-        body = {"reference": operation.get("alias", key), "subscriber": {"msisdn": number}, "transaction": transaction}
-    else:
-        path = PAYOUTS
-        payee = {"msisdn": number, "currency": provider.CURRENCY}
-        body = {"reference": key, "payee": payee, "pin": PIN, "transaction": {**transaction, "type": "B2C"}}
-    try:
-        response = provider.call("POST", path, body, deadline=operation["deadline"])
-    except provider.NotSent as cause:
-        return {"state": "notSent", "reason": str(cause)}
-    code = response_code(response)
-    if response.get("status_code") == "ROUTER116":
-        return explained({"state": "notSent", "halted": True, "reason": "Airtel cannot decrypt the PIN"}, response)
-    if code in DUPLICATE:  # an earlier request has arrived, so this is not a failure
-        return query(reference, operation["kind"])
-    return explained(outcome(response) or REFUSALS.get(code) or unlisted(response), response)
-
-
-def query(reference: str, kind: str) -> Json:
-    """A refusal alone is that of the query, and says nothing about the transaction."""
-    key = transaction_id(reference)
-    path = {"collect": f"/standard/v1/payments/{key}", "payout": f"{PAYOUTS}{key}?transactionType=B2C"}[kind]
-    response = provider.call("GET", path)
-    if response_code(response) in NOT_FOUND:
-        return {"state": "none"}
-    return explained(outcome(response) or unlisted(response), response)
-
-
 def response_code(response: Json) -> str:
+    """Returns a code such as DP00900001001."""
     return str((response.get("status") or {}).get("response_code", ""))
 
 
 def own_words(response: Json) -> str:
     """Returns Airtel's message as the end of a reason. Callers read it, so long numbers are left out."""
     transaction = (response.get("data") or {}).get("transaction") or {}
-    message = transaction.get("message") or (response.get("status") or {}).get("message") or response.get("status_message")
+    message = (
+        transaction.get("message") or (response.get("status") or {}).get("message") or response.get("status_message")
+    )
     return ": " + re.sub(r"\d{7,}", "…", str(message)) if message else ""
 
 
-def explained(result: Json, response: Json) -> Json:
-    return {**result, "reason": result["reason"] + own_words(response)} if "reason" in result else result
+def explained(result: rail.Result, response: Json) -> rail.Result:
+    """Adds Airtel's message to a result that has a reason."""
+    return result.model_copy(update={"reason": result.reason + own_words(response)}) if result.reason else result
 
 
-def outcome(response: Json) -> Json | None:
+def outcome(response: Json) -> rail.Result | None:
     """Returns what a response says about the transaction itself."""
     transaction = (response.get("data") or {}).get("transaction") or {}
     status, code = transaction.get("status"), response_code(response)
-    if status == "TS" or status is None and code in PAID:
+    if status == "TS" or (status is None and code in PAID):
         return paid(transaction)
     if status in ("TF", "TE"):
         return REFUSALS.get(code, rejected("OTHER", "the transaction has failed or expired at Airtel"))
     if status in ("TIP", "TA") or code in OPEN:  # an accepted prompt says SUCCESS, with the code for "in process"
-        return {"state": "pending"}
+        return rail.pending()
     return None
 
 
-def paid(transaction: Json) -> Json:
+def paid(transaction: Json) -> rail.Result:
     """payhub compares the amount with the payment's. Not every response of Airtel has one."""
-    result = {"state": "done", "providerReference": transaction.get("airtel_money_id")}
-    if transaction.get("amount") is not None:
-        amount = str(transaction["amount"]).replace(",", "")
-        result["amount"] = {"amount": amount, "currency": transaction.get("currency") or provider.CURRENCY}
-    return result
+    receipt = str(transaction.get("airtel_money_id") or "") or None
+    if transaction.get("amount") is None:
+        return rail.done(receipt, None)
+    amount = str(transaction["amount"]).replace(",", "")
+    return rail.done(receipt, rail.money(amount, transaction.get("currency") or CURRENCY))
 
 
-def unlisted(response: Json) -> Json:
-    raise LookupError(f"Airtel's code {response_code(response) or response.get('status_code')} is not listed{own_words(response)}")
+def unlisted(response: Json) -> NoReturn:
+    """Makes the outcome unknown."""
+    code = response_code(response) or response.get("status_code")
+    raise rail.UnknownOutcomeError(f"Airtel's code {code} is not listed{own_words(response)}")
 
 
-def find_party(kind: str, identifier: str) -> Json:
-    """No code for an unknown number is documented, so only the operation can reject one."""
-    number = local_number(kind, identifier)
-    if number is None:
-        return NO_WALLET
-    holder = provider.call("GET", f"/standard/v1/users/{number}").get("data") or {}
-    return {"state": "done", "name": f"{holder.get('first_name', '')} {holder.get('last_name', '')}".strip()}
+class Airtel(rail.Rail):
+    """What Airtel does with a repeated collection is not documented, so the rail is not idempotent."""
+
+    issuer = "airtel-money"
+
+    def __init__(self) -> None:
+        self.client = Client()
+
+    async def payout(self, reference: str, operation: rail.Operation) -> rail.Result:
+        """Sends a disbursement."""
+        key = transaction_id(reference)
+        payee = {"msisdn": local_number(operation.party), "currency": CURRENCY}
+        transaction = {"amount": Decimal(operation.amount.amount), "id": key, "type": "B2C"}
+        body = {"reference": key, "payee": payee, "pin": PIN, "transaction": transaction}
+        return await self._send(reference, operation, PAYOUTS, body)
+
+    async def collect(self, reference: str, operation: rail.Operation) -> rail.Result:
+        """Prompts the customer."""
+        key = transaction_id(reference)
+        subscriber = {"msisdn": local_number(operation.party)}
+        transaction = {"amount": Decimal(operation.amount.amount), "id": key}
+        body = {"reference": operation.alias or key, "subscriber": subscriber, "transaction": transaction}
+        return await self._send(reference, operation, "/merchant/v1/payments/", body)
+
+    async def _send(self, reference: str, operation: rail.Operation, path: str, body: Json) -> rail.Result:
+        if local_number(operation.party) is None:
+            return NO_WALLET
+        if operation.amount.currency != CURRENCY:
+            return rejected("CURRENCY_MISMATCH", f"this rail pays {CURRENCY} only")
+        try:
+            response = await self.client.call("POST", path, body)
+        except NotSentError as cause:
+            return rail.not_sent(str(cause))
+        code = response_code(response)
+        if response.get("status_code") == "ROUTER116":
+            return explained(
+                rail.Result(state="notSent", halted=True, reason="Airtel cannot decrypt the PIN"), response
+            )
+        if code in DUPLICATE:  # an earlier request has arrived, so this is not a failure
+            return await self.query(rail.Query(reference, operation.short_reference, operation.kind))
+        return explained(outcome(response) or REFUSALS.get(code) or unlisted(response), response)
+
+    async def query(self, query: rail.Query) -> rail.Result:
+        """A refusal alone is that of the query, and says nothing about the transaction."""
+        key = transaction_id(query.reference)
+        paths = {"collect": f"/standard/v1/payments/{key}", "payout": f"{PAYOUTS}{key}?transactionType=B2C"}
+        response = await self.client.call("GET", paths[query.kind])
+        if response_code(response) in NOT_FOUND:
+            return rail.not_found()
+        return explained(outcome(response) or unlisted(response), response)
+
+    async def balance(self) -> rail.Amount:
+        """Returns the float."""
+        account = (await self.client.call("GET", "/standard/v1/users/balance"))["data"]
+        return rail.money(str(account["balance"]).replace(",", ""), CURRENCY)
 
 
-def balance() -> Json:
-    account = provider.call("GET", "/standard/v1/users/balance")["data"]
-    return {"amount": str(account["balance"]).replace(",", ""), "currency": provider.CURRENCY}
+class AirtelWithLookup(Airtel):
+    """For an application that may look up the holders of wallets."""
+
+    async def find_party(self, party: rail.Party, bank_code: str | None) -> rail.PartyResult:
+        """No code for an unknown number is documented, so only the operation can reject one."""
+        number = local_number(party)
+        if number is None:
+            return rail.PartyResult(state="rejected", code=NO_WALLET.code, reason=NO_WALLET.reason)
+        holder = (await self.client.call("GET", f"/standard/v1/users/{number}")).get("data") or {}
+        name = f"{holder.get('first_name', '')} {holder.get('last_name', '')}".strip()
+        return rail.PartyResult(state="done", name=name)
 
 
-def incoming(notification: Json) -> Json:
-    raise NotImplementedError("this adapter takes no paybill payments")
+if __name__ == "__main__":
+    rail.serve(Airtel() if os.environ.get("AIRTEL_NAME_LOOKUP") == "off" else AirtelWithLookup())

@@ -91,18 +91,22 @@ func pythonProbe(p project) []string {
 
 // typescriptProbe replaces the project's link to sdk/ with the tarball.
 func typescriptProbe(p project) []string {
-	tools := nodeModules(p.T)
 	tarball := strings.Fields(p.must("npm", "pack", "--silent", "--ignore-scripts", "./sdk"))
 	p.must("rm", "node_modules/payhub-connector")
 	p.must("npm", "install", "--no-save", "--no-audit", "--no-fund", "--ignore-scripts", "--prefer-offline", "./"+tarball[len(tarball)-1])
 	p.must("test", "!", "-e", "node_modules/payhub-connector/src")
 	p.add("node/probe.ts")
 	p.must("node_modules/.bin/tsc")
+	p.lintTypeScript("*.ts", "sdk/src")
+	return []string{"node", "dist/probe.js"}
+}
+
+func (p project) lintTypeScript(sources ...string) {
+	tools := nodeModules(p.T)
 	config := filepath.Join(filepath.Dir(tools), "eslint.config.mjs") // beside the packages that it imports
 	p.must("cp", p.tests+"/node/eslint.config.mjs", config)
-	p.lint(tools+"/.bin/eslint", "--max-warnings", "0", "--config", config, "*.ts", "sdk/src")
-	p.lint(tools+"/.bin/prettier", "--check", "--single-quote", "--print-width", "120", "*.ts", "sdk/src")
-	return []string{"node", "dist/probe.js"}
+	p.lint(tools+"/.bin/eslint", append([]string{"--max-warnings", "0", "--config", config}, sources...)...)
+	p.lint(tools+"/.bin/prettier", append([]string{"--check", "--single-quote", "--print-width", "120"}, sources...)...)
 }
 
 // javaProbe uses the jars that the project's build has collected. That build compiles with -Xlint:all -Werror too.
@@ -110,7 +114,6 @@ func javaProbe(p project) []string {
 	const jars = "connector/target/lib/*"
 	p.add("java/Probe.java")
 	p.must("env", quickJVM, "javac", "-Xlint:all", "-Werror", "-encoding", "UTF-8", "-cp", jars, "-d", "probe", "Probe.java")
-	p.must(executable.Path(p.T), "ams", "new", "adapter", "--language", "java") // Checkstyle sees that template too
 	p.lint("env", quickJVM, "mvn", "-q", "-B", "-f", p.tests+"/java/pom.xml", "-Dsources="+p.dir, "checkstyle:check")
 	return []string{"env", quickJVM, "java", "-cp", "probe:" + jars, "Probe"}
 }

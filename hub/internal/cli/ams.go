@@ -42,9 +42,9 @@ func amsNewCommand(a *app) *cobra.Command {
 			if err != nil {
 				return failed("ams new", err.Error(), "choose another folder with --dir")
 			}
-			return a.print(map[string]any{"dir": dir, "files": files, "run": language.Run}, func(w io.Writer) {
+			return a.print(map[string]any{"dir": dir, "files": files, "run": language.Run()}, func(w io.Writer) {
 				fmt.Fprintf(w, "%s: %s\nstart:  cd %s && %s\ntest:   payhub ams test http://127.0.0.1:9100\nedit:   %s\n",
-					dir, strings.Join(files, ", "), dir, language.Run, language.Edit)
+					dir, strings.Join(files, ", "), dir, language.Run(), language.Edit)
 			})
 		},
 	}
@@ -132,10 +132,24 @@ func runChecks(a *app, c *cobra.Command, command string, checks []func() amskit.
 		}
 	}
 	if err := a.print(results, func(w io.Writer) {
+		printUnproven(w, results)
 		fmt.Fprintf(w, "%d passed, %d failed, %d skipped\n", count[amskit.Passed], count[amskit.Failed], count[amskit.Skipped])
 	}); err != nil || count[amskit.Failed] == 0 {
 		return err
 	}
 	return failed(command, fmt.Sprintf("%d of %d checks failed", count[amskit.Failed], len(results)),
 		"fix the first one first; --run TEXT repeats it")
+}
+
+// printUnproven lists the skipped checks that guard money, by what would enable them.
+func printUnproven(w io.Writer, results []amskit.Result) {
+	byRemedy := map[string][]string{}
+	for _, r := range results {
+		if r.State == amskit.Skipped && r.Hint != "" {
+			byRemedy[r.Hint] = append(byRemedy[r.Hint], r.Check)
+		}
+	}
+	for _, remedy := range slices.Sorted(maps.Keys(byRemedy)) {
+		fmt.Fprintf(w, "UNPROVEN  %s\n          to check: %s\n", strings.Join(byRemedy[remedy], "\nUNPROVEN  "), remedy)
+	}
 }

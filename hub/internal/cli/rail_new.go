@@ -32,9 +32,9 @@ func railNewCommand(a *app) *cobra.Command {
 			if err != nil {
 				return failed("rail new", err.Error(), "choose another folder with --dir")
 			}
-			return a.print(map[string]any{"dir": dir, "files": files, "run": l.Run}, func(w io.Writer) {
+			return a.print(map[string]any{"dir": dir, "files": files, "run": l.Run()}, func(w io.Writer) {
 				fmt.Fprintf(w, "%s: %s\nstart:  cd %s && %s\ntest:   payhub rail test http://127.0.0.1:9200\nedit:   %s\n",
-					dir, strings.Join(files, ", "), dir, l.Run, l.Edit)
+					dir, strings.Join(files, ", "), dir, l.Run(), l.Edit)
 			})
 		},
 	}

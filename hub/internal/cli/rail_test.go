@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -45,8 +44,7 @@ func startAdapter(t *testing.T, dir, command string, environment ...string) stri
 	log, ended := &lines{}, make(chan struct{})
 	adapter := exec.Command("sh", "-c", command)
 	adapter.Dir, adapter.Stdout, adapter.Stderr = dir, log, log
-	adapter.Env = slices.Concat(os.Environ(), environment,
-		[]string{"LISTEN=127.0.0.1:0", "npm_config_audit=false", "npm_config_loglevel=http", "PYTHONDONTWRITEBYTECODE=1"})
+	adapter.Env = slices.Concat(os.Environ(), environment, []string{"LISTEN=127.0.0.1:0"})
 	adapter.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := adapter.Start(); err != nil {
 		t.Fatal(err)
@@ -76,40 +74,34 @@ func startAdapter(t *testing.T, dir, command string, environment ...string) stri
 	}
 }
 
-func TestScaffoldedRailsPassTheKit(t *testing.T) {
+// test/connectors has the scaffolds of the other languages.
+func TestTheScaffoldedGoRailPassesTheKit(t *testing.T) {
 	testkit.Integration(t)
-	var languages sync.WaitGroup // the checks mostly wait
-	defer languages.Wait()
-	for name, language := range scaffold.Rail.Languages {
-		languages.Go(func() {
-			t.Run(name, func(t *testing.T) {
-				dir := t.TempDir()
-				if r := payhub(nil, "rail", "new", "acme", "--language", name, "--dir", dir); r.code != 0 {
-					t.Fatal(r.err)
-				}
-				kit, err := freeport.Address("127.0.0.1")
-				if err != nil {
-					t.Fatal(err)
-				}
-				adapter := startAdapter(t, dir, language.Run,
-					"PROVIDER_SECRET=s", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
-				r := payhub(nil, "rail", "test", adapter, "--timeout", "2m", "--listen", kit,
-					"--notify", adapter+"/provider/payments/s", "--notification", dir+"/notification.json")
-				if r.code != 0 || !strings.Contains(r.out, "0 failed, 16 skipped") { // the fake providers have few optional parts
-					t.Errorf("%+v", r)
-				}
-				bank := startAdapter(t, dir, language.Run, "SUBMISSIONS=1")
-				r = payhub(nil, "rail", "test", bank, "--timeout", "2m", "--listen", "", "--run", "submission")
-				if r.code != 0 || !strings.Contains(r.out, "3 passed, 0 failed, 2 skipped") {
-					t.Errorf("%+v", r)
-				}
-			})
-		})
+	dir, start := t.TempDir(), scaffold.Rail.Languages["go"].Run()
+	if r := payhub(nil, "rail", "new", "acme", "--language", "go", "--dir", dir); r.code != 0 {
+		t.Fatal(r.err)
+	}
+	kit, err := freeport.Address("127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	adapter := startAdapter(t, dir, start,
+		"PROVIDER_SECRET=s", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
+	r := payhub(nil, "rail", "test", adapter, "--timeout", "2m", "--listen", kit,
+		"--notify", adapter+"/provider/payments/s", "--notification", dir+"/notification.json")
+	if r.code != 0 || !strings.Contains(r.out, "37 passed, 0 failed") {
+		t.Errorf("%+v", r)
+	}
+	r = payhub(nil, "rail", "test", startAdapter(t, dir, start, "SUBMISSIONS=1"), "--timeout", "2m", "--listen", "")
+	for _, want := range []string{"30 passed, 0 failed", "UNPROVEN  payout: a return is", "to check: name a test party with --returned-party"} {
+		if r.code != 0 || !strings.Contains(r.out, want) {
+			t.Errorf("%+v lacks %q", r, want)
+		}
 	}
 }
 
 func TestAScaffoldedRailHasItsOwnIssuer(t *testing.T) {
-	issuer := regexp.MustCompile(`issuer"?[:,] "apex"`)
+	issuer := regexp.MustCompile(`issuer\W+apex["']`)
 	for language, project := range scaffold.Rail.Languages {
 		dir := t.TempDir()
 		if r := payhub(nil, "rail", "new", "apex", "--language", language, "--dir", dir); r.code != 0 {
@@ -119,26 +111,5 @@ func TestAScaffoldedRailHasItsOwnIssuer(t *testing.T) {
 		if err != nil || !issuer.Match(source) {
 			t.Errorf("%s does not name apex as its issuer (%v)", project.Edit, err)
 		}
-	}
-}
-
-const airtelExample = "../../../examples/airtel-money"
-
-func TestTheAirtelExampleHasTheScaffoldsServer(t *testing.T) {
-	template, _ := os.ReadFile("scaffold/templates/rail/python/server.py.tmpl")
-	if example, err := os.ReadFile(airtelExample + "/server.py"); err != nil || string(example) != string(template) {
-		t.Errorf("copy the scaffold's server.py to the example (%v)", err)
-	}
-}
-
-func TestTheAirtelExamplePassesTheKit(t *testing.T) {
-	testkit.Integration(t)
-	adapter := startAdapter(t, airtelExample, "python3 server.py", "AIRTEL_URL="+startAdapter(t, airtelExample, "python3 fake_airtel.py"),
-		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
-		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
-	// It is only polled, is not idempotent and takes no incoming payments.
-	r := payhub(nil, "rail", "test", adapter, "--currency", "ZMW", "--timeout", "2m", "--listen", "")
-	if r.code != 0 || !strings.Contains(r.out, "22 passed, 0 failed, 31 skipped") {
-		t.Errorf("%+v", r)
 	}
 }

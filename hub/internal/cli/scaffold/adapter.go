@@ -4,9 +4,11 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"strings"
 
 	amshttp "github.com/payhub/payhub/adapters/ams/http"
 	railhttp "github.com/payhub/payhub/connectors/rail/http"
+	"github.com/payhub/payhub/internal/platform/sdksource"
 	"github.com/payhub/payhub/internal/sim/amskit"
 )
 
@@ -16,33 +18,72 @@ type Adapter struct {
 	kind, contract string
 }
 
-// Language has the shell command that starts an adapter, and the file to edit.
+// Language has the shell commands of a project, and the file to edit.
 type Language struct {
-	Run, Edit string
+	Build, Start, Test, Edit string
+	// hasLibrary is true if the project gets a copy of its language's library in sdk/, and the build files of templates/adapter.
+	hasLibrary bool
 	// sources are copied as they are. It may be nil.
 	sources fs.FS
 }
 
+// Run returns the command that builds the adapter and starts it.
+func (l Language) Run() string {
+	if l.Build == "" {
+		return l.Start
+	}
+	return l.Build + " && " + l.Start
+}
+
+func (l Language) withSandbox() Language {
+	l.Start = "SANDBOX=1 " + l.Start
+	return l
+}
+
+func java(class string) Language {
+	return Language{
+		Build: "mvn -q -B package", Start: "java -jar adapter/target/adapter.jar", Test: "mvn -q -B test",
+		Edit: "adapter/src/main/java/adapter/" + class + ".java", hasLibrary: true,
+	}
+}
+
+func python(file string) Language {
+	return Language{
+		Build: "sh build.sh", Start: ".venv/bin/python " + file, Test: ".venv/bin/python -m unittest", Edit: file, hasLibrary: true,
+	}
+}
+
+func typescript(file string) Language {
+	return Language{Build: "npm run build", Start: "node dist/main.js", Test: "npm test", Edit: file, hasLibrary: true}
+}
+
 // AccountSystem is the project of payhub ams new.
 var AccountSystem = Adapter{kind: "ams", contract: amshttp.OpenAPI, Languages: map[string]Language{
-	"go":         {Run: "SANDBOX=1 go run .", Edit: "bank/core.go", sources: amskit.BankSources},
-	"java":       {Run: "mvn -q -B package && SANDBOX=1 java -jar target/adapter.jar", Edit: "src/main/java/adapter/Core.java"},
-	"python":     {Run: "SANDBOX=1 python3 server.py", Edit: "core.py"},
-	"typescript": {Run: "npm install && SANDBOX=1 npm start", Edit: "core.ts"},
+	"go":         Language{Start: "go run .", Edit: "bank/core.go", sources: amskit.BankSources}.withSandbox(),
+	"java":       java("Core").withSandbox(),
+	"python":     python("core.py").withSandbox(),
+	"typescript": typescript("core.ts").withSandbox(),
 }}
 
 // Rail is the project of payhub rail new.
 var Rail = Adapter{kind: "rail", contract: railhttp.OpenAPI, Languages: map[string]Language{
-	"go":         {Run: "go run .", Edit: "adapter.go"},
-	"java":       {Run: "mvn -q -B package && java -jar target/adapter.jar", Edit: "src/main/java/adapter/Adapter.java"},
-	"python":     {Run: "python3 server.py", Edit: "adapter.py"},
-	"typescript": {Run: "npm install && npm start", Edit: "adapter.ts"},
+	"go":         {Start: "go run .", Edit: "adapter.go"},
+	"java":       java("Adapter"),
+	"python":     python("adapter.py"),
+	"typescript": typescript("adapter.ts"),
 }}
 
-// Write writes a new adapter into dir, which must be empty or absent, and returns the paths of its files.
+// Write writes a new adapter into dir, which must be empty or absent. It returns the paths of its files, with sdk as one.
 func (a Adapter) Write(name, language, dir string) ([]string, error) {
 	l := a.Languages[language]
-	files, err := render(a.kind, language, struct{ Name, Run, Edit string }{name, l.Run, l.Edit})
+	folders := []string{a.kind + "/common", a.kind + "/" + language}
+	if l.hasLibrary {
+		folders = append(folders, "adapter/"+language)
+	}
+	files, err := render(folders, struct {
+		Language
+		Name, LanguageName string
+	}{l, name, language})
 	if err == nil && l.sources != nil {
 		err = walk(l.sources, ".", func(name string, text []byte) error {
 			files[name] = text
@@ -53,5 +94,25 @@ func (a Adapter) Write(name, language, dir string) ([]string, error) {
 		return nil, err
 	}
 	files["openapi.yaml"] = []byte(a.contract)
-	return slices.Sorted(maps.Keys(files)), write(dir, files)
+	paths := slices.Sorted(maps.Keys(files))
+	if l.hasLibrary {
+		paths = append(paths, "sdk")
+		if err := addLibrary(files, language); err != nil {
+			return nil, err
+		}
+	}
+	return paths, write(dir, files)
+}
+
+func addLibrary(files map[string][]byte, language string) error {
+	if language == "java" { // Its build generates the types.
+		files["sdk/contracts/rail.yaml"] = []byte(railhttp.OpenAPI)
+		files["sdk/contracts/ams.yaml"] = []byte(amshttp.OpenAPI)
+	}
+	return walk(sdksource.FS, ".", func(name string, text []byte) error {
+		if inner, own := strings.CutPrefix(name, "connectors/adapter/"+language+"/"); own || name == "LICENSE" {
+			files["sdk/"+inner] = text
+		}
+		return nil
+	})
 }

@@ -46,7 +46,7 @@ func Toolchains(name string) map[string]Toolchain {
 
 // Write writes the project into its folder, and returns the names at its top level.
 func (p Project) Write() ([]string, error) {
-	files, err := render("connector", p.Language, struct {
+	files, err := render([]string{"connector/common", "connector/" + p.Language}, struct {
 		Project
 		Toolchain
 	}{p, Toolchains(p.Name)[p.Language]})

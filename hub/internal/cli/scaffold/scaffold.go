@@ -29,7 +29,7 @@ var functions = template.FuncMap{
 }
 
 // render returns the files of a project by their paths.
-func render(kind, language string, data any) (map[string][]byte, error) {
+func render(folders []string, data any) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	fill := func(name string, text []byte) error {
 		t, err := template.New(name).Delims("{%", "%}").Funcs(functions).Parse(string(text))
@@ -41,8 +41,8 @@ func render(kind, language string, data any) (map[string][]byte, error) {
 		files[strings.TrimSuffix(name, ".tmpl")] = filled.Bytes()
 		return err
 	}
-	for _, folder := range []string{"common", language} { // a language may override a common file
-		if err := walk(templates, path.Join("templates", kind, folder), fill); err != nil {
+	for _, folder := range folders { // a language may override a common file
+		if err := walk(templates, path.Join("templates", folder), fill); err != nil {
 			return nil, err
 		}
 	}

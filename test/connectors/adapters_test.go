@@ -1,0 +1,179 @@
+package connectors
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/payhub/payhub/internal/platform/freeport"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
+)
+
+// adapters are the scaffolds of one language, in the folders rail and ams. The folder packages has what make sdks builds.
+type adapters struct {
+	project
+	*identity
+	// The shell commands that the scaffolds print.
+	buildRail, startRail, startSystem string
+}
+
+// In each language, the rail is built as its README says, and the account system against the package of make sdks.
+func TestAdapterLibraries(t *testing.T) {
+	tests, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var languages sync.WaitGroup // The kit mostly waits.
+	defer languages.Wait()
+	for language, build := range map[string]func(adapters) (startProbe string){
+		"java": buildJavaAdapters, "python": buildPythonAdapters, "typescript": buildTypeScriptAdapters,
+	} {
+		test := func(t *testing.T) {
+			a := adapters{project: project{t, t.TempDir(), tests}, identity: newIdentity(t)}
+			a.buildRail, a.startRail = a.scaffold("rail", language)
+			_, a.startSystem = a.scaffold("ams", language)
+			a.shell(filepath.Join(executable.Root(), "connectors/package-sdks") + " packages " + language + " && ls packages/payhub?connector-*")
+			checkLibrary(a, build(a))
+			a.payThroughAHub(a.testRail(), a.testAccountSystem())
+			a.passesRailKit(a.start("rail", a.startRail, "SUBMISSIONS=1").url, bulkSummary)
+			if language == "python" {
+				testPythonExamples(a)
+			}
+		}
+		languages.Go(func() { t.Run(language, test) })
+	}
+}
+
+const bulkSummary = "18 passed, 0 failed"
+
+func (a adapters) scaffold(kind, language string) (build, start string) {
+	var printed struct{ Run string }
+	out := a.must(executable.Path(a.T), kind, "new", "acme", "--language", language, "--dir", kind, "-o", "json")
+	if err := json.Unmarshal([]byte(out), &printed); err != nil {
+		a.Fatal(err)
+	}
+	build, start, _ = strings.Cut(printed.Run, " && ")
+	return build, start
+}
+
+func (a adapters) shell(script string) {
+	a.Helper()
+	a.must("env", quickJVM, "sh", "-ec", script)
+}
+
+func buildJavaAdapters(a adapters) string {
+	const starter = "payhub-adapter-spring-boot-starter-0.1.0-SNAPSHOT"
+	a.must("cp", a.tests+"/java/RailProbe.java", "rail/adapter/src/main/java/adapter")
+	a.must("rm", "-r", "ams/sdk")
+	a.lint("env", quickJVM, "mvn", "-q", "-B", "-f", a.tests+"/java/pom.xml", "-Dsources="+a.dir, "checkstyle:check")
+	a.shell("cd rail && " + a.buildRail) // Each build runs the unit tests.
+	a.shell("cd packages && mvn -q -B install:install-file -Dfile=" + starter + ".jar -DpomFile=" + starter + ".pom")
+	a.shell("cd ams/adapter && mvn -q -B package")
+	return "SUBMISSIONS=probe " + a.startRail
+}
+
+func buildPythonAdapters(a adapters) string {
+	a.must("cp", a.tests+"/python/rail_probe.py", "rail")
+	a.must("cp", "-r", executable.Root()+"/examples/airtel-money", executable.Root()+"/examples/bulk-rail", ".")
+	a.shell("cd rail && " + a.buildRail + " && .venv/bin/python -m unittest")
+	a.shell(`cd ams && rm -r sdk && ln -s ../rail/.venv .venv && .venv/bin/pip uninstall -y payhub-adapter &&
+		.venv/bin/pip install ../packages/payhub_adapter-*.whl && .venv/bin/python -m unittest`)
+	tools := filepath.Dir(pythonWith(a.T))
+	for _, folder := range []string{"rail", "ams", "airtel-money", "bulk-rail"} {
+		in := project{a.T, filepath.Join(a.dir, folder), a.tests}
+		in.add("python/ruff.toml")
+		in.lint(tools+"/ruff", "check")
+		in.lint(tools+"/ruff", "format", "--diff")
+		in.lint(tools+"/mypy", "--strict", "--python-executable", "../rail/.venv/bin/python", "--cache-dir", "../mypy", "--exclude", "test_", ".")
+	}
+	return ".venv/bin/python rail_probe.py"
+}
+
+func buildTypeScriptAdapters(a adapters) string {
+	a.must("cp", a.tests+"/node/rail-probe.ts", "rail")
+	a.shell("cd rail && " + a.buildRail + " && node --test dist/*.test.js")
+	a.shell(`cd ams && npm install --no-audit --no-fund --ignore-scripts --prefer-offline ../packages/payhub-adapter-*.tgz &&
+		rm -r sdk && npm test`)
+	a.lintTypeScript("*/*.ts", "rail/sdk/src/*.ts")
+	return "node dist/rail-probe.js"
+}
+
+func testPythonExamples(a adapters) {
+	const python = "../rail/.venv/bin/python "
+	bank := a.start("bulk-rail", python+"-m uvicorn mock_bank:app --port 0")
+	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+bank.address, "BANK_KEY=k").url, bulkSummary)
+	airtel := a.start("airtel-money", python+"fake_airtel.py")
+	adapter := a.start("airtel-money", python+"adapter.py", "AIRTEL_URL=http://"+airtel.address,
+		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
+		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
+	// It is only polled, is not idempotent and takes no incoming payments.
+	a.passesRailKit(adapter.url, "22 passed, 0 failed", "--currency", "ZMW", "--listen", "")
+}
+
+// passesKit runs a kit with the hub's certificate and token.
+func (a adapters) passesKit(summary string, arguments ...string) {
+	a.Helper()
+	token := a.token(nil)
+	arguments = append(arguments, "--cert", a.hub.Cert, "--key", a.hub.Key, "--ca", a.hub.CA, "--timeout", "2m")
+	out, err := run(a.T, a.dir, []string{"RAIL_TOKEN=" + token, "AMS_TOKEN=" + token}, executable.Path(a.T), arguments...)
+	if err != nil || !strings.Contains(out, summary) {
+		a.Errorf("%v: %v, want %s\n%s", arguments, err, summary, out)
+	}
+}
+
+func (a adapters) passesRailKit(url, summary string, flags ...string) {
+	a.Helper()
+	a.passesKit(summary, append([]string{"rail", "test", url}, flags...)...)
+}
+
+func (a adapters) testRail() adapterProcess {
+	kit, err := freeport.Address("127.0.0.1")
+	if err != nil {
+		a.Fatal(err)
+	}
+	rail := a.start("rail", a.startRail, append(reportingTo("http://"+kit), "PROVIDER_SECRET=s")...)
+	a.passesRailKit(rail.url, "37 passed, 0 failed", "--listen", kit,
+		"--notify", rail.urlOf("webhooks")+"/provider/payments/s", "--notification", "rail/notification.json")
+	return rail
+}
+
+func (a adapters) testAccountSystem() adapterProcess {
+	system := a.start("ams", a.startSystem)
+	for _, holds := range []string{"native", "debit"} {
+		a.passesKit(" 0 failed", "ams", "test", system.url, "--holds", holds, "--send-instruction")
+	}
+	const posting = `{"reference":"r","operation":"credit","account":"1","currency":"USD",`
+	a.expect("POST "+system.url+"/postings", posting+`"amount":"-1","direction":"CREDIT"}`, 400, "positive")
+	a.expect("POST "+system.url+"/postings", posting+`"amount":"1"}`, 400, "direction")
+	a.expect("GET "+system.url+"/accounts/12%2F34", "", 404, "ACCOUNT_NOT_FOUND")
+	return system
+}
+
+// payThroughAHub pays from the account system to the rail, whose provider loses its response.
+func (a adapters) payThroughAHub(rail, system adapterProcess) {
+	access := fmt.Sprintf("kind: http, tls: {cert: %q, key: %q, ca: %q}, oauth: {tokenUrl: %q, clientId: hub, clientSecret: s}",
+		a.hub.Cert, a.hub.Key, a.hub.CA, a.issuer+"/token")
+	tenants := fmt.Sprintf("[{id: acme, accountSystem: {url: %q, %s}, rails: [{id: wallets, url: %q, %[2]s}]}]", system.url, access, rail.url)
+	hub := executable.Start(a.T, executable.Command(executable.Path(a.T), executable.Dev("--data", a.TempDir(), "--hub.tenants", tenants)...))
+	a.expect("PUT "+system.url+"/sandbox/accounts/1001", `{"name":"Test","msisdn":"99910000001","currency":"USD","balance":"50"}`, 200)
+
+	payments := "http://" + hub.Addresses.HTTP + "/v1/payments"
+	header := http.Header{"Platform-TenantId": {"acme"}, "Idempotency-Key": {"1"}, "Prefer": {"wait=5"}}
+	_, body := send(a.client, header, "POST "+payments, `{"from":{"type":"MSISDN","id":"99910000001"},
+		"to":{"type":"MSISDN","id":"99900000004","institution":"wallets"},"amount":"10.25","currency":"USD"}`)
+	var created struct{ ID string }
+	if err := json.Unmarshal([]byte(body), &created); err != nil || created.ID == "" {
+		a.Fatalf("the payment was not created: %s", body)
+	}
+	testkit.Eventually(a.T, "the payment is committed and debited", func() bool {
+		_, payment := send(a.client, header, "GET "+payments+"/"+created.ID, "")
+		account := a.expect("GET "+system.url+"/accounts/1001", "", 200)
+		return strings.Contains(payment, `"COMMITTED"`) && strings.Contains(account, `"balance":"39.75"`)
+	})
+}
