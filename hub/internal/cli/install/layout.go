@@ -22,7 +22,12 @@ type node struct {
 	// Ports are bound, and clients connect to Published.
 	Ports, Published               ports
 	Config, Data, Backups, Streams string
+	// Writable are the folders that it writes to, apart from Data.
+	Writable []mount
 }
+
+// mount is a folder that has the path Source on a node's machine, and Path for its process.
+type mount struct{ Source, Path string }
 
 // Address joins a host and a port.
 func (node) Address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
@@ -62,6 +67,16 @@ func (o Options) nodes() (all []node) {
 			if !o.inS3() {
 				n.Backups = "/mnt/backups"
 			}
+		}
+		if !o.inS3() {
+			n.Writable = append(n.Writable, mount{o.Backups, n.Backups})
+		}
+		if len(o.Kafka.Brokers) == 0 {
+			streams := mount{n.Streams, n.Streams}
+			if o.Target == Compose { // Docker would create a node's missing subfolder for root.
+				streams = mount{o.Streams, filepath.Dir(n.Streams)}
+			}
+			n.Writable = append(n.Writable, streams)
 		}
 		all = append(all, n)
 	}

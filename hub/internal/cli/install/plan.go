@@ -62,6 +62,8 @@ type plan struct {
 	OwnDatabase, InS3              bool
 	Password, GossipKey, Recipient string
 	Repository, Tag                string
+	// Project is the name of the Compose project, which no other installation has.
+	Project string
 
 	made Installation
 	err  error
@@ -225,9 +227,10 @@ func (p *plan) addTexts() error {
 	case Local:
 		p.render("start.sh", "start.sh", p)
 	case Compose:
+		p.Project = "payhub-" + strings.ToLower(rand.Text()[:10])
 		p.render("compose.yaml", "compose.yaml", p)
-		for _, folder := range []string{p.Backups, p.Streams} {
-			if within, ok := strings.CutPrefix(folder, p.Dir+"/"); ok {
+		for _, folder := range p.All[0].Writable {
+			if within, ok := strings.CutPrefix(folder.Source, p.Dir+"/"); ok {
 				p.made.Files[within+"/"] = nil
 			}
 		}
