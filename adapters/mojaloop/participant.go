@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 // minSecret is the least length of a secret, in bytes: that of the hash made with it.
@@ -138,7 +139,7 @@ func NewParticipant(o Options) (*Participant, error) {
 	case len(o.Secret) < minSecret:
 		return nil, fmt.Errorf("mojaloop: the secret of tenant %s must have at least %d bytes", o.Tenant, minSecret)
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := deadpeer.Transport()
 	transport.TLSClientConfig, transport.MaxIdleConnsPerHost, transport.MaxConnsPerHost = o.TLS, 64, 256
 	p := &Participant{Options: o, hub: strings.TrimSuffix(o.Hub, "/"), client: &http.Client{
 		Transport: transport, Timeout: o.Timeout,

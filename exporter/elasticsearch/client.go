@@ -13,6 +13,8 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 // maxAnswer bounds what is read of an answer, in bytes.
@@ -51,7 +53,7 @@ func newClient(s *Settings) (*client, error) {
 		}
 		settings.Certificates = []tls.Certificate{pair}
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := deadpeer.Transport()
 	transport.TLSClientConfig = settings
 	c := &client{http: &http.Client{Transport: transport}, user: s.User, pass: s.Password, key: s.APIKey, wait: s.Timeout}
 	for _, one := range strings.Split(s.URL, ",") {

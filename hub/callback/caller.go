@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 	"github.com/payhub/payhub/internal/platform/network"
 )
 
@@ -65,7 +66,8 @@ func client(p Policy, by Network) *http.Client {
 		return p.checkAddress(to.Addr())
 	}}
 	transport := &http.Transport{
-		DialContext: network.Dialer(dialer), ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 32, MaxConnsPerHost: 32,
+		DialContext:       deadpeer.Watch(network.Dialer(dialer), deadpeer.HTTPLimit),
+		ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 32, MaxConnsPerHost: 32,
 		IdleConnTimeout: 30 * time.Second, TLSHandshakeTimeout: deliveryTime / 2, MaxResponseHeaderBytes: maxAnswer,
 	}
 	switch {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 // limits converts the configured limits. The burst is one second's calls.
@@ -28,7 +29,7 @@ const maxIdleConns = 1024
 
 // PooledTransport keeps enough idle connections for concurrent jobs; the default keeps two.
 func PooledTransport(security *tls.Config) *http.Transport {
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := deadpeer.Transport()
 	transport.TLSClientConfig = security
 	transport.MaxIdleConns, transport.MaxIdleConnsPerHost = maxIdleConns, maxIdleConns
 	return transport

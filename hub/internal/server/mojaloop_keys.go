@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/internal/server/mcm"
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 const (
@@ -83,7 +84,7 @@ func connectionManagerOf(n *node, t config.Tenant) (mcm.Service, error) {
 		const format = "mojaloop.connectionManager.url must be an address such as https://mcm.example/api, and is %q"
 		return mcm.Service{}, fmt.Errorf(format, manager.URL)
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := deadpeer.Transport()
 	transport.TLSClientConfig, err = clientTLS(n, "Connection Manager of "+t.ID, address.Hostname(), manager.TLS)
 	if err != nil {
 		return mcm.Service{}, fmt.Errorf("mojaloop.connectionManager.tls: %w", err)

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 // readPeers reads hub.peers. own is the certificate of this node's listeners, or nil.
@@ -53,7 +54,7 @@ func peerTransport(n *node, own *certificate.Source, host, ca string) (_ *http.T
 			return nil, err
 		}
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := deadpeer.Transport()
 	// A node closes a connection that is idle for requestTimeout. A request that took it just then would fail.
 	transport.IdleConnTimeout = requestTimeout / 2
 	if source != nil {

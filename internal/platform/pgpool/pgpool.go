@@ -17,6 +17,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 const searchPath = "search_path"
@@ -38,6 +40,8 @@ type Options struct {
 
 // Open returns a pool. It does not connect.
 func Open(config *pgx.ConnConfig, options Options) *sql.DB {
+	config = config.Copy()
+	config.DialFunc = deadpeer.Watch(config.DialFunc, deadpeer.DatabaseLimit)
 	plain := config.Copy()
 	delete(plain.RuntimeParams, searchPath)
 	db := sql.OpenDB(&connector{
