@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 // The job types.
@@ -74,7 +75,7 @@ func newCaller(o Options) *caller {
 
 // transport is one that connects to each host as it wants it.
 func transport(hosts map[string]*tls.Config) nethttp.RoundTripper {
-	plain := nethttp.DefaultTransport.(*nethttp.Transport).Clone()
+	plain := deadpeer.Transport()
 	plain.MaxIdleConnsPerHost, plain.ResponseHeaderTimeout = 32, 2*time.Minute
 	byHost := byHost{next: plain, hosts: map[string]nethttp.RoundTripper{}}
 	for host, how := range hosts {
