@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"debug/elf"
+	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
@@ -138,7 +139,12 @@ func (r *release) image() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	forDocker, err := dockerManifest(image, "localhost/payhub:"+tag)
+	if err != nil {
+		return nil, err
+	}
 	t := newTree()
+	t.add("manifest.json", 0o644, forDocker)
 	err = fs.WalkDir(os.DirFS(string(dir)), ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			t.add(name, 0o644, t.read(filepath.Join(string(dir), name)))
@@ -147,4 +153,18 @@ func (r *release) image() ([]byte, error) {
 	})
 	t.err = errors.Join(t.err, err)
 	return t.tar(r.date)
+}
+
+// dockerManifest describes the layout's blobs to Docker's classic image store, which does not read index.json.
+func dockerManifest(image v1.Image, name string) ([]byte, error) {
+	manifest, err := image.Manifest()
+	if err != nil {
+		return nil, err
+	}
+	blob := func(d v1.Descriptor) string { return "blobs/" + d.Digest.Algorithm + "/" + d.Digest.Hex }
+	entry := tarball.Descriptor{Config: blob(manifest.Config), RepoTags: []string{name}}
+	for _, layer := range manifest.Layers {
+		entry.Layers = append(entry.Layers, blob(layer))
+	}
+	return json.Marshal(tarball.Manifest{entry})
 }
