@@ -32,7 +32,9 @@ type maskers struct{ secrets, personal *mask.Masker }
 
 // masker returns what hides secrets in the response to a request, and personal data too for a viewer.
 func (m maskers) masker(ctx context.Context) *mask.Masker {
-	if auth.Masked(ctx) {
+	// The response to a change of settings shows the administrator's own document, and has no customer's data.
+	access, _ := auth.FromContext(ctx)
+	if auth.Masked(ctx) && access.Action != auth.Administer {
 		return m.personal
 	}
 	return m.secrets
