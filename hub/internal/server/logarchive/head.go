@@ -109,7 +109,8 @@ func ReadHeads(ctx context.Context, store backup.Store, keys []ed25519.PublicKey
 	}
 	for _, partition := range heads.Partitions() {
 		if len(keys) > 0 && !heads[partition].signedBy(keys) {
-			return nil, fmt.Errorf("the archive of partition %d is not signed by the audit key: it was changed, or is another cluster's", partition)
+			return nil, fmt.Errorf("the archive of partition %d is not signed by the audit key: "+
+				"the key was replaced and its public half is missing, or the archive was changed or is another cluster's", partition)
 		}
 	}
 	maps.DeleteFunc(heads, func(_ int32, h Head) bool { return heads.wasRemoved(h) })
