@@ -69,6 +69,8 @@ gossip:
   advertise: ""
   # gossip encryption keys, base64 of 16, 24 or 32 bytes each; the first encrypts
   keys: []
+  # file with one gossip key on each line; used if gossip.keys is empty
+  keyFile: ""
 
 scheme:
   # address for callbacks of payment schemes; empty is off
@@ -277,6 +279,8 @@ shutdown:
   delay: 0s
 
 mask:
+  # file of the Ed25519 key from which exported pseudonyms are derived; empty is the audit key
+  key: ""
   # whether exporters mask personal data by default: on or off; logs are always masked
   mode: "on"
   # names of fields to mask; *name matches a suffix, usual is the default list, unlisted masks every variable that is not known to be harmless, and clear:name exempts one

@@ -46,7 +46,7 @@ func TestGossipKeysAreReplacedWithoutRestart(t *testing.T) {
 		write(keys...)
 		g.waitFor(10*time.Second, "the keys are taken up", func() error {
 			said, err := g.reload()
-			if rows := strings.Count(said, "\n"); err == nil && rows != 1+len(g.Nodes) {
+			if rows := strings.Count(said, "\n") - strings.Count(said, "warning:"); err == nil && rows != 1+len(g.Nodes) {
 				return fmt.Errorf("%d rows: %s", rows, said)
 			} else if err != nil {
 				return fmt.Errorf("%w: %s", err, said)

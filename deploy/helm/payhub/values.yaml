@@ -34,7 +34,8 @@ config:
   log:
     format: json
 
-# A Secret of environment variables. PAYHUB_ENGINE_SECRET and PAYHUB_GOSSIP_KEYS are required.
+# A Secret of environment variables. PAYHUB_ENGINE_SECRET and PAYHUB_GOSSIP_KEYS are required, unless config has
+# node.security and gossip.keyFile in their place.
 #   kubectl create secret generic payhub-secrets \
 #     --from-literal=PAYHUB_ENGINE_SECRET="$(openssl rand -hex 32)" --from-literal=PAYHUB_GOSSIP_KEYS="[$(openssl rand -base64 32)]"
 secrets:

@@ -16,9 +16,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/hub/internal/cli/install"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
-	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 const keyLifetime = 90 * 24 * time.Hour
@@ -77,7 +77,7 @@ func (f *keyFile) change(edit func([]guard.Key) ([]guard.Key, error)) error {
 	}
 	content, err := json.MarshalIndent(keys, "", "  ")
 	if err == nil {
-		err = atomicfile.Write(f.path, append(content, '\n'))
+		err = install.Replace(f.path, append(content, '\n'))
 	}
 	if err != nil {
 		return failed("apikey", err.Error(), "")

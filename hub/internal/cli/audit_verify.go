@@ -25,6 +25,7 @@ type auditVerify struct {
 	auditSource
 	management []string
 	heads      string
+	fetch      string
 	from       int64
 	since      time.Time
 }
@@ -51,6 +52,7 @@ func auditVerifyCommand(a *app) *cobra.Command {
 	v.addFlags(c)
 	c.Flags().StringSliceVar(&v.management, "management-address", nil,
 		"management listeners of the nodes, to query their last deliveries (default 127.0.0.1:9600, if it responds; PAYHUB_MANAGEMENT_ADDRESS)")
+	c.Flags().StringVar(&v.fetch, "fetch", "", "first copy a file exporter's stream from each --management-address into this new folder")
 	c.Flags().StringVar(&v.heads, "heads", "", "file with a saved response of GET /actuator/exporters/acknowledged")
 	c.Flags().Int64Var(&v.from, "from", 0, "first sequence to require; default: the oldest retained record")
 	c.Flags().TimeVar(&v.since, "since", time.Time{}, timeFormats, "require every record from this time on, and verify no older one")
@@ -62,12 +64,19 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 	if v.since.After(time.Now()) {
 		return usage(v.what, "--since is in the future, so no record would be demanded", "check its date")
 	}
-	reader, keys, err := v.open(c, places)
+	copies, err := v.fetchFolders()
+	if err != nil {
+		return err
+	}
+	reader, keys, err := v.open(c, slices.Concat(places, copies))
 	if err != nil {
 		return err
 	}
 	heads, err := v.knownHeads(c.Context())
 	if err != nil {
+		return err
+	}
+	if err := v.fetchStreams(c.Context(), copies); err != nil {
 		return err
 	}
 	check := func(reader auditReader) (verify.Report, error) {
@@ -94,7 +103,8 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 		return err
 	}
 	if !report.Complete {
-		return failed(v.what, "the stream is incomplete or altered", "docs/guides/integrate/audit.md explains each result")
+		return failed(v.what, "the stream is incomplete or altered",
+			"of files, each node has a part: name all folders, or use --fetch; docs/guides/integrate/audit.md explains each result")
 	}
 	if len(report.Streams) == 0 {
 		return failed(v.what, "there is no record of an audit stream", "check the source")

@@ -19,8 +19,8 @@ func backupCommand(a *app) *cobra.Command {
 	b := &backupClient{managementClient{a: a}}
 	c := group("backup", "take, list and restore backups of the whole cluster",
 		"  payhub backup create\n  payhub backup list -o json\n  payhub backup restore --from /backups --backup 7 --data ./payhub-data",
-		b.createCommand(), b.listCommand(), b.showCommand(), b.deleteCommand(), b.replayCommand(), b.restoreCommand(), b.recoverCommand(),
-		b.journalsCommand())
+		b.createCommand(), b.listCommand(), b.showCommand(), b.deleteCommand(), b.recoverCommand(), b.journalsCommand(),
+		b.withNodeSettings(b.replayCommand()), b.withNodeSettings(b.restoreCommand()))
 	b.addFlag(c)
 	return c
 }

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/network"
@@ -27,6 +28,23 @@ func (f clientFiles) open(host string) (*tls.Config, error) {
 	}
 	source.Close()
 	return source.ClientOf(host), nil
+}
+
+// expiryWarning returns a warning during a certificate's last 30 days, or the last third of a shorter life.
+func (f clientFiles) expiryWarning(now time.Time) string {
+	if f.cert == "" {
+		return ""
+	}
+	pair, err := tls.LoadX509KeyPair(f.cert, f.key)
+	if err != nil { // A command that needs the files reports that.
+		return ""
+	}
+	end := pair.Leaf.NotAfter
+	notice := min(30*24*time.Hour, end.Sub(pair.Leaf.NotBefore)/3)
+	if now.After(end) || end.Sub(now) > notice {
+		return ""
+	}
+	return "your certificate " + f.cert + " expires on " + end.Format(time.DateOnly) + "; payhub rotate certificates issues new ones"
 }
 
 // credentials are those of gRPC calls of an address.

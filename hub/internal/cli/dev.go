@@ -11,7 +11,7 @@ import (
 
 func devCommand(a *app) *cobra.Command {
 	var file, data, flowsDir, addressesFile string
-	var temporary, asDemo bool
+	var temporary, asDemo, publish bool
 	scheme := simMojaloop{command: "dev", prefix: "mojaloop-"}
 	c := &cobra.Command{
 		Use: "dev", Short: "run everything in one process on loopback, with two tenants and their ledgers", Args: noArguments,
@@ -23,7 +23,10 @@ func devCommand(a *app) *cobra.Command {
 			"  payhub dev --temporary --hub.tenants '[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop}]'",
 		RunE: func(c *cobra.Command, _ []string) error {
 			defaults := map[string]any{"hub.tenants": []string{"greenbank", "bluebank"}}
-			dev := &server.Dev{FlowsDir: flowsDir, Scheme: scheme.hub, SchemeListen: scheme.listen}
+			dev := &server.Dev{FlowsDir: flowsDir, Scheme: scheme.hub, SchemeListen: scheme.listen, Publish: publish}
+			if publish && !asDemo {
+				return usage("dev", "--publish needs --demo", "only the demo is sure to reach no real account")
+			}
 			if temporary {
 				if data != "" || c.Flags().Changed("engine.data") {
 					return usage("dev", "--temporary and a data folder exclude each other", "leave one out")
@@ -52,6 +55,7 @@ func devCommand(a *app) *cobra.Command {
 	c.Flags().StringVar(&flowsDir, "flows", "", "folder of models to deploy at start and on every save")
 	c.Flags().BoolVar(&temporary, "temporary", false, "keep the data in a folder that is deleted at the end")
 	c.Flags().BoolVar(&asDemo, "demo", false, "fill greenbank with payments and open work; accepts only a data folder and listen addresses")
+	c.Flags().BoolVar(&publish, "publish", false, "with --demo in a container: serve the HTTP port on all interfaces, without a login")
 	c.Flags().StringVar(&addressesFile, "addresses-file", "", "file to write the bound addresses to, once everything is ready")
 	scheme.addFlags(c.Flags(), "127.0.0.1:0")
 	config.AddFlags(c.Flags())

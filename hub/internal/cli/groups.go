@@ -20,7 +20,8 @@ var commandGroups = []struct {
 	{"Integrators:", []string{"ams", "connector", "mojaloop", "sim"}},
 	{"Engine operators:", []string{"incident", "instance", "job", "message", "signal", "timer"}},
 	{"Administrators:", []string{
-		"apikey", "backup", "chaos", "cluster", "config", "doctor", "exporter", "health", "init", "operations", "rebalance", "server", "topology",
+		"apikey", "backup", "chaos", "cluster", "config", "doctor", "exporter", "health", "init", "operations", "rebalance", "rotate",
+		"server", "topology",
 	}},
 }
 

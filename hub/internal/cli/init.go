@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/cli/install"
 	"github.com/payhub/payhub/hub/internal/server"
 )
@@ -22,6 +21,7 @@ import (
 func initCommand(a *app) *cobra.Command {
 	var o install.Options
 	var addNode bool
+	var s3SecretFile string
 	c := &cobra.Command{
 		Use: "init DIR", Short: "write a production installation: configuration, certificates, keys and start files",
 		Args: arguments(1, 1, "one new folder"),
@@ -44,6 +44,9 @@ func initCommand(a *app) *cobra.Command {
 			if err := readKafkaFiles(c.Flags(), &o.Kafka); err != nil {
 				return usage("init", err.Error(), "")
 			}
+			if err := readS3Secret(s3SecretFile, &o.S3); err != nil {
+				return usage("init", "--s3-secret-file: "+err.Error(), "")
+			}
 			return writeInstallation(a, args[0], o)
 		},
 	}
@@ -57,6 +60,8 @@ func initCommand(a *app) *cobra.Command {
 	f.StringVar(&o.Postgres, "postgres", "",
 		"URL of the database for the operations store and the ledgers; optional for compose and for one node")
 	f.StringVar(&o.Backups, "backups", "", "folder that all nodes share, or s3://…; default: DIR/backups, and /mnt/backups for systemd")
+	f.StringVar(&o.S3.KeyID, "s3-key-id", "", "access key id for --backups s3://…; default: the nodes use AWS's credential chain")
+	f.StringVar(&s3SecretFile, "s3-secret-file", "", "file with the secret access key of --s3-key-id")
 	f.StringVar(&o.Streams, "streams", "",
 		"folder of the audit streams; default: DIR/streams, /mnt/streams for systemd, a pod's volume for helm")
 	addKafkaFlags(f, &o.Kafka)
@@ -68,6 +73,15 @@ func initCommand(a *app) *cobra.Command {
 	f.StringVar(&o.Image, "image", "", "payhub's image with its tag, for compose and helm")
 	f.StringVar(&o.Namespace, "namespace", "payments", "namespace in Kubernetes, for helm")
 	return c
+}
+
+func readS3Secret(file string, s3 *install.S3) error {
+	if file == "" {
+		return nil
+	}
+	secret, err := os.ReadFile(file)
+	s3.Secret = strings.TrimSpace(string(secret))
+	return err
 }
 
 // askInitOptions asks for the flags that were not given and that the target needs. An empty reply keeps the default.
@@ -105,7 +119,6 @@ func writeInstallation(a *app, dir string, o install.Options) (err error) {
 	if err != nil {
 		return usage("init", err.Error(), "see payhub init --help")
 	}
-	made.Files["audit.pub"] = []byte(inbox.PublicKeyText(made.AuditKey) + "\n")
 	if err := install.Write(o.Dir, made.Files); err != nil {
 		return failed("init", err.Error(), "name a new folder")
 	}

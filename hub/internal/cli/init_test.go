@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/goccy/go-yaml"
 
@@ -33,8 +35,7 @@ func checkInitConfig(t *testing.T, text string, moves ...string) {
 	if err := os.WriteFile(file, []byte(strings.NewReplacer(moves...).Replace(text)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	environ := []string{"PAYHUB_GOSSIP_KEYS=[MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=]"}
-	if r := payhub(environ, "config", "show", "--config", file); r.code != 0 || r.err != "" || strings.Contains(text, "canary") {
+	if r := payhub(nil, "config", "show", "--config", file); r.code != 0 || r.err != "" || strings.Contains(text, "canary") {
 		t.Errorf("%s\n%s", r.err, text)
 	}
 }
@@ -164,6 +165,45 @@ func TestInitWritesTheOptionsOfKafka(t *testing.T) {
 	}
 }
 
+func TestInitGivesEachNodeTheCredentialsOfS3(t *testing.T) {
+	secret := filepath.Join(t.TempDir(), "secret")
+	if err := os.WriteFile(secret, []byte("canary\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	dir := initInto(t, initDatabase+" --backups s3://backups?region=eu-west-1 --s3-key-id id --s3-secret-file "+secret)
+	if got := readInitFile(t, dir, "node-2/secrets.env"); !strings.Contains(got, "\nAWS_ACCESS_KEY_ID='id'\nAWS_SECRET_ACCESS_KEY='canary'\n") {
+		t.Error(got)
+	}
+}
+
+func TestAUserIsWarnedBeforeTheCertificateExpires(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := initInto(t, "--nodes 1")
+		warning := func() string {
+			return payhub(nil, "version", "--cert", dir+"/users/admin.crt", "--key", dir+"/users/admin.key").err
+		}
+		time.Sleep(340 * 24 * time.Hour)
+		if got := warning(); !strings.Contains(got, "expires on 2000-12-31") {
+			t.Errorf("25 days before the end: %q", got)
+		}
+		if r := payhub(nil, "rotate", "certificates", dir); r.code != 0 || warning() != "" {
+			t.Errorf("after %+v: %q", r, warning())
+		}
+	})
+}
+
+func TestAnEmptyKeyFileIsRejected(t *testing.T) {
+	for file, setting := range map[string]string{"gossip.key": "gossip.keyFile", "mask.key": "mask.key"} {
+		node := initInto(t, "--nodes 1") + "/node-0/"
+		if err := os.Truncate(node+file, 0); err != nil {
+			t.Fatal(err)
+		}
+		if r := payhub(nil, "config", "show", "--config", node+"payhub.yaml"); r.code == 0 || !strings.Contains(r.err, setting+": ") {
+			t.Errorf("%s: %s", file, r.err)
+		}
+	}
+}
+
 func TestInitNamesWhatIsWrongAndWritesNothing(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--tenants a":                                                   "--postgres is missing",
@@ -178,6 +218,8 @@ func TestInitNamesWhatIsWrongAndWritesNothing(t *testing.T) {
 		"--tenants a --nodes 1 --account-systems a/x=http://u:canary@x": "without a password",
 		"--tenants ../a --nodes 1":                                      `the tenant "../a"`,
 		"--tenants a --nodes 1 --approvers operator":                    `the user "operator" occurs twice`,
+		"--tenants a --nodes 1 --s3-key-id x":                           "need an s3:// address",
+		"--tenants a --nodes 1 --backups s3://b --s3-key-id x":          "needed together",
 		"--tenants a --nodes 1 --kafka-tls":                             "--kafka is missing",
 		"--tenants a --nodes 1 --kafka k:1 --kafka-retention 7d":        "or forever",
 		"--tenants a --nodes 1 --kafka k:1 --kafka-sasl PLAIN":          "needs --kafka-user",

@@ -48,6 +48,7 @@ func startKafkaHub(t *testing.T) kafkaHub {
 	}
 	h.liveNode = startDev(t, map[string]any{
 		"exporters": written.Exporters, "mask.fields": written.Mask.Fields, "mask.mode": "on", "audit.key": dir + "/node-0/audit.key",
+		"mask.key":     dir + "/node-0/mask.key",
 		"backup.store": dir + "/backups", "backup.archive": "log", "backup.recipients": written.Backup.Recipients,
 	})
 	return h

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/spf13/cobra"
@@ -78,6 +79,9 @@ func (a *app) root() *cobra.Command {
 			if !slices.Contains([]string{"text", "json"}, a.output) {
 				return usage("--output", fmt.Sprintf("%q is not an output format", a.output), "use text or json")
 			}
+			if warning := a.files.expiryWarning(time.Now()); warning != "" {
+				a.warn(warning)
+			}
 			return nil
 		},
 	}
@@ -110,7 +114,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(healthCommand(a), manCommand())
 	root.AddCommand(amsCommand(a), railCommand(a), placeCommand(a), accountCommand(a), batchCommand(a), flowCommand(a))
 	root.AddCommand(signalCommand(a), mojaloopCommand(a))
-	root.AddCommand(initCommand(a), doctorCommand(a))
+	root.AddCommand(initCommand(a), rotateCommand(a), doctorCommand(a))
 	groupCommands(root)
 	return root
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -37,6 +38,7 @@ func (k *auditKeys) open(n *node, needed bool) error {
 	}
 	ring, err := auditkey.Open(c)
 	k.ring = ring
+	k.cluster.auditRing.Store(ring)
 	return err
 }
 
@@ -64,8 +66,24 @@ func memberIDs(engine *enginenode.Node) (ids []string) {
 	return ids
 }
 
-// auditMasker derives pseudonyms from the audit key, so that all nodes of a cluster make the same ones.
-func auditMasker(c config.Mask, seed []byte) (*mask.Masker, error) {
+// pseudonymSeed returns the seed of mask.key, which outlasts a rotation of the audit key, or else auditSeed.
+func pseudonymSeed(c config.Mask, auditSeed []byte) ([]byte, error) {
+	if c.Key == "" {
+		return auditSeed, nil
+	}
+	key, err := readSigningKey(c.Key)
+	if err != nil {
+		return nil, fmt.Errorf("mask.key: %w", err)
+	}
+	return key.Seed(), nil
+}
+
+// auditMasker derives pseudonyms from a key that all nodes of a cluster share.
+func auditMasker(c config.Mask, auditSeed []byte) (*mask.Masker, error) {
+	seed, err := pseudonymSeed(c, auditSeed)
+	if err != nil {
+		return nil, err
+	}
 	secret := sha256.Sum256(append([]byte("payhub pseudonyms "), seed...))
 	return mask.New(mask.Options{Fields: c.Fields, Patterns: c.Patterns, Key: secret[:]})
 }

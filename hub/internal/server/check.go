@@ -44,6 +44,7 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 		wrong = append(wrong, strings.TrimPrefix(text, "configuration: "))
 	}
 	checkNode(ctx, h, note, warn)
+	checkKeyFiles(loaded, note)
 	if h.HasRole("hub") || h.HasRole("connectors") {
 		checkTenants(h, note)
 		for _, warning := range h.DefaultPayeeWarnings() {
@@ -57,6 +58,13 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 		return usage("configuration", strings.Join(wrong, "\n"), "")
 	}
 	return nil
+}
+
+func checkKeyFiles(c *config.Loaded, note func(key string, err error)) {
+	_, err := gossipKeys(c.Gossip)
+	note("", err)
+	_, err = pseudonymSeed(c.Mask, nil)
+	note("", err)
 }
 
 func checkNode(ctx context.Context, h *Host, note func(key string, err error), warn func(string)) {

@@ -3,7 +3,9 @@ package server
 import (
 	"context"
 	"log/slog"
+	"net"
 	"net/http"
+	"net/netip"
 )
 
 // Demo is a client that runs inside `payhub dev --demo`. It is served under /sim/demo.
@@ -34,4 +36,23 @@ func runDemo(p process) {
 		address := p.listeners.address(listenHTTP)
 		p.background(func(ctx context.Context) { demo.Run(ctx, address, p.log) })
 	}
+}
+
+// listenPublished binds the HTTP port on all interfaces, because a container's published port never arrives at its loopback.
+func (l *listeners) listenPublished(address string) (net.Listener, error) {
+	_, port, _ := net.SplitHostPort(address) // The configuration has validated it.
+	listener, err := l.openSocket(listenHTTP, ":"+port)
+	if err != nil {
+		return nil, err
+	}
+	l.node.log.Warn("the demo has no login, and accepts HTTP requests on all interfaces; publish its port only on 127.0.0.1")
+	return publishedListener{listener}, nil
+}
+
+type publishedListener struct{ net.Listener }
+
+// Addr returns the address on loopback, at which the demo calls itself.
+func (l publishedListener) Addr() net.Addr {
+	bound, _ := netip.ParseAddrPort(l.Listener.Addr().String()) // A bound address is valid.
+	return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: int(bound.Port())}
 }

@@ -52,6 +52,7 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 	f.OptionalActions = append(f.OptionalActions, auth.FurtherApprovals()...)
 	f.ExpectsRecovery = expectsRecovery(x.Operations)
 	x.readNode(&f, cluster)
+	f.Reported = append(f.Reported, setupFindings(x.process)...)
 	f.Reported = append(f.Reported, blindPulls(x)...)
 	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)
 	f.Reported = append(f.Reported, settingsFindings(x.node)...)

@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"encoding/base64"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -40,7 +39,8 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		Cluster: enginenode.Cluster{
 			ID: n.Engine.ClusterID, Size: n.Engine.ClusterSize, Partitions: n.Engine.Partitions, Factor: n.Engine.ReplicationFactor,
 		},
-		GRPCAddress: p.listeners.address(listenGRPC), FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
+		GRPCAddress:   topologyAddress(&n.Config, p.listeners.address(listenGRPC)),
+		FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
 		MinFree: uint64(n.Engine.Disk.MinFreeMiB) << 20, IdempotencyRetention: n.Engine.Idempotency.Retention,
 		Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
 	}
@@ -116,12 +116,12 @@ func program(n *node) enginenode.Program {
 // clusterNetwork configures the connections between nodes.
 func clusterNetwork(n *node, l *listeners) (c *enginenode.Network, err error) {
 	c = &enginenode.Network{
-		ContactPoints: n.Engine.InitialContactPoints, Secret: n.Engine.Secret,
+		ContactPoints: l.gossipPlan.contactPoints, Secret: n.Engine.Secret,
 		Listener: l.bound[listenNode], Advertise: n.Node.Advertise,
-		GossipSockets: l.gossip, GossipAdvertise: n.Gossip.Advertise,
+		GossipSockets: l.gossip, GossipAdvertise: l.gossipPlan.advertise,
 	}
-	if c.GossipKeys, err = gossipKeys(n.Gossip.Keys); err != nil {
-		return nil, failed("start", err.Error(), "write base64")
+	if c.GossipKeys, err = gossipKeys(n.Gossip); err != nil {
+		return nil, failed("start", err.Error(), "")
 	}
 	if n.options.Reload != nil {
 		c.ReadGossipKeys = func() ([][]byte, error) {
@@ -129,25 +129,13 @@ func clusterNetwork(n *node, l *listeners) (c *enginenode.Network, err error) {
 			if err != nil {
 				return nil, err
 			}
-			return gossipKeys(loaded.Gossip.Keys)
+			return gossipKeys(loaded.Gossip)
 		}
 	}
 	if n.Node.Security.On() {
 		c.TLS, err = openCertificates(n, "node", n.Node.Security)
 	}
 	return c, err
-}
-
-// gossipKeys decodes gossip.keys.
-func gossipKeys(texts []string) (keys [][]byte, err error) {
-	for _, text := range texts {
-		key, err := base64.StdEncoding.DecodeString(text)
-		if err != nil {
-			return nil, fmt.Errorf("gossip.keys: %w", err)
-		}
-		keys = append(keys, key)
-	}
-	return keys, nil
 }
 
 func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {

@@ -58,6 +58,7 @@ type configuredExporter struct {
 	updates  bool
 	required bool // it is never given up
 	sink     func() audit.Sink
+	folder   string // of the kind file
 	// eventTopics is set for the kind kafka-events, which has no accept and no sink.
 	eventTopics *eventtopics.Settings
 }
@@ -121,6 +122,9 @@ func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExp
 	}
 	if one.updates = entry.PaymentUpdates; one.updates && !entry.Payments {
 		return one, errors.New("paymentUpdates needs payments: true")
+	}
+	if one.folder, err = exporterFolder(entry); err != nil {
+		return one, err
 	}
 	one.sink, err = kind(entry.Settings())
 	return one, err

@@ -36,7 +36,7 @@ func joinAsGateway(ctx context.Context, p process) error {
 	}
 	g, err := enginenode.OpenGateway(ctx, enginenode.GatewayConfig{
 		ClusterID: p.Engine.ClusterID, Zone: p.Engine.Zone, Program: program(p.node), Network: peers,
-		GRPCAddress: p.listeners.address(listenGRPC), Fatal: p.fail, Logger: p.log,
+		GRPCAddress: topologyAddress(&p.Config, p.listeners.address(listenGRPC)), Fatal: p.fail, Logger: p.log,
 	})
 	if err != nil {
 		return startFailure(err)

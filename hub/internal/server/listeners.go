@@ -54,6 +54,8 @@ type listeners struct {
 	boundMu *sync.Mutex // a later generation may bind a listener
 	gossip  *gossip.Sockets
 	access  *access.Control // set by secure
+	// gossipPlan is set together with gossip.
+	gossipPlan gossipPlan
 	// inProcess spares the node's own gateway client the socket. It is set by startGateway.
 	inProcess []grpc.DialOption
 	// unmetered is inProcess for the node's own polls, without metrics and access control.
@@ -108,6 +110,7 @@ func (l *listeners) bindRoles() (err error) {
 		return failed("start", "gossip.listen: "+err.Error(), "choose another address with --gossip-listen; port 0 picks a free one")
 	}
 	l.bound[listenGossip] = l.gossip.TCP
+	l.gossipPlan = systemResolver.planGossip(l.gossip.Addr(), n.Gossip.Advertise, n.Engine.InitialContactPoints)
 	return nil
 }
 
@@ -136,6 +139,13 @@ func (l *listeners) bind(name, address string) error {
 }
 
 func (l *listeners) listen(name, address string) (net.Listener, error) {
+	if name == listenHTTP && l.node.dev && l.node.options.Dev.Publish {
+		return l.listenPublished(address)
+	}
+	return l.openSocket(name, address)
+}
+
+func (l *listeners) openSocket(name, address string) (net.Listener, error) {
 	if p := l.node.options.purger; p != nil {
 		return p.sockets.listen(name, address)
 	}

@@ -31,6 +31,7 @@ func managementHandler(p process) http.Handler {
 	if p.dev {
 		p.devActuator.handle(mux)
 	}
+	mux.Handle("GET /actuator/exporters/{id}/files", serveExporterFiles(p.node))
 	protectRecords(p, mux, operations)
 	mux.Handle("GET /metrics", p.telemetry.MetricsHandler())
 	mux.HandleFunc("/debug/pprof/", pprof.Index)

@@ -13,6 +13,7 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/server/auditkey"
 )
 
 // clusterRoles are the names of roles, as the API writes them.
@@ -20,8 +21,9 @@ var clusterRoles = map[cluster.Role]string{cluster.Leader: "leader", cluster.Fol
 
 // membership is this process's place in its cluster. Endpoints read it while the node starts, so its methods return nil until then.
 type membership struct {
-	engine  atomic.Pointer[enginenode.Node]
-	gateway atomic.Pointer[enginenode.Gateway] // of a gateway without an engine
+	engine    atomic.Pointer[enginenode.Node]
+	gateway   atomic.Pointer[enginenode.Gateway] // of a gateway without an engine
+	auditRing atomic.Pointer[auditkey.Ring]
 }
 
 func (m *membership) local() actuator.Cluster {

@@ -48,6 +48,8 @@ type Dev struct {
 	TemporaryDir string
 	// Demo is nil without --demo.
 	Demo Demo
+	// Publish serves the HTTP port of a demo on all interfaces.
+	Publish bool
 }
 
 // node is what every part needs.

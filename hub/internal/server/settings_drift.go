@@ -22,10 +22,13 @@ type fingerprints struct {
 	// Settings has a checksum for each setting that must be the same on all nodes that use it.
 	Settings map[string]uint32 `json:"settings"`
 	Findings []doctor.Finding  `json:"findings"`
+	Keys     sharedKeys        `json:"keys,omitempty"`
 }
 
 func fingerprintsOf(p process) fingerprints {
 	own := fingerprints{Settings: map[string]uint32{}, Findings: slices.Concat(settingsFindings(p.node), p.overdueJobs())}
+	own.Keys = sharedKeysOf(p)
+	own.Findings = append(own.Findings, setupFindings(p)...)
 	if g := p.generations.current.Load(); g != nil && len(g.Hub.Tenants) > 0 {
 		own.Settings["hub.tenants"] = g.document().Fingerprint(settingsKinds)
 	}
@@ -35,6 +38,11 @@ func fingerprintsOf(p process) fingerprints {
 		own.Settings["hub.defaultFlows"] = config.Fingerprint(p.Hub.DefaultFlows)
 	}
 	return own
+}
+
+// setupFindings are those about a node's own keys and addresses.
+func setupFindings(p process) []doctor.Finding {
+	return slices.Concat(replacedAuditKey(p), p.listeners.gossipPlan.findings())
 }
 
 func respondWithFingerprints(p process) func(context.Context, string, []byte) ([]byte, error) {
@@ -75,6 +83,7 @@ func (f fingerprints) compare(node string, other fingerprints) (findings []docto
 				"Node %s and this node differ in %s, so equal requests can have different results.", node, key))
 		}
 	}
+	findings = append(findings, f.Keys.compare(node, other.Keys)...)
 	for _, finding := range other.Findings {
 		finding.Problem = "Node " + node + ": " + finding.Problem
 		findings = append(findings, finding)

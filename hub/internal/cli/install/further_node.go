@@ -2,8 +2,6 @@ package install
 
 import (
 	"cmp"
-	"crypto/ecdsa"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -133,16 +131,11 @@ func issueFor(n node, dir string, now time.Time, files map[string][]byte) error 
 		{"nodes-ca", "node", n.Folder + ".payhub", []string{n.Folder + ".payhub"}},
 		{"clients-ca", "gateway", gatewayName, slices.Compact([]string{"localhost", "127.0.0.1", n.Public})},
 	} {
-		path := filepath.Join(dir, "offline", c.authority)
-		loaded, err := tls.LoadX509KeyPair(path+".crt", path+".key")
+		ca, err := readAuthority(dir, c.authority)
 		if err != nil {
-			return fmt.Errorf("put the folder offline back, which has the keys of the CAs: %w", err)
+			return err
 		}
-		key, isOwn := loaded.PrivateKey.(*ecdsa.PrivateKey)
-		if !isOwn {
-			return fmt.Errorf("%s.key was not made by payhub init", path)
-		}
-		issued, err := (&authority{template: loaded.Leaf, private: key}).issue(c.name, now, c.hosts...)
+		issued, err := ca.issue(c.name, now, c.hosts...)
 		if err != nil {
 			return err
 		}

@@ -5,11 +5,14 @@ import (
 	"crypto/ed25519"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/base64"
 	"encoding/pem"
+	"fmt"
 	"net"
+	"path/filepath"
 	"time"
 )
 
@@ -21,6 +24,8 @@ const (
 	// clockSkew lets a machine whose clock is behind accept a new certificate.
 	clockSkew = time.Hour
 )
+
+const auditKeyFile, auditPublicFile, gossipKeyFile = "audit.key", "audit.pub", "gossip.key"
 
 // pair is a certificate and its private key, in PEM.
 type pair struct{ cert, key []byte }
@@ -48,6 +53,20 @@ func newAuthority(name string, now time.Time) (*authority, error) {
 	block, _ := pem.Decode(a.cert)
 	a.template, err = x509.ParseCertificate(block.Bytes) // it has the key id that issued certificates refer to
 	return a, err
+}
+
+// readAuthority reads a CA from the folder offline of an installation.
+func readAuthority(dir, name string) (*authority, error) {
+	path := filepath.Join(dir, "offline", name)
+	loaded, err := tls.LoadX509KeyPair(path+".crt", path+".key")
+	if err != nil {
+		return nil, fmt.Errorf("put the folder offline back, which has the keys of the CAs: %w", err)
+	}
+	key, isOwn := loaded.PrivateKey.(*ecdsa.PrivateKey)
+	if !isOwn {
+		return nil, fmt.Errorf("%s.key was not made by payhub init", path)
+	}
+	return &authority{template: loaded.Leaf, private: key}, nil
 }
 
 // issue makes a client's certificate. With hosts it is a server's too.
@@ -87,13 +106,14 @@ func privatePEM(key any) ([]byte, error) {
 	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
 }
 
-func newSigningKey() (ed25519.PublicKey, []byte, error) {
+// newSigningKey returns a line of audit.pub, and the private key in PEM.
+func newSigningKey() ([]byte, []byte, error) {
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
 		return nil, nil, err
 	}
 	text, err := privatePEM(private)
-	return public, text, err
+	return []byte(base64.StdEncoding.EncodeToString(public) + "\n"), text, err
 }
 
 func newGossipKey() string {

@@ -1,5 +1,6 @@
 // Package install writes the files of a production installation: configuration, certificates, keys and what starts the nodes.
-// [Plan] only computes them, and [Write] puts them into a new folder. Neither connects to anything.
+// [Plan] only computes them, and [Write] puts them into a new folder. [Open] reads that folder again to rotate its keys.
+// None of them connects to anything.
 package install
 
 import (
@@ -41,6 +42,7 @@ type Options struct {
 	// Backups is a folder or an s3:// address. The audit streams go to the brokers of Kafka, or else to the folder Streams.
 	Backups, Streams string
 	Kafka            Kafka
+	S3               S3
 	// FirstPort begins five consecutive ports for each node of Local and Compose; 0 takes the usual ones.
 	FirstPort        int
 	Image, Namespace string
@@ -50,6 +52,23 @@ type Options struct {
 	// Owner is the uid:gid that owns Dir, as which the containers of Compose run.
 	Owner string
 	Now   time.Time
+}
+
+// S3 has static credentials for the backups' bucket, or is empty.
+type S3 struct{ KeyID, Secret string }
+
+func (s S3) validate(isUsed bool) error {
+	switch {
+	case s == S3{}:
+		return nil
+	case !isUsed:
+		return errors.New("--s3-key-id and --s3-secret-file need an s3:// address as --backups")
+	case s.KeyID == "" || s.Secret == "":
+		return errors.New("--s3-key-id and a secret in --s3-secret-file are needed together")
+	case strings.ContainsAny(s.KeyID+s.Secret, "'\r\n"):
+		return errors.New("the credentials of S3 must have no single quote or line break")
+	}
+	return nil
 }
 
 // Users are the names of those who get a certificate.
@@ -126,6 +145,7 @@ func (o Options) validate() error {
 		checkNames("tenant", o.Tenants, tenantForm.MatchString, "1 to 31 letters, digits, '_', '.' or '-'"),
 		o.AccountSystems.validate(o.Tenants),
 		o.Kafka.validate(),
+		o.S3.validate(o.inS3()),
 		checkNames("user", append(o.Users.all(), gatewayName), userForm.MatchString, "1 to 64 letters, digits, '_', '.', '@' or '-'"),
 		checkNames("host", o.Hosts, isHost, "a host name or an IP address, without a port"),
 	)

@@ -2,7 +2,6 @@ package install
 
 import (
 	"bytes"
-	"crypto/ed25519"
 	"crypto/rand"
 	"embed"
 	"encoding/json"
@@ -37,8 +36,6 @@ func jsonText(value any) (string, error) {
 type Installation struct {
 	// Files has the content of each file, by its path within Options.Dir. A path that ends with a slash is an empty folder.
 	Files map[string][]byte
-	// AuditKey verifies the audit streams.
-	AuditKey ed25519.PublicKey
 }
 
 // tenant is a tenant's entry in the configuration.
@@ -59,9 +56,9 @@ type plan struct {
 	Previous string
 	Schemas  []string
 	// OwnDatabase is true if the Compose file runs PostgreSQL.
-	OwnDatabase, InS3              bool
-	Password, GossipKey, Recipient string
-	Repository, Tag                string
+	OwnDatabase, InS3   bool
+	Password, Recipient string
+	Repository, Tag     string
 	// Project is the name of the Compose project, which no other installation has.
 	Project string
 
@@ -78,12 +75,12 @@ func Plan(o Options) (Installation, error) {
 	const replicas = 3
 	p := &plan{
 		Options: o, All: o.nodes(), Factor: min(o.Nodes, replicas), Partitions: o.Nodes, Store: "sqlite", InS3: o.inS3(),
-		GossipKey: newGossipKey(), made: Installation{Files: map[string][]byte{}},
+		made: Installation{Files: map[string][]byte{}},
 	}
 	for name, content := range o.Kafka.Files() {
 		p.share(name, content)
 	}
-	for _, step := range []func() error{p.addTenants, p.addBackupKey, p.addSigningKeys, p.addCertificates, p.addAPIKeys, p.addTexts} {
+	for _, step := range []func() error{p.addTenants, p.addBackupKey, p.addSharedKeys, p.addCertificates, p.addAPIKeys, p.addTexts} {
 		if err := errors.Join(step(), p.err); err != nil {
 			return Installation{}, err
 		}
@@ -140,16 +137,19 @@ func (p *plan) addBackupKey() error {
 	return nil
 }
 
-func (p *plan) addSigningKeys() error {
-	public, audit, err := newSigningKey()
-	if err != nil {
-		return err
+func (p *plan) addSharedKeys() error {
+	for _, name := range []string{auditKeyFile, "hub.key", "mask.key"} {
+		public, private, err := newSigningKey()
+		if err != nil {
+			return err
+		}
+		p.share(name, private)
+		if name == auditKeyFile {
+			p.made.Files[auditPublicFile] = public
+		}
 	}
-	p.made.AuditKey = public
-	p.share("audit.key", audit)
-	_, hub, err := newSigningKey()
-	p.share("hub.key", hub)
-	return err
+	p.share(gossipKeyFile, []byte(newGossipKey()+"\n"))
+	return nil
 }
 
 func (p *plan) addCertificates() error {
@@ -240,6 +240,12 @@ func (p *plan) addTexts() error {
 	case Helm:
 		p.addValues()
 	}
+	if len(p.Kafka.Brokers) > 0 {
+		onThisMachine := node{Config: path.Join(p.Dir, p.All[0].Folder)}
+		p.render("audit.yaml", "audit.yaml", map[string]any{"Plan": p, "Node": onThisMachine})
+	}
+	p.render("verify-audit.sh", "verify-audit.sh", p)
+	p.render("restore.sh", "restore.sh", p)
 	p.render("README.md", "README.md", p)
 	return nil
 }

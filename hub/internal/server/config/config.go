@@ -119,6 +119,7 @@ type Gossip struct {
 	Listen    string   `koanf:"listen"`
 	Advertise string   `koanf:"advertise"`
 	Keys      []string `koanf:"keys"`
+	KeyFile   string   `koanf:"keyFile"`
 }
 
 // Certificates are three files: a certificate, its private key, and the certificates that sign
@@ -305,6 +306,7 @@ type Mask struct {
 	Mode     string   `koanf:"mode"`
 	Fields   []string `koanf:"fields"`
 	Patterns []string `koanf:"patterns"`
+	Key      string   `koanf:"key"`
 }
 
 // Log says how log lines look: Level is debug, info, warn or error; Format is text or json.

@@ -102,7 +102,7 @@ func Fingerprint(v any) uint32 { return crc32.ChecksumIEEE(fmt.Appendf(nil, "%q"
 
 // NeedRestart lists the settings, apart from the tenants', that differ in a later configuration and are read only at a start.
 func (l *Loaded) NeedRestart(later *Loaded) (keys []string) {
-	live := []string{keyTenants, keyRoles, "gossip.keys"}
+	live := []string{keyTenants, keyRoles, "gossip.keys", "gossip.keyFile"}
 	for _, s := range settings {
 		if !slices.Contains(live, s.Key) && !reflect.DeepEqual(l.values[s.Key], later.values[s.Key]) {
 			keys = append(keys, s.Key)

@@ -8,7 +8,7 @@ import (
 
 // keptInDrill are the keys and groups that a drill takes from a node's configuration. None names a place that has money or data.
 var keptInDrill = []string{
-	"engine.partitions", "engine.idempotency.retention", "gateway.security", "mask", "log",
+	"engine.partitions", "engine.idempotency.retention", "gateway.security", "mask.mode", "mask.fields", "mask.patterns", "log",
 	"operations.retention", "operations.operators", "operations.fourEyes", "operations.approvalTime",
 }
 

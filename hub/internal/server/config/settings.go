@@ -59,6 +59,7 @@ var settings = []Setting{
 	{"gossip.listen", "address of gossip, TCP and UDP", text, "127.0.0.1:26502"},
 	{"gossip.advertise", "gossip address to advertise, if different from the bound one", text, ""},
 	{"gossip.keys", "gossip encryption keys, base64 of 16, 24 or 32 bytes each; the first encrypts", texts, []string{}},
+	{"gossip.keyFile", "file with one gossip key on each line; used if gossip.keys is empty", text, ""},
 	{"scheme.listen", "address for callbacks of payment schemes; empty is off", text, ""},
 	{"scheme.security.cert", "certificate file (PEM) of the scheme listener; with key and ca it enables mTLS", text, ""},
 	{"scheme.security.key", "private key file of that certificate", text, ""},
@@ -166,6 +167,7 @@ var settings = []Setting{
 	{"tracing.endpoint", "address of an OpenTelemetry collector that gets traces (OTLP/HTTP), such as http://localhost:4318; empty is none", text, ""},
 	{"tracing.percent", "percentage of requests without a traceparent that start a trace", number, 10},
 	{"shutdown.delay", "how long a node still serves after SIGTERM while it is not ready, for load balancers", duration, "0s"},
+	{"mask.key", "file of the Ed25519 key from which exported pseudonyms are derived; empty is the audit key", text, ""},
 	{"mask.mode", "whether exporters mask personal data by default: on or off; logs are always masked", text, "on"},
 	{
 		"mask.fields",

@@ -229,7 +229,7 @@ func (l *Loaded) validateListeners(refuse func(key, format string, args ...any))
 		if listener.key == "node.listen" && several && !l.Node.Security.On() && l.Engine.Secret == "" {
 			refuse(listener.key, "is %q, which others can reach, and nodes are not authenticated: name node.security.cert, key and ca, or set engine.secret", listener.address)
 		}
-		if listener.key == "gossip.listen" && several && len(l.Gossip.Keys) == 0 {
+		if listener.key == "gossip.listen" && several && len(l.Gossip.Keys) == 0 && l.Gossip.KeyFile == "" {
 			refuse(listener.key, "is %q, which others can reach, and gossip is not encrypted: set gossip.keys", listener.address)
 		}
 	}

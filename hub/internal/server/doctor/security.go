@@ -116,7 +116,7 @@ func (e *examination) certificates() {
 			level = Error
 		}
 		if c.Expires.Sub(e.Now) < certificateNotice {
-			e.find("certificates", level, "Overwrite the file with a new certificate; payhub reloads it.",
+			e.find("certificates", level, "Run payhub rotate certificates, or overwrite the file with a new certificate; payhub reloads it.",
 				"A certificate in %s is valid only until %s.", c.Setting, c.Expires.Format(time.DateOnly))
 		}
 	}
