@@ -165,10 +165,9 @@ func (s *site) until(want, as string, words ...string) (out string) {
 	return out
 }
 
-// serverLine is the command of start.sh. It has the secret as a flag, because a hub in this process has no environment.
+// serverLine is the command of start.sh.
 func (s *site) serverLine(flags ...string) []string {
-	_, gossipKeys, _ := strings.Cut(s.environment("node-0/secrets.env")[0], "=")
-	return slices.Concat([]string{"server", "--config", s.path("node-0/payhub.yaml"), "--gossip.keys", gossipKeys}, s.flags, flags)
+	return slices.Concat([]string{"server", "--config", s.path("node-0/payhub.yaml")}, s.flags, flags)
 }
 
 func (s *site) start() {
