@@ -95,6 +95,8 @@ func (s tortureSteps) addSuites() {
 	// Payrolls, refunds and events add the rest.
 	s.add("badday-large", "100,000 payments", "BADDAY_PAYMENTS=73000 "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
+	s.add("badday-nodes", "vanished database", verboseTest+"-run='^TestPaymentsGoOnAfterTheDatabasesMachineVanishes$' ./test/production")
+	s.add("badday-nodes", "operating guides", verboseTest+"-run='^TestTheOperatingGuidesOnThreeMachines$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
 	s.add("long", "submissions in doubt, restored and large",

@@ -105,10 +105,9 @@ func startBucket(t *testing.T) string {
 }
 
 // restoreLostData deletes the data folders of the stopped nodes, and follows the backup guide.
-func (s *site) restoreLostData(steps procedure, bucket string, db *postgres) (completeUntil time.Time) {
-	const stores = "BACKUPS='%s' STORE='%s&search_path=payhub_operations' TAIL='%[2]s&search_path=payhub_previous'"
+func (s *site) restoreLostData(steps procedure) (completeUntil time.Time) {
 	s.sh("", "rm -r data/node-*")
-	completeUntil = s.restore(steps, fmt.Sprintf(stores, bucket, db.url()))
+	completeUntil = s.restore(steps)
 	s.start()
 	s.recoverPayments(steps)
 	return completeUntil
@@ -156,7 +155,7 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 			})
 		},
 	}
-	restore := func() time.Time { return s.restoreLostData(steps, bucket, b.db) }
+	restore := func() time.Time { return s.restoreLostData(steps) }
 	if testkit.Torturing() {
 		events = append(events, func() { day.Disaster(s.killAll, restore) })
 	}

@@ -64,31 +64,24 @@ func initHostedSite(t *testing.T, tap *wiretap) *hostedSite {
 	t.Cleanup(func() { must(t, hosts.Close()) })
 	db := startPostgres(t)
 	s := &hostedSite{site: newSite(t, clientHost), hosts: hosts, payments: map[string]string{}}
-	s.enter = hosts.Enter(clientHost)
-	var addresses []string
-	for id := range s.nodes {
-		addresses = append(addresses, hosts.Address(id).String())
-		s.management = append(s.management, addresses[id]+":9600")
-	}
+	s.makeMachines()
 	// The hosts reach the database through its socket file, so a node that is cut off from the others can still write to it.
-	s.sh("", fmt.Sprintf("payhub init . --target systemd --hosts %s --tenants greenbank,bluebank --postgres '%s&host=%s' "+
-		"--backups $PWD/backups --streams $PWD/streams", strings.Join(addresses, ","), db.url(), db.dir))
+	must(t, os.Chmod(db.dir, 0o711))
+	const command = "payhub init . --target systemd --hosts host-0,host-1,host-2 --tenants greenbank,bluebank --postgres '%s&host=%s'"
+	s.sh("", fmt.Sprintf(command, db.url(), db.dir))
 	must(t, db.exec(s.sh("", "cat schemas.sql")))
-
-	// The hosts share one file system, so this takes the place of install.sh and systemd.
-	script := "#!/bin/sh\nset -a\n. node-$1/secrets.env\ncase $1 in\n"
 	for id := range s.nodes {
-		s.sh("", fmt.Sprintf("mkdir -p backups streams/node-%d; "+
-			`sed -i "s|/etc/payhub|$PWD/node-%[1]d|; s|/var/lib/payhub|$PWD/data/node-%[1]d|" node-%[1]d/payhub.yaml`, id))
-		script += fmt.Sprintf("%d) exec %s payhub server --config node-%[1]d/payhub.yaml ;;\n", id, strings.Join(hosts.Enter(id), " "))
+		s.management = append(s.management, fmt.Sprintf("host-%d:9600", id))
+		s.sh("", fmt.Sprintf("ssh host-%d $PWD/node-%[1]d/install.sh", id))
 	}
-	must(t, os.WriteFile(filepath.Join(s.dir, "start.sh"), []byte(script+"esac\n"), 0o700))
+	s.sh("", "ln -s /mnt/streams .")
+	must(t, os.WriteFile(filepath.Join(s.dir, "start.sh"), []byte("#!/bin/sh\nexec ssh host-$1 exec payhub-service\n"), 0o700))
 	return s
 }
 
 // via returns the start of a script whose commands go to one node.
 func (s *hostedSite) via(node int) string {
-	return fmt.Sprintf("export PAYHUB_ADDRESS=%s:26500 PAYHUB_HTTP_ADDRESS=%[1]s:8080\n", s.hosts.Address(node))
+	return fmt.Sprintf("export PAYHUB_ADDRESS=host-%d:26500 PAYHUB_HTTP_ADDRESS=host-%[1]d:8080\n", node)
 }
 
 // leader returns the node that leads partition 1, and the two others.
@@ -193,8 +186,7 @@ func TestThreeMachinesThroughAPartitionAndAFailover(t *testing.T) {
 	for tenant, balance := range map[string]int{"greenbank": 100 - len(s.payments), "bluebank": len(s.payments)} {
 		s.until("users/operator", "payhub account list --tenant "+tenant, fmt.Sprintf(" %d.00 USD", balance))
 	}
-	verify := "payhub audit verify streams/node-* --exporter audit --public-key audit.pub --management-address "
-	s.until("users/admin", verify+strings.Join(s.management, ","), "")
+	s.until("users/admin", "./verify-audit.sh", "")
 	s.backUp()
 	s.until("users/admin", "payhub doctor", "no findings")
 	s.expectDrift()

@@ -15,16 +15,16 @@ import (
 )
 
 // procedure has the commands of the section Restore in the backup guide, in the order of its steps.
-type procedure struct{ replay, restoreNode, requestRecovery, approveRecovery, check string }
+type procedure struct{ script, requestRecovery, approveRecovery, check, replay, restoreNode string }
 
 func readProcedure(t *testing.T) procedure {
-	blocks := readCommands(t, "Restore", 5)
-	return procedure{blocks[0], blocks[1], blocks[2], blocks[3], blocks[4]}
+	blocks := readCommands(t, "backup", "Restore", 6)
+	return procedure{blocks[0], blocks[1], blocks[2], blocks[3], blocks[4], blocks[5]}
 }
 
-// readCommands returns the blocks of commands in a section of the backup guide.
-func readCommands(t *testing.T, heading string, count int) (blocks []string) {
-	page, err := os.ReadFile(filepath.Join(dev.Root(), "docs/guides/operate/backup.md"))
+// readCommands returns the blocks of commands in a section of an operating guide.
+func readCommands(t *testing.T, guide, heading string, count int) (blocks []string) {
+	page, err := os.ReadFile(filepath.Join(dev.Root(), "docs/guides/operate", guide+".md"))
 	must(t, err)
 	_, section, _ := strings.Cut(string(page), "\n## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
@@ -40,7 +40,7 @@ func readCommands(t *testing.T, heading string, count int) (blocks []string) {
 // rehearse follows the guide's drill beside the running cluster.
 func (s *site) rehearse(backups string) {
 	s.t.Helper()
-	blocks := readCommands(s.t, "Rehearse a restore", 2)
+	blocks := readCommands(s.t, "backup", "Rehearse a restore", 2)
 	const await = "trap 'kill $!; wait' EXIT\nuntil [ -e drill/drill.env ]; do kill -0 $!; sleep 0.2; done\n"
 	if out := s.sh("", "BACKUPS='"+backups+"'\n"+blocks[0]+await+blocks[1]); !strings.Contains(out, "COMMITTED") {
 		s.t.Errorf("the drill lists no payment:\n%s", out)
@@ -54,16 +54,11 @@ func (s *site) backUp() {
 
 var timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)
 
-// restore follows the guide's steps while the nodes are down, and returns the time up to which nothing is lost. stores assigns the
-// guide's variables BACKUPS, STORE and TAIL.
-func (s *site) restore(steps procedure, stores string) (completeUntil time.Time) {
+// restore runs the guide's script while the nodes are down, and returns the time up to which nothing is lost.
+func (s *site) restore(steps procedure) (completeUntil time.Time) {
 	s.t.Helper()
-	variables := fmt.Sprintf("NODES=%d FACTOR=%[1]d %s\n", len(s.nodes), stores)
-	plan := s.sh("", variables+steps.replay)
+	plan := s.sh("", steps.script)
 	s.t.Log("\n" + plan)
-	for id := range s.nodes {
-		s.sh("", variables+fmt.Sprintf("NODE=%d DATA=data/node-%[1]d\n", id)+steps.restoreNode)
-	}
 	completeUntil, err := time.Parse(time.RFC3339, slices.Min(timestamp.FindAllString(plan, -1)))
 	must(s.t, err)
 	return completeUntil
@@ -86,8 +81,7 @@ func (s *site) check(steps procedure, accepted string, tenants ...string) {
 	s.t.Helper()
 	check := strings.Replace(steps.check, "payhub doctor", "payhub doctor --accept "+accepted, 1)
 	for _, tenant := range tenants {
-		variables := fmt.Sprintf("TENANT=%s DAY=%s STREAMS=streams MANAGEMENT=%s\n",
-			tenant, time.Now().UTC().Format(time.DateOnly), strings.Join(s.management, ","))
+		variables := fmt.Sprintf("TENANT=%s DAY=%s\n", tenant, time.Now().UTC().Format(time.DateOnly))
 		s.until("", variables+check, "CLEAN")
 	}
 }
@@ -130,7 +124,8 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	s.exported(payments["after-the-backup"])
 	s.killAll()
 
-	s.restore(steps, "BACKUPS=backups STORE=data/node-0/operations.db TAIL=data/node-0/previous.db")
+	const variables = "BACKUPS=backups DATA=data/node-0 STORE=$DATA/operations.db TAIL=$DATA/previous.db NODE=0 NODES=1 FACTOR=1\n"
+	s.sh("", variables+steps.replay+steps.restoreNode)
 	s.sh("", "mv data/node-0/ledger-bluebank.db .")
 	if _, err := s.try("", "timeout 120 ./start.sh 0"); err == nil ||
 		!strings.Contains(err.Error(), "lacks "+s.dir+"/data/node-0/ledger-bluebank.db") {
@@ -176,7 +171,7 @@ func (s *site) changeSettings() {
 // expectDrift edits the file of one node, which the doctor of another must report.
 func (s *site) expectDrift() {
 	s.t.Helper()
-	s.sh("", "sed -i -e 's/maxPercent: 25/maxPercent: 20/' -e '/role: deployer/d' node-1/payhub.yaml")
+	s.sh("", `ssh host-1 "sed -i -e 's/maxPercent: 25/maxPercent: 20/' -e '/role: deployer/d' /etc/payhub/payhub.yaml"`)
 	for _, key := range []string{"hub.tenants", "gateway.security.roles"} {
 		s.until("users/admin", "payhub doctor || true", "differ in "+key)
 	}

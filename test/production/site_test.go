@@ -135,6 +135,9 @@ func (s *site) until(as, script, want string) (out string) {
 		if err == nil && !strings.Contains(out, want) {
 			err = fmt.Errorf("the output lacks %q:\n%s", want, out)
 		}
+		if err != nil {
+			time.Sleep(300 * time.Millisecond) // Each attempt starts processes.
+		}
 		return err
 	})
 	return out
