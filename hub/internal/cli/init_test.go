@@ -171,7 +171,8 @@ func TestInitGivesEachNodeTheCredentialsOfS3(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := initInto(t, initDatabase+" --backups s3://backups?region=eu-west-1 --s3-key-id id --s3-secret-file "+secret)
-	if got := readInitFile(t, dir, "node-2/secrets.env"); !strings.Contains(got, "\nAWS_ACCESS_KEY_ID='id'\nAWS_SECRET_ACCESS_KEY='canary'\n") {
+	got := readInitFile(t, dir, "node-2/secrets.env")
+	if !strings.Contains(got, "\nAWS_ACCESS_KEY_ID='id'\nAWS_SECRET_ACCESS_KEY='canary'\n") {
 		t.Error(got)
 	}
 }
