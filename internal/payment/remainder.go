@@ -33,6 +33,9 @@ type Remainder struct {
 // IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an
 // operator's, may still turn into a success. A flow without legs proves nothing.
 func IsVoid(p *Payment) bool {
+	if p.awaitsCreditBack() {
+		return false
+	}
 	return p.Status().State == contract.Aborted && p.Inferred == nil && (p.Closed() || onlyVerifiesHolds(p))
 }
 

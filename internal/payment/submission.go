@@ -31,6 +31,8 @@ type Membership struct {
 	Former string `json:"former,omitempty"`
 	// Sequence is that of the last [SubmissionUpdate].
 	Sequence int32 `json:"sequence,omitempty"`
+	// Debit is set if the provider has booked the member although it has rejected it.
+	Debit RejectedDebit `json:"rejectedDebit,omitzero"`
 }
 
 // EntrySealed and SignalSubmission begin the names of entries that have a [Signal] with a [SubmissionUpdate].
@@ -53,6 +55,8 @@ type SubmissionUpdate struct {
 	Release   bool   `json:"release,omitempty"`
 	Renew     bool   `json:"renew,omitempty"`
 	StoppedBy string `json:"by,omitempty"`
+	// Debit is set in place of all other fields. Such an update has no sequence, so earlier releases ignore it.
+	Debit DebitEvent `json:"debitEvent,omitempty"`
 }
 
 // IsMember reports whether a submission has sealed an operation.
@@ -108,6 +112,9 @@ func suspect(o *Operation, r Result) {
 
 func applySubmission(p *Payment, o *Operation, u SubmissionUpdate, now int64) {
 	switch {
+	case u.Debit != "":
+		applyDebitEvent(p, o, u.Debit, now)
+		return
 	case !IsMember(o), o.Member.Submission != u.Submission, u.Sequence <= o.Member.Sequence:
 		return
 	case !o.Unresolved(), o.Decision != nil:
@@ -143,7 +150,13 @@ func release(p *Payment, o *Operation, u SubmissionUpdate, now int64) {
 
 // distrustRejection puts a member in doubt if its rejection would lead to a further attempt, which a restore may have lost.
 func distrustRejection(p *Payment, o *Operation, notice *Result, now int64) (distrusted bool) {
-	if !o.Member.Restored || notice == nil || notice.Finding != FoundRejected {
+	if notice == nil || notice.Finding != FoundRejected {
+		return false
+	}
+	if o.Member.Debit.isInDoubt() { // A repeat of the rejection does not bring the money back.
+		return true
+	}
+	if !o.Member.Restored {
 		return false
 	}
 	if !notice.Halted && AfterRejection(p, o) == nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -137,17 +138,52 @@ func TestAReturnAfterAHeldOneIsNoRepeat(t *testing.T) {
 
 func TestTheDebitOfARejectedRowWaitsForItsCredit(t *testing.T) {
 	withISOPayroll(t, "portal", func(p isoPayroll) {
-		p.deliver(p.statusReport("PART", isoRejection(p.reference(0), "AC04"), isoRejection(p.reference(1), "AC04")))
+		rejections := p.statusReport("PART",
+			isoRejection(p.reference(0), "AC04"), isoRejection(p.reference(1), "AC04"), isoRejection(p.reference(2), "AC04"))
+		p.deliver(rejections)
 		p.deliver(isoNotification(p.debit(0, "B1", ""), p.debit(1, "B2", ""), p.debit(2, "B3", "")))
-		p.expectStates(isAborted, isAborted, isCommitted)
+		p.expectStates(isAborted, isAborted, isAborted)
 		p.deliver(isoNotification(p.credit(0, "C1", "AC04")))
 		awaitExceptions(p.hub, 0)
-		p.expectBooks("green-1 700.00")
 
-		p.restartAfter(5 * 24 * time.Hour) // The second row's credit never comes, so the bank has paid it after all.
+		p.restartAfter(5 * 24 * time.Hour)
 		time.Sleep(5 * time.Minute)
-		p.expectBooks("green-1 500.00")
-		p.expectStates(isAborted, isCommitted, isCommitted)
+		p.deliver(rejections)
+		p.expectStates(isAborted, isInDoubt, isInDoubt)
+		p.expectAt("/api/v1/work/items?kind=doubts", p.payments[1], p.payments[2], "decide:done", "decide:rejected")
+		p.expectBooks("green-1 1000.00")
+
+		p.deliver(isoNotification(p.credit(1, "C2", "AC04")))
+		p.run("transfer", "decide", p.payments[2], "done", "--reason", "test")
+		p.expectBooks("green-1 700.00")
+		p.expectStates(isAborted, isAborted, isCommitted)
+
+		p.deliver(isoNotification(p.credit(2, "C3", "AC04"))) // The operator was wrong.
+		p.expectBooks("green-1 1000.00")
+	})
+}
+
+func TestNoRetryPaysARejectedWageThatIsStillDebited(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		var p isoPayroll
+		p.tenants = fmt.Sprintf(isoRail, bankAccount, "portal: true", "sunday")
+		p.v1Client, _ = v1Clients(startDev(t, "--hub.tenants", p.tenants))
+		id := p.approvePayroll("Ada,NL30MOCK0000000005,100.00\n")
+		p.id, p.payments = p.awaitSubmission("SEALED"), []string{batch.PaymentKey("greenbank", id, 1).Key}
+		p.sentFile(p.id)
+		p.deliver(p.statusReport("PART", isoRejection(p.reference(0), "AC04")))
+		p.deliver(isoNotification(p.debit(0, "B1", "")))
+		p.expectAt("/api/v1/batches/"+id+"/failed-rows", `"outcome":"unconfirmed"`)
+
+		p.restartAfter(5 * 24 * time.Hour)
+		time.Sleep(5 * time.Minute)
+		p.expectStates(isInDoubt)
+		p.retryWage(id)
+		time.Sleep(10 * time.Second)
+		p.expectBooks("green-1 1000.00")
+
+		p.deliver(isoNotification(p.credit(0, "C1", "AC04")))
+		p.expectAt("/api/v1/batches/"+id+"/failed-rows", `"outcome":"void"`)
 	})
 }
 

@@ -78,7 +78,37 @@ func (q *Queue) noteCredit(ctx context.Context, m rail.Movement, h *handling) er
 	if to, err = q.withJournal(ctx, to, h); err != nil {
 		return err
 	}
-	return q.note(ctx, to, entryCredit, m.ProviderReference, h)
+	return q.creditBack(ctx, to, m.ProviderReference, h)
+}
+
+// creditBack records a credit of a payout's whole amount, which also ends the wait of its debit.
+func (q *Queue) creditBack(ctx context.Context, to payout, reference string, h *handling) error {
+	if to.operation.Member.Debit.Booked && !h.preview {
+		if err := q.signalDebit(ctx, to, payment.DebitCredited, ""); err != nil {
+			return err
+		}
+	}
+	return q.note(ctx, to, entryCredit, reference, h)
+}
+
+// holdDebit journals the debit of a rejected member. It is listed first, so that no wait is without an end.
+func (q *Queue) holdDebit(ctx context.Context, to payout, reference string) error {
+	if err := q.heldDebits.add(ctx, q, to.operation.Reference, heldDebit{to.operation.Reference, reference}); err != nil {
+		return err
+	}
+	return q.signalDebit(ctx, to, payment.DebitBooked, "")
+}
+
+// signalDebit appends an event once for each id.
+func (q *Queue) signalDebit(ctx context.Context, to payout, event payment.DebitEvent, id string) error {
+	if to.view.Key == 0 { // The payment has left the engine, and only the reconciliation compares it.
+		return nil
+	}
+	return q.signal(ctx, to, debitEntry(to.operation, event, id), &payment.SubmissionUpdate{Debit: event})
+}
+
+func debitEntry(o *payment.Operation, event payment.DebitEvent, id string) string {
+	return "debit " + string(event) + " " + digest([]byte(o.Reference+" "+id))
 }
 
 // peek returns the payout that a push is about, without its journal. It also finds one that has left the engine.
@@ -151,7 +181,7 @@ const (
 	heldDebitsPoll = 5 * time.Minute
 )
 
-// watchHeldDebits makes a late success of each debit whose credit has not come: the provider has paid the member after all.
+// watchHeldDebits puts each member in doubt whose credit has not come. Time alone never pays it.
 func (q *Queue) watchHeldDebits(ctx context.Context, calendar rail.Calendar) {
 	// The first pause lets the mailbox read the credits that have come while the node was down.
 	for ended := 0; retry.Sleep(ctx, heldDebitsPoll); {
@@ -171,14 +201,24 @@ func (q *Queue) endWait(ctx context.Context, d heldDebit) error {
 	if err := restored.Check(ctx, q.on.Engine, time.Time{}); err != nil {
 		return err
 	}
-	push := rail.Push{Reference: d.Reference, Result: rail.Result{State: rail.Done, ProviderReference: d.ProviderReference}}
-	to, err := q.peek(ctx, push, &handling{})
+	to, err := q.find(ctx, d.Reference, &handling{})
+	if err != nil || to.operation == nil || !wasReportedRejected(to.operation) {
+		return err
+	}
+	switch {
+	case !wasCredited(to.operation, to.view.Journal):
+		return q.signalDebit(ctx, to, payment.DebitOverdue, "")
+	case to.operation.Member.Debit.Booked: // Two nodes may have read the debit and its credit at the same time.
+		return q.signalDebit(ctx, to, payment.DebitCredited, "")
+	}
+	return nil
+}
+
+// find returns a payout with its journal. Its operation is nil if the rail has no such payout.
+func (q *Queue) find(ctx context.Context, reference string, h *handling) (payout, error) {
+	to, err := q.peek(ctx, rail.Push{Reference: reference}, h)
 	if err != nil || to.operation == nil {
-		return err
+		return to, err
 	}
-	if to, err = q.withJournal(ctx, to, &handling{}); err != nil || wasCredited(to.operation, to.view.Journal) {
-		return err
-	}
-	_, err = q.callbacks.Apply(ctx, q.on, push, func(_ *payment.Payment, o *payment.Operation) bool { return wasReportedRejected(o) })
-	return err
+	return q.withJournal(ctx, to, h)
 }

@@ -166,7 +166,7 @@ var outcomeTexts = map[string]string{
 	contradicted: "paid as before, and each opens an exception",
 	creditedBack: "rejected as before, because their debits are credited back",
 	knownReturn:  "before, because their returns are known",
-	awaitsCredit: "rejected as before, until their debits have waited two banking days for their credits",
+	awaitsCredit: "rejected but unconfirmed, and as in doubt unless their debits are credited back within two banking days",
 }
 
 func (h *handling) effect() string {

@@ -126,11 +126,11 @@ func (r *review) reviewDebitOfRejected(ctx context.Context) error {
 	if rejection := payment.ReportOn(o); err != nil || rejection.Halted || s.isItsRefusal(rejection) {
 		return err
 	}
-	held := heldDebit{o.Reference, r.result.ProviderReference}
+	reference := r.result.ProviderReference
 	if r.result, r.outcome = (rail.Result{}), awaitsCredit; r.h.preview {
 		return nil
 	}
-	return r.heldDebits.add(ctx, r.Queue, o.Reference, held)
+	return r.holdDebit(ctx, r.to, reference)
 }
 
 func (r *review) reviewReturn(ctx context.Context) error {
@@ -147,7 +147,7 @@ func (r *review) reviewReturn(ctx context.Context) error {
 		if r.result = (rail.Result{}); wasCredited(o, entries) {
 			return nil
 		}
-		return r.note(ctx, r.to, entryCredit, "", r.h)
+		return r.creditBack(ctx, r.to, "", r.h)
 	}
 	if known := payment.FindReturn(p, reported); known != nil && reported.ID == "" && known.State != payment.ReturnBooked {
 		hasOtherCode := known.Code != "" && reported.Code != "" && known.Code != reported.Code
