@@ -23,6 +23,8 @@ type bookings struct {
 	links map[string]ops.Booking
 	// amounts has what the journal has booked, in minor units: by row, or by key for a difference without one.
 	amounts map[string]int64
+	// counts has the number of these bookings, with the same keys.
+	counts map[string]int
 	// ofRows has the latest of these bookings, by row.
 	ofRows map[string]ops.Booking
 	// breaks has the break of the latest one, with the keys of amounts.
@@ -36,6 +38,7 @@ type bookings struct {
 func indexBookings(all []ops.Booking) bookings {
 	x := bookings{links: map[string]ops.Booking{}, amounts: map[string]int64{}, ofRows: map[string]ops.Booking{}}
 	x.reversals, x.formerMatches, x.breaks = map[string]int{}, map[string][]string{}, map[string]string{}
+	x.counts = map[string]int{}
 	for _, b := range all {
 		if b.ReversedAt != 0 {
 			x.reversals[differenceOf(b.Booking)]++
@@ -49,6 +52,7 @@ func indexBookings(all []ops.Booking) bookings {
 			continue
 		}
 		x.amounts[differenceOf(b.Booking)] += signedMinor(b.Amount.Value, b.Amount.Currency)
+		x.counts[differenceOf(b.Booking)]++
 		x.breaks[differenceOf(b.Booking)] = b.Break
 		if b.Row != "" {
 			x.ofRows[b.Row] = b

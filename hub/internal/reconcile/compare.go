@@ -59,8 +59,10 @@ type finding struct {
 	owner string
 	// carried reports that only an open break or a stored statement has brought it up.
 	carried bool
-	// subject tells it from other breaks of its kind under the same reference. It is usually the id of a row.
-	subject string
+	// row, difference and subject tell it from other breaks of its kind under the same reference.
+	row, difference, subject string
+	// legacyDifference is what releases up to data format 6 had in place of difference.
+	legacyDifference string
 }
 
 // verdict is the result of comparing one group.

@@ -217,19 +217,11 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	f.Evidence, f.carried = listOf(names), !slices.ContainsFunc(rows, func(l line) bool { return l.Listed > 0 })
 	l, hasRow := s.culprit(p)
 	if hasRow {
-		f.Item, f.subject = r.itemOf(l, p, kind), r.subjectOf(g, l, p)
-	}
-	if l.booked != 0 && kind == ops.BreakDifferentAmount { // The break that was booked is closed, and would hide this new difference.
-		f.subject += fmt.Sprint(" after booking ", l.booked)
-	}
-	if cancellation, wasBooked := r.bookings.ofRows[l.ID]; wasBooked && l.booked == 0 { // The row was withdrawn, and is back.
-		f.subject += " after cancelling by " + cancellation.Break
+		f.Item, f.row = r.itemOf(l, p, kind), r.subjectOf(g, l, p)
+		f.difference, f.legacyDifference = r.openDifference(l, p), r.legacyDifference(l, p, kind)
 	}
 	if p == nil {
 		return f
-	}
-	if p.Transit.NeverCame != 0 && hasRow { // A break that was dismissed must not hide a further correction.
-		f.subject += fmt.Sprint(" after correcting ", p.Transit.NeverCame)
 	}
 	if !hasRow {
 		f.Item = r.missingItem(p)
@@ -244,6 +236,19 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	paidOnce := len(s.paid) == 1 && p.matches(s.paid[0]) && !p.opposes(s.paid[0])
 	f.Compensable = !p.HasLegs && p.State == contract.Aborted && paidOnce
 	return f
+}
+
+// openDifference names what is left between a row and the hub. A break is about one such difference, so a closed break never hides
+// another. The bookings are counted, because two of them can cancel and leave the first amount open again. p may be nil.
+func (r *rules) openDifference(l line, p *payment) string {
+	open, bookings := l.size().Minor, r.bookings.counts[l.ID]
+	switch {
+	case p != nil && p.HasLegs:
+		open -= p.Transferred.Minor
+	case bookings == 0: // All of the row is open, and its id says that.
+		return ""
+	}
+	return fmt.Sprintf(" differs by %d after %d bookings", open, bookings)
 }
 
 // cite locates a row for a reader who has the files.

@@ -19,7 +19,7 @@ const breakMessage = "reconciliation-break"
 
 // fingerprint identifies a break across runs and days.
 func fingerprint(tenant string, f finding) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %q%s", tenant, f.Source, f.Kind, f.Side, f.TransactionID, f.subject))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %q%s", tenant, f.Source, f.Kind, f.Side, f.TransactionID, f.row+f.difference+f.subject))
 	return fmt.Sprintf("%x", sum[:16])
 }
 

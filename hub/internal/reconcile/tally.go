@@ -28,6 +28,9 @@ func (r *run) compare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if err := r.keepStoredIDs(ctx, v.findings); err != nil {
+			return err
+		}
 		r.clear(g, &v)
 		r.countPayments(t, g, &v)
 		t.figures.add(g, &v)
