@@ -42,8 +42,12 @@ type Movement struct {
 	Original string
 	// Amount is negative for money that has left the account.
 	Amount money.Amount
-	// Submission is set in place of Reference if the provider has debited one sum for the members of a [Submission].
+	// Submission is set in place of Reference if the provider has booked one sum for members of a [Submission]. Count is the number of
+	// members that it states for the sum, or 0.
 	Submission string
+	Count      int
+	// Text is the description. It is needed only if it has a reference of payhub's that the other fields lack.
+	Text string
 	// Payee is the account that a debit has paid. It may be empty.
 	Payee string
 }

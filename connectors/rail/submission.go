@@ -125,8 +125,8 @@ type Response struct {
 	// Booked is true if Members are entries of the tenant's account, and not statuses. The debit of a rejected member then waits for
 	// its credit, because some providers debit each member first.
 	Booked bool
-	// Movements are the entries that Members does not describe in full: one debit for a submission, and each credit that has a
-	// member as its Reference.
+	// Movements are the entries that Members does not describe in full: each sum for a submission, each credit that has a
+	// member as its Reference, and each entry whose reference is cut, or only in its Text.
 	Movements []Movement
 }
 

@@ -89,10 +89,12 @@ var layers = []layer{
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
 	{"connectors/rail", []string{"adapters/ams/wire", "connectors", "flows/contract"}},
+	{"connectors/rail/iso20022", []string{"connectors", "flows/contract", "internal/payment/rowmatch"}},
 	{"connectors/mpesa/mpesasim", []string{"internal/sim/darajasim"}},
 	{"connectors/phee", []string{"adapters", "connectors", "flows/contract", "internal/legacy"}},
 	{"internal/payment/.", []string{"engine/record", "flows/contract"}}, // the pure model alone
 	{"internal/payment", []string{"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/legacy"}},
+	{"internal/payment/rowmatch", []string{"connectors/rail", "flows/contract"}},
 	{"internal/legacy", slices.Concat(belowHub, []string{"hub/ops", "hub/callback"})},
 	{"adapters", []string{"connectors/rail", "connectors/sdk", "flows", "internal/legacy", "internal/payment"}},
 	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},

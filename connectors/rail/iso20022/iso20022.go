@@ -83,6 +83,9 @@ func (p *portal) Capabilities(context.Context) (rail.Capabilities, error) {
 // Identity implements rail.Identifier.
 func (p *portal) Identity() (address, account string) { return "portal", p.debtor.Account.ID }
 
+// StatementAccount returns what the bank's statements call the account.
+func (p *portal) StatementAccount() string { return p.reader.Account }
+
 // Rules implements rail.RuleDeclarer.
 func (p *portal) Rules(context.Context) (rail.Rules, error) {
 	return rail.Rules{rail.Payout: p.debtor.Rule()}, nil

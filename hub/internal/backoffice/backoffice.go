@@ -147,7 +147,7 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, MakerChecker: len(d.FourEyes) > 0}
 	k.breaks = &breaks.Kinds{
 		Store: d.Store, Payments: k.payments, Rails: d.Places.Rails, Now: d.Now,
-		Exceptions: d.Payments.Exceptions, Reconciler: d.Payments.Reconciler,
+		Exceptions: d.Payments.Exceptions, Reconciler: d.Payments.Reconciler, Submissions: d.Places.Submissions,
 	}
 	k.places = &placeactions.Kinds{
 		Directory: &d.Places.Directory, Rails: d.Places.Rails, Submissions: d.Places.Submissions, Ledgers: d.Places.Ledgers, Log: d.Log,

@@ -4370,6 +4370,7 @@ components:
         transactionId: {type: string, description: "match, return: the payment"}
         account: {type: string, description: "credit: the account, as the customer should have typed it"}
         reference: {type: string, description: "credit: the receipt; return: the provider's id of it"}
+        suggested: {type: boolean, description: "match: takes the suggested matches of the break's day and rail, up to 200"}
         ruleLimit: {type: string, description: "charge, transfer: makes a rule for later rows up to this amount"}
         ruleText: {type: string, description: "what their description contains"}
     Booking:

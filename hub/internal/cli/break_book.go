@@ -28,10 +28,14 @@ func breakBookCommand(a *app) *cobra.Command {
 		"ruleLimit":     flags.String("rule-limit", "", "charge, transfer: book later rows like this one too, up to this amount each"),
 		"ruleText":      flags.String("rule-text", "", "what the description of those rows contains; all of this row's by default"),
 	}
+	suggested := flags.Bool("suggested", false, "match: take all suggested matches of the break's day and rail")
 	_ = c.MarkFlagRequired("as") // the flag is defined above
 	o.flags(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		body["ids"] = args
+		if *suggested { // An earlier release rejects the field.
+			body["suggested"] = true
+		}
 		return a.perform(c.Context(), "break book", breaksPath+"/book", o, body)
 	}
 	return c

@@ -273,6 +273,9 @@ func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 	for _, b := range s.Balances {
 		fmt.Fprintf(w, "  balance: from %s to %s %s\n", b.Opening, b.Closing, strings.TrimSpace(b.Currency+" "+b.Account))
 	}
+	if len(s.Balances) == 0 {
+		fmt.Fprintln(w, "  only the rows were checked: no opening and closing balance shows that they are complete")
+	}
 	if !s.Directed && s.Rows > 0 {
 		fmt.Fprintln(w, "  the statement does not mark its rows as money in or money out, so directions were not compared")
 	}

@@ -31,10 +31,14 @@ func (all accountSums) of(a dayclose.Account) *accountSum {
 
 func (all accountSums) add(s *sourced) {
 	rail := dayclose.RailOf(s.from)
-	if rail == "" || !s.moves() || !s.Directed {
+	if rail == "" || !s.Directed || !s.moves() && s.Unshared == 0 {
 		return
 	}
 	sum := all.of(dayclose.Account{Place: rail, Key: s.account(), Currency: string(s.Amount.Currency)})
+	if s.Itemised {
+		sum.moved += s.Unshared
+		return
+	}
 	sum.moved += s.Amount.Minor
 	if !s.from.FeesIncluded {
 		sum.moved -= s.Fee

@@ -164,12 +164,15 @@ const bookingDelay = 2 * time.Second
 // ExpectBooking makes this node look for new bookings soon, and not only at its next poll.
 func (s *Service) ExpectBooking() { time.AfterFunc(bookingDelay, s.wakeUp) }
 
+// byBooking stands for the user of a run that a booking has caused.
+const byBooking = "booking"
+
 // repeatBookedDays queues a run for each day with a new booking, which compares the booked rows with their payments.
 func (s *Service) repeatBookedDays(ctx context.Context, tenant string) error {
 	days, err := ops.NewBookings(s.store).Unread(ctx, tenant)
 	for _, date := range slices.Sorted(maps.Keys(days)) {
 		id := fmt.Sprintf("booked-%s-%s-%d", tenant, date, days[date])
-		err = errors.Join(err, s.repeat(ctx, ops.Reconciliation{ID: id, Tenant: tenant, Date: date, By: "booking"}))
+		err = errors.Join(err, s.repeat(ctx, ops.Reconciliation{ID: id, Tenant: tenant, Date: date, By: byBooking}))
 	}
 	return err
 }

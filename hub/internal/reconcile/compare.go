@@ -63,6 +63,8 @@ type finding struct {
 	row, difference, subject string
 	// legacyDifference is what releases up to data format 6 had in place of difference.
 	legacyDifference string
+	// stray is its row, if that has no payment.
+	stray *line
 }
 
 // verdict is the result of comparing one group.
@@ -92,6 +94,9 @@ type rules struct {
 	limits, dayLimits typeLimits
 	// suspense has the suspense accounts that are compared, by currency.
 	suspense map[string]string
+	// habits are those of the rails, by place. executed has the submissions of which a statement has a debit.
+	habits   map[string]Habits
+	executed map[string]bool
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
 

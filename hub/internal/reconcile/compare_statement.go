@@ -79,6 +79,7 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 	r.reportGaps(g, v)
 	p := r.principal(g)
 	own, surplus := r.splitSurplus(r.unbookedRows(g, p, v), p)
+	own = r.reportQuotedCredits(g, p, own, v)
 	r.judgeRows(g, p, sortRows(own, p), v)
 	if len(surplus) > 0 { // Its attempt has failed, as far as the legs say, so a row and its opposite cancel.
 		failed := *p
@@ -146,7 +147,7 @@ func (r *rules) reportStrays(g *group, s *rowSet, v *verdict) {
 			detail = "the statement shows money for an attempt of " + p.ID + ", which the hub has booked at another rail"
 		}
 		if isSubmission(g.key) {
-			detail = "the row names a submission, and is a second debit of it, or not its total with or without the rejected payouts"
+			detail = "the row names a submission, but repeats another sum, or does not show which of its payouts it stands for"
 		}
 		v.findings = append(v.findings, r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail))
 	}
@@ -221,6 +222,7 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 		f.difference, f.legacyDifference = r.openDifference(l, p), r.legacyDifference(l, p, kind)
 	}
 	if p == nil {
+		f.stray = &l
 		return f
 	}
 	if !hasRow {
@@ -284,6 +286,15 @@ func (r *rules) due(p *payment) bool {
 	hadItsRow := func(s ops.StoredStatement) bool { return s.Date == p.Transit.RowDay && covers(&s, p) }
 	if slices.ContainsFunc(r.statements, hadItsRow) {
 		return true
+	}
+	if p.Transit.Window != (rowWindow{}) {
+		if r.isPastWindow(p) {
+			return true
+		}
+		// A bank that has debited other members has executed the submission, whatever its calendar says.
+		if r.habits[p.Transit.Place].WithinDays > 0 || !r.executed[p.Transit.Member.Submission] {
+			return false
+		}
 	}
 	covered := func(at int64) bool {
 		return slices.ContainsFunc(r.statements, func(s ops.StoredStatement) bool { return s.From <= at && at < s.To && covers(&s, p) })

@@ -10,7 +10,8 @@
 // It is matched to a payment, declared by the provider as its own movement, booked (bookings.go), or open. Every run derives the
 // breaks and the figures of its day from all of that day's rows.
 //
-// One equation decides whether a payment agrees with its rows (equation.go). A row that is one sum counts as its parts (sums.go).
+// One equation decides whether a payment agrees with its rows (equation.go). Package rowmatch says what a sum stands for
+// (sums.go), and which payout a row without one resembles (suggestions.go).
 //
 // A run copies payments, postings, holds, statement rows and open breaks into a scratch file that sorts them by payment (scratch.go),
 // and judges one payment at a time (compare.go). Its memory does not grow with the number of payments. [Service] queues runs in the

@@ -140,6 +140,11 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 	}
 	r.limits, r.dayLimits, r.suspense = tenant.MaxExplained, tenant.MaxExplainedPerDay, tenant.SuspenseAccounts
 	r.furtherSystems = tenant.FurtherSystems
+	if tenant.Habits != nil {
+		brief, cancel := context.WithTimeout(ctx, capabilitiesTimeout)
+		r.habits = tenant.Habits(brief)
+		cancel()
+	}
 	r.removal = removal{
 		withdraws: request.WithdrawnRuns(), approved: request.Approved, guarded: e.DismissalsNeedApproval, dryRun: request.DryRun,
 		by: request.By, checksUploads: e.UploadsNeedApproval,

@@ -47,6 +47,9 @@ func (f *figures) add(g *group, v *verdict) {
 	}
 	p := f.principal(g)
 	for _, row := range v.rows {
+		if row.Unshared != 0 && f.statementOf(row.line).Date == f.date {
+			difference[position{positionOf(f.statementOf(row.line)), row.Amount.Currency}] += row.Unshared
+		}
 		if from := f.statementOf(row.line); from.Date == f.date && row.moves() {
 			difference[position{positionOf(from), row.Amount.Currency}] += f.addRow(row, from, p)
 			if row.booked != 0 { // the day close subtracts each booking under the key of its row

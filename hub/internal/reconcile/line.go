@@ -36,6 +36,12 @@ type line struct {
 	// and is the key of their payment.
 	Itemised bool   `json:",omitempty"`
 	Member   string `json:",omitempty"`
+	// Unshared is what the shares of an itemised sum lack of its amount. That of the sums which count together adds up to nothing.
+	Unshared int64 `json:",omitempty"`
+	// IsSuggestedSum reports that it stands for members of its submission once operators approve that.
+	IsSuggestedSum bool `json:",omitempty"`
+	// InCreditText reports that it is a credit which names a payout or a submission only in its text.
+	InCreditText bool `json:",omitempty"`
 	// booked is the part of its amount that bookings account for, and that Amount lacks.
 	booked int64
 	// inBalance reports that its statement has balances, which the row has changed if it moves.

@@ -43,6 +43,9 @@ type transit struct {
 	Returns string `json:",omitempty"`
 	// RowDay is the day of the statement from whose row an operator has credited the payment.
 	RowDay string `json:",omitempty"`
+	// Member is set for a payout that a submission has sealed, and Window if its rail says when its row comes.
+	Member membership `json:",omitzero"`
+	Window rowWindow  `json:",omitzero"`
 	// NeverCame is what corrections have taken back of money that a rail has reported. If that is all of it, the payment is Void too.
 	NeverCame int64 `json:",omitempty"`
 }

@@ -92,6 +92,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
 		p.Transit.Left = slices.Sorted(maps.Keys(otherAttempts(t.Payment, p.Transit.Place)))
 		p.Transit.addPayout(t.Payment)
+		r.addWindow(&p, t)
 		if terms := t.Payment.Terms; terms.Evidence.Row && terms.PaidAt > 0 {
 			p.Transit.RowDay = time.UnixMilli(terms.PaidAt).UTC().Format(time.DateOnly)
 		}

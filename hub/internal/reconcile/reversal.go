@@ -3,6 +3,7 @@ package reconcile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -76,7 +77,8 @@ func (x bookings) reopen(findings []finding) {
 
 // loadFormerMatches adds the payments to which the day's rows are no longer matched. They may lack a row again, and be of another day.
 func (r *intake) loadFormerMatches(ctx context.Context) error {
-	return r.compareAgain(ctx, r.bookings.formerMatches[r.date])
+	former := r.bookings.formerMatches[r.date]
+	return errors.Join(r.compareAgain(ctx, former), r.compareMembersAgain(ctx, former))
 }
 
 // compareAgain makes the payments with some names part of the comparison, whatever their day.

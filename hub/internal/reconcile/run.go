@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 )
 
 // The phases of a run, in their order.
@@ -114,6 +115,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	defer func() { err = errors.Join(err, rows.stage.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
 	r.outcome.changedDays, r.submissions, rows.members = map[string]int64{}, map[string]bool{}, map[string]*members{}
+	r.executed = map[string]bool{}
 	r.openSystems()
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
 	for _, step := range []func(context.Context) error{
@@ -123,6 +125,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		r.loadOpenBreaks,
 		rows.loadHistory, // after the breaks, so that it has the statement of each
 		r.compareWrittenOff,
+		rows.loadInTransit,
 		func(ctx context.Context) error { return rows.loadStatement(ctx, statement) },
 		func(ctx context.Context) error { return rows.withdraw(ctx, statement) },
 		rows.loadRowsOfDay,
@@ -187,7 +190,8 @@ func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 		for place, names := range otherAttempts(t.Payment, p.Transit.Place) { // The first alias of a name stands.
 			r.scratch.addAliases(names, alias{Key: p.Key, transit: transit{Place: place}, Started: p.Started, Completed: p.Completed})
 		}
-		r.scratch.addAliases(namesOf(t, p.Key), alias{p.Key, p.Transit, p.Started, p.Completed, t.Details.Original != ""})
+		names := append(namesOf(t, p.Key), r.cutReferences(&p)...)
+		r.scratch.addAliases(names, alias{p.Key, p.Transit, p.Started, p.Completed, t.Details.Original != ""})
 	}
 	for _, o := range memberships(t) {
 		r.submissions[o.Member.Submission] = true
@@ -212,7 +216,7 @@ func (r *run) lookUp(ctx context.Context, names []string, visit func(*ops.Paymen
 	for batch := range slices.Chunk(names, batchSize) {
 		wanted := map[string]bool{}
 		var indexed []string
-		for _, name := range batch {
+		for _, name := range withCanonical(batch) {
 			key, _ := splitReference(name) // a rail's statement may name an operation
 			wanted[name], wanted[key] = true, true
 			// A payment whose key is not its id is indexed by the reference of its credit.
@@ -232,6 +236,17 @@ func (r *run) lookUp(ctx context.Context, names []string, visit func(*ops.Paymen
 		}
 	}
 	return nil
+}
+
+// withCanonical adds the hub's own spelling of the references that a provider has printed in another letter case.
+func withCanonical(names []string) []string {
+	all := slices.Clip(names)
+	for _, name := range names {
+		if own := rowmatch.Canonical(name); own != name {
+			all = append(all, own)
+		}
+	}
+	return all
 }
 
 // loadNamed copies the tenant's payments that have one of some names, and reports whether there are any.

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 
 	_ "modernc.org/sqlite" // registers the driver
+
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 )
 
 // itemKind is the kind of an item in the scratch file.
@@ -137,6 +139,10 @@ func (s *scratch) has(key string) bool {
 func (s *scratch) resolve(names ...string) (a alias) {
 	for _, name := range names {
 		found := s.texts("SELECT data FROM aliases WHERE name = ? LIMIT 2", name)
+		if len(found) == 0 && rowmatch.Canonical(name) != name {
+			name = rowmatch.Canonical(name)
+			found = s.texts("SELECT data FROM aliases WHERE name = ? LIMIT 2", name)
+		}
 		if key, _ := splitReference(name); len(found) > 1 || len(found) == 0 && key != name {
 			found = s.texts("SELECT data FROM aliases WHERE name = ? AND key = name", key)
 		}

@@ -33,6 +33,8 @@ type Tenant struct {
 	Statements map[string]StatementRail
 	// Decrypters has the rails whose files may be encrypted, by their ids.
 	Decrypters map[string]rail.Decrypter
+	// Habits returns those of its rails, by their places. It may be nil.
+	Habits func(context.Context) map[string]Habits
 	// AccountCodes are its own names for the accounts of the journal.
 	AccountCodes map[string]string
 	// MaxExplained has the largest amount that a row's type explains, by charge, interest or sweep, and by currency. Empty is no limit.

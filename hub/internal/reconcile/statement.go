@@ -14,6 +14,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/statement"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 )
 
 // The values of ops.StatementOptions.Covers.
@@ -52,6 +53,8 @@ type survey struct {
 	dated          bool
 	// hasRowOfDay reports that the statement itself dates a row on its day.
 	hasRowOfDay bool
+	// firstDay and lastDay are the earliest and the latest date of a row.
+	firstDay, lastDay string
 	// places counts the rows by the place of their payment.
 	places map[string]int64
 	// settled counts only the settled ones: a failed attempt may be on the statement of a rail that the payment then left.
@@ -166,10 +169,8 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 		r.stage.addLine(key, true, line{Row: statement.Row{Line: d.Line, Amount: d.Stated}, Number: s.rows + int64(i) + 1, Discrepancy: &d})
 	}
 	r.result.Warnings = append(r.result.Warnings, summary.Warnings...)
-	if r.current.From >= r.day.from.UnixMilli() {
-		return r.stage.err
-	}
-	return r.payments.Started(ctx, r.tenant, ops.Period{From: r.current.From, To: r.day.from.UnixMilli()}, r.addRecord)
+	r.warnOfOtherAccounts()
+	return errors.Join(r.stage.err, r.loadOtherDays(ctx))
 }
 
 // readRows reads the rows and the balances of the accounts that the run is about.
@@ -250,6 +251,12 @@ func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 		r.hasParts = r.hasParts || row.PartOf != ""
 		l := line{Row: row, Number: r.survey.rows, Day: row.Day(r.day.from)}
 		r.survey.hasRowOfDay = r.survey.hasRowOfDay || l.Day == r.date
+		if l.Day != "" {
+			r.survey.firstDay, r.survey.lastDay = min(cmp.Or(r.survey.firstDay, l.Day), l.Day), max(r.survey.lastDay, l.Day)
+		}
+		if row.Amount.IsPositive() && match.Key != "" && !match.Incoming && row.Text != "" {
+			l.InCreditText = r.scratch.resolve(row.Declared()...).Key == "" && row.Identify().Evidence != rowmatch.Declared
+		}
 		l.Key = cmp.Or(match.Key, r.keyOf(l))
 		l.Text = strings.ToValidUTF8(l.Text[:min(len(l.Text), maxText)], "")
 		lines[i] = l
@@ -324,6 +331,7 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 		return err
 	}
 	c.From, c.To = r.day.from.UnixMilli(), min(r.day.to.UnixMilli(), r.began.Add(cutoffMargin).UnixMilli()+1)
+	r.coverPeriod(c, summary.Period)
 	if summary.Window != "" && s.first > 0 {
 		c.From, c.To = s.first-cutoffMargin.Milliseconds(), s.last+cutoffMargin.Milliseconds()+1
 	}

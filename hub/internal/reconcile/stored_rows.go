@@ -117,7 +117,7 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 		if len(names) == 0 {
 			return nil
 		}
-		rows, err := r.history.Rows(ctx, names)
+		rows, err := r.history.Rows(ctx, withCapitals(names))
 		return errors.Join(err, r.stageStored(slices.DeleteFunc(rows, func(row ops.StatementRow) bool { return !other[row.Run] })))
 	}
 	for _, b := range r.bookings.links {
@@ -232,10 +232,15 @@ func (r *intake) distinctRows(g *group) []*sourced {
 // place puts a row beside its payment: the one that it names, or the one that it is booked to.
 func (r *intake) place(key string, s *sourced) {
 	l := s.line
-	if link, linked := r.bookings.links[l.ID]; linked {
+	if link, linked := r.bookings.links[l.ID]; linked && !isSubmission(link.Reference) {
 		payment := r.scratch.resolve(link.Reference).Key
 		key, l.Elsewhere, l.Kind = cmp.Or(payment, key), payment == "", statement.Payment
+		l.InCreditText = false
 	}
-	l.References = nil
+	if len(r.submissions) == 0 { // Only the suggestions need them.
+		l.References = nil
+	} else if l.moves() && l.Amount.Minor < 0 {
+		r.executed[r.scratch.resolve(key).Member.Submission] = true
+	}
 	r.scratch.addLine(key, l.Listed > 0 || s.from.Date == r.date, l)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/statement"
 	"github.com/payhub/payhub/hub/ops"
 	model "github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 )
 
 // A bank may book a whole submission as one row. That row is stored as it is, under the submission's id, and each run itemises it
@@ -18,7 +19,7 @@ import (
 
 // members are the payouts of a submission. alias leads to the submission as a whole.
 type members struct {
-	shares []submission.Share
+	shares []rowmatch.Member
 	alias  alias
 }
 
@@ -29,11 +30,13 @@ func isSubmission(key string) bool {
 
 // submissionNamedBy returns the id of the submission that a row may be the sum of, or may take back; "" if there is none.
 func submissionNamedBy(row statement.Row) string {
-	i := slices.IndexFunc(row.References, isSubmission)
-	if i < 0 || row.Kind != statement.Payment && row.Kind != statement.Reversal {
+	if row.Kind != statement.Payment && row.Kind != statement.Reversal {
 		return ""
 	}
-	return row.References[i]
+	if id := row.Identify().Submission; isSubmission(id) {
+		return id
+	}
+	return ""
 }
 
 // memberships returns the attempts of a payment that a submission has sealed.
@@ -74,7 +77,7 @@ func (r *intake) findMembers(ctx context.Context, id string, before int64, visit
 			if !isMember || at.Tenant != r.tenant || seen[o.Reference] {
 				continue
 			}
-			share := submission.Share{Reference: o.Reference, Amount: t.Payment.Leg(o.Leg).Amount, Standing: submission.StandingOf(t.Payment, o)}
+			share := rowmatch.Member{Reference: o.Reference, Amount: t.Payment.Leg(o.Leg).Amount, Standing: submission.StandingOf(t.Payment, o)}
 			found.shares, seen[o.Reference] = append(found.shares, share), true
 			found.alias.Place, found.alias.Started = ops.PlaceRailPrefix+at.Rail, min(cmp.Or(found.alias.Started, t.StartedAt), t.StartedAt)
 			visit(t, r.paymentOf(t))
@@ -86,7 +89,7 @@ func (r *intake) findMembers(ctx context.Context, id string, before int64, visit
 		return nil, err
 	}
 	err := r.payments.Started(ctx, r.tenant, ops.Period{From: opened.UnixMilli(), To: before}, add)
-	slices.SortFunc(found.shares, func(a, b submission.Share) int { return cmp.Compare(a.Reference, b.Reference) })
+	slices.SortFunc(found.shares, func(a, b rowmatch.Member) int { return cmp.Compare(a.Reference, b.Reference) })
 	return found, err
 }
 
@@ -137,65 +140,104 @@ func (r *intake) addUpDetails() (map[batchEntry]detailed, error) {
 }
 
 // itemise returns the rows of a key as they count. A sum gives its money to the transactions that another file lists for it, or else
-// to the members of its submission. Both explain only one sum: the earliest, in whatever order the statements were stored.
+// to members of its submission. The earliest sum comes first, in whatever order the statements were stored.
 func (r *intake) itemise(ctx context.Context, key string, rows []*sourced, details map[batchEntry]detailed) ([]*sourced, error) {
-	var counted []*sourced
-	mayBeTotal := isSubmission(key)
+	var counted, sums []*sourced
 	byDay := func(a, b *sourced) int { return cmp.Compare(a.from.Date, b.from.Date) }
 	for _, s := range slices.SortedStableFunc(slices.Values(rows), byDay) {
-		_, isLinked := r.bookings.links[s.ID]
-		if isLinked || r.bookings.amounts[s.ID] != 0 || !s.moves() || s.PartOf != "" && !mayBeTotal {
+		link, isLinked := r.bookings.links[s.ID]
+		isBooked := isLinked && !isSubmission(link.Reference) || r.bookings.amounts[s.ID] != 0
+		if isBooked || !s.moves() || s.PartOf != "" && !isSubmission(key) {
 			counted = append(counted, s)
 			continue
 		}
 		entry := batchEntry{s.EntryID, s.account(), string(s.Amount.Currency)}
 		parts, isDetailed := details[entry]
 		isDetailed = isDetailed && parts.minor == s.Amount.Minor && s.from.Date == r.date && (parts.run != s.Run || parts.file != s.File)
-		var shares []*sourced
+		isDebit, isCredit := s.Amount.Minor < 0 && s.Kind == statement.Payment, s.Amount.IsPositive() && s.Directed && !s.isTyped()
+		isSum := isSubmission(key) && (isDebit || isCredit)
+		if isDetailed || isSum {
+			s = new(*s) // The row is stored as it was read.
+		}
 		if isDetailed {
-			delete(details, entry)
-		} else if mayBeTotal && s.Kind == statement.Payment && s.Amount.Minor < 0 {
-			var err error
-			if shares, err = r.sharesOf(ctx, key, s); err != nil {
-				return nil, err
-			}
-		}
-		if isDetailed || len(shares) > 0 {
-			s, mayBeTotal = new(*s), false
 			s.Itemised = true
+			delete(details, entry)
 		}
-		counted = append(append(counted, s), shares...)
+		if isSum {
+			sums = append(sums, s)
+		}
+		counted = append(counted, s)
 	}
-	return counted, nil
+	if len(sums) == 0 {
+		return counted, nil
+	}
+	shares, err := r.share(ctx, key, sums)
+	return append(counted, shares...), err
 }
 
-// sharesOf returns a row for each member that a debit stands for; none if it is no total of the submission.
-func (r *intake) sharesOf(ctx context.Context, id string, sum *sourced) (shares []*sourced, err error) {
-	if r.members[id] == nil { // The row is of another day, and counts only for the payments that the run has already.
-		day, _ := dayOf(sum.from.Date, r.day.from.Location()) // it was validated
+// share marks the sums of a submission with their readings, and returns a row for each member that they stand for.
+func (r *intake) share(ctx context.Context, id string, sums []*sourced) (shares []*sourced, err error) {
+	if r.members[id] == nil { // The rows are of another day, and count only for the payments that the run has already.
+		day, _ := dayOf(sums[len(sums)-1].from.Date, r.day.from.Location()) // it was validated
 		r.members[id], err = r.findMembers(ctx, id, day.to.Add(cutoffMargin).UnixMilli(), func(*ops.PaymentRecord, payment) {})
 		if err != nil {
 			return nil, err
 		}
 	}
-	total, includedFee := sum.size().money(), int64(0)
-	covered := submission.Allocate(total, r.members[id].shares)
-	if covered == nil && sum.Fee > 0 {
-		total.Minor, includedFee = total.Minor-sum.Fee, sum.Fee
-		covered = submission.Allocate(total, r.members[id].shares)
-	}
-	for i, member := range covered {
-		share := *sum
-		share.ID, share.Amount, share.Payee = sum.ID+"/"+digest(member.Reference), member.Amount.Neg(), ""
-		share.Member, _ = splitReference(member.Reference)
-		if i == 0 { // One share has the fee of the whole.
-			share.Amount.Minor -= includedFee
-		} else {
-			share.Fee = 0
+	readings, includeFees := r.readSums(sums, r.members[id].shares)
+	var fees int64
+	for i, sum := range sums {
+		sum.IsSuggestedSum = readings[i].Verdict == rowmatch.Suggested
+		if sum.Itemised || readings[i].Verdict != rowmatch.Proved {
+			continue
 		}
-		shares = append(shares, &share)
+		unshared := sum.Amount.Minor
+		fees += sum.Fee
+		for _, member := range readings[i].Members {
+			share := *sum
+			share.ID, share.Amount, share.Payee, share.InCreditText = sum.ID+"/"+digest(member.Reference), member.Amount, "", false
+			share.Member, _ = splitReference(member.Reference)
+			if sum.Amount.Minor < 0 {
+				share.Amount = share.Amount.Neg()
+			}
+			share.Fee, fees = fees, 0 // One share has the fee of the whole.
+			if includeFees {
+				share.Amount.Minor -= share.Fee
+			}
+			shares, unshared = append(shares, &share), unshared-share.Amount.Minor
+		}
+		sum.Itemised, sum.Unshared = true, unshared
 	}
 	return shares, nil
+}
+
+// readSums takes the amounts to include their fees only if that explains more of the sums.
+func (r *intake) readSums(rows []*sourced, members []rowmatch.Member) (_ []rowmatch.Reading, includeFees bool) {
+	sums := make([]rowmatch.Sum, len(rows))
+	read := func() (readings []rowmatch.Reading, explained int) {
+		readings = rowmatch.Sums(sums, members)
+		for _, reading := range readings {
+			if reading.Verdict != rowmatch.Unexplained {
+				explained++
+			}
+		}
+		return readings, explained
+	}
+	for i, row := range rows {
+		_, isApproved := r.bookings.links[row.ID]
+		sums[i] = rowmatch.Sum{Amount: row.Amount, Count: row.Count, InCreditText: row.InCreditText, Approved: isApproved}
+	}
+	plain, explained := read()
+	if !slices.ContainsFunc(rows, func(row *sourced) bool { return row.Fee != 0 }) {
+		return plain, false
+	}
+	for i, row := range rows {
+		sums[i].Amount.Minor += row.Fee
+	}
+	if net, explainedNet := read(); explainedNet > explained {
+		return net, true
+	}
+	return plain, false
 }
 
 // storedID returns the id of the stored row that has a row's money: its own, or that of the sum which it is a share of.

@@ -17,7 +17,8 @@ type tally struct {
 	// typed has the sizes of the day's rows and fees that only their type explains, with that type as the category.
 	typed moveSums
 	// findings wait until there is a batch of them.
-	findings []finding
+	findings  []finding
+	unmatched unmatched
 }
 
 func (r *run) compare(ctx context.Context) error {
@@ -34,6 +35,9 @@ func (r *run) compare(ctx context.Context) error {
 		r.clear(g, &v)
 		r.countPayments(t, g, &v)
 		t.figures.add(g, &v)
+		if len(r.submissions) > 0 {
+			t.unmatched.add(&r.rules, g, &v)
+		}
 		for _, row := range v.rows {
 			r.addTyped(t.typed, row)
 			if row.Listed > 0 && row.Member == "" {
@@ -52,6 +56,7 @@ func (r *run) compare(ctx context.Context) error {
 	ofDay := verdict{findings: r.aboveDayLimits(t.typed)}
 	r.clear(&group{breaks: r.outcome.aboveDayLimit}, &ofDay)
 	t.findings = append(t.findings, ofDay.findings...)
+	r.suggest(&t.unmatched, t.figures)
 	r.sumUp(t)
 	return r.flush(ctx, t)
 }

@@ -77,7 +77,10 @@ func configureRail(n *node, c *places.Configured, r config.Rail, settings map[st
 			return errors.New(`lowBalance must be an amount with its currency, such as "50000 KES"`)
 		}
 	}
-	c.HoldReportsLikeRows = r.HoldReportsLikeRows
+	c.HoldReportsLikeRows, c.Rows = r.HoldReportsLikeRows, places.StatementRows(r.StatementRows)
+	if err := c.Rows.Validate(); err != nil {
+		return err
+	}
 	c.References, err = referencesOf(r.References)
 	if err != nil || !n.HasRole("hub") {
 		return err

@@ -53,7 +53,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
 			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
 			FurtherSystems: furtherOf(t, further), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
-			Decrypters: decrypters(h, t.ID),
+			Decrypters: decrypters(h, t.ID), Habits: railHabits(h, t.ID, zone),
 		}
 		rails[t.ID] = railIDs(t)
 		if t.Scheme == tenant.SchemeMojaloop {
@@ -119,4 +119,28 @@ func decrypters(h *Host, tenant string) map[string]rail.Decrypter {
 		}
 	}
 	return found
+}
+
+// railHabits gives a rail without a calendar of its own the weekdays of the tenant's zone.
+func railHabits(h *Host, tenant string, zone *time.Location) func(context.Context) map[string]reconcile.Habits {
+	all, _ := h.rails() // the payments have opened them
+	return func(ctx context.Context) map[string]reconcile.Habits {
+		found := map[string]reconcile.Habits{}
+		for _, c := range all {
+			if c.Place.Tenant != tenant {
+				continue
+			}
+			habits := reconcile.Habits{WithinDays: c.Rows.WithinDays, ReferenceLength: c.Rows.ReferenceLength}
+			habits.Calendar = rail.Calendar{Zone: zone.String(), Weekend: []time.Weekday{time.Saturday, time.Sunday}}
+			// While an adapter is down, its payouts are due early. Such a break clears when the row comes.
+			if can, err := c.Capabilities(ctx); err == nil && can.Submissions != nil {
+				habits.Calendar, habits.Submits = can.Submissions.Calendar, true
+			}
+			if bank, namesAccount := c.Rail.(interface{ StatementAccount() string }); namesAccount {
+				habits.Account = bank.StatementAccount()
+			}
+			found[ops.PlaceRailPrefix+c.Place.Rail] = habits
+		}
+		return found
+	}
 }

@@ -31,6 +31,8 @@ type account struct {
 	lastBalance             int64
 	// firstBalances are those of the first maxCandidates rows.
 	firstBalances []money.Amount
+	failed        failedRows
+	ends          pageEnds
 }
 
 const maxCandidates = 1000

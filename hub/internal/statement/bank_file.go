@@ -24,11 +24,11 @@ func (b *bankFile) account(currency money.Currency) *account {
 	return b.accounts[i]
 }
 
-func (b *bankFile) setBalance(l label, line int, amount money.Amount) {
+func (b *bankFile) setBalance(l label, line int, amount money.Amount, end pageEnd) {
 	if a := b.account(amount.Currency); l == openingLabel {
-		a.opening = figure{line, amount.Minor}
+		a.opening, a.ends.opening = figure{line, amount.Minor}, end
 	} else {
-		a.closing = figure{line, amount.Minor}
+		a.closing, a.ends.closing = figure{line, amount.Minor}, end
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -41,6 +42,8 @@ type camtReader struct {
 	totalsAt int
 	// interim are its interim booked balances, by currency.
 	interim map[money.Currency][]figure
+	// hasFurtherPage is true if the pagination says that the current statement continues.
+	hasFurtherPage bool
 }
 
 // maxWarnings bounds the warnings about balances.
@@ -112,7 +115,12 @@ func (c *camtReader) readElement(start xml.StartElement, line int) error {
 			c.interim[amount.Currency] = append(c.interim[amount.Currency], figure{line, amount.Minor})
 			return nil
 		}
-		c.setBalance(l, line, amount)
+		c.setBalance(l, line, amount, pageEnd{day: dayIn(cmp.Or(b.Date, b.Time), time.DateOnly)})
+	case "LastPgInd":
+		var isLast string
+		err := c.decoder.DecodeElement(&isLast, &start)
+		c.hasFurtherPage = slices.Contains([]string{"false", "0"}, strings.TrimSpace(isLast))
+		return err
 	case "TxsSummry":
 		c.totalsAt = line
 		return c.decoder.DecodeElement(&c.totals, &start)
@@ -141,6 +149,10 @@ func (c *camtReader) endReport(isPage bool) error {
 	if isPage {
 		c.useInterimBalances()
 	}
+	isClosed := slices.ContainsFunc(c.accounts, func(a *account) bool { return a.closing.line > 0 })
+	if len(c.interim) > 0 && !isClosed {
+		c.summary.warn("the file has an interim balance and no closing balance, so it does not show the whole day")
+	}
 	clear(c.interim)
 	c.endStatement(isPage)
 	c.name = ""
@@ -151,11 +163,14 @@ func (c *camtReader) endReport(isPage bool) error {
 func (c *camtReader) useInterimBalances() {
 	for _, a := range c.accounts {
 		interim := c.interim[a.currency]
+		// Some banks give each page a closing balance of its own.
+		isComplete := a.closing.line > 0 && a.opening.minor+a.settled.moved() == a.closing.minor
+		a.ends.closing.isInterim = c.hasFurtherPage && isComplete
 		if a.opening.line == 0 && (len(interim) > 1 || len(interim) == 1 && a.closing.line > 0) {
-			a.opening, interim = interim[0], interim[1:]
+			a.opening, a.ends.opening.isInterim, interim = interim[0], true, interim[1:]
 		}
 		if a.opening.line > 0 && a.closing.line == 0 && len(interim) > 0 {
-			a.closing = interim[len(interim)-1]
+			a.closing, a.ends.closing.isInterim = interim[len(interim)-1], true
 		}
 	}
 }
@@ -198,13 +213,16 @@ func camtRow(r Row, e isoxml.Entry, part isoxml.Part) Row {
 	}
 	d, refs := part.Details, part.Details.References
 	r.addReferences(refs.EndToEnd, refs.UETR, refs.Instruction, refs.Transaction, refs.Servicer, refs.Clearing)
+	known := len(r.References)
 	r.addReferences(d.Structured...)
+	r.quoted = slices.Clone(r.References[known:]) // The sender writes the remittance information.
 	r.addReferences(e.ServicerReference, e.Reference)
 	r.Receipt = cmp.Or(r.EntryID, firstReference(r.References...))
 	if own := rail.ExpandReference(strings.TrimSpace(refs.EndToEnd)); r.Kind == Reversal && own != strings.TrimSpace(refs.EndToEnd) {
 		r.addReferences(rail.ReturnReference(own))
 	}
 	r.addReferences(part.Batch)
+	r.Count = part.Count
 	if r.Amount.Minor < 0 {
 		r.Payee = d.Creditor.ID()
 	}

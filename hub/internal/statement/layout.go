@@ -53,7 +53,7 @@ var headings = map[string][]string{
 	"currency":    {"currency", "currencycode", "currencyid", "ccy", "sendercountrycurrencycode"},
 	"status":      {"status", "state", "transferstate", "transactionstatus", "paymentstatus"},
 	"fee":         {"fee", "fees", "charge", "charges"},
-	"balance":     {"balance", "runningbalance", "ledgerbalance", "bookbalance"},
+	"balance":     {"balance", "runningbalance", "ledgerbalance", "bookbalance", "accountbalance", "balanceafter", "closingbalance"},
 	"date":        {"completiontime", "bookingdate", "transactiondate", "postingdate", "date", "valuedate"},
 	"description": {"description", "details", "narrative", "narration", "particulars", "transactiondetails", "processdescription"},
 	"type":        {"reasontype", "transactiontype", "type"},

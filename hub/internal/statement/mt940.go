@@ -17,9 +17,9 @@ import (
 var (
 	mt940Start   = regexp.MustCompile(`(?s)(^|[\r\n:])\s*:20:.*[\r\n]\s*:25P?:|(^|[\r\n])\s*:60[FM]:[CD]\d{6}`)
 	mt940Tag     = regexp.MustCompile(`^:(\d\d[A-Z]?|NS):`)
-	mt940Balance = regexp.MustCompile(`^([CD])\d{6}([A-Z]{3})(\d+(?:,\d*)?)$`)
+	mt940Balance = regexp.MustCompile(`^([CD])\d{6}([A-Z]{3})(\d+(?:,\d*|\.\d\d?)?)$`)
 	// mt940Entry has the value date, the booking date, the mark, the amount, the transaction type and the references.
-	mt940Entry = regexp.MustCompile(`^(\d{6})(\d{4}| {4})?(R?[CD])[A-Z]?(\d+(?:,\d*)?) *[NFS]([A-Z0-9 ]{3})(.*)$`)
+	mt940Entry = regexp.MustCompile(`^(\d{6})(\d{4}| {4})?(R?[CD])[A-Z]?(\d+(?:,\d*|\.\d\d?)?) *[NFS]([A-Z0-9 ]{3})(.*)$`)
 	// German banks divide a description into subfields, and continue its purpose in the next one even inside a reference.
 	mt940Subfield     = regexp.MustCompile(`\?\d\d|[A-Z]{4}\+`)
 	mt940Continuation = regexp.MustCompile(`\?(2[1-9]|6[0-3])`)
@@ -159,7 +159,7 @@ func (m *mt940Reader) readBalance(f mt940Field, l label) error {
 		amount = amount.Neg()
 	}
 	m.summary.Skipped++
-	m.setBalance(l, f.line, amount)
+	m.setBalance(l, f.line, amount, pageEnd{dayIn(parts[0][1:], "060102"), strings.HasSuffix(f.tag, "M")})
 	return nil
 }
 
@@ -212,6 +212,7 @@ func (f mt940Field) describe(entry *Row) {
 	for _, style := range mt940Tagged {
 		for _, match := range style.FindAllStringSubmatch(whole, maxReferences) {
 			entry.addReferences(match[1])
+			entry.quoted = slices.DeleteFunc(entry.quoted, func(word string) bool { return word == match[1] })
 			entry.Receipt = firstReference(entry.Receipt, match[1])
 		}
 	}

@@ -40,6 +40,11 @@ func (p *plausibility) check(s *Summary) error {
 		s.warn("no row is dated within %d days of the statement's day, and the last is of %s: check that it is the right file",
 			nearDays, p.farDay)
 	}
+	day, period := p.options.Day.Format(time.DateOnly), s.Period
+	isOutside := day > period.LastClosed || day < cmp.Or(period.Opened, period.FirstClosed)
+	if period.LastClosed != "" && !p.options.Day.IsZero() && isOutside {
+		s.warn("the file's closing balance is that of %s, so it proves nothing about %s", period.LastClosed, day)
+	}
 	if p.hasMarked && p.unmarked > 0 {
 		s.warn("line %d has no debit or credit mark although other rows do, so its direction is not certain", p.unmarked)
 	}

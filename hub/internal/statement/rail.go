@@ -32,6 +32,11 @@ func ReadRail(s rail.Statement, date string, visit func(Row) error) (Summary, er
 		row := Row{Line: i + 1, Amount: m.Amount, Directed: true, Kind: kind, Date: date, Parties: Parties{Payee: m.Payee}}
 		row.Receipt, row.EntryID = firstReference(m.ProviderReference, m.Reference, m.Original), m.ProviderReference
 		row.addReferences(m.Original, m.ProviderReference, m.Reference, m.Submission)
+		row.Text, row.Count = m.Text, m.Count
+		if row.movesNothing() {
+			summary.Skipped++
+			continue
+		}
 		if err := visit(row); err != nil {
 			return summary, err
 		}

@@ -15,7 +15,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 	"github.com/payhub/payhub/internal/platform/filelimit"
 )
 
@@ -30,8 +32,7 @@ type Row struct {
 	// Receipt is the reference that the file declares as the row's own. EntryID is set if the provider gives each entry an id.
 	Receipt string `json:"receipt,omitempty"`
 	EntryID string `json:"entryId,omitempty"`
-	// PartOf is the id of the batch entry that it is a transaction of. Another file may list that entry as one sum.
-	PartOf string `json:"partOf,omitempty"`
+	Batch
 	// Account is the one at the provider, if the file names it.
 	Account string `json:"account,omitempty"`
 	// Amount is positive for money that the holder of the statement received. Unless Directed is set, the file does not say so, and
@@ -54,8 +55,23 @@ type Row struct {
 	Parties
 	// Text is the description. It may hold personal data.
 	Text string `json:"text,omitempty"`
+	origin
+}
+
+// Batch is what a row says about an entry for several payments.
+type Batch struct {
+	// PartOf is the id of the batch entry that it is a transaction of. Another file may list that entry as one sum.
+	PartOf string `json:"partOf,omitempty"`
+	// Count is the number of payments that the file states for a sum.
+	Count int `json:"count,omitempty"`
+}
+
+// origin is known only while a row's file is read.
+type origin struct {
 	// order is that of its file's dates.
 	order DateOrder
+	// quoted are the references that only its description has.
+	quoted []string
 }
 
 // Parties are those of a row, as far as its file names them.
@@ -121,6 +137,7 @@ type Summary struct {
 	Discrepancies []Discrepancy
 	Warnings      []string
 
+	Period Period
 	// pages are those of a bank's file. [Read] joins them, and checks their balances.
 	pages []*account
 }
@@ -178,7 +195,12 @@ type Options struct {
 func Read(content []byte, options Options, visit func(Row) error) (Summary, error) {
 	var visitErr error
 	plausible := plausibility{options: options}
+	var zeroes int64
 	forward := func(r Row) error {
+		if r.movesNothing() {
+			zeroes++
+			return nil
+		}
 		plausible.add(&r)
 		visitErr = visit(r)
 		return visitErr
@@ -197,11 +219,14 @@ func Read(content []byte, options Options, visit func(Row) error) (Summary, erro
 		summary, err = readTable(content, options, forward)
 	}
 	if err == nil {
+		summary.Skipped += zeroes
+		summary.readPeriod()
 		err = plausible.check(&summary)
 	}
 	if err != nil && visitErr == nil {
 		return summary, fmt.Errorf("statement: %w", err)
 	}
+	summary.checkEnds()
 	summary.checkPages()
 	summary.joinPages()
 	return summary, visitErr
@@ -268,6 +293,31 @@ var (
 // Names returns the references, and for a row without one of its own, the long numbers in its description. These may be phone numbers,
 // so they serve only to look for a payment. A sweep or interest must name no payment, so each word of its description counts.
 func (r *Row) Names() []string {
+	names := r.writtenNames()
+	if own := r.Identify(); own.Operation != "" && own.Evidence != rowmatch.Declared {
+		return append(slices.Clip(names), rail.ShortReference(own.Operation))
+	}
+	return names
+}
+
+// Identify returns the operation or the submission that the row names.
+func (r *Row) Identify() rowmatch.Name {
+	// A reference may stand between separators in a field too, and may be whole only where the lines of a text were joined.
+	text := r.Text + " " + strings.Join(r.References, " ")
+	return rowmatch.Identify(rowmatch.Row{References: r.Declared(), Text: text, Amount: r.Amount})
+}
+
+// Declared returns the references without those from the description.
+func (r *Row) Declared() []string {
+	if len(r.quoted) == 0 {
+		return r.References
+	}
+	return slices.DeleteFunc(slices.Clone(r.References), func(name string) bool { return slices.Contains(r.quoted, name) })
+}
+
+func (r *Row) movesNothing() bool { return r.Amount.Minor == 0 && r.Fee == 0 && r.Status == Settled }
+
+func (r *Row) writtenNames() []string {
 	if r.Kind == Sweep || r.Kind == Interest {
 		return slices.Concat(r.References, referenceLike.FindAllString(r.Text, maxReferences))
 	}
@@ -281,11 +331,13 @@ func (r *Row) Names() []string {
 func (r *Row) addText(text string) {
 	const maxWords = 1_000
 	r.Text = text
+	known := len(r.References)
 	for _, word := range slices.Concat(referenceLike.FindAllString(text, maxWords), wholeWord.FindAllString(text, maxWords)) {
 		if strings.ContainsFunc(word, unicode.IsDigit) && strings.ContainsFunc(word, unicode.IsLetter) {
 			r.addReferences(word)
 		}
 	}
+	r.quoted = append(r.quoted, r.References[known:]...)
 }
 
 // fold reduces text to its letters and digits in lower case.

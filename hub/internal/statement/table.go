@@ -39,6 +39,7 @@ type table struct {
 	// debitSign is the sign with which the debit column writes money out.
 	debitSign int64
 	order     DateOrder
+	beside
 }
 
 func newTable(options Options, visit func(Row) error) *table {
@@ -196,6 +197,7 @@ func (t *table) readRow(row sheet.Row) error {
 	if err := t.count(row, r); err != nil {
 		return err
 	}
+	t.watchUnused(row, r)
 	window := t.cell(row, "window")
 	if t.options.Window != "" && t.has("window") && window != t.options.Window {
 		t.summary.Skipped++
@@ -262,7 +264,7 @@ func (t *table) currencyOf(row sheet.Row) (money.Currency, error) {
 }
 
 func (t *table) parse(row sheet.Row) (r Row, err error) {
-	r = Row{Line: row.Line, Date: t.date(row), order: t.order}
+	r = Row{Line: row.Line, Date: t.date(row), origin: origin{order: t.order}}
 	r.Sender, r.Receiver = t.cell(row, "sender"), t.cell(row, "receiver")
 	beyond := row.Cells[min(len(row.Cells), len(t.header.Cells)):]
 	if t.format.Separator != 0 && strings.Join(beyond, "") != "" {

@@ -27,8 +27,10 @@ var labels = []struct {
 	label   label
 	pattern *regexp.Regexp
 }{
-	{openingLabel, regexp.MustCompile(`(?i)^((opening|previous|starting|beginning) balance|(balance )?(b/f|b/fwd|brought forward))($|[ :])`)},
-	{closingLabel, regexp.MustCompile(`(?i)^((closing|ending|final) balance|(balance )?(c/f|c/fwd|carried forward))($|[ :])`)},
+	{openingLabel, regexp.MustCompile(
+		`(?i)^((opening|previous|starting|beginning) bal(ance|\.)?|(balance )?(b/f|b/fwd|brought forward))($|[ :])`)},
+	{closingLabel, regexp.MustCompile(
+		`(?i)^((closing|ending|final) bal(ance|\.)?|(balance )?(c/f|c/fwd|carried forward))($|[ :])`)},
 	{totalLabel, regexp.MustCompile(`(?i)^((sub|grand|page|daily)[ -]?)?(totals?|sum)($|[ :])`)},
 }
 
@@ -106,6 +108,9 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 		if !maps.Equal(t.layout.locate(row.Cells).at, t.layout.locate(t.header.Cells).at) {
 			return true, errors.New("it is a header with other columns than the first: send each table as a file of its own")
 		}
+		return true, nil
+	}
+	if t.readSummary(row) {
 		return true, nil
 	}
 	filled := filledCells(row)
@@ -280,7 +285,11 @@ func (t *table) count(row sheet.Row, r Row) error {
 	if err != nil {
 		return err
 	}
-	return t.account(r.Amount.Currency).add(r, balance)
+	a := t.account(r.Amount.Currency)
+	if t.has("status") && balance.stated {
+		a.failed.add(r, balance.minor)
+	}
+	return a.add(r, balance)
 }
 
 // finish checks the figures that need all rows.
@@ -306,6 +315,8 @@ func (t *table) finish() error {
 	for _, currency := range slices.Sorted(maps.Keys(t.accounts)) {
 		t.accounts[currency].name = t.accountName
 		t.accounts[currency].finish(&t.summary)
+		t.accounts[currency].checkFailedRows(&t.summary)
 	}
+	t.warnOfUnusedBalance()
 	return nil
 }

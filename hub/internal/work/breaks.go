@@ -50,6 +50,10 @@ func breakItem(c ops.BreakCase) Item {
 			return remedies(ctx, store, t, c)
 		}
 	}
+	if b.Item != nil && b.Kind == ops.BreakMissingInHub {
+		body := Body{"ids": ids, "as": contract.BookMatch, "suggested": true}
+		item.propose(post("book:suggested", "Accept the suggested matches of its day", body, "/api/v1/breaks/book"))
+	}
 	if b.Item != nil {
 		for _, as := range b.Item.Bookings {
 			label := cmp.Or(bookingLabels[as], "Book it: "+string(as))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
@@ -38,13 +39,16 @@ type Entry struct {
 		Text string `xml:",chardata"` // before version 7
 		Code string `xml:"Cd"`
 	} `xml:"Sts"`
-	Date      string         `xml:"BookgDt>Dt"`
-	Time      string         `xml:"BookgDt>DtTm"`
-	SubFamily string         `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
-	Charges   []Charges      `xml:"Chrgs"`
-	Batch     Batch          `xml:"NtryDtls>Btch"`
-	Details   []*Transaction `xml:"NtryDtls>TxDtls"`
-	Text      string         `xml:"AddtlNtryInf"`
+	Date      string    `xml:"BookgDt>Dt"`
+	Time      string    `xml:"BookgDt>DtTm"`
+	SubFamily string    `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
+	Charges   []Charges `xml:"Chrgs"`
+	Batch     struct {
+		Batch
+		Count string `xml:"NbOfTxs"`
+	} `xml:"NtryDtls>Btch"`
+	Details []*Transaction `xml:"NtryDtls>TxDtls"`
+	Text    string         `xml:"AddtlNtryInf"`
 }
 
 // Batch has the ids that the account's holder has given to a file of payments, and to its block.
@@ -150,6 +154,8 @@ type Part struct {
 	Details *Transaction
 	// Batch is the id of a file of payments, if the part names that and no payment of its own.
 	Batch string
+	// Count is the number of payments that the bank states for such a part, or 0.
+	Count int
 	// SharedCharge is true for the charge of a whole batch entry, whose Details are empty.
 	SharedCharge bool
 }
@@ -177,8 +183,9 @@ func (e Entry) Read() (b Booking, err error) {
 	if len(only.Charges) == 0 {
 		only.Charges = e.Charges
 	}
-	only.References.Batch = cmp.Or(e.Batch, only.References.Batch)
+	only.References.Batch = cmp.Or(e.Batch.Batch, only.References.Batch)
 	whole, err := e.part(&only, b.Amount, e.ServicerReference, only.References.Servicer)
+	whole.Count, _ = strconv.Atoi(strings.TrimSpace(e.Batch.Count)) // A count that is no number states nothing.
 	b.Parts, b.Sum = []Part{whole}, b.Amount
 	return b, err
 }

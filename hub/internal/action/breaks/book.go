@@ -38,6 +38,8 @@ func (k *Kinds) Book() action.Kind[BookingOrder] {
 				return k.planReversal(ctx, *r.Reverse)
 			case r.EndRule != nil:
 				return k.planRuleEnd(ctx, *r.EndRule)
+			case r.Rows.Suggested:
+				return k.planSuggested(ctx, r.Rows)
 			}
 			return k.planRows(ctx, r.Rows)
 		},
@@ -72,6 +74,7 @@ func (k *Kinds) bookingEffect(ctx context.Context, a contract.OperatorAction) (a
 	e := action.Describe(bookingEffects[first.Booking.Kind], sum)
 	switch first.Booking.Kind {
 	case contract.BookMatch:
+		err = k.addMatches(ctx, &e, a)
 	case contract.BookCredit:
 		err = k.addCredit(ctx, &e, first, sum)
 	case contract.BookReturn:
@@ -146,6 +149,8 @@ func (k *Kinds) book(ctx context.Context, a contract.OperatorAction, t contract.
 	b := t.Booking
 	item := action.Succeeded("%s %s is booked as a %s", b.Amount.Value, b.Amount.Currency, b.Kind)
 	switch b.Kind {
+	case contract.BookMatch:
+		err = k.passMatch(ctx, a, t)
 	case contract.BookCredit:
 		item, err = k.credit(auth.WithOperator(ctx, a.By), t)
 	case contract.BookReturn:

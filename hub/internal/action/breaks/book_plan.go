@@ -26,6 +26,8 @@ type RowBooking struct {
 	Reference     string               `json:"reference"`
 	RuleLimit     string               `json:"ruleLimit"`
 	RuleText      string               `json:"ruleText"`
+	// Suggested takes all matches that the reconciliation suggests for the day and the rail of the one break.
+	Suggested bool `json:"suggested"`
 }
 
 func (b *RowBooking) validate() error {
@@ -53,7 +55,7 @@ func (b *RowBooking) validate() error {
 
 // bookingInputs names what only the operator knows: the account of a credit, or the payment that a row belongs to.
 func (k *Kinds) bookingInputs(ctx context.Context, r BookingOrder) ([]string, error) {
-	if r.Rows == nil || !r.Rows.As.NamesPayment() && r.Rows.As != contract.BookCredit {
+	if r.Rows == nil || r.Rows.Suggested || !r.Rows.As.NamesPayment() && r.Rows.As != contract.BookCredit {
 		return nil, nil
 	}
 	cases, err := k.bookable(ctx, r.Rows)

@@ -53,6 +53,11 @@ func (k *Kinds) reverse(ctx context.Context, a contract.OperatorAction, t contra
 	case problem != "":
 		return action.Failed("nothing is reversed: %s", problem), nil
 	}
+	if t.Booking.Reverses == contract.BookMatch {
+		if err := k.passMatch(ctx, a, t); err != nil {
+			return contract.ActionItem{}, err
+		}
+	}
 	k.Reconciler.ExpectBooking()
 	return action.Succeeded("the %s is reversed", t.Booking.Reverses), nil
 }

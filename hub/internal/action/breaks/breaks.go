@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/internal/dayclose"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -26,6 +27,8 @@ type Kinds struct {
 	// Exceptions and Reconciler are nil on a node without tenants.
 	Exceptions ExceptionQueue
 	Reconciler *reconcile.Service
+	// Submissions learn of the rows that are matched to their members. It may be nil.
+	Submissions *submission.Service
 }
 
 // ExceptionQueue resolves the messages that correlated with no payment.

@@ -35,6 +35,7 @@ type Configured struct {
 	References References
 	// HoldReportsLikeRows becomes [payment.Evidence.HoldIfLikeRow].
 	HoldReportsLikeRows bool
+	Rows                StatementRows
 
 	Gate   *gate.Gate
 	Engine *sdk.Client

@@ -4,12 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 )
 
 // An index has a register for each day, which lists what was added then, so that no register grows without a bound.
@@ -22,12 +22,9 @@ const (
 	entryListed = "listed "
 )
 
-// idPattern matches the ids that [Queue.open] makes.
-var idPattern = regexp.MustCompile(`^S\d{6}[A-Z2-7]{14}$`)
-
 // OpenedOn returns the start of the day, in UTC, on which a submission was opened. isID is false for any other text than its id.
 func OpenedOn(id string) (start time.Time, isID bool) {
-	if !idPattern.MatchString(id) {
+	if !rowmatch.IsSubmission(id) {
 		return start, false
 	}
 	start, err := time.Parse(idPrefix, id[:len(idPrefix)])

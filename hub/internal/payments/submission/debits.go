@@ -2,6 +2,7 @@ package submission
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -68,17 +69,6 @@ func (q *Queue) note(ctx context.Context, to payout, kind, reference string, h *
 	entry := sdk.Append{Instance: to.view.Key, Name: name, Unique: true, Variables: map[string]string{"providerReference": reference}}
 	_, _, err := q.on.Engine.AppendJournal(ctx, entry)
 	return err
-}
-
-func (q *Queue) noteCredit(ctx context.Context, m rail.Movement, h *handling) error {
-	to, err := q.peek(ctx, rail.Push{Reference: m.Reference}, h)
-	if err != nil || to.operation == nil || to.payment.Leg(to.operation.Leg).Amount != m.Amount {
-		return err
-	}
-	if to, err = q.withJournal(ctx, to, h); err != nil {
-		return err
-	}
-	return q.creditBack(ctx, to, m.ProviderReference, h)
 }
 
 // creditBack records a credit of a payout's whole amount, which also ends the wait of its debit.
@@ -207,11 +197,21 @@ func (q *Queue) endWait(ctx context.Context, d heldDebit) error {
 	}
 	switch {
 	case !wasCredited(to.operation, to.view.Journal):
-		return q.signalDebit(ctx, to, payment.DebitOverdue, "")
+		return errors.Join(q.signalDebit(ctx, to, payment.DebitOverdue, ""), q.reportPaidElsewhere(ctx, to))
 	case to.operation.Member.Debit.Booked: // Two nodes may have read the debit and its credit at the same time.
 		return q.signalDebit(ctx, to, payment.DebitCredited, "")
 	}
 	return nil
+}
+
+// reportPaidElsewhere opens an exception if a further attempt has completed the payment, whose status then cannot show the doubt.
+func (q *Queue) reportPaidElsewhere(ctx context.Context, to payout) error {
+	paid := payment.Returnable(to.payment)
+	if paid == nil || paid.Reference == to.operation.Reference || to.operation.Member.Debit.Matches > 0 {
+		return nil
+	}
+	const problem = "the payout was rejected and paid by a further attempt, but its debit was not credited back, so it may be paid twice"
+	return q.keep(ctx, rail.File{Name: "the debit of " + to.operation.Reference}, problem)
 }
 
 // find returns a payout with its journal. Its operation is nil if the rail has no such payout.

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 )
 
 // handling is what has come of some responses, or with preview what would.
@@ -34,8 +35,8 @@ type handling struct {
 	exempted map[string]bool
 	// drafts has what a preview would have added to the journals, by the references of the members.
 	drafts map[string]draft
-	// debits has the sums that the responses have booked, by submission.
-	debits map[string][]debit
+	// sums has those that the responses have booked, by submission.
+	sums map[string][]bookedSum
 }
 
 func (h *handling) exempt(name string) {
@@ -82,10 +83,11 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 		if whole == rail.Mismatch {
 			h.complain("%s", shorten(r.Result.Reason))
 		}
-		if err := q.handleMovements(ctx, r.Movements, h); err != nil {
+		further, err := q.handleMovements(ctx, r.Movements, h)
+		if err != nil {
 			return err
 		}
-		return q.push(ctx, r, r.Members, h)
+		return q.push(ctx, r, slices.Concat(r.Members, further), h)
 	}
 	implied := slices.DeleteFunc(slices.Clone(r.Members), func(p rail.Push) bool { return !p.Implied })
 	r.Members = slices.DeleteFunc(slices.Clone(r.Members), func(p rail.Push) bool { return p.Implied })
@@ -116,7 +118,7 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 	switch {
 	case r.Duplicate:
 		return nil
-	case s == nil && !idPattern.MatchString(r.Submission): // An id of that form may be one that a restore has lost.
+	case s == nil && !rowmatch.IsSubmission(r.Submission): // An id of that form may be one that a restore has lost.
 		pushes = doubtRejections(pushes)
 	case whole == rail.Rejected && (!isSoleRefusal || r.Result.Halted), whole == rail.Mismatch && s != nil && !s.isSoleCopy():
 		// The members' own rejections may be those of a copy.
@@ -136,9 +138,9 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 	if whole == rail.Done || len(implied) > 0 {
 		h.settlements = append(h.settlements, settlement{s.id, report{r, implied}.paid})
 	}
-	if s.isOpen() && !s.isContested() && slices.ContainsFunc(pushes, isObjection) {
-		for _, d := range s.debits() { // It may have come before the rejections that explain its amount.
-			h.settlements = append(h.settlements, settlement{s.id, sum{q, d, true}.paid})
+	if len(s.sums()) > 0 && slices.ContainsFunc(pushes, isObjection) { // Sums may have come before the rejections that explain them.
+		if err := q.applySums(ctx, s, nil, h); err != nil {
+			return err
 		}
 	}
 	return q.recordDoubt(ctx, s, r, h)

@@ -122,8 +122,7 @@ func (r *review) reviewDebitOfRejected(ctx context.Context) error {
 		return nil
 	}
 	s, err := r.submission(ctx)
-	// A halted member is about to be sent again, and the debit of a refused one means that the provider has taken its refusal back.
-	if rejection := payment.ReportOn(o); err != nil || rejection.Halted || s.isItsRefusal(rejection) {
+	if err != nil || !s.expectsCreditBack(o) {
 		return err
 	}
 	reference := r.result.ProviderReference
@@ -131,6 +130,13 @@ func (r *review) reviewDebitOfRejected(ctx context.Context) error {
 		return nil
 	}
 	return r.holdDebit(ctx, r.to, reference)
+}
+
+// expectsCreditBack reports whether the debit of a member waits for a credit. A halted member is about to be sent again, and the debit
+// of a refused one means that the provider has taken its refusal back.
+func (s *state) expectsCreditBack(o *payment.Operation) bool {
+	rejection := payment.ReportOn(o)
+	return wasReportedRejected(o) && !rejection.Halted && !s.isItsRefusal(rejection)
 }
 
 func (r *review) reviewReturn(ctx context.Context) error {

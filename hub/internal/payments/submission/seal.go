@@ -20,8 +20,8 @@ const (
 	batchLinger = 10 * time.Minute
 	// batchQuiet lets the rows of a fed batch join again together, as after a release.
 	batchQuiet = 2 * time.Second
-	// cutOffGrace is how long after a cut-off a sealing still counts for it.
-	cutOffGrace = 15 * time.Minute
+	// CutOffGrace is how long after a cut-off a sealing still counts for it.
+	CutOffGrace = 15 * time.Minute
 	// expiryMargin leaves a member the time to be sent before its expiry.
 	expiryMargin = 10 * time.Second
 )
@@ -136,7 +136,7 @@ func (f *follower) sealing(ctx context.Context, s *state, members []member) (*ev
 	}
 	now, calendar := f.on.Now().UTC().Truncate(time.Second), f.can.Submissions.Calendar
 	fixed := sealing{Count: len(members), At: now, ExecutionDate: calendar.ExecutionDate(now), Identity: f.identity(ctx)}
-	if cutOff, found := calendar.NextCutOff(s.events[0].at); found && now.Sub(cutOff) < cutOffGrace {
+	if cutOff, found := calendar.NextCutOff(s.events[0].at); found && now.Sub(cutOff) < CutOffGrace {
 		fixed.ExecutionDate = calendar.ExecutionDate(cutOff)
 	}
 	fixed.Total.Currency = s.group.Currency

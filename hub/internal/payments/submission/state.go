@@ -48,9 +48,10 @@ const (
 	decided    kind = "decided"
 	withdrawn  kind = "withdrawn"
 	wasRestore kind = "restored"
-	// contested only sets Contested, and debited records one sum that the provider has booked for the members.
+	// contested only sets Contested, and debited and credited each record one sum that the provider has booked for members.
 	contested kind = "contested"
 	debited   kind = "debited"
+	credited  kind = "credited"
 	// announced means that the members have the news up to an entry.
 	announced kind = "announced"
 	ended     kind = "ended"
@@ -69,7 +70,8 @@ type event struct {
 	Group   *Group      `json:"group,omitempty"`
 	Sealing *sealing    `json:"sealing,omitempty"`
 	Refusal *refusal    `json:"refusal,omitempty"`
-	Debit   *debit      `json:"debit,omitempty"`
+	Debit   *bookedSum  `json:"debit,omitempty"`
+	Credit  *bookedSum  `json:"credit,omitempty"`
 	File    *storedFile `json:"storedFile,omitempty"`
 	// ProviderReference is the provider's name for the submission.
 	ProviderReference string `json:"providerReference,omitempty"`

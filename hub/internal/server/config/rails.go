@@ -28,6 +28,8 @@ type Rail struct {
 	// confirmed, was credited with its amount and account up to three days before it was paid, or later. A report without paidAt may be
 	// of any age. Set it if the provider's reports and statements may have no reference in common.
 	HoldReportsLikeRows bool `koanf:"holdReportsLikeRows"`
+	// StatementRows says how the provider lists payments on its statements.
+	StatementRows StatementRows `koanf:"statementRows"`
 	// LowBalance is the float below which the rail raises an alert, such as "50000 KES".
 	LowBalance string `koanf:"lowBalance" setting:"public"`
 	// URL is the adapter's http:// or https:// address. It and the following keys are for the kind http.
@@ -40,6 +42,14 @@ type Rail struct {
 	TLS Certificates `koanf:"tls"`
 	// Limits apply to the adapter, like accountSystem.limits.
 	Limits Limits `koanf:"limits" setting:"public"`
+}
+
+// StatementRows says how a provider lists payments on its statements.
+type StatementRows struct {
+	// WithinDays is how many banking days after its execution a payment's row may come, up to 10. Until then it is in transit.
+	WithinDays int `koanf:"withinDays"`
+	// ReferenceLength is how many characters of a submitted payout's reference the provider keeps, from 8 to 34; 0 is all.
+	ReferenceLength int `koanf:"referenceLength"`
 }
 
 // References maps the reference of an incoming payment to an account. Money whose reference maps to none goes to suspense.
@@ -88,7 +98,9 @@ type PayerLimit struct {
 
 // isCommonRailKey reports whether the hub reads a key for every kind of rail.
 func isCommonRailKey(key string) bool {
-	common := []string{"id", "kind", "pollevery", "maxpending", "incomingkeys", "references", "holdreportslikerows", "lowbalance"}
+	common := []string{
+		"id", "kind", "pollevery", "maxpending", "incomingkeys", "references", "holdreportslikerows", "lowbalance", "statementrows",
+	}
 	return slices.Contains(common, strings.ToLower(key))
 }
 

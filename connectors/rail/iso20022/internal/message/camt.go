@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 	"github.com/payhub/payhub/internal/platform/filelimit"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 )
@@ -60,7 +61,7 @@ func (all *entries) add(entry isoxml.Entry) error {
 		return fmt.Errorf("entry %d is for %s, and its transactions add up to %s", all.count, booking.Amount, booking.Sum)
 	}
 	for _, part := range booking.Parts {
-		movements := movementsOf(part)
+		movements := movementsOf(part, namingText(entry, part))
 		all.movements = append(all.movements, movements...)
 		if push, found := newsOf(part); found {
 			const pushRecords = 2 // A push is larger than the transaction that it comes from.
@@ -70,7 +71,7 @@ func (all *entries) add(entry isoxml.Entry) error {
 			all.news.Members = append(all.news.Members, push)
 		}
 		switch m, reference := movements[0], referenceOf(part.Details); {
-		case m.Submission != "":
+		case m.Submission != "", m.Text != "", rowmatch.MayBeCut(cmp.Or(m.Reference, m.Original)):
 			all.news.Movements = append(all.news.Movements, m)
 		case reference != "" && m.Amount.IsPositive():
 			m.Reference = reference
@@ -144,7 +145,23 @@ func debitsPayout(e isoxml.Entry) bool {
 }
 
 func referenceOf(d *isoxml.Transaction) string {
-	return ownReference(d.References.EndToEnd, d.References.Instruction)
+	return ownReference(d.References.EndToEnd, d.References.Instruction, d.References.Transaction)
+}
+
+// namingText returns the text of a part if only that names a payout or a submission, and otherwise "".
+func namingText(entry isoxml.Entry, part isoxml.Part) string {
+	if referenceOf(part.Details) != "" {
+		return ""
+	}
+	texts := slices.Concat(part.Details.Structured, part.Details.Texts)
+	if len(entry.Details) <= 1 {
+		texts = append(texts, entry.Text)
+	}
+	row := rowmatch.Row{References: []string{part.Batch}, Text: strings.Join(texts, " "), Amount: part.Amount}
+	if evidence := rowmatch.Identify(row).Evidence; evidence == rowmatch.None || evidence == rowmatch.Declared {
+		return ""
+	}
+	return row.Text
 }
 
 func bankReference(part isoxml.Part) string {
@@ -181,20 +198,25 @@ func newsOf(part isoxml.Part) (push rail.Push, found bool) {
 }
 
 // movementsOf separates a payout, or the sum of a submission, from the charge that its amount includes.
-func movementsOf(part isoxml.Part) []rail.Movement {
+func movementsOf(part isoxml.Part, text string) []rail.Movement {
 	m := rail.Movement{Kind: movementKinds[part.Kind], ProviderReference: bankReference(part), Amount: part.Amount}
+	m.Text, m.Count = text, part.Count
 	reference := cmp.Or(referenceOf(part.Details), strings.TrimSpace(part.Details.References.EndToEnd))
 	push, found := newsOf(part)
-	isSum := !found && part.Batch != "" && part.Amount.Minor < 0
+	isOwnCredit := part.Amount.IsPositive() && rowmatch.IsSubmission(strings.ToUpper(part.Batch)) && referenceOf(part.Details) == ""
 	switch {
 	case found && push.Result.State == rail.Returned:
 		m.Original, m.Reference = reference, rail.ReturnReference(reference)
+	case isOwnCredit && (part.Kind == isoxml.Payment || part.Kind == isoxml.Reversal):
+		m.Submission = part.Batch
 	case part.Kind != isoxml.Payment:
 		m.Original = reference
 	case found:
 		m.Reference, m.Amount, m.Payee = reference, push.Amount.Neg(), push.Payee
-	case isSum:
+	case part.Batch != "" && part.Amount.Minor < 0:
 		m.Submission, m.Amount.Minor = part.Batch, part.Amount.Minor+part.Fee
+	case part.Amount.Minor < 0:
+		m.Reference, m.Payee = reference, part.Details.Creditor.ID()
 	default:
 		m.Reference = reference
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/rowmatch"
 	"github.com/payhub/payhub/internal/platform/filelimit"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 )
@@ -159,11 +160,5 @@ func (r Reader) readMessage(decoder *xml.Decoder, start xml.StartElement, into *
 
 // ownReference returns the operation that the first of some short references names. It is empty if none is payhub's.
 func ownReference(written ...string) string {
-	for _, text := range written {
-		text = strings.TrimSpace(text)
-		if reference := rail.ExpandReference(text); reference != text {
-			return reference
-		}
-	}
-	return ""
+	return rowmatch.Identify(rowmatch.Row{References: written}).Operation
 }
