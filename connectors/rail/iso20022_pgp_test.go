@@ -3,6 +3,7 @@ package rail_test
 import (
 	"bytes"
 	"compress/zlib"
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ProtonMail/go-crypto/openpgp"
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -71,6 +73,7 @@ func TestFilesAreExchangedWithGnuPG(t *testing.T) {
 	keys := g.settings()
 	t.Run("it reads ours", func(t *testing.T) { gnuPGReadsOurFiles(gnuPG{t, g.home}, keys) })
 	t.Run("we read its", func(t *testing.T) { weReadTheFilesOfGnuPG(gnuPG{t, g.home}, keys) })
+	t.Run("a bank has its own habits", func(t *testing.T) { weFollowTheHabitsOfBanks(gnuPG{t, g.home}, keys) })
 	t.Run("an expired key sends nothing", func(t *testing.T) {
 		later := iso20022.Options{Now: func() time.Time { return time.Now().AddDate(2, 0, 0) }}
 		bank := openBank(t, later, func(s *iso20022.Settings) {
@@ -81,6 +84,45 @@ func TestFilesAreExchangedWithGnuPG(t *testing.T) {
 			t.Errorf("the result is %+v", got)
 		}
 	})
+}
+
+func weFollowTheHabitsOfBanks(g gnuPG, keys iso20022.PGP) {
+	g.run(nil, "--quick-generate-key", "signer@example.org", "rsa2048", "sign", "20d")
+	signer, _ := g.run(nil, "--armor", "--export", "signer@")
+	keys.BankKeys, keys.Encrypt, keys.Verify = append([]string{string(signer)}, keys.BankKeys...), true, true
+	g.run(must(withPGP(g.t, keys).WriteFile(submissionOf(1))).Content, "--decrypt")
+
+	read := func(flags ...string) error {
+		file, _ := g.run([]byte(acceptance), append(flags, "-s", "-u", "signer@")...)
+		_, err := withPGP(g.t, keys).ReadFile(rail.File{Content: file})
+		return err
+	}
+	if err := read("--faked-system-time", fmt.Sprint(time.Now().Add(5*time.Minute).Unix())); err != nil {
+		g.t.Errorf("a clock that is ahead gives %v", err)
+	}
+	if err := read("--digest-algo", "SHA1"); err == nil || !strings.Contains(err.Error(), "pgp.allowSha1") {
+		g.t.Errorf("SHA-1 gives %v", err)
+	}
+	keys.AllowSHA1 = true
+	if err := read("--digest-algo", "SHA1"); err != nil {
+		g.t.Errorf("SHA-1 with its setting gives %v", err)
+	}
+	for days, want := range map[int]int{30: 0, 400: 3} {
+		if got := withPGP(g.t, keys).(rail.KeyChecker).UnusableKeys(time.Now().AddDate(0, 0, days)); len(got) != want {
+			g.t.Errorf("after %d days, the keys cannot %v", days, got)
+		}
+	}
+
+	unflagged := must(openpgp.NewEntity("old", "", "old@example.org", &packet.Config{RSABits: 2048}))
+	unflagged.Subkeys, unflagged.PrimaryIdentity().SelfSignature.FlagsValid = nil, false
+	var private bytes.Buffer
+	if err := unflagged.SerializePrivate(&private, nil); err != nil {
+		g.t.Fatal(err)
+	}
+	g.run(private.Bytes(), "--import")
+	public, _ := g.run(nil, "--armor", "--export", "old@")
+	keys.BankKeys = []string{string(public)}
+	g.run(must(withPGP(g.t, keys).WriteFile(submissionOf(1))).Content, "--decrypt")
 }
 
 func gnuPGReadsOurFiles(g gnuPG, keys iso20022.PGP) {

@@ -128,6 +128,14 @@ type Response struct {
 	// Movements are the entries that Members does not describe in full: each sum for a submission, each credit that has a
 	// member as its Reference, and each entry whose reference is cut, or only in its Text.
 	Movements []Movement
+	// PayeeCheck is set if the provider's Verification of Payee has not confirmed each name.
+	PayeeCheck *PayeeCheck
+}
+
+// PayeeCheck names the payouts whose payees a provider has not confirmed.
+type PayeeCheck struct {
+	// References are those of their operations. They are empty if the provider names no member.
+	References []string
 }
 
 // Mailbox is a [FileExchanger] that fetches the provider's files. payhub polls it at [Capabilities.PollEvery], by default each minute,

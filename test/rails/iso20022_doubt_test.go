@@ -19,10 +19,15 @@ type isoPayroll struct {
 	payments []string
 }
 
+const cuttingPortal = "a portal that cuts references"
+
 func withISOPayroll(t *testing.T, transport string, test func(p isoPayroll), args ...string) {
 	hubtest.Run(t, transport, func(t *testing.T) {
 		var p isoPayroll
 		settings, awaited := "portal: true", "SEALED"
+		if transport == cuttingPortal {
+			settings += ", statementRows: {referenceLength: 16}"
+		}
 		if transport == "https" {
 			p.bank, awaited = &isoBank{}, "RECEIVED"
 			const https = `https: {url: %q, uploadPath: /in, listPath: /out, fetchPath: "/out/{id}"}`
@@ -208,6 +213,7 @@ func TestAResponseInTheInboxHasNoPersonalData(t *testing.T) {
 			p.t.Errorf("the message is %s", message)
 		}
 		expectText(p.t, message, "Verification of Payee")
+		p.expectAt("/api/v1/work/items", "Verification of Payee at acme", p.payments[0])
 		p.expectAt(regexp.MustCompile(`/api/v1/rails/[\w/]+`).FindString(message), "OBI has left NL30MOCK")
 	})
 }

@@ -3,8 +3,10 @@ package rails
 import (
 	"bytes"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,14 +18,14 @@ import (
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
-// newPGPKey returns a private key as armored text, and a message that is encrypted to it.
+// newPGPKey returns a private key for ten days as armored text, and a message that is encrypted to it.
 func newPGPKey(t *testing.T, content string) (key string, message []byte) {
 	check := func(err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	entity, err := openpgp.NewEntity("Green", "", "", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA})
+	entity, err := openpgp.NewEntity("Green", "", "", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA, KeyLifetimeSecs: 10 * 24 * 60 * 60})
 	check(err)
 	var private, encrypted bytes.Buffer
 	armored, err := armor.Encode(&private, openpgp.PrivateKeyType, nil)
@@ -59,5 +61,24 @@ func TestAnUploadedStatementIsDecrypted(t *testing.T) {
 				t.Errorf("%.20q for the rail %q gives %s%s, want %s", c.file, c.rail, out, problem, c.want)
 			}
 		}
+	})
+}
+
+func TestAnExpiringKeyIsReportedAndItsFileIsListed(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		key, report := newPGPKey(t, isoPayroll{id: "S1"}.statusReport("PART", isoRejection("R1", "NARR")))
+		w := isoWay{bank: &isoBank{}}
+		const settings = `https: {url: %q, uploadPath: /in, listPath: /out, fetchPath: "/out/{id}"}, pgp: {sign: true, privateKey: %q}`
+		w.tenants = fmt.Sprintf(isoRail, bankAccount, fmt.Sprintf(settings, hubtest.NewServer(t, w.bank).URL, key), "sunday")
+		w.v1Client, _ = v1Clients(startDev(t, "--hub.tenants", w.tenants))
+		w.deliver(string(report))
+		message := w.Ask(http.MethodGet, "/api/v1/inbox/"+awaitExceptions(w.hub, 1)[0].Key, "").Body
+		w.expectAt(regexp.MustCompile(`/api/v1/rails/[\w/]+`).FindString(message), "OBI has left NL30MOCK")
+		_, out, problem := w.Command("doctor")
+		expectText(t, out+problem, "needs to sign expires within 10 days")
+
+		w.restartAfter(11 * 24 * time.Hour)
+		w.approvePayroll("Ada,NL30MOCK0000000005,10.00\n")
+		w.expectAt("/api/v1/work/items?kind=files", w.awaitSubmission("SEALED"), `"cause":"key-expired"`, "pgp.privateKey")
 	})
 }

@@ -34,6 +34,8 @@ type PGP struct {
 	Encrypt bool `koanf:"encrypt"`
 	Armor   bool `koanf:"armor"`
 	Verify  bool `koanf:"verify"`
+	// AllowSHA1 accepts files that the bank signs with SHA-1, whose collisions can be computed.
+	AllowSHA1 bool `koanf:"allowSha1"`
 }
 
 // timeForm returns the form of the creation time. zone is the bank's.

@@ -134,6 +134,9 @@ func (p *portal) ReadFile(file rail.File) ([]rail.Response, error) {
 	return content.Responses, err
 }
 
+// UnusableKeys implements rail.KeyChecker.
+func (p *portal) UnusableKeys(at time.Time) []rail.KeyUse { return p.keys.Unusable(at) }
+
 // Decrypt implements rail.Decrypter. A plain file needs no signature, because it may be an export from the bank's portal.
 func (p *portal) Decrypt(file []byte) ([]byte, error) {
 	if !pgp.IsMessage(file) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/hub/batch"
@@ -61,6 +62,7 @@ func (x examiner) troubledSubmissions(ctx context.Context) (findings []doctor.Fi
 		return nil
 	}
 	for _, q := range x.submissions().All() {
+		findings = append(findings, expiringKeys(q)...)
 		open, err := q.List(ctx, 1000, "", true)
 		if err != nil {
 			problem := fmt.Sprintf("The submissions of %s could not be checked: %v.", q.Place(), err)
@@ -81,6 +83,24 @@ func (x examiner) troubledSubmissions(ctx context.Context) (findings []doctor.Fi
 			}
 			findings = append(findings, f)
 		}
+	}
+	return findings
+}
+
+// expiringKeys reports each key of a rail that is not valid in 30 days.
+func expiringKeys(q *submission.Queue) (findings []doctor.Finding) {
+	const day, noticeDays = 24 * time.Hour, 30
+	for _, use := range q.UnusableKeys(noticeDays * day) {
+		days := 0
+		for days < noticeDays && !slices.Contains(q.UnusableKeys(time.Duration(days)*day), use) {
+			days++
+		}
+		f := doctor.Finding{Check: "submissions", Level: doctor.Warning, Fix: "Exchange a new key with the bank, and set " + use.Setting + "."}
+		f.Problem = fmt.Sprintf("The key that %s needs to %s expires within %d days.", q.Place(), use.Purpose, days)
+		if days == 0 {
+			f.Level, f.Problem = doctor.Error, fmt.Sprintf("%s has no valid key to %s.", q.Place(), use.Purpose)
+		}
+		findings = append(findings, f)
 	}
 	return findings
 }

@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/returns"
+	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -62,6 +65,8 @@ func exceptionItem(m ops.Inbound) Item {
 	switch {
 	case isOwn:
 		item.Summary, item.Cause, item.About.TransactionID = own.summary, m.Name, m.Message.Key
+	case m.Name == submission.MessageResponse:
+		describeResponse(&item, m)
 	case m.Outcome == contract.InboxLate:
 		item.Summary = "A message arrived when its payment no longer waited for it."
 	default:
@@ -69,7 +74,10 @@ func exceptionItem(m ops.Inbound) Item {
 	}
 	switch m.Name {
 	case openReturn:
-		item.further = beforeReturn
+		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
+			first, err := beforeReturn(ctx, store, t)
+			return append(first, bookUnnamedReturn(m, t)...), err
+		}
 	case contradicted, creditedTwice:
 		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
 			takeBack, err := neverMoved(ctx, store, t)
@@ -83,7 +91,7 @@ func exceptionItem(m ops.Inbound) Item {
 		item.propose(settle(contract.InboxCompensate, "Post the payment late"), settle(contract.InboxRefund, "Reverse the payee's credit"))
 	}
 	isForOperation := m.Name == places.MessageCallback || m.Name == places.MessagePush // No flow waits for those.
-	if !isOwn && !isForOperation {
+	if !isOwn && !isForOperation && m.Name != submission.MessageResponse {
 		item.propose(settle(contract.InboxAttach, "Attach it to a payment"))
 	}
 	item.propose(settle(contract.InboxDismiss, "Dismiss it"))
@@ -93,6 +101,20 @@ func exceptionItem(m ops.Inbound) Item {
 // paymentOf returns an id of the payment that one of [ownExceptions] is about.
 func paymentOf(m ops.Inbound) string {
 	return Subject{Instance: m.Status.Instance, TransactionID: m.Message.Key}.payment()
+}
+
+// bookUnnamedReturn books an open return to which its rail has given no id, as a bank's statement does not.
+func bookUnnamedReturn(m ops.Inbound, t ops.Transfer) []Candidate {
+	if slices.ContainsFunc(returnCandidates(m), func(c Candidate) bool { return c.ID == "return" }) {
+		return nil
+	}
+	for _, r := range t.Payment.Returns {
+		if r.ID == "" && r.State == payment.ReturnOpen && payment.Wire(r.Amount) == m.Facts.Amount {
+			body := Body{"returnId": rail.ReturnReference(r.Operation), "amount": m.Facts.Amount.Value}
+			return []Candidate{post("return", "Book the return", body, returnRoute, paymentOf(m))}
+		}
+	}
+	return nil
 }
 
 // returnCandidates returns the requests that put an open return right. Only booking it also dismisses its exception.

@@ -3,11 +3,15 @@ package work
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 const submissionRoute = "/api/v1/submissions/{tenant}/{rail}/{id}"
@@ -33,18 +37,58 @@ var submissionLabels = map[contract.Decision]string{
 	contract.DecideRejected: "Record that its payouts failed",
 }
 
-// files are the sealed submissions that an operator must carry to the bank's portal.
+// files are the sealed submissions that an operator must carry to the bank's portal, or that the hub cannot send.
 func files(d Dependencies) source {
 	return source{kind: "files", list: fromSubmissions(d.Submissions, func(ctx context.Context, s submission.Summary, item *Item) bool {
-		item.Summary = fmt.Sprintf("A file must be downloaded and carried to the portal of %s (payouts: %d).", s.Rail, s.Count)
-		download := post("download", "Download the file", nil, submissionRoute+"/download", s.Tenant, s.Rail, s.ID)
-		download.Effect = "the file counts as sent, so it must then reach the bank exactly once"
-		if on := d.Rails.Find(s.Tenant, s.Rail); on != nil && !on.Paused(ctx) {
-			item.propose(download)
+		awaitsDownload := s.Manual && s.State == submission.Sealed
+		on := d.Rails.Find(s.Tenant, s.Rail)
+		if on == nil || !awaitsDownload && !s.IsUnsent {
+			return false
 		}
-		item.propose(decideSubmission(s, contract.DecideRejected, "Cancel its payouts"))
-		return s.Manual && s.State == submission.Sealed
+		keys := d.Submissions.Find(on.Place).UnusableKeys(0)
+		expired := slices.IndexFunc(keys, func(use rail.KeyUse) bool { return use.StopsSending })
+		switch {
+		case expired >= 0 && s.FileName == "":
+			item.Cause = "key-expired"
+			item.Summary = fmt.Sprintf("A file for %s cannot be written, because %s has expired or cannot %s (payouts: %d).",
+				s.Rail, keys[expired].Setting, keys[expired].Purpose, s.Count)
+		case s.IsUnsent:
+			item.Cause = "unreachable"
+			item.Summary = fmt.Sprintf("A submission cannot be sent, because the connection or login to %s fails (payouts: %d).", s.Rail, s.Count)
+		default:
+			item.Summary = fmt.Sprintf("A file must be downloaded and carried to the portal of %s (payouts: %d).", s.Rail, s.Count)
+			download := post("download", "Download the file", nil, submissionRoute+"/download", s.Tenant, s.Rail, s.ID)
+			download.Effect = "the file counts as sent, so it must then reach the bank exactly once"
+			if !on.Paused(ctx) {
+				item.propose(download)
+			}
+		}
+		if s.State == submission.Sealed {
+			item.propose(decideSubmission(s, contract.DecideRejected, "Cancel its payouts"))
+		}
+		return true
 	})}
+}
+
+// describeResponse words the exception of a provider's file.
+func describeResponse(item *Item, m ops.Inbound) {
+	var about submission.Exception
+	_ = json.Unmarshal(m.Message.Variables, &about) // Without them, it gets the general sentence.
+	id := m.Source
+	item.Cause, item.About.Rail = "rail."+cmp.Or(about.Cause, "response"), id
+	switch about.Cause {
+	case submission.CauseUnreadable:
+		item.Summary = fmt.Sprintf("A file from %s cannot be fetched, opened or read.", id)
+	case submission.CausePayeeCheck:
+		item.Summary = fmt.Sprintf("The Verification of Payee at %s has not confirmed each name of a file.", id)
+		if len(about.Payments) > 0 {
+			item.About.TransactionID = about.Payments[0]
+			item.Summary = fmt.Sprintf("The Verification of Payee at %s has not confirmed the payee of the payment %s (such rows: %d).",
+				id, about.Payments[0], about.Count)
+		}
+	default:
+		item.Summary = fmt.Sprintf("A response from %s has parts that are unclear, or that fit no payout.", id)
+	}
 }
 
 func decideSubmission(s submission.Summary, d contract.Decision, label string) Candidate {

@@ -211,7 +211,7 @@ func (q *Queue) reportPaidElsewhere(ctx context.Context, to payout) error {
 		return nil
 	}
 	const problem = "the payout was rejected and paid by a further attempt, but its debit was not credited back, so it may be paid twice"
-	return q.keep(ctx, rail.File{Name: "the debit of " + to.operation.Reference}, problem)
+	return q.keep(ctx, rail.File{Name: "the debit of " + to.operation.Reference}, Exception{Reason: problem})
 }
 
 // find returns a payout with its journal. Its operation is nil if the rail has no such payout.

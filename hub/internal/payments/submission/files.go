@@ -21,6 +21,24 @@ import (
 // MessageResponse is the name in the inbox of a response that is unreadable, or that has parts which fit nothing.
 const MessageResponse = "rail.response"
 
+// Exception has the variables of a [MessageResponse].
+type Exception struct {
+	File   string `json:"file"`
+	FileID string `json:"fileId,omitempty"`
+	Reason string `json:"reason"`
+	// Cause is empty for a response with parts that fit nothing.
+	Cause string `json:"cause,omitempty"`
+	// Payments has the ids of the first ones that it is about, and Count is the number of all.
+	Payments []string `json:"transactionIds,omitempty"`
+	Count    int      `json:"count,omitempty"`
+}
+
+// The causes of an [Exception].
+const (
+	CauseUnreadable = "unreadable"
+	CausePayeeCheck = "payee-check"
+)
+
 // ErrNoFiles means that a rail's submissions are requests, and not files.
 var ErrNoFiles = errors.New("the rail exchanges no files")
 
@@ -53,6 +71,7 @@ func (q *Queue) readFile(ctx context.Context, file rail.File, h *handling) error
 		return err
 	}
 	if err != nil {
+		h.cause = CauseUnreadable
 		h.complain("it cannot be read: %s", shorten(err.Error()))
 		return q.contestOpen(ctx, q.on.Now(), h)
 	}
@@ -85,17 +104,17 @@ func parse(exchanger rail.FileExchanger, file rail.File) (responses []rail.Respo
 
 // keep stores a file, and puts it before an operator. The message has none of its content, because viewers and exporters get the
 // message, and names in a file cannot be masked.
-func (q *Queue) keep(ctx context.Context, file rail.File, problem string) (err error) {
+func (q *Queue) keep(ctx context.Context, file rail.File, about Exception) (err error) {
 	var raw contract.RawMessage
-	about := map[string]string{"file": shorten(file.Name), "reason": problem}
+	about.File = shorten(file.Name)
 	if len(file.Content) > 0 {
-		if about["fileId"], err = q.putBlob(ctx, file.Content[:min(len(file.Content), rail.MaxFileSize)]); err != nil {
+		if about.FileID, err = q.putBlob(ctx, file.Content[:min(len(file.Content), rail.MaxFileSize)]); err != nil {
 			return err
 		}
-		raw.Body = fmt.Sprintf("The file is at /api/v1/rails/%s/%s/responses/%s", q.on.Place.Tenant, q.on.Place.Rail, about["fileId"])
+		raw.Body = fmt.Sprintf("The file is at /api/v1/rails/%s/%s/responses/%s", q.on.Place.Tenant, q.on.Place.Rail, about.FileID)
 	}
 	variables, _ := json.Marshal(about) // strings
-	id := cmp.Or(about["fileId"], digest(variables))
+	id := cmp.Or(about.FileID, digest(variables))
 	_, err = q.callbacks.Receive(ctx, contract.Inbound{
 		Tenant: q.on.Place.Tenant, Channel: "rail", Source: q.on.Place.Rail, Name: MessageResponse, Key: id, ID: id, Variables: variables,
 		Raw: raw, Facts: contract.Facts{State: "needs an operator"},
@@ -103,8 +122,24 @@ func (q *Queue) keep(ctx context.Context, file rail.File, problem string) (err e
 	return err
 }
 
-// File returns a file that was uploaded, or kept for an operator.
-func (q *Queue) File(ctx context.Context, id string) ([]byte, error) { return q.getBlob(ctx, id) }
+// File returns a file that was uploaded, or kept for an operator. It decrypts the file if it can, because operators lack the rail's key.
+func (q *Queue) File(ctx context.Context, id string) ([]byte, error) {
+	content, err := q.getBlob(ctx, id)
+	if decrypter, decrypts := q.on.Rail.(rail.Decrypter); decrypts && err == nil {
+		if plain, unopened := decrypter.Decrypt(content); unopened == nil {
+			return plain, nil
+		}
+	}
+	return content, err
+}
+
+// UnusableKeys returns each use for which the rail has no valid key after some time.
+func (q *Queue) UnusableKeys(after time.Duration) []rail.KeyUse {
+	if checker, hasKeys := q.on.Rail.(rail.KeyChecker); hasKeys {
+		return checker.UnusableKeys(q.on.Now().Add(after))
+	}
+	return nil
+}
 
 // Preview returns what a response would do, in sentences for its approver. With store, it also keeps the file for [Queue.Upload].
 func (q *Queue) Preview(ctx context.Context, file rail.File, store bool) (id, effect string, err error) {
@@ -140,7 +175,7 @@ func (q *Queue) Upload(ctx context.Context, action string, approved contract.Sub
 	}
 	var h handling
 	if err = q.applyFile(ctx, file, &h); err == nil && len(h.problems) > 0 {
-		err = q.keep(ctx, file, h.problem())
+		err = q.keep(ctx, file, h.exception())
 	}
 	return err
 }

@@ -91,7 +91,7 @@ func (m mailbox) giveUpIfOverdue(ctx context.Context, name string, isLost bool) 
 			return err
 		}
 		const problem = "it cannot be fetched: get it from the provider, and upload it"
-		if err := m.keep(ctx, rail.File{Name: name}, problem); err != nil {
+		if err := m.keep(ctx, rail.File{Name: name}, Exception{Cause: CauseUnreadable, Reason: problem}); err != nil {
 			return err
 		}
 		m.givenUp[name] = true
@@ -130,7 +130,7 @@ func (m mailbox) finish(ctx context.Context, name string, f *fetched, wasRestore
 			m.retryAt[name] = m.on.Now().Add(auditTime)
 			return nil
 		}
-		if err := m.keep(ctx, f.file, f.problem()); err != nil {
+		if err := m.keep(ctx, f.file, f.exception()); err != nil {
 			return err
 		}
 	}

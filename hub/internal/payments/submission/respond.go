@@ -29,6 +29,9 @@ type handling struct {
 	outcomes map[string][]money.Amount
 	// problems are what an operator has to look at.
 	problems []string
+	// cause is that of the [Exception], and payments are the ids of those that it is about.
+	cause    string
+	payments []string
 	// settlements are what pays a whole submission. [Queue.settle] applies them after all other responses.
 	settlements []settlement
 	// exempted has the members and submissions that no settlement pays. A preview cannot find that in their journals.
@@ -52,6 +55,11 @@ func (h *handling) complain(format string, args ...any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.problems = append(h.problems, fmt.Sprintf(format, args...))
+}
+
+func (h *handling) exception() Exception {
+	const maxNamed = 100
+	return Exception{Cause: h.cause, Reason: h.problem(), Payments: h.payments[:min(len(h.payments), maxNamed)], Count: len(h.payments)}
 }
 
 // problem names the first problems, in a stable order.
@@ -82,6 +90,13 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 	if r.Submission == "" {
 		if whole == rail.Mismatch {
 			h.complain("%s", shorten(r.Result.Reason))
+		}
+		if r.PayeeCheck != nil {
+			h.cause = CausePayeeCheck
+			for _, reference := range r.PayeeCheck.References {
+				id, _, _ := strings.Cut(reference, ":")
+				h.payments = append(h.payments, id)
+			}
 		}
 		further, err := q.handleMovements(ctx, r.Movements, h)
 		if err != nil {

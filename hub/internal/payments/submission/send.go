@@ -153,7 +153,7 @@ func (f *follower) respond(ctx context.Context, result rail.SubmissionResult) er
 		return err
 	}
 	if len(h.problems) > 0 {
-		if err := f.keep(ctx, rail.File{Name: "the result of submission " + f.id}, h.problem()); err != nil {
+		if err := f.keep(ctx, rail.File{Name: "the result of submission " + f.id}, h.exception()); err != nil {
 			return err
 		}
 	}

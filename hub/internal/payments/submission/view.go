@@ -56,6 +56,8 @@ type Summary struct {
 	// FileName and Checksums are those of every copy. They are missing until the first.
 	FileName  string    `json:"fileName,omitempty"`
 	Checksums Checksums `json:"checksum,omitzero"`
+	// IsUnsent is true while the hub owes a copy, and its last attempt has failed.
+	IsUnsent bool `json:"-"`
 }
 
 // Detail is a submission with its history and some of its members.
@@ -115,6 +117,7 @@ func (q *Queue) summarize(ctx context.Context, s *state, can rail.Capabilities) 
 		Batch: s.group.Batch, Former: s.group.Former, OpenedAt: s.events[0].at.UTC(), Copies: s.copies,
 		Manual: can.Submissions.Manual, Decisions: s.decisions(),
 	}
+	sum.IsUnsent = s.failures > 0 && (sum.State == Sealed || sum.State == Sent && s.inFlight && s.wasDue)
 	_, sum.HasFile = q.exchanger(can)
 	if s.file != nil {
 		sum.FileName, sum.Checksums = s.file.Name, s.file.Checksums

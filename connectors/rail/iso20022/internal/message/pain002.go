@@ -98,6 +98,8 @@ type judgement struct {
 	unclear, contradiction string
 	// blamesRows is true if a row has a reason code that is not about the copy of a whole file.
 	blamesRows, hasOtherPayee bool
+	// otherPayees are the references of the rows whose names are not confirmed.
+	otherPayees []string
 }
 
 // readStatusReport judges each row by itself. A mismatch of the whole puts the submission in doubt, and one without a submission only
@@ -118,7 +120,9 @@ func (r Reader) readStatusReport(report statusReport) []rail.Response {
 		return []rail.Response{response}
 	}
 	const warning = "the Verification of Payee has not confirmed each name of the submission %q, so the bank may wait for your consent"
-	return []rail.Response{response, unclearResponse("", fmt.Sprintf(warning, id))}
+	unconfirmed := unclearResponse("", fmt.Sprintf(warning, id))
+	unconfirmed.PayeeCheck = &rail.PayeeCheck{References: j.otherPayees}
+	return []rail.Response{response, unconfirmed}
 }
 
 func unclearResponse(submission, reason string) rail.Response {
@@ -164,6 +168,9 @@ func (j *judgement) addPart(v verdict) {
 func (j *judgement) addRow(row rowStatus, v verdict) {
 	j.addPart(v)
 	j.listed[v.status]++
+	if own := ownReference(row.EndToEnd, row.Instruction); own != "" && slices.Contains(otherPayeeStatuses, v.status) {
+		j.otherPayees = append(j.otherPayees, own)
+	}
 	for _, reason := range row.Reasons {
 		if code := reason.code(); code != "" && !slices.Contains(fileCopyCodes, code) {
 			j.blamesRows = true

@@ -2,6 +2,7 @@ package pgp
 
 import (
 	"bytes"
+	"crypto"
 	"errors"
 	"fmt"
 	"io"
@@ -32,18 +33,20 @@ func (k *Keys) Open(file []byte) ([]byte, error) {
 	if err := u.unpack(message); err != nil {
 		return nil, explain(err)
 	}
-	// A signature may name the recipient of the encryption, which is gone by now.
-	details, err := openpgp.ReadMessage(&u.plain, k.bank, nil, &packet.Config{Time: k.now, CheckIntendedRecipients: new(false)})
+	details, err := openpgp.ReadMessage(&u.plain, k.bank, nil, k.config(k.now().Add(maxClockSkew)))
 	if err != nil {
 		return nil, explain(err)
 	}
 	content, err := io.ReadAll(io.LimitReader(details.UnverifiedBody, rail.MaxFileSize+1))
 	hasBadSignature := details.SignatureError != nil && !errors.Is(details.SignatureError, pgperrors.ErrUnknownIssuer)
+	usesSHA1 := details.SelectedCandidate != nil && details.SelectedCandidate.HashAlgorithm == crypto.SHA1
 	switch {
 	case len(content) > rail.MaxFileSize:
 		return nil, errTooLarge
 	case err != nil:
 		return nil, explain(err)
+	case hasBadSignature && !k.settings.AllowSHA1 && usesSHA1:
+		return nil, errors.New("the file is signed with SHA-1: ask the bank for SHA-256, or set pgp.allowSha1")
 	case hasBadSignature:
 		return nil, fmt.Errorf("the file's PGP signature is not valid: %w", details.SignatureError)
 	case k.settings.Verify && details.Signature == nil:

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/ProtonMail/go-crypto/openpgp/armor"
-	"github.com/ProtonMail/go-crypto/openpgp/packet"
 	openpgp "github.com/ProtonMail/go-crypto/openpgp/v2"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -21,6 +20,7 @@ type Settings struct {
 	PrivateKey, Passphrase       string
 	BankKeys                     []string
 	Sign, Encrypt, Armor, Verify bool
+	AllowSHA1                    bool
 }
 
 // Keys is safe for concurrent use.
@@ -66,8 +66,8 @@ func New(s Settings, now func() time.Time) (*Keys, error) {
 // Protects reports whether [Keys.Protect] changes a file.
 func (k *Keys) Protects() bool { return k.settings.Sign || k.settings.Encrypt }
 
-// Protect signs a file with the first private key, and encrypts it to each key of the bank, as the settings say.
-// Each call gives other bytes.
+// Protect signs a file with the first private key that can sign, and encrypts it to each key of the bank that can encrypt, as the
+// settings say. Each call gives other bytes.
 func (k *Keys) Protect(file rail.File) (rail.File, error) {
 	if !k.Protects() {
 		return file, nil
@@ -92,15 +92,21 @@ func (k *Keys) Protect(file rail.File) (rail.File, error) {
 const Extension = ".pgp"
 
 func (k *Keys) writer(to io.Writer, hints *openpgp.FileHints) (io.WriteCloser, error) {
-	config := &packet.Config{Time: k.now, DefaultCipher: packet.CipherAES256, DefaultCompressionAlgo: packet.CompressionZLIB}
 	var signers []*openpgp.Entity
 	if k.settings.Sign {
-		signers = k.own[:1]
+		if signers = k.signers(k.own, k.now()); len(signers) == 0 {
+			return nil, errors.New("privateKey has no valid key that can sign")
+		}
+		signers = signers[:1]
 	}
-	if k.settings.Encrypt {
-		return openpgp.Encrypt(to, k.bank, nil, signers, hints, config)
+	if !k.settings.Encrypt {
+		return openpgp.Sign(to, signers, hints, k.config(k.now()))
 	}
-	return openpgp.Sign(to, signers, hints, config)
+	recipients := k.recipients(k.bank, k.now())
+	if len(recipients) == 0 {
+		return nil, errors.New("bankKeys has no valid key that can encrypt")
+	}
+	return openpgp.Encrypt(to, recipients, nil, signers, hints, k.config(k.now()))
 }
 
 func armored(message []byte) ([]byte, error) {

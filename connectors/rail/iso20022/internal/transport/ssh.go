@@ -59,9 +59,20 @@ func (l Login) config() (*ssh.ClientConfig, error) {
 		config.Auth = append(config.Auth, ssh.PublicKeys(signer))
 	}
 	if l.Password != "" {
-		config.Auth = append(config.Auth, ssh.Password(l.Password))
+		config.Auth = append(config.Auth, ssh.Password(l.Password), ssh.KeyboardInteractive(l.respond))
 	}
 	return config, pinHostKeys(config, l.HostKeys)
+}
+
+// respond gives the password to a single hidden prompt. A server may also send a round without prompts.
+func (l Login) respond(_, _ string, prompts []string, echoes []bool) ([]string, error) {
+	switch {
+	case len(prompts) == 0:
+		return nil, nil
+	case len(prompts) > 1, echoes[0]:
+		return nil, errors.New("the server's keyboard-interactive login wants more than a password")
+	}
+	return []string{l.Password}, nil
 }
 
 // pinHostKeys also limits the algorithms, because a server with several keys would otherwise choose one that is not pinned.
