@@ -84,6 +84,7 @@ func (a *payrollAPI) preview(r *request) (any, error) {
 		return nil, err
 	}
 	rows = slices.DeleteFunc(rows, func(row payroll.Row) bool { return !wanted(&row) })
+	payroll.StrangersFirst(rows)
 	if rows, p.Pages, err = rowPage(q, rows); err != nil {
 		return nil, err
 	}

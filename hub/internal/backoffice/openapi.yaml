@@ -2546,7 +2546,7 @@ paths:
       tags: [actions]
       summary: "The warnings, totals and rows of a held batch"
       parameters:
-        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, duplicateUnpaid, paidBefore, payeeTwice, changed, corrected, otherName, payeeUnusable, rejected, noAddress, form, payeePending, payeeUnchecked, rulesUnchecked, nameUnchecked, respelled, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
+        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, duplicateUnpaid, paidBefore, payeeTwice, changed, corrected, otherName, payeeUnusable, rejected, noAddress, form, payeePending, payeeUnchecked, rulesUnchecked, closeName, nameUnchecked, respelled, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: "of 100 rows; default 1"}
       responses:
@@ -3499,7 +3499,7 @@ components:
         rulesUnchecked: {type: boolean}
         payeeCheck:
           type: string
-          enum: [matches, differs, unusable, pending, failed, nameless]
+          enum: [matches, close, differs, unusable, pending, failed, nameless]
           description: "compares payeeName with holder; unusable goes with code, and nameless means that one of the names is missing"
         lacksAddress: {type: boolean, description: "the rail needs the payee's address"}
         form: {type: string, description: "further reasons for which a bank may reject the row"}
@@ -3581,7 +3581,8 @@ components:
                   required: [matching, suspect, unchecked, pending]
                   description: "the rows by their payeeCheck; the lookups are running while pending is above 0"
                   properties:
-                    matching: {type: integer}
+                    matching: {type: integer, description: "matches or close"}
+                    close: {type: integer}
                     suspect: {type: integer, description: "differs or unusable"}
                     unchecked: {type: integer, description: "failed or nameless"}
                     pending: {type: integer}

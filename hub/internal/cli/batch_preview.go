@@ -97,6 +97,7 @@ func describeMarks(r backoffice.PreviewRow) string {
 	add(m.ChangedFrom != payroll.Payee{}, "the file had %s", payee(m.ChangedFrom))
 	add(m.CorrectedTo != payroll.Payee{}, "a retry changed this number to %s", payee(m.CorrectedTo))
 	add(m.Payee == payroll.PayeeDiffers, "the account's holder has another name")
+	add(m.Payee == payroll.PayeeClose, "the holder's name is close")
 	add(m.Payee == payroll.PayeePending, "the payee has not been looked up yet")
 	add(m.Payee == payroll.PayeeFailed, "the payee could not be looked up")
 	add(m.LacksAddress, "the bank needs the payee's address")
@@ -152,6 +153,9 @@ func printBatchTotals(w io.Writer, p backoffice.BatchPreview) {
 func printReview(w io.Writer, review *payroll.Review) {
 	payees := review.Payees
 	fmt.Fprintf(w, "  payees: %d match, %d do not, %d could not be checked\n", payees.Matching, payees.Suspect, payees.Unchecked)
+	if payees.Close > 0 {
+		fmt.Fprintf(w, "    %d of the matches are only close\n", payees.Close)
+	}
 	if payees.Pending > 0 {
 		fmt.Fprintf(w, "    %d more are being looked up; follow that with payhub batch preview --wait\n", payees.Pending)
 	}

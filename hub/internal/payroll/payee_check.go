@@ -16,16 +16,19 @@ type PayeeCheck string
 // The verdicts.
 const (
 	PayeeMatches  PayeeCheck = "matches"
+	PayeeClose    PayeeCheck = "close"    // the names differ by a middle name, an initial, a title or a spelling
 	PayeeDiffers  PayeeCheck = "differs"  // the account's holder has another name
 	PayeeUnusable PayeeCheck = "unusable" // its place has no such account, or cannot pay it
 	PayeePending  PayeeCheck = "pending"  // the search has yet to get a response
 	PayeeFailed   PayeeCheck = "failed"   // the search has ended without one
-	PayeeNameless PayeeCheck = "nameless" // the place or the file gives no name
+	PayeeNameless PayeeCheck = "nameless" // the place or the file gives no name, or the two are in different scripts
 )
 
 // PayeeCounts add up to the rows of a batch.
 type PayeeCounts struct {
+	// Matching includes the close matches, which Close counts again.
 	Matching int `json:"matching"`
+	Close    int `json:"close,omitempty"`
 	// Suspect counts the payees that differ or are unusable, and Unchecked those that have failed or are nameless.
 	Suspect   int `json:"suspect"`
 	Unchecked int `json:"unchecked"`
@@ -36,6 +39,9 @@ func (c *PayeeCounts) add(verdict PayeeCheck) {
 	switch verdict {
 	case PayeeMatches:
 		c.Matching++
+	case PayeeClose:
+		c.Matching++
+		c.Close++
 	case PayeeDiffers, PayeeUnusable:
 		c.Suspect++
 	case PayeePending:
@@ -93,10 +99,8 @@ func (f rowFindings) verdict(nameInFile string, isRunning bool) PayeeCheck {
 		return PayeeUnusable
 	case f.Holder == "" || nameInFile == "":
 		return PayeeNameless
-	case sameName(f.Holder, nameInFile):
-		return PayeeMatches
 	}
-	return PayeeDiffers
+	return compareNames(f.Holder, nameInFile)
 }
 
 // searchPayees starts the search for a batch that is held. The batch is stored, so a failure is left to its preview.

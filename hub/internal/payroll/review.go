@@ -87,6 +87,7 @@ var Kinds = []Kind{
 	{"payeePending", "whose payee has not been looked up yet", true, payeeIs(PayeePending)},
 	{"payeeUnchecked", "whose payee could not be looked up", true, payeeIs(PayeeFailed)},
 	{"rulesUnchecked", "not checked against the rail's rules", true, func(r *Row) bool { return r.Marks.RulesUnchecked }},
+	{"closeName", "whose account is held under a similar name", false, payeeIs(PayeeClose)},
 	{"nameUnchecked", "whose name cannot be compared, because the place or the file gives none", false, payeeIs(PayeeNameless)},
 	{"respelled", "with a text that is sent in another spelling", false, func(r *Row) bool { return r.Marks.Sent != Sent{} }},
 	{"newPayee", "with a payee who was not in the last payroll", false, func(r *Row) bool { return r.Marks.NewPayee }},
@@ -100,6 +101,12 @@ func payeeIs(verdict PayeeCheck) func(*Row) bool {
 // HasWarning reports whether a row has a mark that is a warning.
 func HasWarning(r *Row) bool {
 	return slices.ContainsFunc(Kinds, func(k Kind) bool { return k.Warning && k.Has(r) })
+}
+
+// StrangersFirst moves the rows whose holders have other names to the front, and otherwise keeps the order.
+func StrangersFirst(rows []Row) {
+	rank := map[PayeeCheck]int{PayeeDiffers: -1}
+	slices.SortStableFunc(rows, func(a, b Row) int { return rank[a.Marks.Payee] - rank[b.Marks.Payee] })
 }
 
 // Review is the summary of what was found in a held batch.

@@ -75,6 +75,8 @@ type table struct {
 	// read apart, and each is -1 if it is absent.
 	unread               []int
 	payerName, payeeName int
+	// furtherNames are the columns that continue the payee's name, such as a surname.
+	furtherNames []int
 	// signatures counts the lines such as "Prepared by".
 	signatures int
 	// subtotalled are the sums at the last total row.
@@ -190,6 +192,9 @@ func (t *table) Row(row sheet.Row) bool {
 		return !t.rows.full()
 	}
 	f := rowFields{PayerName: t.name(row, t.payerName), PayeeName: t.name(row, t.payeeName)}
+	for _, column := range t.furtherNames {
+		f.PayeeName = strings.TrimSpace(f.PayeeName + " " + t.name(row, column))
+	}
 	var v violations
 	for _, field := range rowFieldList {
 		name := *field(&csvNames)
@@ -277,6 +282,13 @@ func hidesDecimals(row sheet.Row, column int, decimal, fraction string) bool {
 func (t *table) amount(row sheet.Row, currency string) (string, error) {
 	scale, known := money.Currency(strings.ToUpper(currency)).Scale() // an unknown currency is reported with the row
 	i := slices.Index(t.columns, csvNames.Amount)
+	bare, err := sheet.WithoutCurrency(row.Cells[i], money.Currency(strings.ToUpper(currency)))
+	if err != nil && known {
+		return "", err
+	}
+	if bare != row.Cells[i] { // The cell is a text, also in a workbook.
+		row, i = sheet.Row{Cells: []string{bare}}, 0
+	}
 	decimal, err := row.Decimal(i, t.format, scale)
 	_, fraction, _ := strings.Cut(decimal, ".")
 	tooPrecise := known && len(fraction) > scale
@@ -338,5 +350,9 @@ var thousands = regexp.MustCompile(`^\d{1,3},(\d{3}\.\d+|0\d\d)$`)
 // splitThousands reports whether an unquoted amount has spilled into the next column. The row has the right length if it omits its note.
 func (t *table) splitThousands(row sheet.Row) bool {
 	i := slices.Index(t.columns, csvNames.Amount)
-	return t.format.Separator == ',' && i+1 < len(row.Cells) && thousands.MatchString(row.Cells[i]+","+row.Cells[i+1])
+	if t.format.Separator != ',' || i+1 >= len(row.Cells) {
+		return false
+	}
+	joined, _ := sheet.WithoutCurrency(row.Cells[i]+","+row.Cells[i+1], "") // Any currency will do.
+	return thousands.MatchString(joined)
 }

@@ -58,6 +58,8 @@ func (t *table) applyLayout(header sheet.Row) sheet.Row {
 			t.unread, ignored = append(t.unread, i), append(ignored, heading)
 		case !slices.Contains(layoutFields, field):
 			t.rows.add(intake.Malformed, where, "needs a field: %s, or one of %s", Ignore, strings.Join(layoutFields, ", "))
+		case t.labels[field] != "" && field == csvNames.PayeeName:
+			t.unread, t.furtherNames = append(t.unread, i), append(t.furtherNames, i)
 		case t.labels[field] != "":
 			t.rows.add(intake.Malformed, where, "cannot be %s, because the column %.40q is that", field, t.labels[field])
 		case t.shared[field] != "":
@@ -111,7 +113,8 @@ func (t *table) label(column string) string {
 func (t *table) hasPayment(row sheet.Row) bool {
 	payee := t.text(row, csvNames.Payee)
 	isLabel := totalLabel.MatchString(payee) && !strings.ContainsAny(payee, "@0123456789")
-	return t.own != nil && payee != "" && !isLabel && IsNumber(t.text(row, csvNames.Amount))
+	amount, _ := sheet.WithoutCurrency(t.text(row, csvNames.Amount), "") // The row's own check compares the currency.
+	return t.own != nil && payee != "" && !isLabel && IsNumber(amount)
 }
 
 // onlyTotal matches a cell that cannot be a name.

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"unicode"
 
-	iso "golang.org/x/text/currency"
-
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/sheet"
 )
@@ -105,7 +103,7 @@ func (t *table) number(row sheet.Row, name string, currency money.Currency) (num
 }
 
 func (t *table) numberAt(row sheet.Row, i int, currency money.Currency) (number, error) {
-	if strings.ContainsFunc(row.Cells[i], func(r rune) bool { return isForeignSymbol(r, currency) }) {
+	if strings.ContainsFunc(row.Cells[i], func(r rune) bool { return sheet.IsForeignSymbol(r, currency) }) {
 		return number{}, fmt.Errorf("has the symbol of another currency than %s", currency)
 	}
 	text, sign, marked := t.unsigned(row.Cells[i], currency)
@@ -167,15 +165,4 @@ func (t *table) unsigned(text string, currency money.Currency) (digits string, s
 		}
 	}
 	return text, 1, false
-}
-
-// furtherSymbols are in use beside those that package currency has.
-var furtherSymbols = map[money.Currency]string{"GHS": "₵¢", "JPY": "￥", "CNY": "￥", "INR": "₨", "PKR": "₨", "LKR": "₨", "NPR": "₨"}
-
-func isForeignSymbol(r rune, currency money.Currency) bool {
-	if !unicode.Is(unicode.Sc, r) {
-		return false
-	}
-	unit, _ := iso.ParseISO(string(currency)) // an unknown currency has no symbol
-	return !strings.ContainsRune(fmt.Sprint(iso.NarrowSymbol(unit))+furtherSymbols[currency], r)
 }

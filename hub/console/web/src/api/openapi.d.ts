@@ -3168,7 +3168,7 @@ export interface components {
              * @description compares payeeName with holder; unusable goes with code, and nameless means that one of the names is missing
              * @enum {string}
              */
-            payeeCheck?: "matches" | "differs" | "unusable" | "pending" | "failed" | "nameless";
+            payeeCheck?: "matches" | "close" | "differs" | "unusable" | "pending" | "failed" | "nameless";
             /** @description the rail needs the payee's address */
             lacksAddress?: boolean;
             /** @description further reasons for which a bank may reject the row */
@@ -3248,7 +3248,9 @@ export interface components {
                 rowsWithWarnings: number;
                 /** @description the rows by their payeeCheck; the lookups are running while pending is above 0 */
                 payees: {
+                    /** @description matches or close */
                     matching: number;
+                    close?: number;
                     /** @description differs or unusable */
                     suspect: number;
                     /** @description failed or nameless */
@@ -4164,6 +4166,8 @@ export interface components {
             account?: string;
             /** @description credit: the receipt; return: the provider's id of it */
             reference?: string;
+            /** @description match: takes the suggested matches of the break's day and rail, up to 200 */
+            suggested?: boolean;
             /** @description charge, transfer: makes a rule for later rows up to this amount */
             ruleLimit?: string;
             /** @description what their description contains */
@@ -8986,7 +8990,7 @@ export interface operations {
         parameters: {
             query?: {
                 /** @description only the rows with this mark, or with any warning */
-                mark?: "warning" | "duplicate" | "duplicateUnpaid" | "paidBefore" | "payeeTwice" | "changed" | "corrected" | "otherName" | "payeeUnusable" | "rejected" | "noAddress" | "form" | "payeePending" | "payeeUnchecked" | "rulesUnchecked" | "nameUnchecked" | "respelled" | "newPayee" | "otherAmount";
+                mark?: "warning" | "duplicate" | "duplicateUnpaid" | "paidBefore" | "payeeTwice" | "changed" | "corrected" | "otherName" | "payeeUnusable" | "rejected" | "noAddress" | "form" | "payeePending" | "payeeUnchecked" | "rulesUnchecked" | "closeName" | "nameUnchecked" | "respelled" | "newPayee" | "otherAmount";
                 /** @description of 100 rows; default 1 */
                 page?: number;
             };

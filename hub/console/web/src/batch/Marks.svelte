@@ -8,7 +8,7 @@
 
   let { row }: { row: HeldRow } = $props();
   const m = $derived(row.marks ?? {});
-  const tones = { matches: 'soft', differs: 'wait', unusable: 'bad', pending: 'wait', failed: 'wait', nameless: 'soft' };
+  const tones = { matches: 'soft', close: 'soft', differs: 'wait', unusable: 'bad', pending: 'wait', failed: 'wait', nameless: 'soft' };
   const numberOf = (d: Destination) =>
     [d.payee.partyIdentifier, d.payeeTenant !== row.payeeTenant && d.payeeTenant, d.bankCode].filter(Boolean).join(' ');
 </script>

@@ -34,6 +34,7 @@
       {t('review.payees', {
         matching: count(payees.matching), suspect: count(payees.suspect), unchecked: count(payees.unchecked), pending: count(payees.pending),
       })}
+      {#if payees.close}<span class="soft">({t('review.payees.close', { n: count(payees.close) })})</span>{/if}
       {#if payees.pending}<progress value={lookedUp} max={lookedUp + payees.pending} aria-label={t('review.payees.progress')}></progress>{/if}
     </li>
     {#each warningKinds as kind (kind)}

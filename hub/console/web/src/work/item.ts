@@ -23,7 +23,7 @@ export const amountsOf = (item: WorkItem): string => item.amounts.map(a => money
 /** The page of the most specific thing that an item is about. */
 export function pageOf({ kind, about, tenantId = '' }: WorkItem): string | undefined {
   if (about.submissionId) return to(pathOf({ tenantId, rail: about.rail ?? '', id: about.submissionId }));
-  if (kind === 'placesDown' || about.rail) return to('/places');
+  if (kind === 'placesDown' || (about.rail && !about.inboxKey)) return to('/places');
   const pages = {
     actions: about.actionId, breaks: about.breakId, inbox: about.inboxKey, tasks: about.userTaskKey,
     // The two sides of a scheme's payment can share a transaction id.
