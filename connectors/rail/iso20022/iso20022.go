@@ -83,6 +83,9 @@ func (p *portal) Capabilities(context.Context) (rail.Capabilities, error) {
 // Identity implements rail.Identifier.
 func (p *portal) Identity() (address, account string) { return "portal", p.debtor.Account.ID }
 
+// StatementAccount returns what the bank's statements call the account.
+func (p *portal) StatementAccount() string { return p.reader.Account }
+
 // Rules implements rail.RuleDeclarer.
 func (p *portal) Rules(context.Context) (rail.Rules, error) {
 	return rail.Rules{rail.Payout: p.debtor.Rule()}, nil
@@ -130,6 +133,9 @@ func (p *portal) ReadFile(file rail.File) ([]rail.Response, error) {
 	content, err := p.reader.Read(file.Content)
 	return content.Responses, err
 }
+
+// UnusableKeys implements rail.KeyChecker.
+func (p *portal) UnusableKeys(at time.Time) []rail.KeyUse { return p.keys.Unusable(at) }
 
 // Decrypt implements rail.Decrypter. A plain file needs no signature, because it may be an export from the bank's portal.
 func (p *portal) Decrypt(file []byte) ([]byte, error) {

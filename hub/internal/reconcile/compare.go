@@ -59,8 +59,12 @@ type finding struct {
 	owner string
 	// carried reports that only an open break or a stored statement has brought it up.
 	carried bool
-	// subject tells it from other breaks of its kind under the same reference. It is usually the id of a row.
-	subject string
+	// row, difference and subject tell it from other breaks of its kind under the same reference.
+	row, difference, subject string
+	// legacyDifference is what releases up to data format 6 had in place of difference.
+	legacyDifference string
+	// stray is its row, if that has no payment.
+	stray *line
 }
 
 // verdict is the result of comparing one group.
@@ -90,6 +94,9 @@ type rules struct {
 	limits, dayLimits typeLimits
 	// suspense has the suspense accounts that are compared, by currency.
 	suspense map[string]string
+	// habits are those of the rails, by place. executed has the submissions of which a statement has a debit.
+	habits   map[string]Habits
+	executed map[string]bool
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
 

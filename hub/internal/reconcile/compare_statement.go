@@ -79,6 +79,7 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 	r.reportGaps(g, v)
 	p := r.principal(g)
 	own, surplus := r.splitSurplus(r.unbookedRows(g, p, v), p)
+	own = r.reportQuotedCredits(g, p, own, v)
 	r.judgeRows(g, p, sortRows(own, p), v)
 	if len(surplus) > 0 { // Its attempt has failed, as far as the legs say, so a row and its opposite cancel.
 		failed := *p
@@ -146,7 +147,7 @@ func (r *rules) reportStrays(g *group, s *rowSet, v *verdict) {
 			detail = "the statement shows money for an attempt of " + p.ID + ", which the hub has booked at another rail"
 		}
 		if isSubmission(g.key) {
-			detail = "the row names a submission, and is a second debit of it, or not its total with or without the rejected payouts"
+			detail = "the row names a submission, but repeats another sum, or does not show which of its payouts it stands for"
 		}
 		v.findings = append(v.findings, r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail))
 	}
@@ -217,19 +218,12 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	f.Evidence, f.carried = listOf(names), !slices.ContainsFunc(rows, func(l line) bool { return l.Listed > 0 })
 	l, hasRow := s.culprit(p)
 	if hasRow {
-		f.Item, f.subject = r.itemOf(l, p, kind), r.subjectOf(g, l, p)
-	}
-	if l.booked != 0 && kind == ops.BreakDifferentAmount { // The break that was booked is closed, and would hide this new difference.
-		f.subject += fmt.Sprint(" after booking ", l.booked)
-	}
-	if cancellation, wasBooked := r.bookings.ofRows[l.ID]; wasBooked && l.booked == 0 { // The row was withdrawn, and is back.
-		f.subject += " after cancelling by " + cancellation.Break
+		f.Item, f.row = r.itemOf(l, p, kind), r.subjectOf(g, l, p)
+		f.difference, f.legacyDifference = r.openDifference(l, p), r.legacyDifference(l, p, kind)
 	}
 	if p == nil {
+		f.stray = &l
 		return f
-	}
-	if p.Transit.NeverCame != 0 && hasRow { // A break that was dismissed must not hide a further correction.
-		f.subject += fmt.Sprint(" after correcting ", p.Transit.NeverCame)
 	}
 	if !hasRow {
 		f.Item = r.missingItem(p)
@@ -244,6 +238,19 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	paidOnce := len(s.paid) == 1 && p.matches(s.paid[0]) && !p.opposes(s.paid[0])
 	f.Compensable = !p.HasLegs && p.State == contract.Aborted && paidOnce
 	return f
+}
+
+// openDifference names what is left between a row and the hub. A break is about one such difference, so a closed break never hides
+// another. The bookings are counted, because two of them can cancel and leave the first amount open again. p may be nil.
+func (r *rules) openDifference(l line, p *payment) string {
+	open, bookings := l.size().Minor, r.bookings.counts[l.ID]
+	switch {
+	case p != nil && p.HasLegs:
+		open -= p.Transferred.Minor
+	case bookings == 0: // All of the row is open, and its id says that.
+		return ""
+	}
+	return fmt.Sprintf(" differs by %d after %d bookings", open, bookings)
 }
 
 // cite locates a row for a reader who has the files.
@@ -279,6 +286,15 @@ func (r *rules) due(p *payment) bool {
 	hadItsRow := func(s ops.StoredStatement) bool { return s.Date == p.Transit.RowDay && covers(&s, p) }
 	if slices.ContainsFunc(r.statements, hadItsRow) {
 		return true
+	}
+	if p.Transit.Window != (rowWindow{}) {
+		if r.isPastWindow(p) {
+			return true
+		}
+		// A bank that has debited other members has executed the submission, whatever its calendar says.
+		if r.habits[p.Transit.Place].WithinDays > 0 || !r.executed[p.Transit.Member.Submission] {
+			return false
+		}
 	}
 	covered := func(at int64) bool {
 		return slices.ContainsFunc(r.statements, func(s ops.StoredStatement) bool { return s.From <= at && at < s.To && covers(&s, p) })

@@ -122,15 +122,21 @@ func (r *review) reviewDebitOfRejected(ctx context.Context) error {
 		return nil
 	}
 	s, err := r.submission(ctx)
-	// A halted member is about to be sent again, and the debit of a refused one means that the provider has taken its refusal back.
-	if rejection := payment.ReportOn(o); err != nil || rejection.Halted || s.isItsRefusal(rejection) {
+	if err != nil || !s.expectsCreditBack(o) {
 		return err
 	}
-	held := heldDebit{o.Reference, r.result.ProviderReference}
+	reference := r.result.ProviderReference
 	if r.result, r.outcome = (rail.Result{}), awaitsCredit; r.h.preview {
 		return nil
 	}
-	return r.heldDebits.add(ctx, r.Queue, o.Reference, held)
+	return r.holdDebit(ctx, r.to, reference)
+}
+
+// expectsCreditBack reports whether the debit of a member waits for a credit. A halted member is about to be sent again, and the debit
+// of a refused one means that the provider has taken its refusal back.
+func (s *state) expectsCreditBack(o *payment.Operation) bool {
+	rejection := payment.ReportOn(o)
+	return wasReportedRejected(o) && !rejection.Halted && !s.isItsRefusal(rejection)
 }
 
 func (r *review) reviewReturn(ctx context.Context) error {
@@ -147,7 +153,7 @@ func (r *review) reviewReturn(ctx context.Context) error {
 		if r.result = (rail.Result{}); wasCredited(o, entries) {
 			return nil
 		}
-		return r.note(ctx, r.to, entryCredit, "", r.h)
+		return r.creditBack(ctx, r.to, "", r.h)
 	}
 	if known := payment.FindReturn(p, reported); known != nil && reported.ID == "" && known.State != payment.ReturnBooked {
 		hasOtherCode := known.Code != "" && reported.Code != "" && known.Code != reported.Code
