@@ -33,7 +33,7 @@ func (f Folder) path(name string) (string, error) {
 
 // Put implements Store.
 func (f Folder) Put(ctx context.Context, name string, content io.ReadSeeker, size int64) error {
-	return f.call(ctx, name, func(w *watchdog) error { return f.put(name, watchedUpload{content, w}, size) })
+	return f.call(ctx, name, func(w *watchdog) error { return f.put(name, &watchedUpload{content: content, watchdog: w}, size) })
 }
 
 func (f Folder) put(name string, content io.Reader, size int64) error {
@@ -75,7 +75,7 @@ func createBeside(path string) (out *os.File, err error) {
 	return out, err
 }
 
-// progressStep is the most bytes that one file call moves. A single sync of a large file on a slow mount would look like a stall.
+// progressStep is the most bytes that one sync writes. A single sync of a large file on a slow mount would look like a stall.
 const progressStep = 4 << 20
 
 func copyAndSync(out *os.File, content io.Reader) (written int64, err error) {

@@ -13,6 +13,8 @@ import (
 const (
 	// maxAbandoned bounds the hung calls of one folder, because each holds a thread.
 	maxAbandoned = 64
+	// maxReadBytes take less than the stallTimeout on the slowest supported link.
+	maxReadBytes = 256 << 10
 	// cleanupTimeout lets a cancelled call that does not hang remove its unfinished file before its caller goes on.
 	cleanupTimeout = 2 * time.Second
 )
@@ -94,7 +96,7 @@ func (r *folderReader) Read(b []byte) (n int, err error) {
 	if r.err != nil {
 		return 0, r.err
 	}
-	size := min(len(b), progressStep)
+	size := min(len(b), maxReadBytes)
 	r.buffer = slices.Grow(r.buffer[:0], size)[:size]
 	n, r.err = callFiles(r.ctx, r.folder, r.name, func(*watchdog) (int, error) { return r.file.Read(r.buffer) })
 	return copy(b, r.buffer[:n]), r.err

@@ -114,7 +114,8 @@ func (s *s3Store) Put(ctx context.Context, name string, content io.ReadSeeker, s
 	w := startWatchdog(ctx)
 	defer w.stop()
 	_, err = s.client.PutObject(w.ctx, &s3.PutObjectInput{
-		Bucket: &s.bucket, Key: aws.String(s.prefix + name), Body: watchedUpload{content, w}, ContentLength: &size, ContentMD5: &checksum,
+		Bucket: &s.bucket, Key: aws.String(s.prefix + name), ContentLength: &size, ContentMD5: &checksum,
+		Body: &watchedUpload{content: content, watchdog: w},
 	})
 	if err != nil {
 		return s.failed("write", name, w.explain(err))

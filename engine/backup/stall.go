@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,14 @@ import (
 // stallTimeout is how long a call to a store may be without progress. A limit on the whole call would fail large objects on slow links.
 const stallTimeout = 30 * time.Second
 
-var errStalled = fmt.Errorf("the store made no progress for %s", stallTimeout)
+// Socket buffers, proxies and the page cache accept megabytes at once, and hide the progress of an upload while they drain. An upload
+// therefore also gets the time that the buffered bytes need on the slowest supported link.
+const (
+	maxBufferedBytes  = 8 << 20
+	minBytesPerSecond = 10 << 10
+)
+
+var errStalled = fmt.Errorf("the store made no progress for %s or more", stallTimeout)
 
 // watchdog cancels the context of one call to a store when that call stalls.
 type watchdog struct {
@@ -28,11 +36,13 @@ func startWatchdog(ctx context.Context) *watchdog {
 }
 
 // renew notes progress, and returns an error if the call has ended.
-func (w *watchdog) renew() error {
+func (w *watchdog) renew() error { return w.renewFor(stallTimeout) }
+
+func (w *watchdog) renewFor(timeout time.Duration) error {
 	if err := context.Cause(w.ctx); err != nil {
 		return err
 	}
-	w.timer.Reset(stallTimeout)
+	w.timer.Reset(timeout)
 	return nil
 }
 
@@ -54,15 +64,24 @@ func (w *watchdog) explain(err error) error {
 
 // watchedUpload counts each read of an upload's content as progress.
 type watchedUpload struct {
-	io.ReadSeeker
+	content  io.ReadSeeker
 	watchdog *watchdog
+	offset   int64
 }
 
-func (u watchedUpload) Read(b []byte) (int, error) {
-	if err := u.watchdog.renew(); err != nil {
+func (u *watchedUpload) Read(b []byte) (int, error) {
+	if err := context.Cause(u.watchdog.ctx); err != nil {
 		return 0, err
 	}
-	return u.ReadSeeker.Read(b)
+	n, err := u.content.Read(b)
+	u.offset += int64(n)
+	drainTime := time.Duration(min(u.offset, maxBufferedBytes)) * time.Second / minBytesPerSecond
+	return n, cmp.Or(u.watchdog.renewFor(stallTimeout+drainTime), err)
+}
+
+func (u *watchedUpload) Seek(offset int64, whence int) (_ int64, err error) {
+	u.offset, err = u.content.Seek(offset, whence)
+	return u.offset, err
 }
 
 // watchedDownload runs the watchdog only during a read, because the time between reads is the caller's.

@@ -122,6 +122,24 @@ func TestASlowTransferIsNotAbandoned(t *testing.T) {
 	})
 }
 
+func TestAnUploadBehindLargeBuffersIsNotAbandoned(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const buffer, bytesPerSecond = 4 << 20, 50_000
+		var received int64
+		bucket := bucketOf(t, func(_ http.ResponseWriter, r *http.Request) {
+			for n := int64(buffer); n == buffer; received += n {
+				n, _ = io.CopyN(io.Discard, r.Body, buffer)
+				time.Sleep(time.Duration(n) * time.Second / bytesPerSecond)
+			}
+		})
+		err := bucket.Put(t.Context(), "a", bytes.NewReader(make([]byte, encryptedPartSize)), encryptedPartSize)
+		synctest.Wait()
+		if err != nil || received != encryptedPartSize {
+			t.Errorf("%d bytes have arrived: %v", received, err)
+		}
+	})
+}
+
 // A file call that really hangs would stop the fake clock, so the content hangs in its place.
 func TestAFolderAbandonsHungCallsInBoundedNumbers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 )
 
 // Store is where backups lie: named objects. Names are parts divided by slashes. All methods may be
-// called from many goroutines at once. The stores of this package abandon a call after 30 s without progress, and an abandoned Put or
-// Delete may still take effect.
+// called from many goroutines at once. The stores of this package abandon a call after 30 s without progress. A Put also gets
+// time for its buffered bytes. An abandoned Put or Delete may still take effect.
 type Store interface {
 	// Put writes an object of size bytes, whole or not at all; one of the same name is replaced. It may read
 	// the content more than once.
