@@ -52,6 +52,9 @@ type Backups struct {
 	beginning sync.Mutex // one backup is begun at a time
 
 	newest atomic.Int64 // see Newest, in ms since the epoch
+	// attempts counts the periodic backups that this node has begun since the last complete one. Only createIfDue uses these two.
+	attempts    int
+	attemptedAt time.Time
 
 	mu     sync.Mutex
 	begun  map[int64]bool   // backups whose partitions are being told here
@@ -87,7 +90,7 @@ func newBackups(n *Node) *Backups {
 // Backups takes backups of the cluster.
 func (n *Node) Backups() *Backups { return n.backups }
 
-// Newest is when the newest backup was begun that is not failed, as this node knew when it last looked whether a periodic one is
+// Newest is when the newest complete backup was begun, as this node knew when it last looked whether a periodic one is
 // due: it does while it leads partition 1. Zero if it never did.
 func (b *Backups) Newest() time.Time {
 	if at := b.newest.Load(); at != 0 {

@@ -45,57 +45,93 @@ func (b *Backups) AtCoordinator(do periodic.Func) periodic.Func {
 	}
 }
 
-// createIfDue begins a periodic backup if the last backup is old enough, or if the archive cannot continue it. A periodic backup has
-// the time as its number, in ms since the epoch.
+// maxBackupBackoff bounds the wait after backups that keep failing, each of which uploads the whole state.
+const maxBackupBackoff = 30 * time.Minute
+
+// createIfDue begins a periodic backup if the last complete one is old enough, or if a restore cannot use it. After a failed attempt,
+// it returns an error until a backup is complete. A periodic backup has the time as its number, in ms since the epoch.
 func (b *Backups) createIfDue(ctx context.Context, now time.Time) error {
-	ids, err := backup.IDs(ctx, b.config.Store)
-	if err != nil {
-		return unreadable(b.config.Store, err)
-	}
-	last, err := b.last(ctx, ids)
+	latest, err := b.readLatest(ctx)
 	if err != nil {
 		return err
 	}
-	if !last.IsZero() {
-		b.newest.Store(last.UnixMilli())
+	b.newest.Store(max(0, latest.completeAt.UnixMilli()))
+	if latest.failure == nil && latest.runningAt.IsZero() {
+		b.attempts = 0
 	}
-	request := requested{ID: now.UnixMilli(), Periodic: true}
+	last := cmp.Or(latest.runningAt, latest.completeAt)
 	isDue := now.Sub(last) >= b.config.Interval
-	if isDue {
-		err = b.create(ctx, request)
+	var archiveErr error
+	if b.config.Archive != nil {
+		var needsBackup bool
+		needsBackup, archiveErr = b.config.Archive.Maintain(ctx, last)
+		isDue = isDue || needsBackup
 	}
-	if b.config.Archive == nil {
-		return err
+	if !isDue && latest.runningAt.IsZero() {
+		return archiveErr
 	}
-	needsBackup, archiveErr := b.config.Archive.Maintain(ctx, last)
-	if needsBackup && !isDue {
-		err = b.create(ctx, request)
+	if isDue && now.Sub(b.attemptedAt) >= b.backoff() {
+		if err = b.create(ctx, requested{ID: now.UnixMilli(), Periodic: true}); err == nil {
+			b.attempts, b.attemptedAt = b.attempts+1, now
+		}
 	}
-	return errors.Join(err, archiveErr)
+	return errors.Join(latest.failure, err, archiveErr)
 }
 
-// last is when the newest backup was begun, by whomever; one that came to nothing counts for none.
-func (b *Backups) last(ctx context.Context, ids []int64) (time.Time, error) {
+// backoff is 0 for the first retry, because a change of leader fails a backup too.
+func (b *Backups) backoff() time.Duration {
+	if b.attempts <= 1 {
+		return 0
+	}
+	return min(time.Minute<<min(b.attempts-1, 10), maxBackupBackoff, b.config.Interval)
+}
+
+// latestBackups describes the newest complete backup and those after it. A time is when one was begun, or zero if there is none.
+type latestBackups struct {
+	completeAt, runningAt time.Time
+	failure               error
+}
+
+func (b *Backups) readLatest(ctx context.Context) (latest latestBackups, err error) {
+	ids, err := backup.IDs(ctx, b.config.Store)
+	if err != nil {
+		return latest, unreadable(b.config.Store, err)
+	}
 	all := b.everywhere(ctx)
-	for i := len(ids) - 1; i >= 0; i-- {
-		s, err := b.status(ctx, ids[i], all)
+	for _, id := range slices.Backward(ids) {
+		s, err := b.status(ctx, id, all)
 		if err != nil {
-			return time.Time{}, err
+			return latest, err
+		}
+		if hasFailed(s) && latest.failure == nil {
+			latest.failure = fmt.Errorf("backup %d is %s: %s", id, s.State, s.FailureReason)
 		}
 		if s.State != backup.Completed && s.State != backup.InProgress {
 			continue
 		}
-		c, err := backup.ReadCluster(ctx, b.config.Store, ids[i])
+		c, err := backup.ReadCluster(ctx, b.config.Store, id)
 		if err != nil {
-			return time.Time{}, unreadable(b.config.Store, err)
+			return latest, unreadable(b.config.Store, err)
 		}
-		return time.UnixMilli(c.Created), nil
+		if s.State == backup.Completed {
+			latest.completeAt = time.UnixMilli(c.Created)
+			break
+		}
+		latest.runningAt = cmp.Or(latest.runningAt, time.UnixMilli(c.Created))
 	}
-	return time.Time{}, nil
+	return latest, nil
+}
+
+func hasFailed(s backup.Status) bool { return s.State == backup.Failed || s.State == backup.Incomplete }
+
+// isUploading may also be true of a backup that has failed in another partition.
+func isUploading(s backup.Status) bool {
+	return slices.ContainsFunc(s.Details, func(p backup.PartitionStatus) bool { return p.State == backup.InProgress })
 }
 
 // expire removes periodic backups that are older than the retention, but for the newest one that is complete. It thins those that
-// are older than ThinAfter. A backup that cannot be read or deleted does not keep the others.
+// are older than ThinAfter, and keeps only the last of consecutive failed ones.
+// A backup that cannot be read or deleted does not keep the others.
 func (b *Backups) expire(ctx context.Context, now time.Time) error {
 	if b.config.Retention <= 0 && b.config.ThinAfter <= 0 {
 		return nil
@@ -107,6 +143,7 @@ func (b *Backups) expire(ctx context.Context, now time.Time) error {
 	all := b.everywhere(ctx)
 	var next time.Time // when the next complete backup was taken; zero if there is none
 	var firstErr error
+	nextHasFailed := false
 	for _, id := range slices.Backward(ids) {
 		s, err := b.status(ctx, id, all)
 		if isDescribed := len(s.Details) > 0; err != nil || !isDescribed {
@@ -119,8 +156,10 @@ func (b *Backups) expire(ctx context.Context, now time.Time) error {
 			continue
 		}
 		created := time.UnixMilli(c.Created)
-		mayExpire := c.Periodic && s.State != backup.InProgress && s.State != backup.Incompatible
-		if mayExpire && b.config.expired(created, next, now) {
+		mayExpire := c.Periodic && !isUploading(s) && s.State != backup.Incompatible
+		isRepeatedFailure := hasFailed(s) && nextHasFailed
+		nextHasFailed = hasFailed(s)
+		if mayExpire && (isRepeatedFailure || b.config.expired(created, next, now)) {
 			if err = backup.Expire(ctx, b.config.Store, id); err == nil {
 				b.n.config.Logger.Info("an old backup is removed", "backup", id)
 			}
