@@ -78,8 +78,9 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	f = factsOf(p, f.Labels)
 	status, endedAt := p.Status(), int64(0)
 	if status.State.Final() {
-		endedAt = p.History.ChangedAt
+		endedAt = p.History.CompletedAt()
 	}
+	keepOriginalStart(t, key, before, p.History.Original, counted)
 	state, stored := string(status.State), string(text)
 	if t.store.mayPack(p) {
 		stored, t.packed[key] = packFacts(p, text), true
@@ -94,6 +95,22 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: stored, endedAt: endedAt}
 	counted.tenantVolume(&f, &after, 1)
 	counted.ended(before.startedAt, endedAt, f.Amount, state, 1)
+}
+
+// keepOriginalStart moves a payment that a recovery has recreated back to the day on which it was first accepted.
+func keepOriginalStart(t *transaction, key int64, row *storedPayment, original payment.OriginalTimes, counted counts) {
+	if original.CreatedAt == 0 || original.CreatedAt == row.startedAt {
+		return
+	}
+	counted[countedAt(row.startedAt, measureStarted)]--
+	counted.add(original.CreatedAt, measureStarted)
+	moveStart(t, key, row, original.CreatedAt)
+}
+
+// moveStart also updates a row that exists already, because putPayment leaves its start as it is.
+func moveStart(t *transaction, key int64, row *storedPayment, startedAt int64) {
+	row.startedAt = startedAt
+	t.exec("UPDATE payments SET started_at = ? WHERE instance_key = ?", startedAt, key)
 }
 
 // foldEntry applies an entry. A gap puts the row in doubt, because the entries that follow it cannot be interpreted.

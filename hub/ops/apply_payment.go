@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -117,7 +118,7 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 	}
 	maps.Copy(known, change.Facts)
 	noteLegacyEvents(t, key, known[factJournal], before.startedAt, change)
-	noteRequestEvents(t, key, known, change)
+	original := noteRequestEvents(t, key, known, change)
 	applyJournal(known, change.Journal)
 	noteReferences(known, change.Journal)
 	text, err := json.Marshal(known)
@@ -139,6 +140,10 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		}
 	}
 	f, endedAt := readFacts(text), max(before.endedAt, change.EndedAt)
+	if kind == kindRequest && original.CreatedAt != 0 {
+		moveStart(t, key, before, original.CreatedAt)
+		endedAt = min(endedAt, cmp.Or(original.CompletedAt, endedAt))
+	}
 	state, reason, code := statusOf(kind, text, endedAt > 0)
 	t.exec(putPayment, key, kind, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant, partyText(f.Payer), partyText(f.Payee),
 		f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency, f.Labels.BatchID, state, reason, code,

@@ -154,5 +154,5 @@ func lateOf(p *payment.Payment) *Late {
 		return nil
 	}
 	reason := fmt.Sprintf("The payment was %s, and was reopened because a place reported another outcome afterwards.", h.First)
-	return &Late{EndedAs: string(h.First), ChangedAt: h.ChangedAt, Reason: reason}
+	return &Late{EndedAs: string(h.First), ChangedAt: h.CompletedAt(), Reason: reason}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -16,21 +17,22 @@ const factRequest = "$openRequest"
 const factRequestedBy = "$requestedBy"
 
 // noteRequestEvents records the changes of a request that has no transfer yet, and keeps its journal among its facts.
-func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessage, change *PaymentChange) {
+// It returns the times that a recovery has kept.
+func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessage, change *PaymentChange) (original payment.OriginalTimes) {
 	if len(change.Journal) == 0 {
-		return
+		return original
 	}
 	var request journal.Request
 	var changes public.Tracker
 	if folded := known[factRequest]; folded != nil {
 		if readLenient(folded, &request); request.Ended {
-			return
+			return original
 		}
 		if p := request.Payment(); p != nil {
 			changes.Observe(p)
 		}
 	} else if !journal.OpensRequest(change.Journal[0]) {
-		return
+		return original
 	}
 	for i, e := range change.Journal {
 		request.Apply(e)
@@ -48,6 +50,7 @@ func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessa
 	folded, err := json.Marshal(request)
 	t.fail(err)
 	known[factRequest] = folded
+	return request.History.Original
 }
 
 // ReadRequest returns the folded journal of the request that an instance ran. It has no terms if the store lacks the journal.

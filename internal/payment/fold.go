@@ -72,6 +72,7 @@ func (p *Payment) open(e Entry) (err error) {
 	if p.Terms, err = decodeTerms(e.Variables); err != nil {
 		return err
 	}
+	p.History.Original, p.Terms.OriginalTimes = p.Terms.OriginalTimes, OriginalTimes{}
 	if _, known := rulesets[p.Terms.Rules]; !known {
 		return fmt.Errorf("rules version %d needs a newer payhub", p.Terms.Rules)
 	}

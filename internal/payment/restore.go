@@ -176,6 +176,7 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 			return errors.New("a recovered operation has no leg")
 		}
 	}
+	p.History.Original = cmp.Or(recorded.History.Original, p.History.Original)
 	if p.Terms.Ruleset().StopsAfterRestore {
 		p.History.adoptOutcomes(recorded)
 	}

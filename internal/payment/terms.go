@@ -67,6 +67,8 @@ type Settings struct {
 	PayeeSystem string `json:"payeeSystem,omitempty"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.
 	CallbackToken string `json:"callbackToken,omitempty"`
+	// OriginalTimes are set by a recovery. The fold moves them to the [History], so that no copy of the terms inherits them.
+	OriginalTimes OriginalTimes `json:"originalTimes,omitzero"`
 }
 
 // Checks say which hooks are bound, and what a flow may add.

@@ -23,6 +23,8 @@ type Event struct {
 	Data      public.Payment `json:"data"`
 	// Batch takes the place of Data in an event of a batch.
 	Batch *Batch `json:"-"`
+	// RepeatedAt is when the feed got an outcome again after a restore, and zero for any other event. Timestamp stays the original one.
+	RepeatedAt time.Time `json:"-"`
 }
 
 // MarshalJSON implements json.Marshaler.
@@ -73,6 +75,9 @@ func (f Feed) showPayment(
 	if !stored.Updated {
 		e.ID = cmp.Or(public.OutcomeID(p), e.ID)
 		e.Type = "payment." + strings.ToLower(string(e.Data.State))
+		if at := p.History.RepeatedOutcomeAt(); at != 0 && e.Data.State.Final() {
+			e.Timestamp, e.RepeatedAt = time.UnixMilli(at).UTC(), e.Timestamp
+		}
 	} else if f.Payments != nil { // a late change must not put money back into suspense
 		e.Data, err = f.Payments.Show(ctx, p, viewer)
 	}

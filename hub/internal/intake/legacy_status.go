@@ -48,7 +48,7 @@ func (s *Service) Look(ctx context.Context, key sdk.OnceKey) (Seen, error) {
 		ID: p.Terms.TransactionID, CallerKey: p.Terms.CorrelationID, Status: p.Status(), Ended: p.History.Final != "", Since: view.CreatedAt,
 		View: view, WithLegs: p,
 	}
-	changedAt := time.UnixMilli(p.History.ChangedAt).UTC()
+	changedAt := time.UnixMilli(p.History.CompletedAt()).UTC()
 	if seen.Ended {
 		seen.EndedAt = changedAt
 	}

@@ -131,6 +131,7 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 	if recorded.Terms.Key.API == "" {
 		return unchanged, errors.New("its record has no idempotency key")
 	}
+	recorded.History.Original = recorded.History.Times(recorded.History.Final != "")
 	result := updated
 	view, err := r.engine.Lookup(ctx, journal.KeyOf(recorded.Terms))
 	if errors.Is(err, sdk.ErrNotFound) {
@@ -221,10 +222,11 @@ func hasOvertaken(current, recorded *payment.Payment) bool {
 // hasRecordedEntries reports whether the restored journal is the recorded one, or longer. The store may have been behind the archive.
 func hasRecordedEntries(view sdk.InstanceView, t ops.Transfer) bool {
 	length := int(t.Payment.History.Length)
-	if view.Key != t.InstanceKey || view.CreatedAt.UnixMilli() != t.StartedAt || len(view.Journal) < length {
+	if view.Key != t.InstanceKey || len(view.Journal) < length {
 		return false
 	}
-	return view.Journal[length-1].At.UnixMilli() <= t.ChangedAt
+	isSameStart := view.Journal[0].At.UnixMilli() == t.Payment.History.AcceptedAt
+	return isSameStart && view.Journal[length-1].At.UnixMilli() <= t.ChangedAt
 }
 
 // bindKeys brings back a payment's claims. It also lets a collection that has a new instance find its receipt, which a provider
@@ -261,6 +263,7 @@ func recreation(t ops.Transfer, variables map[string]any) sdk.Once {
 	terms := t.Payment.Terms
 	// The settlement starts before the signal arrives, and must not complete the payment without its fees and splits.
 	terms.Legs = t.Payment.Legs
+	terms.OriginalTimes = t.Payment.History.Original
 	if terms.PayerRail != "" || terms.PayeeRail != "" {
 		// The store does not keep the old token, so the executor polls for operations that had it.
 		terms.CallbackToken = payment.CallbackToken(rand.Text())

@@ -88,7 +88,7 @@ func (r *run) requestRecreation(ctx context.Context, instance int64, request jou
 		once.Journal = journal.ReopenRequest(request)
 		return once, nil
 	}
-	once.ProcessID, once.Journal = old.ProcessID, journal.OpenRequest(once, terms)
+	once.ProcessID, once.Journal = old.ProcessID, journal.RestartRequest(request)
 	for _, name := range journal.RequestResults() {
 		delete(variables, name)
 	}

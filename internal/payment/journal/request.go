@@ -36,13 +36,19 @@ func OpenRequest(once sdk.Once, terms payment.Terms) *sdk.Journal {
 
 // ReopenRequest returns the journal of a request that had its outcome before a restore lost it.
 func ReopenRequest(recorded Request) *sdk.Journal {
-	return openRequest(order{Terms: recorded.Terms, Outcome: recorded.Outcome})
+	return openRequest(order{Terms: recorded.Terms, Outcome: recorded.Outcome, Times: recorded.History.Times(recorded.Ended)})
+}
+
+// RestartRequest returns the journal of a request that was open when a restore lost it.
+func RestartRequest(recorded Request) *sdk.Journal {
+	return openRequest(order{Terms: recorded.Terms, Times: recorded.History.Times(false)})
 }
 
 // order is the first entry of a request. Bare terms would be taken for a payment.
 type order struct {
 	payment.Terms
 	Outcome `json:"recordedOutcome,omitzero"`
+	Times   payment.OriginalTimes `json:"recordedTimes,omitzero"`
 }
 
 func openRequest(first order) *sdk.Journal {
@@ -110,7 +116,7 @@ func (r *Request) Apply(e sdk.JournalEntry) {
 		var first order
 		_ = json.Unmarshal(e.Variables, &first) // openRequest has written it
 		r.Terms, r.Outcome = first.Terms, first.Outcome
-		r.History.AcceptedAt = e.At.UnixMilli()
+		r.History.AcceptedAt, r.History.Original = e.At.UnixMilli(), first.Times
 	case e.Kind == record.JournalSet, e.Name == entry.Rejected:
 		r.set(e.Variables)
 		r.History.ChangedAt = e.At.UnixMilli()

@@ -63,6 +63,6 @@ func OutcomeID(p *payment.Payment) string {
 	if h.Final == "" || !t.Ruleset().StableEvents {
 		return ""
 	}
-	occurrence := h.SkippedOutcomes + h.Reopened
+	occurrence := h.Occurrence()
 	return uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %q %q %s %d", t.TransactionID, t.Tenant, t.PayeeTenant, h.Final, occurrence)).String()
 }

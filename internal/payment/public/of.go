@@ -14,14 +14,14 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	t, status, sight := p.Terms, p.Status(), v.SightOf(p)
 	shown := Payment{
 		ID: ID(t), Kind: kindOf(p), State: status.State, Version: versionOf(p), Order: orderOf(p),
-		Failure: sight.Failure(status), Fees: []Fee{}, Legs: []Leg{}, CreatedAt: timeOf(p.History.AcceptedAt),
+		Failure: sight.Failure(status), Fees: []Fee{}, Legs: []Leg{}, CreatedAt: timeOf(p.History.CreatedAt()),
 		Links: Links{Original: cmp.Or(t.Original, t.ReturnOf, t.RefundOf), Providers: p.ProviderReferences()},
 	}
 	if shown.ID != t.TransactionID {
 		shown.Links.Transfer = t.TransactionID
 	}
 	if status.State.Final() {
-		shown.CompletedAt = timeOf(p.History.ChangedAt)
+		shown.CompletedAt = timeOf(p.History.CompletedAt())
 	}
 	if sight.Order {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata

@@ -66,7 +66,7 @@ func Of(view sdk.InstanceView, rail string) *Payment {
 	seen := &Payment{
 		Key: view.Key, ID: p.Terms.TransactionID, Details: p.Terms.Details, Incoming: p.Terms.PayerRail != "", Converts: p.Terms.Converts(),
 		Status: p.Status(), Final: p.History.Final,
-		AcceptedAt: time.UnixMilli(p.History.AcceptedAt), ChangedAt: time.UnixMilli(p.History.ChangedAt),
+		AcceptedAt: time.UnixMilli(p.History.AcceptedAt), ChangedAt: time.UnixMilli(p.History.CompletedAt()),
 		Memos: payment.MemosOf(entries, rail), Full: p.Signals >= maxSignals,
 		Restored: !payment.RestoredAt(entries).IsZero(), Auditing: p.Restore != nil, Void: payment.IsVoid(p),
 	}
