@@ -180,10 +180,12 @@ func (r *rewind) finish(t *transaction) {
 		t.exec("DELETE FROM event_topics WHERE partition = ? AND position > ?", p.partition, p.Position)
 	}
 	deleteKeyed(t, addedPartitionTables, r.added)
+	// Webhooks keep their delivery log, and so skip the events that they read again. They repair their own cursors, but one that names
+	// a removed partition could wait for it for ever.
+	if len(r.added) > 0 {
+		t.exec("UPDATE webhook_cursors SET next = ''")
+	}
 	const takenAt = "(SELECT min(taken_at) FROM savepoints WHERE backup = ?)"
-	// Webhooks read the feed again, and skip the events that are still in their delivery log.
-	t.exec("DELETE FROM webhook_deliveries WHERE webhook IN (SELECT webhook FROM webhook_cursors) AND event_at >= "+takenAt, backup)
-	t.exec("UPDATE webhook_cursors SET next = ''")
 	// Later reconciliations stay, but the restored log lacks their copies and their entries in the exception queue.
 	t.exec("UPDATE reconciliations SET archived = 0 WHERE created_at >= "+takenAt, backup)
 	t.exec(`UPDATE break_cases SET inbox_key = '' WHERE state = 'OPEN' AND inbox_key <> ''

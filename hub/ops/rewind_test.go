@@ -14,12 +14,12 @@ func TestARewindAccountsForEveryTable(t *testing.T) {
 	defer s.Close()
 	corrected := []string{
 		"payment_names", "rates", "volumes", "tenant_volumes", "batch_sums", "event_blocks", "event_partitions", "webhook_cursors",
-		"event_topics", "webhook_deliveries", "savepoints", "before_images", "lost_actions",
+		"event_topics", "savepoints", "before_images", "lost_actions",
 	}
 	kept := []string{
 		"reconciliations", "reconciliation_files", "breaks", "break_cases", "break_notes", "statements", "statement_rows", "statement_layouts",
 		"bookings", "day_items", "day_figures", "day_signatures", "tenant_volumes_start", "topics", "goose_db_version",
-		"heartbeats", "work_notices",
+		"heartbeats", "work_notices", "webhook_deliveries",
 	}
 	known := slices.Concat(corrected, kept)
 	for _, table := range slices.Concat(entityTables, partitionTables, progressTables) {

@@ -201,6 +201,32 @@ func checkCursors(t *testing.T, address func(*testing.T) string) {
 	}
 }
 
+func TestAResumedCursorRepeatsOnlyTheLastMinutes(t *testing.T) {
+	const hour = 3_600_000
+	old, restored := open(t, sqlite(t)), open(t, sqlite(t))
+	for s, end := range map[*store]int64{old: 1005, restored: 1001} {
+		s.fill(1, 1000)
+		s.fill(2, 3)
+		s.shift = 20 * hour
+		s.fill(1, end)
+	}
+	_, cursor, err := old.drain(green, nil)
+	must(t, err)
+	restored.fill(2, 4) // The reader was behind in this partition.
+	restored.shift, restored.restoredAt = 21*hour, 21*hour
+	restored.fill(1, 1002)
+
+	resumed, err := restored.feed().Resume(t.Context(), cursor)
+	must(t, err)
+	if ids, _, err := restored.drain(green, resumed); err != nil || !slices.Equal(ids, []string{"2-4", "1-1001", "1-1002"}) {
+		t.Errorf("got %v (%v)", ids, err)
+	}
+	restored.expire()
+	if _, err := restored.feed().Resume(t.Context(), resumed); !errors.Is(err, feed.ErrGone) {
+		t.Errorf("a cursor is resumed across deleted events: %v", err)
+	}
+}
+
 // skip moves the store from position 5 to 6 without an event.
 func (s *store) skip(missing int64) {
 	must(s.t, ops.Skip(s.t.Context(), s.Store, 1, 5, ops.Progress{Position: 6, Timestamp: 6}, missing))

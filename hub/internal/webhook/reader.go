@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -53,7 +54,7 @@ func (r *reader) read(ctx context.Context, w webhook, viewer public.Viewer, clai
 		if err != nil {
 			return 0, err
 		}
-		claim.New = append(claim.New, ops.WebhookDelivery{EventID: e.ID, Event: body, At: e.Timestamp, Scope: r.scope})
+		claim.New = append(claim.New, ops.WebhookDelivery{EventID: e.ID, Event: body, At: cmp.Or(e.RepeatedAt, e.Timestamp), Scope: r.scope})
 	}
 	if page.Topics != nil {
 		r.isUnresolved = page.Unresolved
@@ -91,6 +92,11 @@ func (r *reader) readPage(ctx context.Context, w webhook, viewer public.Viewer, 
 	}
 	if cursor, err := feed.ParseCursor(stored); err == nil {
 		page, err := r.Feed.Read(ctx, cursor, query)
+		if errors.Is(err, feed.ErrGone) {
+			if cursor, err = r.Feed.Resume(ctx, cursor); err == nil {
+				page, err = r.Feed.Read(ctx, cursor, query)
+			}
+		}
 		if !errors.Is(err, feed.ErrGone) {
 			return page, err
 		}
