@@ -3,7 +3,6 @@ package action
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -111,34 +110,4 @@ func (s *Service) await(ctx context.Context, id string, reached func(contract.Ac
 		err = nil
 	}
 	return latest, err
-}
-
-// LostSince returns the actions whose rule is [Lost], which a store from before a restore shows as done after a time, and which the
-// restored engine has not done.
-func (s *Service) LostSince(ctx context.Context, old *ops.Store, since time.Time) (lost []contract.OperatorAction, err error) {
-	for page := (ops.Page{Sort: "changedAt", Limit: 200}); ; {
-		found, err := ops.NewJournal(old).Actions(ctx, ops.ActionFilter{}, page)
-		if err != nil {
-			return nil, err
-		}
-		for _, a := range found.Items {
-			if a.ChangedAt < since.UnixMilli() {
-				return lost, nil
-			}
-			tookEffect := a.State == contract.ActionStateDone || a.State == contract.ActionStatePartly
-			if !tookEffect || s.kinds[a.Action.Kind].Restore != Lost {
-				continue
-			}
-			restored, err := s.Get(ctx, a.Action.ID)
-			if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-				return nil, err
-			}
-			if restored.Result == nil && restored.State != contract.ActionStateRunning {
-				lost = append(lost, a.Action)
-			}
-		}
-		if page.After = found.Next; page.After == "" {
-			return lost, nil
-		}
-	}
 }

@@ -96,7 +96,7 @@ func (k *Kinds) recover(ctx context.Context, a contract.OperatorAction) (contrac
 // maxListed bounds the entries of each list in the result of a recovery. The node's log has all of them.
 const maxListed = 20
 
-func (k *Kinds) resultOf(report recovery.Report, lost []contract.OperatorAction) contract.ActionItem {
+func (k *Kinds) resultOf(report recovery.Report, lost []action.LostAction) contract.ActionItem {
 	lines, missing := []string{report.String()}, report.NotRecovered()
 	for i, item := range missing {
 		k.Actions.Log.Warn("a payment or batch was not recovered", "id", item.TransactionID, "state", item.State, "error", item.Error)
@@ -117,13 +117,14 @@ func (k *Kinds) resultOf(report recovery.Report, lost []contract.OperatorAction)
 		lines = append(lines, fmt.Sprintf("so do %d more, which the log of the node lists", len(report.Stopped)-maxListed))
 	}
 	for i, a := range lost {
-		k.Actions.Log.Warn("an operator's action was lost in the restore", "id", a.ID, "action", a.Kind, "by", a.By)
+		k.Actions.Log.Warn("an operator's action was lost in the restore", "id", a.ID, "action", a.Kind, "by", a.By,
+			"state", a.State, "restoreRule", a.Rule)
 		if i < maxListed {
-			lines = append(lines, fmt.Sprintf("the action %s (%s by %s) is lost: repeat it if it is still needed", a.ID, a.Kind, a.By))
+			lines = append(lines, a.String())
 		}
 	}
 	if len(lost) > maxListed {
-		lines = append(lines, fmt.Sprintf("so are %d more, which the log of the node lists", len(lost)-maxListed))
+		lines = append(lines, fmt.Sprintf("the log of the node lists %d more actions", len(lost)-maxListed))
 	}
 	return contract.ActionItem{Done: len(missing) == 0, Detail: strings.Join(lines, "; ")}
 }
