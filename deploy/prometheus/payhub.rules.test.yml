@@ -105,10 +105,15 @@ tests:
     interval: 1m
     input_series:
       - {series: 'payhub_disk_free_bytes{instance="a"}', values: '1e10-3e7x120'}
-    promql_expr_test:
-      - expr: 'ALERTS{alertname="DiskFillsUp", alertstate="firing"}'
-        eval_time: 100m
-        exp_samples: [{labels: 'ALERTS{alertname="DiskFillsUp", alertstate="firing", instance="a", severity="warning"}', value: 1}]
+    alert_rule_test:
+      - eval_time: 100m
+        alertname: DiskFillsUp
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations:
+              summary: a has 6.519GiB left on its disk
+              description: 'The disk is nearly full, or will be within four hours. Below `engine.disk.minFreeMiB` the node rejects new work.'
+              runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#diskfillsup
 
   - name: an exporter that is failing fires after five minutes
     interval: 1m

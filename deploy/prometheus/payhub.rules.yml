@@ -41,8 +41,17 @@ groups:
           description: 'Account systems or the scheme respond slowly, or there are too few workers.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsslow
       - alert: PaymentAPIFails
-        expr: 'sum by (endpoint) (rate(payhub_http_request_duration_seconds_count{code=~"5.."}[5m])) / sum by (endpoint) (rate(payhub_http_request_duration_seconds_count[5m])) > 0.02'
-        for: 5m
+        # The five minutes outlast an outage, so the alert does not begin once all requests of the last scrape have succeeded.
+        expr: >-
+          sum by (endpoint) (rate(payhub_http_request_duration_seconds_count{code=~"5.."}[5m]))
+            / sum by (endpoint) (rate(payhub_http_request_duration_seconds_count[5m])) > 0.02
+          and sum by (endpoint) (increase(payhub_http_request_duration_seconds_count{code=~"5.."}[5m])) > 2
+          unless (
+            sum by (endpoint) (irate(payhub_http_request_duration_seconds_count{code=~"5.."}[5m]))
+              / sum by (endpoint) (irate(payhub_http_request_duration_seconds_count[5m])) == 0
+            unless on (endpoint) ALERTS{alertname="PaymentAPIFails", alertstate="firing"}
+          )
+        for: 1m
         labels:
           severity: critical
         annotations:
@@ -253,13 +262,13 @@ groups:
           description: 'Each election stalls the partition for a few hundred milliseconds.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#leaderschange
       - alert: DiskFillsUp
-        expr: 'payhub_disk_free_bytes < 2e9 or predict_linear(payhub_disk_free_bytes[1h], 4 * 3600) < 2.7e8'
+        expr: 'payhub_disk_free_bytes < 2e9 or (payhub_disk_free_bytes and predict_linear(payhub_disk_free_bytes[1h], 4 * 3600) < 2.7e8)'
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B left on its disk, now or in four hours'
-          description: 'Below `engine.disk.minFreeMiB` the node rejects new work.'
+          summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B left on its disk'
+          description: 'The disk is nearly full, or will be within four hours. Below `engine.disk.minFreeMiB` the node rejects new work.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#diskfillsup
       - alert: LogSlow
         expr: 'payhub_log_sync_seconds > 0.1'
@@ -316,7 +325,7 @@ groups:
           description: 'A partition whose time is ahead makes scheduled payments early, and lets others expire early.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#clockahead
       - alert: BackupOld
-        expr: 'time() - max(payhub_backup_newest_timestamp_seconds) > 26 * 3600'
+        expr: 'time() - max(payhub_backup_newest_timestamp_seconds != 0) > 26 * 3600'
         for: 15m
         labels:
           severity: warning
@@ -324,6 +333,34 @@ groups:
           summary: 'The newest backup is {{ $value | humanizeDuration }} old'
           description: 'With `backup.interval` of a day or less there should be a newer one.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#backupold
+      - alert: BackupMissing
+        expr: 'max(payhub_backup_newest_timestamp_seconds) == 0'
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No complete backup is known'
+          description: 'No backup has completed, or the backup store cannot be read.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#backupmissing
+      - alert: BackupDamaged
+        # A new backup follows within minutes, so the alert stays for an hour, also across a restart.
+        expr: 'time() - max(max_over_time(payhub_backup_damage_timestamp_seconds[1h]) != 0) < 3600'
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The backup store has lost or altered an object'
+          description: 'With `backup.interval` the hub takes a new backup. `payhub doctor` names the damage.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#backupdamaged
+      - alert: RestoreUnverified
+        # Without the archive, a restore ends at its backup.
+        expr: 'time() - max(payhub_restore_verified_timestamp_seconds) > 900 and on () payhub_exporter_lag_seconds{exporter="log-archive"}'
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No restore of the last 15 minutes is verified'
+          description: 'The backup or the archive is missing, damaged, behind or unreadable.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#restoreunverified
       - alert: PeriodicJobOverdue
         expr: 'payhub_periodic_job_overdue > 0'
         for: 5m
@@ -361,6 +398,14 @@ groups:
           summary: 'The exporter {{ $labels.exporter }} was dropped to save the disk'
           description: 'Its retained log nearly filled a disk. The destination misses records until the exporter is enabled again.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#exportergivenup
+      - alert: AuditRecordsLost
+        expr: 'time() - max by (exporter) (max_over_time(payhub_exporter_loss_timestamp_seconds[1h])) < 3600'
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The destination of the exporter {{ $labels.exporter }} has lost records'
+          description: 'A Kafka topic was deleted or truncated. The exporter continues with new records.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#auditrecordslost
       - alert: ExporterBehind
         expr: 'max by (exporter, partition) (payhub_exporter_lag_seconds) > 60'
         for: 10m

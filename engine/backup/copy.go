@@ -140,6 +140,11 @@ func (p piece) put(ctx context.Context, s Store, m *Manifest, dir string) error 
 	if err != nil {
 		return err
 	}
+	sum.Reset()
+	if _, err := io.Copy(sum, io.NewSectionReader(sealed, 0, sealed.Size())); err != nil {
+		return err
+	}
+	part.EncryptedSHA256 = hex.EncodeToString(sum.Sum(nil))
 	return s.Put(ctx, name, sealed, sealed.Size())
 }
 

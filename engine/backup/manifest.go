@@ -78,6 +78,8 @@ type File struct {
 type Part struct {
 	Size   int64  `json:"size"`
 	SHA256 string `json:"sha256"`
+	// EncryptedSHA256 lets a node verify an encrypted part without the key. Earlier releases did not write it.
+	EncryptedSHA256 string `json:"encryptedSha256,omitempty"`
 }
 
 // Bytes is the size of all files.

@@ -40,7 +40,13 @@ func (s *sink) missingPartitions(name string, known *topic) string {
 	return ""
 }
 
+// OnLoss sets a function that is called when a topic has lost its records. Call it before Open.
+func (s *sink) OnLoss(report func(what string)) { s.onLoss = report }
+
 func (s *sink) reportLoss(topic, cause string) {
+	if s.onLoss != nil {
+		s.onLoss(fmt.Sprintf("the Kafka topic %s has a gap, because %s", topic, cause))
+	}
 	s.log.Error("the Kafka topic has a gap: earlier messages are lost, and the exporter continues with new ones "+
 		"(fix: see \"Fill a gap\" in docs/guides/integrate/audit.md)", "topic", topic, "cause", cause)
 }

@@ -19,6 +19,7 @@ type sink struct {
 	fronts   map[string][]byte // by topic, what stands in front of a value
 	stream   audit.Stream
 	log      *slog.Logger
+	onLoss   func(what string) // may be nil
 
 	client      sarama.Client
 	hangUp      context.CancelFunc // ends every connection, whatever waits on it

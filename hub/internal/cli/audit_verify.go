@@ -232,14 +232,26 @@ func printReport(w io.Writer, r *verify.Report) {
 		if s.Unverified > 0 {
 			fmt.Fprintf(w, "  not verified: %d older records\n", s.Unverified)
 		}
-		for j := range s.Findings {
-			fmt.Fprintln(w, "  "+s.Findings[j].String())
-		}
-		if s.More > 0 {
-			fmt.Fprintf(w, "  and %d more\n", s.More)
-		}
+		printAuditFindings(w, "  ", s.Findings, s.More)
 	}
-	for i := range r.Astray {
-		fmt.Fprintln(w, r.Astray[i].String())
+	printAuditFindings(w, "", r.Astray, 0)
+}
+
+// maxFindingsOfKind keeps a report readable: a chain that spans two topics has thousands of gaps after the loss of one.
+const maxFindingsOfKind = 5
+
+// printAuditFindings prints the first findings of each kind, and counts the others with those that were omitted already.
+func printAuditFindings(w io.Writer, indent string, findings []verify.Finding, omitted int64) {
+	printed := map[verify.Kind]int{}
+	for _, finding := range findings {
+		if printed[finding.Kind] == maxFindingsOfKind {
+			omitted++
+			continue
+		}
+		printed[finding.Kind]++
+		fmt.Fprintln(w, indent+finding.String())
+	}
+	if omitted > 0 {
+		fmt.Fprintf(w, "%sand %d more (-o json lists the first 1,000)\n", indent, omitted)
 	}
 }

@@ -56,6 +56,7 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)
 	f.Reported = append(f.Reported, settingsFindings(x.node)...)
 	f.Reported = append(f.Reported, x.overdueJobs()...)
+	f.Reported = append(f.Reported, lostRecords(x.node)...)
 	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
 	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes,
 		x.flowsWithoutLegs, drift, x.kafkaTopics)
@@ -264,13 +265,14 @@ func (x examiner) readBackups(ctx context.Context, f *doctor.Facts) error {
 			continue
 		}
 		cluster, err := backup.ReadCluster(ctx, store, id)
-		if err == nil {
-			found.Newest, f.Backup = time.UnixMilli(cluster.Created), found
+		if err != nil {
+			return err
 		}
-		return err
+		found.Newest = time.UnixMilli(cluster.Created)
+		break
 	}
 	f.Backup = found
-	return nil
+	return x.readRestorable(ctx, found)
 }
 
 func (x examiner) readReconciliations(ctx context.Context, f *doctor.Facts) error {

@@ -69,6 +69,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		return nil, err
 	}
 	c.Backups.Jobs = n.telemetry.Jobs
+	monitorBackups(p, &c.Backups)
 	engine, err := enginenode.Open(ctx, c)
 	if err != nil {
 		return nil, startFailure(err)
@@ -83,6 +84,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	}
 	watchStore(n, engine, store)
 	startArchiveJobs(n, engine, c.Backups.Store)
+	startRestoreCheck(p, keys)
 	reportEngine(n, engine)
 	return store, nil
 }
@@ -160,9 +162,6 @@ func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {
 	}
 	if c.Store, err = backup.WithRecipients(c.Store, b.Recipients); err != nil {
 		return c, failed("start", "backup.recipients: "+err.Error(), "")
-	}
-	if b.ArchivesLog() {
-		c.Archive = archiveMaintainer(b, c.Store)
 	}
 	return c, nil
 }

@@ -162,7 +162,7 @@ func configuredExporters(n *node, keys *auditKeys, store *ops.Store, list []conf
 			continue
 		}
 		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
-			return one.auditExporter(n.Mask, one.sink(), key)
+			return one.auditExporter(n.Mask, one.watchedSink(n), key)
 		}
 		exporters = append(exporters, enginenode.Exporter{
 			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && entry.IsRecord(r) }, Required: one.required,

@@ -13,6 +13,7 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
 )
 
 // clusterRoles are the names of roles, as the API writes them.
@@ -22,6 +23,7 @@ var clusterRoles = map[cluster.Role]string{cluster.Leader: "leader", cluster.Fol
 type membership struct {
 	engine  atomic.Pointer[enginenode.Node]
 	gateway atomic.Pointer[enginenode.Gateway] // of a gateway without an engine
+	monitor atomic.Pointer[logarchive.Monitor] // of an engine with a backup store
 }
 
 func (m *membership) local() actuator.Cluster {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/platform/periodic"
@@ -19,16 +18,12 @@ func (n *node) startJob(job periodic.Job, do periodic.Func) {
 
 func (n *node) overdueJobs() []doctor.Finding { return doctor.OverdueJobs(n.telemetry.Jobs.Statuses()) }
 
-func archiveMaintainer(b config.Backup, store backup.Store) *logarchive.Maintainer {
-	return &logarchive.Maintainer{Store: store, Retention: b.ArchiveRetention, Now: time.Now}
-}
-
 func startArchiveJobs(n *node, engine *enginenode.Node, store backup.Store) {
 	if !n.Backup.ArchivesLog() {
 		return
 	}
 	n.startJob(periodic.HeadExpiry, logarchive.HeadExpiry{Store: store, Node: int32(n.Engine.NodeID)}.Run)
-	archive := archiveMaintainer(n.Backup, store)
+	archive := &logarchive.Maintainer{Store: store, Retention: n.Backup.ArchiveRetention, Now: time.Now}
 	if n.Backup.Interval > 0 {
 		n.startJob(periodic.ArchivePacking, engine.Backups().AtCoordinator(archive.Pack))
 		n.startJob(periodic.ArchiveExpiry, engine.Backups().AtCoordinator(archive.Expire))

@@ -29,8 +29,9 @@ var (
 	ScheduledBackup = declare(Job{Name: "scheduled-backup", Interval: time.Minute, Deadline: 5 * time.Minute})
 	BackupExpiry    = declare(Job{
 		Name: "backup-expiry", Interval: time.Minute, Deadline: 30 * time.Minute,
-		Deletes: "scheduled backups past backup.retention or backup.thinAfter",
+		Deletes: "scheduled backups past backup.retention or backup.thinAfter, and repeated failures",
 	})
+	RestoreCheck   = declare(Job{Name: "restore-check", Interval: time.Minute, Deadline: 30 * time.Minute})
 	ArchivePacking = declare(Job{
 		Name: "archive-packing", Interval: time.Minute, Deadline: 30 * time.Minute,
 		Deletes: "segments that a pack has replaced",

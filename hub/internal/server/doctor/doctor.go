@@ -102,6 +102,10 @@ type Backup struct {
 	Newest time.Time
 	// The archive has the whole log of all partitions between these times.
 	ArchivedSince, ArchivedUntil time.Time
+	// VerifiedUntil is the time up to which the store is known to have all that a restore needs.
+	VerifiedUntil time.Time
+	// Damage would fail a restore now. PastDamage is the last of the past day.
+	Damage, PastDamage string
 }
 
 // Reconciliation is the state of a tenant's reconciliation.

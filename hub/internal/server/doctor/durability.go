@@ -82,6 +82,28 @@ func (e *examination) backups() {
 	if e.Backup != nil && b.ArchivesLog() {
 		e.archive()
 	}
+	if e.Backup != nil {
+		e.restorable()
+	}
+}
+
+// maxUnverified is the threshold of the alert RestoreUnverified.
+const maxUnverified = 15 * time.Minute
+
+func (e *examination) restorable() {
+	const runbook = "See BackupDamaged in docs/guides/operate/alerts.md."
+	b := e.Backup
+	switch {
+	case b.Damage != "":
+		e.find("restore", Error, "Run payhub backup create. "+runbook, "The backup store is damaged, so a restore would fail: %s.", b.Damage)
+		return
+	case b.PastDamage != "":
+		e.find("past-damage", Warning, runbook, "The backup store had damage that a restore no longer reads: %s.", b.PastDamage)
+	}
+	if !b.VerifiedUntil.IsZero() && b.ArchivedUntil.Sub(b.VerifiedUntil) > maxUnverified {
+		e.find("restore", Warning, "See RestoreUnverified in docs/guides/operate/alerts.md.",
+			"A restore is verified only up to %s.", b.VerifiedUntil.UTC().Format(time.RFC3339))
+	}
 }
 
 // maxArchiveLag is well above the interval at which an idle archive is renewed.

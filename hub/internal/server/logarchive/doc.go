@@ -1,7 +1,8 @@
 // Package logarchive copies the log of each partition into the backup store, and applies it to a backup for an exact restore.
 //
 // A [Writer] runs at each leader as an exporter. [Replay] makes a new backup that ends at the archive's latest consistent cut, and
-// which is restored like any other. The objects are:
+// which is restored like any other. A [Verifier] checks, without the key, that a replay would find all that it needs.
+// The objects are:
 //
 //	archive/heads/p<partition>-<timeline>/h<countdown>-<index>-<node>.json  how far a node has archived; signed, and not encrypted
 //	archive/<partition>/<timeline>/<range>/<position>-<index>-<time>        the entries up to that one; compressed, then encrypted

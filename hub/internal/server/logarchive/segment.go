@@ -14,6 +14,8 @@ import (
 const (
 	tagPlain     = 1
 	tagEncrypted = 2
+	// tagChecksum has no entries, and describes the next frame.
+	tagChecksum = 3
 )
 
 // rangeBits makes a range of about 650 payments.
@@ -49,12 +51,14 @@ func eachFrame(frames []byte, visit func(tag uint64, content []byte) error) erro
 }
 
 // seal turns the frames of some entries into an object.
-func seal(store backup.Store, encoder *zstd.Encoder, entries []byte) ([]byte, error) {
+func seal(store backup.Store, encoder *zstd.Encoder, entries []byte, covered span) ([]byte, error) {
 	content, encrypted, err := backup.Encrypt(store, encoder.EncodeAll(entries, nil))
+	tag := uint64(tagPlain)
 	if encrypted {
-		return appendFrame(nil, tagEncrypted, content), err
+		tag = tagEncrypted
 	}
-	return appendFrame(nil, tagPlain, content), err
+	object := appendFrame(nil, tagChecksum, checksumOf(covered, tag, content))
+	return appendFrame(object, tag, content), err
 }
 
 // eachEntry visits the entries of an object. Errors: errDamaged, and those of the keys and of visit.

@@ -35,6 +35,8 @@ type Writer struct {
 	// progress includes the entries that wait.
 	progress Progress
 	waiting  []byte
+	// waitingAfter is the index that the waiting entries follow without a gap.
+	waitingAfter uint64
 	// isNew is true from the partition's first entry until the store is known to have no other history of it.
 	isNew bool
 }
@@ -118,12 +120,15 @@ func (w *Writer) ExportEntry(index uint64, entry []byte, batch *record.Batch) {
 	if index <= w.progress.End.Index {
 		return
 	}
+	if len(w.waiting) == 0 {
+		w.waitingAfter = w.progress.End.Index
+	}
 	isFirst := batch.FirstPosition == 1
 	if isFirst && w.progress.StartedAt == 0 {
 		w.progress.StartedAt, w.isNew = batch.Now, true
 	}
 	if !isFirst && hex.EncodeToString(batch.Previous[:]) != w.progress.End.Hash {
-		w.progress.Since = batch.Now
+		w.progress.Since, w.waitingAfter = batch.Now, index-1
 	}
 	w.progress.End = markOf(index, batch)
 	w.waiting = appendFrame(w.waiting, index, entry)
@@ -166,7 +171,7 @@ func (w *Writer) write(ctx context.Context, idle bool) error {
 	}
 	head := Head{Format: headFormat, Partition: w.partition, Progress: w.progress, WrittenAt: w.now().UnixMilli(), Idle: idle}
 	if len(w.waiting) > 0 {
-		segment, err := seal(w.store, w.encoder, w.waiting)
+		segment, err := seal(w.store, w.encoder, w.waiting, span{after: w.waitingAfter, last: head.End.Index})
 		if err == nil {
 			name := segmentName{partition: w.partition, timeline: head.StartedAt, last: head.End}
 			err = put(ctx, w.store, name.String(), segment)

@@ -36,16 +36,14 @@ func logMetrics(engine *enginenode.Node, data string) prometheus.Collector {
 	})
 }
 
-// backupMetric is reported by the node that takes the periodic backups.
+// backupMetric has a sample on each node that may take periodic backups, so that an alert can see that there is none.
 func backupMetric(engine *enginenode.Node) prometheus.Collector {
 	return newCollector("", nil, []metric{{
-		"payhub_backup_newest_timestamp_seconds", "Start of the newest complete backup, in Unix seconds; at the leader of partition 1 with backup.interval.",
+		"payhub_backup_newest_timestamp_seconds",
+		"Start of the newest complete backup, in Unix seconds; 0 if this node knows none. The leader of partition 1 looks for it.",
 		prometheus.GaugeValue,
 	}}, func() []sample {
-		if at := engine.Backups().Newest(); !at.IsZero() {
-			return []sample{{"", []float64{float64(at.Unix())}}}
-		}
-		return nil
+		return []sample{{"", []float64{float64(max(0, engine.Backups().Newest().Unix()))}}}
 	})
 }
 
@@ -127,6 +125,9 @@ func spaceMetrics(engine *enginenode.Node) prometheus.Collector {
 
 // WatchEngine registers the metrics of a running engine that belong to no partition.
 func (t *Telemetry) WatchEngine(engine *enginenode.Node) {
-	t.Metrics.MustRegister(logMetrics(engine, t.config.Engine.Data), spaceMetrics(engine), backupMetric(engine), clockMetrics(engine))
+	t.Metrics.MustRegister(logMetrics(engine, t.config.Engine.Data), spaceMetrics(engine), clockMetrics(engine))
 	t.Metrics.MustRegister(pauseMetric(engine), replicaLagMetric(engine))
+	if t.config.Backup.Store != "" && t.config.Backup.Interval > 0 {
+		t.Metrics.MustRegister(backupMetric(engine))
+	}
 }

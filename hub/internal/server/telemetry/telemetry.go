@@ -24,6 +24,8 @@ type Telemetry struct {
 	Record trace.Recorder
 	// Jobs runs the periodic jobs, and reports on them in Log and Metrics.
 	Jobs *periodic.Runner
+	// Losses are those of the exporters' destinations.
+	Losses *Losses
 
 	config  *config.Config
 	version string
@@ -39,7 +41,8 @@ func New(c *config.Config, w io.Writer, version string) *Telemetry {
 	t.live = &live{}
 	t.calls = newCallMetrics(t.Metrics)
 	t.Jobs = periodic.NewRunner(time.Now, t.Log)
-	t.Metrics.MustRegister(jobMetrics(t.Jobs))
+	t.Losses = &Losses{now: time.Now}
+	t.Metrics.MustRegister(jobMetrics(t.Jobs), lossMetric(t.Losses))
 	return t
 }
 
