@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/backoffice"
 	"github.com/payhub/payhub/hub/internal/server/auditkey"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
 )
 
 // clusterRoles are the names of roles, as the API writes them.
@@ -24,6 +25,7 @@ type membership struct {
 	engine    atomic.Pointer[enginenode.Node]
 	gateway   atomic.Pointer[enginenode.Gateway] // of a gateway without an engine
 	auditRing atomic.Pointer[auditkey.Ring]
+	monitor   atomic.Pointer[logarchive.Monitor] // of an engine with a backup store
 }
 
 func (m *membership) local() actuator.Cluster {
