@@ -44,6 +44,7 @@ func TestPostgreSQL(t *testing.T) {
 		defer store.Close()
 		hostileSearches(t, store)
 	})
+	t.Run("rules of access", func(t *testing.T) { rulesOfAccess(t, "pgx", func() string { return schema(t) }) })
 	t.Run("packed rows", func(t *testing.T) { packedRows(t, schema(t), payment.CurrentRules) })
 	t.Run("plain rows before data format 4", func(t *testing.T) { packedRows(t, schema(t), payment.FirstRules) })
 	t.Run("a migration outlasts its caller", func(t *testing.T) { migratesAfterATimeout(t, schema(t)) })

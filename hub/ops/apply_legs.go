@@ -87,7 +87,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	t.execRow(putPayment, 1, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
-		before.startedAt, change.ChangedAt, endedAt, stored)
+		before.startedAt, change.ChangedAt, endedAt, stored, p.Terms.CreatedBy, failureSource(p, status), state)
 	noteSchedule(t, key, f.Payment)
 	t.replaceNames(key, named, f.names())
 	sums.add(&f, state, 1)

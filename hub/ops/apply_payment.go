@@ -99,8 +99,10 @@ func (t *transaction) begun(c *Changes, stored map[int64]*storedPayment) {
 }
 
 const putPayment = `INSERT INTO payments (instance_key, kind, transaction_id, client_ref, correlation_id, tenant, payee_tenant, payer, payee, payer_fsp, payee_fsp,
-	amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts)
-	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (instance_key) DO UPDATE SET
+	amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts,
+	created_by, failure_source, failure_state)
+	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (instance_key) DO UPDATE SET
+	created_by = excluded.created_by, failure_source = excluded.failure_source, failure_state = excluded.failure_state,
 	transaction_id = excluded.transaction_id, client_ref = excluded.client_ref, correlation_id = excluded.correlation_id, tenant = excluded.tenant,
 	payee_tenant = excluded.payee_tenant, payer = excluded.payer, payee = excluded.payee, payer_fsp = excluded.payer_fsp, payee_fsp = excluded.payee_fsp,
 	amount = excluded.amount, amount_sorted = excluded.amount_sorted, currency = excluded.currency, batch_id = excluded.batch_id, state = excluded.state,
@@ -142,7 +144,7 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 	state, reason, code := statusOf(kind, text, endedAt > 0)
 	t.exec(putPayment, key, kind, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant, partyText(f.Payer), partyText(f.Payee),
 		f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency, f.Labels.BatchID, state, reason, code,
-		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text))
+		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text), "", "", "")
 	t.names(key, before, f.names())
 	if before.endedAt > 0 {
 		old := readFacts([]byte(before.facts))

@@ -102,10 +102,13 @@ func (t *transaction) oneBatch(key int64, change *BatchChange) {
 	if change.State != "" {
 		state, endedAt = string(change.State), change.ChangedAt
 	}
-	t.exec(`INSERT INTO batches (instance_key, id, correlation_id, tenant, institution, state, started_at, ended_at, record) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
+	t.exec(`INSERT INTO batches (instance_key, id, correlation_id, tenant, institution, state, started_at, ended_at, record, created_by)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT (instance_key) DO UPDATE SET id = excluded.id, correlation_id = excluded.correlation_id, tenant = excluded.tenant,
+		created_by = excluded.created_by,
 		institution = excluded.institution, state = excluded.state, started_at = excluded.started_at, ended_at = excluded.ended_at, record = excluded.record`,
-		key, indexable(record.Batch.ID, 3), record.Batch.CorrelationID, record.Tenant, record.Batch.Institution, state, record.Batch.TakenAt, endedAt, string(whole))
+		key, indexable(record.Batch.ID, 3), record.Batch.CorrelationID, record.Tenant, record.Batch.Institution, state,
+		record.Batch.TakenAt, endedAt, string(whole), record.Batch.CreatedBy)
 }
 
 // batchGroup is what payments of a batch are added up by.

@@ -24,8 +24,9 @@ func noteHeldBatch(t *transaction, key int64, record json.RawMessage) {
 	if json.Unmarshal(record, &held) != nil {
 		return
 	}
-	t.exec(`INSERT INTO batches (instance_key, id, correlation_id, tenant, institution, state, started_at, ended_at, record)
-		VALUES (?, '', ?, ?, '', 'HELD', ?, 0, ?) ON CONFLICT DO NOTHING`, key, held.Batch.ID, held.Tenant, held.Batch.TakenAt, string(record))
+	t.exec(`INSERT INTO batches (instance_key, id, correlation_id, tenant, institution, state, started_at, ended_at, record, created_by)
+		VALUES (?, '', ?, ?, '', 'HELD', ?, 0, ?, ?) ON CONFLICT DO NOTHING`,
+		key, held.Batch.ID, held.Tenant, held.Batch.TakenAt, string(record), held.Batch.CreatedBy)
 }
 
 // Unstarted lists the batches that were held and have not started, newest first. Only the engine knows which of them were rejected.
@@ -49,7 +50,7 @@ func (b Batches) Submitted(ctx context.Context, f SubmittedFilter, p Page) (List
 	c.equal("tenant", f.Tenant)
 	c.within("started_at", f.Started)
 	if f.CreatedBy != "" {
-		c.where("record LIKE ?", `%"createdBy":"`+f.CreatedBy+`"%`)
+		c.where("(created_by = ? OR "+legacyBatchCreator+")", f.CreatedBy, legacyCreatorPattern(f.CreatedBy))
 	}
 	return list(ctx, b.store, batchList, c, p)
 }

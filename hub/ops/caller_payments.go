@@ -70,8 +70,7 @@ func (f CallerFilter) list(ctx context.Context, s *Store, kind string, p Page) (
 	filter.withLegAt(f.Tenant)
 	filter.within("started_at", f.Started)
 	if f.CreatedBy != "" && kind == kindTransfer {
-		quoted, _ := json.Marshal(f.CreatedBy) // a string always has a JSON form
-		filter.where("facts LIKE ? ESCAPE '!'", `%"createdBy":`+likeText(string(quoted))+"%")
+		filter.where("(created_by = ? OR "+legacyPaymentCreator+")", f.CreatedBy, legacyCreatorPattern(f.CreatedBy))
 	}
 	if len(f.Customers) > 0 && kind == kindTransfer { // the row of a refund's request has no parties
 		var args []any

@@ -3,7 +3,6 @@ package ops
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -13,7 +12,12 @@ type viewers struct{ tenant, payee string }
 
 // viewersOf is the condition of payments in tenantViews.
 func viewersOf(f *facts, p *storedPayment) viewers {
-	byHook := strings.Contains(p.facts, `"source":"`+contract.SourceHook+`"`) || strings.Contains(p.facts, `"byHook":true`)
+	var byHook bool
+	if f.Payment != nil {
+		byHook = rejectedByHook(f.Payment)
+	} else {
+		byHook = legacyRejectedByHook(p.facts)
+	}
 	public := slices.Contains([]contract.Code{"", contract.CodePayeeRejected, contract.CodeHookFailed}, contract.Code(p.code))
 	if f.Tenant != "" && byHook && !public {
 		return viewers{tenant: f.Tenant}

@@ -36,7 +36,7 @@ const (
 		contract.PaymentHooks + "', '" + contract.PaymentChecks + "'))"
 	// A payment that a hook of the payer rejected never reached the payee, and its code and reason are confidential.
 	reachedPayee = `(code IN ('', '` + string(contract.CodePayeeRejected) + `', '` + string(contract.CodeHookFailed) + `')
-		OR facts NOT LIKE '%"source":"` + contract.SourceHook + `"%' AND facts NOT LIKE '%"byHook":true%')`
+		OR NOT ` + isFailedByHook + `)`
 	// payeeHooks selects the hook processes that run for the payee's tenant.
 	payeeHooks = `SELECT 1 FROM @payee_instances AS side JOIN @instances AS hook ON hook.key = side.instance_key
 		JOIN @instances AS caller ON caller.key = hook.parent_key WHERE caller.process_id = '` + contract.PaymentHooks + `'`

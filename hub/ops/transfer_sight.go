@@ -160,6 +160,6 @@ func (c *condition) sharesFailure(ctx context.Context) {
 	}
 	shared.among("code", codes)
 	const byPayee = `code NOT IN ('` + string(contract.CodeInsufficientFunds) + `', '` + string(contract.CodeLimitExceeded) + `')
-		AND (facts LIKE '%"step":"` + contract.VarPayeeLookup + `"%' OR facts LIKE '%"step":"` + contract.VarCredit + `"%')`
+		AND ` + isFailedAtPayee
 	c.where("(tenant = '' OR "+ofTenant+" OR state = 'COMMITTED' OR "+byPayee+" OR "+shared.text[0]+")", shared.args...)
 }

@@ -1,0 +1,131 @@
+package opsstore_test
+
+import (
+	"database/sql"
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+func TestRulesOfAccess(t *testing.T) {
+	rulesOfAccess(t, "sqlite", func() string { return filepath.Join(t.TempDir(), "ops.db") })
+}
+
+// creator has characters that JSON and LIKE escape.
+const creator = `user:r&d\ann`
+
+// orderedTransfer begins a payment from green to blue, with its caller's metadata.
+func orderedTransfer(metadata string) *legStream {
+	s := &legStream{stream: stream{now: 1000}}
+	s.start(paymentInstance)
+	s.entry(record.JournalClient, "terms", 0, fmt.Sprintf(`{"transactionId":"t-1","tenantId":"green","payeeTenantId":"blue",
+		"payer":{"partyIdType":"MSISDN","partyIdentifier":"1"},"payee":{"partyIdType":"MSISDN","partyIdentifier":"2"},
+		"amount":{"amount":"10.00","currency":"USD"},"rules":%d,"createdBy":%q,"callerLabels":{"attributes":{%s}}}`,
+		payment.CurrentRules, creator, metadata))
+	s.step(contract.StepPrepare, `"lookup":{"version":0,"legs":{"payer":{"account":"A-1"},"payee":{"account":"B-1"}}}`)
+	return s
+}
+
+// rulesOfAccess has the same expectations of both databases.
+func rulesOfAccess(t *testing.T, driver string, newAddress func() string) {
+	const frozen = `,"code":"ACCOUNT_FROZEN","reason":"frozen"`
+	atPayer := func(s *legStream) { s.step(contract.StepReserve, result("hold", "rejected", frozen)) }
+	atPayee := func(s *legStream) {
+		s.step(contract.StepReserve, result("hold", "done", ""))
+		s.step(contract.StepDeliver, result("credit", "rejected", frozen))
+		s.step(contract.StepRelease, result("release", "done", ""))
+	}
+	byHook := func(s *legStream) {
+		s.entry(record.JournalStep, string(contract.StepHooks), 0, `{"request":{"outcome":"rejected"`+frozen+`}}`)
+	}
+	const (
+		// An earlier release has written the whole row, or only its last change.
+		earlierRow    = "UPDATE payments SET created_by = '', failure_source = '', failure_state = ''"
+		earlierChange = "UPDATE payments SET failure_source = '', failure_state = 'RECEIVED'"
+	)
+	both := []string{earlierChange, earlierRow}
+	for _, c := range []struct {
+		name, metadata string
+		fail           func(*legStream)
+		// The payee's tenant lists the payment, and finds it by its error.
+		listed, found bool
+		rewrites      []string
+	}{
+		{"a payment that waits", "", nil, true, false, both},
+		{"a rejection at the payer", "", atPayer, true, false, both},
+		{"a rejection at the payee", "", atPayee, true, true, nil},
+		{"a rejection by a hook", "", byHook, false, false, both},
+		{"metadata that resembles facts", `"source":"hook","step":"credit","createdBy":"key:other"`, atPayer, true, false, nil},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, address := orderedTransfer(c.metadata), newAddress()
+			if c.fail != nil {
+				c.fail(s)
+				s.entry(record.JournalEnd, record.InstanceCompleted, 0, `{}`)
+			}
+			store := open(t, address)
+			defer store.Close()
+			send(t, store, s.records, func(int) bool { return true })
+			blue := ops.WithTenants(t.Context(), []string{"blue"})
+			has := func(list ops.List[ops.Transfer], err error) bool {
+				check(t, err)
+				return len(list.Items) == 1
+			}
+			isOrderOf := func(caller string) bool {
+				return has(ops.CallerPayments(t.Context(), store, ops.CallerFilter{Tenant: "green", CreatedBy: caller}, ops.Page{}))
+			}
+			byError := ops.TransferFilter{Error: "ACCOUNT_FROZEN"}
+			if failed := has(store.Transfers(t.Context(), byError, ops.Page{})); failed != (c.fail != nil) {
+				t.Fatalf("the payment has another outcome: %s", content(t, store))
+			}
+			if isOrderOf("key:other") {
+				t.Error("it is listed for another creator")
+			}
+			expect := func(when string) {
+				listed, found := has(store.Transfers(blue, ops.TransferFilter{}, ops.Page{})), has(store.Transfers(blue, byError, ops.Page{}))
+				if listed != c.listed || found != c.found || !isOrderOf(creator) {
+					t.Errorf("%s: the payee lists it: %v, and finds it: %v; its creator has it: %v", when, listed, found, isOrderOf(creator))
+				}
+			}
+			expect("as written")
+			for _, statement := range c.rewrites {
+				rewrite(t, driver, address, statement)
+				expect(statement)
+			}
+		})
+	}
+	t.Run("a batch", func(t *testing.T) { batchOfCreator(t, driver, newAddress()) })
+}
+
+func batchOfCreator(t *testing.T, driver, address string) {
+	s := &stream{now: 1000}
+	s.batchIs(10, record.ElementActivating)
+	s.of(10, ops.BatchProcess, fmt.Sprintf(`{"tenantId":"green","batch":{"id":"b-1","takenAt":1000,"createdBy":%q}}`, creator))
+	store := open(t, address)
+	defer store.Close()
+	send(t, store, s.records, func(int) bool { return true })
+	expect := func(when string) {
+		for caller, want := range map[string]int{creator: 1, "user:%": 0} {
+			found, err := ops.NewBatches(store).Submitted(t.Context(), ops.SubmittedFilter{Tenant: "green", CreatedBy: caller}, ops.Page{})
+			if err != nil || len(found.Items) != want {
+				t.Errorf("%s: %s has %d batches (%v), want %d", when, caller, len(found.Items), err, want)
+			}
+		}
+	}
+	expect("as written")
+	rewrite(t, driver, address, "UPDATE batches SET created_by = ''")
+	expect("from an earlier release")
+}
+
+func rewrite(t *testing.T, driver, address, statement string) {
+	db, err := sql.Open(driver, address)
+	check(t, err)
+	defer db.Close()
+	_, err = db.ExecContext(t.Context(), statement)
+	check(t, err)
+}
