@@ -55,17 +55,14 @@ func submitOTP(ctx context.Context, a *API, tenantID, id, otp string) *Problem {
 	if len(id) != 36 || !printable(id, 36) {
 		return notFound()
 	}
-	for _, api := range transferAPIs {
-		view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: tenantID, API: api, Key: id})
-		if errors.Is(err, sdk.ErrNotFound) {
-			continue
-		}
-		if err == nil {
-			err = a.rails.SubmitOTP(ctx, view.Key, journal.Read(view), otp)
-		}
-		return otpProblem(ctx, err)
+	view, err := a.lookUpOrder(ctx, tenantID, id)
+	if errors.Is(err, sdk.ErrNotFound) {
+		return notFound()
 	}
-	return notFound()
+	if err == nil {
+		err = a.rails.SubmitOTP(ctx, view.Key, journal.Read(view), otp)
+	}
+	return otpProblem(ctx, err)
 }
 
 func otpProblem(ctx context.Context, err error) *Problem {

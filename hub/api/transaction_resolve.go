@@ -103,11 +103,8 @@ func aimAtLegs(ctx context.Context, a *API, action *contract.OperatorAction) *Pr
 // lookUpAtAnyTenant finds a payment for an operator, whose request names no tenant.
 func lookUpAtAnyTenant(ctx context.Context, a *API, id string) (sdk.InstanceView, error) {
 	for _, t := range a.tenants.All() {
-		for _, api := range transferAPIs {
-			view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: t.ID, API: api, Key: id})
-			if !errors.Is(err, sdk.ErrNotFound) {
-				return view, err
-			}
+		if view, err := a.lookUpOrder(ctx, t.ID, id); !errors.Is(err, sdk.ErrNotFound) {
+			return view, err
 		}
 	}
 	return sdk.InstanceView{}, sdk.ErrNotFound

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/await"
+	"github.com/payhub/payhub/hub/internal/payments/byid"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
@@ -57,44 +58,20 @@ func (f finder) byID(ctx context.Context, viewer public.Viewer, id string) (foun
 	return f.byOutsideID(ctx, viewer, id)
 }
 
-// namespaces lists where the engine may have a payment, in the order of the search.
-var namespaces = []struct {
-	api string
-	// ofOthers selects the keys of the other tenants, whose payments may have the viewer's tenant as their other side.
-	ofOthers bool
-}{
-	{api: journal.APITransfer},
-	{api: journal.APICollection},
-	{api: journal.APIRequest},
-	{api: journal.APIRefund},
-	{api: contract.APISchemeTransfers},
-	{api: journal.APITransfer, ofOthers: true},
-	{api: journal.APIRequest, ofOthers: true},
-	{api: journal.APIRefund, ofOthers: true},
-	{api: journal.APIGSMATransfer},
-	{api: journal.APIGSMADeposit},
-	{api: journal.APIGSMATransaction},
-}
-
 // inEngine returns the first payment with an id that a viewer may see.
-func (f finder) inEngine(ctx context.Context, viewer public.Viewer, id string) (_ found, err error) {
-	others := slices.DeleteFunc(f.Tenants.IDs(), func(tenant string) bool { return tenant == viewer.Tenant })
-	for _, namespace := range namespaces {
-		owners := []string{viewer.Tenant}
-		if namespace.ofOthers {
-			if owners, err = f.Engine.KeyOwners(ctx, others, namespace.api, id); err != nil {
-				return found{}, err
-			}
-		}
-		for _, owner := range owners {
-			switch p, err := f.byKey(ctx, sdk.OnceKey{Tenant: owner, API: namespace.api, Key: id}); {
-			case errors.Is(err, sdk.ErrNotFound):
-			case err != nil, viewer.Sees(p.Payment):
-				return p, err
-			}
-		}
+func (f finder) inEngine(ctx context.Context, viewer public.Viewer, id string) (found, error) {
+	query := byid.Query{Tenant: viewer.Tenant, ID: id, Scope: byid.Ordered | byid.Received | byid.Requests}
+	query.Others = func(api string) ([]string, error) {
+		others := slices.DeleteFunc(f.Tenants.IDs(), func(tenant string) bool { return tenant == viewer.Tenant })
+		return f.Engine.KeyOwners(ctx, others, api, id)
 	}
-	return found{}, sdk.ErrNotFound
+	return byid.Find(query, func(key sdk.OnceKey) (found, error) {
+		p, err := f.byKey(ctx, key)
+		if err == nil && !viewer.Sees(p.Payment) {
+			return found{}, sdk.ErrNotFound
+		}
+		return p, err
+	})
 }
 
 func (f finder) byKey(ctx context.Context, key sdk.OnceKey) (found, error) {

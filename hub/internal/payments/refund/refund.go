@@ -18,8 +18,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/byid"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -27,9 +27,8 @@ import (
 
 // The namespaces of the idempotency keys that this package reads.
 const (
-	apiTransfer   = "transfer"
-	apiCollection = "collection"
-	apiRequest    = "refund"
+	apiTransfer = "transfer"
+	apiRequest  = "refund"
 )
 
 // ErrNoLegs means that the tenant was paid by no payment with legs of that id. A payment of a released flow may have it.
@@ -75,24 +74,10 @@ func (s *Service) Find(ctx context.Context, tenantID, id string) (*Book, error) 
 
 // find searches the transfers of some payers, the payments that came over a rail, and then the operations store.
 func (s *Service) find(ctx context.Context, tenantID, id string, payers []string) (*Book, error) {
-	var keys []sdk.OnceKey
-	for _, payer := range payers {
-		if payer != "" {
-			keys = append(keys, sdk.OnceKey{Tenant: payer, API: apiTransfer, Key: id})
-		}
-	}
-	for _, api := range []string{contract.APISchemeTransfers, apiCollection, journal.APIGSMADeposit} {
-		keys = append(keys, sdk.OnceKey{Tenant: tenantID, API: api, Key: id})
-	}
 	released := false
-	for _, key := range keys {
+	query := byid.Query{Tenant: tenantID, ID: id, Scope: byid.Received, Payers: payers}
+	book, err := byid.Find(query, func(key sdk.OnceKey) (*Book, error) {
 		view, err := s.engine.Lookup(ctx, key)
-		if errors.Is(err, sdk.ErrNotFound) {
-			continue
-		}
-		if errors.Is(err, sdk.ErrNotSupported) {
-			return nil, ErrNoLegs
-		}
 		if err != nil {
 			return nil, err
 		}
@@ -101,8 +86,14 @@ func (s *Service) find(ctx context.Context, tenantID, id string, payers []string
 			return s.Of(p, view), nil
 		}
 		released = released || p == nil
-	}
-	if released {
+		return nil, sdk.ErrNotFound
+	})
+	switch {
+	case errors.Is(err, sdk.ErrNotSupported):
+		return nil, ErrNoLegs
+	case !errors.Is(err, sdk.ErrNotFound):
+		return book, err
+	case released:
 		return nil, ErrNoLegs
 	}
 	return s.findRecorded(ctx, tenantID, id)
