@@ -58,6 +58,10 @@ build: setup ## build bin/payhub
 dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian or Ubuntu)
 	$(GO) -C deploy/dist run . -out '$(DIST)' -version '$(or $(VERSION),devel)' -pgo '$(PGO)'
 
+.PHONY: docs
+docs: needs-docs ## the manual as a site with search, in dist/docs (needs Python 3.11 and npm)
+	@deploy/site/build
+
 setup: ## install what is missing to build
 	@.ci/setup build
 
