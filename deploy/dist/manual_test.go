@@ -1,0 +1,16 @@
+package main
+
+import "testing"
+
+func TestPackagesHaveTheManual(t *testing.T) {
+	t.Chdir("../..")
+	installed := new(release).installed("usr")
+	if installed.err != nil {
+		t.Fatal(installed.err)
+	}
+	for _, file := range []string{"docs/concepts/inbound-messages.md", "docs/images/console-demo.png", "hub/internal/v1/rest/openapi.yaml"} {
+		if len(installed.entries["usr/share/doc/payhub/"+file].content) == 0 {
+			t.Errorf("%s is missing", file)
+		}
+	}
+}
