@@ -3,6 +3,7 @@ package rails
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -212,11 +213,11 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 		h.expectBooks("green-1 1060.00, green-shop 540.00")
 		h.expectMoney(id, "green-shop has 40.00, green-1 has 60.00")
 		h.expectRejected(id, "refund", `,"amount":{"amount":"41","currency":"USD"}`, "has 40.00 USD left")
-		h.expectRejected(correction, "refund", "", "undo it by a correction")
+		expectText(h.t, h.onPayment(correction, "refund?dryRun=true", "").Body, "60.00 USD is refunded", "green-1")
 
 		undoing := h.approved(correction, "correct", `,"to":"source"`)
 		h.expectMoney(id, "green-shop has 100.00")
-		h.expectRejected(undoing, "correct", `,"account":"green-1"`, "back where it was")
+		expectText(h.t, h.onPayment(undoing, "correct?dryRun=true", `,"account":"green-1"`).Body, id, "100.00 USD")
 		h.onPayment(id, "refund", "")
 		h.expectBooks("green-1 1000.00, green-shop 500.00")
 		h.expectJournal(map[string]int{"rail:acme": 500, "customers": -500})
@@ -243,6 +244,16 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 }
 
 func TestMoneyThatNeverCameGoesBackToItsRailOnce(t *testing.T) {
+	withHub(t, "however often that happens", setup{}, func(h *hub) {
+		time.Sleep(time.Hour)
+		id := h.deposit("green-shop", "100")
+		for range 10 {
+			h.approved(id, "correct", `,"to":"position","amount":"1"`)
+		}
+		if got := h.Reconcile("greenbank", "id,amount,currency\n"+id+",90,USD\n", "--rail", "acme"); len(got.Breaks) > 0 {
+			h.t.Errorf("the breaks are %+v", got.Breaks)
+		}
+	})
 	withHub(t, "and needs no row", setup{}, func(h *hub) {
 		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		never, inPart := h.deposit("green-shop", "100"), h.deposit("green-shop", "50")
@@ -387,20 +398,22 @@ func TestAFeeAccountThatAnOperatorNamesIsInTheJournalAsFeeIncome(t *testing.T) {
 	})
 }
 
-func TestTwoCorrectionsThatAreApprovedAtOnceTakeTheMoneyOnce(t *testing.T) {
+func TestTwoCorrectionsThatAreRequestedAtOnceTakeTheMoneyOnce(t *testing.T) {
 	withHub(t, "although the account has more", setup{}, func(h *hub) {
 		h.deposit("green-shop", "500")
 		id := h.deposit("green-shop", "100")
-		first := h.awaitsApprover(id, "correct", `,"account":"green-1"`)
-		second := h.awaitsApprover(id, "correct", `,"to":"suspense"`)
 		var both sync.WaitGroup
-		for _, waiting := range []string{first, second} {
-			both.Go(func() {
-				h.Ask(http.MethodPost, "/api/v1/actions/"+waiting+"/approve", `{"reason":"r"}`, asJSON, "X-Operator: grace")
-			})
+		var answers [2]dev.Answer
+		for i, fields := range []string{`,"account":"green-1"`, `,"to":"suspense"`} {
+			both.Go(func() { answers[i] = h.onPayment(id, "correct", fields) })
 		}
 		both.Wait()
-		h.expectAt("/api/v1/actions", `"state":"DONE"`, `"state":"FAILED"`)
+		slices.SortFunc(answers[:], func(a, b dev.Answer) int { return a.Status - b.Status })
+		expectText(h.t, answers[1].Body, "already requested this")
+		var waiting struct{ Action struct{ ID string } }
+		answers[0].JSON(h.t, &waiting)
+		h.approveAction(waiting.Action.ID, "DONE")
+		time.Sleep(time.Second)
 		linked := h.whereabouts(id).Linked
 		if len(linked) != 1 {
 			h.t.Fatalf("the deposit has the corrections %v, want one", linked)

@@ -209,9 +209,7 @@ func TestAReversalFollowsMoneyThatHasPaidADebt(t *testing.T) {
 			h.t.Errorf("the money is shown in %+v", held)
 		}
 		h.awaitOffer("assign")
-		if _, isOffered := h.offers()["refund"]; isOffered {
-			h.t.Error("the refund of a correction is offered, and would fail")
-		}
+		h.awaitOffer("refund")
 		h.reverseDeposit(paid, "AGAIN", "10")
 		h.expectJournal(map[string]int{"rail:acme": 0, "receivables": 30, "suspense": 0, "customers": -30})
 		h.expectAt("/api/v1/suspense", `"items":[]`)

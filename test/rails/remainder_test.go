@@ -75,9 +75,8 @@ func TestARefundedAssignmentPutsItsMoneyBackInSuspense(t *testing.T) {
 		h.run("transfer", "assign", paid, "--account", "green-shop", "--reason", "test")
 		wrong := h.lastExit(paid, 1)
 		h.expectBooks("green-1 1000.00, green-shop 20.00")
-		if record := h.Ask(http.MethodGet, "/api/v1/transfers/"+paid+"/record", "").Body; strings.Contains(record, `"refundable"`) {
-			h.t.Errorf("money that is assigned is shown as refundable: %s", record)
-		}
+		h.expectAt("/api/v1/transfers/"+paid+"/record", `"refundable":"20.00"`)
+		expectText(h.t, h.onPayment(paid, "refund?dryRun=true", "").Body, "20.00 USD is refunded", "green-shop")
 
 		h.run("transfer", "refund", wrong, "--reason", "it was the wrong loan")
 		h.expectAt("/api/v1/suspense", paid, `"remaining":{"amount":"20.00","currency":"USD"},"assignable":true`)

@@ -164,7 +164,7 @@ func (a *transferAPI) addBalance(ctx context.Context, record *paymentRecord, t o
 	}
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
-	refundable, err := a.refundable(ctx, t)
+	refundable, err := a.payments.MostRefundable(ctx, t)
 	if err != nil { // The engine cannot be read, so the store's lineage is the best that is known.
 		refundable = l.Most(lineage.Request{Kind: lineage.Refund}, lineage.Policy{PartialRefunds: record.PartialRefunds})
 	}

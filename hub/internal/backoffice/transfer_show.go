@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/action/instances"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // TransferDetail is a payment with everything that is known about it.
@@ -37,14 +38,33 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {
 		return nil, err
 	}
+	recorded := d.Payment
 	if err := addSequels(r.Context(), a.store, &d.Transfer); err != nil {
 		return nil, err
 	}
+	a.addReportedReturns(r.Context(), &d.Transfer, recorded)
 	if d.Instances, d.Incidents, err = instances.Family(r.Context(), a.store, d.InstanceKey); err != nil {
 		return nil, err
 	}
 	d.Actions, err = a.actionsAbout(r.Context(), d.TransactionID, d.Instances)
 	return d, err
+}
+
+// addReportedReturns adds the returns that only the engine has. The page must work without the engine, so a failure is only logged.
+func (a *transferAPI) addReportedReturns(ctx context.Context, t *ops.Transfer, recorded *payment.Payment) {
+	if recorded == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	latest, err := a.payments.WithLateReturns(ctx, recorded)
+	if err != nil {
+		a.log.Warn("the open returns of a payment could not be read", "error", err)
+		return
+	}
+	if latest != recorded {
+		t.Details.Returns = payment.ReturnLines(latest)
+	}
 }
 
 // translateLegs gives legs to the payment of a released flow, if that flow records what it debits.

@@ -1,13 +1,11 @@
 package backoffice
 
 import (
-	"context"
 	"log/slog"
 	"net/url"
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/ops"
@@ -22,13 +20,12 @@ var transferParameters = []string{
 // transferAPI lists, shows and exports payments.
 type transferAPI struct {
 	maskers
-	store   *ops.Store
-	engine  action.Engine
-	refunds payments.Refunds
-	log     *slog.Logger
-	phee    *pheeAPI
-	// refundable returns the largest refund that an operator can request.
-	refundable func(context.Context, ops.Transfer) (money.Amount, error)
+	store    *ops.Store
+	engine   action.Engine
+	refunds  payments.Refunds
+	log      *slog.Logger
+	phee     *pheeAPI
+	payments *payments.Kinds
 }
 
 // listTransfers serves GET /api/v1/transfers. With page or size among its parameters the caller speaks the form of Payment Hub

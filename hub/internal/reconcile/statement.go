@@ -57,7 +57,7 @@ type survey struct {
 	firstDay, lastDay string
 	// places counts the rows by the place of their payment.
 	places map[string]int64
-	// settled counts only the settled ones: a failed attempt may be on the statement of a rail that the payment then left.
+	// settled counts only the settled ones of payments that have tried one rail. The others may be on the statement of each.
 	settled map[string]int64
 	// first and last bound the lives of these payments, in ms since the epoch.
 	first, last int64
@@ -90,7 +90,9 @@ func (s *survey) add(row statement.Row, match alias) {
 	if row.Status != statement.Settled {
 		return
 	}
-	s.settled[match.Place]++
+	if len(match.Left) == 0 {
+		s.settled[match.Place]++
+	}
 	if row.Directed {
 		return
 	}

@@ -74,9 +74,9 @@ func exceptionItem(m ops.Inbound) Item {
 	}
 	switch m.Name {
 	case openReturn:
-		item.further = func(ctx context.Context, store *ops.Store, t ops.Transfer) ([]Candidate, error) {
-			first, err := beforeReturn(ctx, store, t)
-			return append(first, bookUnnamedReturn(m, t)...), err
+		item.further = func(s subject) ([]Candidate, error) {
+			first, err := beforeReturn(s)
+			return append(first, bookUnnamedReturn(m, s)...), err
 		}
 	case contradicted, creditedTwice:
 		item.further = func(s subject) ([]Candidate, error) { return append(relinkToHolder(s), neverMoved(s)...), nil }
@@ -101,11 +101,11 @@ func paymentOf(m ops.Inbound) string {
 }
 
 // bookUnnamedReturn books an open return to which its rail has given no id, as a bank's statement does not.
-func bookUnnamedReturn(m ops.Inbound, t ops.Transfer) []Candidate {
+func bookUnnamedReturn(m ops.Inbound, s subject) []Candidate {
 	if slices.ContainsFunc(returnCandidates(m), func(c Candidate) bool { return c.ID == "return" }) {
 		return nil
 	}
-	for _, r := range t.Payment.Returns {
+	for _, r := range s.Payment.Returns {
 		if r.ID == "" && r.State == payment.ReturnOpen && payment.Wire(r.Amount) == m.Facts.Amount {
 			body := Body{"returnId": rail.ReturnReference(r.Operation), "amount": m.Facts.Amount.Value}
 			return []Candidate{post("return", "Book the return", body, returnRoute, paymentOf(m))}

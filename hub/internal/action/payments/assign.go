@@ -100,7 +100,10 @@ func (k *Kinds) toAssign(ctx context.Context, r Assignment, leg string) (d drawn
 	switch {
 	case d.leg == nil:
 		return d, notThere
-	case !d.amount.IsPositive(): // The plan says why.
+	case d.amount.IsPositive():
+	case d.Leg(d.leg.ID).Free.IsPositive(): // The plan says what keeps that money.
+		d.amount = d.Leg(d.leg.ID).Free
+	default:
 		d.amount = d.leg.Amount
 	}
 	if r.Amount == "" {

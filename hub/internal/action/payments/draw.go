@@ -44,6 +44,14 @@ func (k *Kinds) fundsOf(ctx context.Context, p *payment.Payment) (f funds, err e
 	return f, err
 }
 
+// WithLateReturns completes a stored payment that may have left the engine. Only the engine knows the returns that are not booked.
+func (k *Kinds) WithLateReturns(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
+	if k.Intake == nil || !k.Intake.Refunds().IsOld(p) {
+		return p, nil
+	}
+	return k.Intake.Refunds().WithLateReturns(ctx, p)
+}
+
 // plan returns the reservation that a draw would get now, or its rejection.
 func (f funds) plan(r lineage.Request) (payment.Refund, error) {
 	planned, rejection := f.Plan(r, f.policy)
