@@ -18,7 +18,9 @@ const factRequestedBy = "$requestedBy"
 
 // noteRequestEvents records the changes of a request that has no transfer yet, and keeps its journal among its facts.
 // It returns the times that a recovery has kept.
-func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessage, change *PaymentChange) (original payment.OriginalTimes) {
+func noteRequestEvents(
+	t *transaction, key int64, known map[string]json.RawMessage, change *PaymentChange,
+) (original payment.OriginalTimes) {
 	if len(change.Journal) == 0 {
 		return original
 	}

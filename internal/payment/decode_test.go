@@ -60,7 +60,7 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 			".Settings.Checks.Screenings",
 			".Settings.Checks.RateBands",
 		},
-		reflect.TypeFor[Result]():      {".Return", ".Return.FormerProblems"}, // the payment keeps a copy, and appends to a copy
+		reflect.TypeFor[Result]():      {".Return", ".Return.Undone", ".Return.FormerProblems"}, // the payment appends to a copy
 		reflect.TypeFor[LookedUpLeg](): nil,
 		reflect.TypeFor[Rejection]():   nil,
 	} {

@@ -88,21 +88,7 @@ func (h *handling) count(outcome string, amount money.Amount) {
 func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error {
 	whole := r.Result.State
 	if r.Submission == "" {
-		if whole == rail.Mismatch {
-			h.complain("%s", shorten(r.Result.Reason))
-		}
-		if r.PayeeCheck != nil {
-			h.cause = CausePayeeCheck
-			for _, reference := range r.PayeeCheck.References {
-				id, _, _ := strings.Cut(reference, ":")
-				h.payments = append(h.payments, id)
-			}
-		}
-		further, err := q.handleMovements(ctx, r.Movements, h)
-		if err != nil {
-			return err
-		}
-		return q.push(ctx, r, slices.Concat(r.Members, further), h)
+		return q.handleLoose(ctx, r, h)
 	}
 	implied := slices.DeleteFunc(slices.Clone(r.Members), func(p rail.Push) bool { return !p.Implied })
 	r.Members = slices.DeleteFunc(slices.Clone(r.Members), func(p rail.Push) bool { return p.Implied })
@@ -159,6 +145,25 @@ func (q *Queue) handle(ctx context.Context, r rail.Response, h *handling) error 
 		}
 	}
 	return q.recordDoubt(ctx, s, r, h)
+}
+
+// handleLoose applies a response that is about no single submission, such as a statement.
+func (q *Queue) handleLoose(ctx context.Context, r rail.Response, h *handling) error {
+	if r.Result.State == rail.Mismatch {
+		h.complain("%s", shorten(r.Result.Reason))
+	}
+	if r.PayeeCheck != nil {
+		h.cause = CausePayeeCheck
+		for _, reference := range r.PayeeCheck.References {
+			id, _, _ := strings.Cut(reference, ":")
+			h.payments = append(h.payments, id)
+		}
+	}
+	further, err := q.handleMovements(ctx, r.Movements, h)
+	if err != nil {
+		return err
+	}
+	return q.push(ctx, r, slices.Concat(r.Members, further), h)
 }
 
 func hasOutcome(p rail.Push) bool {

@@ -67,12 +67,11 @@ type event struct {
 	Decision contract.Decision `json:"decision,omitempty"`
 	Reason   string            `json:"reason,omitempty"`
 
-	Group   *Group      `json:"group,omitempty"`
-	Sealing *sealing    `json:"sealing,omitempty"`
-	Refusal *refusal    `json:"refusal,omitempty"`
-	Debit   *bookedSum  `json:"debit,omitempty"`
-	Credit  *bookedSum  `json:"credit,omitempty"`
-	File    *storedFile `json:"storedFile,omitempty"`
+	Group   *Group   `json:"group,omitempty"`
+	Sealing *sealing `json:"sealing,omitempty"`
+	Refusal *refusal `json:"refusal,omitempty"`
+	booking
+	File *storedFile `json:"storedFile,omitempty"`
 	// ProviderReference is the provider's name for the submission.
 	ProviderReference string `json:"providerReference,omitempty"`
 	// Until is the deadline of the step that the event begins.
@@ -87,6 +86,12 @@ type event struct {
 	Sequence int32 `json:"sequence,omitempty"`
 
 	at time.Time
+}
+
+// booking has one sum. A credit has a key of its own, because releases before data format 7 would count it as a debit.
+type booking struct {
+	Debit  *bookedSum `json:"debit,omitempty"`
+	Credit *bookedSum `json:"credit,omitempty"`
 }
 
 // refusal is a provider's rejection of a whole submission.

@@ -78,9 +78,9 @@ func (q *Queue) handleSums(ctx context.Context, id string, sums []bookedSum, h *
 			case h.preview, len(known) >= maxSums, slices.ContainsFunc(known, sum.repeats):
 				return nil, nil
 			case sum.IsCredit:
-				return &event{Kind: credited, Credit: &sum, Reason: "its provider has credited " + sum.Amount.String()}, nil
+				return &event{Kind: credited, booking: booking{Credit: &sum}, Reason: "its provider has credited " + sum.Amount.String()}, nil
 			}
-			return &event{Kind: debited, Debit: &sum, Reason: "its provider has debited " + sum.Amount.String()}, nil
+			return &event{Kind: debited, booking: booking{Debit: &sum}, Reason: "its provider has debited " + sum.Amount.String()}, nil
 		})
 		if err != nil {
 			return err
