@@ -44,8 +44,13 @@ func (s *site) send(security *tls.Config, method, url, body string, headers ...s
 // post sends a request of the payment client.
 func (s *site) post(path, key, body string) string {
 	s.t.Helper()
+	return s.call(http.MethodPost, path, key, body)
+}
+
+func (s *site) call(method, path, key, body string) string {
+	s.t.Helper()
 	token := strings.TrimPrefix(s.environment(client)[0], "PAYHUB_TOKEN=")
-	return s.send(&tls.Config{}, http.MethodPost, "https://"+httpAddress+path, body,
+	return s.send(&tls.Config{}, method, "https://"+httpAddress+path, body,
 		"Authorization", "Bearer "+token, "Content-Type", "application/json", "Idempotency-Key", key, "Platform-TenantId", "greenbank")
 }
 
@@ -175,10 +180,16 @@ func (s *site) expectBooks(want string) {
 
 func (s *site) restore() {
 	s.t.Helper()
-	s.run("", s.replayLine(), s.stores())
+	s.restoreEngine()
+	s.act("backup recover")
+}
+
+// restoreEngine takes the guide's steps before the recovery.
+func (s *site) restoreEngine(replayFlags ...string) {
+	s.t.Helper()
+	s.run("", s.replayLine(), s.stores(), strings.Join(replayFlags, " "))
 	s.run("", "backup restore", s.archive(), "--replace --data", s.path("data/node-0"))
 	s.start()
-	s.act("backup recover")
 }
 
 // completeBackups returns their ids, which are their times.

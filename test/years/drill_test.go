@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -34,6 +35,7 @@ func (s *site) startDrill() {
 }
 
 func TestADrillReachesNothing(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()

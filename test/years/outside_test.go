@@ -24,6 +24,8 @@ const (
 	stalls
 	// full rejects uploads.
 	full
+	// rejectsOneFile rejects the upload of one file of each backup.
+	rejectsOneFile
 	// down rejects all requests.
 	down
 )
@@ -83,6 +85,8 @@ func (b *bucket) fate(r *http.Request) condition {
 		b.hung[kind] = true
 		return hangsOnce
 	case b.condition == full && r.Method == http.MethodPut, b.condition == down:
+		return full
+	case b.condition == rejectsOneFile && kind == "PUT backup" && strings.Contains(r.URL.Path, "/CURRENT/"):
 		return full
 	}
 	return works

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -56,6 +57,7 @@ func (s *site) expectStop() {
 }
 
 func TestAnEmptyClusterPaysNothingBesideUsedStores(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -80,6 +82,7 @@ func TestAnEmptyClusterPaysNothingBesideUsedStores(t *testing.T) {
 }
 
 func TestAnEngineThatWasSetBackIsRestoredToTheSameBooks(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -104,6 +107,7 @@ func TestAnEngineThatWasSetBackIsRestoredToTheSameBooks(t *testing.T) {
 }
 
 func TestAnApprovedActionAcceptsAnEngineThatWasSetBack(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -132,6 +136,7 @@ func TestAnApprovedActionAcceptsAnEngineThatWasSetBack(t *testing.T) {
 }
 
 func TestAStoreThatIsDownAtTheStartIsComparedLater(t *testing.T) {
+	testkit.Integration(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {

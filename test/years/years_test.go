@@ -31,6 +31,7 @@ func (s *site) segments() (names []string) {
 }
 
 func TestAnAgedHub(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -62,6 +63,7 @@ func TestAnAgedHub(t *testing.T) {
 }
 
 func TestAGrownHub(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.flags = []string{"--engine.initialContactPoints", "[" + gossipAddress + "]"} // Only a cluster can grow.
@@ -113,6 +115,7 @@ const recordedRail = "rails: [{id: bank, kind: iso20022, portal: true, account: 
 var actionRow = regexp.MustCompile(`(?m)^` + uuid.String())
 
 func TestAnUpgradedHub(t *testing.T) {
+	testkit.Integration(t)
 	release := t.TempDir()
 	packed := filepath.Join(dev.Root(), "test/upgrade/testdata/format5.tar.gz")
 	if out, err := exec.Command("tar", "-xzf", packed, "-C", release, "./bank", "./archive").CombinedOutput(); err != nil {
@@ -145,6 +148,7 @@ func TestAnUpgradedHub(t *testing.T) {
 }
 
 func TestAHinderedHub(t *testing.T) {
+	testkit.Integration(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {
@@ -227,6 +231,7 @@ func (s *site) fillRange() {
 
 // Each rail has jobs of its own, so one that never responds holds up no other.
 func TestTheJobsOfRails(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		hanging := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
 		s, failing := newSite(t, ""), startWatchedServer(t)
@@ -243,6 +248,7 @@ func TestTheJobsOfRails(t *testing.T) {
 }
 
 func TestAReplayRefusesTheStoreOfARunningHub(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
