@@ -34,7 +34,6 @@ type paymentEvent struct {
 	payment.Event
 	updated   bool   // the state is that of the event before
 	outcomeID string // replaces the id that the entry gives
-	outcomeAt int64  // replaces the entry's time, if a recovery repeats the outcome
 }
 
 func (e paymentEvent) eventType() string {
@@ -93,7 +92,6 @@ func (p *payments) events(ctx context.Context, r *record.Record) ([]paymentEvent
 	event := paymentEvent{Event: now.Event(r.Key)}
 	if state != f.state {
 		event.outcomeID = public.OutcomeID(now)
-		event.outcomeAt = now.History.RepeatedOutcomeAt()
 	}
 	f.state = state
 	// The rules version keeps the chain of an older payment as it was first exported.
@@ -173,8 +171,8 @@ func (e *Exporter) encodePayment(r *record.Record, event paymentEvent) []byte {
 	text, _ := json.Marshal(cloudEvent{
 		SpecVersion: "1.0", ID: cmp.Or(event.outcomeID, public.EventID(event.TransactionID, r.Key, event.Sequence, r.Timestamp)),
 		Source: "/payhub/partitions/" + strconv.Itoa(int(e.stream.Partition)), Type: event.eventType(),
-		Subject: event.TransactionID, Time: time.UnixMilli(cmp.Or(event.outcomeAt, r.Timestamp)).UTC(),
-		DataContentType: "application/json", Data: data, PartitionID: e.stream.Partition, LogPosition: r.Position,
+		Subject: event.TransactionID, Time: time.UnixMilli(r.Timestamp).UTC(), DataContentType: "application/json", Data: data,
+		PartitionID: e.stream.Partition, LogPosition: r.Position,
 	})
 	return text
 }

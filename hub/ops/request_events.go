@@ -18,21 +18,21 @@ const factRequestedBy = "$requestedBy"
 
 // noteRequestEvents records the changes of a request that has no transfer yet, and keeps its journal among its facts.
 // It returns the times that a recovery has kept.
-func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessage, change *PaymentChange) (original payment.OriginalTimes) {
+func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessage, change *PaymentChange) payment.OriginalTimes {
 	if len(change.Journal) == 0 {
-		return original
+		return payment.OriginalTimes{}
 	}
 	var request journal.Request
 	var changes public.Tracker
 	if folded := known[factRequest]; folded != nil {
 		if readLenient(folded, &request); request.Ended {
-			return original
+			return payment.OriginalTimes{}
 		}
 		if p := request.Payment(); p != nil {
 			changes.Observe(p)
 		}
 	} else if !journal.OpensRequest(change.Journal[0]) {
-		return original
+		return payment.OriginalTimes{}
 	}
 	for i, e := range change.Journal {
 		request.Apply(e)
