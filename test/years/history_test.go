@@ -65,7 +65,8 @@ func TestARestoreKeepsHistory(t *testing.T) {
 			`"amount":"1.00","currency":"USD"}`
 		s.post("/v1/payments", "unknown-payer", fmt.Sprintf(request, s.payer))
 		const open = "account open --tenant greenbank --holder Eve --currency USD --reason test"
-		opened, waiting := uuid.FindString(s.run(operator, open, "eve")), uuid.FindString(s.run(operator, open, "eve-2"))
+		opened := uuid.FindString(s.run(operator, open, "eve --alias MSISDN:27710100003"))
+		waiting := uuid.FindString(s.run(operator, open, "eve-2 --alias MSISDN:27710100004"))
 		s.approve(opened)
 		time.Sleep(5 * time.Second)
 		before, paidOn := s.history(), today()
@@ -77,7 +78,7 @@ func TestARestoreKeepsHistory(t *testing.T) {
 		s.restoreEngine("--accept-loss")
 		recovery := uuid.FindString(s.until("WAITING", operator, "backup recover --reason test"))
 		s.approve(recovery)
-		result := s.run(approver, "action show", recovery)
+		result := s.run(approver, "action show -o json", recovery)
 		for _, want := range []string{"2 recreated", opened + "[^;]* was DONE", waiting + "[^;]* WAITING"} {
 			if !regexp.MustCompile(want).MatchString(result) {
 				t.Errorf("the result lacks %q:\n%s", want, result)
