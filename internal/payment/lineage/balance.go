@@ -36,6 +36,16 @@ func (l *Lineage) reserved() []payment.Refund {
 	return all
 }
 
+// Takers lists the ids of the payments that have taken some of a leg, or may still take it.
+func (l *Lineage) Takers(leg string) (ids []string) {
+	for _, r := range l.reserved() {
+		if r.Parts[leg] > 0 {
+			ids = append(ids, r.TransferID)
+		}
+	}
+	return ids
+}
+
 // Taken returns the minor units that a draw takes from a leg, before any undoing.
 func (l *Lineage) Taken(d Draw, leg string) int64 {
 	return d.net(l.Payment, func(Draw) bool { return false }).Parts[leg]

@@ -148,3 +148,10 @@ func TestAHundredDrawsAddUp(t *testing.T) {
 	expect(t, "the number of holders", len(w.at(0).Holders()), 100)
 	expect(t, "the holders' account after a reversal", w.giveBack(90).books()["bob"], 10)
 }
+
+func TestASupplementThatHasComeBackIsNotUndone(t *testing.T) {
+	w := pay("ann", "acme").supplement("ann", 90)
+	for returned, isRejected := range map[int64]bool{100: false, 101: true, 190: true} {
+		expect(t, fmt.Sprint("the rejection after a return of ", returned), w.giveBack(returned).at(0).CheckUncharged(usd(90)) != nil, isRejected)
+	}
+}

@@ -103,6 +103,20 @@ func (l *Lineage) CheckMoved(expected money.Amount) *payment.Rejection {
 	return nil
 }
 
+// CheckUncharged rejects taking back some of a payout's supplements, if a return has given the payer that money already.
+func (l *Lineage) CheckUncharged(amount money.Amount) *payment.Rejection {
+	leg := l.railLeg()
+	if leg == nil || leg.Side != payment.Credit {
+		return nil
+	}
+	standing := l.Standing()
+	if payment.Returned(standing).Minor <= standing.Leg(leg.ID).Amount.Minor-amount.Minor {
+		return nil
+	}
+	returns := strings.Join(payment.ReturnBookings(standing), ", ")
+	return reject(contract.CodeLimitExceeded, "a return has given the payer that money already (%s)", returns)
+}
+
 func (l *Lineage) planSupplement(r Request, planned payment.Refund) (payment.Refund, *payment.Rejection) {
 	p, leg := l.Payment, l.railLeg()
 	switch {

@@ -57,13 +57,7 @@ func (l *Lineage) PlanUnbooking(id string) (draw payment.Refund, problem string)
 			draw = payment.HoldingOf(booking, owed, owed.Amount.Minor).Draw(booking.Terms.Owner(), id)
 		}
 	}
-	var first []string
-	for _, other := range l.reserved() {
-		if other.Parts[draw.Leg] > 0 {
-			first = append(first, other.TransferID)
-		}
-	}
-	if len(first) > 0 {
+	if first := l.Takers(draw.Leg); len(first) > 0 {
 		return draw, "other payments have drawn on its booking " + l.ID() + ": undo those first (" + strings.Join(first, ", ") + ")"
 	}
 	return draw, ""

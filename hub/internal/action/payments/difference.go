@@ -125,3 +125,22 @@ func (k *Kinds) planSupplement(ctx context.Context, r Correction) (action.Plan, 
 	}
 	return d.plan(r.Reason, *cmp.Or(holder.Credit, d.Payment.Leg(payment.PayeeLeg))), nil
 }
+
+// checkUncharged applies [lineage.Lineage.CheckUncharged] to a draw that takes money back from a rail's position.
+func (k *Kinds) checkUncharged(ctx context.Context, d drawn) error {
+	if d.leg.Role != payment.RolePosition {
+		return nil
+	}
+	root, err := k.rootOf(ctx, d.transfer)
+	if err != nil {
+		return err
+	}
+	f, err := k.fundsOf(ctx, root.Payment)
+	if err != nil {
+		return err
+	}
+	if rejection := f.CheckUncharged(d.amount); rejection != nil {
+		return action.Conflict(hintWhereabouts, "%s", rejection.Reason)
+	}
+	return nil
+}

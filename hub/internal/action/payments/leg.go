@@ -104,7 +104,8 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 	}
 	if r.Amount == "" {
 		if d.amount = d.Leg(d.leg.ID).Free; !d.amount.IsPositive() {
-			err = action.Conflict(hintWhereabouts, "nothing is left of the leg %s", d.leg.ID)
+			takers := strings.Join(d.Takers(d.leg.ID), ", ")
+			err = action.Conflict(hintWhereabouts, "nothing is left of the leg %s, because later payments have taken it (%s)", d.leg.ID, takers)
 		}
 		return d, err
 	}
@@ -184,7 +185,7 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if err != nil {
 		return action.Effect{}, err
 	}
-	if err := cmp.Or(d.checkSource(), k.checkDifference(ctx, a.Targets[0].Break)); err != nil {
+	if err := cmp.Or(d.checkSource(), k.checkUncharged(ctx, d), k.checkDifference(ctx, a.Targets[0].Break)); err != nil {
 		return action.Effect{}, err
 	}
 	from, to := d.sides(&c.Other)
@@ -249,6 +250,7 @@ func (k *Kinds) addRisks(ctx context.Context, e *action.Effect, d drawn, from, t
 		e.Warn(contract.EffectWarning{Code: "not-the-debtor"}, "; that is not the debtor's account, so check that its holder has agreed")
 	}
 	if payout := d.Payment.Terms.ReturnOf; payout != "" && to.Role == payment.RolePosition {
+		e.Sentence += "; if another break has the row of this return, match that instead"
 		if err := k.warnOfRetry(ctx, e, d.leg.Tenant, payout); err != nil {
 			return err
 		}

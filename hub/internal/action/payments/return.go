@@ -191,8 +191,8 @@ func (k *Kinds) AddReturn(ctx context.Context, e *action.Effect, p *payment.Paym
 	}
 	for _, known := range p.Returns {
 		if known.ID == r.ID && known.State == payment.ReturnOpen {
-			e.Warn(contract.EffectWarning{Code: "open-return", Amount: payment.Wire(known.Amount)}, "; a return with this id is open: %s",
-				known.Problem)
+			e.Warn(contract.EffectWarning{Code: "open-return", Amount: payment.Wire(known.Amount)},
+				"; a return with this id is open. When it was reported, the cause was: %s", known.Problem)
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -125,6 +126,12 @@ func (k *Kinds) undoEffect(ctx context.Context, a contract.OperatorAction) (acti
 	}
 	e := action.Describe("the return of %s is undone, and the payment %s reads as paid again. What an account cannot pay becomes a receivable",
 		payment.RailLeg(l.Payment).Amount, l.Payment.Terms.ReturnOf)
+	for _, leg := range l.Payment.Legs {
+		if account := leg.PartyAccount(); account != "" && !leg.OnRail() && (!leg.InJournal() || leg.Debtor != "") {
+			verb := map[payment.Side]string{payment.Credit: "gives", payment.Debit: "gets"}[leg.Side]
+			e.Sentence += fmt.Sprintf("; the account %s %s %s back", account, verb, leg.Amount)
+		}
+	}
 	if slices.ContainsFunc(wrong.Returned.Returns, func(r payment.Return) bool { return r.State == payment.ReturnOpen }) {
 		e.Warn(contract.EffectWarning{Code: "open-return"}, "; the payment has an open return too, so book that if it is the true one")
 	}
