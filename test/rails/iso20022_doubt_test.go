@@ -188,15 +188,13 @@ func TestTheReturnOfASecondCopyWaitsForAnOperator(t *testing.T) {
 			returns := isoNotification(debit(2, "B4"), credit(0, "AM05"), credit(1, "FOCR"), credit(2, "AC04"))
 			p.deliver(returns)
 			p.expectBooks("green-1 700.00")
-			exceptions := awaitExceptions(p.hub, 2)
+			awaitExceptions(p.hub, 2)
 			if transport == "portal" {
 				p.expectAt("/api/v1/actions", "payouts of 300.00 USD (2) count as paid as before")
 			}
 
 			p.run("transfer", "return", p.payments[0], "--return-id", p.payments[0]+":payout:return", "--reason", "test")
-			for _, exception := range exceptions {
-				p.run("inbox", "dismiss", exception.Key, "--reason", "test")
-			}
+			p.run("inbox", "dismiss", awaitExceptions(p.hub, 1)[0].Key, "--reason", "test")
 			p.deliver(returns)
 			p.expectBooks("green-1 800.00")
 			awaitExceptions(p.hub, 0)

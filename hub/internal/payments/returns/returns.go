@@ -9,6 +9,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
@@ -204,8 +205,17 @@ func (s Service) updateExceptions(ctx context.Context, p *payment.Payment, r pay
 	if booking.State == payment.ReturnOpen {
 		return s.openException(ctx, p, r, booking.Problem)
 	}
+	var settled []contract.Inbound
 	for _, problem := range r.FormerProblems {
-		key := inboxkey.Of(refund.ExceptionOf(p, r, problem)).Key
+		settled = append(settled, refund.ExceptionOf(p, r, problem))
+	}
+	// An operator books a return that has no id under the name that the hub gives it.
+	unnamed := payment.FindReturn(p, payment.Return{Operation: r.Operation, Amount: r.Amount})
+	if r.ID == rail.ReturnReference(r.Operation) && unnamed != nil && unnamed.State == payment.ReturnOpen {
+		settled = append(settled, refund.ExceptionOf(p, *unnamed, unnamed.Problem))
+	}
+	for _, exception := range settled {
+		key := inboxkey.Of(exception).Key
 		dismissal := contract.InboxDecision{
 			Action: contract.InboxDismiss, By: r.By, Note: "the return is " + string(booking.State), ActionID: key,
 		}
