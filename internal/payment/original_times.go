@@ -14,6 +14,8 @@ type OriginalTimes struct {
 	CompletedAt int64          `json:"completedAt,omitempty"`
 	Final       contract.State `json:"final,omitempty"`
 	Occurrence  int            `json:"occurrence,omitempty"`
+	// EventID is that of the outcome of a request without a transfer, which follows from the instance that has first run it.
+	EventID string `json:"eventId,omitempty"`
 }
 
 // Times returns what a recovery must keep of a recorded history.
@@ -21,7 +23,9 @@ func (h History) Times(hasEnded bool) OriginalTimes {
 	if !hasEnded {
 		return OriginalTimes{CreatedAt: h.CreatedAt()}
 	}
-	return OriginalTimes{CreatedAt: h.CreatedAt(), CompletedAt: h.CompletedAt(), Final: h.Final, Occurrence: h.Occurrence()}
+	return OriginalTimes{
+		CreatedAt: h.CreatedAt(), CompletedAt: h.CompletedAt(), Final: h.Final, Occurrence: h.Occurrence(), EventID: h.Original.EventID,
+	}
 }
 
 // Occurrence numbers the outcomes of a payment from 0, across restores.

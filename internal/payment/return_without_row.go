@@ -10,6 +10,9 @@ import (
 // RejectionSuffix ends the id of a return of money that never moved at its rail, so that no statement has a row for it.
 const RejectionSuffix = ":rejection"
 
+// CertainRejection is the code of such a return if the rejection can be neither an old one nor that of another copy.
+const CertainRejection = "RJCT"
+
 // IsRejection reports whether a return stands for the rail's rejection of all of its operation.
 func IsRejection(r Return) bool { return r.ID == r.Operation+RejectionSuffix }
 

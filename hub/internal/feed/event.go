@@ -76,6 +76,7 @@ func (f Feed) showPayment(
 		e.ID = cmp.Or(public.OutcomeID(p), e.ID)
 		e.Type = "payment." + strings.ToLower(string(e.Data.State))
 		if at := p.History.RepeatedOutcomeAt(); at != 0 && e.Data.State.Final() {
+			e.ID = cmp.Or(p.History.Original.EventID, e.ID)
 			e.Timestamp, e.RepeatedAt = time.UnixMilli(at).UTC(), e.Timestamp
 		}
 	} else if f.Payments != nil { // a late change must not put money back into suspense

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // recoverRequest brings back a request to pay or a refund. Its transfer, if it has one, is a payment of its own.
@@ -85,6 +87,8 @@ func (r *run) requestRecreation(ctx context.Context, instance int64, request jou
 	terms := request.Terms
 	once := sdk.Once{OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables}
 	if request.Ended || request.Payment() == nil {
+		h := &request.History
+		h.Original.EventID = cmp.Or(h.Original.EventID, public.EventID(terms.TransactionID, instance, h.Length, h.ChangedAt))
 		once.Journal = journal.ReopenRequest(request)
 		return once, nil
 	}

@@ -20,6 +20,8 @@ func settleDifference(m subject, c ops.BreakCase) []Candidate {
 	switch {
 	case err != nil, surplus.Currency != m.Moved().Currency, !hasOtherAmount && !lacksPayout:
 		return nil
+	case !surplus.IsPositive() && o.Kind == payment.Collect && !oneHolderHas(m, surplus.Neg()):
+		return fromEachHolder(m, surplus.Neg())
 	case !surplus.IsPositive():
 		return []Candidate{
 			post(id, "Charge the customer the difference", Body{"break": c.ID}, correctRoute, m.instance),
@@ -32,4 +34,21 @@ func settleDifference(m subject, c ops.BreakCase) []Candidate {
 	}
 	body := Body{"returnId": payment.ShortfallID(o, surplus), "amount": surplus.Decimal()}
 	return []Candidate{post(id, "Give the payer back what the rail has not paid", body, returnRoute, m.instance)}
+}
+
+func oneHolderHas(m subject, amount money.Amount) bool {
+	holder, _ := m.Find(m.ID()) // Several holders give none.
+	return holder.Lineage != nil && holder.Leg(holder.Credit.ID).Free.Minor >= amount.Minor
+}
+
+// fromEachHolder takes as much of a difference as one holder has. The next run opens a break for the rest.
+func fromEachHolder(m subject, difference money.Amount) (all []Candidate) {
+	for _, holder := range m.Holders() {
+		part := holder.Leg(holder.Credit.ID).Free
+		part.Minor = min(part.Minor, difference.Minor)
+		c := takeBack(m, holder, "Take the difference back from one of the accounts that hold the money")
+		c.Body["amount"] = part.Decimal()
+		all = append(all, c)
+	}
+	return all
 }

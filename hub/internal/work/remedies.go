@@ -71,16 +71,25 @@ func neverMoved(m subject) []Candidate {
 	return append(all, post("reverse", "Reverse all of it, because the money never moved", body, returnRoute, id))
 }
 
+// takeBack gives a holder's money to the rail's position.
+func takeBack(m subject, holder lineage.Holder, label string) Candidate {
+	id := holder.ID()
+	if holder.Lineage == m.Lineage {
+		id = m.instance
+	}
+	body := Body{"to": "position", "leg": holder.Credit.ID, "owed": holder.Credit.IsCustomers()}
+	return post("take-back:"+holder.ID()+"/"+holder.Credit.ID, label, body, correctRoute, id)
+}
+
 // fromOtherHolders takes money that never came back from a payment's fees and splits, and from those to whom it was passed on.
 func fromOtherHolders(m subject) (all []Candidate) {
 	for _, holder := range m.Holders() {
-		id, label := holder.ID(), "Take back what was corrected or assigned to another account"
+		label := "Take back what was corrected or assigned to another account"
 		if holder.Lineage == m.Lineage {
-			id, label = m.instance, "Take a fee or a split back"
+			label = "Take a fee or a split back"
 		}
 		if holder.Credit != m.Payment.Leg(payment.PayeeLeg) {
-			body := Body{"to": "position", "leg": holder.Credit.ID, "owed": holder.Credit.IsCustomers()}
-			all = append(all, post("take-back:"+holder.ID()+"/"+holder.Credit.ID, label, body, correctRoute, id))
+			all = append(all, takeBack(m, holder, label))
 		}
 	}
 	return all

@@ -80,3 +80,20 @@ func surplusOutcome(p *payment.Payment) rail.Result {
 
 // isConfirmed reports whether a place has called an operation done. It is queried again only because it may have been returned.
 func isConfirmed(o *payment.Operation) bool { return o.State == payment.Done && !o.ByOperator }
+
+// RejectionOfReturned turns the rejection of a member whose money has come back into the return that gives its payer the fees back too.
+// It reports false for any other result.
+func RejectionOfReturned(p *payment.Payment, o *payment.Operation, result rail.Result) (rail.Result, bool) {
+	hasFees := len(p.Legs) > 2
+	if result.State != rail.Rejected || !payment.IsMember(o) || !hasFees {
+		return result, false
+	}
+	returned := rail.Return{
+		ID: o.Reference + payment.RejectionSuffix, Amount: p.Leg(o.Leg).Amount, Code: payment.CertainRejection, Reason: result.Reason,
+	}
+	isBack := o.State == payment.Done && payment.Returned(p) == returned.Amount
+	if !isBack || payment.FindReturn(p, ReturnOf(o, returned)) != nil {
+		return result, false
+	}
+	return rail.Result{State: rail.Returned, Return: &returned}, true
+}

@@ -192,6 +192,7 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 	if err != nil {
 		return err
 	}
+	proven, _ = executor.RejectionOfReturned(p, o, proven)
 	notice := executor.Notice(o, proven)
 	namesIt := proven.Receipt != "" || o.ProviderReference == "" && proven.ProviderReference != ""
 	isNews := o.IsNews(notice) && (proven.State != rail.Pending || namesIt)

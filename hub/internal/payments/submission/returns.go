@@ -14,7 +14,7 @@ import (
 // return is certainRejection if the rejection can be neither an old one nor that of another copy.
 const (
 	rejectionSuffix  = payment.RejectionSuffix
-	certainRejection = "RJCT"
+	certainRejection = payment.CertainRejection
 )
 
 // RejectedPayout returns the reference of the payout whose late rejection is the return with an id. No statement has such a return.

@@ -190,10 +190,9 @@ func (r *review) holdIfUntraced(ctx context.Context) error {
 	return r.note(ctx, r.to, entryUntraced, "", r.h)
 }
 
-// reviewLateObjection turns the rejection of a paid member into a return, if a file has it or the money is back. Any other
-// contradiction only opens an exception.
+// reviewLateObjection turns a file's rejection of a paid member into a return. Any other contradiction only opens an exception.
 func (r *review) reviewLateObjection(ctx context.Context) error {
-	if r.outcome = contradicted; r.isBooked || r.wasSuccess {
+	if r.outcome = contradicted; !r.h.isFile || r.isBooked || r.wasSuccess {
 		return nil
 	}
 	if err := r.readJournal(ctx); err != nil {
@@ -202,12 +201,8 @@ func (r *review) reviewLateObjection(ctx context.Context) error {
 	p, o := r.to.payment, r.to.operation
 	late, isBack := lateRejection(p, o), payment.Returned(p) == r.op.Amount
 	returned := &rail.Return{ID: o.Reference + rejectionSuffix, Amount: r.op.Amount, Reason: r.result.Reason}
-	if isBack && late == nil && r.result.State == rail.Rejected && len(p.Legs) > 2 { // The payer has yet to get its fees back.
-		returned.Code = certainRejection
-		r.result, r.outcome = rail.Result{State: rail.Returned, Return: returned}, ""
-		return nil
-	}
-	if !r.h.isFile {
+	if forFees, isDue := executor.RejectionOfReturned(p, o, r.result); isDue {
+		r.result, r.outcome = forFees, ""
 		return nil
 	}
 	if isBack || late != nil && !late.IsUndone() {
