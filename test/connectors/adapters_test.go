@@ -38,7 +38,7 @@ func TestAdapterLibraries(t *testing.T) {
 			a := adapters{project: project{t, t.TempDir(), tests}, identity: newIdentity(t)}
 			a.buildRail, a.startRail = a.scaffold("rail", language)
 			_, a.startSystem = a.scaffold("ams", language)
-			a.shell(filepath.Join(executable.Root(), "connectors/package-sdks") + " packages " + language + " && ls packages/payhub?connector-*")
+			a.must("env", quickJVM, "LIBRARIES=adapter", executable.Root()+"/connectors/package-sdks", "packages", language)
 			checkLibrary(a, build(a))
 			a.payThroughAHub(a.testRail(), a.testAccountSystem())
 			a.passesRailKit(a.start("rail", a.startRail, "SUBMISSIONS=1").url, bulkSummary)

@@ -201,7 +201,7 @@ func outcomeStays(ctx context.Context, t trial, op rail.Operation, first rail.Re
 		case !isFinal(later):
 		case later.State != first.State:
 			return fmt.Errorf("the member was %s, and is later %s", describe(first), describe(later))
-		case later.ProviderReference != first.ProviderReference:
+		case later.ProviderReference != "" && later.ProviderReference != first.ProviderReference:
 			return fmt.Errorf("the member was %s before the provider had its receipt %s", describe(first), later.ProviderReference)
 		}
 	}

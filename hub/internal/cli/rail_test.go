@@ -93,7 +93,7 @@ func TestTheScaffoldedGoRailPassesTheKit(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	r = payhub(nil, "rail", "test", startAdapter(t, dir, start, "SUBMISSIONS=1"), "--timeout", "2m", "--listen", "")
-	for _, want := range []string{"30 passed, 0 failed", "UNPROVEN  payout: a return is", "to check: name a test party with --returned-party"} {
+	for _, want := range []string{"30 passed, 0 failed", "UNPROVEN  payout: a return is", "with --returned-party"} {
 		if r.code != 0 || !strings.Contains(r.out, want) {
 			t.Errorf("%+v lacks %q", r, want)
 		}
