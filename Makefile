@@ -62,6 +62,10 @@ dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian 
 sdks: ## wheels, npm packages and jars of the connector SDKs and adapter libraries in dist/sdks (LANGUAGES=python: only those)
 	connectors/package-sdks '$(DIST)/sdks' $(LANGUAGES)
 
+.PHONY: docs
+docs: needs-docs ## the manual as a site with search, in dist/docs (needs Python 3.11 and npm)
+	@deploy/site/build
+
 setup: ## install what is missing to build
 	@.ci/setup build
 

@@ -125,9 +125,17 @@ type Response struct {
 	// Booked is true if Members are entries of the tenant's account, and not statuses. The debit of a rejected member then waits for
 	// its credit, because some providers debit each member first.
 	Booked bool
-	// Movements are the entries that Members does not describe in full: one debit for a submission, and each credit that has a
-	// member as its Reference.
+	// Movements are the entries that Members does not describe in full: each sum for a submission, each credit that has a
+	// member as its Reference, and each entry whose reference is cut, or only in its Text.
 	Movements []Movement
+	// PayeeCheck is set if the provider's Verification of Payee has not confirmed each name.
+	PayeeCheck *PayeeCheck
+}
+
+// PayeeCheck names the payouts whose payees a provider has not confirmed.
+type PayeeCheck struct {
+	// References are those of their operations. They are empty if the provider names no member.
+	References []string
 }
 
 // Mailbox is a [FileExchanger] that fetches the provider's files. payhub polls it at [Capabilities.PollEvery], by default each minute,

@@ -53,6 +53,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	}
 
 	p := f.Payment
+	moneyBefore := moneyColumnsOf(p)
 	var changes public.Tracker
 	if p == nil {
 		p = &payment.Payment{}
@@ -78,8 +79,9 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	f = factsOf(p, f.Labels)
 	status, endedAt := p.Status(), int64(0)
 	if status.State.Final() {
-		endedAt = p.History.ChangedAt
+		endedAt = p.History.CompletedAt()
 	}
+	keepOriginalStart(t, key, before, p.History.Original, counted)
 	state, stored := string(status.State), string(text)
 	if t.store.mayPack(p) {
 		stored, t.packed[key] = packFacts(p, text), true
@@ -87,13 +89,32 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	t.execRow(putPayment, 1, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
-		before.startedAt, change.ChangedAt, endedAt, stored)
+		before.startedAt, change.ChangedAt, endedAt, stored, p.Terms.CreatedBy, failureSource(p, status), state)
 	noteSchedule(t, key, f.Payment)
 	t.replaceNames(key, named, f.names())
+	if columns := moneyColumnsOf(p); columns != (moneyColumns{}) || columns != moneyBefore {
+		columns.write(t, key, change.ChangedAt)
+	}
 	sums.add(&f, state, 1)
 	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: stored, endedAt: endedAt}
 	counted.tenantVolume(&f, &after, 1)
 	counted.ended(before.startedAt, endedAt, f.Amount, state, 1)
+}
+
+// keepOriginalStart moves a payment that a recovery has recreated back to the day on which it was first accepted.
+func keepOriginalStart(t *transaction, key int64, row *storedPayment, original payment.OriginalTimes, counted counts) {
+	if original.CreatedAt == 0 || original.CreatedAt == row.startedAt {
+		return
+	}
+	counted[countedAt(row.startedAt, measureStarted)]--
+	counted.add(original.CreatedAt, measureStarted)
+	moveStart(t, key, row, original.CreatedAt)
+}
+
+// moveStart also updates a row that exists already, because putPayment leaves its start as it is.
+func moveStart(t *transaction, key int64, row *storedPayment, startedAt int64) {
+	row.startedAt = startedAt
+	t.exec("UPDATE payments SET started_at = ? WHERE instance_key = ?", startedAt, key)
 }
 
 // foldEntry applies an entry. A gap puts the row in doubt, because the entries that follow it cannot be interpreted.

@@ -63,6 +63,9 @@ func drawnNames(p *payment.Payment) (ids []string) {
 	if p.Terms.Unbooks() {
 		ids = append(ids, p.Terms.ReturnOf)
 	}
+	if rail := payment.AdjustedRail(p); rail != "" { // A reconciliation finds it by that position, as it finds a correction.
+		ids = append(ids, payment.JournalLeg("", payment.RolePosition, rail).Account)
+	}
 	return ids
 }
 
@@ -154,5 +157,5 @@ func lateOf(p *payment.Payment) *Late {
 		return nil
 	}
 	reason := fmt.Sprintf("The payment was %s, and was reopened because a place reported another outcome afterwards.", h.First)
-	return &Late{EndedAs: string(h.First), ChangedAt: h.ChangedAt, Reason: reason}
+	return &Late{EndedAs: string(h.First), ChangedAt: h.CompletedAt(), Reason: reason}
 }

@@ -33,6 +33,9 @@ type Remainder struct {
 // IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an
 // operator's, may still turn into a success. A flow without legs proves nothing.
 func IsVoid(p *Payment) bool {
+	if p.awaitsCreditBack() {
+		return false
+	}
 	return p.Status().State == contract.Aborted && p.Inferred == nil && (p.Closed() || onlyVerifiesHolds(p))
 }
 
@@ -55,7 +58,7 @@ func HasUnconfirmedRejection(p *Payment) bool {
 // ReturnedInFull reports whether the rail has given all of a payout back.
 func ReturnedInFull(p *Payment) bool {
 	o := Returnable(p)
-	return o != nil && o.Kind == Payout && Returned(p) == p.Leg(PayeeLeg).Amount && !HasSurplusPayout(p)
+	return o != nil && o.Kind == Payout && Returned(p).Minor >= p.Leg(PayeeLeg).Amount.Minor && !HasSurplusPayout(p)
 }
 
 // HasUnconfirmedSuccess reports whether only an operator says that a payment's rail has moved the money, and the rail may still do so.

@@ -12,7 +12,7 @@ const (
 	SecondRules RulesVersion = 1
 	// ThirdRules are those of data format 5.
 	ThirdRules RulesVersion = 2
-	// CurrentRules are those of the payments that start on data format 6.
+	// CurrentRules are those of the payments that start on data format 6 or 7.
 	CurrentRules RulesVersion = 3
 )
 

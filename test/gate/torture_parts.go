@@ -95,6 +95,8 @@ func (s tortureSteps) addSuites() {
 	// Payrolls, refunds and events add the rest.
 	s.add("badday-large", "100,000 payments", "BADDAY_PAYMENTS=73000 "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
+	s.add("badday-nodes", "vanished database", verboseTest+"-run='^TestPaymentsGoOnAfterTheDatabasesMachineVanishes$' ./test/production")
+	s.add("badday-nodes", "operating guides", verboseTest+"-run='^TestTheOperatingGuidesOnThreeMachines$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
 	s.add("long", "submissions in doubt, restored and large",
@@ -104,6 +106,7 @@ func (s tortureSteps) addSuites() {
 	s.add("long", "loops of 100,000", verboseTest+"-run='^TestLargeLoopsComplete$' ./engine/core")
 	// Fuzzing instruments every dependency. On an empty cache, that build alone would outlast the share of the part fuzz.
 	s.add("long", "the build for fuzzing", "go test -c -vet=off -fuzz=. -o /dev/null ./hub/api")
+	s.add("long", "every sequence of four draws", verboseTest+"-run='^TestEverySequence' ./internal/payment/lineage -steps=4")
 	s.add("histories", "25 histories", verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25}")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 }

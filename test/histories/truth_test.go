@@ -6,7 +6,17 @@ import "slices"
 
 // bookingOf returns the payment that stands for a movement, or nil.
 func (w *world) bookingOf(m *movement) *payment {
-	return first(w.payments, func(p *payment) bool { return p.State != aborted && w.standsFor(p, m) })
+	return first(w.payments, func(p *payment) bool { return p.State != aborted && w.standsFor(p, m) && !w.isUnbooked(p) })
+}
+
+// isUnbooked reports whether a payment is the booking of a return that is undone, or has undone one.
+func (w *world) isUnbooked(p *payment) bool {
+	if p.Kind != "return" {
+		return false
+	}
+	isReturn := func(other *payment) bool { return other != nil && other.Kind == "return" }
+	_, isBooked := w.returnBookedBy(p)
+	return !isBooked && (isReturn(w.paymentNamed(p.Links.Original)) || slices.ContainsFunc(w.sequelsOf(p), isReturn))
 }
 
 func (w *world) standsFor(p *payment, m *movement) bool {
@@ -26,7 +36,7 @@ func (w *world) hasOwnMovement(p *payment) bool {
 		isRival := func(other *payment) bool {
 			return other.ID != p.ID && other.State == committed && w.standsFor(other, m)
 		}
-		return w.standsFor(p, m) && !slices.ContainsFunc(w.payments, isRival)
+		return m.amount != 0 && w.standsFor(p, m) && !slices.ContainsFunc(w.payments, isRival)
 	})
 }
 
@@ -65,11 +75,12 @@ func (m *money) loss() cents {
 
 func (w *world) transferOf(o *operation) string { return uuidPattern.FindString(o.reference) }
 
-// hasFailedOver reports whether a rail has rejected an operation, and the other one has got its payment since.
+// hasFailedOver reports whether a rail has rejected an operation, and the other one has got its payment since, or has paid it.
 func (w *world) hasFailedOver(o *operation) bool {
 	isNext := func(next *operation) bool { return next.rail != o.rail && w.transferOf(next) == w.transferOf(o) }
 	later := w.rail.operations[slices.Index(w.rail.operations, o)+1:]
-	return o.state == rejected && slices.ContainsFunc(later, isNext)
+	hasPaid := func(other *operation) bool { return isNext(other) && other.paid != nil }
+	return o.state == rejected && (slices.ContainsFunc(later, isNext) || slices.ContainsFunc(w.rail.operations, hasPaid))
 }
 
 // accountFor returns the account that takes a customer's money, and authorises it. That is the heir's, if greenbank has no
@@ -103,7 +114,11 @@ func (w *world) left(p *payment) cents {
 		}
 		role := drawn.Legs[0].Role
 		takesShare := drawn.Kind == "correction" && (role == "fee" || role == "split" || w.takesShare[drawn.ID])
-		if !takesShare {
+		if role == suspense && len(p.Legs) > 2 && p.Legs[1].Account != suspense && drawn.Kind != "return" { // Only a share was there.
+			continue
+		}
+		addsDifference := drawn.Kind == "correction" && role == rolePosition && !p.has("credit", rolePosition)
+		if !takesShare && !addsDifference && !w.fromHolder[drawn.ID] {
 			left -= w.left(drawn)
 		}
 	}

@@ -1960,7 +1960,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, owed: {type: boolean, description: "the account has spent the money, and owes it as a receivable"}, to: {type: string, enum: [account, suspense, position, source, write-off], default: account}, account: {type: string}}}
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, leg: {type: string}, amount: {type: string}, byHand: {type: boolean, description: "staff have posted the debit, at a loan or a credit-only system"}, owed: {type: boolean, description: "the account has spent the money, and owes it as a receivable"}, to: {type: string, enum: [account, suspense, position, source, write-off], default: account}, account: {type: string}, break: {type: string, description: "a break with another amount, whose difference is settled with the customer. It stands in place of to, leg and amount"}}}
             example: {reason: the payer typed another account, account: green-1}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -2546,7 +2546,7 @@ paths:
       tags: [actions]
       summary: "The warnings, totals and rows of a held batch"
       parameters:
-        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, duplicateUnpaid, paidBefore, payeeTwice, changed, corrected, otherName, payeeUnusable, rejected, noAddress, form, payeePending, payeeUnchecked, rulesUnchecked, nameUnchecked, respelled, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
+        - {name: mark, in: query, schema: {type: string, enum: [warning, duplicate, duplicateUnpaid, paidBefore, payeeTwice, changed, corrected, otherName, payeeUnusable, rejected, noAddress, form, payeePending, payeeUnchecked, rulesUnchecked, closeName, nameUnchecked, respelled, newPayee, otherAmount]}, description: "only the rows with this mark, or with any warning"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: "of 100 rows; default 1"}
       responses:
@@ -2856,6 +2856,7 @@ components:
         comment: {type: string, maxLength: 512, description: Payment Hub EE's name of the reason}
         amount: {$ref: "#/components/schemas/Amount"}
         despite: {type: string, description: "an ABORTED refund whose rejection its place has not confirmed, or one whose flow has ended without a transfer. It stops counting, and the action needs an approver"}
+        holder: {type: string, description: "the payment from whose credit the money comes, if assignments or corrections have moved it. The action needs an approver"}
         tenantId: {type: string, description: "the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id"}
     Amount:
       type: object
@@ -3499,7 +3500,7 @@ components:
         rulesUnchecked: {type: boolean}
         payeeCheck:
           type: string
-          enum: [matches, differs, unusable, pending, failed, nameless]
+          enum: [matches, close, differs, unusable, pending, failed, nameless]
           description: "compares payeeName with holder; unusable goes with code, and nameless means that one of the names is missing"
         lacksAddress: {type: boolean, description: "the rail needs the payee's address"}
         form: {type: string, description: "further reasons for which a bank may reject the row"}
@@ -3581,7 +3582,8 @@ components:
                   required: [matching, suspect, unchecked, pending]
                   description: "the rows by their payeeCheck; the lookups are running while pending is above 0"
                   properties:
-                    matching: {type: integer}
+                    matching: {type: integer, description: "matches or close"}
+                    close: {type: integer}
                     suspect: {type: integer, description: "differs or unusable"}
                     unchecked: {type: integer, description: "failed or nameless"}
                     pending: {type: integer}
@@ -4370,6 +4372,7 @@ components:
         transactionId: {type: string, description: "match, return: the payment"}
         account: {type: string, description: "credit: the account, as the customer should have typed it"}
         reference: {type: string, description: "credit: the receipt; return: the provider's id of it"}
+        suggested: {type: boolean, description: "match: takes the suggested matches of the break's day and rail, up to 200"}
         ruleLimit: {type: string, description: "charge, transfer: makes a rule for later rows up to this amount"}
         ruleText: {type: string, description: "what their description contains"}
     Booking:
@@ -4477,6 +4480,16 @@ components:
         date: {type: string, format: date}
         timeZone: {type: string}
         state: {type: string, enum: [DRAFT, PENDING, SIGNED]}
+        receivables:
+          type: array
+          description: "the receivables from that day and before that are open now, by currency and by their age now. They are not signed"
+          items:
+            type: object
+            required: [days, count, owed]
+            properties:
+              days: {type: string, enum: ["0-30", "31-60", "61-90", "over 90"]}
+              count: {type: integer}
+              owed: {$ref: "#/components/schemas/Amount"}
         reconciliationId: {type: string, description: "the run that the figures come from"}
         readAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time"}

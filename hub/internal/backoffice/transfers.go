@@ -20,11 +20,12 @@ var transferParameters = []string{
 // transferAPI lists, shows and exports payments.
 type transferAPI struct {
 	maskers
-	store   *ops.Store
-	engine  action.Engine
-	refunds payments.Refunds
-	log     *slog.Logger
-	phee    *pheeAPI
+	store    *ops.Store
+	engine   action.Engine
+	refunds  payments.Refunds
+	log      *slog.Logger
+	phee     *pheeAPI
+	payments *payments.Kinds
 }
 
 // listTransfers serves GET /api/v1/transfers. With page or size among its parameters the caller speaks the form of Payment Hub

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // drawCommand returns a command that draws on one leg of a payment. fields are the rest of the request.
@@ -43,9 +43,14 @@ func transferCorrectCommand(a *app) *cobra.Command {
 	c := drawCommand(a, "correct", "correct", "move money that a payment has credited to where it belongs",
 		"--account green-1 --reason 'the payer typed another account'",
 		func(c *cobra.Command) map[string]any {
-			return map[string]any{"account": flagText(c, "account"), "to": flagText(c, "to")}
+			fields := map[string]any{"account": flagText(c, "account"), "to": flagText(c, "to")}
+			if id := flagText(c, "break"); id != "" {
+				fields["break"] = id
+			}
+			return fields
 		})
 	c.Flags().String("account", "", "the account that gets the money")
+	c.Flags().String("break", "", "a break with another amount, whose difference is settled with the customer")
 	c.Flags().String("to", "", "in place of an account: suspense, position if the money never came, or write-off for a surplus payout")
 	return withOwed(c)
 }
@@ -56,7 +61,7 @@ func withOwed(c *cobra.Command) *cobra.Command {
 }
 
 func transferUndoCommand(a *app) *cobra.Command {
-	c := drawCommand(a, "undo", "correct", "undo an assignment, a correction, a recovery or a write-off",
+	c := drawCommand(a, "undo", "correct", "undo an assignment, a correction, a recovery, a write-off or a recorded return",
 		"--reason 'it was the wrong account'", func(*cobra.Command) map[string]any { return map[string]any{"to": "source"} })
 	return withOwed(c)
 }
@@ -83,7 +88,7 @@ func transferMoneyCommand(a *app) *cobra.Command {
 		Use: "money PAYMENT-ID", Short: "show where a payment's money is now, and every linked payment",
 		Args: arguments(1, 1, "one payment id"), Example: "  payhub payment money 6f2d0c1e-…",
 		RunE: func(c *cobra.Command, args []string) error {
-			var found refund.Whereabouts
+			var found lineage.Whereabouts
 			call := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(args[0]) + "/money"}
 			if err := a.callHTTP(c.Context(), "payment money", call, &found); err != nil {
 				return err
@@ -93,7 +98,7 @@ func transferMoneyCommand(a *app) *cobra.Command {
 	}
 }
 
-func printWhereabouts(w io.Writer, found refund.Whereabouts) {
+func printWhereabouts(w io.Writer, found lineage.Whereabouts) {
 	var parts, links [][]string
 	for _, p := range found.Held {
 		parts = append(parts, []string{p.Account, p.Amount.String(), "", p.TransactionID, p.Leg})

@@ -3,7 +3,6 @@ package intake
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,10 +14,10 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -42,6 +41,8 @@ type RefundOrder struct {
 	SharedKey bool
 
 	byOperator bool
+	// fromHolder has a Holder if an approver lets the refund take the money from there.
+	fromHolder lineage.Request
 }
 
 // refundVariables are what a refund's flow starts with.
@@ -179,6 +180,9 @@ func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string
 	}
 	slot := refundSlot{original: book.Original}
 	slot.id, err = s.idFor(ctx, o.Tenant.ID, RefundKeys, o.Key)
+	if err == nil && o.fromHolder.Holder != "" {
+		return slot, o.reserveFromHolder(ctx, book, slot.id)
+	}
 	if err == nil && o.Original != nil {
 		err = o.check(ctx, book, slot.id)
 	}
@@ -219,7 +223,7 @@ func (o RefundOrder) checkSuspense(original *payment.Payment) error {
 func (o RefundOrder) check(ctx context.Context, book *refund.Book, id string) error {
 	wanted := cmp.Or(o.Amount, new(payment.RefundableAmount(book.Original, o.ReturnFees)))
 	amount, _ := money.Parse(wanted.Value, wanted.Currency) // it was validated
-	rejection, err := refund.Check(ctx, book, payment.Refund{TransactionID: id, Amount: amount, Fees: o.ReturnFees})
+	_, rejection, err := book.Plan(ctx, lineage.Request{Kind: lineage.Refund, ID: id, Amount: amount, Fees: o.ReturnFees})
 	if err == nil && rejection != nil {
 		return &ConflictError{Field: "transactionId", Reason: rejection.Reason}
 	}
@@ -250,46 +254,4 @@ func (o RefundOrder) terms(slot refundSlot, originalID string) payment.Terms {
 		t.Amount = *o.Amount
 	}
 	return t
-}
-
-// Refund is [Service.SubmitRefund] for an operator's action, and returns the refund's id. It implements operations.Refunds.
-func (s *Service) Refund(ctx context.Context, tenantID, original, key string, amount *contract.Amount, reason string) (string, error) {
-	caller, known := s.Tenants.Get(tenantID)
-	if !known {
-		return "", &UnsupportedError{Reason: "the institution that was paid is not a tenant of this hub: only it can refund the payment"}
-	}
-	content, err := json.Marshal(map[string]any{"amount": amount, "reason": reason})
-	if err != nil {
-		return "", err
-	}
-	envelope := Envelope{Tenant: caller, Key: key, Content: content, CreatedBy: auth.Origin(ctx)}
-	accepted, err := s.SubmitRefund(ctx, RefundOrder{Envelope: envelope, Of: original, Amount: amount, Reason: reason, byOperator: true})
-	if err != nil {
-		return "", err
-	}
-	return accepted.Key.Key, nil
-}
-
-// RefundOf returns a tenant's latest refund of a payment that is not ABORTED, or else its last; sdk.ErrNotFound if there is none.
-func (s *Service) RefundOf(ctx context.Context, tenantID, original string) (string, contract.Status, error) {
-	book, err := s.Refunds().Find(ctx, tenantID, original)
-	if errors.Is(err, refund.ErrNoLegs) {
-		return s.latestNumberedRefund(ctx, tenantID, original)
-	}
-	if err != nil {
-		return "", contract.Status{}, err
-	}
-	return book.Latest(ctx)
-}
-
-// RefundStatus returns the status of a tenant's refund; sdk.ErrNotFound if there is none.
-func (s *Service) RefundStatus(ctx context.Context, tenantID, id string) (contract.Status, error) {
-	seen, err := s.Look(ctx, sdk.OnceKey{Tenant: tenantID, API: journal.APIRefund, Key: id})
-	return seen.Status, err
-}
-
-// AllowsPartialRefunds reports whether a tenant may give a payment back in several parts.
-func (s *Service) AllowsPartialRefunds(tenantID string) bool {
-	t, _ := s.Tenants.Get(tenantID)
-	return t.PartialRefunds
 }

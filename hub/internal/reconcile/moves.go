@@ -43,7 +43,10 @@ type transit struct {
 	Returns string `json:",omitempty"`
 	// RowDay is the day of the statement from whose row an operator has credited the payment.
 	RowDay string `json:",omitempty"`
-	// NeverCame is what corrections have taken back of money that a rail has reported. If that is all of it, the payment is Void too.
+	// Member is set for a payout that a submission has sealed, and Window if its rail says when its row comes.
+	Member membership `json:",omitzero"`
+	Window rowWindow  `json:",omitzero"`
+	// NeverCame is what later payments have given to the rail's position for this one. If nothing is left, the payment is Void too.
 	NeverCame int64 `json:",omitempty"`
 }
 
@@ -51,7 +54,7 @@ type transit struct {
 func signedLegs(source *model.Payment) (legs []signedLeg) {
 	for _, line := range source.Statement() {
 		l := signedLeg{Place: line.Place, role: line.Role, amount: parseAmount(line.Amount.Value, line.Amount.Currency), account: line.Account}
-		if r := source.Terms.Refund; r != nil && r.ToSuspense && line.ID == model.PayeeLeg {
+		if model.GoesBackToSuspense(source.Terms) && line.ID == model.PayeeLeg {
 			l.role = model.RoleSuspense
 		}
 		if line.Side == model.Debit {

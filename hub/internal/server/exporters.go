@@ -58,6 +58,7 @@ type configuredExporter struct {
 	updates  bool
 	required bool // it is never given up
 	sink     func() audit.Sink
+	folder   string // of the kind file
 	// eventTopics is set for the kind kafka-events, which has no accept and no sink.
 	eventTopics *eventtopics.Settings
 }
@@ -122,6 +123,9 @@ func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExp
 	if one.updates = entry.PaymentUpdates; one.updates && !entry.Payments {
 		return one, errors.New("paymentUpdates needs payments: true")
 	}
+	if one.folder, err = exporterFolder(entry); err != nil {
+		return one, err
+	}
 	one.sink, err = kind(entry.Settings())
 	return one, err
 }
@@ -162,7 +166,7 @@ func configuredExporters(n *node, keys *auditKeys, store *ops.Store, list []conf
 			continue
 		}
 		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
-			return one.auditExporter(n.Mask, one.sink(), key)
+			return one.auditExporter(n.Mask, one.watchedSink(n), key)
 		}
 		exporters = append(exporters, enginenode.Exporter{
 			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && entry.IsRecord(r) }, Required: one.required,

@@ -13,6 +13,8 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/server/auditkey"
+	"github.com/payhub/payhub/hub/internal/server/logarchive"
 )
 
 // clusterRoles are the names of roles, as the API writes them.
@@ -20,8 +22,10 @@ var clusterRoles = map[cluster.Role]string{cluster.Leader: "leader", cluster.Fol
 
 // membership is this process's place in its cluster. Endpoints read it while the node starts, so its methods return nil until then.
 type membership struct {
-	engine  atomic.Pointer[enginenode.Node]
-	gateway atomic.Pointer[enginenode.Gateway] // of a gateway without an engine
+	engine    atomic.Pointer[enginenode.Node]
+	gateway   atomic.Pointer[enginenode.Gateway] // of a gateway without an engine
+	auditRing atomic.Pointer[auditkey.Ring]
+	monitor   atomic.Pointer[logarchive.Monitor] // of an engine with a backup store
 }
 
 func (m *membership) local() actuator.Cluster {

@@ -29,8 +29,9 @@ var (
 	ScheduledBackup = declare(Job{Name: "scheduled-backup", Interval: time.Minute, Deadline: 5 * time.Minute})
 	BackupExpiry    = declare(Job{
 		Name: "backup-expiry", Interval: time.Minute, Deadline: 30 * time.Minute,
-		Deletes: "scheduled backups past backup.retention or backup.thinAfter",
+		Deletes: "scheduled backups past backup.retention or backup.thinAfter, and repeated failures",
 	})
+	RestoreCheck   = declare(Job{Name: "restore-check", Interval: time.Minute, Deadline: 30 * time.Minute})
 	ArchivePacking = declare(Job{
 		Name: "archive-packing", Interval: time.Minute, Deadline: 30 * time.Minute,
 		Deletes: "segments that a pack has replaced",
@@ -57,6 +58,7 @@ var (
 		Name: "open-work", Interval: time.Minute, Deadline: 5 * time.Minute,
 		Deletes: "its record of notices about work that was closed an hour ago",
 	})
+	WaitingReturns    = declare(Job{Name: "waiting-returns", Interval: time.Minute, Deadline: 5 * time.Minute, RunsAtStart: true})
 	LegacySweep       = declare(Job{Name: "legacy-payment-sweep", Interval: 5 * time.Second, Deadline: time.Hour})
 	ReplicaComparison = declare(Job{Name: "replica-comparison", Interval: time.Minute, Deadline: 30 * time.Minute})
 	DiskSpace         = declare(Job{

@@ -38,6 +38,8 @@ func (k *Kinds) Book() action.Kind[BookingOrder] {
 				return k.planReversal(ctx, *r.Reverse)
 			case r.EndRule != nil:
 				return k.planRuleEnd(ctx, *r.EndRule)
+			case r.Rows.Suggested:
+				return k.planSuggested(ctx, r.Rows)
 			}
 			return k.planRows(ctx, r.Rows)
 		},
@@ -72,6 +74,7 @@ func (k *Kinds) bookingEffect(ctx context.Context, a contract.OperatorAction) (a
 	e := action.Describe(bookingEffects[first.Booking.Kind], sum)
 	switch first.Booking.Kind {
 	case contract.BookMatch:
+		err = k.addMatches(ctx, &e, a)
 	case contract.BookCredit:
 		err = k.addCredit(ctx, &e, first, sum)
 	case contract.BookReturn:
@@ -120,8 +123,10 @@ func (k *Kinds) addReturn(ctx context.Context, e *action.Effect, target contract
 	if !row.IsPositive() {
 		row = row.Neg()
 	}
-	payments.AddReturn(e, t.Payment, o, target.Booking.Reference, row)
-	return nil
+	if t, _, err = k.Payments.Returnable(ctx, t); err != nil {
+		return err
+	}
+	return k.Payments.AddReturn(ctx, e, t.Payment, payment.Return{ID: target.Booking.Reference, Operation: o.Reference, Amount: row})
 }
 
 // book carries out the booking of one break. The store keeps it when it gets the result.
@@ -146,6 +151,8 @@ func (k *Kinds) book(ctx context.Context, a contract.OperatorAction, t contract.
 	b := t.Booking
 	item := action.Succeeded("%s %s is booked as a %s", b.Amount.Value, b.Amount.Currency, b.Kind)
 	switch b.Kind {
+	case contract.BookMatch:
+		err = k.passMatch(ctx, a, t)
 	case contract.BookCredit:
 		item, err = k.credit(auth.WithOperator(ctx, a.By), t)
 	case contract.BookReturn:

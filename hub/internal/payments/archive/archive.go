@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -136,21 +137,17 @@ func (a *Archive) records(ctx context.Context, ids ...string) ([]Record, error) 
 }
 
 // Refunds returns what the refunds of a payment have reserved, oldest first. It has only those whose transfer was started.
-func (a *Archive) Refunds(ctx context.Context, id string) ([]payment.Refund, error) {
+func (a *Archive) Refunds(ctx context.Context, p *payment.Payment) ([]payment.Refund, error) {
 	if a == nil {
 		return nil, nil
 	}
-	transfers, err := ops.RefundsOf(ctx, a.store, id)
+	transfers, err := ops.RefundsOf(ctx, a.store, p.Terms.TransactionID)
 	if err != nil {
 		return nil, unavailable(err)
 	}
 	var refunds []payment.Refund
 	for _, t := range transfers {
-		draw, drawsHere := t.Payment.Terms.DrawOn(id)
-		if drawsHere && draw.Leg == "" { // It is listed as it was reserved.
-			draw.Of = payment.Source{}
-		}
-		if drawsHere {
+		if draw, drawsHere := t.Payment.Terms.ReservedIn(p); drawsHere {
 			refunds = append(refunds, draw)
 		}
 	}
@@ -167,6 +164,22 @@ func (a *Archive) Returns(ctx context.Context, id string) ([]*payment.Payment, e
 		return nil, unavailable(err)
 	}
 	return returns[id], nil
+}
+
+// Debts lists the receivables that the hub still collects, oldest first.
+func (a *Archive) Debts(ctx context.Context) ([]opsmoney.Debt, error) {
+	if a == nil {
+		return nil, nil
+	}
+	return opsmoney.Of(a.store).Debts(ctx)
+}
+
+// EachWithRunningFlow visits the COMMITTED payments whose flow has not ended.
+func (a *Archive) EachWithRunningFlow(ctx context.Context, visit func(p *payment.Payment, instance int64)) error {
+	if a == nil {
+		return nil
+	}
+	return opsmoney.Of(a.store).EachWithRunningFlow(ctx, visit)
 }
 
 // DebtInCollection returns a receivable that the hub still collects from an account; nil if the store has none.

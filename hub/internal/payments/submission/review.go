@@ -122,15 +122,21 @@ func (r *review) reviewDebitOfRejected(ctx context.Context) error {
 		return nil
 	}
 	s, err := r.submission(ctx)
-	// A halted member is about to be sent again, and the debit of a refused one means that the provider has taken its refusal back.
-	if rejection := payment.ReportOn(o); err != nil || rejection.Halted || s.isItsRefusal(rejection) {
+	if err != nil || !s.expectsCreditBack(o) {
 		return err
 	}
-	held := heldDebit{o.Reference, r.result.ProviderReference}
+	reference := r.result.ProviderReference
 	if r.result, r.outcome = (rail.Result{}), awaitsCredit; r.h.preview {
 		return nil
 	}
-	return r.heldDebits.add(ctx, r.Queue, o.Reference, held)
+	return r.holdDebit(ctx, r.to, reference)
+}
+
+// expectsCreditBack reports whether the debit of a member waits for a credit. A halted member is about to be sent again, and the debit
+// of a refused one means that the provider has taken its refusal back.
+func (s *state) expectsCreditBack(o *payment.Operation) bool {
+	rejection := payment.ReportOn(o)
+	return wasReportedRejected(o) && !rejection.Halted && !s.isItsRefusal(rejection)
 }
 
 func (r *review) reviewReturn(ctx context.Context) error {
@@ -147,7 +153,7 @@ func (r *review) reviewReturn(ctx context.Context) error {
 		if r.result = (rail.Result{}); wasCredited(o, entries) {
 			return nil
 		}
-		return r.note(ctx, r.to, entryCredit, "", r.h)
+		return r.creditBack(ctx, r.to, "", r.h)
 	}
 	if known := payment.FindReturn(p, reported); known != nil && reported.ID == "" && known.State != payment.ReturnBooked {
 		hasOtherCode := known.Code != "" && reported.Code != "" && known.Code != reported.Code
@@ -160,7 +166,7 @@ func (r *review) reviewReturn(ctx context.Context) error {
 		r.outcome = contradicted
 		return nil
 	}
-	if payment.FindReturn(p, reported) != nil {
+	if !payment.IsNewReport(p, reported) {
 		r.outcome = knownReturn
 		return nil
 	}
@@ -184,16 +190,27 @@ func (r *review) holdIfUntraced(ctx context.Context) error {
 	return r.note(ctx, r.to, entryUntraced, "", r.h)
 }
 
-// reviewLateObjection turns a file's rejection of a paid member into a return. Any other contradiction only opens an exception.
+// reviewLateObjection turns the rejection of a paid member into a return, if a file has it or the money is back. Any other
+// contradiction only opens an exception.
 func (r *review) reviewLateObjection(ctx context.Context) error {
-	if r.outcome = contradicted; !r.h.isFile || r.isBooked || r.wasSuccess {
+	if r.outcome = contradicted; r.isBooked || r.wasSuccess {
 		return nil
 	}
 	if err := r.readJournal(ctx); err != nil {
 		return err
 	}
 	p, o := r.to.payment, r.to.operation
-	if lateRejection(p, o) != nil || payment.Returned(p) == r.op.Amount {
+	late, isBack := lateRejection(p, o), payment.Returned(p) == r.op.Amount
+	returned := &rail.Return{ID: o.Reference + rejectionSuffix, Amount: r.op.Amount, Reason: r.result.Reason}
+	if isBack && late == nil && r.result.State == rail.Rejected && len(p.Legs) > 2 { // The payer has yet to get its fees back.
+		returned.Code = certainRejection
+		r.result, r.outcome = rail.Result{State: rail.Returned, Return: returned}, ""
+		return nil
+	}
+	if !r.h.isFile {
+		return nil
+	}
+	if isBack || late != nil && !late.IsUndone() {
 		r.result, r.outcome = rail.Result{}, ""
 		return nil
 	}
@@ -205,7 +222,6 @@ func (r *review) reviewLateObjection(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	returned := &rail.Return{ID: o.Reference + rejectionSuffix, Amount: r.op.Amount, Reason: r.result.Reason}
 	isOnlyObjection := r.to.view.Key != 0 && len(earlier) == 0 && !s.isContested()
 	if r.result.State == rail.Rejected && !r.result.Halted && isOnlyObjection && s.sealed != nil && s.isSoleCopy() {
 		returned.Code, r.outcome = certainRejection, ""
