@@ -31,7 +31,8 @@ func (t trial) inSubmissions() (trial, error) {
 	case t.can.Submissions.Manual:
 		return t, unproven{"operators carry the rail's files", "upload the provider's files for these cases to payhub dev"}
 	case t.can.NoQuery && !t.Pushes:
-		return t, unproven{"the rail has no query of a submission", "if the adapter pushes its results, pass --pushes and --listen"}
+		const remedy = "implement the query, or pass --pushes and --listen if the adapter pushes its results"
+		return t, unproven{"the rail has no query of a submission", remedy}
 	}
 	t.can.Idempotent = t.can.Submissions.DropsDuplicates
 	t.envelopes = &envelopes{to: to, sealed: map[string]rail.Submission{}, receipts: map[string]string{}}

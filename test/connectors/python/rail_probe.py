@@ -8,7 +8,7 @@ from payhub_adapter import rail
 
 def _result(name: str) -> rail.Result:
     if name == "throws":
-        raise ValueError("canary")
+        return rail.Result(state="returned", misspelt="canary")  # type: ignore[call-arg]
     if name == "unlisted":
         raise rail.UnknownOutcomeError("E4711")
     results = {

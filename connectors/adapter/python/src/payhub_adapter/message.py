@@ -1,6 +1,6 @@
 """The base class of the generated types."""
 
-from typing import Any
+from typing import Any, Self
 
 from pydantic import BaseModel, ConfigDict
 from pydantic.alias_generators import to_camel
@@ -10,6 +10,12 @@ class Message(BaseModel):
     """A part of a request or response. Its fields are in snake case here, and in camel case in JSON."""
 
     model_config = ConfigDict(alias_generator=to_camel, validate_by_name=True, hide_input_in_errors=True)
+
+    def __new__(cls, /, **fields: object) -> Self:
+        """Rejects a misspelt field in an adapter's code. Parsing still ignores those that a newer payhub sends."""
+        for name in fields.keys() - cls.model_fields.keys():
+            raise TypeError(f"{cls.__name__} has no field {name}")
+        return super().__new__(cls)
 
     def to_wire(self) -> dict[str, Any]:
         """Returns the message in the form of the contract."""
