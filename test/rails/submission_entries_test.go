@@ -29,3 +29,17 @@ func TestAnInvalidEntryOfASubmissionConcernsOnlyItsMember(t *testing.T) {
 		b.expectBooks("green-1 999.00 (held 2.00)")
 	})
 }
+
+func TestTheRefusalOfAPartlyPaidSubmissionIsADoubt(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		b := startFileBank(t, `"maxSize":2`, "")
+		paid, open := b.pay(), b.pay()
+		b.awaitSubmission("RECEIVED")
+		const partly = `{"state":"pending","members":[{"reference":"%s:payout","state":"done"}]}`
+		b.bank.respond(lost, fmt.Sprintf(partly, strings.TrimPrefix(paid, "/payments/")))
+		b.expectBooks("green-1 999.00 (held 1.00)")
+		b.bank.respond(lost, `{"state":"rejected"}`)
+		b.expectAt("/v1"+open, isInDoubt, "also reports members as paid")
+		b.expectBooks("green-1 999.00 (held 1.00)")
+	})
+}

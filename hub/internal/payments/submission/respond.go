@@ -185,7 +185,11 @@ func (q *Queue) record(ctx context.Context, r rail.Response, hasPaid bool, h *ha
 		}
 		e := receiptOf(s, r, can, q.on.Now())
 		if r.Result.State == rail.Rejected && !r.Duplicate {
-			e = refusalOf(s, r, hasPaid)
+			wasPaid, err := q.hasPaidMember(ctx, s, h)
+			if err != nil {
+				return nil, err
+			}
+			e = refusalOf(s, r, hasPaid || wasPaid)
 		}
 		if e != nil && e.Kind == refused && e.Refusal.Halted {
 			if e.Refusal.Blamed, err = q.storeBlamed(ctx, r, h); err != nil {

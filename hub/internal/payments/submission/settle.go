@@ -70,6 +70,22 @@ func (q *Queue) pay(ctx context.Context, s *state, whole settlement, h *handling
 	return err
 }
 
+// hasPaidMember reports whether an earlier response has paid a member, which a refusal of the whole would contradict.
+func (q *Queue) hasPaidMember(ctx context.Context, s *state, h *handling) (bool, error) {
+	members, err := q.members(ctx, s)
+	if err != nil {
+		return false, err
+	}
+	isPaid := make([]bool, len(members))
+	err = each(ctx, members, func(ctx context.Context, i int, m member) error {
+		found, err := q.look(ctx, m.candidate)
+		o := h.withDraft(found).operation
+		isPaid[i] = o != nil && o.Member.Submission == s.id && wasReportedPaid(o)
+		return err
+	})
+	return slices.Contains(isPaid, true), err
+}
+
 // blamed returns the members that the refusal of a submission has rejected by name, although their journals do not show it.
 func (q *Queue) blamed(ctx context.Context, s *state) (map[string]bool, error) {
 	references := map[string]bool{}
