@@ -38,6 +38,16 @@ func FailedRows(ctx context.Context, engine Engine, tenant, id string) ([]Failed
 	return rows, err
 }
 
+// MarkDisputed makes rows unconfirmed although their providers have rejected them. disputed has the ids of the payments that a
+// statement shows as paid.
+func MarkDisputed(rows []FailedRow, disputed map[string]bool) {
+	for i, row := range rows {
+		if disputed[row.TransactionID] && outcome(row.Outcome).freesRow() {
+			rows[i].Outcome = string(outcomeUnconfirmed)
+		}
+	}
+}
+
 func readFailed(ctx context.Context, engine Engine, tenant, id string, earlier retries) (contract.BatchOrder, []FailedRow, error) {
 	var b contract.BatchStart
 	view, err := engine.Lookup(ctx, batchKey(tenant, id))

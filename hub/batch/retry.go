@@ -46,6 +46,8 @@ type Retry struct {
 	Rows []Correction
 	// Unclaimed is as in [Submission].
 	Unclaimed []string
+	// Disputed is as in [MarkDisputed].
+	Disputed map[string]bool
 }
 
 // Corrector applies corrections to rows, then validates and routes them. It returns the rows with their totals.
@@ -88,6 +90,7 @@ func (r Retry) holdNext(ctx context.Context, engine fullEngine, earlier retries,
 	if err := restored.Check(ctx, engine, time.UnixMilli(original.TakenAt)); err != nil { // a backup lacks the later retries
 		return false, err
 	}
+	MarkDisputed(failed, r.Disputed)
 	chosen, corrections, err := r.choose(failed)
 	if err != nil {
 		return false, err

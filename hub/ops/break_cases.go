@@ -184,8 +184,13 @@ func (b BreakCases) OpenOnStatements(ctx context.Context, tenant string) (map[st
 // PaymentsWithoutRows returns the ids of the payments that the statements of a place lack, also if their breaks were dismissed.
 func (b BreakCases) PaymentsWithoutRows(ctx context.Context, tenant, place string) (map[string]bool, error) {
 	const query = "SELECT transaction_id FROM break_cases WHERE state <> 'CLEARED' AND tenant = ? AND place = ? AND kind = ?"
+	return b.store.setOf(ctx, query, tenant, place, string(BreakMissingInStatement))
+}
+
+// setOf reads a query for ids.
+func (s *Store) setOf(ctx context.Context, query string, args ...any) (map[string]bool, error) {
 	ids := map[string]bool{}
-	return ids, b.store.each(ctx, query, []any{tenant, place, string(BreakMissingInStatement)}, func(r row) error {
+	return ids, s.each(ctx, query, args, func(r row) error {
 		var id string
 		err := r.Scan(&id)
 		ids[id] = true

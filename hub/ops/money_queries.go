@@ -68,3 +68,9 @@ func (q moneyQueries) EachWithRunningFlow(ctx context.Context, visit func(*payme
 		}
 	}
 }
+
+// Disputed implements [opsmoney.Queries].
+func (q moneyQueries) Disputed(ctx context.Context, tenant string) (map[string]bool, error) {
+	const query = "SELECT transaction_id FROM break_cases WHERE state = 'OPEN' AND tenant = ? AND source = 'statement' AND kind = ?"
+	return q.store.setOf(ctx, query, tenant, string(BreakDifferentState))
+}

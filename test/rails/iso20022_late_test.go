@@ -173,6 +173,14 @@ func TestNoRetryPaysARejectedWageThatIsStillDebited(t *testing.T) {
 		p.id, p.payments = p.awaitSubmission("SEALED"), []string{batch.PaymentKey("greenbank", id, 1).Key}
 		p.sentFile(p.id)
 		p.deliver(p.statusReport("PART", isoRejection(p.reference(0), "AC04")))
+		time.Sleep(5 * time.Second)
+		table := p.Reconcile("greenbank", "id,debit,credit,currency\n"+p.reference(0)+",100.00,,USD\n", "--rail", "acme")
+		p.expectAt("/api/v1/batches/"+id+"/failed-rows", `"outcome":"unconfirmed"`)
+		_, _, rejection := p.Command("batch", "retry", id, "--tenant", "greenbank", "--draft")
+		expectText(t, rejection, "not confirmed")
+		p.run("break", "dismiss", table.Breaks[0].Fingerprint, "--reason", "test")
+		p.expectAt("/api/v1/batches/"+id+"/failed-rows", `"outcome":"void"`)
+
 		p.deliver(isoNotification(p.debit(0, "B1", "")))
 		p.expectAt("/api/v1/batches/"+id+"/failed-rows", `"outcome":"unconfirmed"`)
 

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
@@ -188,6 +189,11 @@ func (a *payrollAPI) failedRows(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	disputed, err := opsmoney.Of(a.store).Disputed(r.Context(), s.PayerFSP)
+	if err != nil {
+		return nil, err
+	}
+	batch.MarkDisputed(rows, disputed)
 	var page struct {
 		Rows  []batch.FailedRow `json:"rows"`
 		Pages int               `json:"pages"`

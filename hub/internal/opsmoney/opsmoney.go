@@ -17,6 +17,8 @@ type Queries interface {
 	Named(ctx context.Context, name string) ([]*payment.Payment, error)
 	// Debts lists the receivables that the hub still collects, oldest first.
 	Debts(ctx context.Context) ([]Debt, error)
+	// Disputed has the ids of a tenant's payments to which a statement gives another state, while that break is open.
+	Disputed(ctx context.Context, tenant string) (map[string]bool, error)
 	// EachWithRunningFlow visits the COMMITTED payments with legs whose flow has not ended, each with the key of its instance.
 	EachWithRunningFlow(ctx context.Context, visit func(p *payment.Payment, instance int64)) error
 }

@@ -56,6 +56,9 @@ func (s *Service) HoldRetry(ctx context.Context, r batch.Retry) (id string, crea
 	}
 	r.Order.TakenAt, r.Order.Checksum = s.deps.Now().UnixMilli(), hex.EncodeToString(intake.Hash(corrections, r.Order.CallbackURL))
 	r.Unclaimed = s.unclaimed(ctx, r.Tenant, original.TakenAt)
+	if r.Disputed, err = s.deps.Archive.Disputed(ctx, r.Tenant); err != nil {
+		return "", false, err
+	}
 	correct := func(failed []contract.BatchRow, corrections map[int]batch.Correction) ([]contract.BatchRow, []money.Amount, error) {
 		if err := s.checkOwnBatch(ctx, r, original); err != nil {
 			return nil, nil, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/batchkey"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -29,4 +30,12 @@ func (a *Archive) TryBatchUse(ctx context.Context, id string) (batchkey.Use, err
 		use.At = max(use.At, latest.EndedAt)
 		return use, err
 	})
+}
+
+// Disputed is [opsmoney.Queries.Disputed]. A nil archive has no statements.
+func (a *Archive) Disputed(ctx context.Context, tenant string) (map[string]bool, error) {
+	if a == nil {
+		return nil, nil
+	}
+	return opsmoney.Of(a.store).Disputed(ctx, tenant)
 }
