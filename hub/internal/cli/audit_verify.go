@@ -104,7 +104,8 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 	}
 	if !report.Complete {
 		return failed(v.what, "the stream is incomplete or altered",
-			"of files, each node has a part: name all folders, or use --fetch; docs/guides/integrate/audit.md explains each result")
+			"after a rotation, use the newest audit.pub; of files, each node has a part: name all folders, or use --fetch; "+
+				"docs/guides/integrate/audit.md explains each result")
 	}
 	if len(report.Streams) == 0 {
 		return failed(v.what, "there is no record of an audit stream", "check the source")

@@ -47,9 +47,9 @@ type Rail struct {
 // StatementRows says how a provider lists payments on its statements.
 type StatementRows struct {
 	// WithinDays is how many banking days after its execution a payment's row may come, up to 10. Until then it is in transit.
-	WithinDays int `koanf:"withinDays"`
+	WithinDays int `koanf:"withinDays" setting:"public"`
 	// ReferenceLength is how many characters of a submitted payout's reference the provider keeps, from 8 to 34; 0 is all.
-	ReferenceLength int `koanf:"referenceLength"`
+	ReferenceLength int `koanf:"referenceLength" setting:"public"`
 }
 
 // References maps the reference of an incoming payment to an account. Money whose reference maps to none goes to suspense.

@@ -98,7 +98,8 @@ func (e *examination) restorable() {
 		e.find("restore", Error, "Run payhub backup create. "+runbook, "The backup store is damaged, so a restore would fail: %s.", b.Damage)
 		return
 	case b.PastDamage != "":
-		e.find("past-damage", Warning, runbook, "The backup store had damage that a restore no longer reads: %s.", b.PastDamage)
+		e.find("past-damage", Warning, "Take a copy of the operations store. "+runbook,
+			"The backup store has older damage, so a restore may be unable to rebuild a lost operations store: %s.", b.PastDamage)
 	}
 	if !b.VerifiedUntil.IsZero() && b.ArchivedUntil.Sub(b.VerifiedUntil) > maxUnverified {
 		e.find("restore", Warning, "See RestoreUnverified in docs/guides/operate/alerts.md.",
