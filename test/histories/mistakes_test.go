@@ -134,11 +134,32 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 	case o.ID == "book:credit":
 		m.mayCredit["bob"] = true
 		m.creditedAsNew = m.creditedAsNew || shown.warns("may-be-return")
+		if row := w.rowAt(open); row != nil && row.undoes != nil {
+			w.postponed = append(w.postponed, func() string { return w.recordCreditedReturn(row) })
+		}
 	case verb == "book" && rest != "return":
 		w.wrongBookings = append(w.wrongBookings, open.About.BreakID)
 	case o.ID == dismiss:
 		w.dismissed = append(w.dismissed, open)
 	}
+}
+
+// recordCreditedReturn repairs the credit of a return's row to Bob. No item shows that mistake, so the payer has to complain.
+func (w *world) recordCreditedReturn(row *movement) (problem string) {
+	m, credit, payout := w.moneyOf(row), w.bookingOf(row), w.bookingOf(row.undoes)
+	if credit == nil || payout == nil {
+		return ""
+	}
+	owner := m.payer
+	if isWallet(owner) { // A refund has come back.
+		owner = m.payee
+	}
+	for _, h := range filter(w.holdingsOf(credit), func(h *holding) bool { return h.Account == "bob" }) {
+		m.mayDebit[h.Account] = true
+		body := object{"account": w.accountFor(m, owner), "owed": w.funds(h.Account) < h.Amount.Amount}
+		problem += w.hub.act("/transfers/"+h.TransactionID+"/correct", body)
+	}
+	return problem + w.hub.act("/transfers/"+payout.transfer()+"/return", row.returnRequest())
 }
 
 // reverseWrongBookings takes back the bookings that the operator has made blindly, last first. Their breaks then open again.
