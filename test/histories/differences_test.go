@@ -67,10 +67,13 @@ func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
 	}
 	allow := func() { m.reversed = m.reversed || row.amount < row.reported }
 	about := w.surplus(m).String()
-	return []choice{
-		{offer: settleDifference, about: about, prepare: allow},
-		{offer: settleDifference + ":owed", about: about, prepare: allow},
+	var all []choice
+	for _, o := range it.Offers {
+		if strings.HasPrefix(o.ID, settleDifference) || strings.HasPrefix(o.ID, "take-back:") && row.amount != 0 {
+			all = append(all, choice{offer: o.ID, about: about, prepare: allow})
+		}
 	}
+	return all
 }
 
 // refundedInExcess is what the rail has paid a money's payer beyond the refunds that it has reported.

@@ -200,7 +200,7 @@ func (w *world) received(m *money) (sum cents) {
 			sum += e.change()
 		}
 	}
-	return sum - w.forgiven(m) - w.correctedFromReturns(m) + w.chargedForPayouts(m)
+	return sum - w.forgiven(m) - w.correctedFromReturns(m) + w.chargedForPayouts(m) - w.creditedToStranger(m)
 }
 
 // chargedForPayouts is what corrections have left at the rail's position of a payout's money. It has not been passed on to anyone.

@@ -175,3 +175,13 @@ func (w *world) reconsider() bool {
 	wrong := filter(w.dismissed, func(it *workItem) bool { return !w.isTrue(w.moneyAt(it)) })
 	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows)
 }
+
+// creditedToStranger is what operators have credited to Bob of a returned payout. It has paid no debt, wherever it has gone since.
+func (w *world) creditedToStranger(m *money) (sum cents) {
+	for _, p := range w.paymentsOf(m) {
+		if isWallet(m.payee) && p.Kind == "incoming" && strings.HasPrefix(p.CreatedBy, "operator:") {
+			sum += p.postings()["bob"]
+		}
+	}
+	return sum
+}

@@ -254,6 +254,8 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	testFaults(t, kept("rejection-that-is-booked-as-a-return"),
 		fault{"its bank has rejected costs a fee", settled(keepsFee), judgesPayment("b1.1", (*world).judgeOperations)})
 	testFaults(t, kept("rows-with-other-amounts"), fault{paidTwice, settled(moves("p2", "ann", suspense, 1)), judgesMoney("p2")})
+	testFaults(t, kept("returned-wage-that-is-credited-to-a-stranger"),
+		fault{paidTwice, settled(moves("b1.1", "ann", "bob", 1)), judgesMoney("b1.1")})
 	namesSecond := shows("p1", func(p *payment) { p.Legs[1].Rail = secondRail })
 	testFaults(t, kept("second-of-two-rails-returns"),
 		fault{"a payout names the rail that has returned it", settled(namesSecond), judgesPayment("p1", (*world).judgeRail)})
