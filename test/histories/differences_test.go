@@ -40,7 +40,7 @@ func mayBeMisbooked(w *world, it *item) bool {
 		return false
 	}
 	if m.operation == nil {
-		return m.notified && !strings.HasPrefix(w.paymentOf(it).CreatedBy, "operator:")
+		return m.notified
 	}
 	return !w.rail.isBank() || m.operation.submission == ""
 }

@@ -179,7 +179,7 @@ func (w *world) reconsider() bool {
 // creditedToStranger is what operators have credited to Bob of a returned payout. It has paid no debt, wherever it has gone since.
 func (w *world) creditedToStranger(m *money) (sum cents) {
 	for _, p := range w.paymentsOf(m) {
-		if isWallet(m.payee) && p.Kind == "incoming" && strings.HasPrefix(p.CreatedBy, "operator:") {
+		if isWallet(m.payee) && w.receiptOwner(p) == m {
 			sum += p.postings()["bob"]
 		}
 	}
