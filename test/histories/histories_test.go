@@ -24,7 +24,7 @@ var (
 )
 
 // progressEvery is the number of histories between two lines of progress.
-const progressEvery = 50
+const progressEvery = 5
 
 func TestMain(m *testing.M) { dev.Main(m) }
 

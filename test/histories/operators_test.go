@@ -165,7 +165,8 @@ func (w *world) uploadOf(rail, day, file string) {
 	body := object{"tenantId": green, "date": day}
 	var content string
 	w.rail.with(func() { content = w.rail.statement(rail, day, file == "short") })
-	if content == "" && (w.isSettling && !w.isTrue(nil) || w.uploaded[rail+day] != "") { // Only a statement without rows shows that a quiet day has had no money.
+	// Only a statement without rows shows that a quiet day has had no money.
+	if content == "" && (w.isSettling && !w.isTrue(nil) || w.uploaded[rail+day] != "") {
 		content = statementHeader
 	}
 	if content != "" && (file != ifChanged || content != w.uploaded[rail+day]) {
