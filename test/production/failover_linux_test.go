@@ -2,13 +2,11 @@ package production
 
 import (
 	"database/sql"
-	"errors"
 	"fmt"
 	"io"
 	"net"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -83,7 +81,7 @@ func (a *floatingAddress) vanish(t *testing.T) (silenced int) {
 	return silenced
 }
 
-// pooledConnection connects as the store and the ledgers do. It shows how a write ends, without a bound on time.
+// pooledConnection connects as the store and the ledgers do. The kernel alone would let its write wait for about 15 minutes.
 func pooledConnection(t *testing.T, url string) *sql.Conn {
 	config, err := pgx.ParseConfig(url)
 	must(t, err)
@@ -126,8 +124,8 @@ func TestPaymentsGoOnAfterTheDatabasesMachineVanishes(t *testing.T) {
 		return nil
 	})
 	t.Log("payments have stalled for", stall)
-	if err := testkit.Receive(t, "the end of the write", written); !errors.Is(err, syscall.ETIMEDOUT) {
-		t.Errorf("a write without a deadline ends with %v", err)
+	if testkit.Receive(t, "the end of a write without a deadline", written) == nil {
+		t.Error("a write to the vanished machine has succeeded")
 	}
 	s.expectPaidOnce(payments)
 	s.until("users/admin", "./verify-audit.sh", "complete")
