@@ -185,3 +185,10 @@ func (w *world) creditedToStranger(m *money) (sum cents) {
 	}
 	return sum
 }
+
+// hasInventedMoney reports whether a payment books an invented return, or has moved the credit of one to an account.
+func (w *world) hasInventedMoney(p *payment) bool {
+	original := w.paymentNamed(p.Links.Original)
+	hasMoved := (p.Kind == "correction" || p.Kind == "assignment") && !p.has("credit", rolePosition)
+	return w.isInvented(p) || hasMoved && original != nil && w.hasInventedMoney(original)
+}

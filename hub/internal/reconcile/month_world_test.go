@@ -83,6 +83,10 @@ func (b *business) begin(refundOf string, legs ...model.Leg) *journaled {
 	if !legs[1].OnRail() {
 		terms.PayeeTenant = legs[1].Tenant
 	}
+	if id, taken := terms.TransactionID, legs[0].Amount; legs[0].Role == model.RoleSuspense { // Each assignment has its reservation.
+		parts := map[string]int64{model.PayerLeg: taken.Minor, model.PayeeLeg: taken.Minor}
+		terms.Refund = &model.Refund{TransactionID: id, TransferID: id, Tenant: "green", Amount: taken, Parts: parts}
+	}
 	p.append(record.JournalClient, model.EntryTerms, terms)
 	b.step(p, contract.StepPrepare, model.FoundDone)
 	b.step(p, contract.StepReserve, model.FoundDone)

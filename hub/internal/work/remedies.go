@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/opsmoney"
@@ -129,6 +130,19 @@ func undoAdjustments(l *lineage.Lineage) (all []Candidate) {
 	return all
 }
 
+// undoMovesOfReturn brings the credit of a return back from other accounts, because the return cannot be undone before that.
+func undoMovesOfReturn(booking *lineage.Lineage) (all []Candidate) {
+	if strings.HasPrefix(booking.Payment.Terms.CreatedBy, payment.CreatedByRail("")) {
+		return nil
+	}
+	for _, holder := range booking.Holders() {
+		if holder.Payment.Terms.PassesOn() {
+			all = append(all, undo(holder.ID(), "Bring the money of a recorded return back, so that the return can be undone"))
+		}
+	}
+	return all
+}
+
 // undoReturns takes back the returns that only operators have recorded. For the booking of a return, it takes back that or its undoing.
 func undoReturns(l *lineage.Lineage) (all []Candidate) {
 	bookings := slices.Concat(l.Booked(), l.Next(lineage.Reversal))
@@ -138,6 +152,7 @@ func undoReturns(l *lineage.Lineage) (all []Candidate) {
 	for _, booking := range bookings {
 		if r, isBooked := payment.BookedAs(l.Payment, booking.ID()); booking == l || isBooked && !r.IsByRail() {
 			all = append(all, undoSettlements(booking, payment.IsWriteOff)...)
+			all = append(all, undoMovesOfReturn(booking)...)
 			all = append(all, undo(booking.ID(), "Undo the return that an operator has recorded"))
 		}
 	}
