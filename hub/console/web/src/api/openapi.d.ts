@@ -2438,6 +2438,8 @@ export interface components {
             amount?: components["schemas"]["Amount"];
             /** @description an ABORTED refund whose rejection its place has not confirmed, or one whose flow has ended without a transfer. It stops counting, and the action needs an approver */
             despite?: string;
+            /** @description the payment from whose credit the money comes, if assignments or corrections have moved it. The action needs an approver */
+            holder?: string;
             /** @description the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id */
             tenantId?: string;
         };
@@ -4283,6 +4285,13 @@ export interface components {
             timeZone: string;
             /** @enum {string} */
             state: "DRAFT" | "PENDING" | "SIGNED";
+            /** @description the receivables from that day and before that are open now, by currency and by their age now. They are not signed */
+            receivables?: {
+                /** @enum {string} */
+                days: "0-30" | "31-60" | "61-90" | "over 90";
+                count: number;
+                owed: components["schemas"]["Amount"];
+            }[];
             /** @description the run that the figures come from */
             reconciliationId: string;
             readAt: components["schemas"]["Time"];
@@ -7958,6 +7967,8 @@ export interface operations {
                      */
                     to?: "account" | "suspense" | "position" | "source" | "write-off";
                     account?: string;
+                    /** @description a break with another amount, whose difference is settled with the customer. It stands in place of to, leg and amount */
+                    break?: string;
                 };
             };
         };
