@@ -57,6 +57,11 @@ func TestEachLegThatIsDoneHasOnePosting(t *testing.T) {
 		"the rejected split too":     {func(w *world) { w.post("p:split:credit", "closed", 200, "1h") }, "", "p missing-in-hub, " + debits},
 		"from statements":            {func(w *world) { w.unlisted, w.statements = true, true }, "", "1 warning, " + debits},
 		"by queries":                 {func(w *world) { w.unlisted = true }, "", "1 warning, " + debits},
+		"by a callback's receipt": {func(w *world) {
+			o := w.payments[0].Payment.Operations[1]
+			o.ProviderReference, o.RequestID = "R-77", "R-77"
+			o.Notice = &model.Result{Finding: model.FoundDone, Outcome: model.Outcome{ProviderReference: "RKT1"}}
+		}, "RKT1,7.00,,COMMITTED", debits},
 		"no fee, by queries": {
 			func(w *world) { w.unlisted, w.postings = true, w.postings[:2] }, "", "p missing-in-books, 1 warning, " + debits,
 		},

@@ -145,12 +145,27 @@ func namesOf(t *ops.PaymentRecord, key string) []string {
 
 // ownReferences leaves out a receipt that another payment had credited first, so that the row goes to that one.
 func ownReferences(t *ops.PaymentRecord) []string {
+	names := append(t.References(), noticedReceipts(t.Payment)...)
 	if t.Payment == nil || t.Payment.Terms.Received != "" || model.HolderOf(t.Payment) == "" {
-		return t.References()
+		return names
 	}
-	return slices.DeleteFunc(t.References(), func(name string) bool {
+	return slices.DeleteFunc(names, func(name string) bool {
 		return slices.ContainsFunc(t.Payment.Claims, func(c model.Claim) bool { return c.Receipt == name && c.State != model.ClaimWon })
 	})
+}
+
+// noticedReceipts returns those that only a callback has, because the query that ended the operation gave none. p may be nil.
+func noticedReceipts(p *model.Payment) (receipts []string) {
+	if p == nil {
+		return nil
+	}
+	for _, o := range p.Operations {
+		lacksReceipt := o.RequestID != "" && o.ProviderReference == o.RequestID
+		if lacksReceipt && o.Notice != nil && o.Notice.Finding == model.FoundDone && o.Notice.ProviderReference != "" {
+			receipts = append(receipts, o.Notice.ProviderReference)
+		}
+	}
+	return receipts
 }
 
 // parseAmount returns the zero amount for text that is not one.
