@@ -210,7 +210,8 @@ func (m *month) live(faulty bool) (last dayclose.Close) {
 			slip = m.plant(kinds[day%plantedKinds], date)
 		}
 		time.Sleep(17 * time.Hour)
-		dated := strings.NewReplacer(":61:000101", ":61:"+strings.ReplaceAll(date, "-", "")[2:]) // the writer of MT940 has no calendar
+		short := strings.ReplaceAll(date, "-", "")[2:]
+		dated := strings.NewReplacer(":61:000101", ":61:"+short, "F:C000101", "F:C"+short) // the writer of MT940 has no calendar
 		results := []*ops.ReconciliationResult{
 			m.reconcile("green", date, &ops.StatementOptions{}, m.rails["mpesa"].statement("mpesa", slip)),
 			m.reconcile("green", date, &ops.StatementOptions{}, dated.Replace(m.rails["bank"].statement(format, 0))),
