@@ -1,6 +1,7 @@
 package payroll
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -19,7 +20,7 @@ func compareNames(a, b string) PayeeCheck {
 	case hasSameWords && !haveOtherAccents(a, b):
 		return PayeeMatches
 	case len(first) == 0, len(second) == 0:
-	case areClose(withoutTitles(first), withoutTitles(second)):
+	case areClose(withoutTitles(first), withoutTitles(second)), areClose(withoutShortForms(a), withoutShortForms(b)):
 		return PayeeClose
 	case slices.ContainsFunc(first, isLatin) != slices.ContainsFunc(second, isLatin): // One is in a script that is not transliterated.
 		return PayeeNameless
@@ -27,10 +28,11 @@ func compareNames(a, b string) PayeeCheck {
 	return PayeeDiffers
 }
 
-// plainLetters drops apostrophes, and spells the letters of African and Turkic alphabets that have no accent to remove.
+// plainLetters drops apostrophes, and spells the letters of African and Central Asian alphabets that have no accent to remove.
 var plainLetters = strings.NewReplacer(
 	"'", "", "’", "", "‘", "", "ʼ", "", "ʻ", "", "`", "",
 	"ɓ", "b", "ɗ", "d", "ɖ", "d", "ƙ", "k", "ƴ", "y", "ɛ", "e", "ɔ", "o", "ŋ", "ng", "ɲ", "ny", "ə", "a",
+	"ә", "a", "ғ", "g", "қ", "k", "ң", "n", "ө", "o", "ұ", "u", "ү", "u", "һ", "h", "ҳ", "h", "ҷ", "j",
 )
 
 func splitWords(name string) []string {
@@ -58,12 +60,34 @@ func haveOtherAccents(a, b string) bool {
 	})
 }
 
-// titles are forms of address and legal forms. They matter only if each name has another one.
-var titles = strings.Fields(`mr mrs ms miss mx dr prof sir rev pastor chief hon eng engr ing alhaji alhaja hajia haji hajj sheikh mallam
-	shri smt herr frau mme mlle dhr mevr sra bin binti bint bte ltd limited llc plc inc gmbh`)
+// titles are forms of address, links to a relative and legal forms. They matter only if each name has another one.
+var titles = strings.Fields(`mr mrs ms miss mx master madam dame dr doctor prof professor sir rev fr pastor chief hon
+	eng engr ing barr adv capt col sgt jr jnr junior sr snr senior
+	alhaji alhaja alhaj elhadj elhadji hajia hajiya haji hajj hajjah sheikh mallam malam ato weizero bwana
+	shri smt thiru tmt bapak bpk ibu sdr sdri encik tuan puan cik datuk dato khun nangsao
+	herr frau mme mlle madame monsieur mademoiselle maitre dhr mevr mw mnr mev mej sra srta
+	senor senora sig signor signora pani
+	bin binti bint bte bt ibn and und et of
+	ltd limited llc plc inc company corp corporation pty pvt private gmbh sarl bv sdn bhd`)
 
 func withoutTitles(words []string) []string {
 	return slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(titles, word) })
+}
+
+// shortForm finds what may be a title or a degree in any language, such as Mgr., S.E. or s/o. It leaves a single initial.
+var shortForm = regexp.MustCompile(`(^|[\s,])(\pL{2,5}\.\S*|\pL/\pL{1,2}\b)|,\s*(\pL{1,4}\.)+\pL*\s*$`)
+
+// titlesOrNames are titles that some people have as a name.
+var titlesOrNames = strings.Fields("bishop imam bi sri nai nang daw don dona pan en or co")
+
+// withoutShortForms returns the words of a name without all that may be a title, or none if only one would be left.
+func withoutShortForms(name string) []string {
+	words := withoutTitles(wordsOf(shortForm.ReplaceAllString(name, " ")))
+	words = slices.DeleteFunc(words, func(word string) bool { return slices.Contains(titlesOrNames, word) })
+	if len(words) < 2 {
+		return nil
+	}
+	return words
 }
 
 // maxNameWords bounds the search for a pairing.
@@ -83,11 +107,11 @@ func joinWords(words, other []string) (joined []string) {
 	for len(words) > 0 {
 		word, parts := words[0], 1
 		for n := 2; n <= min(len(words), maxParts) && !slices.Contains(other, words[0]); n++ {
-			whole, initials := sound(strings.Join(words[:n], "")), ""
+			whole, initials := strings.Join(words[:n], ""), ""
 			for _, part := range words[:n] {
 				initials += part[:1]
 			}
-			isJoined := func(o string) bool { return sound(o) == whole || o == initials && n < len(words)+len(joined) }
+			isJoined := func(o string) bool { return soundAlike(o, whole) || o == initials && n < len(words)+len(joined) }
 			if i := slices.IndexFunc(other, isJoined); i >= 0 {
 				word, parts = other[i], n
 			}
@@ -114,67 +138,28 @@ func pairWords(words, others []string, hasWhole bool) bool {
 	return false
 }
 
-// abbreviates accepts an initial, a beginning such as Chris, and a contraction such as Md. Paul does not abbreviate Paula.
+// nicknames are common ones that are no part of their names. Each has the beginning of those.
+var nicknames = map[string]string{
+	"andy": "andre", "becky": "rebec", "betty": "eli", "bill": "will", "bob": "robert", "dave": "david", "jim": "james", "joe": "jose",
+	"kate": "kath", "liz": "eli", "maggie": "marg", "mike": "michael", "nick": "nic", "steve": "ste", "tom": "thom", "tony": "anth",
+	"paco": "francisco", "pepe": "jose", "sasha": "ale",
+}
+
+// abbreviates accepts an initial, a beginning such as Chris, an ending such as Emeka, and a contraction such as Md.
+// Paul does not abbreviate Paula.
 func abbreviates(short, word string) bool {
 	switch {
 	case !isLatin(short):
 		return false
 	case len(short) == 1:
 		return word[0] == short[0]
+	case nicknames[short] != "" && strings.HasPrefix(word, nicknames[short]):
+		return true
 	case len(word) < len(short)+3:
 		return false
 	case short == "mohd", short == "muhd", len(short) <= 3 && consonants(short) == short:
 		return word[0] == short[0] && word[len(word)-1] == short[len(short)-1]
 	}
-	return (len(short) > 2 || short == "ma") && strings.HasPrefix(word, short)
-}
-
-// sounds unifies the letters by which systems of transliteration differ.
-var sounds = strings.NewReplacer(
-	"shch", "s", "sht", "s", "tsch", "k", "sch", "s", "tch", "k", "sh", "s", "zh", "s", "z", "s", "ch", "k", "c", "k", "q", "k", "x", "ks",
-	"kh", "h", "gh", "h", "g", "h", "ph", "f", "th", "t", "dh", "d", "bh", "b", "dj", "d", "w", "v", "y", "i", "j", "i",
-	"ae", "a", "oe", "o", "ue", "u", "ou", "u", "oo", "u", "ee", "i",
-)
-
-func sound(word string) string {
-	if !isLatin(word) {
-		return word
-	}
-	return string(slices.Compact([]byte(sounds.Replace(word))))
-}
-
-// shortVowels is for the spellings of long vowels, as in Satoh and Sarah.
-var shortVowels = strings.NewReplacer("ou", "o", "oh", "o", "oo", "o", "ah", "a")
-
-var withoutVowels = strings.NewReplacer("a", "", "e", "", "i", "", "o", "", "u", "")
-
-func consonants(word string) string { return withoutVowels.Replace(word) }
-
-// areSpellings reports whether two words may be one name. The ending must agree, because it often tells a sister from her brother.
-func areSpellings(a, b string) bool {
-	if a == b || !isLatin(a) || !isLatin(b) {
-		return a == b
-	}
-	if sound(a) == sound(b) || sound(shortVowels.Replace(a)) == sound(shortVowels.Replace(b)) {
-		return true
-	}
-	a, b = sound(a), sound(b)
-	switch shorter := min(len(a), len(b)); {
-	case a[len(a)-1] != b[len(b)-1], shorter < 4:
-		return false
-	case consonants(a) == consonants(b):
-		return len(consonants(a)) > 2 && a[0] == b[0] || differByOneLetter(a, b)
-	default:
-		return shorter > 6 && a[0] == b[0] && differByOneLetter(a, b)
-	}
-}
-
-func differByOneLetter(a, b string) bool {
-	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	return len(a) <= 1 && len(b) <= 1
+	isBeginning := (len(short) > 2 || short == "ma") && strings.HasPrefix(word, short)
+	return isBeginning || len(short) > 3 && strings.HasSuffix(word, short)
 }

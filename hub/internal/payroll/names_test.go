@@ -25,6 +25,7 @@ func TestNamesMatchAreCloseOrDiffer(t *testing.T) {
 		},
 		PayeeDiffers: {
 			"Ada Obi=Ida Oba", "李明=王明", "कुमार=कमार", "Ada Obi=A. O.", "Ada Obi=B. Obi", "Paul Kim=Paula Kim", "Mario Rossi=Maria Rossi",
+			"Sri Wahyuni=Dewi Wahyuni",
 			"Ramesh Patel=Rajesh Patel", "Ada Obi=MR", "Ada Obi=-", "John Paul Otieno=JAMES PAUL OTIENO",
 		},
 		PayeeNameless: {"王伟=WANG WEI"},
@@ -37,9 +38,9 @@ func TestNamesMatchAreCloseOrDiffer(t *testing.T) {
 	}
 }
 
-// The pairs are model-labelled. Only the order of words cannot tell two people apart, because banks often reverse it.
-func TestNoRightHolderReadsAsAStranger(t *testing.T) {
-	content, err := os.ReadFile("testdata/names.csv")
+// readPairs returns the rows of a file with model-labelled pairs of names.
+func readPairs(t *testing.T, name string) [][]string {
+	content, err := os.ReadFile("testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +48,12 @@ func TestNoRightHolderReadsAsAStranger(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, pair := range pairs[1:] {
+	return pairs[1:]
+}
+
+// Only the order of words cannot tell two people apart, because banks often reverse it.
+func TestNoRightHolderReadsAsAStranger(t *testing.T) {
+	for _, pair := range readPairs(t, "names.csv") {
 		want := []PayeeCheck{PayeeDiffers}
 		switch person, difference := pair[0], pair[2]; {
 		case difference == "form", difference == "order":
@@ -59,6 +65,23 @@ func TestNoRightHolderReadsAsAStranger(t *testing.T) {
 		}
 		if got := compareNames(pair[3], pair[4]); !slices.Contains(want, got) {
 			t.Errorf("%q gives %s", pair, got)
+		}
+	}
+}
+
+// Most of the other people share a name with the holder, and have a similar second one.
+func TestFewHoldersOfHardNamesAreMisjudged(t *testing.T) {
+	all, misjudged := map[string]int{}, map[string][]string{}
+	for _, pair := range readPairs(t, "more-names.csv") {
+		person := pair[0]
+		all[person]++
+		if differs := compareNames(pair[1], pair[2]) == PayeeDiffers; differs == (person == "same") {
+			misjudged[person] = append(misjudged[person], pair[1]+"="+pair[2])
+		}
+	}
+	for person, maxPercent := range map[string]int{"same": 10, "other": 20} {
+		if all[person] == 0 || 100*len(misjudged[person]) > maxPercent*all[person] {
+			t.Errorf("of %d pairs of the %s person, these are misjudged: %q", all[person], person, misjudged[person])
 		}
 	}
 }
