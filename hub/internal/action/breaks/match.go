@@ -68,6 +68,25 @@ func (k *Kinds) addMatches(ctx context.Context, e *action.Effect, a contract.Ope
 	if member != nil && member.Member.Debit.Booked && !strings.HasPrefix(first.Booking.Amount.Value, "-") {
 		*e = action.Describe("if the row has the amount of the rejected payout, that payout " + freesRow)
 	}
+	if err != nil {
+		return err
+	}
+	return k.addMismatch(ctx, e, first)
+}
+
+// addMismatch shows the approver a row that cannot be the payment's own.
+func (k *Kinds) addMismatch(ctx context.Context, e *action.Effect, t contract.ActionTarget) error {
+	var found ops.Transfer
+	c, err := ops.NewBreakCases(k.Store).Get(ctx, t.Break)
+	if err == nil {
+		found, err = payments.OfInstance(ctx, k.Store, t.Instance)
+	}
+	if errors.Is(err, ops.ErrNotFound) { // The store lacks it, as during a rebuild, so there is nothing to compare.
+		return nil
+	}
+	if mismatch := reconcile.Mismatch(c.Break, found); mismatch != "" {
+		e.Sentence += "; " + mismatch
+	}
 	return err
 }
 
