@@ -245,7 +245,7 @@ func (o *reconcileOutput) text(w io.Writer) {
 	}
 	rows = nil
 	for _, b := range o.Breaks[:min(len(o.Breaks), printedBreaks)] {
-		rows = append(rows, []string{string(b.Kind), b.Source, b.TransactionID, b.Amount + " " + b.Currency, b.FoundAmount + " " + b.FoundCurrency, b.Detail})
+		rows = append(rows, []string{string(b.Kind), b.Source, b.TransactionID, b.Amount + " " + b.Currency, foundIn(b), b.Detail})
 	}
 	if len(rows) > 0 {
 		fmt.Fprintln(w)
@@ -259,13 +259,22 @@ func (o *reconcileOutput) text(w io.Writer) {
 	}
 }
 
+// foundIn words what the books or the statement have. A row without a payment also has its direction, which nothing else would show.
+func foundIn(b ops.Break) string {
+	found := b.FoundAmount + " " + b.FoundCurrency
+	if b.Kind == ops.BreakMissingInHub && b.Item != nil && b.Item.Direction != "" {
+		return found + " " + b.Item.Direction
+	}
+	return found
+}
+
 // printStatement accounts for the rows of a run's statement.
 func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 	s := r.Statement
 	fmt.Fprintf(w, "statement (%s): %d rows, %d matched, %d of payments in flight, %d in breaks\n",
 		strings.Join(append([]string{s.Format}, s.Places...), ", "), s.Rows, s.Matched, s.Carried, s.Reported)
 	if s.Repeated > 0 {
-		fmt.Fprintf(w, "  %d rows were on an earlier statement, and count once\n", s.Repeated)
+		fmt.Fprintf(w, "  rows that were on an earlier statement, and count once: %d\n", s.Repeated)
 	}
 	for _, e := range s.Explained {
 		fmt.Fprintf(w, "  %s: %s %s (%d)\n", e.Kind, e.Amount, e.Currency, e.Count)
@@ -280,6 +289,6 @@ func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 		fmt.Fprintln(w, "  the statement does not mark its rows as money in or money out, so directions were not compared")
 	}
 	if r.Uncovered > 0 {
-		fmt.Fprintf(w, "  %d payments with other institutions are on no statement yet\n", r.Uncovered)
+		fmt.Fprintf(w, "  payments with other institutions that are on no statement yet: %d\n", r.Uncovered)
 	}
 }
