@@ -199,6 +199,20 @@ func TestAPayoutIsInTransitUntilItsRowIsDue(t *testing.T) {
 	}
 }
 
+func TestAFirstFileOfSeveralDaysHasThePayoutsThatWereInTransitBeforeIt(t *testing.T) {
+	for rows, want := range map[int]string{2: "", 1: "missing-in-statement 200.00"} {
+		withPayday(t, want, saturday, []int64{100_00, 200_00}, func(t *testing.T, p *payday) {
+			p.Day, p.habits.ReferenceLength = p.Day.AddDate(0, 0, monday-saturday), bankmodel.CutLength
+			entries := []bankmodel.Entry{{ID: "B0", Day: 1, Cents: -7, IsCharge: true}}
+			for _, w := range p.Wages[:rows] {
+				entries = append(entries, bankmodel.Entry{ID: fmt.Sprint("B", w.Cents), Reference: w.Reference[:bankmodel.CutLength], Cents: -w.Cents})
+			}
+			p.give(monday+1, p.Camt(bankmodel.Paginate(entries, 9)))
+			expect(t, p.findings(), want)
+		})
+	}
+}
+
 func TestWhatMayHaveAnotherReadingIsOnlySuggested(t *testing.T) {
 	withPayday(t, "a credit's text", monday, []int64{-100_00}, func(t *testing.T, p *payday) {
 		entries := []bankmodel.Entry{{ID: "B1", Reference: p.Wages[0].Reference, Cents: -100_00}}
@@ -294,7 +308,9 @@ func TestGeneratedBanksAreCleanOnlyIfTheyAreComplete(t *testing.T) {
 			for len(wages) < *generatedWages {
 				wages = append(wages, bankmodel.Pick(random, 100_00, 200_00, 1_00+random.Int64N(900_00))*bankmodel.Pick[int64](random, 1, 1, -1))
 			}
-			withPayday(t, fmt.Sprint(bank, " ", fault), monday, wages, func(t *testing.T, p *payday) {
+			sent := []int{monday, monday, saturday}[bank%3]
+			withPayday(t, fmt.Sprint(bank, " ", fault), sent, wages, func(t *testing.T, p *payday) {
+				p.Day = p.Day.AddDate(0, 0, monday-sent) // The bank executes Saturday's file on Monday.
 				habits := bankmodel.DrawHabits(random)
 				p.habits.WithinDays, p.habits.ReferenceLength = habits.LateDays, bankmodel.Pick(random, 0, bankmodel.CutLength)
 				t.Logf("%+v, declared %d, wages %v", habits, p.habits.ReferenceLength, wages)

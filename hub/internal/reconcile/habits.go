@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -74,27 +75,40 @@ func (r *rules) isPastWindow(p *payment) bool {
 		slices.ContainsFunc(r.statements, func(s ops.StoredStatement) bool { return s.To > window.Last && covers(&s, p) })
 }
 
-// loadInTransit copies the payments of earlier days that no earlier statement had to have.
-func (r *intake) loadInTransit(ctx context.Context) error {
+// loadInTransit copies the payments of earlier days that no earlier statement had to have, or whose rows may be in one of the day's
+// files. That precedes the reading of the rows, because the store cannot find a payment by a cut reference.
+func (r *intake) loadInTransit(ctx context.Context, content []byte) error {
 	const maxDaysBack = 31
 	today, oldest := r.day.from.UnixMilli(), r.day.from.AddDate(0, 0, -maxDaysBack)
 	since, provedUntil := r.day.from, map[string]int64{}
+	startOfFile := sync.OnceValues(func() (int64, error) { return r.startOfFile(ctx, content) })
 	for place, habits := range r.habits {
+		if !habits.Submits && habits.WithinDays == 0 {
+			continue
+		}
 		isCompared := r.options != nil && (r.options.Rail == "" || ops.PlaceRailPrefix+r.options.Rail == place)
-		var until int64
+		until, begins := int64(0), today
+		if isCompared && len(content) > 0 {
+			var err error
+			if begins, err = startOfFile(); err != nil {
+				return err
+			}
+		}
 		for _, s := range r.statements {
 			if !slices.Contains(s.Summary.Places, place) {
 				continue
 			}
-			isCompared = isCompared || s.Date == r.date
+			if s.Date == r.date {
+				isCompared, begins = true, min(begins, s.From)
+			}
 			if s.Date < r.date {
 				until = max(until, s.To)
 			}
 		}
-		if !isCompared || !habits.Submits && habits.WithinDays == 0 {
+		if !isCompared {
 			continue
 		}
-		provedUntil[place] = min(cmp.Or(until, today), today)
+		provedUntil[place] = min(cmp.Or(until, today), begins)
 		for since.After(oldest) && r.startOfBankingDay(habits, since.UnixMilli()-1, habits.WithinDays) >= provedUntil[place] {
 			since = since.AddDate(0, 0, -1)
 		}

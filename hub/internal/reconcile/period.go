@@ -50,6 +50,21 @@ func (r *intake) coverPeriod(c *ops.StoredStatement, stated statement.Period) {
 	c.To = max(c.To, min(until.to.UnixMilli(), r.began.UnixMilli()))
 }
 
+// startOfFile returns that of the earliest day on which the run's file has a row or a closing balance, and at most that of the run's day.
+func (r *intake) startOfFile(ctx context.Context, content []byte) (int64, error) {
+	saved, err := r.history.Layouts(ctx, r.tenant)
+	if err != nil {
+		return 0, err
+	}
+	first := r.date
+	summary, _ := statement.Read(content, r.fileOptions(saved), func(row statement.Row) error { // The second reading reports an error.
+		first = min(first, cmp.Or(row.Day(r.day.from), first))
+		return ctx.Err()
+	})
+	day, _ := dayOf(min(first, cmp.Or(summary.Period.FirstClosed, first)), r.day.from.Location()) // The reader has made the date.
+	return day.from.UnixMilli(), ctx.Err()
+}
+
 // loadOtherDays copies the payments that the run's statement covers before and after its day.
 func (r *intake) loadOtherDays(ctx context.Context) error {
 	for _, when := range []ops.Period{{From: r.current.From, To: r.day.from.UnixMilli()}, {From: r.day.to.UnixMilli(), To: r.current.To}} {

@@ -125,7 +125,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		r.loadOpenBreaks,
 		rows.loadHistory, // after the breaks, so that it has the statement of each
 		r.compareWrittenOff,
-		rows.loadInTransit,
+		func(ctx context.Context) error { return rows.loadInTransit(ctx, statement) },
 		func(ctx context.Context) error { return rows.loadStatement(ctx, statement) },
 		func(ctx context.Context) error { return rows.withdraw(ctx, statement) },
 		rows.loadRowsOfDay,

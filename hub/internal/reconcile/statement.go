@@ -130,6 +130,16 @@ func readOptions(o ops.StatementOptions, saved []ops.StatementOptions) statement
 	return options
 }
 
+// fileOptions returns how the run's file is read.
+func (r *intake) fileOptions(saved []ops.StatementOptions) statement.Options {
+	options := readOptions(*r.options, saved)
+	options.Day, _ = time.Parse(time.DateOnly, r.date) // it was validated
+	if len(r.currencies) == 1 {
+		options.UsualCurrency = string(r.currencies[0])
+	}
+	return options
+}
+
 // loadStatement copies the rows of the run's statement, each under the key of its payment.
 func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 	if r.options == nil {
@@ -139,11 +149,7 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 	if err != nil {
 		return err
 	}
-	options := readOptions(*r.options, saved)
-	options.Day, _ = time.Parse(time.DateOnly, r.date) // it was validated
-	if len(r.currencies) == 1 {
-		options.UsualCurrency = string(r.currencies[0])
-	}
+	options := r.fileOptions(saved)
 	summary, err := r.readRows(ctx, content, options)
 	if err != nil {
 		return err
