@@ -13,7 +13,7 @@
 // One equation decides whether a payment agrees with its rows (equation.go). Package rowmatch says what a sum stands for
 // (sums.go), and which payout a row without one resembles (suggestions.go).
 //
-// A run copies payments, postings, holds, statement rows and open breaks into a scratch file that sorts them by payment (scratch.go),
+// A run copies payments, postings, holds, statement rows and open breaks into a scratch file that sorts them by payment (items.go),
 // and judges one payment at a time (compare.go). Its memory does not grow with the number of payments. [Service] queues runs in the
 // operations store, executes them under a lease, and stores their breaks and the figures of the day close.
 package reconcile

@@ -78,7 +78,7 @@ func (l line) entry(tenant string) string {
 	return digest(tenant, l.EntryID, l.Day, l.Amount)
 }
 
-func (s *scratch) addLine(key string, wanted bool, l line) {
+func (s *items) addLine(key string, wanted bool, l line) {
 	s.add(key, lineItem, fmt.Sprintf("%s %012d", l.Run, l.Number), wanted, l)
 }
 

@@ -78,6 +78,7 @@ func (r *run) addOpenBreaks(ctx context.Context, cases []ops.BreakCase) error {
 			key = cmp.Or(r.scratch.resolve(key).Key, key)
 		}
 		r.scratch.add(key, breakItem, c.ID, true, openBreakOf(&c))
+		r.scratch.addNameless(key)
 	}
 	return r.scratch.err
 }

@@ -109,9 +109,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	}
 	defer func() { err = errors.Join(err, r.scratch.close()) }()
 	rows := &intake{run: r, survey: survey{places: map[string]int64{}, settled: map[string]int64{}, totals: moveSums{}}}
-	if rows.stage, err = openScratch(ctx, folder); err != nil {
-		return fmt.Errorf("scratch file: %w", err)
-	}
+	rows.stage = newItems(r.scratch.folder)
 	defer func() { err = errors.Join(err, rows.stage.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
 	r.outcome.changedDays, r.submissions, rows.members = map[string]int64{}, map[string]bool{}, map[string]*members{}
@@ -192,6 +190,8 @@ func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 		}
 		names := append(namesOf(t, p.Key), r.cutReferences(&p)...)
 		r.scratch.addAliases(names, alias{p.Key, p.Transit, p.Started, p.Completed, t.Details.Original != ""})
+	} else {
+		r.scratch.addNameless(p.Key)
 	}
 	for _, o := range memberships(t) {
 		r.submissions[o.Member.Submission] = true
@@ -262,17 +262,14 @@ func (r *run) loadNamed(ctx context.Context, names []string) (found bool, err er
 
 // loadUnmatched adds the payments of other days and tenants that postings, holds and open breaks belong to.
 func (r *run) loadUnmatched(ctx context.Context) error {
-	for keys := r.scratch.unmatched(""); keys != nil; keys = r.scratch.unmatched(keys[len(keys)-1]) {
-		err := r.lookUp(ctx, keys, func(t *ops.PaymentRecord, p payment) {
+	needsPayment := func(item *sortedItem) bool { return item.wanted && item.kind != lineItem }
+	return r.scratch.eachStrayKey(needsPayment, func(keys []string) error {
+		return r.lookUp(ctx, keys, func(t *ops.PaymentRecord, p payment) {
 			if _, found := slices.BinarySearch(keys, p.Key); found {
 				r.addPayment(t, p, false)
 			}
 		})
-		if err != nil {
-			return err
-		}
-	}
-	return r.scratch.err
+	})
 }
 
 // verdictOf judges a group. A break counts only if it remains after a second look, with the facts that are too costly to read for all.

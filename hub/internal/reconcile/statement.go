@@ -107,7 +107,7 @@ func (s *survey) add(row statement.Row, match alias) {
 // own, in which the copies of a row meet.
 type intake struct {
 	*run
-	stage  *scratch
+	stage  *items
 	survey survey
 	// accounts are those of the run's statement, and otherRows counts the rows of the file that are not the selected account's.
 	accounts  []ops.StatementAccount

@@ -136,7 +136,8 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 			return err
 		}
 	}
-	return errors.Join(r.stage.eachName(load), r.scratch.eachName(load))
+	all := func(*sortedItem) bool { return true }
+	return errors.Join(r.stage.eachStrayKey(all, load), r.scratch.eachAlias(load), r.scratch.eachStrayKey(all, load))
 }
 
 func (r *intake) stageStored(rows []ops.StatementRow) error {
