@@ -101,5 +101,10 @@ func (s *Server) putAuthorization(r *request) *fspiop.Error {
 		}
 		answer.Authorized = info.Authentication == fspiop.AuthenticationOTP && subtle.ConstantTimeCompare([]byte(right), []byte(info.AuthenticationValue)) == 1
 	}
+	if answer.Authorized && s.PasswordAccepted != nil {
+		if err := s.PasswordAccepted(r.Context(), id); err != nil {
+			return s.failed(string(r.Resource), err)
+		}
+	}
 	return s.receive(r, callback{key: id, unique: true, secret: true, answer: answer})
 }

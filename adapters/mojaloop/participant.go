@@ -59,6 +59,9 @@ type Options struct {
 	// SendPassword has a customer get a one-time password; nil when there is no way to. Then customers agree to requests to pay by themselves,
 	// also to those that want a password. An error says that it may not have been sent.
 	SendPassword func(context.Context, Password) error
+	// PasswordAccepted is called with the id of a request to pay whose right password was entered, before its flow learns of that. It
+	// may be nil.
+	PasswordAccepted func(ctx context.Context, requestID string) error
 
 	Flows Flows
 	Times contract.Times   // limits that what the scheme starts begins with

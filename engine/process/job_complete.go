@@ -59,7 +59,8 @@ func openJob(s *step.Step, command *record.Record, what string) *state.Job {
 		keepLateReport(s, command)
 		return nil
 	}
-	if job.State != state.JobActivatable && job.State != state.JobActivated {
+	isOpen := job.State == state.JobActivatable || job.State == state.JobActivated
+	if !isOpen && !completesAwaitingJob(s, command, job) {
 		s.Reject(command, record.InvalidState, "Expected to %s job with key '%d', but it is in state '%s'", what, command.Key, jobStateNames[job.State])
 		keepLateReport(s, command)
 		return nil

@@ -3,6 +3,7 @@ package process
 import (
 	"github.com/payhub/payhub/engine/element"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
 )
 
@@ -49,4 +50,15 @@ func keepLateReport(s *step.Step, command *record.Record) {
 	if j := step.ReportLate(s, command.Key, report.Value); j != nil {
 		wake(s, j)
 	}
+}
+
+// completesAwaitingJob reports whether a command completes a step job that spends its backoff waiting for a client. Completing the job
+// itself is what orders a client's response and a boundary event: the second of them finds the job gone.
+func completesAwaitingJob(s *step.Step, command *record.Record, job *state.Job) bool {
+	inBackoff := job.State == state.JobFailed && job.RecurringTime > 0
+	if command.Intent != record.JobComplete || !inBackoff {
+		return false
+	}
+	j := step.JournalOf(s, s.View.ElementInstance(job.ElementInstanceKey).ProcessInstanceKey)
+	return j != nil && j.IsStep(job.Type) && j.Awaiting(job.Key) != 0
 }

@@ -16,15 +16,18 @@ const (
 	JournalSettling = "SETTLING"
 	// JournalSettled means that the settlement process ended.
 	JournalSettled = "SETTLED"
+	// JournalWithdrawn means that the job of the STEP entry Ref was cancelled while it awaited a client. It needs data format 7.
+	JournalWithdrawn = "WITHDRAWN"
 )
 
 // The variables through which the engine and the worker of a step exchange journal entries. No instance ever has them.
 const (
 	// JournalVariable has the journal, for a worker that fetches it by name.
 	JournalVariable = "payhubJournal"
-	// ReportVariable is an object that the engine appends as a JournalReport. The engine reads three of its members: "step" is the
+	// ReportVariable is an object that the engine appends as a JournalReport. The engine reads four of its members: "step" is the
 	// sequence number of the delivery's entry, and "closed" is true if the settlement process would have nothing to do. If "owner" is
 	// the key of the journal, the report is appended, and acts as a signal, even if its command is rejected because the job is gone.
+	// If "awaits" is true, a client may complete the job during its backoff, and its cancellation is journaled.
 	ReportVariable = "payhubReport"
 )
 

@@ -78,6 +78,8 @@ func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
 				j.job(v, intent == record.JobCompleted)
 			}
 			j.task(v.Type)
+		} else if j != nil && intent == record.JobCanceled && j.IsStep(v.Type) {
+			j.withdraw(key, v.Type)
 		}
 	case *record.Variables:
 		if v.ScopeKey != v.ProcessInstanceKey || intent == record.VariableMigrated { // a migration sets no value

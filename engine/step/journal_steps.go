@@ -16,6 +16,7 @@ const (
 	memberStep    = "step"
 	memberClosed  = "closed"
 	memberOwner   = "owner"
+	memberAwaits  = "awaits"
 )
 
 // JournalAt finds the journal of an owner that is running or has ended. It returns nil if there is none.
@@ -110,6 +111,28 @@ func (j *Journal) Report(key int64, text []byte) bool {
 	}
 	j.Append(record.JournalReport, "", int32(step), report)
 	return true
+}
+
+// Awaiting returns the STEP entry of the first delivery that has left a job to a client, and 0 if none has.
+func (j *Journal) Awaiting(key int64) int32 {
+	for n := int32(2); n <= j.length(); n++ {
+		e := j.entry(n)
+		if e.Kind != record.JournalReport {
+			continue
+		}
+		awaits, _ := e.Variables.Get(memberAwaits)
+		if bytes.Equal(awaits.Value, []byte("true")) && JobOf(j.entry(e.Ref)) == key {
+			return e.Ref
+		}
+	}
+	return 0
+}
+
+// withdraw journals the cancellation of a job that awaits a client, so that no reader goes on offering it.
+func (j *Journal) withdraw(key int64, jobType string) {
+	if delivery := j.Awaiting(key); delivery != 0 {
+		j.Append(record.JournalWithdrawn, jobType, delivery, nil)
+	}
 }
 
 // ReportLate appends the report of a job that was cancelled, or that another delivery has finished. It returns the journal, and nil if

@@ -6,9 +6,12 @@ const (
 	ActionFund           ActionKind = "fund" // with ActionDetails.Amount and Reference
 	ActionBlockAccount   ActionKind = "block-account"
 	ActionUnblockAccount ActionKind = "unblock-account"
+	ActionSetAttributes  ActionKind = "set-attributes" // with ActionDetails.AccountAttributes
 )
 
-var accountActions = []ActionKind{ActionOpenAccount, ActionFund, ActionBlockAccount, ActionUnblockAccount, ActionResumeLedger}
+var accountActions = []ActionKind{
+	ActionOpenAccount, ActionFund, ActionBlockAccount, ActionUnblockAccount, ActionSetAttributes, ActionResumeLedger,
+}
 
 // AccountDetails describe an account of a built-in ledger. The JSON names are those that masking treats as personal data.
 type AccountDetails struct {

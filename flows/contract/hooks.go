@@ -92,6 +92,8 @@ type HookRequest struct {
 	Payment json.RawMessage `json:"payment"` // passed to each hook
 	Run     HookRun         `json:"run"`     // the previous result of the job, or null
 	Output  json.RawMessage `json:"output"`  // of the process that Run named
+	// AccountAttributes are by role. Each hook gets only those of its own.
+	AccountAttributes map[string]map[string]string `json:"accountAttributes,omitempty"`
 }
 
 // HookRun is the progress of a payment's hooks. Either Outcome is set, or Process is to be called.
@@ -101,6 +103,8 @@ type HookRun struct {
 	Index   int    `json:"index"` // of the current hook
 	Process string `json:"process,omitempty"`
 	Role    string `json:"role,omitempty"`
+	// AccountAttributes are for Process. The pointer keeps the type comparable.
+	AccountAttributes *map[string]string `json:"accountAttributes,omitempty"`
 	// PayeeFee is the fee of the payee's hook, which the payee bears. Only a payment with legs can have one.
 	PayeeFee HookFee `json:"payeeFee,omitzero"`
 	// Digest identifies the list of hooks that has run.

@@ -143,7 +143,8 @@ type ActionDetails struct {
 	Pending  bool   `json:"pending,omitempty"`  // decide: the operation is pending at its provider, and not in doubt
 	Identity string `json:"identity,omitempty"` // confirm-move: the digest that names the new system
 
-	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
+	NewAccount        *AccountDetails   `json:"newAccount,omitempty"`        // open-account
+	AccountAttributes map[string]string `json:"accountAttributes,omitempty"` // set-attributes
 
 	Assignee string          `json:"assignee,omitempty"` // assign-break: the new owner; empty for none
 	DayClose json.RawMessage `json:"dayClose,omitempty"` // sign-day: the figures that are signed

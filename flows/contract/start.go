@@ -29,3 +29,12 @@ type StartedPayment struct {
 	TransactionID string `json:"transactionId"`
 	PaymentOutcome
 }
+
+// JobPaymentRepeat tries a failed collection again, once for its name: PaymentRepeatRequest → VarStartedPayment.
+const JobPaymentRepeat = StepPrefix + "repeat"
+
+// PaymentRepeatRequest orders a collection with the parties of the flow's own.
+type PaymentRepeatRequest struct {
+	Name   string      `json:"name" doc:"names this attempt, such as day 2; the same name is the same payment"`
+	Amount json.Number `json:"amount,omitempty" doc:"at most that of the first collection, which is the default"`
+}

@@ -75,6 +75,8 @@ type PreparedParty struct {
 	Amount  Amount `json:"amount"`
 	// Attributes, such as amountDue, are those that its account system shows. The pointer keeps the type comparable.
 	Attributes *map[string]string `json:"attributes,omitempty"`
+	// AccountAttributes, such as a KYC tier, are only for its own tenant's limits and hooks.
+	AccountAttributes *map[string]string `json:"accountAttributes,omitempty"`
 }
 
 // FeeRequest adds a fee. The hub rounds Amount by the tenant's rule, and adds no leg for zero.

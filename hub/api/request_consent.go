@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/consent"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 )
@@ -24,7 +25,17 @@ func (a *API) consent(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	return noteConsent(r, accept, a.passConsent(r, caller, accept, a.asked))
+	askedAndRecorded := func(ctx context.Context, payer tenant.Tenant, id string) (contract.Outcome, *Problem) {
+		before, p := a.asked(ctx, payer, id)
+		if p != nil || before != "" || !accept {
+			return before, p
+		}
+		if err := consent.Record(ctx, a.engine, payer, id); err != nil {
+			return "", engineProblem(ctx, err, "")
+		}
+		return "", nil
+	}
+	return noteConsent(r, accept, a.passConsent(r, caller, accept, askedAndRecorded))
 }
 
 func noteConsent(r *http.Request, accept bool, response reply) reply {

@@ -85,7 +85,7 @@ func detailsOf(p *payment.Payment) *TransferDetails {
 		d.Returns = append(d.Returns, shown)
 	}
 	for _, fee := range p.Fees() {
-		d.Fees = append(d.Fees, Fee(fee))
+		d.Fees = append(d.Fees, Fee{Bearer: fee.Bearer, Amount: fee.Amount})
 	}
 	return d
 }

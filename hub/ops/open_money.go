@@ -1,8 +1,10 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,7 +16,7 @@ import (
 // These columns of a payment's row select the candidates for open money, and the lineage then judges each. A payment writes only its
 // own row, so the order of the partitions does not matter.
 //
-//	suspended, owed   the minor units that it has put into suspense, and those of its receivables
+//	suspended, owed   the minor units that it has put into suspense or has left in escrow, and those of its receivables
 //	cleared           those of the payment cleared_of that it settles
 //	debts             the receivables that the hub still collects, as JSON
 //	money_at          the changed_at for which they were written
@@ -39,7 +41,7 @@ func moneyColumnsOf(p *payment.Payment) (c moneyColumns) {
 	if p == nil {
 		return c
 	}
-	for _, l := range lineage.InSuspense(p) {
+	for _, l := range slices.Concat(lineage.InSuspense(p), lineage.LeftInEscrow(p)) {
 		c.suspended += l.Amount.Minor
 	}
 	var debts []opsmoney.Debt
@@ -54,7 +56,7 @@ func moneyColumnsOf(p *payment.Payment) (c moneyColumns) {
 		c.debts = string(text)
 	}
 	if c.cleared = lineage.Cleared(p); c.cleared > 0 {
-		c.clearedOf = p.Terms.RefundOf
+		c.clearedOf = cmp.Or(p.Terms.RefundOf, p.Terms.StartedBy())
 	}
 	return c
 }
@@ -154,7 +156,7 @@ func keptOpen(ctx context.Context, s *Store, before int64) (string, error) {
 }
 
 func keysIfOpen(ctx context.Context, t Transfer, l storedLineage) []string {
-	if len(ifInSuspense(ctx, t, l)) == 0 && len(receivablesOf(ctx, t, l)) == 0 {
+	if len(ifAwaitingOperator(ctx, t, l)) == 0 && len(receivablesOf(ctx, t, l)) == 0 {
 		return nil
 	}
 	keys := []string{strconv.FormatInt(t.InstanceKey, 10)}

@@ -91,7 +91,7 @@ type SuspenseFilter struct {
 	Open   []int64
 }
 
-// SuspenseRows lists the payments that still have money in suspense.
+// SuspenseRows lists the payments that still have money in suspense, or whose flow has ended with money in escrow.
 func (o OpenWork) SuspenseRows(ctx context.Context, f SuspenseFilter, p WorkPage) (open []WorkRow[Transfer], err error) {
 	keys := []byte("0")
 	for _, key := range f.Open {
@@ -103,7 +103,7 @@ func (o OpenWork) SuspenseRows(ctx context.Context, f SuspenseFilter, p WorkPage
 	}
 	// The plus keeps the planner on the index payments_suspended, which is in the order of the list.
 	candidates := "(started_at >= ? OR +instance_key IN (" + known + ")) AND " + maySuspend
-	rows, err := openMoney[Transfer]{o.store, candidates, ifInSuspense}.rows(ctx, p, f.Before, string(keys))
+	rows, err := openMoney[Transfer]{o.store, candidates, ifAwaitingOperator}.rows(ctx, p, f.Before, string(keys))
 	for _, r := range rows {
 		open = append(open, WorkRow[Transfer]{Row: r.Row[0], At: r.At, Seq: r.Seq})
 	}

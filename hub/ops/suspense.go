@@ -65,6 +65,23 @@ func ifInSuspense(ctx context.Context, t Transfer, l storedLineage) []Transfer {
 	return []Transfer{t}
 }
 
+// ifAwaitingOperator is ifInSuspense that also describes the money which a flow has left in escrow.
+func ifAwaitingOperator(ctx context.Context, t Transfer, l storedLineage) []Transfer {
+	t.Details.Suspense = l.suspense(ctx)
+	for _, left := range l.Stranded() {
+		if credit := left.Credit; inScope(ctx, credit.Tenant) {
+			t.Details.Suspense = append(t.Details.Suspense, Suspense{
+				Tenant: credit.Tenant, Account: credit.Account, Amount: credit.Amount, Remaining: left.Amount, Free: left.Amount,
+				Exits: l.exits(ctx, credit),
+			})
+		}
+	}
+	if !inSuspense(&t) {
+		return nil
+	}
+	return []Transfer{t}
+}
+
 func inSuspense(t *Transfer) bool {
 	return slices.ContainsFunc(t.Details.Suspense, func(s Suspense) bool { return s.Remaining.IsPositive() })
 }

@@ -12,6 +12,8 @@ type Checks struct {
 	Strict bool
 	// AuthorizedStarts puts the job hub.transfer.start under the authority of payhub.payment.start.
 	AuthorizedStarts bool
+	// RecordedConsent has the hub record a payer's consent to a request to pay, and lets no other consent skip that authority.
+	RecordedConsent bool
 	// ExchangeRates bound the rates of the exchanges that flows add.
 	ExchangeRates []money.RateBand
 	// ReservedSuspense has the suspense accounts, by currency, whose money only an operator may refund.

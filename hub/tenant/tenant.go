@@ -107,6 +107,8 @@ type Tenant struct {
 
 	// PartialRefunds lets it give a payment back in several refunds, up to the amount.
 	PartialRefunds bool
+	// CollectionRepeats is how often a flow may try a failed collection again.
+	CollectionRepeats int
 
 	// Times are limits that its payments begin with.
 	Times contract.Times

@@ -168,6 +168,7 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/ledgers/{tenant}/accounts":                   byTenant(Repair),
 	"POST /api/v1/ledgers/{tenant}/accounts/{account}/block":   byTenant(Repair),
 	"POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock": byTenant(Repair),
+	"POST /api/v1/ledgers/{tenant}/accounts/{account}/set":     byTenant(Repair),
 	"GET /api/v1/places":                                       byTenant(Read),
 	"POST /api/v1/ledgers/{tenant}/resume":                     byTenant(Money),
 	"POST /api/v1/places/{tenant}/confirm-move":                byTenant(Money),

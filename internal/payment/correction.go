@@ -202,6 +202,7 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	}
 	from.ID, from.Side, from.Amount, from.Reverses = PayerLeg, Debit, r.Amount, r.Postings[r.Leg]
 	if r.Owed {
+		from.Escrow = drawn.Escrow
 		from.becomeReceivable()
 		from.Party.ID = from.Account
 	}

@@ -55,6 +55,8 @@ type Report struct {
 	// Suspense sends credit legs to suspense accounts, by the leg's id.
 	Suspense map[string]string `json:"suspense,omitempty"`
 	Debts
+	Asking
+	Starts Starts `json:"starts,omitzero"`
 	// Returns have their bookings.
 	Returns []Return `json:"returns,omitempty"`
 	// RefundReported follows [Plan.ReportRefund].
@@ -86,6 +88,8 @@ type Lookup struct {
 	// Identities and Attributes are as in [Lookups].
 	Identities map[string]string            `json:"identities,omitempty"`
 	Attributes map[string]map[string]string `json:"attributes,omitempty"`
+	// AccountAttributes is as in [Lookups].
+	AccountAttributes map[string]map[string]string `json:"accountAttributes,omitempty"`
 	// Systems has the further account system of each unplaced leg, by its id. The other unplaced legs are at the default one.
 	Systems map[string]string `json:"systems,omitempty"`
 	// Partial is true if the lookup continues with the other legs.
@@ -110,8 +114,9 @@ type LookedUpLeg struct {
 	CentsAccount string `json:"centsAccountNumber,omitempty"`
 	// Submits is true if the payee's rail takes submissions.
 	Submits bool `json:"submits,omitempty"`
-	// Disbursement is as in [Leg].
+	// Disbursement and Escrow are as in [Leg].
 	Disbursement bool `json:"disbursement,omitempty"`
+	Escrow       bool `json:"escrow,omitempty"`
 	// Cost prices a [Conversion].
 	Cost money.Amount `json:"cost,omitzero"`
 }

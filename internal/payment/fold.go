@@ -57,8 +57,11 @@ func (p *Payment) apply(e Entry) error {
 		return p.applySignal(e)
 	case record.JournalRestored:
 		return p.applyRestore(e)
+	case record.JournalWithdrawn:
+		p.withdrawQuestion(e.Ref)
 	case record.JournalClient: // adapters and operators keep records here, and only a seal concerns an operation
 		p.Remainder.note(e)
+		p.noteRepeat(e)
 		p.History.Unwanted = p.History.Unwanted || e.Name == EntryUnwanted
 		applySeal(p, e)
 	default:
@@ -230,6 +233,7 @@ func (p *Payment) applySignal(e Entry) error {
 	if s.Recovered != nil {
 		noteReturns(p, s.Recovered.Returns)
 		p.noteClaims(s.Recovered.Claims)
+		p.addRepeats(s.Recovered.Repeats...)
 		p.Remainder.Contradicted = cmp.Or(p.Remainder.Contradicted, s.Recovered.Remainder.Contradicted)
 		p.Lookups.noteIdentities(s.Recovered.Lookups.Identities)
 		return p.recover(s.Recovered, e)

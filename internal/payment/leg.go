@@ -38,6 +38,8 @@ type Leg struct {
 	Checked bool `json:"checked,omitempty"`
 	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
 	Screened string `json:"screened,omitempty"`
+	// Escrow is true if the account is one that its tenant has declared for escrow. It has the money of many payments.
+	Escrow bool `json:"escrow,omitempty"`
 	Diversion
 	OnLoan
 	Provenance

@@ -14,6 +14,8 @@ type Lookups struct {
 	ByParty []string `json:"byParty,omitempty"`
 	// Attributes are those that the account systems have shown of each leg's party, by the leg's id.
 	Attributes map[string]map[string]string `json:"attributes,omitempty"`
+	// AccountAttributes are those that only the limits and hooks of each leg's own tenant may read, by the leg's id.
+	AccountAttributes map[string]map[string]string `json:"accountAttributes,omitempty"`
 	// OtherPayees name whom the payee's leg could have credited, if the splits had been computed otherwise: the party of each split
 	// task, also of one for zero, and a payee that was replaced.
 	OtherPayees []OtherPayee `json:"otherPayees,omitempty"`
@@ -48,13 +50,19 @@ func (l *Lookups) noteReport(r Report, now int64) {
 	}
 }
 
-func (l *Lookups) noteAttributes(byLeg map[string]map[string]string) {
-	for id, attributes := range byLeg {
-		if l.Attributes == nil {
-			l.Attributes = map[string]map[string]string{}
+func (l *Lookups) noteAttributes(found *Lookup) {
+	l.Attributes = withAttributes(l.Attributes, found.Attributes)
+	l.AccountAttributes = withAttributes(l.AccountAttributes, found.AccountAttributes)
+}
+
+func withAttributes(known, found map[string]map[string]string) map[string]map[string]string {
+	for id, attributes := range found {
+		if known == nil {
+			known = map[string]map[string]string{}
 		}
-		l.Attributes[id] = maps.Clone(attributes)
+		known[id] = maps.Clone(attributes)
 	}
+	return known
 }
 
 // noteIdentities keeps the first identity of each place.

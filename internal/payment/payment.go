@@ -42,6 +42,12 @@ type Payment struct {
 	// Claims has one result for each receipt that the payer's money has had.
 	Claims []Claim `json:"claims,omitempty"`
 
+	// Questions and Starts are what the flow has asked its callers, and what it has ordered, oldest first.
+	Questions []Question `json:"questions,omitempty"`
+	Starts    Starts     `json:"starts,omitzero"`
+	// Repeats are reserved in the first collection of a series, oldest first.
+	Repeats []string `json:"repeats,omitempty"`
+
 	// Inferred is set only for a payment of a released flow, whose legs and operations are a translation.
 	Inferred *Inferred `json:"inferred,omitempty"`
 }

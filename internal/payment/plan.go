@@ -26,6 +26,8 @@ type Plan struct {
 	Return *Return
 	// ReportRefund means that the payout which an incoming transfer refunds must learn of it.
 	ReportRefund bool
+	// ReviewStarts means that the outcomes of the payments which the flow has started must be found.
+	ReviewStarts bool
 	// Collect means that the payment's receivables must be collected from their debtors.
 	Collect bool
 	// Operations are those of the journal that need work, and proposed ones, which the step's next delivery admits.
@@ -35,7 +37,7 @@ type Plan struct {
 // Empty reports whether the step is complete.
 func (p Plan) Empty() bool {
 	waits := p.Lookup || p.Audit || p.Claim || len(p.Screen) > 0 || p.Confirm
-	moves := len(p.Suspense) > 0 || p.Return != nil || p.ReportRefund || p.Collect || len(p.Operations) > 0
+	moves := len(p.Suspense) > 0 || p.Return != nil || p.ReportRefund || p.ReviewStarts || p.Collect || len(p.Operations) > 0
 	return p.Rejection == nil && !waits && !moves
 }
 

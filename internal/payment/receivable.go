@@ -109,6 +109,9 @@ func applyReceivables(p *Payment, legs []string) {
 func (l *Leg) becomeReceivable() {
 	owed := JournalLeg(l.Tenant, RoleReceivable, "")
 	l.Debtor, l.DivertedFrom = l.Account, l.System
+	if l.Escrow { // What is left there belongs to other payments.
+		l.Debtor = ""
+	}
 	l.Role, l.Place, l.Account = owed.Role, owed.Place, owed.Account
 	l.Route, l.Reverses = "", ""
 }

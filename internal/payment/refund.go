@@ -347,9 +347,9 @@ func (l Leg) reversed(id string, r Refund) Leg {
 	}
 }
 
-// DependsOnOthers reports whether a payment that waits may lose its reason: a row by its batch or an earlier attempt, and a refund over
-// a rail by that rail's reversal of the original.
+// DependsOnOthers reports whether a payment that waits may lose its reason: a row by its batch or an earlier attempt, a repeat by an
+// earlier attempt or a cancellation, and a refund over a rail by that rail's reversal of the original.
 func DependsOnOthers(t Terms) bool {
 	refundsOverRail := t.Refund != nil && t.PayeeRail != "" && t.ReturnOf == ""
-	return t.BatchID != "" || refundsOverRail
+	return t.BatchID != "" || refundsOverRail || t.IsRepeat()
 }

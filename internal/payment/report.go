@@ -17,6 +17,9 @@ func (p *Payment) Assume(r Report, now int64) error {
 }
 
 func (p *Payment) applyReport(r Report, now int64) error {
+	if p.applyAsking(r, now) || p.Starts.apply(r.Starts) {
+		return nil
+	}
 	p.Lookups.noteReport(r, now)
 	noteReturns(p, r.Returns)
 	p.noteClaims(r.Claims)
@@ -82,7 +85,7 @@ func (p *Payment) applyLookup(found *Lookup) {
 	if found.Version != p.Draft.Version || p.Prepared() || p.started() {
 		return
 	}
-	p.Lookups.noteAttributes(found.Attributes)
+	p.Lookups.noteAttributes(found)
 	for i := range p.Legs {
 		l := &p.Legs[i]
 		if l.Unplaced {
@@ -95,6 +98,7 @@ func (p *Payment) applyLookup(found *Lookup) {
 			l.Account, l.Name = cmp.Or(l.Account, leg.Account), cmp.Or(leg.Name, l.Name)
 			l.Quoted, l.Checked = leg.Quoted, !leg.Rejected && !leg.Deferred
 			l.RailCharge, l.Disbursement = leg.RailCharge, l.Disbursement || leg.Disbursement
+			l.Escrow = l.Escrow || leg.Escrow
 			l.Institution = cmp.Or(leg.Institution, l.Institution)
 			l.Route, l.Rail = leg.Route, cmp.Or(leg.Rail, l.Rail)
 			if leg.Submits {

@@ -216,6 +216,7 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	}
 	p.Legs, p.Operations, p.Failure, p.Closing = recorded.Legs, recorded.Operations, recorded.Failure, recorded.Closing
 	p.Draft, p.Dropped, p.Blocked = recorded.Draft, recorded.Dropped, ""
+	p.Lookups.AccountAttributes = withAttributes(p.Lookups.AccountAttributes, recorded.Lookups.AccountAttributes)
 	p.Remainder.Undeliverable = recorded.Remainder.Undeliverable
 	adoptDue(p, recorded.Due)
 	p.requireAudit(e, e.At)

@@ -34,6 +34,9 @@ func (p *Payment) planSettle() Plan {
 	if len(operations) == 0 && isUnreportedRefund(p) {
 		return Plan{ReportRefund: true}
 	}
+	if len(operations) == 0 && p.awaitsReviewOfStarts() && !awaitsCollection(p) {
+		return Plan{ReviewStarts: true}
+	}
 	return Plan{Operations: operations, Collect: len(operations) == 0 && awaitsCollection(p)}
 }
 

@@ -18,6 +18,8 @@ type Start struct {
 	// Draw is the reservation in the payment whose credit is passed on. Depth counts the payments that have passed the money on before.
 	Draw  Refund `json:"draw,omitzero"`
 	Depth int    `json:"depth,omitempty"`
+	// FromEscrow is true if that credit is in an escrow account.
+	FromEscrow bool `json:"fromEscrow,omitempty"`
 	// Grant is the limit that the payment counts against.
 	Grant GrantLimit `json:"grant,omitzero"`
 }
@@ -59,6 +61,10 @@ func (t Terms) StartedBy() string {
 	}
 	return t.Start.Draw.Of.ID
 }
+
+// LeavesEscrow reports whether a flow has started the payment from money in escrow. The payment that brought the money there has had its
+// tenant's limits and tariff.
+func (t Terms) LeavesEscrow() bool { return t.Start != nil && t.Start.FromEscrow }
 
 // NextDepth returns the [Start.Depth] of the payments that this one starts.
 func (t Terms) NextDepth() int {
@@ -109,6 +115,9 @@ func AsDebited(started *Payment, reserved Refund) Refund {
 		return reserved
 	}
 	reserved.Amount = started.Leg(PayerLeg).Amount
+	if rest := started.Leg(uncoveredLeg); rest != nil && rest.IsReceivable() {
+		reserved.Amount.Minor += rest.Amount.Minor
+	}
 	reserved.Parts = map[string]int64{reserved.Leg: reserved.Amount.Minor}
 	return reserved
 }

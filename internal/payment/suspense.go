@@ -37,7 +37,7 @@ func rejectedCollection(p *Payment) bool {
 	if !takesAll(p, p.Leg(PayeeLeg)) {
 		return false
 	}
-	if p.Flow.Cancelled {
+	if p.Flow.Cancelled && !p.waitedToRepeat() {
 		return true
 	}
 	if p.Failure != nil {
@@ -68,7 +68,7 @@ func applySuspense(p *Payment, accounts map[string]string) {
 	}
 	for i := range p.Legs {
 		if l := &p.Legs[i]; moves(l) {
-			l.Account, l.Role = accounts[l.ID], RoleSuspense
+			l.Account, l.Role, l.Escrow = accounts[l.ID], RoleSuspense, false
 			l.DivertedFrom, l.System = cmp.Or(l.System, l.DivertedFrom), ""
 		}
 	}

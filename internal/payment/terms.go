@@ -65,6 +65,8 @@ type Settings struct {
 	// PayerSystem and PayeeSystem are set for a party at a further account system of its tenant.
 	PayerSystem string `json:"payerSystem,omitempty"`
 	PayeeSystem string `json:"payeeSystem,omitempty"`
+	// MaxRepeats is how often the flow of a collection may try it again.
+	MaxRepeats int `json:"maxRepeats,omitempty"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.
 	CallbackToken string `json:"callbackToken,omitempty"`
 	// OriginalTimes are set by a recovery. The fold moves them to the [History], so that no copy of the terms inherits them.

@@ -5,15 +5,23 @@ import "github.com/payhub/payhub/flows/contract/money"
 // uncoveredLeg is the id of the receivable of a late refund whose suspense account still has a part of the money.
 const uncoveredLeg = "uncovered"
 
-// MayBeUncovered reports whether a payment is a late refund from suspense that exceeds what was left of its original. Its debit would
-// take the money of other payments.
+// MayBeUncovered reports whether a payment from suspense or escrow has succeeded late, and may exceed what was left of its original.
+// Its debit would take the money of other payments.
 func MayBeUncovered(p *Payment) bool {
-	return p.ExcessAccepted && IsLateRefund(p) && p.Leg(PayerLeg).Role == RoleSuspense && Uncovered(p) == 0
+	fromSuspense := p.ExcessAccepted && IsLateRefund(p) && p.Leg(PayerLeg).Role == RoleSuspense
+	fromEscrow := p.isLateFromEscrow() && p.MustComplete() && !p.covered()
+	return (fromSuspense || fromEscrow) && Uncovered(p) == 0
 }
 
-// Uncovered returns the minor units that a late refund has reserved in suspense, and has not taken from there.
+func (p *Payment) isLateFromEscrow() bool {
+	return p.History.Reopened > 0 && p.Leg(PayerLeg).Escrow && len(p.Terms.Draws()) > 0
+}
+
+// Uncovered returns the minor units that such a payment has reserved, and has not taken from the account.
 func Uncovered(p *Payment) (minor int64) {
-	if meant := findLeg(p.Terms.Legs, PayerLeg); !p.ExcessAccepted || meant == nil || meant.Role != RoleSuspense {
+	meant := findLeg(p.Terms.Legs, PayerLeg)
+	fromSuspense := p.ExcessAccepted && meant != nil && meant.Role == RoleSuspense
+	if !fromSuspense && !p.isLateFromEscrow() {
 		return 0
 	}
 	for _, l := range Receivables(p) {

@@ -84,6 +84,8 @@ func Wire(a money.Amount) contract.Amount {
 type Fee struct {
 	Bearer string          `json:"bearer"`
 	Amount contract.Amount `json:"amount"`
+	// ID is that of the fee's leg. A fee that a place charges has no leg, and an id with a hyphen. The released events lack it.
+	ID string `json:"-"`
 }
 
 // Fees lists the fee that the payee's place has quoted, the charge that the payer's place took, and the fee legs.
@@ -96,17 +98,17 @@ func (p *Payment) Fees() []Fee {
 		return nil
 	}
 	if quoted := p.Leg(PayeeLeg).Quoted; quoted.Currency != "" {
-		fees = append(fees, Fee{string(PayeeBears), Wire(quoted)})
+		fees = append(fees, Fee{string(PayeeBears), Wire(quoted), "payee-charge"})
 	}
 	if markup := p.Leg(PayeeLeg).Markup; markup.IsPositive() {
-		fees = append(fees, Fee{string(PayerBears), Wire(markup)})
+		fees = append(fees, Fee{string(PayerBears), Wire(markup), "rail-markup"})
 	}
 	if charge := p.charge(p.Leg(PayerLeg)); charge.IsPositive() {
-		fees = append(fees, Fee{string(PayerBears), Wire(charge)})
+		fees = append(fees, Fee{string(PayerBears), Wire(charge), "payer-charge"})
 	}
 	for _, l := range p.Legs {
 		if l.Bearer != "" {
-			fees = append(fees, Fee{string(l.Bearer), Wire(l.Amount)})
+			fees = append(fees, Fee{string(l.Bearer), Wire(l.Amount), l.ID})
 		}
 	}
 	return fees

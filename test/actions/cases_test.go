@@ -163,6 +163,9 @@ var table = []actionCase{
 		s.act(withReason(account + "/block"))
 		return withReason(account + "/unblock")
 	}},
+	{name: "set-attributes", kind: contract.ActionSetAttributes, prepare: func(s *scene) request {
+		return withReason(s.account()+"/set", `"accountAttributes":{"tier":"2"}`)
+	}},
 	{name: "resume-ledger", kind: contract.ActionResumeLedger, hub: setBackHub, prepare: func(s *scene) request {
 		s.setLedgerBack(func() {
 			s.act(withReason(s.account()+"/fund", `"amount":{"amount":"50","currency":"USD"}`, `"reference":"DEPOSIT-1"`))

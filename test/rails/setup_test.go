@@ -104,6 +104,8 @@ type hub struct {
 	t        *testing.T
 	adapter  *adapter
 	payments int
+	// args are those of its start.
+	args []string
 }
 
 // setup has further settings of the rail and of its tenant, each with a leading comma.
@@ -133,7 +135,7 @@ func start(t *testing.T, s setup) *hub {
 
 func startDev(t *testing.T, args ...string) *hub {
 	data := hubtest.NewDataFolder(t)
-	return &hub{t: t, Process: dev.StartCommand(t, data, append([]string{"dev", "--data", data}, args...)...)}
+	return &hub{t: t, args: args, Process: dev.StartCommand(t, data, append([]string{"dev", "--data", data}, args...)...)}
 }
 
 func (h *hub) nextID() string {

@@ -167,6 +167,11 @@ func (f *Faulty) Statement(ctx context.Context, r ams.StatementRequest) ams.Outc
 		func() ams.Outcome[ams.Statement] { return f.System.Statement(ctx, r) })
 }
 
+// AccountAttributes implements ams.AttributeReader, without faults.
+func (f *Faulty) AccountAttributes(ctx context.Context, account ams.Account) ams.Outcome[map[string]string] {
+	return ams.AttributesOf(ctx, f.System, account)
+}
+
 // HeldBefore lists holds, without faults: the reaper must find what faults have left.
 func (f *Faulty) HeldBefore(ctx context.Context, before time.Time, limit int) ams.Outcome[[]ams.HeldAmount] {
 	lister, able := f.System.(ams.HoldLister)

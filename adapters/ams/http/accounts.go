@@ -43,13 +43,25 @@ func (c *core) withAttributes(a account) (ams.Party, error) {
 	if err != nil || len(c.Attributes) == 0 || a.Attributes == nil {
 		return party, err
 	}
-	var all map[string]string
-	if err := json.Unmarshal(a.Attributes, &all); err != nil {
-		return party, errors.New("attributes must be an object of strings")
+	all, err := a.attributes()
+	if err != nil {
+		return party, err
 	}
 	maps.DeleteFunc(all, func(name, _ string) bool { return !slices.Contains(c.Attributes, name) })
 	party.Details = &ams.PartyDetails{Attributes: all}
 	return party, nil
+}
+
+func (a account) attributes() (all map[string]string, _ error) {
+	if a.Attributes != nil && json.Unmarshal(a.Attributes, &all) != nil {
+		return nil, errors.New("attributes must be an object of strings")
+	}
+	return all, nil
+}
+
+// AccountAttributes implements ams.AttributeReader.
+func (c *core) AccountAttributes(ctx context.Context, id ams.Account) ams.Outcome[map[string]string] {
+	return getAccount(ctx, c, id, "", account.attributes)
 }
 
 func (a account) balance() (ams.Balance, error) {

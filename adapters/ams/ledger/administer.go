@@ -3,6 +3,7 @@ package ledger
 import (
 	"context"
 	"database/sql"
+	"encoding/json"
 	"fmt"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -58,7 +59,14 @@ func (l *Ledger) Customers(ctx context.Context, after ams.Account, limit int) ([
 		var s AccountState
 		var alias ams.PartyID
 		var currency money.Currency
-		if err := rows.Scan(&s.Account, &s.Holder, &currency, &s.Standing, &s.Ledger.Minor, &s.Held.Minor, &alias.Type, &alias.Identifier, &alias.SubID); err != nil {
+		var attributes []byte
+		err := rows.Scan(
+			&s.Account, &s.Holder, &currency, &s.Standing, &s.Ledger.Minor, &s.Held.Minor, &alias.Type, &alias.Identifier, &alias.SubID, &attributes,
+		)
+		if err == nil && attributes != nil {
+			err = json.Unmarshal(attributes, &s.Attributes)
+		}
+		if err != nil {
 			return none, err
 		}
 		if len(accounts) == 0 || accounts[len(accounts)-1].Account != s.Account {
@@ -70,7 +78,8 @@ func (l *Ledger) Customers(ctx context.Context, after ams.Account, limit int) ([
 			last.Aliases = append(last.Aliases, alias)
 		}
 		return none, nil
-	}, `SELECT a.id, a.holder, a.currency, a.standing, a.balance, a.held, coalesce(s.type, ''), coalesce(s.identifier, ''), coalesce(s.sub_id, '')
+	}, `SELECT a.id, a.holder, a.currency, a.standing, a.balance, a.held,
+		coalesce(s.type, ''), coalesce(s.identifier, ''), coalesce(s.sub_id, ''), (SELECT attributes FROM account_attributes WHERE account = a.id)
 		FROM (SELECT * FROM accounts WHERE kind = 'CUSTOMER' AND id > ? ORDER BY id LIMIT ?) a LEFT JOIN aliases s ON s.account = a.id
 		ORDER BY a.id, s.type, s.identifier, s.sub_id`, after, limit)
 	if err != nil {

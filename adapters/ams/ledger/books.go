@@ -18,6 +18,8 @@ type AccountState struct {
 	Holder   string
 	Standing ams.Standing
 	Aliases  []ams.PartyID
+	// Attributes are set only by [Ledger.Customers].
+	Attributes map[string]string
 	// Holds are those that reserve money now, the oldest expiry first.
 	Holds []HoldState
 }

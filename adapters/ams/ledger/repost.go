@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -23,6 +24,8 @@ type Record struct {
 	// Funding is the reference of [Ledger.Fund].
 	Funding  string
 	Standing ams.Standing
+	// Attributes, unless nil, are all that the record has beside its account.
+	Attributes map[string]string
 
 	Operation ams.Operation
 	Reference ams.Reference
@@ -73,6 +76,11 @@ func (r Record) isMetBy(code ams.Code) bool {
 
 // Lacks reports whether the books lack a record. The error is an ams.Rejection if they have refused what the record calls executed.
 func (l *Ledger) Lacks(ctx context.Context, r Record) (bool, error) {
+	if r.Attributes != nil {
+		read := l.AccountAttributes(ctx, r.Account)
+		stored, _ := read.Value()
+		return !maps.Equal(stored, r.Attributes), read.Err()
+	}
 	if r.Standing != "" {
 		a, err := l.readAccount(ctx, r.Account)
 		if a == nil {
@@ -111,6 +119,8 @@ func (l *Ledger) Repost(ctx context.Context, r Record) error {
 		return l.Fund(ctx, r.Funding, r.Account, r.Amount)
 	case r.Standing != "":
 		return l.SetStanding(ctx, r.Account, r.Standing)
+	case r.Attributes != nil:
+		return l.SetAttributes(ctx, r.Account, r.Attributes)
 	}
 	outcome := l.execute(ctx, r)
 	if no, rejected := outcome.Rejection(); rejected && (r.Rejection != nil || r.isMetBy(no.Code)) {

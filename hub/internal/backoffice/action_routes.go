@@ -228,6 +228,9 @@ func (k kinds) placeActions() []actionRoute {
 		}),
 		post("/api/v1/ledgers/{tenant}/accounts/{account}/block", k.places.BlockAccount().With, account),
 		post("/api/v1/ledgers/{tenant}/accounts/{account}/unblock", k.places.UnblockAccount().With, account),
+		post("/api/v1/ledgers/{tenant}/accounts/{account}/set", k.places.SetAttributes().With, func(r *placeactions.Attributes, p *pathValues) {
+			account(&r.AccountChange, p)
+		}),
 		post("/api/v1/ledgers/{tenant}/resume", k.places.ResumeLedger().With, func(r *placeactions.Resumption, p *pathValues) {
 			r.Tenant = p.text("tenant")
 		}).slowly(),

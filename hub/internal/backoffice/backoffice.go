@@ -40,6 +40,8 @@ type Dependencies struct {
 	// Timeout bounds a request.
 	Timeout time.Duration
 	Gate    Gate
+	// StallTimeout is how long a flow may wait without a timer before it is listed. Zero lists none.
+	StallTimeout time.Duration
 	// MaskFields names further fields that are masked for viewers.
 	MaskFields []string
 	Tenants    []string
@@ -131,7 +133,7 @@ func New(d Dependencies) (*API, error) {
 	}
 	a.kinds = declareKinds(d, a.actions)
 	k := a.kinds
-	a.work = a.newBoard()
+	a.work = a.newBoard(d.StallTimeout)
 	k.breaks.OpenWork = a.workToSign
 	return a, a.actions.Register(slices.Concat(k.instances.All(), k.payments.All(), k.places.All(), k.breaks.All(), k.admin.All())...)
 }

@@ -10,10 +10,11 @@ import (
 type LedgerAccount struct {
 	Account string `json:"account"`
 	contract.AccountDetails
-	Status    ams.Standing `json:"status"`
-	Balance   string       `json:"balance"`
-	Held      string       `json:"held"`
-	Available string       `json:"available"`
+	Status     ams.Standing      `json:"status"`
+	Balance    string            `json:"balance"`
+	Held       string            `json:"held"`
+	Available  string            `json:"available"`
+	Attributes map[string]string `json:"accountAttributes,omitempty"`
 }
 
 // listAccounts serves GET /api/v1/ledgers/{tenant}/accounts.
@@ -40,7 +41,9 @@ func (a *placeAPI) listAccounts(r *request) (any, error) {
 		for _, alias := range s.Aliases {
 			details.Aliases = append(details.Aliases, contract.AccountAlias(alias))
 		}
-		page.Items = append(page.Items, LedgerAccount{string(s.Account), details, s.Standing, s.Ledger.Decimal(), s.Held.Decimal(), s.Available.Decimal()})
+		page.Items = append(page.Items, LedgerAccount{
+			string(s.Account), details, s.Standing, s.Ledger.Decimal(), s.Held.Decimal(), s.Available.Decimal(), s.Attributes,
+		})
 	}
 	return page, err
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/dayclose"
@@ -32,10 +33,10 @@ type WorkItem struct {
 // maxWorkPage is lower than the limit of other lists, because each offer costs calls to the engine.
 const maxWorkPage = 200
 
-func (a *API) newBoard() *work.Board {
+func (a *API) newBoard(overdue time.Duration) *work.Board {
 	payroll, places := a.subjects().payroll, a.kinds.places
 	return work.NewBoard(work.Dependencies{
-		Store: a.store, Log: a.log, Exceptions: a.kinds.breaks.Exceptions,
+		Store: a.store, Log: a.log, Exceptions: a.kinds.breaks.Exceptions, Overdue: overdue,
 		Places: places.Directory.All, Rails: places.Rails, Submissions: places.Submissions, Engine: a.kinds.admin.Client,
 		HeldBatches: func(ctx context.Context, page ops.Page) (ops.List[batch.Summary], error) {
 			if a.engine == nil {

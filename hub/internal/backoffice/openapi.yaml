@@ -2103,6 +2103,33 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/ledgers/{tenant}/accounts/{account}/set:
+    post:
+      operationId: setAccountAttributes
+      tags: [actions]
+      summary: "Set an account's attributes"
+      description: "They replace the present ones. Only the tenant's limits and hooks read them."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: account, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason, accountAttributes]
+              properties:
+                reason: {type: string}
+                accountAttributes: {type: object, additionalProperties: {type: string}}
+            example: {reason: identity verified, accountAttributes: {tier: "2"}}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/instances/cancel:
     post:
       operationId: cancelInstances
@@ -2933,6 +2960,7 @@ components:
         since: {type: string, description: "recover: when the backup was taken"}
         dayClose: {type: object, description: "sign-day: the figures that are signed"}
         newAccount: {$ref: "#/components/schemas/AccountDetails"}
+        accountAttributes: {type: object, additionalProperties: {type: string}}
         tenantId: {type: string, description: the tenant that all targets belong to}
     AccountDetails:
       type: object
@@ -2944,7 +2972,7 @@ components:
     LedgerAccount:
       allOf:
         - {$ref: "#/components/schemas/AccountDetails"}
-        - {type: object, required: [account, status, balance, held, available], properties: {account: {type: string}, status: {type: string, enum: [OPEN, FROZEN, CLOSED]}, balance: {type: string}, held: {type: string}, available: {type: string}}}
+        - {type: object, required: [account, status, balance, held, available], properties: {account: {type: string}, status: {type: string, enum: [OPEN, FROZEN, CLOSED]}, balance: {type: string}, held: {type: string}, available: {type: string}, accountAttributes: {type: object, additionalProperties: {type: string}}}}
     Attachment:
       type: object
       required: [target]
@@ -2952,7 +2980,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
+    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, set-attributes, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
     Target:
       type: object
       additionalProperties: false
@@ -4104,7 +4132,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, stops or waits"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}

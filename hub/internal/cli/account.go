@@ -2,7 +2,9 @@ package cli
 
 import (
 	"fmt"
+	"maps"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,7 +15,7 @@ import (
 
 func accountCommand(a *app) *cobra.Command {
 	return group("account", "manage the accounts of a tenant's built-in ledger", "  payhub account list --tenant greenbank",
-		accountListCommand(a), accountOpenCommand(a), accountFundCommand(a),
+		accountListCommand(a), accountOpenCommand(a), accountFundCommand(a), accountSetCommand(a),
 		accountAction(a, "block", "make an account reject new payments", "", nil),
 		accountAction(a, "unblock", "let a blocked account pay and be paid again", "", nil))
 }
@@ -22,13 +24,18 @@ func accountListCommand(a *app) *cobra.Command {
 	c := listCommand(a, listOf[backoffice.LedgerAccount]{
 		what: "account list", short: "list accounts with their balances", example: "  payhub account list --tenant greenbank",
 		path:    "/api/v1/ledgers/{tenant}/accounts",
-		heading: []string{"ACCOUNT", "HOLDER", "STATUS", "BALANCE", "HELD", "ALIASES"},
+		heading: []string{"ACCOUNT", "HOLDER", "STATUS", "BALANCE", "HELD", "ALIASES", "ATTRIBUTES"},
 		row: func(s *backoffice.LedgerAccount) []string {
 			var aliases []string
 			for _, alias := range s.Aliases {
 				aliases = append(aliases, alias.Type+":"+alias.Identifier)
 			}
-			return []string{s.Account, s.Holder, string(s.Status), s.Balance + " " + s.Currency, s.Held, strings.Join(aliases, " ")}
+			var attributes []string
+			for _, name := range slices.Sorted(maps.Keys(s.Attributes)) {
+				attributes = append(attributes, name+"="+s.Attributes[name])
+			}
+			balance := s.Balance + " " + s.Currency
+			return []string{s.Account, s.Holder, string(s.Status), balance, s.Held, strings.Join(aliases, " "), strings.Join(attributes, " ")}
 		},
 	})
 	return required(c, "tenant", "the tenant that keeps the ledger")
@@ -96,4 +103,22 @@ func accountFundCommand(a *app) *cobra.Command {
 	required(c, "amount", "amount, such as 100.00")
 	required(c, "currency", "currency, such as USD")
 	return required(c, "reference", "your id of the deposit; each reference funds once")
+}
+
+func accountSetCommand(a *app) *cobra.Command {
+	var written []string
+	c := accountAction(a, "set", "replace the attributes of an account, such as its KYC tier", "--attribute tier=2 ",
+		func(*cobra.Command, string) (map[string]any, error) {
+			attributes := map[string]string{}
+			for _, pair := range written {
+				name, value, hasValue := strings.Cut(pair, "=")
+				if _, isRepeated := attributes[name]; !hasValue || isRepeated {
+					return nil, usage("account set", fmt.Sprintf("--attribute %q has no value, or repeats a name", pair), "write it as tier=2")
+				}
+				attributes[name] = value
+			}
+			return map[string]any{"accountAttributes": attributes}, nil
+		})
+	c.Flags().StringArrayVar(&written, "attribute", nil, "attribute as NAME=VALUE; give the flag once for each, or not at all to remove them")
+	return c
 }

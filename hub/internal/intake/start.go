@@ -219,6 +219,9 @@ func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []con
 	calls, terms.Checks = hooks.Require(*terms, calls)
 	terms.Strict, terms.RateBands = owner.Checks.Strict, owner.Checks.BandsFrom(terms.Amount.Currency)
 	terms.MaxFees = maxFees(*terms, owner)
+	if terms.Kind == payment.KindCollection && !terms.IsRepeat() {
+		terms.MaxRepeats = owner.CollectionRepeats
+	}
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
 	return calls

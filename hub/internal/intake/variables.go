@@ -18,6 +18,7 @@ type variables struct {
 	Amount        contract.Amount     `json:"amount"`
 	CorrelationID string              `json:"clientCorrelationId,omitempty"`
 	RefundOf      string              `json:"refundOf,omitempty"`
+	RepeatOf      string              `json:"repeatOf,omitempty"`
 	Hooks         []contract.HookCall `json:"paymentHooks,omitempty"`
 	labels
 }
@@ -44,7 +45,7 @@ type labels struct {
 func variablesOf(given any, t payment.Terms, calls []contract.HookCall) (variables, error) {
 	v := variables{
 		TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
-		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, Hooks: calls,
+		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, RepeatOf: t.RepeatOf.TransactionID, Hooks: calls,
 	}
 	text, err := json.Marshal(given)
 	if err != nil {

@@ -21,6 +21,12 @@ type Queries interface {
 	Disputed(ctx context.Context, tenant string) (map[string]bool, error)
 	// EachWithRunningFlow visits the COMMITTED payments with legs whose flow has not ended, each with the key of its instance.
 	EachWithRunningFlow(ctx context.Context, visit func(p *payment.Payment, instance int64)) error
+	// WaitOf returns what the flow of a payment waits at, with the processes that it has called.
+	WaitOf(ctx context.Context, p *payment.Payment, instance int64) (Wait, error)
+	// OverdueWaits lists the planned waits since before a time that hold money, and that no timer will end and no user task stands for.
+	OverdueWaits(ctx context.Context, before int64) ([]Wait, error)
+	// TimedHolds has the instance keys of the RESERVED payments whose planned wait a timer will end.
+	TimedHolds(ctx context.Context) (map[int64]bool, error)
 }
 
 // Debt is the receivable Leg of the payment Of, which an account owes. The store keeps this form.

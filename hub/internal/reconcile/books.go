@@ -106,7 +106,10 @@ func (r *run) postingOf(p ams.Posting) posting {
 }
 
 // loadHolds copies the holds that are open now and were placed by the end of the day.
-func (r *run) loadHolds(ctx context.Context) error {
+func (r *run) loadHolds(ctx context.Context) (err error) {
+	if r.timedHolds, err = r.history.TimedHolds(ctx); err != nil {
+		return fmt.Errorf("read the flows that wait: %w", err)
+	}
 	r.allHolds = true
 	return r.eachSystem(func(s *accountSystem) error { return r.loadHoldsOf(ctx, s) })
 }

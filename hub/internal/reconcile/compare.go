@@ -97,6 +97,8 @@ type rules struct {
 	// habits are those of the rails, by place. executed has the submissions of which a statement has a debit.
 	habits   map[string]Habits
 	executed map[string]bool
+	// timedHolds has the instances of the payments whose flows wait for a timer, as their diagrams plan.
+	timedHolds map[int64]bool
 	// floats are the positions whose provider's balance is known.
 	floats map[position]bool
 
@@ -330,7 +332,7 @@ func (r *rules) judgeHolds(g *group, v *verdict) {
 			detail = "money is held for a payment that the hub does not have"
 		case p.State.Final():
 			detail = "the payment is " + string(p.State) + ", but the payer's money is still held"
-		case r.began.Sub(h.Placed) >= staleAfter:
+		case r.began.Sub(h.Placed) >= staleAfter && !r.timedHolds[p.Instance]:
 			detail = "the payment is still " + string(p.State) + ", and the payer's money has been held for more than a day"
 		default:
 			continue

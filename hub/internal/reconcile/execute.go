@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -105,6 +106,10 @@ func (h storedHistory) EachOpen(ctx context.Context, tenant, run string, visit f
 
 func (h storedHistory) Find(ctx context.Context, ids []string) ([]ops.BreakCase, error) {
 	return h.cases.Find(ctx, ids)
+}
+
+func (h storedHistory) TimedHolds(ctx context.Context) (map[int64]bool, error) {
+	return opsmoney.Of(h.store).TimedHolds(ctx)
 }
 
 func (h storedHistory) EachInSuspense(ctx context.Context, tenant string, visit func(ops.Suspense)) error {

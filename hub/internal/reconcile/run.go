@@ -45,6 +45,7 @@ type history interface {
 	EachOpen(ctx context.Context, tenant, run string, visit func(*ops.BreakCase) error) error
 	Find(ctx context.Context, ids []string) ([]ops.BreakCase, error)
 	EachInSuspense(ctx context.Context, tenant string, visit func(ops.Suspense)) error
+	TimedHolds(ctx context.Context) (map[int64]bool, error)
 }
 
 // recorder receives what a run finds.

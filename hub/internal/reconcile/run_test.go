@@ -113,6 +113,8 @@ type noHistory struct{ history }
 
 func (noHistory) Bookings(context.Context, string) ([]ops.Booking, error) { return nil, nil }
 
+func (noHistory) TimedHolds(context.Context) (map[int64]bool, error) { return nil, nil }
+
 func (noHistory) Figures(context.Context, string) ([]ops.DayFigures, error) { return nil, nil }
 
 func (noHistory) Layouts(context.Context, string) ([]ops.StatementOptions, error) { return nil, nil }

@@ -171,7 +171,7 @@ func checkParticipant(n *node, t config.Tenant) error {
 	if t.Mojaloop.Secret == "" && !n.Clustered() {
 		t.Mojaloop.Secret = fmt.Sprintf("%032d", 0) // a start would create the file of one
 	}
-	_, err := openParticipant(n, t)
+	_, err := openParticipant(n, t, nil)
 	return err
 }
 

@@ -17,8 +17,9 @@ import (
 
 // newExecutor returns the executor of the money tasks of all tenants.
 func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
-	reserved := map[string][]string{}
+	reserved, escrow, attributes := map[string][]string{}, map[string][]string{}, map[string][]string{}
 	for _, t := range h.Hub.Tenants {
+		escrow[t.ID], attributes[t.ID] = t.EscrowAccounts, accountAttributes(t)
 		reserved[t.ID] = slices.Collect(maps.Values(comparedSuspense(t)))
 	}
 	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewRestoreBarrier(h.Client)})
@@ -26,6 +27,8 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Screen = newScreener(h).Screen
 	e.Suspense = suspenseAccounts(h.Hub.Tenants)
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
+	e.Escrow = func(tenant, account string) bool { return slices.Contains(escrow[tenant], account) }
+	e.AccountAttributes = func(tenant string) []string { return attributes[tenant] }
 	e.LoanCents = loanCentsAccounts(h)
 	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
 	debtors := &returns.Debtors{Read: h.archive.Debts, Now: time.Now, Log: h.log}

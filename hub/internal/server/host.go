@@ -70,7 +70,7 @@ func newHost(p process, client *sdk.Client) *Host {
 	h.businesses = sync.OnceValues(func() (pheempesa.Providers, error) { return openBusinesses(h) })
 	for _, t := range p.Hub.Tenants {
 		if t.Scheme == tenant.SchemeMojaloop {
-			h.participants[t.ID] = sync.OnceValues(func() (*mojaloop.Participant, error) { return openParticipant(p.node, t) })
+			h.participants[t.ID] = sync.OnceValues(func() (*mojaloop.Participant, error) { return openParticipant(p.node, t, h) })
 		}
 	}
 	return h

@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/payments/consent"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/platform/httpguard"
@@ -110,8 +111,8 @@ func onlyNamed(setting string, names []string, next http.Handler) http.Handler {
 	})
 }
 
-// openParticipant opens a tenant's client of the switch.
-func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
+// openParticipant opens a tenant's client of the switch. The host is nil if the participant will serve no request.
+func openParticipant(n *node, t config.Tenant, h *Host) (*mojaloop.Participant, error) {
 	m := t.Mojaloop
 	o := mojaloop.Options{
 		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(m.Version),
@@ -122,6 +123,9 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 			Party: flows.MojaloopParty, Quote: flows.MojaloopQuote, Transfer: flows.MojaloopIncomingTransfer, TransactionRequest: flows.MojaloopRequest,
 			PasswordEntry: flows.MojaloopPasswordEntry, Bulk: flows.MojaloopBulk,
 		},
+	}
+	o.PasswordAccepted = func(ctx context.Context, request string) error {
+		return consent.Record(ctx, h.Client, tenant.Tenant{ID: t.ID, Checks: checksOf(t)}, request)
 	}
 	if m.ILP == "v4" {
 		o.ILP = ilp.V4

@@ -41,7 +41,7 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 		Hub: hub.URL, Secret: strings.Repeat("s", 32), TLS: config.Certificates{Cert: files.Cert, Key: files.Key, CA: files.CA},
 	}}
 	h := testHost(t, &config.Loaded{})
-	p, err := openParticipant(h.node, greenbank)
+	p, err := openParticipant(h.node, greenbank, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 
 	greenbank.Mojaloop.TLS.CA = filepath.Join(folder, "somebody.crt")
 	certificatetest.Replace(t, greenbank.Mojaloop.TLS.CA, certificatetest.NewAuthority(t, "somebody").PEM())
-	stranger, err := openParticipant(h.node, greenbank)
+	stranger, err := openParticipant(h.node, greenbank, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

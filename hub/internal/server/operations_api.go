@@ -23,7 +23,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 			Engine: operator{h.Client}, Extensions: operator{h.Client}, Store: store, Log: h.log, Now: time.Now,
 			FourEyes: kinds, ApprovalTime: h.Operations.ApprovalTime,
 		},
-		Timeout: backoffice.DefaultTimeout, Gate: access.Gate(), MaskFields: h.Mask.Fields,
+		Timeout: backoffice.DefaultTimeout, Gate: access.Gate(), MaskFields: h.Mask.Fields, StallTimeout: h.Hub.StallTimeout,
 		Places: backoffice.PlaceParts{Ledgers: h.ledgers},
 		Admin:  backoffice.AdminParts{Client: h.Client, PreviousStore: h.Operations.PreviousStore},
 	}

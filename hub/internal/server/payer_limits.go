@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
@@ -40,12 +41,12 @@ func payerLimits(h *Host) (tenantLimits, error) {
 	return byTenant, nil
 }
 
-func (t tenantLimits) claim(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
+func (t tenantLimits) claim(ctx context.Context, p *payment.Payment, payer velocity.Payer) (*payment.Rejection, error) {
 	limits, limited := t[p.Leg(payment.PayerLeg).Tenant]
 	if !limited {
 		return nil, nil
 	}
-	return limits.Claim(ctx, p, account)
+	return limits.Claim(ctx, p, payer)
 }
 
 // freeing makes each return that is booked free its payer's limits.
@@ -61,7 +62,7 @@ func (t tenantLimits) freeing(book executor.BookReturn) executor.BookReturn {
 }
 
 func payerLimit(written config.PayerLimit, retention time.Duration) (limit velocity.Limit, err error) {
-	limit = velocity.Limit{Period: velocity.Period(written.Period), Count: written.Count}
+	limit = velocity.Limit{Period: velocity.Period(written.Period), Count: written.Count, Attribute: written.Attribute, Value: written.Value}
 	length, known := velocity.Periods[limit.Period]
 	switch {
 	case !known:
@@ -70,6 +71,8 @@ func payerLimit(written config.PayerLimit, retention time.Duration) (limit veloc
 		return limit, fmt.Errorf("the period needs an engine.idempotency.retention of at least %s", length)
 	case written.Count < 0 || written.Count == 0 && written.Amount == "":
 		return limit, errors.New("set count, amount or both, above zero")
+	case (written.Attribute == "") != (written.Value == ""):
+		return limit, errors.New("set attribute and value together")
 	case written.Amount != "":
 		amount, err := money.Parse(written.Amount, written.Currency)
 		limit.Minor, limit.Currency = amount.Minor, amount.Currency
@@ -78,4 +81,15 @@ func payerLimit(written config.PayerLimit, retention time.Duration) (limit veloc
 		limit.Currency, err = money.ParseCurrency(written.Currency)
 	}
 	return limit, err
+}
+
+// accountAttributes lists those that a tenant's hooks and limits read.
+func accountAttributes(t config.Tenant) []string {
+	names := slices.Clone(t.AccountAttributes)
+	for _, limit := range t.PayerLimits {
+		if limit.Attribute != "" {
+			names = append(names, limit.Attribute)
+		}
+	}
+	return names
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/attempts"
 	"github.com/payhub/payhub/hub/internal/payments/payers"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/receipts"
@@ -21,6 +22,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // safeguards implements executor.Safeguards on the engine.
@@ -92,7 +94,18 @@ func whyNotSend(ctx context.Context, h *Host, t payment.Terms) (string, error) {
 	if t.Refund != nil {
 		return refund.WhyNotSend(ctx, h.refunds, t)
 	}
+	if t.IsRepeat() {
+		return attempts.Reader{Engine: h.Client, Archive: h.archive}.WhyNotSend(ctx, t)
+	}
 	return batch.WhyNotSend(ctx, h.Client, t.Tenant, t.BatchID, t.TransactionID, t.RetryOf)
+}
+
+func (s safeguards) Lineage(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error) {
+	return s.host.refunds.Lineage(ctx, p)
+}
+
+func (s safeguards) OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error) {
+	return attempts.Reader{Engine: s.host.Client, Archive: s.host.archive}.Others(ctx, p)
 }
 
 func (s safeguards) Reopened(ctx context.Context, p *payment.Payment) error {

@@ -2,8 +2,11 @@ package server
 
 import (
 	"context"
+	"slices"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/payments/asks"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/starts"
 	"github.com/payhub/payhub/hub/internal/payments/velocity"
@@ -11,7 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// serveStarts serves the jobs by which flows start payments.
+// serveStarts serves the jobs by which flows start payments, and ask their callers.
 func serveStarts(h *Host, models *deployed.Models) error {
 	grants, err := starts.NewGrants(h.Hub.Tenants, h.Engine.Idempotency.Retention)
 	if err != nil {
@@ -23,17 +26,18 @@ func serveStarts(h *Host, models *deployed.Models) error {
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
 		OpenGateway: isSecured && (security.PaymentStarts != "hub" || security.MoneyJobs != "named"),
 	}
-	h.workers.serve("requests", append(request.HandlersOfHub(h.starter, h.intake.Tenants, h.intake.Archive, service), service.Handler()))
+	requests := request.HandlersOfHub(h.starter, h.intake.Tenants, h.intake.Archive, service)
+	h.workers.serve("requests", slices.Concat(requests, service.Handlers(), []sdk.Handler{asks.Handler(h.Client)}))
 	return nil
 }
 
 // limitGrants has an executor count a payment against its grant, before the limits of its payer.
 func limitGrants(h *Host, e *executor.Executor) {
 	counter, ofPayer := starts.Counter{Engine: h.Client, Heads: &velocity.Heads{}}, e.Limits
-	e.Limits = func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
+	e.Limits = func(ctx context.Context, p *payment.Payment, payer velocity.Payer) (*payment.Rejection, error) {
 		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil {
 			return rejection, err
 		}
-		return ofPayer(ctx, p, account)
+		return ofPayer(ctx, p, payer)
 	}
 }

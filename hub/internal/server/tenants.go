@@ -51,6 +51,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
 			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,
+			CollectionRepeats: t.CollectionRepeats,
 		}
 		if err := checkCodes(t); err != nil {
 			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)
@@ -174,6 +175,7 @@ func feesOf(f config.Fees) tenant.Fees {
 
 func checksOf(t config.Tenant) tenant.Checks {
 	checks := tenant.Checks{Strict: t.Checks.Strict, AuthorizedStarts: t.Checks.AuthorizedStarts, ReservedSuspense: comparedSuspense(t)}
+	checks.RecordedConsent = t.Checks.RecordedConsent
 	for _, band := range t.Checks.ExchangeRates {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}

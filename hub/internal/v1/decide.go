@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/consent"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/auth"
@@ -25,6 +26,7 @@ const payerLookupWait = 2 * time.Second
 type confirmRequest struct {
 	QuoteVersion *float64 `json:"quoteVersion"` // JSON Schema takes 2.0 for an integer
 	OTP          string   `json:"otp"`
+	ActionID     string   `json:"actionId"`
 }
 
 func (h payments) confirm(r *rest.Request) (rest.Response, error) {
@@ -37,7 +39,11 @@ func (h payments) confirm(r *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	isRequest := p.Terms.Kind == payment.KindRequest
-	switch {
+	switch next := public.Of(p.Payment, r.Viewer).NextAction; {
+	case body.ActionID != "":
+		p, err = h.respond(r, p, body)
+	case next != nil && next.ID != "":
+		err = rest.Errorf(rest.InvalidState, "the flow asks %q: send the id of nextAction as actionId", next.Name)
 	case isRequest && !r.Viewer.Pays(p.Payment):
 		err = rest.Errorf(rest.Forbidden, "only the payer's side can accept a request to pay")
 	case !isRequest && !r.Viewer.Ordered(p.Payment):
@@ -127,6 +133,12 @@ func (h payments) consent(ctx context.Context, viewer public.Viewer, p found, ac
 			return p, err
 		}
 	}
+	if accept {
+		payer, _ := h.Orders.Tenants.Get(p.Terms.Tenant)
+		if err := consent.Record(ctx, h.Engine, payer, p.key.Key); err != nil {
+			return p, err
+		}
+	}
 	message := sdk.Message{
 		Name: contract.MessagePayerConsent, CorrelationKey: p.key.Key,
 		Variables: contract.ConsentMessage{Consent: contract.Consent{Accept: accept}},
@@ -174,6 +186,9 @@ func (h payments) stop(ctx context.Context, viewer public.Viewer, p found, opera
 		if p, err = h.signal(ctx, p, payment.SignalCancellation, payment.Signal{By: operator}); err != nil {
 			return p, err
 		}
+	}
+	if p, err = h.stopRepeats(ctx, viewer, p, operator); err != nil {
+		return p, err
 	}
 	if payment.CancelsAtRail(p.Payment) { // its flow goes on, because the rail may still pay
 		p = h.find.until(ctx, p, payerLookupWait, func(p found) bool { return p.Status().State.Final() })

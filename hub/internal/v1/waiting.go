@@ -13,7 +13,11 @@ import (
 // batches are left out.
 func (a *API) Waiting(ctx context.Context, tenant, creator string, limit int) (all []public.Payment, err error) {
 	h, viewer := payments{a, finder{a}}, public.Viewer{Tenant: tenant}
-	for _, state := range []contract.State{contract.Received, contract.Reserved} {
+	states := []contract.State{contract.Received, contract.Reserved}
+	if owner, _ := a.Orders.Tenants.Get(tenant); owner.CollectionRepeats > 0 {
+		states = append(states, contract.Aborted)
+	}
+	for _, state := range states {
 		filter, page := ops.CallerFilter{Tenant: tenant, State: state, CreatedBy: creator}, ops.Page{Limit: maxPage}
 		for more := true; more && len(all) < limit; more = page.After != "" {
 			rows, err := ops.CallerPayments(ctx, a.Store, filter, page)
@@ -37,7 +41,7 @@ func (a *API) Waiting(ctx context.Context, tenant, creator string, limit int) (a
 
 func isWaiting(p *payment.Payment) bool {
 	awaitsPayer := payment.StageOf(p) == payment.RequestAwaitsPayer && p.Terms.PayerRail == ""
-	return p.Terms.BatchID == "" && (payment.MayCancel(p) || awaitsPayer)
+	return p.Terms.BatchID == "" && (payment.MayCancel(p) || payment.MayRepeat(p) || awaitsPayer)
 }
 
 // Cancel cancels a tenant's payment for an operator. If it is too late for that, the error is a *rest.Problem.

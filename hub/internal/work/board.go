@@ -31,6 +31,8 @@ type Dependencies struct {
 	Rails       places.Set
 	Submissions *submission.Service
 	Exceptions  ExceptionQueue
+	// Overdue is how long a flow may wait without a timer before it is listed. Zero lists none.
+	Overdue time.Duration
 	// Engine may be nil.
 	Engine *sdk.Client
 }

@@ -36,9 +36,10 @@ type ownException struct {
 }
 
 const (
-	openReturn    = "rail.return"
-	contradicted  = "payment.contradicted"
-	creditedTwice = "rail.credited-twice"
+	openReturn     = "rail.return"
+	contradicted   = "payment.contradicted"
+	creditedTwice  = "rail.credited-twice"
+	collectedTwice = "payment.collected-twice"
 )
 
 // ownExceptions are by the name of the message, whose key is the id of its payment.
@@ -47,6 +48,8 @@ var ownExceptions = map[string]ownException{
 		"An operator marked a payment as paid, its place denies that, and what is left of it must go back.", isContradictionSettled,
 	},
 	"payment.succeeded-late": {"A rail has executed a payment that its caller had cancelled.", isReturned},
+	collectedTwice:           {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
+	"payment.start-failed":   {"A flow could not pass a payment's money on, so the money is still in the account that was credited.", nil},
 	"batch.row-paid-twice":   {"A row of a batch may have been paid twice.", isReturned},
 	creditedTwice:            {"Two payments have credited the same receipt.", isReturned},
 	"rail.other-outcome":     {"A rail reports that a payment failed after it had succeeded.", isReturned},
@@ -80,6 +83,9 @@ func exceptionItem(m ops.Inbound) Item {
 		}
 	case contradicted, creditedTwice:
 		item.further = func(s subject) ([]Candidate, error) { return append(relinkToHolder(s), neverMoved(s)...), nil }
+	}
+	if m.Name == collectedTwice {
+		item.propose(post("refund", "Refund it to its payer", nil, "/api/v1/transfers/{id}/refund", paymentOf(m)))
 	}
 	if m.Name == openReturn {
 		item.propose(returnCandidates(m)...)

@@ -29,6 +29,7 @@ func sources(d Dependencies) []source {
 		statements(d),
 		receivables(d),
 		stops(d),
+		waits(d),
 	}
 }
 

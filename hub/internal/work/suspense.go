@@ -54,6 +54,9 @@ func suspenseItem(t ops.Transfer) Item {
 	item.further = func(m subject) ([]Candidate, error) {
 		return append(correctOtherLegs(m), payShortfalls(m.Lineage)...), nil
 	}
+	if left := lineage.LeftInEscrow(t.Payment); len(left) > 0 && !isAssignable {
+		return escrowItem(item, left)
+	}
 	if !isAssignable {
 		return item
 	}

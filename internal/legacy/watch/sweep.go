@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
@@ -29,18 +30,22 @@ const (
 // paymentSweep visits the payments in the operations store that need attention. The store only names candidates: each step reads the
 // engine and is idempotent, so several nodes may sweep at once.
 type paymentSweep struct {
-	client   *sdk.Client
-	store    *ops.Store
-	stall    time.Duration   // 0 raises no incidents
-	recorded map[int64]int64 // the late changes that this node has recorded
-	visited  time.Time       // when the open payments were visited last
-	open     int             // how many there were
+	client     *sdk.Client
+	store      *ops.Store
+	stall      time.Duration // 0 raises no incidents
+	hasStalled HasStalled
+	recorded   map[int64]int64 // the late changes that this node has recorded
+	visited    time.Time       // when the open payments were visited last
+	open       int             // how many there were
 }
+
+// HasStalled reports whether a payment with legs has a fault, if its journal has not grown since a time.
+type HasStalled func(ctx context.Context, p *payment.Payment, instance int64, since time.Time) (bool, error)
 
 // Sweep returns the periodic job. Each run records late changes, and some visit the open payments. stall is how long a payment may make
 // no progress; 0 is any time.
-func Sweep(client *sdk.Client, store *ops.Store, stall time.Duration) periodic.Func {
-	s := &paymentSweep{client: client, store: store, stall: stall, visited: time.Now()}
+func Sweep(client *sdk.Client, store *ops.Store, stall time.Duration, hasStalled HasStalled) periodic.Func {
+	s := &paymentSweep{client: client, store: store, stall: stall, hasStalled: hasStalled, visited: time.Now()}
 	return func(ctx context.Context, _ time.Time) error {
 		return errors.Join(s.recordLateChanges(ctx), s.visitOpen(ctx))
 	}
@@ -104,8 +109,13 @@ func (s *paymentSweep) visit(ctx context.Context, t *ops.Transfer, now time.Time
 		return err
 	}
 	// The settlement flow looks after a payment with legs once its flow has ended, and a pending operation has a deadline of its own.
-	if p := entry.WithLegs(view); p != nil && (view.Ended || p.AwaitsPlace()) {
-		return nil
+	if p := entry.WithLegs(view); p != nil {
+		if view.Ended || p.AwaitsPlace() {
+			return nil
+		}
+		if hasStalled, err := s.hasStalled(ctx, p, view.Key, now.Add(-s.stall)); !hasStalled || err != nil {
+			return err
+		}
 	}
 	if view.Ended {
 		p := legacy.Of(view)

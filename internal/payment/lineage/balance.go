@@ -1,6 +1,7 @@
 package lineage
 
 import (
+	"cmp"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
@@ -104,9 +105,15 @@ func standingLegs(p *payment.Payment, matches func(*payment.Leg) bool) (legs []*
 	return legs
 }
 
-// Cleared returns the minor units of its original's suspense or receivable that a payment certainly settles, unless it is undone. A
-// store adds them up to skip the payments that have nothing open, so a draw on several payments counts for none.
+// Cleared returns the minor units of its original's suspense, escrow or receivable that a payment certainly settles, unless it is
+// undone. A store adds them up to skip the payments that have nothing open, so a draw on several payments counts for none.
 func Cleared(p *payment.Payment) int64 {
+	if payment.Uncovered(p) > 0 && p.Leg(payment.PayerLeg).Escrow {
+		return 0
+	}
+	if p.Terms.LeavesEscrow() && alone(p).stands() {
+		return p.Leg(payment.PayerLeg).Amount.Minor
+	}
 	r := p.Terms.Refund
 	if r == nil || len(r.Followed) > 0 || hasOtherPayer(p) || !alone(p).stands() {
 		return 0
@@ -114,7 +121,7 @@ func Cleared(p *payment.Payment) int64 {
 	if p.Terms.Kind == payment.KindRecovery {
 		return r.Amount.Minor
 	}
-	if debit := p.Leg(payment.PayerLeg); debit.Role == payment.RoleSuspense {
+	if debit := p.Leg(payment.PayerLeg); debit.Role == payment.RoleSuspense || debit.Escrow {
 		return debit.Amount.Minor
 	}
 	return 0
@@ -146,9 +153,10 @@ func (l *Lineage) Exceeds(late payment.Refund) bool {
 	return payment.Exceeds(l.Payment, append(others.reserved(), late))
 }
 
-// Lacking returns the part of a late refund that other draws have taken from the credit which was to pay it.
+// Lacking returns the part of a late refund or start that other draws have taken from the credit which was to pay it.
 func (l *Lineage) Lacking(late payment.Refund) money.Amount {
-	from, leg, needed := l, payment.PayeeLeg, late.Parts[payment.PayeeLeg]
+	from, leg := l, cmp.Or(late.Leg, payment.PayeeLeg)
+	needed := late.Parts[leg]
 	for _, holding := range late.Followed {
 		h, isHolder := l.holder(holding.Of.ID, holding.Leg)
 		if !isHolder {

@@ -18,12 +18,16 @@ type search struct {
 	atPosition string
 	// busy is a payment that is moving some of the money now.
 	busy string
+	// released is the minor units that a flow has passed on from escrow. It is certain that no account of the lineage has them.
+	released int64
 }
 
 // view leaves out what does not count against the search: an earlier attempt of its own, and what a flow has passed on. The credited
-// account is charged for that.
+// account is charged for that, unless it is an escrow account, whose other money is that of other payments.
 func (s *search) view(l *Lineage) *Lineage {
-	return l.with(func(d Draw) bool { return d.Counts() && d.TransactionID != s.id && d.Kind != Start })
+	return l.with(func(d Draw) bool {
+		return d.Counts() && d.TransactionID != s.id && (d.Kind != Start || l.leavesEscrow(d))
+	})
 }
 
 // follow takes the parts that the payment's own accounts no longer have from later holders. beyond is the part that exceeds what
@@ -50,7 +54,9 @@ func (s *search) follow(l *Lineage, planned payment.Refund, beyond money.Amount)
 	planned.Followed = s.holdings
 	for _, amount := range append(missing, beyond) {
 		if amount.IsPositive() {
-			s.isShort, planned.Followed = true, append(planned.Followed, payment.Shortfall(planned.Tenant, amount))
+			s.isShort = s.isShort || amount.Minor > s.released
+			s.released = max(s.released-amount.Minor, 0)
+			planned.Followed = append(planned.Followed, payment.Shortfall(planned.Tenant, amount))
 		}
 	}
 	return planned
@@ -64,6 +70,8 @@ func (s *search) takePassedOn(l *Lineage, leg *payment.Leg, minor int64) (missin
 		case minor == 0, leavesHub:
 		case d.Unresolved():
 			s.busy = d.TransferID
+		case d.Kind == Start:
+			s.released += d.Parts[leg.ID]
 		case d.Lineage != nil && d.Kind != Unbooking:
 			minor = s.take(d.Lineage, minor)
 		}

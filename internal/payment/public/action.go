@@ -20,9 +20,12 @@ const (
 
 // NextAction is what a payment waits for.
 type NextAction struct {
-	Type  ActionType `json:"type"`
-	Quote *Quote     `json:"quote,omitempty"`
-	URL   string     `json:"url,omitempty"`
+	Type ActionType `json:"type"`
+	// ID and Name are set for a question of the flow. A response has the id, and the flow's author has chosen the name.
+	ID    string `json:"id,omitempty"`
+	Name  string `json:"name,omitempty"`
+	Quote *Quote `json:"quote,omitempty"`
+	URL   string `json:"url,omitempty"`
 	// Message is the provider's text for the payer.
 	Message   string    `json:"message,omitempty"`
 	ExpiresAt time.Time `json:"expiresAt,omitzero"`
@@ -47,6 +50,27 @@ func nextAction(p *payment.Payment) *NextAction {
 		return &NextAction{Type: ActionType(a.Type), URL: a.URL, Message: a.Message}
 	}
 	return nil
+}
+
+// nextQuestion returns the oldest open question to the viewer's side; nil if there is none.
+func (v Viewer) nextQuestion(p *payment.Payment) *NextAction {
+	for _, q := range payment.OpenQuestions(p) {
+		if v.MayRespond(p, q) {
+			return &NextAction{Type: ActionType(q.Type), ID: q.ID(), Name: q.Name}
+		}
+	}
+	return nil
+}
+
+// MayRespond reports whether a question is the viewer's. On the side that has ordered the payment, keys that share an account see
+// only their own orders.
+func (v Viewer) MayRespond(p *payment.Payment, q payment.Question) bool {
+	isOnSide := v.Pays(p)
+	if q.Side == payment.RolePayee {
+		isOnSide = v.Receives(p)
+	}
+	sight := v.SightOf(p)
+	return isOnSide && sight.Visible && (sight.Order || q.Side != orderingSide(p))
 }
 
 // QuoteOf returns the quote of a payment whose legs were looked up.

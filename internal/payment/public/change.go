@@ -28,6 +28,7 @@ type Tracker struct {
 	state       contract.State
 	awaitsPayer bool
 	action      *NextAction
+	questions   []payment.Question
 	final       *Payment
 }
 
@@ -35,6 +36,7 @@ type Tracker struct {
 func (t *Tracker) Observe(p *payment.Payment) Change {
 	before := *t
 	*t = Tracker{state: p.Status().State, awaitsPayer: payment.StageOf(p) == payment.RequestAwaitsPayer, action: nextAction(p)}
+	t.questions = payment.OpenQuestions(p)
 	if t.state.Final() {
 		t.final = new(Of(p, Auditor()))
 		t.final.Version = 0

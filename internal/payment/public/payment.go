@@ -25,6 +25,10 @@ type Payment struct {
 	NextAction *NextAction `json:"nextAction,omitempty"`
 	// Failure says why the payment is ABORTED or IN_DOUBT.
 	Failure *Failure `json:"failure,omitempty"`
+	// MayRepeat is true while the flow of an ABORTED collection may still collect its money by a repeat.
+	MayRepeat bool `json:"mayRepeat,omitempty"`
+	// FailedStarts are the payments that the flow has tried to start from this one's money, and that have moved none.
+	FailedStarts []FailedStart `json:"failedStarts,omitempty"`
 	// InSuspense is true while some of the payee's money is in a suspense account. [Of] knows only that it went there.
 	InSuspense bool `json:"inSuspense,omitempty"`
 	// Refunded is the sum of the COMMITTED refunds, which [Of] does not know. Returned is that of the booked returns.
@@ -80,8 +84,16 @@ type Failure struct {
 	Party string `json:"party,omitempty"`
 }
 
+// FailedStart has the name that the flow's author has given to a start. Payment is empty if none was ordered.
+type FailedStart struct {
+	Name    string  `json:"name"`
+	Payment string  `json:"payment,omitempty"`
+	Failure Failure `json:"failure"`
+}
+
 // Fee is what a party pays beside the amount.
 type Fee struct {
+	ID     string `json:"id,omitempty"`
 	Bearer string `json:"bearer"`
 	contract.Amount
 }
@@ -119,6 +131,9 @@ type Links struct {
 	// StartedBy is the payment whose flow has started this one, and Started are those that its own flow has started.
 	StartedBy string   `json:"startedBy,omitempty"`
 	Started   []string `json:"started,omitempty"`
+	// RepeatOf is the first collection of a series, and Repeats are the further ones.
+	RepeatOf string   `json:"repeatOf,omitempty"`
+	Repeats  []string `json:"repeats,omitempty"`
 	// Transfer is the id in the references at account systems and rails, if that is not the payment's own.
 	Transfer string `json:"transfer,omitempty"`
 	// Providers are the names that rails have for the payment, by the rail's id.

@@ -25,7 +25,7 @@ type Sight struct {
 func (v Viewer) SightOf(p *payment.Payment) Sight {
 	pays, receives, fromRail := v.Pays(p), v.Receives(p), legOf(p, payment.PayerLeg).OnRail()
 	ordering := pays
-	if p.Terms.Kind == payment.KindRequest || fromRail {
+	if orderingSide(p) == payment.RolePayee {
 		ordering = receives
 	}
 	hasLeg := pays || receives || slices.ContainsFunc(p.Legs, v.owns) || slices.ContainsFunc(p.Dropped, v.owns)
@@ -34,6 +34,13 @@ func (v Viewer) SightOf(p *payment.Payment) Sight {
 	confidential := s.screened || awaitsPayersScreening(p)
 	s.Visible = hasLeg && (!confidential || s.Payer || ordering)
 	return s
+}
+
+func orderingSide(p *payment.Payment) payment.Role {
+	if p.Terms.Kind == payment.KindRequest || legOf(p, payment.PayerLeg).OnRail() {
+		return payment.RolePayee
+	}
+	return payment.RolePayer
 }
 
 // created reports whether a payment on the viewer's side is its own order. A key with limited accounts shares them with the tenant's

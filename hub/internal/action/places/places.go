@@ -28,7 +28,7 @@ type Kinds struct {
 // All returns the declarations.
 func (k *Kinds) All() []action.Declaration {
 	return []action.Declaration{
-		k.OpenAccount(), k.Fund(), k.BlockAccount(), k.UnblockAccount(), k.ResumeLedger(),
+		k.OpenAccount(), k.Fund(), k.BlockAccount(), k.UnblockAccount(), k.SetAttributes(), k.ResumeLedger(),
 		k.PauseRail(), k.ResumeRail(), k.RegisterRail(), k.ConfirmMove(),
 		k.SealSubmission(), k.DecideSubmission(), k.UploadResponse(),
 	}

@@ -39,7 +39,8 @@ func TestThePageDescribesEveryStep(t *testing.T) {
 		}
 		fmt.Fprintf(&page, "Errors: %s\n", task.errors)
 	}
-	if want := append(contract.PaymentSteps(), contract.JobPaymentStart); !slices.Equal(steps, want) {
+	others := []contract.Step{contract.JobPaymentStart, contract.JobPaymentRepeat, contract.JobPaymentAsk}
+	if want := append(contract.PaymentSteps(), others...); !slices.Equal(steps, want) {
 		t.Errorf("described are %v, want %v", steps, want)
 	}
 	if *update {

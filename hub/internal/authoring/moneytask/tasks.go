@@ -82,7 +82,7 @@ func tasks() []task {
 		step: contract.StepSettle, title: "Settle", builtIn: true,
 		text:   "Resolves what a flow has left open. Only the flow `payment-settlement` uses it.",
 		errors: "`NOT_ADMITTED` in any other flow.",
-	}, startTask()}
+	}, startTask(), repeatTask(), askTask()}
 }
 
 func startTask() task {
@@ -93,6 +93,26 @@ func startTask() task {
 		request: schema.For[contract.PaymentStartRequest](), required: []string{"name", "amount", "payee.partyIdType", "payee.partyIdentifier"},
 		errors: "`NOT_ADMITTED` without a credit to pass on, or for a party outside the grant; `LIMIT_EXCEEDED` if the leg has too " +
 			"little left; `CURRENCY_MISMATCH`; `INVALID_REQUEST`. No payment exists then. One that starts and fails is an outcome, and no error.",
+	}
+}
+
+func repeatTask() task {
+	return task{
+		step: contract.JobPaymentRepeat, title: "Repeat the collection",
+		text: "Tries a collection again that has failed for lack of funds or by expiry, once for its name. It waits for the outcome, and " +
+			"sets `startedPayment` as a start does.",
+		request: schema.For[contract.PaymentRepeatRequest](), required: []string{"name"},
+		errors: "`NOT_ADMITTED` if an attempt has another outcome, the caller has cancelled, or the payment is itself a repeat; " +
+			"`LIMIT_EXCEEDED` beyond the tenant's `collectionRepeats` or the first amount; `INVALID_REQUEST`.",
+	}
+}
+
+func askTask() task {
+	return task{
+		step: contract.JobPaymentAsk, title: "Ask the caller",
+		text: "Shows a `nextAction` to one side of the payment, and waits for its response. It sets the variable `response`, which has the " +
+			"`name` and any `otp`. Give it a boundary timer.",
+		request: schema.For[contract.PaymentAskRequest](), required: []string{"name"}, errors: "`INVALID_REQUEST`.",
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/internal/payments/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -45,8 +46,10 @@ type Executor struct {
 	// Due returns the settings that a scheduled payment takes now.
 	Due func(ctx context.Context, p *payment.Payment) (payment.Due, error)
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
-	Limits     func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
+	Limits     func(ctx context.Context, p *payment.Payment, payer velocity.Payer) (*payment.Rejection, error)
 	BookReturn BookReturn
+	// AccountAttributes names the attributes that a tenant's limits and hooks read. It may be nil.
+	AccountAttributes func(tenant string) []string
 	// Receivables may be nil. A debit that a payment cannot do without is then tried until it succeeds.
 	Receivables Receivables
 	// Submissions is required for rails that take them.
@@ -64,6 +67,8 @@ type OwnAccounts struct {
 	Suspense func(tenant string, currency money.Currency) string
 	// Reserved reports whether an account has only money in suspense, so that no other payment may debit it. It may be nil.
 	Reserved func(tenant, account string) bool
+	// Escrow reports whether an account has only money in escrow. It may be nil.
+	Escrow func(tenant, account string) bool
 	// LoanCents returns the account that gets the cents of a loan's payout; empty if there is none. It may be nil.
 	LoanCents func(ctx context.Context, tenant string, currency money.Currency) (string, error)
 }

@@ -24,6 +24,8 @@ type lookedUp struct {
 	pending time.Duration
 	// details may be nil.
 	details *ams.PartyDetails
+	// attributes are nil unless the tenant reads any of the account.
+	attributes map[string]string
 }
 
 // runLookup looks up and quotes the legs that have changed, in parallel.
@@ -34,6 +36,7 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 
 	lookup := &payment.Lookup{Version: p.Draft.Version, Legs: map[string]payment.LookedUpLeg{}, Atomic: d.atomic()}
 	lookup.Systems, lookup.Attributes = systems, attributesOf(p, legs, answers)
+	lookup.AccountAttributes = accountAttributesOf(legs, answers)
 	silent := -1
 	for i, answer := range answers {
 		if answer.State != rail.Done && answer.State != rail.Rejected {

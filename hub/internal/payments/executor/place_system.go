@@ -60,7 +60,8 @@ func (s systemPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
 	found := s.findAndQuote(ctx, l)
 	call, _ := admitted.CallOf(ctx)
 	found.Route, found.Disbursement = call.Route, s.disburses(l, found.Account)
-	return found
+	found.Escrow = s.isEscrow(found.Account)
+	return s.readAttributes(ctx, l, found)
 }
 
 func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp {
@@ -92,6 +93,11 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 	}
 	if s.spendsSuspense(l, found.Account) {
 		const reason = "the payer is a suspense account, whose money leaves only by an assignment or a refund"
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: reason}
+		return found
+	}
+	if s.spendsEscrow(l, found.Account) {
+		const reason = "the account is an escrow account, whose money leaves only through the payment that has brought it"
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: reason}
 		return found
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -15,7 +16,9 @@ func (d *delivery) announceReopening(ctx context.Context) error {
 	if err := d.safeguards.Recovered(ctx, time.Time{}); err != nil {
 		return err
 	}
-	return errors.Join(d.safeguards.Reopened(ctx, d.payment), d.announceContradiction(ctx), announceLateSuccess(ctx, d))
+	return errors.Join(
+		d.safeguards.Reopened(ctx, d.payment), d.announceContradiction(ctx), announceLateSuccess(ctx, d), d.announceSecondCollection(ctx),
+	)
 }
 
 // announceContradiction opens an exception for a payment that a place has denied after others drew on it.
@@ -37,4 +40,25 @@ func announceLateSuccess(ctx context.Context, d *delivery) error {
 	const reason = "the rail has executed a payment that it had rejected, and that its caller has cancelled. The hub books it. " +
 		"Ask the caller whether the money must go back, and then dismiss this"
 	return d.safeguards.OpenException(ctx, p, messageSucceededLate, reason)
+}
+
+const messageCollectedTwice = "payment.collected-twice"
+
+// announceSecondCollection opens an exception for an attempt that has succeeded late, after another attempt of its series was sent. One
+// that is not sent yet finds this success, and is withdrawn.
+func (d *delivery) announceSecondCollection(ctx context.Context) error {
+	p := d.payment
+	if !p.MustComplete() || !p.Terms.IsRepeat() && len(p.Repeats) == 0 {
+		return nil
+	}
+	others, err := d.safeguards.OtherAttempts(ctx, p)
+	i := slices.IndexFunc(others, func(other *payment.Payment) bool {
+		return len(other.Operations) > 0 && other.Status().State != contract.Aborted
+	})
+	if i < 0 {
+		return err
+	}
+	reason := "the rail has collected a payment that it had rejected, and the payer has been asked for that money again by the payment " +
+		others[i].Terms.TransactionID + ". If both are COMMITTED, refund one"
+	return d.safeguards.OpenException(ctx, p, messageCollectedTwice, reason)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/internal/payments/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -44,13 +45,17 @@ func (d *delivery) applyLimits(ctx context.Context, lookup *payment.Lookup) (err
 	if !isLimited(d) || lookup.Rejection != nil || d.payment.Flow.Ended {
 		return nil
 	}
+	attributes, isNew := lookup.AccountAttributes[payment.PayerLeg]
+	if !isNew { // An earlier lookup has checked that leg.
+		attributes = d.payment.Lookups.AccountAttributes[payment.PayerLeg]
+	}
 	account := cmp.Or(payer.Account, lookup.Legs[payment.PayerLeg].Account)
-	lookup.Rejection, err = d.Limits(ctx, d.payment, account)
+	lookup.Rejection, err = d.Limits(ctx, d.payment, velocity.Payer{Account: account, Attributes: attributes})
 	return err
 }
 
 func isLimited(d *delivery) bool {
-	exempt := d.payment.Leg(payment.PayerLeg).OnRail() || d.payment.Terms.Refund != nil
+	exempt := d.payment.Leg(payment.PayerLeg).OnRail() || d.payment.Terms.Refund != nil || d.payment.Terms.LeavesEscrow()
 	return d.Limits != nil && !exempt
 }
 
@@ -62,6 +67,8 @@ func recoverClaim(ctx context.Context, d *delivery) error {
 	if !isLimited(d) || original.History.AcceptedAt == 0 || original.Failure != nil {
 		return nil
 	}
-	_, err := d.Limits(ctx, &original, original.Leg(payment.PayerLeg).PartyAccount())
+	_, err := d.Limits(ctx, &original, velocity.Payer{
+		Account: original.Leg(payment.PayerLeg).PartyAccount(), Attributes: original.Lookups.AccountAttributes[payment.PayerLeg],
+	})
 	return err
 }

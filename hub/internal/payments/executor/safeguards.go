@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/payers"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // Safeguards are the checks and announcements that need more than the payment's own journal. Each method must be idempotent.
@@ -28,6 +29,10 @@ type Safeguards interface {
 	Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error)
 	// WhyNotSend returns why a payment that [payment.DependsOnOthers] must no longer be sent, or "".
 	WhyNotSend(ctx context.Context, terms payment.Terms) (string, error)
+	// Lineage reads what has followed from a payment's money.
+	Lineage(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error)
+	// OtherAttempts lists the other collections of a series of repeats.
+	OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error)
 	// Reopened tells those who have learned a payment's final state that it has changed.
 	Reopened(ctx context.Context, p *payment.Payment) error
 	// ReportRefund reports a COMMITTED incoming transfer as a return of the payout that it refunds.
@@ -71,6 +76,16 @@ func (Alone) Lacking(context.Context, payment.Terms) (money.Amount, error) {
 
 // WhyNotSend implements [Safeguards].
 func (Alone) WhyNotSend(context.Context, payment.Terms) (string, error) { return "", nil }
+
+// Lineage implements [Safeguards].
+func (Alone) Lineage(_ context.Context, p *payment.Payment) (*lineage.Lineage, error) {
+	return lineage.Unread(p, nil), nil
+}
+
+// OtherAttempts implements [Safeguards].
+func (Alone) OtherAttempts(context.Context, *payment.Payment) ([]*payment.Payment, error) {
+	return nil, nil
+}
 
 // Reopened implements [Safeguards].
 func (Alone) Reopened(context.Context, *payment.Payment) error { return nil }

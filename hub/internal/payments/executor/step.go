@@ -55,6 +55,8 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return runReturn(ctx, d, *plan.Return)
 	case plan.ReportRefund:
 		return reportRefund(ctx, d), nil
+	case plan.ReviewStarts:
+		return d.reviewStarts(ctx)
 	case plan.Collect:
 		return d.runCollection(ctx)
 	case len(plan.Suspense) > 0:
@@ -151,6 +153,9 @@ func prepared(p *payment.Payment) *contract.Prepared {
 		}
 		if attributes, has := p.Lookups.Attributes[id]; has {
 			shown.Attributes = &attributes
+		}
+		if attributes, has := p.Lookups.AccountAttributes[id]; has {
+			shown.AccountAttributes = &attributes
 		}
 		return shown
 	}

@@ -27,6 +27,9 @@ func (d *delivery) runUncovered(ctx context.Context, planned []*payment.Operatio
 		return d.runOperations(ctx, planned)
 	}
 	rejection := rail.Result{Code: contract.CodeInsufficientFunds, Reason: lacking.String() + " of the refund has left suspense"}
+	if d.payment.Leg(payment.PayerLeg).Escrow {
+		rejection.Reason = lacking.String() + " of the payment has left escrow"
+	}
 	rejected := result(planned[i], payment.FoundRejected, rejection)
 	return d.again(payment.Report{Results: []payment.Result{*rejected}, Debts: payment.Debts{Uncovered: lacking}}), nil
 }

@@ -53,13 +53,27 @@ func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
 	}
 }
 
-// decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A phone number
-// reaches the same account without its plus sign, so strict screening gets a second input with that spelling.
-func decisionInputs(call contract.HookCall, given json.RawMessage, amount contract.Amount) ([][]byte, error) {
-	var fields map[string]any
-	d := json.NewDecoder(bytes.NewReader(given))
+// fieldAccountAttributes is the field of a hook's variable payment that has the attributes of its own side's account.
+const fieldAccountAttributes = "accountAttributes"
+
+// paymentFor returns the variable payment for the hooks of a role.
+func paymentFor(role string, r contract.HookRequest) (fields map[string]any, _ error) {
+	d := json.NewDecoder(bytes.NewReader(r.Payment))
 	d.UseNumber()
 	if err := d.Decode(&fields); err != nil {
+		return nil, err
+	}
+	if attributes := r.AccountAttributes[role]; attributes != nil && fields != nil {
+		fields[fieldAccountAttributes] = attributes
+	}
+	return fields, nil
+}
+
+// decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A phone number
+// reaches the same account without its plus sign, so strict screening gets a second input with that spelling.
+func decisionInputs(call contract.HookCall, r contract.HookRequest, amount contract.Amount) ([][]byte, error) {
+	fields, err := paymentFor(call.Role, r)
+	if err != nil {
 		return nil, err
 	}
 	declare(fields, SamplePayment())

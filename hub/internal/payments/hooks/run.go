@@ -31,7 +31,7 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 		call, output, failure := r.Hooks[run.Index], []byte(r.Output), ""
 		switch {
 		case call.Decision != "":
-			output, failure, err = decide(ctx, evaluate, call, r.Payment, amount)
+			output, failure, err = decide(ctx, evaluate, call, r, amount)
 			if status.Code(err) == codes.NotFound {
 				err = &BindingError{NotDeployed(call)}
 			}
@@ -40,6 +40,9 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 			}
 		case r.Run.Process == "" || run.Index > r.Run.Index: // not called yet
 			run.Process, run.Role = call.Process, call.Role
+			if attributes := r.AccountAttributes[call.Role]; attributes != nil {
+				run.AccountAttributes = &attributes
+			}
 			return run, nil
 		}
 		fee := &run.HookFee
@@ -79,10 +82,10 @@ func amountOf(r contract.HookRequest) (contract.Amount, error) {
 }
 
 // decide evaluates a hook's decision for each of its inputs, until one is not allowed.
-func decide(ctx context.Context, evaluate Evaluate, call contract.HookCall, payment json.RawMessage, amount contract.Amount) (
+func decide(ctx context.Context, evaluate Evaluate, call contract.HookCall, r contract.HookRequest, amount contract.Amount) (
 	output []byte, failure string, err error,
 ) {
-	inputs, err := decisionInputs(call, payment, amount)
+	inputs, err := decisionInputs(call, r, amount)
 	if err != nil {
 		return nil, "", err
 	}

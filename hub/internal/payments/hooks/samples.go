@@ -22,7 +22,9 @@ func SamplePayment() map[string]any {
 	attributes := map[string]string{}
 	profile := payment.Profile{BankCode: "058", Attributes: attributes}
 	terms.Instruction = payment.Instruction{From: profile, To: profile, Description: "Text", Purpose: "SALA", Attributes: attributes}
-	return inputOf(terms, holder, holder)
+	sample := inputOf(terms, holder, holder)
+	sample[fieldAccountAttributes] = attributes
+	return sample
 }
 
 // Samples returns a sample of the input for each use of a decision: hook, route and reference.

@@ -26,6 +26,8 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 			checks.Screenings = append(checks.Screenings, call)
 		case terms.PassesOn(), payment.LeavesSuspense(terms), payment.GoesBackToSuspense(terms):
 			continue
+		case terms.LeavesEscrow() && call.Tenant == terms.Owner():
+			continue
 		default:
 			checks.FeeHooks, call.QuotedFee = true, terms.QuotedFee
 		}
@@ -48,7 +50,11 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 	if err != nil {
 		return contract.Result{}, err
 	}
-	request := contract.HookRequest{Hooks: calls}
+	attributes := p.Lookups.AccountAttributes
+	request := contract.HookRequest{
+		Hooks:             calls,
+		AccountAttributes: map[string]map[string]string{contract.RolePayer: attributes[payment.PayerLeg], contract.RolePayee: attributes[l.ID]},
+	}
 	terms := termsTo(p.Terms, l)
 	terms.Amount = payment.Principal(p)
 	if request.Payment, err = json.Marshal(inputOf(terms, *p.Leg(payment.PayerLeg), *l)); err != nil {

@@ -60,6 +60,7 @@ type Archive interface {
 // Callbacks turns a callback into a signal, which makes the executor query the rail. Only a rail.CallbackReader sees the body.
 type Callbacks struct {
 	Engine Engine
+	Cancel func(ctx context.Context, instance int64) error
 	// WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
 	WithLegs func(sdk.InstanceView) *payment.Payment
 	// Receive stores a message in the inbox, which looks for its payment under the idempotency namespaces in APIs.
@@ -221,7 +222,10 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 		c.Log.Warn("a rail's callback was rejected, because the payment has had too many", "transactionId", p.Terms.TransactionID)
 		return errTooManySignals
 	}
-	return appendSignal(ctx, c.Engine, owner, o, notice)
+	if err := appendSignal(ctx, c.Engine, owner, o, notice); err != nil {
+		return err
+	}
+	return c.endRepeats(ctx, owner, p, proven)
 }
 
 const channelRail = "rail"

@@ -88,11 +88,12 @@ func provesOutcomes(ctx context.Context, on *Configured) bool {
 var errNoResponse = errors.New("the rail has not responded to the query that the callback needs")
 
 // requeryRejected queries an operation whose rejection was pushed, if a later callback has no outcome. The executor uses that rejection
-// in place of a query, so it would never see a late success.
+// in place of a query, so it would never see a late success. Nor does it run while a flow waits to repeat a collection.
 func (c Callbacks) requeryRejected(
 	ctx context.Context, owner int64, p *payment.Payment, o *payment.Operation, proven rail.Result,
 ) (rail.Result, error) {
-	if proven.State != rail.Unknown || o.Notice == nil || o.Notice.Finding != payment.FoundRejected {
+	wasPushed := o.Notice != nil && o.Notice.Finding == payment.FoundRejected
+	if proven.State != rail.Unknown || !wasPushed && !payment.MayRepeat(p) {
 		return proven, nil
 	}
 	at := p.PlaceOf(o)

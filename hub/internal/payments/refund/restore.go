@@ -76,7 +76,7 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (excess s
 	return payment.ExcessReason(transfer.RefundOf, ids), nil
 }
 
-// Lacking returns the part of a late refund that the other draws on its original have taken from suspense.
+// Lacking returns the part of a late payment that the other draws on its original have taken from suspense or escrow.
 func (s *Service) Lacking(ctx context.Context, transfer payment.Terms) (money.Amount, error) {
 	b, err := s.originalOf(ctx, transfer)
 	if errors.Is(err, ErrNoLegs) { // Nothing tells what is left.
@@ -89,7 +89,7 @@ func (s *Service) Lacking(ctx context.Context, transfer payment.Terms) (money.Am
 	if err != nil {
 		return money.Amount{}, err
 	}
-	return l.Lacking(*transfer.Refund), nil
+	return l.Lacking(transfer.Draws()[0]), nil
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {

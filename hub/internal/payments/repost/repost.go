@@ -71,7 +71,7 @@ type finder struct {
 // Find compares the books with what was recorded since they were last intact.
 func (s Source) Find(ctx context.Context, stop setback.Stop) (Plan, error) {
 	f := &finder{Source: s, since: max(0, stop.IntactUntil.Add(-margin).UnixMilli()), unexplained: slices.Clone(stop.Missing)}
-	for _, step := range []func(context.Context) error{f.findDeposits, f.findPayments, f.findStandings} {
+	for _, step := range []func(context.Context) error{f.findDeposits, f.findPayments, f.findStandings, f.findAttributes} {
 		if err := step(ctx); err != nil {
 			return Plan{}, err
 		}
@@ -208,6 +208,27 @@ func (f *finder) findStandings(ctx context.Context) error {
 			continue
 		}
 		planned[r.Account] = true
+		if err := f.add(ctx, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findAttributes plans the last attributes of each account. Older ones might give it higher limits.
+func (f *finder) findAttributes(ctx context.Context) error {
+	actions, err := f.actions(ctx, contract.ActionSetAttributes)
+	if err != nil {
+		return err
+	}
+	planned := map[ams.Account]bool{}
+	for _, a := range slices.Backward(actions) {
+		r := ledger.Record{Account: ams.Account(a.Action.Targets[0].Account), Attributes: map[string]string{}}
+		if a.State != contract.ActionStateDone || planned[r.Account] {
+			continue
+		}
+		planned[r.Account] = true
+		maps.Copy(r.Attributes, a.Action.AccountAttributes)
 		if err := f.add(ctx, r); err != nil {
 			return err
 		}

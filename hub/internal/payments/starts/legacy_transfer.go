@@ -6,7 +6,9 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/consent"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -53,6 +55,8 @@ func (s *Service) startTransfer(ctx context.Context, job TransferJob) (id string
 	switch {
 	case t.RefundOf != "":
 		return "", reject(contract.CodeNotAdmitted, "only a refund's own flow may refund, with the parties that its check has found")
+	case job.isConsented() && len(s.Grants[job.ProcessID]) == 0 && isRequest(job.Origin):
+		return "", reject(contract.CodeNotAdmitted, "the flow has set the variable consent, and no consent of the payer is on record")
 	case t.Payer.Type != "ACCOUNT_ID":
 		return "", reject(contract.CodeNotAdmitted, "under checks.authorizedStarts the payer is the ACCOUNT_ID of a credit or of a grant")
 	}
@@ -78,14 +82,24 @@ func (s *Service) isExempt(ctx context.Context, job TransferJob) (bool, error) {
 	t, origin := job.Request, job.Origin
 	inRefund := origin.API == journal.APIRefund && origin.TenantID == t.Tenant && origin.Key == t.Origin
 	inRequest := origin.API == journal.APIRequest && origin.Key == t.Origin || origin.API == contract.APISchemeTransactionRequests
-	if job.isChecked() && (inRefund || !knowsOrigin) || job.isConsented() && (inRequest || !knowsOrigin) {
+	if job.isChecked() && (inRefund || !knowsOrigin) {
 		return true, nil
+	}
+	if job.isConsented() && (inRequest || !knowsOrigin) {
+		payer, _ := s.Orders.Tenants.Get(t.Tenant)
+		if counts, err := consent.Counts(ctx, s.Client, payer, t.Origin); counts || err != nil {
+			return counts, err
+		}
 	}
 	_, err = s.Client.Lookup(ctx, keyOf(t.Tenant, refund.TransferID(t.Tenant, t.Origin)))
 	if errors.Is(err, sdk.ErrNotFound) {
 		return false, nil
 	}
 	return err == nil, err
+}
+
+func isRequest(origin record.JobOrigin) bool {
+	return origin.API == journal.APIRequest || origin.API == contract.APISchemeTransactionRequests
 }
 
 func (job TransferJob) isChecked() bool {

@@ -1,4 +1,4 @@
-// Package starts serves the task payhub.payment.start, by which a flow orders a further payment.
+// Package starts serves the tasks payhub.payment.start and payhub.payment.repeat, by which a flow orders a further payment.
 //
 // A start needs one of two authorities. A payment's flow passes on one of that payment's credits, and reserves from it as a correction
 // does. Any other process needs a grant in a tenant's settings. The tenant and the payer come from that authority, and the payment's
@@ -54,21 +54,36 @@ const (
 
 // Parse reads the variable request. It rejects unknown fields, because a flow must not seem to choose what it cannot, such as a tenant.
 func Parse(text []byte) (r Request, err error) {
-	if len(text) == 0 {
-		return r, reject(contract.CodeInvalidRequest, "the task has no input variable request")
-	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&r); err != nil {
-		return r, reject(contract.CodeInvalidRequest, "request: %v", err)
+	if err := decode(text, &r); err != nil {
+		return r, err
 	}
 	return r, r.validate()
 }
 
-func (r Request) validate() error {
-	switch {
-	case r.Name == "" || !intake.Printable(r.Name, maxName):
+func decode(text []byte, into any) error {
+	if len(text) == 0 {
+		return reject(contract.CodeInvalidRequest, "the task has no input variable request")
+	}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(into); err != nil {
+		return reject(contract.CodeInvalidRequest, "request: %v", err)
+	}
+	return nil
+}
+
+func checkName(name string) error {
+	if name == "" || !intake.Printable(name, maxName) {
 		return reject(contract.CodeInvalidRequest, "request.name must be printable text of 1 to %d bytes", maxName)
+	}
+	return nil
+}
+
+func (r Request) validate() error {
+	if err := checkName(r.Name); err != nil {
+		return err
+	}
+	switch {
 	case r.Amount == "":
 		return reject(contract.CodeInvalidRequest, "request.amount is missing or null")
 	case !intake.Printable(r.Description, maxDescription):
@@ -160,6 +175,6 @@ func FromLeg(parent *payment.Payment, r Request, id string, others []payment.Ref
 	if rejection != nil {
 		return Plan{}, (*RejectedError)(rejection)
 	}
-	start := payment.Start{Name: r.Name, MaxDebit: maxDebit, Draw: draw, Depth: parent.Terms.NextDepth()}
+	start := payment.Start{Name: r.Name, MaxDebit: maxDebit, Draw: draw, Depth: parent.Terms.NextDepth(), FromEscrow: credit.Escrow}
 	return Plan{Payer: *credit, Amount: amount, Start: start}, nil
 }

@@ -2,6 +2,7 @@ package starts
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -44,6 +45,8 @@ type Job struct {
 // authority is what a job may pay from.
 type authority struct {
 	tenant string
+	// api is the namespace of the started payment's key. Empty is that of transfers.
+	api string
 	// origin names the flow's run.
 	origin string
 	// since is the earliest time at which this run can have started a payment.
@@ -83,7 +86,7 @@ func keyOf(tenant, id string) sdk.OnceKey {
 
 // find reads a started payment. It returns sdk.ErrNotFound only if there has never been one, also after the engine's retention.
 func (s *Service) find(ctx context.Context, a authority, id string) (*payment.Payment, error) {
-	view, err := s.Client.Lookup(ctx, keyOf(a.tenant, id))
+	view, err := s.Client.Lookup(ctx, sdk.OnceKey{Tenant: a.tenant, API: cmp.Or(a.api, journal.APITransfer), Key: id})
 	if err == nil {
 		return journal.Read(view), nil
 	}
@@ -98,7 +101,7 @@ func (s *Service) find(ctx context.Context, a authority, id string) (*payment.Pa
 	if !mayHaveExpired && !a.recurs {
 		return nil, sdk.ErrNotFound
 	}
-	old, err := s.Orders.Archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Start != nil })
+	old, err := s.Orders.Archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Start != nil || p.Terms.IsRepeat() })
 	if errors.Is(err, sdk.ErrNotFound) && mayHaveExpired && !s.Orders.Archive.Keeps(since) {
 		return nil, incident("no record reaches back to %s, so the payment %s may have been made: check that, and cancel this instance",
 			since.UTC().Format(time.DateOnly), id)

@@ -50,6 +50,9 @@ type Limit struct {
 	Currency money.Currency `json:"currency,omitempty"`
 	Count    int            `json:"count,omitempty"`
 	Minor    int64          `json:"minor,omitempty"`
+	// Attribute, unless empty, restricts the limit to the accounts in which it has Value.
+	Attribute string `json:"-"`
+	Value     string `json:"-"`
 }
 
 func (l Limit) covers(amount money.Amount) bool {
@@ -64,8 +67,26 @@ type Limits struct {
 	Heads  *Heads
 }
 
-// Claim counts a payment once, in the periods in which it is due, or returns why it does not fit.
-func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
+// Payer is the account that a payment counts against.
+type Payer struct {
+	Account    string
+	Attributes map[string]string
+}
+
+// of returns the limits of a payer. One whose attribute is missing, or has a value that no limit lists, gets all limits on that attribute.
+func (l Limits) of(payer Payer) []Limit {
+	isOwn := func(limit Limit) bool {
+		return limit.Attribute == "" || payer.Attributes[limit.Attribute] == limit.Value
+	}
+	return slices.DeleteFunc(slices.Clone(l.List), func(limit Limit) bool {
+		isListed := slices.ContainsFunc(l.List, func(other Limit) bool { return other.Attribute == limit.Attribute && isOwn(other) })
+		return isListed && !isOwn(limit)
+	})
+}
+
+// Claim counts a payment once, in the periods in which it is due, or returns why it does not fit. It counts also where only other
+// accounts have a limit, because the payer's attributes may change within the period.
+func (l Limits) Claim(ctx context.Context, p *payment.Payment, payer Payer) (*payment.Rejection, error) {
 	principal := payment.Principal(p)
 	amount, err := money.Parse(principal.Value, principal.Currency)
 	if err != nil {
@@ -73,11 +94,11 @@ func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (
 	}
 	for _, period := range []Period{"hour", "day", "week", "month"} {
 		c := claim{Payment: journal.KeyOf(p.Terms), Amount: amount}
-		c.Limits = slices.DeleteFunc(slices.Clone(l.List), func(limit Limit) bool { return limit.Period != period })
-		if !slices.ContainsFunc(c.Limits, func(limit Limit) bool { return limit.covers(amount) }) {
+		c.Limits = slices.DeleteFunc(l.of(payer), func(limit Limit) bool { return limit.Period != period })
+		if !slices.ContainsFunc(l.List, func(limit Limit) bool { return limit.Period == period && limit.covers(amount) }) {
 			continue
 		}
-		fits, err := l.chainOf(p, account, period).enter(ctx, c)
+		fits, err := l.chainOf(p, payer.Account, period).enter(ctx, c)
 		if err != nil {
 			return nil, err
 		}

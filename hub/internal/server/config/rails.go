@@ -94,6 +94,11 @@ type PayerLimit struct {
 	Amount string `koanf:"amount"`
 	// Currency is required with amount. The limit then applies only to payments in it.
 	Currency string `koanf:"currency"`
+	// Attribute, such as tier, restricts the limit to the accounts in which it has Value. An account whose value is missing, or is that
+	// of no limit, gets all limits on the attribute.
+	Attribute string `koanf:"attribute"`
+	// Value is required with attribute.
+	Value string `koanf:"value"`
 }
 
 // isCommonRailKey reports whether the hub reads a key for every kind of rail.

@@ -29,6 +29,8 @@ type Tenant struct {
 	Checks Checks `koanf:"checks" setting:"public"`
 	// SuspenseAccounts maps currencies to the accounts that get money which has arrived and cannot be credited, e.g. USD: suspense-usd.
 	SuspenseAccounts map[string]string `koanf:"suspenseAccounts" setting:"public"`
+	// EscrowAccounts hold money until its payment's flow passes it on or gives it back. No other payment may debit them.
+	EscrowAccounts []string `koanf:"escrowAccounts" setting:"public"`
 	// LoanCentsAccounts maps currencies to the accounts that get the cents of a loan's payout on a rail that pays only whole units.
 	LoanCentsAccounts map[string]string `koanf:"loanCentsAccounts" setting:"public"`
 	// DefaultPayee is the tenant that is paid when a caller names no institution.
@@ -61,6 +63,10 @@ type Tenant struct {
 	Directory Directory `koanf:"directory"`
 	// PayerLimits bound the number and the sum of the payments from each of its accounts.
 	PayerLimits []PayerLimit `koanf:"payerLimits" setting:"public"`
+	// AccountAttributes names those of an account, such as tier, that its hooks read. Those of payerLimits need not be listed.
+	AccountAttributes []string `koanf:"accountAttributes" setting:"public"`
+	// CollectionRepeats is how often a flow may try a collection again that has failed for lack of funds or by expiry. The default is 0.
+	CollectionRepeats int `koanf:"collectionRepeats" setting:"public"`
 	// Grants let processes other than payments' flows start payments from its accounts.
 	Grants []Grant `koanf:"grants" setting:"public"`
 	// Mojaloop configures the tenant as a DFSP in a Mojaloop scheme.
@@ -103,6 +109,9 @@ type Checks struct {
 	// AuthorizedStarts lets hub.transfer.start debit its accounts only as payhub.payment.start may, or for a checked refund or a consented
 	// request. By default that job pays from any account.
 	AuthorizedStarts bool `koanf:"authorizedStarts"`
+	// RecordedConsent lets a request to pay skip the grant of authorizedStarts only if the payment API or a Mojaloop one-time password
+	// has recorded its payer's consent. By default the flow's variable consent is trusted.
+	RecordedConsent bool `koanf:"recordedConsent"`
 	// LedgerRestarts lets payments wait after a restart of the built-in ledger's PostgreSQL until the ledger has been compared with the
 	// operations store. By default they wait for at most 20 seconds, and can then spend debits again that the ledger has lost.
 	LedgerRestarts bool `koanf:"ledgerRestarts"`
@@ -310,6 +319,9 @@ type Callbacks struct {
 	Method string `koanf:"method"`
 }
 
+// maxCollectionRepeats bounds the reads of each repeat, which looks at all earlier ones.
+const maxCollectionRepeats = 100
+
 // validateTenants refuses what no part could work with; whoever uses a setting checks the rest.
 func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 	seen := map[string]bool{}
@@ -325,6 +337,17 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		seen[t.ID] = true
 		if len(t.Clients) > 0 && l.Gateway.Security.Mode == "none" {
 			refuse("hub.tenants", "has a tenant %q with clients, and gateway.security.mode none requires no certificate: set it to mtls, or remove them", t.ID)
+		}
+		if t.CollectionRepeats < 0 || t.CollectionRepeats > maxCollectionRepeats {
+			refuse("hub.tenants", "has a tenant %q whose collectionRepeats is %d: must be 0 to %d", t.ID, t.CollectionRepeats, maxCollectionRepeats)
+		}
+		if t.Checks.RecordedConsent && !t.Checks.AuthorizedStarts {
+			refuse("hub.tenants", "has a tenant %q with checks.recordedConsent, which needs checks.authorizedStarts", t.ID)
+		}
+		for _, account := range t.SuspenseAccounts {
+			if slices.Contains(t.EscrowAccounts, account) {
+				refuse("hub.tenants", "has a tenant %q with %q in both escrowAccounts and suspenseAccounts: give each use its own", t.ID, account)
+			}
 		}
 		choice("scheme", t.Scheme, "local", "mojaloop")
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")

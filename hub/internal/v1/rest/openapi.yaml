@@ -174,7 +174,8 @@ paths:
       tags: [payments]
       summary: Confirm a payment
       description: |
-        Accepts a quote or a request to pay, or passes on the payer's one-time password.
+        Accepts a quote or a request to pay, or passes on the payer's one-time password. It also responds to a question of the payment's
+        flow. Only the first response to a question counts, and one that comes after the flow has gone on is a 409.
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - $ref: '#/components/parameters/PaymentID'
@@ -197,6 +198,7 @@ paths:
       summary: Cancel a payment
       description: |
         Stops a payment that has not been sent to the payee's side, or declines a request to pay. A later one is a 409.
+        For a failed collection, it stops the repeats.
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - $ref: '#/components/parameters/PaymentID'
@@ -691,6 +693,7 @@ components:
       properties:
         quoteVersion: {type: integer, minimum: 0, maximum: 1000000, description: The quote that the payer saw. Any other is a 409.}
         otp: {type: string, pattern: '^[!-~]{1,32}$', description: The payer's one-time password.}
+        actionId: {type: string, maxLength: 64, description: The `id` of the `nextAction`. Required if that has one.}
     RefundRequest:
       type: object
       additionalProperties: false
@@ -750,6 +753,11 @@ components:
         expiresAt: {type: string, format: date-time, description: When the payment is aborted if it has not been sent.}
         nextAction: {$ref: '#/components/schemas/NextAction'}
         failure: {$ref: '#/components/schemas/Failure'}
+        mayRepeat: {type: boolean, description: 'The collection is ABORTED, and its flow may still try it again. Cancel it to stop that.'}
+        failedStarts:
+          type: array
+          items: {$ref: '#/components/schemas/FailedStart'}
+          description: The payments that its flow has tried to start from this caller's credit, and that have moved nothing.
         inSuspense: {type: boolean, description: Some of the payee's money is in a suspense account.}
         refunded: {$ref: '#/components/schemas/Money', description: The sum of the COMMITTED refunds.}
         returned: {$ref: '#/components/schemas/Money', description: The sum of the booked returns.}
@@ -774,6 +782,8 @@ components:
           description: >-
             `confirm`: confirm or cancel the payment. `redirect`: send the payer to `url`. `otp`: confirm with the payer's one-time
             password.
+        id: {type: string, description: Present if the payment's flow asks. Send it as `actionId`.}
+        name: {type: string, description: 'What the flow asks, in the words of its author, such as `release`.'}
         quote: {$ref: '#/components/schemas/Quote', description: What the payer agrees to by confirming.}
         url: {type: string, description: The page to send the payer to.}
         message: {type: string, description: The provider's text for the payer.}
@@ -794,10 +804,22 @@ components:
         code: {type: string, description: 'Such as INSUFFICIENT_FUNDS. Hooks and flows may add codes.'}
         message: {type: string, description: 'The cause, for people. The text may change.'}
         party: {type: string, enum: [from, to], description: The side that has rejected the payment.}
+    FailedStart:
+      type: object
+      required: [name, failure]
+      properties:
+        name: {type: string, description: 'The name that the flow has given to the start, such as `sweep`.'}
+        payment: {type: string, description: 'The id of the started payment. Absent if the start was rejected, and ordered none.'}
+        failure: {$ref: '#/components/schemas/Failure'}
     Fee:
       type: object
       required: [bearer, amount, currency]
       properties:
+        id:
+          type: string
+          description: >-
+            Names the fee. It is the id of the fee's leg, such as `tariff` for a fees hook, or `levy` if a flow says so. What an account
+            system or a rail charges by itself is `payer-charge`, `payee-charge` or `rail-markup`.
         bearer: {type: string, enum: [PAYER, PAYEE], description: The party that pays the fee.}
         amount: {type: string, description: 'A decimal number, such as `10.50`.'}
         currency: {type: string, description: A code of ISO 4217.}
@@ -844,6 +866,8 @@ components:
         original: {type: string, description: 'The payment that a refund, a return, an assignment, a correction or a recovery refers to.'}
         startedBy: {type: string, description: 'The payment whose flow has started this one.'}
         started: {type: array, items: {type: string}, description: 'The payments that its flow has started, also those that have failed.'}
+        repeatOf: {type: string, description: The failed collection that this one tries again.}
+        repeats: {type: array, items: {type: string}, description: 'The collections that have tried this one again, oldest first.'}
         transfer: {type: string, description: 'The id in the references at account systems and rails, if that is not `id`.'}
         providers: {$ref: '#/components/schemas/Strings', description: 'The providers'' references for the payment, by the id of the rail.'}
     PaymentList:

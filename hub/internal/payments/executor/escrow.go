@@ -1,0 +1,14 @@
+package executor
+
+import "github.com/payhub/payhub/internal/payment"
+
+func (s systemPlace) isEscrow(account string) bool {
+	return s.Escrow != nil && s.Escrow(s.at.Tenant, account)
+}
+
+// spendsEscrow reports whether a debit would take money from an escrow account that no payment has reserved for it.
+func (s systemPlace) spendsEscrow(l *payment.Leg, account string) bool {
+	t := s.payment.Terms
+	isReserved := t.Refund != nil && t.Kind != payment.KindRecovery || t.StartedBy() != ""
+	return l.Side == payment.Debit && !isReserved && !s.payment.MustComplete() && s.isEscrow(account)
+}

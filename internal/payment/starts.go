@@ -1,0 +1,81 @@
+package payment
+
+import (
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// Starts is what a flow has tried to pass on of its payment's credits. In a [Report] it has only the news, and the report nothing else.
+type Starts struct {
+	Attempts []StartAttempt `json:"attempts,omitempty"`
+	// Reviewed is true once the settlement has found the outcome of each, and has told an operator of money that has stayed.
+	Reviewed bool `json:"reviewed,omitempty"`
+}
+
+// StartAttempt is the result of the start tasks with one name.
+type StartAttempt struct {
+	Name string `json:"start"`
+	Leg  string `json:"leg"`
+	// TransactionID is empty if the task was rejected, and so has ordered nothing.
+	TransactionID string `json:"transactionId,omitempty"`
+	// Amount is what was to be paid, and MaxDebit has the fees too. They are zero if the request had no valid ones.
+	Amount   money.Amount `json:"amount,omitzero"`
+	MaxDebit money.Amount `json:"maxDebit,omitzero"`
+	// Failure is the zero value unless the start is known to have failed.
+	Failure contract.PaymentFailure `json:"failure,omitzero"`
+}
+
+// Failed reports whether the start has passed nothing on.
+func (a StartAttempt) Failed() bool { return a.Failure.Code != "" }
+
+// AttemptOf describes a payment that a flow has started from a credit.
+func AttemptOf(started *Payment) StartAttempt {
+	t := started.Terms
+	a := StartAttempt{Name: t.Start.Name, Leg: t.Start.Draw.Leg, TransactionID: t.TransactionID, MaxDebit: t.Start.MaxDebit}
+	a.Amount, _ = money.Parse(t.Amount.Value, t.Amount.Currency) // The payment has started with it.
+	if failure := OutcomeOf(started).Failure; failure != nil {
+		a.Failure = *failure
+	}
+	return a
+}
+
+// apply adopts the news of a report, and reports whether it has any. A name that was rejected may start a payment later.
+func (s *Starts) apply(news Starts) bool {
+	for _, a := range news.Attempts {
+		i := slices.IndexFunc(s.Attempts, func(known StartAttempt) bool { return known.Name == a.Name })
+		if i < 0 {
+			s.Attempts = append(s.Attempts, a)
+		} else if a.TransactionID != "" || s.Attempts[i].TransactionID == "" {
+			s.Attempts[i] = a
+		}
+	}
+	s.Reviewed = s.Reviewed || news.Reviewed
+	return len(news.Attempts) > 0 || news.Reviewed
+}
+
+func (p *Payment) awaitsReviewOfStarts() bool {
+	return len(p.Starts.Attempts) > 0 && !p.Starts.Reviewed && p.finalState() == contract.Committed
+}
+
+// UnmetStart returns the last failed start from a leg whose amount the later ones have not passed on; nil if there is none.
+func UnmetStart(attempts []StartAttempt, leg *Leg) *StartAttempt {
+	var unmet *StartAttempt
+	var wanted int64
+	for i, a := range attempts {
+		switch {
+		case a.Leg != leg.ID:
+		case a.Failed() && a.Amount.IsPositive():
+			unmet, wanted = &attempts[i], max(wanted, min(a.Amount.Minor, leg.Amount.Minor))
+		case a.Failed():
+			unmet, wanted = &attempts[i], leg.Amount.Minor
+		default:
+			wanted -= a.MaxDebit.Minor
+		}
+	}
+	if wanted <= 0 {
+		return nil
+	}
+	return unmet
+}
