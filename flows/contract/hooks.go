@@ -142,7 +142,7 @@ func hookJobTypes() []string { return []string{JobHooksRun, JobHooksNotify} }
 func hookVariables() []string {
 	return []string{
 		VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, "role", "allowed", "fee", "feeBearer", "errorCode",
-		"payhubStrict",
+		"payhubStrict", "accountAttributes",
 		"errorMessage",
 	}
 }

@@ -123,6 +123,8 @@ type ActionTarget struct {
 	Statement *StatementTarget `json:"statement,omitempty"` // accept-statement, withdraw-statement: of Tenant and Day
 
 	Submission *SubmissionTarget `json:"submission,omitempty"` // of Tenant and Rail
+
+	Attributes *map[string]string `json:"accountAttributes,omitempty"` // set-attributes: of Account; the pointer keeps the type comparable
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.
@@ -143,8 +145,7 @@ type ActionDetails struct {
 	Pending  bool   `json:"pending,omitempty"`  // decide: the operation is pending at its provider, and not in doubt
 	Identity string `json:"identity,omitempty"` // confirm-move: the digest that names the new system
 
-	NewAccount        *AccountDetails   `json:"newAccount,omitempty"`        // open-account
-	AccountAttributes map[string]string `json:"accountAttributes,omitempty"` // set-attributes
+	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
 
 	Assignee string          `json:"assignee,omitempty"` // assign-break: the new owner; empty for none
 	DayClose json.RawMessage `json:"dayClose,omitempty"` // sign-day: the figures that are signed

@@ -233,7 +233,7 @@ func (p *Payment) applySignal(e Entry) error {
 	if s.Recovered != nil {
 		noteReturns(p, s.Recovered.Returns)
 		p.noteClaims(s.Recovered.Claims)
-		p.addRepeats(s.Recovered.Repeats...)
+		p.addRepeats(s.Recovered.Flow.Repeats...)
 		p.Remainder.Contradicted = cmp.Or(p.Remainder.Contradicted, s.Recovered.Remainder.Contradicted)
 		p.Lookups.noteIdentities(s.Recovered.Lookups.Identities)
 		return p.recover(s.Recovered, e)

@@ -38,17 +38,17 @@ type Leg struct {
 	Checked bool `json:"checked,omitempty"`
 	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
 	Screened string `json:"screened,omitempty"`
-	// Escrow is true if the account is one that its tenant has declared for escrow. It has the money of many payments.
-	Escrow bool `json:"escrow,omitempty"`
 	Diversion
-	OnLoan
+	AccountKind
 	Provenance
 	// Returns is set in a refund to a payer on a rail.
 	Returns Receipt `json:"returns,omitzero"`
 }
 
-// OnLoan says how a leg is executed if its account is a loan.
-type OnLoan struct {
+// AccountKind says how a leg is executed if its account is a loan, or holds money in escrow.
+type AccountKind struct {
+	// Escrow is true if the account is one that its tenant has declared for escrow. It has the money of many payments.
+	Escrow bool `json:"escrow,omitempty"`
 	// Disbursement is true for a payer that is a loan, and for the credit that would give a returned payout back to that loan.
 	Disbursement bool `json:"disbursement,omitempty"`
 	// Reverses is the reference of another payment's credit, if this debit is made by reversing that posting.

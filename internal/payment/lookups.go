@@ -31,6 +31,12 @@ type Lookups struct {
 	ActiveAt int64  `json:"activeAt,omitempty"`
 }
 
+// Spender is the account whose limits a payment counts against.
+type Spender struct {
+	Account    string
+	Attributes map[string]string
+}
+
 // flowWait is the shortest time between two steps that counts as a wait. A busy hub takes less, and a person takes more.
 const flowWait = 2 * time.Second
 

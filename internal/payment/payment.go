@@ -42,12 +42,6 @@ type Payment struct {
 	// Claims has one result for each receipt that the payer's money has had.
 	Claims []Claim `json:"claims,omitempty"`
 
-	// Questions and Starts are what the flow has asked its callers, and what it has ordered, oldest first.
-	Questions []Question `json:"questions,omitempty"`
-	Starts    Starts     `json:"starts,omitzero"`
-	// Repeats are reserved in the first collection of a series, oldest first.
-	Repeats []string `json:"repeats,omitempty"`
-
 	// Inferred is set only for a payment of a released flow, whose legs and operations are a translation.
 	Inferred *Inferred `json:"inferred,omitempty"`
 }
@@ -79,6 +73,10 @@ type Flow struct {
 	// ErrorCode and ErrorMessage are the last error that the flow threw or set.
 	ErrorCode    string `json:"errorCode,omitempty"`
 	ErrorMessage string `json:"errorMessage,omitempty"`
+	// Questions, Starts and Repeats are what the flow has asked its callers, and what it has ordered, oldest first.
+	Questions []Question `json:"questions,omitempty"`
+	Starts    Starts     `json:"starts,omitzero"`
+	Repeats   []string   `json:"repeats,omitempty"`
 }
 
 // History records when the payment reached its states. Times are ms since the epoch.

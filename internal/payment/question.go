@@ -51,10 +51,10 @@ func (q Question) isClosed() bool { return q.Response != nil || q.Withdrawn }
 
 // OpenQuestions lists the questions that wait for a response, oldest first.
 func OpenQuestions(p *Payment) []Question {
-	if p.Flow.Ended || len(p.Questions) == 0 {
+	if p.Flow.Ended || len(p.Flow.Questions) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(p.Questions), Question.isClosed)
+	return slices.DeleteFunc(slices.Clone(p.Flow.Questions), Question.isClosed)
 }
 
 // IsAsking reports whether a job has an open question.
@@ -68,8 +68,8 @@ func FindQuestion(p *Payment, id string) *Question {
 }
 
 func (p *Payment) question(matches func(Question) bool) *Question {
-	if i := slices.IndexFunc(p.Questions, matches); i >= 0 {
-		return &p.Questions[i]
+	if i := slices.IndexFunc(p.Flow.Questions, matches); i >= 0 {
+		return &p.Flow.Questions[i]
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func (p *Payment) question(matches func(Question) bool) *Question {
 func (p *Payment) applyAsking(r Report, now int64) bool {
 	if r.Awaits && !IsAsking(p, r.Question.Job) { // Two deliveries of one job may both report.
 		r.Question.Entry, r.Question.AskedAt = r.Step, now
-		p.Questions = append(p.Questions, r.Question)
+		p.Flow.Questions = append(p.Flow.Questions, r.Question)
 	}
 	if q := p.askedBy(r.Step); q != nil && r.Response != nil {
 		q.Response = new(*r.Response)

@@ -22,7 +22,7 @@ func TestAQuestionIsOpenUntilItsResponseOrItsWithdrawal(t *testing.T) {
 	report(`{"step":21,"awaits":true,"asks":{"question":"code","job":"7"}}`)
 	report(`{"step":22,"awaits":true,"asks":{"question":"code","job":"8"}}`)
 	expectOpen(2)
-	first := p.Questions[0].ID()
+	first := p.Flow.Questions[0].ID()
 	report(`{"step":20,"response":{"by":"shop"}}`)
 	expectOpen(1)
 	p.Apply(Entry{Sequence: p.History.Length + 1, Kind: record.JournalWithdrawn, Ref: 22})

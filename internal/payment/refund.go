@@ -343,7 +343,7 @@ func (l Leg) reversed(id string, r Refund) Leg {
 	}
 	return Leg{
 		ID: id, Side: side, Role: l.Role, Amount: amount, Place: l.Place, Party: l.Party, Account: l.Account, Name: l.Name,
-		OnLoan: OnLoan{Reverses: r.Postings[l.ID]},
+		AccountKind: AccountKind{Reverses: r.Postings[l.ID]},
 	}
 }
 

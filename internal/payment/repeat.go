@@ -35,8 +35,8 @@ func (p *Payment) noteRepeat(e Entry) {
 
 func (p *Payment) addRepeats(ids ...string) {
 	for _, id := range ids {
-		if !slices.Contains(p.Repeats, id) {
-			p.Repeats = append(p.Repeats, id)
+		if !slices.Contains(p.Flow.Repeats, id) {
+			p.Flow.Repeats = append(p.Flow.Repeats, id)
 		}
 	}
 }
@@ -82,7 +82,7 @@ func AdmitRepeat(first *Payment) *Rejection {
 		return refundRejection(code, "the caller has cancelled the collection")
 	case !FailedForNow(first):
 		return refundRejection(code, "the collection has not failed for lack of funds or by expiry, or its rail now reports it as paid")
-	case len(first.Repeats) >= t.MaxRepeats:
+	case len(first.Flow.Repeats) >= t.MaxRepeats:
 		return refundRejection(contract.CodeLimitExceeded, "the collection has had its %d repeats", t.MaxRepeats)
 	}
 	return nil

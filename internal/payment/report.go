@@ -17,7 +17,7 @@ func (p *Payment) Assume(r Report, now int64) error {
 }
 
 func (p *Payment) applyReport(r Report, now int64) error {
-	if p.applyAsking(r, now) || p.Starts.apply(r.Starts) {
+	if p.applyAsking(r, now) || p.Flow.Starts.apply(r.Starts) {
 		return nil
 	}
 	p.Lookups.noteReport(r, now)

@@ -56,7 +56,7 @@ func (s *Starts) apply(news Starts) bool {
 }
 
 func (p *Payment) awaitsReviewOfStarts() bool {
-	return len(p.Starts.Attempts) > 0 && !p.Starts.Reviewed && p.finalState() == contract.Committed
+	return len(p.Flow.Starts.Attempts) > 0 && !p.Flow.Starts.Reviewed && p.finalState() == contract.Committed
 }
 
 // UnmetStart returns the last failed start from a leg whose amount the later ones have not passed on; nil if there is none.

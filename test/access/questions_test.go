@@ -72,7 +72,7 @@ func TestOnlyItsOwnSideRespondsToAQuestionAndNoOneReadsTheResponse(t *testing.T)
 		time.Sleep(5 * time.Second)
 		record := "/api/v1/transfers/" + created.field("id")
 		instance := "/api/v1/instances/" + h.as("operator", "GET "+record, "").field("processInstanceKey")
-		for _, route := range []string{record, record + "/record", instance, instance + "/history", instance + "/variables"} {
+		for _, route := range []string{record, record + "/record", instance, instance + "/history"} {
 			read += h.want(http.StatusOK, h.as("operator", "GET "+route, "")).body
 		}
 		read += h.want(http.StatusOK, h.as("operator", "POST /v2/variables/search", "{}")).body + buyer("GET /v1/events", "").body

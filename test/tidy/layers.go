@@ -104,6 +104,7 @@ var layers = []layer{
 	{"hub/internal/payments", slices.Concat(belowHub, []string{
 		"hub/internal/authoring/deployed", "hub/internal/opsmoney", "hub/ops", "hub/tenant",
 	})},
+	{"hub/internal/payments/asks", slices.Concat(belowHub, []string{"hub/internal/intake", "hub/internal/payments"})},
 	{"hub/internal/payments/returns", slices.Concat(belowHub, []string{
 		"hub/internal/intake", "hub/internal/opsmoney", "hub/internal/payments", "hub/ops", "hub/tenant",
 	})},

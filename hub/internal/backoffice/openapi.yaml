@@ -2960,7 +2960,6 @@ components:
         since: {type: string, description: "recover: when the backup was taken"}
         dayClose: {type: object, description: "sign-day: the figures that are signed"}
         newAccount: {$ref: "#/components/schemas/AccountDetails"}
-        accountAttributes: {type: object, additionalProperties: {type: string}}
         tenantId: {type: string, description: the tenant that all targets belong to}
     AccountDetails:
       type: object
@@ -3003,6 +3002,7 @@ components:
         despite: {type: string, description: "refund: the earlier refund that no longer counts"}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {$ref: "#/components/schemas/SubmissionTarget"}
+        accountAttributes: {type: object, additionalProperties: {type: string}}
         day: {type: string, format: date}
         rail: {type: string}
     SubmissionTarget: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
@@ -3156,6 +3156,7 @@ components:
         despite: {type: string}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {$ref: "#/components/schemas/SubmissionTarget"}
+        accountAttributes: {type: object, additionalProperties: {type: string}}
         day: {type: string, format: date}
         rail: {type: string}
         done: {type: boolean}

@@ -41,7 +41,7 @@ func payerLimits(h *Host) (tenantLimits, error) {
 	return byTenant, nil
 }
 
-func (t tenantLimits) claim(ctx context.Context, p *payment.Payment, payer velocity.Payer) (*payment.Rejection, error) {
+func (t tenantLimits) claim(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
 	limits, limited := t[p.Leg(payment.PayerLeg).Tenant]
 	if !limited {
 		return nil, nil

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/payments/velocity"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -38,7 +37,7 @@ func (f *follower) confirmFile(ctx context.Context) {
 func requireLease(e *executor.Executor, lease *settings.Lease) {
 	claim, due := e.Limits, e.Due
 	check := func(p *payment.Payment) error { return lease.Check(time.UnixMilli(payment.DueAt(p))) }
-	e.Limits = func(ctx context.Context, p *payment.Payment, payer velocity.Payer) (*payment.Rejection, error) {
+	e.Limits = func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
 		if err := check(p); err != nil {
 			return nil, err
 		}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/payments/velocity"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -32,7 +31,7 @@ func TestAnExecutorWithoutALeaseServesOnlyEarlierPayments(t *testing.T) {
 	} {
 		p := &payment.Payment{Legs: []payment.Leg{{ID: payment.PayerLeg}}}
 		p.History.AcceptedAt, p.Terms.ExecuteAt = c.accepted, c.due
-		_, limits := e.Limits(t.Context(), p, velocity.Payer{Account: "green-1"})
+		_, limits := e.Limits(t.Context(), p, payment.Spender{Account: "green-1"})
 		_, due := e.Due(t.Context(), p)
 		if !errors.Is(limits, c.want) || !errors.Is(due, c.want) {
 			t.Errorf("%s: the limits give %v, and the due settings %v", c.name, limits, due)

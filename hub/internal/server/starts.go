@@ -34,7 +34,7 @@ func serveStarts(h *Host, models *deployed.Models) error {
 // limitGrants has an executor count a payment against its grant, before the limits of its payer.
 func limitGrants(h *Host, e *executor.Executor) {
 	counter, ofPayer := starts.Counter{Engine: h.Client, Heads: &velocity.Heads{}}, e.Limits
-	e.Limits = func(ctx context.Context, p *payment.Payment, payer velocity.Payer) (*payment.Rejection, error) {
+	e.Limits = func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
 		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil {
 			return rejection, err
 		}

@@ -13,7 +13,7 @@ import (
 
 // stopRepeats keeps the flow of a failed collection from trying it again. It fails if a repeat has collected the money, or may still.
 func (h payments) stopRepeats(ctx context.Context, viewer public.Viewer, p found, operator string) (_ found, err error) {
-	hasSeries := payment.MayRepeat(p.Payment) || len(p.Repeats) > 0
+	hasSeries := payment.MayRepeat(p.Payment) || len(p.Flow.Repeats) > 0
 	if !hasSeries || p.Status().State != contract.Aborted {
 		return p, nil
 	}
@@ -30,7 +30,7 @@ func (h payments) stopRepeats(ctx context.Context, viewer public.Viewer, p found
 			return p, err
 		}
 	}
-	for _, id := range p.Repeats {
+	for _, id := range p.Flow.Repeats {
 		repeat, err := h.find.byID(ctx, viewer, id)
 		if problem, ok := errors.AsType[*rest.Problem](err); ok && problem.Code == rest.NotFound {
 			continue

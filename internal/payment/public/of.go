@@ -27,7 +27,7 @@ func Of(p *payment.Payment, v Viewer) Payment {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
 		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
 		shown.Links.StartedBy, shown.Links.Started = t.StartedBy(), p.Remainder.Started
-		shown.Links.RepeatOf, shown.Links.Repeats, shown.MayRepeat = t.RepeatOf.TransactionID, p.Repeats, payment.MayRepeat(p)
+		shown.Links.RepeatOf, shown.Links.Repeats, shown.MayRepeat = t.RepeatOf.TransactionID, p.Flow.Repeats, payment.MayRepeat(p)
 		shown.NextAction = nextAction(p)
 	}
 	if shown.NextAction == nil {
@@ -75,7 +75,7 @@ func Of(p *payment.Payment, v Viewer) Payment {
 
 // failedStarts lists those from the viewer's own credits. Their reasons may be about that account, so the payer does not get them.
 func (v Viewer) failedStarts(p *payment.Payment) (failed []FailedStart) {
-	for _, a := range p.Starts.Attempts {
+	for _, a := range p.Flow.Starts.Attempts {
 		if !a.Failed() {
 			continue
 		}

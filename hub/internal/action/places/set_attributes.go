@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/repost"
 	"github.com/payhub/payhub/internal/auth"
 )
 
@@ -30,7 +31,7 @@ func (k *Kinds) SetAttributes() action.Kind[Attributes] {
 		Plan:   k.planAttributes,
 		Effect: attributesEffect,
 		Run: k.onLedger(func(ctx context.Context, books *ledger.Ledger, a contract.OperatorAction, account ams.Account) (string, error) {
-			return "the attributes are set", books.SetAttributes(ctx, account, a.AccountAttributes)
+			return "the attributes are set", books.SetAttributes(ctx, account, repost.Attributes(a))
 		}),
 	}
 }
@@ -54,15 +55,17 @@ func (k *Kinds) planAttributes(ctx context.Context, caller action.Caller, r Attr
 			return plan, action.Invalid("the attribute %s needs a value of 1 to %d bytes", name, maxAttributeValue)
 		}
 	}
-	plan, err = k.planAccountChange(ctx, caller, r.AccountChange)
-	plan.Details.AccountAttributes = r.Attributes
+	if plan, err = k.planAccountChange(ctx, caller, r.AccountChange); err == nil {
+		plan.Targets[0].Attributes = &r.Attributes
+	}
 	return plan, err
 }
 
 func attributesEffect(_ context.Context, a contract.OperatorAction) (action.Effect, error) {
 	var pairs []string
-	for _, name := range slices.Sorted(maps.Keys(a.AccountAttributes)) {
-		pairs = append(pairs, name+"="+a.AccountAttributes[name])
+	attributes := repost.Attributes(a)
+	for _, name := range slices.Sorted(maps.Keys(attributes)) {
+		pairs = append(pairs, name+"="+attributes[name])
 	}
 	if len(pairs) == 0 {
 		return action.Describe("the account loses its attributes, and gets the limits of every value"), nil

@@ -29,7 +29,7 @@ func (r Reader) Others(ctx context.Context, p *payment.Payment) (all []*payment.
 		}
 		all = append(all, first)
 	}
-	for _, id := range first.Repeats {
+	for _, id := range first.Flow.Repeats {
 		if id == p.Terms.TransactionID {
 			continue
 		}

@@ -20,7 +20,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
-	"github.com/payhub/payhub/hub/internal/payments/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -46,7 +45,7 @@ type Executor struct {
 	// Due returns the settings that a scheduled payment takes now.
 	Due func(ctx context.Context, p *payment.Payment) (payment.Due, error)
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
-	Limits     func(ctx context.Context, p *payment.Payment, payer velocity.Payer) (*payment.Rejection, error)
+	Limits     func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error)
 	BookReturn BookReturn
 	// AccountAttributes names the attributes that a tenant's limits and hooks read. It may be nil.
 	AccountAttributes func(tenant string) []string

@@ -48,7 +48,7 @@ const messageCollectedTwice = "payment.collected-twice"
 // that is not sent yet finds this success, and is withdrawn.
 func (d *delivery) announceSecondCollection(ctx context.Context) error {
 	p := d.payment
-	if !p.MustComplete() || !p.Terms.IsRepeat() && len(p.Repeats) == 0 {
+	if !p.MustComplete() || !p.Terms.IsRepeat() && len(p.Flow.Repeats) == 0 {
 		return nil
 	}
 	others, err := d.safeguards.OtherAttempts(ctx, p)

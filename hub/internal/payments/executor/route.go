@@ -6,7 +6,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
-	"github.com/payhub/payhub/hub/internal/payments/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -50,7 +49,7 @@ func (d *delivery) applyLimits(ctx context.Context, lookup *payment.Lookup) (err
 		attributes = d.payment.Lookups.AccountAttributes[payment.PayerLeg]
 	}
 	account := cmp.Or(payer.Account, lookup.Legs[payment.PayerLeg].Account)
-	lookup.Rejection, err = d.Limits(ctx, d.payment, velocity.Payer{Account: account, Attributes: attributes})
+	lookup.Rejection, err = d.Limits(ctx, d.payment, payment.Spender{Account: account, Attributes: attributes})
 	return err
 }
 
@@ -67,7 +66,7 @@ func recoverClaim(ctx context.Context, d *delivery) error {
 	if !isLimited(d) || original.History.AcceptedAt == 0 || original.Failure != nil {
 		return nil
 	}
-	_, err := d.Limits(ctx, &original, velocity.Payer{
+	_, err := d.Limits(ctx, &original, payment.Spender{
 		Account: original.Leg(payment.PayerLeg).PartyAccount(), Attributes: original.Lookups.AccountAttributes[payment.PayerLeg],
 	})
 	return err

@@ -25,7 +25,7 @@ func (d *delivery) reviewStarts(ctx context.Context) (Verdict, error) {
 		if !draw.Status.State.Final() {
 			return d.wait(nil, pause, "waiting for the outcome of the payment "+draw.TransferID), nil
 		}
-		if attempt := payment.AttemptOf(draw.Lineage.Payment); !slices.Contains(p.Starts.Attempts, attempt) {
+		if attempt := payment.AttemptOf(draw.Lineage.Payment); !slices.Contains(p.Flow.Starts.Attempts, attempt) {
 			report.Starts.Attempts = append(report.Starts.Attempts, attempt)
 		}
 	}
@@ -34,7 +34,7 @@ func (d *delivery) reviewStarts(ctx context.Context) (Verdict, error) {
 	}
 	for i := range p.Legs {
 		leg := &p.Legs[i]
-		unmet := payment.UnmetStart(p.Starts.Attempts, leg)
+		unmet := payment.UnmetStart(p.Flow.Starts.Attempts, leg)
 		if unmet == nil || leg.Escrow || leg.Role == payment.RoleSuspense || !payment.IsHolding(p, leg) || !l.Leg(leg.ID).Held.IsPositive() {
 			continue
 		}

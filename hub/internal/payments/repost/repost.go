@@ -215,6 +215,15 @@ func (f *finder) findStandings(ctx context.Context) error {
 	return nil
 }
 
+// Attributes returns those that an action gives to its account. The map is never nil.
+func Attributes(a contract.OperatorAction) map[string]string {
+	attributes := map[string]string{}
+	if set := a.Targets[0].Attributes; set != nil {
+		maps.Copy(attributes, *set)
+	}
+	return attributes
+}
+
 // findAttributes plans the last attributes of each account. Older ones might give it higher limits.
 func (f *finder) findAttributes(ctx context.Context) error {
 	actions, err := f.actions(ctx, contract.ActionSetAttributes)
@@ -223,12 +232,11 @@ func (f *finder) findAttributes(ctx context.Context) error {
 	}
 	planned := map[ams.Account]bool{}
 	for _, a := range slices.Backward(actions) {
-		r := ledger.Record{Account: ams.Account(a.Action.Targets[0].Account), Attributes: map[string]string{}}
+		r := ledger.Record{Account: ams.Account(a.Action.Targets[0].Account), Attributes: Attributes(a.Action)}
 		if a.State != contract.ActionStateDone || planned[r.Account] {
 			continue
 		}
 		planned[r.Account] = true
-		maps.Copy(r.Attributes, a.Action.AccountAttributes)
 		if err := f.add(ctx, r); err != nil {
 			return err
 		}

@@ -157,7 +157,7 @@ func (c Counter) Claim(ctx context.Context, p *payment.Payment) (*payment.Reject
 	}
 	limits := velocity.Limits{Engine: c.Engine, Zone: zone, List: []velocity.Limit{limit}, Heads: c.Heads}
 	// All versions of the process share the count. No account has a zero byte in its id.
-	rejection, err := limits.Claim(ctx, p, velocity.Payer{Account: grant.Process + "\x00" + p.Terms.Payer.ID})
+	rejection, err := limits.Claim(ctx, p, payment.Spender{Account: grant.Process + "\x00" + p.Terms.Payer.ID})
 	if rejection != nil {
 		rejection.Reason = "the payment would exceed the limit that the process " + grant.Process + " is granted for the " + grant.Period
 	}

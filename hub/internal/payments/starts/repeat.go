@@ -74,7 +74,7 @@ func (s *Service) repeat(ctx context.Context, owner int64, r contract.PaymentRep
 		if err = x.submitRepeat(ctx, id, amount, content); err == nil {
 			repeat, err = x.findRepeat(ctx, id)
 		}
-	} else if err == nil && !slices.Contains(x.first.Repeats, id) { // A restore has lost its reservation.
+	} else if err == nil && !slices.Contains(x.first.Flow.Repeats, id) { // A restore has lost its reservation.
 		err = x.append(ctx, id)
 	}
 	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !bytes.Equal(repeat.Terms.Key.BodyHash, intake.Hash(content)) {
@@ -108,7 +108,7 @@ func (x series) findRepeat(ctx context.Context, id string) (*payment.Payment, er
 
 func (x series) submitRepeat(ctx context.Context, id string, amount money.Amount, content []byte) error {
 	reserve := func(context.Context) error { return nil } // An earlier delivery has done that.
-	if !slices.Contains(x.first.Repeats, id) {
+	if !slices.Contains(x.first.Flow.Repeats, id) {
 		if err := x.admit(ctx); err != nil {
 			return err
 		}
@@ -144,7 +144,7 @@ func (x series) admit(ctx context.Context) error {
 	case !stands:
 		return reject(contract.CodeNotAdmitted, "the rail no longer reports the collection as failed")
 	}
-	for _, id := range x.first.Repeats {
+	for _, id := range x.first.Flow.Repeats {
 		switch earlier, err := x.findRepeat(ctx, id); {
 		case errors.Is(err, sdk.ErrNotFound):
 			return reject(contract.CodeNotAdmitted, "the repeat %s is reserved, and has not started", id)

@@ -67,14 +67,8 @@ type Limits struct {
 	Heads  *Heads
 }
 
-// Payer is the account that a payment counts against.
-type Payer struct {
-	Account    string
-	Attributes map[string]string
-}
-
 // of returns the limits of a payer. One whose attribute is missing, or has a value that no limit lists, gets all limits on that attribute.
-func (l Limits) of(payer Payer) []Limit {
+func (l Limits) of(payer payment.Spender) []Limit {
 	isOwn := func(limit Limit) bool {
 		return limit.Attribute == "" || payer.Attributes[limit.Attribute] == limit.Value
 	}
@@ -86,7 +80,7 @@ func (l Limits) of(payer Payer) []Limit {
 
 // Claim counts a payment once, in the periods in which it is due, or returns why it does not fit. It counts also where only other
 // accounts have a limit, because the payer's attributes may change within the period.
-func (l Limits) Claim(ctx context.Context, p *payment.Payment, payer Payer) (*payment.Rejection, error) {
+func (l Limits) Claim(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
 	principal := payment.Principal(p)
 	amount, err := money.Parse(principal.Value, principal.Currency)
 	if err != nil {

@@ -3,6 +3,8 @@ package velocity
 import (
 	"fmt"
 	"testing"
+
+	"github.com/payhub/payhub/internal/payment"
 )
 
 func TestAPayerGetsTheLimitsOfItsAttributes(t *testing.T) {
@@ -23,7 +25,7 @@ func TestAPayerGetsTheLimitsOfItsAttributes(t *testing.T) {
 		{map[string]string{"tier": "9", "kind": "person"}, "[1 2 3 5]"},
 	} {
 		var counts []int
-		for _, limit := range limits.of(Payer{Attributes: c.attributes}) {
+		for _, limit := range limits.of(payment.Spender{Attributes: c.attributes}) {
 			counts = append(counts, limit.Count)
 		}
 		if fmt.Sprint(counts) != c.want {
