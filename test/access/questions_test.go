@@ -1,6 +1,7 @@
 package access
 
 import (
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -77,12 +78,15 @@ func TestOnlyItsOwnSideRespondsToAQuestionAndNoOneReadsTheResponse(t *testing.T)
 		}
 		read += h.want(http.StatusOK, h.as("operator", "POST /v2/variables/search", "{}")).body + buyer("GET /v1/events", "").body
 		h.stop()
-		files, _ := filepath.Glob(filepath.Join(export, "*")) // The pattern is well-formed.
 		var exported string
-		for _, file := range files {
-			content, _ := os.ReadFile(file) // A missing record fails below.
+		h.must(filepath.WalkDir(export, func(file string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() {
+				return err
+			}
+			content, err := os.ReadFile(file)
 			exported += string(content)
-		}
+			return err
+		}))
 		for name, text := range map[string]string{"the APIs": read, "the log": h.log.String(), "the stream": exported} {
 			if at := strings.Index(text, otp); at >= 0 {
 				t.Errorf("%s show the code: %s", name, text[max(0, at-300):at+len(otp)])
