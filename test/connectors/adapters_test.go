@@ -50,7 +50,7 @@ func TestAdapterLibraries(t *testing.T) {
 	}
 }
 
-const bulkSummary = "18 passed, 0 failed"
+const bulkSummary = "19 passed, 0 failed"
 
 func (a adapters) scaffold(kind, language string) (build, start string) {
 	var printed struct{ Run string }
@@ -113,7 +113,7 @@ func testPythonExamples(a adapters) {
 		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
 		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
 	// It is only polled, is not idempotent and takes no incoming payments.
-	a.passesRailKit(adapter.url, "22 passed, 0 failed", "--currency", "ZMW", "--listen", "")
+	a.passesRailKit(adapter.url, "24 passed, 0 failed", "--currency", "ZMW", "--listen", "")
 }
 
 // passesKit runs a kit with the hub's certificate and token.
@@ -138,7 +138,7 @@ func (a adapters) testRail() adapterProcess {
 		a.Fatal(err)
 	}
 	rail := a.start("rail", a.startRail, append(reportingTo("http://"+kit), "PROVIDER_SECRET=s")...)
-	a.passesRailKit(rail.url, "37 passed, 0 failed", "--listen", kit,
+	a.passesRailKit(rail.url, "39 passed, 0 failed", "--listen", kit,
 		"--notify", rail.urlOf("webhooks")+"/provider/payments/s", "--notification", "rail/notification.json")
 	return rail
 }

@@ -15,15 +15,23 @@ var amountRules = []rule{
 		"return the provider's amount with done (in Go, use rail.Executed). If the provider reports none, pass --without-amounts", otherAmount,
 	},
 	{
+		"an amount with minor units is moved exactly or rejected",
+		"convert amounts with a decimal type, and reject one that the provider cannot move without rounding", exactAmount,
+	},
+	{
 		"an operation is on the statement once",
 		"list each movement with its providerReference or reference, and money that has left the account as negative", onStatement,
 	},
 }
 
+var errNoAmounts = unproven{
+	"the provider reports no amounts", "return the provider's amount, and leave out --without-amounts; or reconcile daily",
+}
+
 // otherAmount needs no faulty provider: it pays one amount, and then claims that the operation was for another.
 func otherAmount(ctx context.Context, t trial) error {
 	if t.WithoutAmounts {
-		return unproven{"the provider reports no amounts", "return the provider's amount, and leave out --without-amounts; or reconcile daily"}
+		return errNoAmounts
 	}
 	op, done, err := t.pay(ctx)
 	if err != nil {
@@ -54,6 +62,25 @@ func otherAmount(ctx context.Context, t trial) error {
 		return fmt.Errorf("the mismatch lacks the provider's reference %s, by which an operator finds the money", done.ProviderReference)
 	}
 	return nil
+}
+
+// oddMinorUnits turns the default amount into 1.13, which is 112.99… cents in binary floating point.
+const oddMinorUnits = 13
+
+// exactAmount finds a rail that drops or rounds minor units. The provider then reports another amount, which is a mismatch.
+func exactAmount(ctx context.Context, t trial) error {
+	switch places, _ := t.Amount.Currency.Scale(); {
+	case places == 0:
+		return skip("the currency has no minor units")
+	case t.WithoutAmounts:
+		return errNoAmounts
+	case t.Paid.ID == "":
+		return noParty("--party")
+	}
+	t.Amount.Minor += oddMinorUnits
+	op := t.operation(t.Paid)
+	_, err := t.settle(ctx, op, t.send(ctx, op))
+	return err
 }
 
 // clockSkew is how far the provider's clock may be from the kit's.

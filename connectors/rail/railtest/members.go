@@ -138,7 +138,7 @@ func unlistedMember(ctx context.Context, t trial) error {
 		if time.Sleep(pollEvery); ctx.Err() != nil {
 			return fmt.Errorf("beside a member with an unlisted code, the one for %s is still %s", t.Paid.ID, describe(outcomeOf(last, paid)))
 		}
-		last = to.QuerySubmission(ctx, s)
+		last = unlessInterrupted(ctx, to.QuerySubmission(ctx, s), last)
 	}
 	query := func() rail.Result { return outcomeOf(to.QuerySubmission(ctx, s), unlisted) }
 	return cmp.Or(

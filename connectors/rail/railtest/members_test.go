@@ -41,6 +41,9 @@ type batch struct {
 func (b *bulk) RoundTrip(r *http.Request) (*http.Response, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if err := r.Context().Err(); err != nil && r.Method == http.MethodGet {
+		return nil, err
+	}
 	var body object
 	switch {
 	case r.URL.Path == "/capabilities":
@@ -109,13 +112,25 @@ func (b *bulk) query(found *batch) object {
 			entry = b.unless("rejects a member in progress", "pending", "rejected")
 		}
 		entry["reference"], entry["providerReference"] = m.ShortReference, found.receipt+m.ShortReference
+		if b.bug == "cuts its references" {
+			entry["reference"] = m.ShortReference[:16]
+		}
 		if b.bug == "names members by their party" {
 			entry["reference"] = m.Party.ID
+		}
+		if b.bug == "drops the cents" {
+			m.Amount.Value, _, _ = strings.Cut(m.Amount.Value, ".")
+		}
+		if b.bug == "reports minor units" {
+			m.Amount.Value = strings.ReplaceAll(m.Amount.Value, ".", "")
 		}
 		if b.bug != "ignores the amount" {
 			entry["amount"] = m.Amount
 		}
 		members = append(members, entry)
+	}
+	if b.bug == "reads one page, and pays no unlisted member" || b.bug == "cuts its references" {
+		return object{"state": "pending", "members": members[:min(len(members), 100)]}
 	}
 	return object{"state": "done", "members": members}
 }
@@ -138,7 +153,7 @@ func TestTheKitFailsEachBrokenBulkAdapter(t *testing.T) {
 		"":                                     nil,
 		"ignores the deadline":                 {"not sent after its deadline"},
 		"pays twice":                           {"a repeated operation is executed once", "copy is dropped"},
-		"rejects a duplicate":                  {"a repeated operation is executed once", "concurrent copies", "copy is dropped"},
+		"rejects a duplicate":                  {"a repeated operation is executed once", "concurrent copies", "the member of the copy is rejected"},
 		"shortens nothing":                     {"a full instruction is accepted"},
 		"calls an accepted submission done":    {"a pending operation ends", "a submission gives each member its outcome"},
 		"calls a timeout notSent":              {"a lost response of the provider"},
@@ -154,6 +169,11 @@ func TestTheKitFailsEachBrokenBulkAdapter(t *testing.T) {
 		"rejects a member in progress":         {"a pending operation ends"},
 		"names members by their party":         {"a submission gives each member its outcome"},
 		"ignores the amount":                   {"for another amount is a mismatch"},
+		"drops the cents":                      {"moved exactly or rejected: the operation is mismatch (the provider reports 1.00 USD"},
+		"reports minor units":                  {"its outcome: member 1, for paid, is mismatch (the provider reports 100.00 USD"},
+		"cuts its references":                  {"which is no member's reference", "stays done: the operation is still pending"},
+
+		"reads one page, and pays no unlisted member": {"member 101, for rejected, is still pending", "lists only 100 of 101 members"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			subject, failures := bulkSubject(t, bug), ""

@@ -125,9 +125,7 @@ func reportsReturn(ctx context.Context, t trial) error {
 	}
 	for err == nil && first.State == rail.Done && ctx.Err() == nil {
 		time.Sleep(pollEvery)
-		if next := t.query(ctx, op); ctx.Err() == nil {
-			first = next
-		}
+		first = unlessInterrupted(ctx, t.query(ctx, op), first)
 	}
 	if err := cmp.Or(err, expect("the operation for "+t.Returned.ID, first, rail.Returned)); err != nil {
 		return err

@@ -185,7 +185,7 @@ func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) 
 	for !isFinal(last) {
 		accepted = accepted || last.State == rail.Pending
 		op.ProviderReference = cmp.Or(last.ProviderReference, op.ProviderReference)
-		if last.State == rail.NotSent {
+		if last.State == rail.NotSent || last.State == rail.Mismatch {
 			return last, fmt.Errorf("the operation is %s", describe(last))
 		}
 		if last.State == rail.None && accepted {
@@ -210,9 +210,17 @@ func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) 
 			return last, fmt.Errorf("the operation is still %s at the timeout", describe(last))
 		case <-time.After(pollEvery):
 		}
-		last = t.query(ctx, op)
+		last = unlessInterrupted(ctx, t.query(ctx, op), last)
 	}
 	return last, nil
+}
+
+// unlessInterrupted drops the result of a query that the timeout of the check has ended, because it would hide the real cause.
+func unlessInterrupted[R any](ctx context.Context, next, last R) R {
+	if ctx.Err() != nil {
+		return last
+	}
+	return next
 }
 
 // pay sends a new operation for the party that can be paid, and waits until it is done.

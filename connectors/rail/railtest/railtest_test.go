@@ -74,6 +74,9 @@ func (f *fake) Send(ctx context.Context, op rail.Operation) rail.Result {
 	f.moved = append(f.moved, op)
 	done := rail.Result{State: rail.Done, ProviderReference: fmt.Sprint("R", f.sends)}
 	stored, response := done, done
+	if op.Amount.Minor%100 != 0 && f.bug == "drops the cents" {
+		response = rail.Executed(op, done.ProviderReference, amount)
+	}
 	switch op.Party.ID {
 	case "rejected":
 		response = rail.Result{State: rail.Rejected}
@@ -147,6 +150,7 @@ func TestEachCheckFindsItsBug(t *testing.T) {
 		{"rejects on a timeout", true, []string{"payout: a lost response of the provider is not a rejection"}},
 		{"ignores the amount", true, mismatch},
 		{"drops the receipt of a mismatch", true, mismatch},
+		{"drops the cents", true, []string{"payout: an amount with minor units is moved exactly or rejected"}},
 		{"lists no signs", true, statement},
 		{"lists no movement", true, statement},
 		{"ignores the period", true, statement},

@@ -86,20 +86,43 @@ func settleSubmission(ctx context.Context, to rail.Submitter, s rail.Submission,
 			if !isFinal(outcomes[i]) {
 				outcomes[i] = outcomeOf(last, op)
 			}
+			if outcomes[i].State == rail.Mismatch {
+				return nil, fmt.Errorf("%s is %s", memberName(s, i), describe(outcomes[i]))
+			}
 		}
-		if !slices.ContainsFunc(outcomes, func(r rail.Result) bool { return !isFinal(r) }) {
+		open := slices.IndexFunc(outcomes, func(r rail.Result) bool { return !isFinal(r) })
+		if open < 0 {
 			return outcomes, nil
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("a member has no outcome at the timeout, and the submission is %s", describe(last.Result))
+			return nil, withoutOutcome(s, open, last)
 		case <-time.After(pollEvery):
 		}
 		if !last.Duplicate {
 			s.ProviderReference = cmp.Or(s.ProviderReference, last.Result.ProviderReference)
 		}
-		last = to.QuerySubmission(ctx, s)
+		last = unlessInterrupted(ctx, to.QuerySubmission(ctx, s), last)
 	}
+}
+
+func memberName(s rail.Submission, i int) string {
+	return fmt.Sprintf("member %d, for %s,", i+1, s.Members[i].Party.ID)
+}
+
+// withoutOutcome explains why the last result leaves a member open.
+func withoutOutcome(s rail.Submission, i int, last rail.SubmissionResult) error {
+	op := s.Members[i]
+	still := fmt.Sprintf("%s is still %s at the timeout", memberName(s, i), describe(outcomeOf(last, op)))
+	if len(last.Members) == 0 || slices.ContainsFunc(last.Members, func(p rail.Push) bool { return p.Names(op) }) {
+		return errors.New(still)
+	}
+	for _, entry := range last.Members {
+		if !slices.ContainsFunc(s.Members, entry.Names) {
+			return fmt.Errorf("%s, and the result lists %q, which is no member's reference or short reference", still, entry.Reference)
+		}
+	}
+	return fmt.Errorf("%s, because the result lists only %d of %d members", still, len(last.Members), len(s.Members))
 }
 
 func membersEnd(ctx context.Context, t trial) error {
@@ -126,11 +149,11 @@ func membersEnd(ctx context.Context, t trial) error {
 // expectOutcomes takes those of a submission for the parties Paid and Rejected.
 func (t trial) expectOutcomes(s rail.Submission, outcomes []rail.Result) (err error) {
 	for i, got := range outcomes {
-		party, want := s.Members[i].Party, rail.Done
-		if party.ID == t.Rejected.ID {
+		want := rail.Done
+		if s.Members[i].Party.ID == t.Rejected.ID {
 			want = rail.Rejected
 		}
-		err = cmp.Or(err, expect(fmt.Sprintf("member %d, for %s,", i+1, party.ID), got, want))
+		err = cmp.Or(err, expect(memberName(s, i), got, want))
 	}
 	return err
 }
@@ -165,11 +188,11 @@ func copyDropped(ctx context.Context, t trial) error {
 		return err
 	}
 	second, err := settleSubmission(ctx, to, s, to.Submit(ctx, sent))
-	if err == nil && first[0].ProviderReference != second[0].ProviderReference {
-		return fmt.Errorf("one member has the two receipts %s and %s", first[0].ProviderReference, second[0].ProviderReference)
-	}
 	if err != nil {
 		return err
+	}
+	if second[0].State == rail.Done && first[0].ProviderReference != second[0].ProviderReference {
+		return fmt.Errorf("one member has the two receipts %s and %s", first[0].ProviderReference, second[0].ProviderReference)
 	}
 	return expect("the member of the copy", second[0], rail.Done)
 }

@@ -93,7 +93,7 @@ func amsTestCommand(a *app) *cobra.Command {
 				SendInstruction: sendInstruction,
 			}
 			if err := target.Ready(c.Context(), !creditOnly); err != nil {
-				return unreachable("ams test", "the adapter is not ready: "+err.Error(), "")
+				return notReady("ams test", err)
 			}
 			return testAdapter(a, c, target, checks)
 		},
@@ -116,6 +116,11 @@ func testAdapter(a *app, c *cobra.Command, target amskit.Target, checks []amskit
 	return runChecks(a, c, "ams test", runs)
 }
 
+func notReady(command string, cause error) error {
+	const hint = "start it; with TLS, use https:// and --ca, and for a client certificate --cert and --key"
+	return unreachable(command, "the adapter is not ready: "+cause.Error(), hint)
+}
+
 // runChecks runs the checks of a conformance kit, and prints each failure as it is found.
 func runChecks(a *app, c *cobra.Command, command string, checks []func() amskit.Result) error {
 	var results []amskit.Result
@@ -132,6 +137,7 @@ func runChecks(a *app, c *cobra.Command, command string, checks []func() amskit.
 		}
 	}
 	if err := a.print(results, func(w io.Writer) {
+		printSkipped(w, results)
 		printUnproven(w, results)
 		fmt.Fprintf(w, "%d passed, %d failed, %d skipped\n", count[amskit.Passed], count[amskit.Failed], count[amskit.Skipped])
 	}); err != nil || count[amskit.Failed] == 0 {
@@ -139,6 +145,28 @@ func runChecks(a *app, c *cobra.Command, command string, checks []func() amskit.
 	}
 	return failed(command, fmt.Sprintf("%d of %d checks failed", count[amskit.Failed], len(results)),
 		"fix the first one first; --run TEXT repeats it")
+}
+
+// printSkipped prints each cause of a skip once. A cause may name a weakness of the adapter.
+func printSkipped(w io.Writer, results []amskit.Result) {
+	var causes []string
+	byCause := map[string][]string{}
+	for _, r := range results {
+		if r.State != amskit.Skipped {
+			continue
+		}
+		if byCause[r.Found] == nil {
+			causes = append(causes, r.Found)
+		}
+		byCause[r.Found] = append(byCause[r.Found], r.Check)
+	}
+	for _, cause := range causes {
+		checks := byCause[cause][0]
+		if further := len(byCause[cause]) - 1; further > 0 {
+			checks += fmt.Sprintf(" (and %d more)", further)
+		}
+		fmt.Fprintf(w, "SKIP  %s: %s\n", checks, cause)
+	}
 }
 
 // printUnproven lists the skipped checks that guard money, by what would enable them.

@@ -70,7 +70,13 @@ func railTestCommand(a *app) *cobra.Command {
 				return err
 			}
 			defer stop()
-			return testRail(a, c, subject, only)
+			return testRail(a, c, subject, only, func() error {
+				response, err := client.Get(address.JoinPath("capabilities").String())
+				if err != nil {
+					return err
+				}
+				return response.Body.Close()
+			})
 		},
 	}
 	// No country has the code 999, so a live provider pays none of these.
@@ -172,24 +178,19 @@ func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop fun
 	return func() { _ = web.Close() }, nil
 }
 
-func testRail(a *app, c *cobra.Command, subject railtest.Subject, only string) error {
+// testRail calls connect for the cause of a failed connection, which the errors of a rail leave out.
+func testRail(a *app, c *cobra.Command, subject railtest.Subject, only string, connect func() error) error {
 	var checks []func() amskit.Result
 	for _, check := range railtest.Checks() {
 		if strings.Contains(check.Name, only) {
-			checks = append(checks, func() amskit.Result {
-				r := check.Run(c.Context(), subject)
-				if r.State == railtest.Skipped && a.output == "text" { // a skip may name a weakness of the rail
-					fmt.Fprintf(a.Out, "SKIP  %s: %s\n", r.Check, r.Found)
-				}
-				return amskit.Result(r)
-			})
+			checks = append(checks, func() amskit.Result { return amskit.Result(check.Run(c.Context(), subject)) })
 		}
 	}
 	if len(checks) == 0 {
 		return usage("rail test", fmt.Sprintf("no check has %q in its name", only), "-o json lists all checks")
 	}
 	if _, err := subject.Rail.Capabilities(c.Context()); err != nil {
-		return unreachable("rail test", "the adapter is not ready: "+err.Error(), "")
+		return notReady("rail test", cmp.Or(connect(), err))
 	}
 	return runChecks(a, c, "rail test", checks)
 }

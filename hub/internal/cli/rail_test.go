@@ -37,6 +37,19 @@ func TestRailTestExplainsAFailure(t *testing.T) {
 			t.Errorf("%+v lacks %q", r, want)
 		}
 	}
+	r = payhub([]string{"RAIL_TOKEN=t"}, "rail", "test", adapter.URL, "--run", "collect:")
+	if strings.Count(r.out, "SKIP") != 1 || !strings.Contains(r.out, " more): the rail does not list this operation") {
+		t.Errorf("one cause must have one line: %+v", r)
+	}
+}
+
+func TestRailTestNamesTheCauseOfAFailedConnection(t *testing.T) {
+	adapter := httptest.NewTLSServer(http.NotFoundHandler())
+	defer adapter.Close()
+	r := payhub(nil, "rail", "test", adapter.URL)
+	if r.code != 3 || !strings.Contains(r.err, "--ca") || !strings.Contains(r.err, "x509") {
+		t.Errorf("%+v", r)
+	}
 }
 
 // startAdapter runs a shell command in a folder until the test ends, and returns the URL on which it listens.
@@ -89,11 +102,11 @@ func TestTheScaffoldedGoRailPassesTheKit(t *testing.T) {
 		"PROVIDER_SECRET=s", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
 	r := payhub(nil, "rail", "test", adapter, "--timeout", "2m", "--listen", kit,
 		"--notify", adapter+"/provider/payments/s", "--notification", dir+"/notification.json")
-	if r.code != 0 || !strings.Contains(r.out, "37 passed, 0 failed") {
+	if r.code != 0 || !strings.Contains(r.out, "39 passed, 0 failed") {
 		t.Errorf("%+v", r)
 	}
 	r = payhub(nil, "rail", "test", startAdapter(t, dir, start, "SUBMISSIONS=1"), "--timeout", "2m", "--listen", "")
-	for _, want := range []string{"30 passed, 0 failed", "UNPROVEN  payout: a return is", "with --returned-party"} {
+	for _, want := range []string{"32 passed, 0 failed", "UNPROVEN  payout: a return is", "with --returned-party"} {
 		if r.code != 0 || !strings.Contains(r.out, want) {
 			t.Errorf("%+v lacks %q", r, want)
 		}

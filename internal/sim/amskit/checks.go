@@ -133,6 +133,7 @@ var wireChecks = []wireCheck{
 		return cmp.Or(s.credit("c", "1.00").succeeded(), s.credit("c", "2.00").rejected(422, "REFERENCE_CONFLICT"), s.available(600))
 	}},
 	{"a repeat may have another instruction or receipt", "ignore both when you compare a repeat", repeatWithInstruction},
+	{"an amount keeps its minor units", "convert amounts with a decimal type, and never with floating point", exactAmounts},
 	{"a rejection is stored", "store rejections too; otherwise a delayed copy takes money for a payment that has already failed", func(s *subject) error {
 		return cmp.Or(
 			s.hold("h", "6.00").rejected(422, "INSUFFICIENT_FUNDS"), s.credit("c", "5.00").succeeded(),
@@ -154,6 +155,11 @@ var wireChecks = []wireCheck{
 			s.find("unknown").rejected(404, "OPERATION_NOT_FOUND"), s.find("rejected").rejected(404, "OPERATION_NOT_FOUND"),
 			s.find("c").succeeded(), s.find("h1").succeeded(), s.find("h2").succeeded(), s.find("r").succeeded())
 	}},
+}
+
+// exactAmounts uses amounts whose cents are just below a whole number in binary floating point.
+func exactAmounts(s *subject) error {
+	return cmp.Or(s.credit("c", "1.13").succeeded(), s.available(613), s.hold("h", "0.29").succeeded(), s.available(584))
 }
 
 func (s *subject) openAlice() error {

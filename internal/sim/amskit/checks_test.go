@@ -97,6 +97,7 @@ func TestWireChecksFindFaultyAdapters(t *testing.T) {
 				o["amount"] = "2.00"
 			}
 		},
+		"an amount keeps its minor units":     func(_ *http.Request, o object) { o["amount"] = "1.12" },
 		"a rejection is stored":               func(_ *http.Request, o object) { o["retryable"] = true },
 		"a retryable rejection is not stored": func(_ *http.Request, o object) { delete(o, "retryable") },
 		"only executed references are found":  func(r *http.Request, _ object) { r.URL.RawQuery = "" },
