@@ -39,11 +39,8 @@ func probeSubmission(references string) string {
 
 // checkLibrary checks with a probe what the kit cannot see. Every library has to behave in the same way.
 func checkLibrary(a adapters, startProbe string) {
-	open := a.launch("rail", startProbe, "LISTEN=0.0.0.0:0")
-	testkit.Eventually(a.T, "an adapter without authentication ends", func() bool { return !open.Running() })
-	if !strings.Contains(open.Log(), "not a loopback address") {
-		a.Error("an adapter without authentication does not say why it has ended")
-	}
+	checkDoesNotStart(a, "LISTEN=0.0.0.0:0 SUBMISSIONS=probe "+startProbe, "not a loopback address")
+	checkDoesNotStart(a, "LISTEN=127.0.0.1:0 SUBMISSIONS=unqueried "+startProbe, "the adapter has a query, so ")
 
 	arrived, released := make(chan bool, 2), make(chan bool)
 	release := sync.OnceFunc(func() { close(released) })
@@ -65,7 +62,7 @@ func checkLibrary(a adapters, startProbe string) {
 	}))
 	defer hub.Close()
 	defer release()
-	probe := a.start("rail", startProbe, append(reportingTo(hub.URL), "MANAGEMENT_LISTEN=127.0.0.1:0", "MAX_REQUESTS=2")...)
+	probe := a.start("rail", "SUBMISSIONS=probe "+startProbe, append(reportingTo(hub.URL), "MANAGEMENT_LISTEN=127.0.0.1:0", "MAX_REQUESTS=2")...)
 	checkAuthentication(a, probe)
 	checkResults(a, probe)
 	checkOtherListeners(a, probe)
@@ -91,6 +88,14 @@ func checkLibrary(a adapters, startProbe string) {
 	})
 	release()
 	running.Wait()
+}
+
+func checkDoesNotStart(a adapters, command, cause string) {
+	adapter := a.launch("rail", command)
+	testkit.Eventually(a.T, command+" ends", func() bool { return !adapter.Running() })
+	if !strings.Contains(adapter.Log(), cause) {
+		a.Errorf("%s has ended without %q", command, cause)
+	}
 }
 
 func bearer(token string) http.Header { return http.Header{"Authorization": {"Bearer " + token}} }
@@ -126,6 +131,7 @@ func checkResults(a adapters, probe adapterProcess) {
 		{"PUT /operations/paid", strings.Replace(operation, "10.50", "1e3", 1), 400, "amount"},
 		{"PUT /operations/paid", "{", 400, "reason"},
 		{"PUT /operations/throws", operation, 502, "the adapter failed"},
+		{"PUT /operations/forwards", operation, 502, "the adapter failed"},
 		{"PUT /operations/unlisted", operation, 502, "E4711"},
 		{"PUT /operations/nothing", operation, 502, "no result"},
 		{"PUT /operations/none", operation, 502, "not valid"},
@@ -166,5 +172,5 @@ func checkOtherListeners(a adapters, probe adapterProcess) {
 	}
 	a.expect("GET "+management+"/capabilities", "", 404)
 	a.expect("GET "+management+"/health", "", 200)
-	a.expect("GET "+management+"/metrics", "", 200, `payhub_adapter_request_seconds_count{operation="send",status="502"} 4`)
+	a.expect("GET "+management+"/metrics", "", 200, `payhub_adapter_request_seconds_count{operation="send",status="502"} 5`)
 }

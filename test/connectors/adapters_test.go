@@ -75,7 +75,7 @@ func buildJavaAdapters(a adapters) string {
 	a.shell("cd rail && " + a.buildRail) // Each build runs the unit tests.
 	a.shell("cd packages && mvn -q -B install:install-file -Dfile=" + starter + ".jar -DpomFile=" + starter + ".pom")
 	a.shell("cd ams/adapter && mvn -q -B package")
-	return "SUBMISSIONS=probe " + a.startRail
+	return a.startRail
 }
 
 func buildPythonAdapters(a adapters) string {

@@ -5,7 +5,9 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.core.env.Environment;
+import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
+import org.springframework.web.server.ResponseStatusException;
 import payhub.adapter.rail.Hub;
 import payhub.adapter.rail.Query;
 import payhub.adapter.rail.Rail;
@@ -41,9 +43,25 @@ record RailProbe(Environment environment)
         Rail.Quotes,
         Rail.Statements,
         Rail.Webhooks {
+  /** A rail whose query is not the one for its submissions. */
+  @Component
+  @ConditionalOnProperty(name = "submissions", havingValue = "unqueried")
+  record Unqueried() implements Rail.Submissions, Rail.Queries {
+    @Override
+    public SubmissionResult submit(String id, Submission submission) {
+      return Results.duplicate();
+    }
+
+    @Override
+    public Result query(Query query) {
+      return Results.notFound();
+    }
+  }
+
   private static Result result(String name) {
     return switch (name) {
       case "throws" -> throw new IllegalStateException("canary");
+      case "forwards" -> throw new ResponseStatusException(HttpStatus.TOO_MANY_REQUESTS, "canary");
       case "unlisted" -> throw new UnknownOutcomeException("E4711");
       case "paid" -> Results.done("R1", null).charge(new Amount("26.875", "NGN"));
       case "none" -> Results.notFound();

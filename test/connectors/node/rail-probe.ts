@@ -2,7 +2,8 @@
 import * as rail from 'payhub-adapter/rail';
 
 function result(name: string): rail.Result {
-  if (name === 'throws') throw Object.assign(new Error('canary'), { statusCode: 503 });
+  if (name === 'throws') throw new Error('canary');
+  if (name === 'forwards') throw Object.assign(new Error('canary'), { statusCode: 429 });
   if (name === 'unlisted') throw new rail.UnknownOutcomeError('E4711');
   const results = {
     paid: rail.done('R1', undefined, { amount: '26.875', currency: 'NGN' }),
@@ -12,7 +13,7 @@ function result(name: string): rail.Result {
   return results[name as keyof typeof results];
 }
 
-await rail.serve({
+const probe: rail.Rail = {
   async collect(reference, operation) {
     if (reference !== 'waits') return result(reference);
     await rail.Hub.fromEnvironment().callBack(operation.callbackUrl ?? '');
@@ -35,4 +36,6 @@ await rail.serve({
     await hub.push(request.query, result('paid'));
     return hub.validateIncoming({ account: '1', amount: { currency: 'USD' } });
   },
-});
+};
+if (process.env.SUBMISSIONS === 'unqueried') delete probe.querySubmission;
+await rail.serve(probe);

@@ -1,14 +1,18 @@
 """A rail that misbehaves as its reference says, and that echoes the arguments of the methods that no scaffold has."""
 
+import os
 from datetime import datetime
 from typing import cast
 
+from fastapi import HTTPException
 from payhub_adapter import rail
 
 
 def _result(name: str) -> rail.Result:
     if name == "throws":
         return rail.Result(state="returned", misspelt="canary")  # type: ignore[call-arg]
+    if name == "forwards":
+        raise HTTPException(429, "canary")
     if name == "unlisted":
         raise rail.UnknownOutcomeError("E4711")
     results = {
@@ -57,4 +61,6 @@ class _Probe(rail.Rail):
         return await hub.validate_incoming(rail.Validation(account="1", amount=rail.ValidationAmount(currency="USD")))
 
 
+if os.environ["SUBMISSIONS"] == "unqueried":
+    del _Probe.query_submission
 rail.serve(_Probe())

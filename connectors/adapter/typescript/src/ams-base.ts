@@ -14,7 +14,11 @@ export type Code =
   | 'UNSUPPORTED'
   | 'OTHER';
 
-/** Throw it only if nothing was posted. Any other error is an unknown outcome. */
+/**
+ * Throw it only if nothing was posted. Any other error is an unknown outcome.
+ *
+ * The last four codes are for reads and validations. From a write, they are an unknown outcome too.
+ */
 export class RejectionError extends Error {
   constructor(
     readonly code: Code,

@@ -1,6 +1,6 @@
 import { RejectionError } from './ams-base.js';
 import type { AccountSystem, Context } from './ams-base.js';
-import { HttpError, notImplemented } from './errors.js';
+import { having, HttpError } from './errors.js';
 import { schemas } from './generated/ams.js';
 import type { Operation, SandboxAccount, SandboxStatus, Validation } from './generated/ams.js';
 import { header, Listener, missing, parameter, time } from './listener.js';
@@ -13,8 +13,7 @@ class RejectingListener extends Listener {
   override route<Body>(operation: string, route: string, body: string | null, handler: Handler<Body>): void {
     super.route<Body>(operation, route, body, async (request, signal, reply) => {
       try {
-        const response: unknown = handler(request, signal, reply) ?? notImplemented();
-        return await response;
+        return await handler(request, signal, reply);
       } catch (error) {
         if (!(error instanceof RejectionError)) throw error;
         void reply.code(request.method === 'POST' ? 422 : 404);
@@ -49,17 +48,17 @@ function addReads(on: Listener, system: AccountSystem): void {
   );
   on.route('getAccount', 'GET /accounts/:id', null, ({ params }) => system.account(params.id));
   on.route('getStatement', 'GET /accounts/:id/statement', null, (request) =>
-    system.statement?.(request.params.id, integer(request, 'after'), integer(request, 'limit')),
+    having(system, 'statement').statement(request.params.id, integer(request, 'after'), integer(request, 'limit')),
   );
   on.route('findOperation', 'GET /operations', null, (request) =>
-    system.findOperation?.(parameter(request, 'reference')),
+    having(system, 'findOperation').findOperation(parameter(request, 'reference')),
   );
   on.route('listHolds', 'GET /holds', null, async (request) => {
     if (!system.listHolds) throw new RejectionError('UNSUPPORTED', 'the adapter lists no holds');
     return { holds: await system.listHolds(time(parameter(request, 'before')), integer(request, 'limit')) };
   });
   on.route<Validation>('validate', 'POST /validations', 'Validation', (request, signal) =>
-    system.validate?.(request.body, contextOf(request, signal)),
+    having(system, 'validate').validate(request.body, contextOf(request, signal)),
   );
 }
 
@@ -67,16 +66,16 @@ function addWrite(on: Listener, system: AccountSystem, method: 'hold' | 'post' |
   on.route<Operation>(method, route, 'Operation', (request, signal) => {
     if (!/^[0.]*[1-9]/.test(request.body.amount)) throw new HttpError(400, 'the amount must be positive');
     if (method === 'post' && !request.body.direction) missing('direction');
-    return system[method]?.(request.body, contextOf(request, signal));
+    return having(system, method)[method](request.body, contextOf(request, signal));
   });
 }
 
 function addSandbox(on: Listener, system: AccountSystem): void {
   on.route<SandboxAccount>('openSandboxAccount', 'PUT /sandbox/accounts/:id', 'SandboxAccount', ({ params, body }) =>
-    system.openSandboxAccount?.(params.id, body),
+    having(system, 'openSandboxAccount').openSandboxAccount(params.id, body),
   );
   on.route<SandboxStatus>('setSandboxStatus', 'PUT /sandbox/accounts/:id/status', 'SandboxStatus', ({ params, body }) =>
-    system.setSandboxStatus?.(params.id, body.status),
+    having(system, 'setSandboxStatus').setSandboxStatus(params.id, body.status),
   );
 }
 

@@ -18,8 +18,10 @@ export class UnauthorizedError extends HttpError {
   }
 }
 
-export function notImplemented(): never {
-  throw new HttpError(501, 'the adapter has no method for this request');
+/** Returns an adapter that has an optional method. A method that returns nothing must not count as missing. */
+export function having<T, K extends keyof T>(adapter: T, name: K): Required<Pick<T, K>> {
+  if (!adapter[name]) throw new HttpError(501, 'the adapter has no method for this request');
+  return adapter as Required<Pick<T, K>>;
 }
 
 /** Logs an error, and returns a reason for callers. An arbitrary message may name an address or a customer. */

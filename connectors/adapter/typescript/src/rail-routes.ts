@@ -1,4 +1,4 @@
-import { notImplemented, UnknownOutcomeError } from './errors.js';
+import { having, UnknownOutcomeError } from './errors.js';
 import { schemas } from './generated/rail.js';
 import type { Capabilities, File, Kind, Operation, Party, QuoteRequest, Result, Submission } from './generated/rail.js';
 import { Hub } from './hub.js';
@@ -11,6 +11,23 @@ import { address, readSettings } from './settings.js';
 import type { Settings } from './settings.js';
 
 const MAX_WEBHOOK_BODY = 1 << 20;
+
+const SENDERS_AND_QUERIES = [
+  ['payout', 'query'],
+  ['collect', 'query'],
+  ['submit', 'querySubmission'],
+] as const;
+
+/** payhub queries all operations of a rail or none, so an adapter that lacks only some queries cannot start. */
+function hasQueries(rail: Rail): boolean {
+  const hasAny = SENDERS_AND_QUERIES.some(([, query]) => rail[query] !== undefined);
+  for (const [sender, query] of SENDERS_AND_QUERIES) {
+    if (rail[sender] === undefined || rail[query] !== undefined) continue;
+    if (hasAny) throw new Error(`the adapter has a query, so ${sender} needs ${query}`);
+    console.warn(`the adapter has ${sender} without ${query}, so an open outcome needs a push or an operator`);
+  }
+  return hasAny;
+}
 
 function capabilities(rail: Rail): Capabilities {
   const has = (method: keyof Rail): boolean => rail[method] !== undefined;
@@ -26,7 +43,7 @@ function capabilities(rail: Rail): Capabilities {
   return {
     operations,
     submissions: hasSubmissions ? { ...rail.submissions, ...derived } : undefined,
-    noQuery: !has('query') && !has('querySubmission'),
+    noQuery: !hasQueries(rail),
     partyLookup: has('findParty'),
     chargeQuote: has('quote'),
     balance: has('balance'),
@@ -41,12 +58,12 @@ function capabilities(rail: Rail): Capabilities {
   };
 }
 
-/** The call of an optional method. */
-type Call = Promise<Result | undefined> | undefined;
+/** The call of a method, whose author may have left a case without a result. */
+type Call = Promise<Result | undefined>;
 
 /** Rejects a state that this kind of request cannot prove. */
 async function checked(call: Call, impossible: Result['state']): Promise<Result> {
-  const result = await (call ?? notImplemented());
+  const result = await call;
   if (!result?.state) throw new UnknownOutcomeError('the adapter returned no result');
   if (result.state === impossible)
     throw new UnknownOutcomeError(`the state ${impossible} is not valid for this request`);
@@ -80,16 +97,19 @@ function queryOf(request: Request): Query {
 
 function addOperations(on: Listener, rail: Rail): void {
   on.route<Operation>('send', 'PUT /operations/:id', 'Operation', ({ params, body }) =>
-    send(on, body.deadline, (signal) => rail[body.kind]?.(params.id, body, signal)),
+    send(on, body.deadline, (signal) => having(rail, body.kind)[body.kind](params.id, body, signal)),
   );
   on.route('query', 'GET /operations/:id', null, (request, signal) =>
-    checked(rail.query?.(queryOf(request), signal), 'notSent'),
+    checked(having(rail, 'query').query(queryOf(request), signal), 'notSent'),
   );
   on.route<{ otp?: string }>('authorize', 'POST /operations/:id/otp', null, (request, signal) =>
-    checked(rail.authorize?.(queryOf(request), request.body.otp ?? missing('otp'), signal), 'notSent'),
+    checked(
+      having(rail, 'authorize').authorize(queryOf(request), request.body.otp ?? missing('otp'), signal),
+      'notSent',
+    ),
   );
   on.route('cancel', 'POST /operations/:id/cancel', null, async (request, signal) => {
-    await (rail.cancel?.(queryOf(request), signal) ?? notImplemented());
+    await having(rail, 'cancel').cancel(queryOf(request), signal);
     return {};
   });
 }
@@ -97,18 +117,19 @@ function addOperations(on: Listener, rail: Rail): void {
 function addSubmissions(on: Listener, rail: Rail): void {
   on.route<Submission>('submit', 'PUT /submissions/:id', 'Submission', async (request) => {
     const deadline = header(request, 'payhub-deadline');
-    return ofSubmission(await send(on, deadline, (signal) => rail.submit?.(request.params.id, request.body, signal)));
+    return ofSubmission(
+      await send(on, deadline, (signal) => having(rail, 'submit').submit(request.params.id, request.body, signal)),
+    );
   });
   on.route<Submission>('querySubmissionWithMembers', 'POST /submissions/:id/query', 'Submission', (request, signal) =>
-    checked(rail.querySubmission?.(request.params.id, request.body, signal), 'notSent').then(ofSubmission),
+    checked(having(rail, 'querySubmission').querySubmission(request.params.id, request.body, signal), 'notSent').then(
+      ofSubmission,
+    ),
   );
-  on.route<Submission>(
-    'writeFile',
-    'POST /submissions/:id/file',
-    'Submission',
-    ({ params, body }) => rail.writeFile?.(params.id, body) ?? notImplemented(),
+  on.route<Submission>('writeFile', 'POST /submissions/:id/file', 'Submission', ({ params, body }) =>
+    having(rail, 'writeFile').writeFile(params.id, body),
   );
-  on.route<File>('readFile', 'POST /responses', 'File', ({ body }) => rail.readFile?.(body) ?? notImplemented());
+  on.route<File>('readFile', 'POST /responses', 'File', ({ body }) => having(rail, 'readFile').readFile(body));
 }
 
 function addReads(on: Listener, rail: Rail): void {
@@ -120,19 +141,16 @@ function addReads(on: Listener, rail: Rail): void {
       partyIdentifier: parameter(request, 'id'),
       partySubIdOrType: request.query.subId,
     };
-    return rail.findParty?.(party, request.query.bankCode, signal) ?? notImplemented();
+    return having(rail, 'findParty').findParty(party, request.query.bankCode, signal);
   });
-  on.route<QuoteRequest>(
-    'quoteCharge',
-    'POST /quotes',
-    'QuoteRequest',
-    ({ body }, signal) => rail.quote?.(body, signal) ?? notImplemented(),
+  on.route<QuoteRequest>('quoteCharge', 'POST /quotes', 'QuoteRequest', ({ body }, signal) =>
+    having(rail, 'quote').quote(body, signal),
   );
-  on.route('balance', 'GET /balance', null, (_request, signal) => rail.balance?.(signal) ?? notImplemented());
+  on.route('balance', 'GET /balance', null, (_request, signal) => having(rail, 'balance').balance(signal));
   on.route('statement', 'GET /statement', null, (request, signal) => {
     const start = time(parameter(request, 'from'));
     const end = time(parameter(request, 'to'));
-    return rail.statement?.(start, end, request.query.after, signal) ?? notImplemented();
+    return having(rail, 'statement').statement(start, end, request.query.after, signal);
   });
 }
 

@@ -27,7 +27,10 @@ Code = Literal[
 
 
 class RejectionError(Exception):
-    """Raise it only if nothing was posted. Any other exception is an unknown outcome."""
+    """Raise it only if nothing was posted. Any other exception is an unknown outcome.
+
+    The last four codes are for reads and validations. From a write, they are an unknown outcome too.
+    """
 
     def __init__(self, code: Code, message: str) -> None:
         super().__init__(message)

@@ -10,13 +10,27 @@ from fastapi import Body, Depends, FastAPI, Header, Request
 from fastapi import Query as Parameter
 from pydantic import AwareDatetime
 
-from .errors import UnknownOutcomeError
+from .errors import UnknownOutcomeError, log
 from .hub import Hub
 from .rail_base import Query, Rail, Webhook
-from .rail_types import Capabilities, File, Operation, Party, QuoteRequest, Result, Submission
+from .rail_types import Capabilities, File, Operation, Party, QuoteRequest, Result, Submission, SubmissionRules
 from .results import not_sent
 from .server import implemented, new_app, run
 from .settings import address
+
+_QUERY_BY_SENDER = {"payout": "query", "collect": "query", "submit": "query_submission"}
+
+
+def _has_queries(methods: set[str]) -> bool:
+    """payhub queries all operations of a rail or none, so an adapter that lacks only some queries cannot start."""
+    has_queries = not methods.isdisjoint(_QUERY_BY_SENDER.values())
+    for sender, query in _QUERY_BY_SENDER.items():
+        if sender not in methods or query in methods:
+            continue
+        if has_queries:
+            raise ValueError(f"the adapter has a query, so {sender} needs {query}")
+        log.warning("the adapter has %s without %s, so an open outcome needs a push or an operator", sender, query)
+    return has_queries
 
 
 def capabilities(rail: Rail) -> Capabilities:
@@ -28,13 +42,15 @@ def capabilities(rail: Rail) -> Capabilities:
         raise ValueError("a rail takes its payouts either singly or in submissions, so remove payout or submit")
     if has_files != ("read_file" in methods):
         raise ValueError("write_file and read_file go together")
+    if not isinstance(rail.submissions, SubmissionRules):
+        raise TypeError("submissions must be a rail.SubmissionRules")
     kinds = {"payout": has_submissions or "payout" in methods, "collect": "collect" in methods}
     derived = {"files": has_files, "manual": "submit" not in methods, "query_with_members": True}
     return Capabilities.model_validate(
         {
             "operations": [kind for kind, is_served in kinds.items() if is_served],
             "submissions": rail.submissions.model_copy(update=derived) if has_submissions else None,
-            "no_query": methods.isdisjoint({"query", "query_submission"}),
+            "no_query": not _has_queries(methods),
             "party_lookup": "find_party" in methods,
             "charge_quote": "quote" in methods,
             "balance": "balance" in methods,

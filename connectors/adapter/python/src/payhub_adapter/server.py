@@ -13,13 +13,15 @@ import uvicorn
 from fastapi import FastAPI, Request, Response
 from fastapi.exceptions import RequestValidationError
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
+from starlette.exceptions import HTTPException
 
-from .errors import log
+from .errors import explain, log
 from .guard import Guard, Tokens, failure
 from .settings import Settings, address, read_settings
 
 _MAX_BODY = 64 << 20  # An uploaded file has up to 32 MiB, and comes in base64.
 _MAX_WEBHOOK_BODY = 1 << 20
+_OWN_STATUSES = {400, 404, 405, 413}  # None of them says anything about an operation.
 _KEEP_ALIVE_SECONDS = 120  # The hub must close an idle connection first, or a request could be lost on it.
 
 
@@ -41,6 +43,12 @@ def new_app() -> FastAPI:
     async def invalid(_request: Request, error: RequestValidationError) -> Response:
         first = error.errors()[0]
         return failure(400, f"{'.'.join(map(str, first['loc']))}: {first['msg']}")
+
+    @app.exception_handler(HTTPException)
+    async def failed(_request: Request, error: HTTPException) -> Response:
+        if error.status_code in _OWN_STATUSES:
+            return failure(error.status_code, error.detail)
+        return failure(502, explain(error))  # After a provider's 429, payhub would send a credit again.
 
     return app
 

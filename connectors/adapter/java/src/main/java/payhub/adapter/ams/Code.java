@@ -1,6 +1,9 @@
 package payhub.adapter.ams;
 
-/** The causes of a rejection. */
+/**
+ * The causes of a rejection. The last four are for reads and validations. From a write, they are an
+ * unknown outcome.
+ */
 public enum Code {
   ACCOUNT_NOT_FOUND,
   ACCOUNT_CLOSED,

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import payhub.adapter.rail.model.AuthorizeRequest;
 import payhub.adapter.rail.model.Capabilities;
 import payhub.adapter.rail.model.Kind;
@@ -27,6 +29,12 @@ import payhub.adapter.server.Settings;
 
 /** Serves the rail contract with the methods of a {@link Rail}. */
 public final class RailRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(RailRoutes.class);
+  private static final Map<Class<?>, Class<?>> QUERY_BY_SENDER =
+      Map.of(
+          Rail.Payouts.class, Rail.Queries.class,
+          Rail.Collections.class, Rail.Queries.class,
+          Rail.Submissions.class, Rail.SubmissionQueries.class);
   // An earlier copy may have been executed, so it is no rejection.
   private static final Result TOO_LATE = Results.notSent("the deadline has passed");
 
@@ -93,12 +101,36 @@ public final class RailRoutes {
     return declared
         .operations(operations)
         .submissions(hasSubmissions ? rules : null)
-        .noQuery(!(rail instanceof Rail.Queries || rail instanceof Rail.SubmissionQueries))
+        .noQuery(!hasQueries())
         .partyLookup(rail instanceof Rail.Lookups)
         .chargeQuote(rail instanceof Rail.Quotes)
         .balance(rail instanceof Rail.Balances)
         .statement(rail instanceof Rail.Statements)
         .cancel(rail instanceof Rail.Cancellations);
+  }
+
+  /**
+   * Reports whether payhub may query. It queries all operations of a rail or none, so an adapter
+   * that lacks only some queries cannot start.
+   */
+  private boolean hasQueries() {
+    boolean hasAny = QUERY_BY_SENDER.values().stream().anyMatch(query -> query.isInstance(rail));
+    for (Map.Entry<Class<?>, Class<?>> pair : QUERY_BY_SENDER.entrySet()) {
+      if (!pair.getKey().isInstance(rail) || pair.getValue().isInstance(rail)) {
+        continue;
+      }
+      String sender = pair.getKey().getSimpleName();
+      String query = pair.getValue().getSimpleName();
+      if (hasAny) {
+        throw new IllegalStateException(
+            "the adapter has a query, so " + sender + " needs " + query);
+      }
+      LOG.warn(
+          "the adapter has {} without {}, so an open outcome needs a push or an operator",
+          sender,
+          query);
+    }
+    return hasAny;
   }
 
   private Result send(Request request) throws Exception {
