@@ -247,6 +247,8 @@ backup:
   store: ""
   # interval of scheduled backups; 0s is off
   interval: 0s
+  # lets the scheduled backups of a day (UTC) share files, so that each uploads only new ones
+  incremental: false
   # the age from which only the last periodic backup of each day (UTC) is kept; 0s keeps all
   thinAfter: 0s
   # how long periodic backups are kept, except the newest complete one; 0s is forever

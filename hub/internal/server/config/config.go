@@ -141,6 +141,8 @@ type Backup struct {
 	Retention time.Duration `koanf:"retention"`
 	// ThinAfter is the age from which one backup a day is kept.
 	ThinAfter time.Duration `koanf:"thinAfter"`
+	// Incremental lets the scheduled backups of a day share files.
+	Incremental bool `koanf:"incremental"`
 	// Recipients are age public keys.
 	Recipients []string `koanf:"recipients"`
 	// Archive is "log" or "none".

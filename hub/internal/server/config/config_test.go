@@ -128,6 +128,7 @@ func TestRefusedConfigurationsSayWhatWhereAndTheCure(t *testing.T) {
 		{name: "not YAML", file: "engine: [", want: []string{"payhub.yaml is not YAML"}},
 		{name: "a group that is a value", file: "engine: 5\n", want: []string{"engine must be an object"}},
 		{name: "number", args: []string{"--engine.nodeId", "one"}, want: []string{`flag --engine.nodeId: engine.nodeId must be a whole number, not "one"`}},
+		{name: "boolean", args: []string{"--backup.incremental", "daily"}, want: []string{`incremental must be true or false, not "daily"`}},
 		{name: "duration", file: "engine: {flush: {interval: 5}}", want: []string{"payhub.yaml:1: engine.flush.interval must be a duration such as 500ms, 1s or 5m, not 5"}},
 		{name: "list of objects", args: []string{"--exporters", "[kafka]"}, want: []string{"exporters must be a list of objects"}},
 		{name: "certificates of a URL", args: []string{"--connectors.http.certificates", "[{host: 'https://api.example', ca: x}]"}, want: []string{`must be a name such as api.example`}},

@@ -14,6 +14,7 @@ type kind uint8
 const (
 	text     kind = iota // a string
 	number               // a whole number
+	boolean              // true or false
 	duration             // a Go duration, such as 1s or 5m
 	texts                // a list of strings
 	objects              // a list of objects
@@ -156,6 +157,7 @@ var settings = []Setting{
 	{"operations.notify.overdueAfter", "the age at which open work is announced again, as overdue; 0s is never", duration, "4h"},
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
 	{"backup.interval", "interval of scheduled backups; 0s is off", duration, "0s"},
+	{"backup.incremental", "lets the scheduled backups of a day (UTC) share files, so that each uploads only new ones", boolean, false},
 	{"backup.thinAfter", "the age from which only the last periodic backup of each day (UTC) is kept; 0s keeps all", duration, "0s"},
 	{"backup.retention", "how long periodic backups are kept, except the newest complete one; 0s is forever", duration, "0s"},
 	{"backup.recipients", "age public keys (age1…) that backups are encrypted for; empty disables encryption", texts, []string{}},

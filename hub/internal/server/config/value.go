@@ -22,6 +22,8 @@ func (v value) convert() (any, error) {
 	switch v.setting.kind {
 	case number:
 		return v.toNumber()
+	case boolean:
+		return v.toBoolean()
 	case duration:
 		return v.toDuration()
 	case texts:
@@ -91,6 +93,14 @@ func (v value) toNumber() (any, error) {
 		}
 	}
 	return nil, v.wrong("must be a whole number, not %s", describe(v.raw))
+}
+
+func (v value) toBoolean() (any, error) {
+	isOn, err := strconv.ParseBool(fmt.Sprint(v.raw))
+	if err != nil {
+		return nil, v.wrong("must be true or false, not %s", describe(v.raw))
+	}
+	return isOn, nil
 }
 
 func (v value) toDuration() (any, error) {
