@@ -59,19 +59,29 @@ type piece struct {
 // fills in the files. now tells the time in ms since the epoch. What a store has of the partition
 // already is never replaced.
 func Upload(ctx context.Context, s Store, m Manifest, dir string, now func() int64) error {
-	if there, err := s.List(ctx, partitionFolder(m.ID, m.Partition)); err != nil {
-		return err
-	} else if len(there) > 0 {
-		return fmt.Errorf("backup %d already has files of partition %d (%s)", m.ID, m.Partition, there[0])
+	m.Chain = 0 // The manifest may be that of another backup.
+	_, err := upload(ctx, s, m, dir, now)
+	return err
+}
+
+func upload(ctx context.Context, s Store, m Manifest, dir string, now func() int64) (uploaded int64, err error) {
+	shared, err := sharedParts(ctx, s, &m)
+	if err != nil {
+		return 0, err
+	}
+	if err := checkUnwritten(ctx, s, &m); err != nil {
+		return 0, err
 	}
 	size := int64(partSize)
 	m.Format, m.Encrypted = format, len(keysOf(s).recipients) > 0
 	if m.Encrypted {
 		m.Format, size = encryptedFormat, encryptedPartSize
 	}
-	var err error
+	if m.Chain != 0 {
+		m.Format = chainedFormat
+	}
 	if m.Files, err = filesOf(dir, size); err != nil {
-		return err
+		return 0, err
 	}
 	var pieces []piece
 	for i := range m.Files {
@@ -81,13 +91,31 @@ func Upload(ctx context.Context, s Store, m Manifest, dir string, now func() int
 		}
 	}
 	err = each(ctx, pieces, func(ctx context.Context, p piece) error {
-		return p.put(ctx, s, &m, dir)
+		return p.put(ctx, s, &m, dir, shared)
 	})
 	if err != nil {
-		return err
+		return 0, err
+	}
+	for _, p := range pieces {
+		part := p.file.Parts[p.number]
+		if _, isShared := shared[part.SHA256]; !isShared {
+			uploaded += part.Size
+		}
 	}
 	m.Completed = now()
-	return writeDocument(ctx, s, manifestName(m.ID, m.Partition), m)
+	return uploaded, writeDocument(ctx, s, manifestName(m.ID, m.Partition), m)
+}
+
+// checkUnwritten fails if an upload of this partition into this backup has begun.
+func checkUnwritten(ctx context.Context, s Store, m *Manifest) error {
+	there, err := s.List(ctx, partitionFolder(m.ID, m.Partition))
+	if err == nil && len(there) == 0 && m.Chain != 0 {
+		there, err = s.List(ctx, uploadFolder(m))
+	}
+	if err == nil && len(there) > 0 {
+		return fmt.Errorf("backup %d already has files of partition %d (%s)", m.ID, m.Partition, there[0])
+	}
+	return err
 }
 
 // filesOf lists the files of a folder with their parts, whose checksums are still missing.
@@ -115,8 +143,8 @@ func filesOf(dir string, size int64) (files []File, err error) {
 	return files, err
 }
 
-// put copies a part into the store and notes its checksum.
-func (p piece) put(ctx context.Context, s Store, m *Manifest, dir string) error {
+// put notes a part's checksum, and copies the part into the store unless it is among the shared ones.
+func (p piece) put(ctx context.Context, s Store, m *Manifest, dir string, shared map[string]Part) error {
 	in, err := os.Open(filepath.Join(dir, filepath.FromSlash(p.file.Name)))
 	if err != nil {
 		return err
@@ -129,10 +157,17 @@ func (p piece) put(ctx context.Context, s Store, m *Manifest, dir string) error 
 		return errors.Join(err, fmt.Errorf("%s has %d bytes at %d instead of %d", p.file.Name, n, p.offset, part.Size))
 	}
 	part.SHA256 = hex.EncodeToString(sum.Sum(nil))
+	if earlier, isShared := shared[part.SHA256]; isShared {
+		part.Object, part.EncryptedSHA256 = earlier.Object, earlier.EncryptedSHA256
+		return nil
+	}
 	if _, err := content.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
-	name := partName(m.ID, m.Partition, p.file.Name, p.number)
+	if m.Chain != 0 {
+		part.Object = fmt.Sprintf("%s%s/%06d", uploadFolder(m), p.file.Name, p.number)
+	}
+	name := m.objectOf(p.file, p.number)
 	if !m.Encrypted {
 		return s.Put(ctx, name, content, part.Size)
 	}
@@ -210,7 +245,7 @@ func download(ctx context.Context, s Store, m *Manifest, f File, dir string) err
 	}
 	defer out.Close()
 	for number, part := range f.Parts {
-		if err := fetch(ctx, s, partName(m.ID, m.Partition, f.Name, number), part, m.Encrypted, out); err != nil {
+		if err := fetch(ctx, s, m.objectOf(&f, number), part, m.Encrypted, out); err != nil {
 			return err
 		}
 	}

@@ -9,5 +9,9 @@
 //	<number>/<partition>/manifest.json  its files with their checksums; written last: with it the partition is complete
 //	<number>/<partition>/failed.json  why there will be no manifest
 //
+// The backups of a chain share their parts, which each manifest names one by one. They are in the chain's folder instead of data:
+//
+//	chain-<first number>/<partition>/<number>/…  the parts that a backup has added
+//
 // Nothing in the store says that a whole backup is complete: that follows from its partitions.
 package backup

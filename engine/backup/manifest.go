@@ -29,6 +29,10 @@ type Cluster struct {
 	Periodic bool `json:"periodic,omitempty"`
 	// ReplayedFrom is the backup to which the log's archive was applied to make this one; 0 if a cluster has taken it.
 	ReplayedFrom int64 `json:"replayedFrom,omitempty"`
+	// Chain is the number of the first backup with which this one shares files, which may be its own. It is 0 if it shares none.
+	Chain int64 `json:"chain,omitempty"`
+	// RecipientsSHA256 identifies the keys for which the chain is encrypted.
+	RecipientsSHA256 string `json:"recipientsSha256,omitempty"`
 	// ClusterID is the cluster's name, Version the program's, MessagePartitions what correlation keys are
 	// spread over.
 	ClusterID         string `json:"clusterId"`
@@ -61,6 +65,8 @@ type Manifest struct {
 	Completed int64 `json:"completed"`
 	// Encrypted reports that each part is an age file. Sizes and checksums are those of the plain content.
 	Encrypted bool `json:"encrypted,omitempty"`
+	// Chain has the parts. It is 0 if they are in the backup's own folder.
+	Chain int64 `json:"chain,omitempty"`
 	// Files are in the order of their names.
 	Files []File `json:"files"`
 }
@@ -80,6 +86,16 @@ type Part struct {
 	SHA256 string `json:"sha256"`
 	// EncryptedSHA256 lets a node verify an encrypted part without the key. Earlier releases did not write it.
 	EncryptedSHA256 string `json:"encryptedSha256,omitempty"`
+	// Object is the part's name in the store, if it is in a chain.
+	Object string `json:"object,omitempty"`
+}
+
+// objectOf returns the name of a part in the store.
+func (m *Manifest) objectOf(f *File, part int) string {
+	if m.Chain != 0 {
+		return f.Parts[part].Object
+	}
+	return partName(m.ID, m.Partition, f.Name, part)
 }
 
 // Bytes is the size of all files.
@@ -171,7 +187,7 @@ func readDocument(ctx context.Context, s Store, name string, into any) error {
 	}
 	known := format
 	if isManifest(name) {
-		known = encryptedFormat
+		known = chainedFormat
 	}
 	if head.Format > known {
 		return &NewerFormatError{name, head.Format, known}
@@ -203,7 +219,7 @@ func (e *DamagedError) Error() string {
 	if len(e.Objects) > 1 {
 		more = fmt.Sprintf(" (and %d more: %v)", len(e.Objects)-1, e.Objects[1:])
 	}
-	return fmt.Sprintf("the backup is damaged: %s: %s%s (take another backup)", e.Objects[0], e.Reason, more)
+	return fmt.Sprintf("the backup is damaged: %s: %s%s (use another backup)", e.Objects[0], e.Reason, more)
 }
 
 // isDamage tells damage from a store that does not answer.

@@ -81,9 +81,9 @@ func ReadCluster(ctx context.Context, s Store, id int64) (c Cluster, err error) 
 	return c, err
 }
 
-// Begin writes what a backup is of.
+// Begin writes what a backup is of. The backup shares no files.
 func Begin(ctx context.Context, s Store, c Cluster) error {
-	c.Format = format
+	c.Format, c.Chain, c.RecipientsSHA256 = format, 0, ""
 	return writeDocument(ctx, s, clusterName(c.ID), c)
 }
 
@@ -191,7 +191,7 @@ func ReadManifest(ctx context.Context, s Store, c *Cluster, partition int32) (m 
 
 // Delete removes a backup. What says that it is complete goes first, what says that it is there goes last: a
 // deletion that was interrupted leaves a backup that is incomplete and can be deleted. ErrNotFound if it is
-// not there.
+// not there. The files of a chain stay until [ExpireChains].
 func Delete(ctx context.Context, s Store, id int64) error {
 	names, err := s.List(ctx, folderOf(id))
 	if err != nil {

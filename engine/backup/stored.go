@@ -17,15 +17,18 @@ type StoredPart struct {
 
 // StoredParts lists the objects that a restore of a partition reads. It reads none of them, and needs no key.
 func StoredParts(ctx context.Context, s Store, m *Manifest) ([]StoredPart, error) {
-	names, err := s.List(ctx, partitionFolder(m.ID, m.Partition))
+	folder := partitionFolder(m.ID, m.Partition)
+	if m.Chain != 0 {
+		folder = chainPartitionFolder(m.Chain, m.Partition)
+	}
+	names, err := listSorted(ctx, s, folder)
 	if err != nil {
 		return nil, err
 	}
-	slices.Sort(names) // Some servers list folder by folder.
 	var parts []StoredPart
 	for _, file := range m.Files {
 		for number, part := range file.Parts {
-			name := partName(m.ID, m.Partition, file.Name, number)
+			name := m.objectOf(&file, number)
 			_, isListed := slices.BinarySearch(names, name)
 			stored := StoredPart{Name: name, Size: part.Size, SHA256: part.SHA256, IsMissing: !isListed}
 			if m.Encrypted {
@@ -35,4 +38,10 @@ func StoredParts(ctx context.Context, s Store, m *Manifest) ([]StoredPart, error
 		}
 	}
 	return parts, nil
+}
+
+func listSorted(ctx context.Context, s Store, prefix string) ([]string, error) {
+	names, err := s.List(ctx, prefix)
+	slices.Sort(names) // Some servers list folder by folder.
+	return names, err
 }

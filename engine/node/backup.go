@@ -29,6 +29,10 @@ type BackupConfig struct {
 	Retention time.Duration
 	// ThinAfter is the age from which only the last complete periodic backup of each day in UTC is kept; 0 keeps all.
 	ThinAfter time.Duration
+	// Incremental lets the periodic backups of a day share files, from data format 7 on.
+	Incremental bool
+	// IsDamaged reports whether the store has damage that an incremental backup must not share. It may be nil.
+	IsDamaged func() bool
 	// Archive may be nil.
 	Archive Archive
 	// Jobs runs the periodic backups and the node's other periodic jobs. It may be nil.
@@ -266,7 +270,7 @@ func (b *Backups) List(ctx context.Context) ([]backup.Status, error) {
 	return list, nil
 }
 
-// Delete removes a backup. Errors: *backup.RefusedError, Conflict while it is being made.
+// Delete removes a backup, and with the last one of a chain their files. Errors: *backup.RefusedError, Conflict while it is being made.
 func (b *Backups) Delete(ctx context.Context, id int64) error {
 	s, err := b.Status(ctx, id)
 	if err != nil {
@@ -278,6 +282,9 @@ func (b *Backups) Delete(ctx context.Context, id int64) error {
 	err = backup.Delete(ctx, b.config.Store, id)
 	if errors.Is(err, backup.ErrNotFound) {
 		return backup.Refuse(backup.Unknown, "backup %d does not exist in %s", id, b.config.Store)
+	}
+	if err == nil {
+		err = backup.ExpireChains(ctx, b.config.Store)
 	}
 	if err != nil {
 		return unreadable(b.config.Store, err)

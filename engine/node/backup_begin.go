@@ -40,7 +40,7 @@ func (b *Backups) begin(ctx context.Context, r requested) error {
 		ClusterID: c.ClusterID, Version: b.n.config.Program.Zeebe, Partitions: int32(len(c.Partitions)), MessagePartitions: c.MessagePartitions,
 		ConfigurationVersion: c.Version, Configuration: c.Encode(),
 	}
-	if err := backup.Begin(ctx, b.config.Store, description); err != nil {
+	if err := b.describe(ctx, description, c.Format); err != nil {
 		return unreadable(b.config.Store, err)
 	}
 	b.setBegun(r.ID, true)
@@ -54,6 +54,17 @@ func (b *Backups) begin(ctx context.Context, r requested) error {
 		return backup.Refuse(backup.Unavailable, "the node is ending")
 	}
 	return nil
+}
+
+// incrementalFormat is the first data format whose programs all read a chain of backups.
+const incrementalFormat = 7
+
+// describe writes what a backup is of. One that an operator has requested never expires, so it joins no chain, which it would keep.
+func (b *Backups) describe(ctx context.Context, c backup.Cluster, dataFormat int) error {
+	if !b.config.Incremental || !c.Periodic || dataFormat < incrementalFormat {
+		return backup.Begin(ctx, b.config.Store, c)
+	}
+	return backup.BeginInChain(ctx, b.config.Store, c, b.config.IsDamaged != nil && b.config.IsDamaged())
 }
 
 // mayHave refuses a number that is not above all before.

@@ -80,29 +80,30 @@ func (b *Backups) set(c copying, working bool) {
 func (b *Backups) deliver(c copying, m backup.Manifest, needed int32, dir string, err error) {
 	defer b.set(c, false)
 	defer os.RemoveAll(dir)
+	var uploaded int64
 	if err == nil {
-		err = b.upload(m, needed, dir)
+		uploaded, err = b.upload(m, needed, dir)
 	}
 	if err != nil {
 		b.fail(c.ID, c.Partition, err.Error())
 		return
 	}
 	b.n.config.Logger.Info("the partition is in the backup", "backup", c.ID, "partition", c.Partition, "position", m.Position,
-		"took", time.Duration(time.Now().UnixMilli()-m.Created)*time.Millisecond)
+		"uploadedBytes", uploaded, "took", time.Duration(time.Now().UnixMilli()-m.Created)*time.Millisecond)
 }
 
 // upload copies the files of a partition into the store, unless its state needs a partition that the backup lacks.
-func (b *Backups) upload(m backup.Manifest, needed int32, dir string) error {
+func (b *Backups) upload(m backup.Manifest, needed int32, dir string) (uploaded int64, err error) {
 	c, err := backup.ReadCluster(b.end, b.config.Store, m.ID)
 	if err != nil {
-		return fmt.Errorf("read what backup %d is of: %w", m.ID, err)
+		return 0, fmt.Errorf("read what backup %d is of: %w", m.ID, err)
 	}
 	if c.ClusterID != b.n.config.Cluster.ID {
-		return fmt.Errorf("backup %d in %s is of the cluster %q", m.ID, b.config.Store, c.ClusterID)
+		return 0, fmt.Errorf("backup %d in %s is of the cluster %q", m.ID, b.config.Store, c.ClusterID)
 	}
 	if needed > c.Partitions {
-		return fmt.Errorf("partition %d was added after backup %d had begun (take another backup)", needed, m.ID)
+		return 0, fmt.Errorf("partition %d was added after backup %d had begun (take another backup)", needed, m.ID)
 	}
 	m.Attempt = c.Attempt
-	return backup.Upload(b.end, b.config.Store, m, dir, func() int64 { return time.Now().UnixMilli() })
+	return backup.UploadInChain(b.end, b.config.Store, &c, m, dir, func() int64 { return time.Now().UnixMilli() })
 }

@@ -24,7 +24,9 @@ func (b *Backups) run() {
 		b.n.tasks.Go(func() { b.n.jobs().Run(b.end, job, b.AtCoordinator(do)) })
 	}
 	start(periodic.ScheduledBackup, b.createIfDue)
-	start(periodic.BackupExpiry, b.expire)
+	start(periodic.BackupExpiry, func(ctx context.Context, now time.Time) error {
+		return errors.Join(b.expire(ctx, now), backup.ExpireChains(ctx, b.config.Store))
+	})
 }
 
 // AtCoordinator restricts a job on the store to one node: the leader of partition 1. The job fails while a store has another log,

@@ -1,25 +1,22 @@
 package years
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // newestPart returns a file of the newest backup, in a folder.
 func (s *site) newestPart() string {
-	parts, err := filepath.Glob(fmt.Sprintf("%s/%020d/1/data/*/000000", s.backups, slices.Max(s.completeBackups())))
-	if len(parts) == 0 {
-		s.t.Fatalf("the backup has no file: %v", err)
-	}
-	return parts[0]
+	parts, err := backup.StoredParts(s.t.Context(), backup.Folder(s.backups), s.newestManifest())
+	must(s.t, err)
+	return filepath.Join(s.backups, parts[0].Name)
 }
 
 func TestAHubWithADamagedStore(t *testing.T) {
@@ -79,6 +76,11 @@ func TestABucketThatRejectsOneFileOfEachBackup(t *testing.T) {
 		attempts, kept := strings.Count(s.log.String(), "the backup has failed"), s.run(admin, "backup list")
 		if attempts != 5 || strings.Count(kept, "FAILED") != 1 {
 			t.Errorf("%d attempts have left\n%s", attempts, kept)
+		}
+		store, err := backup.Open(b.address, os.Getenv)
+		must(t, err)
+		if folders, err := store.Folders(t.Context()); err != nil || len(folders) != 3 {
+			t.Errorf("the bucket has %v, want the archive, and one backup with its chain: %v", folders, err)
 		}
 		b.set(works)
 		prometheus.expectAfter(15 * time.Minute)

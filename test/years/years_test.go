@@ -43,6 +43,7 @@ func TestAnAgedHub(t *testing.T) {
 		if kept := s.completeBackups(); len(kept) != 7 {
 			t.Errorf("after nine days the backups are %v, want those of the last seven", kept)
 		}
+		s.expectChains()
 		s.pass(91 * day) // past idempotency keys and savepoints
 		s.pay()
 		s.check()

@@ -144,7 +144,7 @@ func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {
 	if b.Store == "" {
 		return c, nil
 	}
-	c = enginenode.BackupConfig{Interval: b.Interval, Retention: b.Retention, ThinAfter: b.ThinAfter}
+	c = enginenode.BackupConfig{Interval: b.Interval, Retention: b.Retention, ThinAfter: b.ThinAfter, Incremental: b.Incremental}
 	if c.Store, err = backup.Open(b.Store, os.Getenv); err != nil {
 		return c, failed("start", "backup.store: "+err.Error(), "")
 	}

@@ -29,7 +29,7 @@ var (
 	ScheduledBackup = declare(Job{Name: "scheduled-backup", Interval: time.Minute, Deadline: 5 * time.Minute})
 	BackupExpiry    = declare(Job{
 		Name: "backup-expiry", Interval: time.Minute, Deadline: 30 * time.Minute,
-		Deletes: "scheduled backups past backup.retention or backup.thinAfter, and repeated failures",
+		Deletes: "scheduled backups past backup.retention or backup.thinAfter, repeated failures, and chains that have no backup left",
 	})
 	RestoreCheck   = declare(Job{Name: "restore-check", Interval: time.Minute, Deadline: 30 * time.Minute})
 	ArchivePacking = declare(Job{
