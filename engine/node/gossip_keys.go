@@ -28,6 +28,9 @@ type MemberKeys struct {
 // keysRequest asks for keys; with Apply the process takes up what its configuration says, if it is these.
 type keysRequest struct {
 	Apply []string `json:"apply,omitempty"`
+	// Learn and Use keep the keys in force, and add the configured ones behind them or in front of them. Earlier releases ignore both.
+	Learn []string `json:"learn,omitempty"`
+	Use   []string `json:"use,omitempty"`
 }
 
 // answerKeys answers for this process.
@@ -48,17 +51,21 @@ func (c *company) answerKeys(_ context.Context, _ string, body []byte) ([]byte, 
 	if err != nil {
 		m.Problem = err.Error()
 	}
-	if len(r.Apply) > 0 {
+	if wanted := slices.Concat(r.Apply, r.Learn, r.Use); len(wanted) > 0 {
 		switch {
 		case err != nil:
 			return nil, err
-		case !slices.Equal(r.Apply, m.Configured):
+		case !slices.Equal(wanted, m.Configured):
 			return nil, fmt.Errorf("its gossip.keys have changed meanwhile to %v", m.Configured)
+		case len(r.Learn) > 0:
+			keys = slices.Concat(g.Keys(), keys)
+		case len(r.Use) > 0:
+			keys = slices.Concat(keys, g.Keys())
 		}
 		if err := g.Rotate(keys); err != nil {
 			return nil, err
 		}
-		c.log.Info("gossip keys were reloaded", "keys", m.Configured)
+		c.log.Info("gossip keys were reloaded", "keys", g.KeyNames())
 	}
 	m.InForce = g.KeyNames()
 	return json.Marshal(m)
@@ -78,7 +85,8 @@ func (n *Node) GossipKeys(ctx context.Context) ([]MemberKeys, error) {
 
 // ReloadGossipKeys has every process take up the gossip keys that its configuration says now. It is refused, and nothing
 // happens, unless all understand each other before, during and after it: so a key is replaced in three rounds, [old, new],
-// [new, old], [new]. A node of the cluster that is not up refuses it too, unless it is forced: it would come back with
+// [new, old], [new]. If all have the same keys configured, it takes the rounds that were skipped, because no file may have the old key
+// any more. A node of the cluster that is not up refuses it too, unless it is forced: it would come back with
 // what its own configuration says. Errors: *RefusedError.
 func (n *Node) ReloadGossipKeys(ctx context.Context, force bool) ([]MemberKeys, error) {
 	all, err := n.GossipKeys(ctx)
@@ -89,6 +97,11 @@ func (n *Node) ReloadGossipKeys(ctx context.Context, force bool) ([]MemberKeys, 
 		return nil, refuse(FaultConflict, "%s cannot be queried for their keys: start them, or remove them from the cluster, or force it",
 			strings.Join(absent, ", "))
 	}
+	if understood(all) != nil && agreeOnKeys(all) {
+		if all, err = n.takeSkippedRounds(ctx, all[0].Configured); err != nil {
+			return nil, err
+		}
+	}
 	if err := understood(all); err != nil {
 		return nil, err
 	}
@@ -96,7 +109,23 @@ func (n *Node) ReloadGossipKeys(ctx context.Context, force bool) ([]MemberKeys, 
 	for _, m := range all {
 		wanted[m.Server] = m.Configured
 	}
-	return n.keysOfAll(ctx, func(server string) keysRequest { return keysRequest{wanted[server]} })
+	return n.keysOfAll(ctx, func(server string) keysRequest { return keysRequest{Apply: wanted[server]} })
+}
+
+// agreeOnKeys reports whether all processes encrypt, and have the same keys configured.
+func agreeOnKeys(all []MemberKeys) bool {
+	return !slices.ContainsFunc(all, func(m MemberKeys) bool {
+		return len(m.InForce) == 0 || len(m.Configured) == 0 || !slices.Equal(m.Configured, all[0].Configured)
+	})
+}
+
+// takeSkippedRounds has all processes learn some keys, and then encrypt with the first. It stops if one has not learned them.
+func (n *Node) takeSkippedRounds(ctx context.Context, keys []string) ([]MemberKeys, error) {
+	all, err := n.keysOfAll(ctx, func(string) keysRequest { return keysRequest{Learn: keys} })
+	if err != nil || slices.ContainsFunc(all, func(m MemberKeys) bool { return !slices.Contains(m.InForce, keys[0]) }) {
+		return all, err
+	}
+	return n.keysOfAll(ctx, func(string) keysRequest { return keysRequest{Use: keys} })
 }
 
 // keysOfAll asks everyone that gossip sees, this node included.

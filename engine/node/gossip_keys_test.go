@@ -58,7 +58,7 @@ func TestGossipKeysAreReplacedWhileAllWork(t *testing.T) {
 	}
 	w.waitFor("all see each other", allSeen)
 	fact := uint64(0)
-	for _, keys := range [][][]byte{{first, second}, {second, first}, {second}} {
+	for _, keys := range [][][]byte{{first, second}, {second, first}, {second}, {first}} { // The last one skips two rounds.
 		files.write(keys, all...)
 		w.waitFor("the keys are taken up", func() error { return reload(w.node(1), false, keys) })
 		fact++
@@ -102,7 +102,7 @@ func TestGossipKeysThatWouldKeepNodesApartAreRefused(t *testing.T) {
 		keys map[int32][][]byte
 		want string
 	}{
-		{"another key at once", map[int32][][]byte{0: {second}, 1: {second}, 2: {second}}, "would forget"},
+		{"another key at once on some", map[int32][][]byte{0: {second}, 1: {second}, 2: {first}}, "would forget"},
 		{"a new key in front that nobody knows", map[int32][][]byte{0: {second, first}, 1: {first, second}, 2: {first, second}}, "does not know yet"},
 		{"a node that forgets what others use", map[int32][][]byte{0: {first}, 1: {first, second}, 2: {second}}, "would forget"},
 		{"no keys", map[int32][][]byte{0: {first}, 1: nil, 2: {first}}, "the file is gone"},

@@ -19,13 +19,14 @@ import (
 func TestGossipKeysAreReplacedWithoutRestart(t *testing.T) {
 	g := lay(t, shape{strangers: 1})
 	first, second := gossipKey(), gossipKey()
-	write := func(keys ...string) {
-		for _, n := range g.Nodes {
+	writeTo := func(nodes []*fleet.Node, keys ...string) {
+		for _, n := range nodes {
 			file := filepath.Join(n.Folder, "payhub.yaml")
 			g.must(os.WriteFile(file, []byte("gossip:\n  keys: ["+strings.Join(keys, ", ")+"]\n"), 0o600))
 			n.Settings["config"] = file
 		}
 	}
+	write := func(keys ...string) { writeTo(g.Nodes, keys...) }
 	write(first)
 	gateway := g.stranger(0, nil)
 	g.alone(gateway)
@@ -34,11 +35,11 @@ func TestGossipKeysAreReplacedWithoutRestart(t *testing.T) {
 	g.deploy(0)
 	busy := g.busy(!testkit.Torturing()) // a stall alone can change a leader, and fail a request
 	testkit.Succeeds(t, "all processes are reached", func() error { _, err := g.reload(); return err })
-	write(second)
+	writeTo(g.Nodes[:1], second)
 	testkit.Contains(t, "would forget key", func() string {
 		said, err := g.reload()
 		if err == nil {
-			t.Fatalf("a key that nobody knows is accepted: %s", said)
+			t.Fatalf("a key that the others lack is accepted: %s", said)
 		}
 		return said
 	})

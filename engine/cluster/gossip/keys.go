@@ -61,6 +61,14 @@ func (g *Gossip) KeyNames() []string {
 	return names
 }
 
+// Keys returns the keys in force, in the order of [Gossip.KeyNames].
+func (g *Gossip) Keys() [][]byte {
+	if g.keys == nil {
+		return nil
+	}
+	return cloneKeys(g.keys.GetKeys())
+}
+
 // Rotate takes other keys: the first one encrypts from now on, all of them decrypt. A cluster changes
 // its key in three rounds over all nodes, without losing a message: [old, new], then [new, old], then
 // [new]. Encryption cannot be switched on or off while a node runs.
