@@ -151,6 +151,14 @@ func (c *chores) rotateGossipKey() {
 	if keys := slices.Compact(inForce()); len(keys) != 1 || keys[0] == old || strings.Contains(keys[0], ",") {
 		c.t.Errorf("the keys in force are %q, and were %s", keys, old)
 	}
+	// Without the reloads, no file has the key in force any more.
+	old = inForce()[0]
+	c.sh(admin, "for step in add use drop; do payhub rotate gossip-key . --step $step --distribute; done")
+	c.until(admin, "payhub doctor || true", "other gossip keys in its files")
+	c.until(admin, "payhub cluster gossip-keys --reload", "IN FORCE")
+	if keys := inForce(); slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(key, old) }) {
+		c.t.Errorf("after the late reload the keys in force are %q", keys)
+	}
 }
 
 func (c *chores) rotateAuditKey() {

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"crypto/ed25519"
 	"fmt"
 	"maps"
@@ -50,4 +51,30 @@ func replacedAuditKey(p process) []doctor.Finding {
 		Check: "keys", Level: doctor.Warning, Problem: "The file of audit.key no longer has the key that the node signs with.",
 		Fix: "Restart the nodes in turn to finish the rotation, or put the file back.",
 	}}
+}
+
+// unloadedGossipKeys reports members that would come back from a restart with other keys than the cluster uses.
+func (x examiner) unloadedGossipKeys(ctx context.Context) (findings []doctor.Finding) {
+	engine := x.cluster.engine.Load()
+	if engine == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, fingerprintsTimeout)
+	defer cancel()
+	members, _ := engine.GossipKeys(ctx) // A single node has no gossip, and other checks report a member that is down.
+	for _, m := range members {
+		if len(m.Configured) > 0 && !hasSameKeys(m.Configured, m.InForce) {
+			findings = append(findings, doctor.Finding{
+				Check: "keys", Level: doctor.Warning, Fix: "Run payhub cluster gossip-keys --reload.",
+				Problem: fmt.Sprintf("Node %s has other gossip keys in its files than in force, so a restart may cut it off.", m.Server),
+			})
+		}
+	}
+	return findings
+}
+
+// hasSameKeys ignores the order of the keys behind the first one, which only decrypt.
+func hasSameKeys(configured, inForce []string) bool {
+	set := func(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+	return slices.Equal(set(configured), set(inForce)) && configured[0] == inForce[0]
 }

@@ -63,7 +63,7 @@ func (e *examination) authority() {
 		e.find("recovery", Error, "Shut all nodes down and restore, or see \"An engine that was set back\" in docs/guides/operate/backup.md.",
 			"The hub is stopped, because its stores have records that its engine lacks. The nodes began empty, or their data was set back.")
 	} else if e.AwaitsRecovery {
-		e.find("recovery", Error, "Run payhub backup recover, with --nothing if nothing happened after the backup.",
+		e.find("recovery", Error, "Run payhub backup recover, as \"Restore\" in docs/guides/operate/backup.md describes.",
 			"The cluster was restored from a backup. Earlier payments, batches and refunds wait for its recovery.")
 	}
 }
