@@ -27,10 +27,13 @@ func (s *Server) Describe(ctx context.Context, request *enginepb.DescribeRequest
 	return response, nil
 }
 
-// dataFormat returns the format whose commands every node can decode.
+// dataFormat returns the format whose commands every node can decode. A router outside a cluster may state it.
 func dataFormat(router Router) int {
 	if r, ok := router.(*cluster.Router); ok {
 		return cluster.DataFormat(r)
+	}
+	if r, ok := router.(interface{ DataFormat() int }); ok {
+		return r.DataFormat()
 	}
 	return 1
 }
