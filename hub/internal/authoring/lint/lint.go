@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -76,7 +77,7 @@ func lintMoneyTasks(files []File) {
 	found := moneytask.Lint(all)
 	for i := range files {
 		for _, p := range files[i].models {
-			files[i].Warnings = append(files[i].Warnings, found[p]...)
+			files[i].Warnings = append(files[i].Warnings, slices.Concat(found[p], loopWarnings(p, all))...)
 		}
 	}
 }
