@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/flows"
+	models "github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -87,6 +88,9 @@ func flowRollbackCommand(a *app) *cobra.Command {
 			}
 			if _, builtIn := flows.Find(args[0]); builtIn {
 				a.warn("each hub deploys its built-in flows again when it starts; pin the tenants' bindings to keep this version")
+			}
+			if warning := models.GrantWarning(models.Resource{Name: target.ResourceName, Content: model}, args[0], versions); warning != "" {
+				a.warn(warning)
 			}
 			fmt.Fprintf(a.Err, "deploying version %d of %s again\n", target.Version, target.ProcessID)
 			return a.withGateway(c.Context(), what, func(ctx context.Context, g gatewayClient) error {

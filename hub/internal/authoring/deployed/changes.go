@@ -50,15 +50,18 @@ func (m *Models) changesOf(ctx context.Context, r Resource) (lines []string, err
 		return m.decisionChanges(ctx, r.Name, next)
 	}
 	for _, id := range next.processes {
-		found, err := m.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: id, Latest: true}, ops.Page{Limit: 1})
+		versions, err := m.definitions(ctx, id)
 		if err != nil {
 			return nil, err
 		}
 		var latest ops.Definition
-		if len(found.Items) > 0 {
-			if latest, err = m.store.Definition(ctx, found.Items[0].Key); err != nil {
+		if len(versions) > 0 {
+			if latest, err = m.store.Definition(ctx, versions[len(versions)-1].Key); err != nil {
 				return nil, err
 			}
+		}
+		if warning := GrantWarning(r, id, versions); warning != "" {
+			lines = append(lines, r.Name+": "+warning)
 		}
 		changes, err := compare(r.Name+": process "+id, latest.Version, latest.XML, next, id)
 		if err != nil {
