@@ -1,3 +1,4 @@
+settings: init
 flow: payment-between-accounts
 tenants:
   greenbank:

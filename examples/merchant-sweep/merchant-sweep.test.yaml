@@ -1,6 +1,9 @@
+settings: init
 flow: merchant-sweep
 tenants:
   greenbank:
+    flows: {rail-collection: merchant-sweep}
+    rails: [{id: wallets, kind: http, url: "https://wallets.example"}]
     accounts: {shop: {balance: 0 USD}, kiosk: {balance: 0 USD}, suspense: {balance: 0 USD}}
     suspenseAccounts: {USD: suspense}
 payment: {amount: 40 USD, payerRail: wallets, payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}
@@ -9,7 +12,8 @@ cases:
   - name: what the shop gets is swept to its wallet
     expect:
       state: COMMITTED
-      started: [{name: sweep, amount: 40 USD, payer: shop, payee: "MSISDN:254700000001", institution: wallets}]
+      started: [{name: sweep, amount: 40 USD, payer: shop, payee: "MSISDN:254700000001", institution: wallets, state: COMMITTED}]
+      balances: {shop: 0}
 
   - name: nothing moves after a decline
     mocks: {payer.collect: {reject: PAYER_REJECTED}}
@@ -20,7 +24,7 @@ cases:
     steps:
       - expect: {started: []}
       - respond: {payer.collect: {fault: none}}
-    expect: {started: [{name: sweep}]}
+    expect: {started: [{name: sweep, state: COMMITTED}], balances: {shop: 0}}
 
   - name: money in suspense is not swept
     mocks: {payee.credit: {reject: ACCOUNT_CLOSED}}

@@ -1,3 +1,4 @@
+settings: init
 flow: standing-order
 tenants:
   greenbank:
@@ -15,12 +16,15 @@ cases:
       - advance: 744h
       - expect: {started: [{name: rent, amount: 250 USD, payer: green-1, payee: "MSISDN:27713803912"}], visited: [paid]}
       - advance: 672h
-    expect: {started: [{state: COMMITTED}, {state: COMMITTED}], notVisited: [failed]}
+    expect: {started: [{state: COMMITTED}, {state: COMMITTED}], notVisited: [failed], balances: {green-1: 500, blue-1: 500}}
 
   - name: a month without funds does not stop the next
-    mocks: {started.rent: {reject: INSUFFICIENT_FUNDS}}
-    steps: [advance: 1416h]
-    expect: {started: [{state: ABORTED}, {state: COMMITTED}], visited: [failed, paid]}
+    tenants: {greenbank: {accounts: {green-1: {balance: 100 USD}}}, bluebank: {accounts: {employer: {balance: 200 USD}}}}
+    steps:
+      - advance: 744h
+      - pay: {amount: 200 USD, tenant: bluebank, payer: "ACCOUNT_ID:employer", payee: "MSISDN:27710101999"}
+      - advance: 672h
+    expect: {started: [{code: INSUFFICIENT_FUNDS}, {state: COMMITTED}], visited: [failed, paid], balances: {green-1: 50}}
 
   - name: the limit holds
     tenants:

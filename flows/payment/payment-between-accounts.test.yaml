@@ -1,6 +1,10 @@
 # Run with: payhub flow test DIR. green-1 starts with 1000 USD and blue-1 with 0.
+settings: init # what payhub init writes; or the path of your hub's payhub.yaml
 flow: payment-between-accounts
 payment: {amount: 10.50 USD}
+tenants:
+  greenbank:
+    flows: {payment-transfer: payment-between-accounts}
 
 cases:
   - name: a payment is held, credited and booked
@@ -67,13 +71,16 @@ cases:
     expect: *paid
 ---
 # The hooks are mocked decisions, so these cases need no model of them.
+settings: init
 flow: payment-between-accounts
 payment: {amount: 10.50 USD}
 tenants:
   greenbank:
+    flows: {payment-transfer: payment-between-accounts}
     hooks: {payer: {fees: {decision: tariff}}}
     fees: {accounts: {USD: green-fees}}
     accounts: {green-fees: {balance: 0 USD}}
+mocks: {tariff: {complete: {fee: 0}}}
 
 cases:
   - name: the payer bears a fee, which is rounded half up

@@ -1,8 +1,11 @@
 # Run with: payhub flow test DIR. blue-1 starts with 0 USD, and the rail is a mock.
+settings: init # what payhub init writes; or the path of your hub's payhub.yaml
 flow: payment-collection
 payment: {amount: 10.50 USD, payerRail: acme}
 tenants:
   bluebank:
+    flows: {rail-collection: payment-collection}
+    rails: [{id: acme, kind: http, url: "https://acme.example"}]
     suspenseAccounts: {USD: suspense}
     fees: {accounts: {USD: fees}}
     accounts: {suspense: {balance: 0 USD}, fees: {balance: 0 USD}}

@@ -1,6 +1,11 @@
 # Run with: payhub flow test DIR. green-1 starts with 1000 USD, and the rail is a mock.
+settings: init # what payhub init writes; or the path of your hub's payhub.yaml
 flow: payment-payout
 payment: {amount: 10.50 USD, payeeRail: acme}
+tenants:
+  greenbank:
+    flows: {payout: payment-payout}
+    rails: [{id: acme, kind: http, url: "https://acme.example"}]
 
 cases:
   - name: the hold is booked when the rail has paid

@@ -1,9 +1,13 @@
+settings: init
 flow: loan-and-savings
 payment: {amount: 100 USD, payerRail: acme, incoming: true, payeeTenant: greenbank, payee: "ACCOUNT_ID:loans:loan:1042"}
 tenants:
   greenbank:
-    checks: {strict: true}
-    accountSystems: [loans, savings]
+    flows: {incoming-payment: loan-and-savings}
+    rails: [{id: acme, kind: http, url: "https://acme.example"}]
+    accountSystems:
+      - {id: loans, kind: http, url: "https://loans.example", attributes: [amountDue]}
+      - {id: savings, kind: http, url: "https://savings.example"}
     suspenseAccounts: {USD: suspense}
     accounts:
       "loans:loan:1042": {balance: 0 USD, attributes: {amountDue: "60.00"}}

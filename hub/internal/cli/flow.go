@@ -145,7 +145,7 @@ func renameFlow(flow flows.Flow, id string, files map[string][]byte) error {
 	delete(files, old+".test.yaml")
 	files[id+".bpmn"] = bytes.ReplaceAll(flow.BPMN(), []byte(strconv.Quote(old)), []byte(strconv.Quote(id)))
 	if scenarios := flow.Scenarios(); scenarios != nil {
-		files[id+".test.yaml"] = bytes.ReplaceAll(scenarios, []byte("flow: "+old), []byte("flow: "+strconv.Quote(id)))
+		files[id+".test.yaml"] = bytes.ReplaceAll(scenarios, []byte(": "+old), []byte(": "+strconv.Quote(id)))
 	}
 	return nil
 }

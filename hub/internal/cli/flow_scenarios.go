@@ -1,17 +1,13 @@
 package cli
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/spf13/cobra"
 )
 
@@ -23,15 +19,11 @@ func flowTestCommand(a *app) *cobra.Command {
 		Long:    "Runs each case in this process on a fake clock, with the built-in flows and the models in the folder. Exits with 1 if a case fails.",
 		Example: "  payhub flow test flows\n  payhub flow test flows --missed --junit report.xml",
 		RunE: func(c *cobra.Command, args []string) error {
-			files, own, err := readScenarios(args[0])
+			folder, err := flowtest.Read(args[0])
 			if err != nil {
 				return usage("flow test", err.Error(), "see docs/reference/scenarios.md")
 			}
-			models, err := server.LayeredFlows(true)
-			if err != nil {
-				return err
-			}
-			report, err := scenario.Run(c.Context(), server.ReplaceModels(models, own), server.ProcessIDs(own...), files)
+			report, err := folder.Run(c.Context())
 			if err == nil && junit != "" {
 				err = os.WriteFile(junit, report.JUnit(), 0o644)
 			}
@@ -50,31 +42,6 @@ func flowTestCommand(a *app) *cobra.Command {
 	return c
 }
 
-// readScenarios reads the scenario files and models below a folder, or one scenario file and the models below its folder.
-func readScenarios(path string) (files []*scenario.File, models []sdk.Resource, err error) {
-	info, err := os.Stat(path)
-	if err != nil {
-		return nil, nil, err
-	}
-	dir, sources := path, []sdk.Resource(nil)
-	if info.IsDir() {
-		sources, err = server.ReadTree(os.DirFS(dir), scenario.IsFile)
-	} else {
-		dir, sources = filepath.Dir(path), []sdk.Resource{{Name: filepath.Base(path)}}
-		sources[0].Content, err = os.ReadFile(path)
-	}
-	for i := 0; i < len(sources) && err == nil; i++ {
-		var file *scenario.File
-		file, err = scenario.Parse(sources[i].Name, sources[i].Content)
-		files = append(files, file)
-	}
-	if err != nil || len(files) == 0 {
-		return nil, nil, cmp.Or(err, errors.New(path+" has no *.test.yaml file"))
-	}
-	models, err = server.ReadTree(os.DirFS(dir), func(name string) bool { return server.IsModel(name) && (info.IsDir() || name != info.Name()) })
-	return files, models, err
-}
-
 func printScenarios(w io.Writer, report *scenario.Report, missed bool) {
 	for _, c := range report.Cases {
 		verdict := "ok  "
@@ -84,6 +51,9 @@ func printScenarios(w io.Writer, report *scenario.Report, missed bool) {
 		fmt.Fprintf(w, "%s  %s: %s (%s)\n", verdict, c.File, c.Name, c.Duration.Round(time.Millisecond))
 		for _, problem := range c.Problems {
 			fmt.Fprintln(w, "        "+problem)
+		}
+		for _, warning := range c.Warnings {
+			fmt.Fprintln(w, "        warning: "+warning)
 		}
 	}
 	for _, c := range report.Coverage {

@@ -183,6 +183,19 @@ func accountSystemSettings(n *node, t config.Tenant) (map[string]any, error) {
 
 // accountSystemHandlers serve the money tasks and the released account-system jobs of all tenants.
 func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
+	readable, err := readableSystems(h)
+	if err != nil {
+		return nil, err
+	}
+	steps, err := executorHandlers(h)
+	if err != nil {
+		return nil, err
+	}
+	return append(legacyHandlers(fenced(h, readable), tenantIDs(h.Hub.Tenants)...), steps...), nil
+}
+
+// executorHandlers serve the money tasks of all tenants.
+func executorHandlers(h *Host) ([]sdk.Handler, error) {
 	systems, err := h.accountSystems()
 	if err != nil {
 		return nil, err
@@ -191,20 +204,12 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	readable, err := readableSystems(h)
-	if err != nil {
-		return nil, err
-	}
 	executor := newExecutor(h, systems)
 	executor.Further = furtherForExecutor(h.Hub.Tenants, further)
 	if err := connectRails(h, executor); err != nil {
 		return nil, err
 	}
-	steps, err := moneyTaskHandlers(h, executor)
-	if err != nil {
-		return nil, err
-	}
-	return append(legacyHandlers(fenced(h, readable), tenantIDs(h.Hub.Tenants)...), steps...), nil
+	return moneyTaskHandlers(h, executor)
 }
 
 // Tenant is what a kind of account system is given beside its settings.

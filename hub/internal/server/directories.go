@@ -42,6 +42,9 @@ func openDirectory(h *Host, tenantID string, c config.Directory) (d resolver.Dir
 		}
 		d.Programs[p.ID] = program
 	}
+	if c.URL != "" && h.isMocked() {
+		return resolver.Directory{}, nil
+	}
 	if c.URL != "" {
 		if d.Adapter, err = openDirectoryAdapter(h.node, tenantID, c); err != nil {
 			return d, err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/inbox"
@@ -22,13 +21,13 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 		reserved[t.ID] = slices.Collect(maps.Values(comparedSuspense(t)))
 	}
 	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewRestoreBarrier(h.Client)})
-	e.Retention, e.Log = h.Engine.Idempotency.Retention, h.log
+	e.Retention, e.Log, e.Clock = h.Engine.Idempotency.Retention, h.log, h.now
 	e.Screen = newScreener(h).Screen
 	e.Suspense = suspenseAccounts(h.Hub.Tenants)
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
 	e.LoanCents = loanCentsAccounts(h)
 	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
-	debtors := &returns.Debtors{Read: h.archive.Debts, Now: time.Now, Log: h.log}
+	debtors := &returns.Debtors{Read: h.archive.Debts, Now: h.now, Log: h.log}
 	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds, Debtors: debtors}
 	return e
 }

@@ -3,15 +3,12 @@ package server
 import (
 	"context"
 	"net/http"
-	"time"
 
 	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/console"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/sim"
@@ -77,15 +74,11 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 		return nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
 	models := deployed.New(store)
-	h.starter = intake.NewStarter(h.Client, tenants, models, flowDeployer{h.process, h.Client, store}.deployAll)
-	if err := connectStarter(h); err != nil {
+	if err := openIntake(h, tenants, models, store); err != nil {
 		return nil, err
 	}
-	h.starter.OwnCustomer, h.starter.SchemeNames = ownCustomers(h), schemeNames(h.Hub.Tenants)
-	h.starter.Defaults, h.starter.Recovery = paymentModels(h, store), recoveryBarrier(h)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	shareLogouts(h.listeners.access, h.Client)
-	h.workers.serve("hooks", hooks.Handlers(h.Client, time.Now))
 	if p.api, p.batches, err = startPaymentAPI(h, tenants, gateway, store); err != nil {
 		return nil, err
 	}

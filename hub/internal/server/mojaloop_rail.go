@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/flows/contract"
@@ -22,16 +21,21 @@ func schemeRail(h *Host, t config.Tenant) *places.Configured {
 		return nil
 	}
 	log := h.log.With("tenant", t.ID, "rail", tenant.SchemeMojaloop)
+	c := &places.Configured{
+		Place: payment.Place{Tenant: t.ID, Rail: tenant.SchemeMojaloop}, Kind: tenant.SchemeMojaloop, Engine: h.Client, Now: h.now, Log: log,
+	}
+	if h.isMocked() {
+		c.Rail = h.options.mocks.Rail
+		return c
+	}
 	p, err := h.participants[t.ID]()
 	if err != nil {
 		log.Warn("this node cannot make payments over the tenant's Mojaloop scheme", "error", err)
 		return nil
 	}
 	alone := !h.Clustered() && h.Hub.Gateway == "" && h.HasRole("hub")
-	return &places.Configured{
-		Rail: mojaloop.NewRail(p, h.Client, alone), Place: payment.Place{Tenant: t.ID, Rail: tenant.SchemeMojaloop},
-		Kind: tenant.SchemeMojaloop, Engine: h.Client, Now: time.Now, Log: log,
-	}
+	c.Rail = mojaloop.NewRail(p, h.Client, alone)
+	return c
 }
 
 // serveSchemeRail gives the rail the switch's messages about payments with legs. Such payments may be in flight whatever the default is.

@@ -17,7 +17,6 @@ import (
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/backoffice"
-	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -44,18 +43,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if gateway != nil && h.Hub.Gateway == "" {
 		admit = gateway.admit
 	}
-	rails, err := h.rails()
-	if err != nil {
-		return nil, nil, err
-	}
-	directories, err := openDirectories(h)
-	if err != nil {
-		return nil, nil, err
-	}
-	h.intake = &intake.Service{
-		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: h.archive, Now: time.Now,
-		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")), JobWait: h.Hub.JobWait, Admit: admit,
-	}
+	h.intake.JobWait, h.intake.Admit = h.Hub.JobWait, admit
 	l := h.listeners
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),

@@ -17,6 +17,9 @@ import (
 
 // newGate returns the queue and the health of a place.
 func newGate(h *Host, at payment.Place) *gate.Gate {
+	if h.isMocked() { // A gate's queue and probes run in real time.
+		return nil
+	}
 	kept, _ := keep(h.node, at, func(process) (*gate.Gate, error) {
 		return gate.New(h.Hub.MaxJobs, time.Now, h.log.With("place", at.String())), nil
 	})
@@ -25,7 +28,7 @@ func newGate(h *Host, at payment.Place) *gate.Gate {
 
 // openPlaces lists the account systems and the rails of all tenants.
 func openPlaces(h *Host) (*places.Directory, error) {
-	directory := &places.Directory{Engine: h.Client, Now: time.Now}
+	directory := &places.Directory{Engine: h.Client, Now: h.now}
 	if mayHaveWitness(h.node) {
 		directory.Stop = restored.NewBarrier(h.Client)
 	}
@@ -58,7 +61,7 @@ func systemPlace(h *Host, t config.Tenant) *places.Place {
 		Place: at, Kind: kind, Host: places.HostOf(t.AccountSystem.URL), Gate: newGate(h, at), Witness: ledgerWitness(h, t),
 		CreditOnly: t.AccountSystem.CreditOnly,
 		Identify: func(ctx context.Context) (string, error) {
-			if kind != "ledger" {
+			if kind != "ledger" || h.isMocked() {
 				return identity, nil
 			}
 			if h.ledgers[t.ID] == nil {
@@ -106,8 +109,11 @@ func connectStarter(h *Host) error {
 	if err != nil {
 		return err
 	}
+	h.starter.Available, h.starter.AwaitSettings, h.starter.Stop = directory.Available, h.lease.Await, directory.Stop
+	if h.isMocked() { // The key is a secret, and a mock calls no address.
+		return nil
+	}
 	addresses, err := callbackAddresses(h)
-	h.starter.Available, h.starter.CallbackToken = directory.Available, addresses.Token
-	h.starter.AwaitSettings, h.starter.Stop = h.lease.Await, directory.Stop
+	h.starter.CallbackToken = addresses.Token
 	return err
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -50,7 +49,7 @@ func openRails(h *Host) (places.Set, error) {
 		for j, r := range t.Rails {
 			c := &places.Configured{
 				Place: payment.Place{Tenant: t.ID, Rail: r.ID}, Kind: r.Kind, PollEvery: r.PollEvery, MaxPending: r.MaxPending,
-				Engine: h.Client, Now: time.Now, Log: h.log.With("tenant", t.ID, "rail", r.ID),
+				Engine: h.Client, Now: h.now, Log: h.log.With("tenant", t.ID, "rail", r.ID),
 			}
 			if err := configureRail(h.node, c, r, h.RailSettings(i, j), keys); err != nil {
 				return nil, tenantFailure(t.ID, fmt.Errorf("rail %s: %w", r.ID, err))
@@ -82,7 +81,7 @@ func configureRail(n *node, c *places.Configured, r config.Rail, settings map[st
 		return err
 	}
 	c.References, err = referencesOf(r.References)
-	if err != nil || !n.HasRole("hub") {
+	if err != nil || !n.HasRole("hub") || n.isMocked() {
 		return err
 	}
 	_, listens := c.Rail.(rail.Listener)
@@ -91,6 +90,9 @@ func configureRail(n *node, c *places.Configured, r config.Rail, settings map[st
 }
 
 func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, error) {
+	if e.node.isMocked() {
+		return e.node.options.mocks.Rail, nil
+	}
 	if e.node.dev && kind == simulatedKind { // it reports payouts as done and pays nobody, so only dev has it
 		return &devrail.Rail{}, nil
 	}

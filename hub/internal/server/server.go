@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/hub/tenant"
@@ -35,6 +36,8 @@ type Options struct {
 	Dev *Dev
 
 	purger *purger // nil outside `payhub dev --temporary`
+	// mocks is nil outside a scenario's case.
+	mocks *scenario.Mocks
 }
 
 // Dev configures what only `payhub dev` has.

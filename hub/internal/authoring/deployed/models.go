@@ -18,6 +18,8 @@ import (
 type Models struct {
 	store *ops.Store
 	tags  sync.Map // versions by pinned
+	// only has the version tag of each process, where the engine has just one version of each. It is nil on a hub.
+	only map[string]string
 
 	mu     sync.Mutex
 	graph  *graph // nil until the store has responded
@@ -27,6 +29,10 @@ type Models struct {
 // New returns the models of a store, which may be nil.
 func New(store *ops.Store) *Models { return &Models{store: store} }
 
+// Only returns the models of an engine that has one version of each process, given their version tags. That version stands for any
+// number, because a hub numbers its versions itself.
+func Only(tags map[string]string) *Models { return &Models{only: tags} }
+
 // ErrNoVersion means that no deployed version of a process fits a pin.
 var ErrNoVersion = errors.New("the version is not deployed")
 
@@ -35,7 +41,13 @@ type pinned struct{ process, tag string }
 // Version resolves a pin, which is a version number or a version tag. A tag means the first version that has it, so a later deployment
 // cannot move a pin, and all nodes agree.
 func (m *Models) Version(ctx context.Context, process, pin string) (int32, error) {
-	if number, err := strconv.ParseInt(pin, 10, 32); err == nil {
+	number, err := strconv.ParseInt(pin, 10, 32)
+	switch isNumber := err == nil; {
+	case m.only != nil && (isNumber || m.only[process] == pin):
+		return 1, nil
+	case m.only != nil:
+		return 0, fmt.Errorf("%w: the model of %s does not have the tag %q", ErrNoVersion, process, pin)
+	case isNumber:
 		return int32(number), nil
 	}
 	if version, known := m.tags.Load(pinned{process, pin}); known {

@@ -6,33 +6,41 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 )
 
-// transactionID is that of every case's payment, so that correlation keys can be written down.
+// transactionID is that of a case's payment, so that correlation keys can be written down. With settings it stands for the real id.
 const transactionID = "payment-1"
 
 // run is the state of a running case.
 type run struct {
 	*testCase
+	suite  *suite
 	engine *engine
+	client *sdk.Client
+	hub    runningHub
 	books  books
 	places *places
-	key    sdk.OnceKey // of the instance that the case started
+	// orders are what the case has started, oldest first. keys are those of all instances, whoever has started them.
+	orders  []order
+	keys    []sdk.OnceKey
+	assumed []*assumed
 
 	open      []*work // jobs and user tasks, oldest first
 	incidents map[int64]string
-	used      map[string]int // responses of each mock
-	started   []*started
 	visited   map[string]bool // ids of elements and processes
-	suite     *suite
 	// changedSteps are the job types of money tasks that may have a job for a worker.
 	changedSteps map[string]bool
 	notes        []string // shown if the case fails
+
+	mu   sync.Mutex     // a handler may call its mocks in parallel
+	used map[string]int // responses of each mock
 }
 
 // observe follows the events of a batch.
@@ -42,18 +50,23 @@ func (r *run) observe(batch *record.Batch) {
 		if event.Type != record.Event {
 			continue
 		}
-		closed := false
 		switch v := event.Value.(type) {
 		case *record.Job:
 			if moneytask.IsStep(v.Type) {
 				r.changedSteps[v.Type] = true
 				continue
 			}
-			closed = event.Intent != record.JobCreated
-			r.open = append(r.open, &work{key: event.Key, jobType: v.Type, element: v.ElementID, process: v.BpmnProcessID})
+			if v.Type == contract.JobPaymentStart && event.Intent == record.JobErrorThrown {
+				r.notes = append(r.notes, "note: "+v.ElementID+" was rejected: "+v.ErrorMessage)
+			}
+			opened := event.Intent == record.JobCreated || r.hub.serves(v.Type) && isAvailableAgain(event.Intent, v)
+			r.track(&work{key: event.Key, jobType: v.Type, element: v.ElementID, process: v.BpmnProcessID}, opened)
 		case *record.UserTask:
-			closed = event.Intent != record.UserTaskCreated
-			r.open = append(r.open, &work{key: event.Key, element: v.ElementID})
+			r.track(&work{key: event.Key, element: v.ElementID}, event.Intent == record.UserTaskCreated)
+		case *record.CreatedOnce:
+			if event.Intent == record.CreatedOnceCreated {
+				r.keys = append(r.keys, sdk.OnceKey{Tenant: v.TenantID, API: v.API, Key: v.IdempotencyKey})
+			}
 		case *record.Incident:
 			if delete(r.incidents, event.Key); event.Intent == record.IncidentCreated {
 				r.incidents[event.Key] = v.ElementID + ": " + v.ErrorMessage
@@ -62,15 +75,26 @@ func (r *run) observe(batch *record.Batch) {
 			r.visited[v.ElementID] = true
 			r.suite.cover(event.Intent, v)
 		}
-		if closed {
-			r.open = slices.DeleteFunc(r.open, func(w *work) bool { return w.key == event.Key })
-		}
+	}
+}
+
+func isAvailableAgain(intent record.Intent, job *record.Job) bool {
+	return intent == record.JobRecurredAfterBackoff || intent == record.JobFailed && job.Retries > 0 && job.RetryBackoff <= 0
+}
+
+func (r *run) track(w *work, isOpen bool) {
+	r.open = slices.DeleteFunc(r.open, func(other *work) bool { return other.key == w.key })
+	if isOpen {
+		r.open = append(r.open, w)
 	}
 }
 
 // play runs the case and returns what is wrong.
 func (r *run) play(ctx context.Context) []string {
-	err := r.books.open(ctx)
+	err := r.openHub()
+	if err == nil {
+		err = r.books.open(ctx)
+	}
 	if err == nil {
 		err = r.start(ctx)
 	}
@@ -86,7 +110,7 @@ func (r *run) play(ctx context.Context) []string {
 			problems[0] = fmt.Sprintf("step %d: %s", i+1, problems[0])
 		}
 		if len(problems) > 0 {
-			return slices.Concat(problems, r.waiting(), slices.Compact(r.notes))
+			return slices.Concat(problems, r.waiting(), r.startedNotes(ctx), slices.Compact(r.notes))
 		}
 	}
 	var unused []string
@@ -109,18 +133,22 @@ func (r *run) step(ctx context.Context, s step) []string {
 			err = fmt.Errorf("advance %q must be a duration such as 30s, 5m or 48h", s.Advance)
 		}
 	case s.Publish != nil:
-		message := &record.Message{Name: s.Publish.Name, CorrelationKey: s.Publish.Key, Deadline: -1, TenantID: record.DefaultTenant}
+		message := &record.Message{Name: s.Publish.Name, CorrelationKey: r.idOf(s.Publish.Key), Deadline: -1, TenantID: record.DefaultTenant}
 		if message.Variables, err = document(s.Publish.Variables); err == nil {
 			_, err = r.engine.send(-1, record.MessagePublish, message)
 		}
+	case s.Pay != nil:
+		err = r.pay(ctx, s.Pay.over(r.Setup.Payment))
+	case s.Refund != nil:
+		err = r.refund(ctx, s.Refund.Amount)
 	case s.Decide != "":
 		err = r.decide(ctx, s.Decide)
 	case s.Cancel:
 		err = r.cancel(ctx)
 	default:
 		name := sortedKeys(s.Respond)[0]
-		if r.places.waiting[name] != nil {
-			err = r.respondAtPlace(ctx, name, s.Respond[name])
+		if waiting := r.places.oldestWaiting(name); waiting != nil {
+			err = r.respondAtPlace(waiting, s.Respond[name])
 		} else if pending := r.pendingStart(name); pending != nil {
 			err = r.respondToStart(ctx, pending, s.Respond[name])
 		} else if at := slices.IndexFunc(r.open, func(w *work) bool { return w.element == name || w.jobType == name }); at >= 0 {

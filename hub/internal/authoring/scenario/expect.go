@@ -20,18 +20,20 @@ import (
 // check returns the differences from an expectation. An incident that it does not name is one.
 func (r *run) check(ctx context.Context, want *expectation) (problems []string) {
 	report := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
-	view, err := r.engine.Lookup(ctx, r.key)
-	if err != nil && r.key.Key != "" {
+	latest := r.latest()
+	paid, err := r.read(ctx, latest)
+	if err != nil {
 		return []string{"the instance has passed its retention"}
 	}
-	paid := journal.Read(view)
-	status := paid.Status()
+	view, status := paid.view, paid.status()
 	state := string(status.State)
-	if r.Setup.Payment.Amount == "" {
-		state = map[bool]string{true: "COMPLETED", false: "ACTIVE"}[view.Ended]
-	}
-	if r.key.Key == "" {
+	switch {
+	case len(r.orders) == 0:
 		state = "unknown, because timers start the flow"
+	case latest.plain:
+		state = map[bool]string{true: "COMPLETED", false: "ACTIVE"}[view.Ended]
+	case latest.rejection != "" && want.State == "" && want.Payments == nil:
+		report("the hub has rejected the order: %s", latest.rejection)
 	}
 	if want.State != "" && !strings.EqualFold(want.State, state) {
 		report("the state is %s, want %s", strings.TrimSuffix(state+" ("+strings.TrimPrefix(string(status.Code)+": "+status.Reason, ": ")+")", " ()"), want.State)
@@ -55,7 +57,16 @@ func (r *run) check(ctx context.Context, want *expectation) (problems []string) 
 			report("the variable %s is %s, want %s", name, got, wanted)
 		}
 	}
-	return slices.Concat(problems, checkLegs(paid, want.Legs), r.checkStarted(want.Started), r.checkBooks(ctx, want), r.checkPath(want))
+	return slices.Concat(problems, checkLegs(paid.Payment, want.Legs), r.checkPayments(ctx, want.Payments),
+		r.checkStarted(ctx, want.Started), r.checkBooks(ctx, want), r.checkPath(want))
+}
+
+// checkPayments compares the states of all orders.
+func (r *run) checkPayments(ctx context.Context, want []string) []string {
+	if got := r.states(ctx); want != nil && !slices.EqualFunc(got, want, strings.EqualFold) {
+		return []string{fmt.Sprintf("the payments are %v, want %v", got, want)}
+	}
+	return nil
 }
 
 // feeOf is the sum of the fee legs, or the fee that a hook has set in a flow without legs.
@@ -90,6 +101,9 @@ func checkLegs(p *payment.Payment, want map[string]legExpectation) (problems []s
 		if wanted.Account != "" && wanted.Account != l.Account {
 			problems = append(problems, fmt.Sprintf("the account of leg %s is %q, want %q", l.ID, l.Account, wanted.Account))
 		}
+		if rail := railOf(p, l); wanted.Rail != "" && wanted.Rail != rail {
+			problems = append(problems, fmt.Sprintf("the rail of leg %s is %q, want %q", l.ID, rail, wanted.Rail))
+		}
 		if state := string(p.State(l)); wanted.State != "" && !strings.EqualFold(wanted.State, state) {
 			problems = append(problems, fmt.Sprintf("the leg %s is %s, want %s", l.ID, state, wanted.State))
 		}
@@ -100,6 +114,16 @@ func checkLegs(p *payment.Payment, want map[string]legExpectation) (problems []s
 		}
 	}
 	return problems
+}
+
+// railOf returns the rail of a leg's latest operation, because a payout may fall back along its route.
+func railOf(p *payment.Payment, l *payment.Leg) string {
+	for _, o := range slices.Backward(p.Operations) {
+		if o.Leg == l.ID && o.Rail != "" {
+			return o.Rail
+		}
+	}
+	return l.Rail
 }
 
 func (r *run) checkBooks(ctx context.Context, want *expectation) (problems []string) {
@@ -147,8 +171,8 @@ func (r *run) waiting() (notes []string) {
 	for _, w := range r.open {
 		notes = append(notes, fmt.Sprintf("note: %s is waiting (%s)", w.element, cmp.Or(w.jobType, "user task")))
 	}
-	for _, name := range sortedKeys(r.places.waiting) {
-		notes = append(notes, "note: "+name+" is waiting (operation)")
+	for _, request := range r.places.waiting {
+		notes = append(notes, "note: "+request.name+" is waiting (operation)")
 	}
 	return notes
 }

@@ -1,7 +1,7 @@
 // Package scenario runs the scenario files of `payhub flow test`.
 //
-// A case runs on the engine's core with state in memory, the built-in ledger, the hooks and the executor of money tasks. Jobs are
-// served one at a time, and time moves only by a step, so a case is deterministic.
+// A case runs the hub's own parts on the engine's core, with state in memory and a mock for each place. Jobs are served one at a time,
+// and time moves only by a step, so a case is deterministic.
 // docs/reference/scenarios.md describes the format.
 package scenario
 
@@ -34,6 +34,7 @@ type File struct {
 
 // setup is what a case starts from. That of the file applies to all its cases.
 type setup struct {
+	Settings  string                `yaml:"settings"`
 	Flow      string                `yaml:"flow"`
 	Tenants   map[string]tenantSpec `yaml:"tenants"`
 	Payment   paymentSpec           `yaml:"payment"`
@@ -48,6 +49,8 @@ type testCase struct {
 	Expect *expectation `yaml:"expect"`
 
 	ownMocks []string // not inherited from the file, so they must be used
+	// settings are the hub's, with the case's tenants applied. They are nil if the case names none.
+	settings *config.Loaded
 }
 
 type tenantSpec struct {
@@ -65,6 +68,11 @@ type tenantSpec struct {
 	// AccountSystems are the ids of the further ones.
 	AccountSystems []string       `yaml:"accountSystems"`
 	Grants         []config.Grant `yaml:"grants"`
+
+	// changes are all keys but accounts, as they apply to the hub's settings. It is nil if the file does not name the tenant.
+	changes object
+	// misfit is why they are invalid without settings, or nil.
+	misfit error
 }
 
 type checksSpec struct {
@@ -77,7 +85,8 @@ func (t tenantSpec) over(below tenantSpec) tenantSpec {
 	t.Scheme, t.Hooks, t.Accounts = cmp.Or(t.Scheme, below.Scheme), cmp.Or(t.Hooks, below.Hooks), merged(below.Accounts, t.Accounts)
 	t.Fees.Accounts, t.Fees.Rounding = merged(below.Fees.Accounts, t.Fees.Accounts), cmp.Or(t.Fees.Rounding, below.Fees.Rounding)
 	t.Fees.MaxPercent, t.Fees.MaxFlat = cmp.Or(t.Fees.MaxPercent, below.Fees.MaxPercent), merged(below.Fees.MaxFlat, t.Fees.MaxFlat)
-	t.Checks = cmp.Or(t.Checks, below.Checks)
+	t.Checks, t.misfit = cmp.Or(t.Checks, below.Checks), cmp.Or(t.misfit, below.misfit)
+	t.changes = overlaid(below.changes, t.changes)
 	if t.Grants == nil {
 		t.Grants = below.Grants
 	}
@@ -103,6 +112,16 @@ type paymentSpec struct {
 	Incoming    bool   `yaml:"incoming"`
 	PayerRail   string `yaml:"payerRail"`
 	PayeeRail   string `yaml:"payeeRail"`
+}
+
+// over returns the payment with what it leaves out taken from another.
+func (p paymentSpec) over(below paymentSpec) paymentSpec {
+	return paymentSpec{
+		Amount: cmp.Or(p.Amount, below.Amount), Incoming: p.Incoming || below.Incoming,
+		Tenant: cmp.Or(p.Tenant, below.Tenant), Payer: cmp.Or(p.Payer, below.Payer),
+		PayeeTenant: cmp.Or(p.PayeeTenant, below.PayeeTenant), Payee: cmp.Or(p.Payee, below.Payee),
+		PayerRail: cmp.Or(p.PayerRail, below.PayerRail), PayeeRail: cmp.Or(p.PayeeRail, below.PayeeRail),
+	}
 }
 
 // response is what a mock does with one job or operation.
@@ -137,12 +156,17 @@ type step struct {
 	Respond map[string]response `yaml:"respond"`
 	Decide  contract.Decision   `yaml:"decide"`
 	Cancel  bool                `yaml:"cancel"`
-	Expect  *expectation        `yaml:"expect"`
+	Pay     *paymentSpec        `yaml:"pay"`
+	Refund  *struct {
+		Amount string `yaml:"amount"`
+	} `yaml:"refund"`
+	Expect *expectation `yaml:"expect"`
 }
 
 type legExpectation struct {
 	Amount  string `yaml:"amount"`
 	Account string `yaml:"account"`
+	Rail    string `yaml:"rail"`
 	State   string `yaml:"state"`
 }
 
@@ -156,6 +180,8 @@ type expectation struct {
 	Visited    []string          `yaml:"visited"`
 	NotVisited []string          `yaml:"notVisited"`
 	Incident   string            `yaml:"incident"`
+	// Payments has the state of each of the case's own payments and refunds.
+	Payments []string `yaml:"payments"`
 	// Legs names every leg of the payment, by its id.
 	Legs map[string]legExpectation `yaml:"legs"`
 	// Started lists every payment that the flows have started. It is nil if the case does not check them.
@@ -210,12 +236,12 @@ func (c *testCase) inherit(from setup) {
 	s, p := &c.Setup, &c.Setup.Payment
 	c.ownMocks = sortedKeys(s.Mocks)
 	s.Flow, s.Variables, s.Mocks = cmp.Or(s.Flow, from.Flow), merged(from.Variables, s.Variables), merged(from.Mocks, s.Mocks)
-	*p = paymentSpec{
-		Amount: cmp.Or(p.Amount, from.Payment.Amount), Incoming: p.Incoming || from.Payment.Incoming,
-		Tenant: cmp.Or(p.Tenant, from.Payment.Tenant, "greenbank"), Payer: cmp.Or(p.Payer, from.Payment.Payer, defaultPayer),
-		PayeeTenant: cmp.Or(p.PayeeTenant, from.Payment.PayeeTenant, "bluebank"), Payee: cmp.Or(p.Payee, from.Payment.Payee, defaultPayee),
-		PayerRail: cmp.Or(p.PayerRail, from.Payment.PayerRail), PayeeRail: cmp.Or(p.PayeeRail, from.Payment.PayeeRail),
+	s.Settings = cmp.Or(s.Settings, from.Settings)
+	usual := paymentSpec{Payer: defaultPayer, Payee: defaultPayee}
+	if s.Settings == "" {
+		usual.Tenant, usual.PayeeTenant = payerTenant, payeeTenant
 	}
+	*p = p.over(from.Payment).over(usual)
 	tenants := defaultTenants()
 	for _, layer := range []map[string]tenantSpec{from.Tenants, s.Tenants} {
 		for id, t := range layer {
@@ -232,17 +258,29 @@ func (c *testCase) inherit(from setup) {
 const (
 	defaultPayer = "MSISDN:27710101999"
 	defaultPayee = "MSISDN:27713803912"
+	payerTenant  = "greenbank"
+	payeeTenant  = "bluebank"
 )
 
 func defaultTenants() map[string]tenantSpec {
 	return map[string]tenantSpec{
-		"greenbank": {Accounts: map[string]accountSpec{"green-1": {Balance: "1000 USD", Alias: defaultPayer, Holder: "Grace Green"}}},
-		"bluebank":  {Accounts: map[string]accountSpec{"blue-1": {Balance: "0 USD", Alias: defaultPayee, Holder: "Ben Blue"}}},
+		payerTenant: {Accounts: map[string]accountSpec{"green-1": {Balance: "1000 USD", Alias: defaultPayer, Holder: "Grace Green"}}},
+		payeeTenant: {Accounts: map[string]accountSpec{"blue-1": {Balance: "0 USD", Alias: defaultPayee, Holder: "Ben Blue"}}},
 	}
 }
 
 func (c *testCase) validate() error {
-	if c.Setup.Payment.Amount == "" && c.Setup.Flow == "" {
+	orders := slices.ContainsFunc(c.Steps, func(s step) bool { return s.Pay != nil || s.Refund != nil })
+	if orders && c.Setup.Settings == "" {
+		return errors.New("the steps pay and refund need settings")
+	}
+	for _, id := range sortedKeys(c.Setup.Tenants) {
+		if misfit := c.Setup.Tenants[id].misfit; misfit != nil && c.Setup.Settings == "" {
+			reason, _, _ := strings.Cut(yaml.FormatError(misfit, false, false), "\n")
+			return fmt.Errorf("%s; most of a tenant's keys need settings", reason)
+		}
+	}
+	if c.Setup.Payment.Amount == "" && c.Setup.Flow == "" && !orders {
 		return errors.New("it starts nothing: set payment.amount, such as 10.50 USD, or flow")
 	}
 	if !slices.ContainsFunc(c.Steps, func(s step) bool { return s.Expect != nil }) {
@@ -267,8 +305,8 @@ func (c *testCase) validate() error {
 }
 
 func (s step) validate() error {
-	if count(s.Advance != "", s.Publish != nil, s.Decide != "", s.Cancel, s.Expect != nil)+len(s.Respond) != 1 {
-		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel and expect")
+	if count(s.Advance != "", s.Publish != nil, s.Decide != "", s.Cancel, s.Pay != nil, s.Refund != nil, s.Expect != nil)+len(s.Respond) != 1 {
+		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel, pay, refund and expect")
 	}
 	if !slices.Contains([]contract.Decision{"", contract.DecideDone, contract.DecideRejected, contract.DecideRetry}, s.Decide) {
 		return fmt.Errorf("decide %q must be done, rejected or retry", s.Decide)
@@ -284,7 +322,7 @@ func (s step) validate() error {
 
 func (e *expectation) empty() bool {
 	listed := len(e.Legs) + len(e.Balances) + len(e.Held) + len(e.Variables) + len(e.Visited) + len(e.NotVisited)
-	return listed == 0 && e.Started == nil && e.State+e.Code+e.Fee+e.Incident == ""
+	return listed == 0 && e.Started == nil && e.Payments == nil && e.State+e.Code+e.Fee+e.Incident == ""
 }
 
 func (r response) validate() error {

@@ -9,27 +9,28 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/hooks"
 )
 
 // work is an open job, or a user task if it has no job type.
 type work struct {
 	key              int64
 	jobType, element string
-	offered          bool            // to its mock or built-in worker
-	activated        bool            // so request is known
-	request          json.RawMessage // the variable of that name
-	headers          map[string]string
 	process          string
-	origin           record.JobOrigin
+	offered          bool        // to its mock or built-in worker
+	job              *record.Job // nil until it is activated
+	headers          map[string]string
+}
+
+// request returns the variable of that name.
+func (w *work) request() json.RawMessage {
+	request, _ := w.job.Variables.Get(contract.VarRequest)
+	return request.Value
 }
 
 // lease outlasts every case, so that no job is delivered twice.
 const lease = 100 * 365 * 24 * time.Hour
 
-func (w *work) builtIn() bool {
-	return serves(w.jobType) || w.jobType == contract.JobHooksRun || w.jobType == contract.JobHooksNotify
-}
+func (r *run) hasWorker(w *work) bool { return serves(w.jobType) || r.hub.serves(w.jobType) }
 
 // mocked returns the next response of a mock. After the last one a built-in worker takes over; without one the last repeats.
 func (r *run) mocked(name string, builtIn bool) (response, bool) {
@@ -37,6 +38,8 @@ func (r *run) mocked(name string, builtIn bool) (response, bool) {
 	if len(list) == 0 {
 		return response{}, false
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.used[name]++
 	return list[min(r.used[name], len(list))-1], !builtIn || r.used[name] <= len(list)
 }
@@ -44,15 +47,18 @@ func (r *run) mocked(name string, builtIn bool) (response, bool) {
 // offer gives new work to its mock or built-in worker. Other work waits for a step.
 func (r *run) offer(ctx context.Context, w *work) error {
 	w.offered = true
-	if w.jobType == contract.JobPaymentStart {
-		return r.serveStart(ctx, w)
+	if w.jobType == contract.JobPaymentStart && len(r.Setup.Mocks[w.element])+len(r.Setup.Mocks[w.jobType]) > 0 {
+		return fmt.Errorf("the task %s cannot have a mock: give its payment an outcome by the mock %sNAME", w.element, startedMock)
+	}
+	if w.jobType == contract.JobPaymentStart && r.settings == nil {
+		return r.assumeStart(ctx, w)
 	}
 	for _, name := range []string{w.element, w.jobType} {
-		if mock, ok := r.mocked(name, w.builtIn()); ok {
+		if mock, ok := r.mocked(name, r.hasWorker(w)); ok {
 			return r.respond(ctx, w, mock)
 		}
 	}
-	if w.builtIn() {
+	if r.hasWorker(w) {
 		return r.respond(ctx, w, response{Fault: faultNone})
 	}
 	return nil
@@ -60,30 +66,39 @@ func (r *run) offer(ctx context.Context, w *work) error {
 
 // activate activates the open jobs of w's type.
 func (r *run) activate(w *work) error {
-	if w.activated {
+	if w.job != nil {
 		return nil
 	}
-	response, err := r.engine.send(-1, record.JobBatchActivate, &record.JobBatch{
-		Type: w.jobType, Worker: "scenario", Timeout: lease.Milliseconds(), MaxJobsToActivate: int32(len(r.open)),
-		TenantIDs: []string{record.DefaultTenant}, FetchVariables: []string{contract.VarRequest, record.OriginVariable},
-	})
+	batch, err := r.lease(w.jobType, len(r.open))
 	if err != nil {
 		return err
 	}
-	batch := response.(*record.JobBatch)
 	for _, open := range r.open {
 		if at := slices.Index(batch.JobKeys, open.key); at >= 0 {
-			request, _ := batch.Jobs[at].Variables.Get(contract.VarRequest)
-			open.activated, open.request = true, request.Value
-			if open.origin, err = originOf(&batch.Jobs[at]); err != nil {
-				return err
-			}
-			if err := json.Unmarshal(batch.Jobs[at].CustomHeaders.AppendJSON(nil), &open.headers); err != nil {
+			open.job = &batch.Jobs[at]
+			if err := json.Unmarshal(open.job.CustomHeaders.AppendJSON(nil), &open.headers); err != nil {
 				return err
 			}
 		}
 	}
+	if w.job == nil {
+		return fmt.Errorf("the job of %s cannot be activated", w.element)
+	}
 	return nil
+}
+
+// lease activates jobs with the variables that their worker reads.
+func (r *run) lease(jobType string, most int) (*record.JobBatch, error) {
+	variables := []string{contract.VarRequest, record.OriginVariable}
+	if handler, served := r.hub.handlers[jobType]; served {
+		variables = handler.Variables()
+	}
+	response, err := r.engine.send(-1, record.JobBatchActivate, &record.JobBatch{
+		Type: jobType, Worker: "scenario", Timeout: lease.Milliseconds(), MaxJobsToActivate: int32(most),
+		TenantIDs: []string{record.DefaultTenant}, FetchVariables: variables,
+	})
+	batch, _ := response.(*record.JobBatch)
+	return batch, err
 }
 
 func (r *run) respond(ctx context.Context, w *work, with response) error {
@@ -100,12 +115,15 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 		return err
 	case with.Fault == faultUnreachable || with.Fault == faultPending || with.Fault == faultUnconfirmed:
 		return fmt.Errorf("the fault %s applies to operations only, such as payee.payout, and %s is a job", with.Fault, w.element)
-	case (with.Reject != "" || with.Fault != "") && !serves(w.jobType) && (with.Fault != faultNone || !w.builtIn()):
+	case (with.Reject != "" || with.Fault != "") && !serves(w.jobType) && (with.Fault != faultNone || !r.hasWorker(w)):
 		return fmt.Errorf("reject and every fault but timeout apply to operations and ams.* jobs only, and %s is of type %s",
 			w.element, w.jobType)
 	}
 	if err := r.activate(w); err != nil {
 		return err
+	}
+	if with.Fault == faultNone && r.hub.serves(w.jobType) {
+		return r.hub.perform(ctx, w.key, w.job)
 	}
 	if with.Reject != "" || with.Fault != "" {
 		result, err := r.result(ctx, w, with)
@@ -138,20 +156,7 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 	return err
 }
 
-// evaluate evaluates the decision of a hook, unless it has a mock.
-func (r *run) evaluate(_ context.Context, decision string, variables []byte) (output []byte, failure string, err error) {
-	mock, ok := r.mocked(decision, false)
-	if !ok {
-		return r.engine.evaluate(decision, variables)
-	}
-	if mock.Response != nil {
-		return nil, "", fmt.Errorf("the mock of the decision %s must use complete or fail, not response", decision)
-	}
-	output, err = json.Marshal(mock.Complete)
-	return output, mock.Fail, err
-}
-
-// result is that of a built-in worker, after a fault.
+// result is that of an account system's job, after a fault.
 func (r *run) result(ctx context.Context, w *work, with response) (any, error) {
 	unknown := contract.Result{Outcome: contract.Unknown, Reason: "the account system did not respond"}
 	switch {
@@ -160,20 +165,8 @@ func (r *run) result(ctx context.Context, w *work, with response) (any, error) {
 	case with.Fault == faultLostRequest:
 		return unknown, nil
 	case with.Fault == faultLostResponse:
-		_, err := r.books.do(ctx, w.jobType, w.request)
+		_, err := r.books.do(ctx, w.jobType, w.request())
 		return unknown, err
-	case w.jobType == contract.JobHooksRun:
-		var request contract.HookRequest
-		if err := json.Unmarshal(w.request, &request); err != nil {
-			return nil, err
-		}
-		return hooks.Run(ctx, r.evaluate, request)
-	case w.jobType == contract.JobHooksNotify:
-		var n contract.Notification
-		if err := json.Unmarshal(w.request, &n); err != nil {
-			return nil, err
-		}
-		return hooks.Notify(ctx, r.engine, time.UnixMilli(r.engine.now), n)
 	}
-	return r.books.do(ctx, w.jobType, w.request)
+	return r.books.do(ctx, w.jobType, w.request())
 }

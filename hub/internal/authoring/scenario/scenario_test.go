@@ -1,4 +1,4 @@
-package scenario
+package scenario_test
 
 import (
 	"encoding/xml"
@@ -11,10 +11,13 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/scenario"
+	"github.com/payhub/payhub/hub/internal/cli/flowtest"
+	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // runFiles runs scenario files against the built-in flows and the examples.
-func runFiles(t *testing.T, sources ...string) *Report {
+func runFiles(t testing.TB, sources ...string) *scenario.Report {
 	t.Helper()
 	var models []sdk.Resource
 	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
@@ -22,7 +25,8 @@ func runFiles(t *testing.T, sources ...string) *Report {
 	}
 	for _, kind := range []string{"bpmn", "dmn", "form"} {
 		paths, _ := filepath.Glob("../../../../examples/*/*." + kind) // The pattern is valid.
-		for _, path := range paths {
+		nested, _ := filepath.Glob("../../../../examples/loan-and-savings/flows/*." + kind)
+		for _, path := range slices.Concat(paths, nested) {
 			models = append(models, sdk.Resource{Name: filepath.Base(path), Content: read(t, path)})
 		}
 	}
@@ -31,13 +35,11 @@ func runFiles(t *testing.T, sources ...string) *Report {
 <process id="hook" isExecutable="true"><startEvent id="s"/><sequenceFlow id="f" sourceRef="s" targetRef="work"/>
 <serviceTask id="work"><extensionElements><z:taskDefinition type="service"/></extensionElements></serviceTask></process></definitions>`)})
 	models = append(models, sdk.Resource{Name: "legs.bpmn", Content: read(t, "testdata/legs.bpmn")})
-	var files []*File
+	var folder flowtest.Folder
 	for _, source := range sources {
-		file, err := Parse("a.test.yaml", []byte(source))
-		if err != nil {
+		if err := folder.Add("testdata/a.test.yaml", []byte(source)); err != nil {
 			t.Fatal(err)
 		}
-		files = append(files, file)
 	}
 	covered := []string{flows.LocalTransfer}
 	for _, f := range flows.WithLegs() {
@@ -46,14 +48,14 @@ func runFiles(t *testing.T, sources ...string) *Report {
 			covered = append(covered, f.ProcessID)
 		}
 	}
-	report, err := Run(t.Context(), models, covered, files)
+	report, err := scenario.Run(t.Context(), server.WireScenario, models, covered, folder.Files)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return report
 }
 
-func read(t *testing.T, path string) []byte {
+func read(t testing.TB, path string) []byte {
 	t.Helper()
 	content, err := os.ReadFile(path)
 	if err != nil {
@@ -62,28 +64,26 @@ func read(t *testing.T, path string) []byte {
 	return content
 }
 
-func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
-	examples, _ := filepath.Glob("../../../../examples/*/*.test.yaml")
-	if len(examples) == 0 {
-		t.Fatal("the examples have no scenario files")
+func mustPass(t testing.TB, report *scenario.Report) {
+	t.Helper()
+	for _, c := range report.Cases {
+		if len(c.Problems) > 0 {
+			t.Errorf("%s: %q", c.Name, c.Problems)
+		}
 	}
+}
+
+func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
 	_, page, _ := strings.Cut(string(read(t, "../../../../docs/reference/scenarios.md")), "```yaml\n")
 	page, _, _ = strings.Cut(page, "```")
 	sources := []string{page, string(read(t, "testdata/hooks.test.yaml")), string(read(t, "testdata/legs.test.yaml"))}
-	for _, path := range examples {
-		sources = append(sources, string(read(t, path)))
-	}
 	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
 		if content := f.Scenarios(); content != nil {
 			sources = append(sources, string(content))
 		}
 	}
 	report := runFiles(t, sources...)
-	for _, c := range report.Cases {
-		if len(c.Problems) > 0 {
-			t.Errorf("%s: %q", c.Name, c.Problems)
-		}
-	}
+	mustPass(t, report)
 	for _, c := range report.Coverage {
 		if c.Paths == 0 || len(c.Missed) > 0 {
 			t.Errorf("the coverage is %+v", c)
@@ -157,7 +157,14 @@ func TestAFailingCaseSaysWhy(t *testing.T) {
 		t.Errorf("the coverage is %+v", report.Coverage)
 	}
 	var junit struct {
-		Suite junitSuite `xml:"testsuite"`
+		Suite struct {
+			Failures int `xml:"failures,attr"`
+			Cases    []struct {
+				Failure struct {
+					Message string `xml:"message,attr"`
+				} `xml:"failure"`
+			} `xml:"testcase"`
+		} `xml:"testsuite"`
 	}
 	if err := xml.Unmarshal(report.JUnit(), &junit); err != nil || junit.Suite.Failures != len(cases) || junit.Suite.Cases[0].Failure.Message != cases[0][1] {
 		t.Errorf("%v\n%s", err, report.JUnit())
@@ -175,14 +182,17 @@ func TestAnInvalidFileIsRejectedWithItsCause(t *testing.T) {
 		"cases:\n  - nam: a":                    `[2:5] unknown field "nam"`,
 		"cases:\n  - name:\u00a0a\n    flow: b": "no-break spaces",
 		"cases: [{name: a}]":                    `case "a": it starts nothing`,
-		"cases: [{flow: a}]":                    "it has no expect",
-		"cases: [{flow: a, expect: {}}]":        "expect is empty",
-		"cases: [{variables: [1]}]":             "line 1: variables must be a mapping",
-		"cases: [{mocks: {a: {fal: b}}}]":       `unknown field "fal"`,
+		"cases: [{steps: [pay: {}]}]":           "need settings",
+		"cases: [{tenants: {a: {routes: []}}}]": `unknown field "routes"; most of a tenant's keys need settings`,
+		"cases: [{tenants: {a: {accounts: {b: {balanse: 1}}}}}]": `unknown field "balanse"`,
+		"cases: [{flow: a}]":                                             "it has no expect",
+		"cases: [{flow: a, expect: {}}]":                                 "expect is empty",
+		"cases: [{variables: [1]}]":                                      "line 1: variables must be a mapping",
+		"cases: [{mocks: {a: {fal: b}}}]":                                `unknown field "fal"`,
 		"cases: [{flow: a, expect: {state: A}, mocks: {a: {fault: b}}}]": `fault "b" must be one of`,
 		"cases: [{flow: a, steps: [{advance: 1s, expect: {state: A}}]}]": "step 1: it must have exactly one of",
 	} {
-		if _, err := Parse("a.test.yaml", []byte(source)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := scenario.Parse("a.test.yaml", []byte(source)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", source, err, want)
 		}
 	}

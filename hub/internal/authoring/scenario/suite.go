@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
@@ -29,7 +30,20 @@ type Result struct {
 	File     string        `json:"file"`
 	Name     string        `json:"name"`
 	Problems []string      `json:"problems,omitempty"`
+	Warnings []string      `json:"warnings,omitempty"`
 	Duration time.Duration `json:"nanoseconds"`
+	// Outcome is nil unless the case has settings, and has passed.
+	Outcome *Outcome `json:"outcome,omitempty"`
+}
+
+// Outcome is how a case has ended, whatever it expects.
+type Outcome struct {
+	// Payments has the states of the case's own payments and refunds, and Started has "NAME STATE" for each that a flow has started.
+	Payments []string `json:"payments"`
+	Started  []string `json:"started"`
+	// Balances and Held are by TENANT/ACCOUNT.
+	Balances map[string]string `json:"balances"`
+	Held     map[string]string `json:"held"`
 }
 
 // Coverage says which sequence flows of a process no case has taken.
@@ -51,16 +65,21 @@ func (r *Report) Failed() (n int) {
 
 // suite is what the cases share.
 type suite struct {
+	wire      Wiring
 	processes map[string]*bpmn.Process
 	taken     map[*bpmn.SequenceFlow]bool
 	// startTimers are those that the deployment has scheduled, by the id of their process.
 	startTimers map[string][]*state.Timer
+	// ledgerClock is that of the current case.
+	ledgerClock func() time.Time
 }
+
+func stoppedClock() time.Time { return start }
 
 // Run deploys the models and runs every case on a copy of that state. It reports the coverage of the processes in covered. An error
 // means that the cases could not be run.
-func Run(ctx context.Context, models []sdk.Resource, covered []string, files []*File) (_ *Report, err error) {
-	s := &suite{processes: map[string]*bpmn.Process{}, taken: map[*bpmn.SequenceFlow]bool{}}
+func Run(ctx context.Context, wire Wiring, models []sdk.Resource, covered []string, files []*File) (_ *Report, err error) {
+	s := &suite{wire: wire, ledgerClock: stoppedClock, processes: map[string]*bpmn.Process{}, taken: map[*bpmn.SequenceFlow]bool{}}
 	deployed, err := s.deploy(models)
 	if err != nil {
 		return nil, fmt.Errorf("the models cannot be deployed: %w", err)
@@ -70,7 +89,7 @@ func Run(ctx context.Context, models []sdk.Resource, covered []string, files []*
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	shared, err := ledger.Open(ctx, ledger.Options{Path: filepath.Join(dir, "ledger.db"), Now: func() time.Time { return start }})
+	shared, err := ledger.Open(ctx, ledger.Options{Path: filepath.Join(dir, "ledger.db"), Now: func() time.Time { return s.ledgerClock() }})
 	if err != nil {
 		return nil, err
 	}
@@ -78,24 +97,51 @@ func Run(ctx context.Context, models []sdk.Resource, covered []string, files []*
 	report := &Report{}
 	for _, file := range files {
 		for i := range file.cases {
-			c, began := &file.cases[i], time.Now()
-			r := &run{
-				testCase: c, suite: s, books: books{shared, len(report.Cases), c.Setup.Tenants},
-				incidents: map[int64]string{}, used: map[string]int{}, visited: map[string]bool{}, changedSteps: map[string]bool{},
-			}
-			r.places = &places{run: r, waiting: map[string]*request{}, decided: map[string]rail.Result{}}
-			r.engine = newEngine(s.withTimersOf(r.flow(), deployed), r.observe)
-			problems := r.play(ctx)
+			c := &file.cases[i]
+			result := s.runCase(ctx, c, books{shared, len(report.Cases), c.Setup.Tenants}, deployed)
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
-			report.Cases = append(report.Cases, Result{File: file.name, Name: c.Name, Problems: problems, Duration: time.Since(began)})
+			result.File = file.name
+			report.Cases = append(report.Cases, result)
 		}
 	}
 	for _, id := range slices.Sorted(slices.Values(covered)) {
 		report.Coverage = append(report.Coverage, s.coverage(id))
 	}
 	return report, nil
+}
+
+func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []record.Row) Result {
+	began := time.Now()
+	r := &run{
+		testCase: c, suite: s, books: b,
+		incidents: map[int64]string{}, used: map[string]int{}, visited: map[string]bool{}, changedSteps: map[string]bool{},
+	}
+	r.places = &places{run: r, decided: map[string]rail.Result{}}
+	r.places.paymentOf = r.places.inProgress
+	var limits core.Limits
+	if c.settings != nil { // A case has no operations store, in which a hub finds the payments that have left the engine.
+		limits.IdempotencyRetention = lease.Milliseconds()
+	}
+	r.engine = newEngine(s.withTimersOf(r.flow(), deployed), limits, r.observe)
+	s.ledgerClock = stoppedClock
+	if c.settings != nil { // A hub takes a receipt that is much older than its payment for that of another one.
+		s.ledgerClock = r.engine.clock
+	}
+	result := Result{Name: c.Name}
+	disconnect, err := r.connect()
+	if err != nil {
+		result.Problems = []string{err.Error()}
+		return result
+	}
+	defer disconnect()
+	result.Problems = r.play(ctx)
+	if c.settings != nil && len(result.Problems) == 0 {
+		result.Outcome = r.outcome(ctx)
+	}
+	result.Warnings, result.Duration = r.warnings(), time.Since(began)
+	return result
 }
 
 // deploy returns the state of an engine that has the models.
@@ -109,7 +155,7 @@ func (s *suite) deploy(models []sdk.Resource) (rows []record.Row, err error) {
 			}
 		}
 	}
-	e := newEngine(nil, func(b *record.Batch) { rows = append(rows, b.Rows...) })
+	e := newEngine(nil, core.Limits{}, func(b *record.Batch) { rows = append(rows, b.Rows...) })
 	response, err := e.send(-1, record.DeploymentCreate, deployment)
 	if err != nil {
 		return nil, err

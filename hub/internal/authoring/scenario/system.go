@@ -8,8 +8,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -24,24 +22,9 @@ type system struct {
 	accounts map[string]accountSpec
 }
 
-func (r *run) systemAt(at payment.Place) (ams.System, bool) {
-	t, known := r.Setup.Tenants[at.Tenant]
-	return system{r.books.ledger, r.places, at, r.books.prefix(at.Tenant) + payment.QualifiedAccount(at.System, ""), t.Accounts}, known
-}
-
-func (r *run) furtherSystems() executor.FurtherSystems {
-	further := executor.FurtherSystems{At: r.systemAt, ByTenant: map[string][]tenant.System{}}
-	for id, t := range r.Setup.Tenants {
-		further.ByTenant[id] = t.systems()
-	}
-	return further
-}
-
-func (t tenantSpec) systems() (all []tenant.System) {
-	for _, id := range t.AccountSystems {
-		all = append(all, tenant.System{ID: id})
-	}
-	return all
+func (r *run) systemAt(at payment.Place) ams.System {
+	prefix := r.books.prefix(at.Tenant) + payment.QualifiedAccount(at.System, "")
+	return system{r.books.ledger, r.places, at, prefix, r.Setup.Tenants[at.Tenant].Accounts}
 }
 
 func (s system) details(a ams.Account) *ams.PartyDetails {

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
@@ -20,11 +19,8 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// startedMock, followed by the name of a start, is the mock that gives its payment an outcome.
-const startedMock = "started."
-
-// started is a payment that a flow has started. It passes the hub's own checks of authority, but it does not run, and moves no money.
-type started struct {
+// assumed is a payment that a flow has started in a case without settings. It passes the hub's checks of authority, but does not run.
+type assumed struct {
 	id      string
 	request starts.Request
 	plan    starts.Plan
@@ -33,31 +29,20 @@ type started struct {
 	waiting []*work
 }
 
-type startedExpectation struct {
-	Name        string `yaml:"name"`
-	Amount      string `yaml:"amount"`
-	Payer       string `yaml:"payer"`
-	Payee       string `yaml:"payee"`
-	Institution string `yaml:"institution"`
-	State       string `yaml:"state"`
-}
-
-// serveStart serves a job of payhub.payment.start.
-func (r *run) serveStart(ctx context.Context, w *work) error {
-	if len(r.Setup.Mocks[w.element])+len(r.Setup.Mocks[w.jobType]) > 0 {
-		return fmt.Errorf("the task %s cannot have a mock: give its payment an outcome by the mock %sNAME", w.element, startedMock)
-	}
+// assumeStart serves a job of payhub.payment.start in a case without settings.
+func (r *run) assumeStart(ctx context.Context, w *work) error {
 	if err := r.activate(w); err != nil {
 		return err
 	}
-	request, err := starts.Parse(w.request)
-	var s *started
+	request, err := starts.Parse(w.request())
+	var s *assumed
 	if err == nil {
 		s, err = r.startOnce(ctx, w, request)
 	}
 	if rejected, ok := errors.AsType[*starts.RejectedError](err); ok {
-		r.notes = append(r.notes, "note: "+w.element+" was rejected: "+rejected.Reason)
-		return r.respond(ctx, w, response{Error: string(rejected.Code)})
+		thrown := &record.Job{ErrorCode: string(rejected.Code), ErrorMessage: rejected.Reason, TenantID: record.DefaultTenant}
+		_, err = r.engine.send(w.key, record.JobThrowError, thrown)
+		return err
 	}
 	if incident, ok := errors.AsType[*starts.IncidentError](err); ok {
 		return r.respond(ctx, w, response{Fail: incident.Reason})
@@ -79,15 +64,15 @@ func (r *run) completeStart(ctx context.Context, w *work, id string, outcome con
 	return r.respond(ctx, w, response{Complete: object{contract.VarStartedPayment: result}})
 }
 
-func (r *run) startOnce(ctx context.Context, w *work, request starts.Request) (s *started, err error) {
-	id := starts.ID("", strconv.FormatInt(w.origin.Root, 10), request.Name)
-	if i := slices.IndexFunc(r.started, func(s *started) bool { return s.id == id }); i >= 0 {
-		if !bytes.Equal(r.started[i].request.Content(), request.Content()) {
+func (r *run) startOnce(ctx context.Context, w *work, request starts.Request) (s *assumed, err error) {
+	id := starts.ID("", strconv.FormatInt(rootOf(w), 10), request.Name)
+	if i := slices.IndexFunc(r.assumed, func(s *assumed) bool { return s.id == id }); i >= 0 {
+		if !bytes.Equal(r.assumed[i].request.Content(), request.Content()) {
 			return nil, starts.OtherTerms(request.Name)
 		}
-		return r.started[i], nil
+		return r.assumed[i], nil
 	}
-	s = &started{id: id, request: request}
+	s = &assumed{id: id, request: request}
 	if s.plan, err = r.planStart(ctx, w, request, id); err != nil {
 		return nil, err
 	}
@@ -98,15 +83,15 @@ func (r *run) startOnce(ctx context.Context, w *work, request starts.Request) (s
 	if err := s.resolve(mock); err != nil {
 		return nil, err
 	}
-	r.started = append(r.started, s)
+	r.assumed = append(r.assumed, s)
 	return s, r.limit(ctx, s)
 }
 
 func (r *run) planStart(ctx context.Context, w *work, request starts.Request, id string) (starts.Plan, error) {
-	view, _ := r.engine.Lookup(ctx, r.key) // A case that a timer starts has no instance of its own.
-	if parent := journal.WithLegs(view); parent != nil && view.Key == w.origin.Root {
+	view, _ := r.client.Lookup(ctx, r.latest().key) // A case that a timer starts has no instance of its own.
+	if parent := journal.WithLegs(view); parent != nil && view.Key == rootOf(w) {
 		var others []payment.Refund
-		for _, other := range r.started {
+		for _, other := range r.assumed {
 			if !other.outcome.Void {
 				others = append(others, other.plan.Start.Draw)
 			}
@@ -132,7 +117,7 @@ func (r *run) planStart(ctx context.Context, w *work, request starts.Request, id
 }
 
 // limit fails a payment that exceeds its grant.
-func (r *run) limit(ctx context.Context, s *started) error {
+func (r *run) limit(ctx context.Context, s *assumed) error {
 	if s.outcome.Void {
 		return nil
 	}
@@ -140,14 +125,14 @@ func (r *run) limit(ctx context.Context, s *started) error {
 		TransactionID: s.id, Tenant: s.plan.Payer.Tenant, Payer: s.plan.Payer.Party, Amount: payment.Wire(s.plan.Amount),
 	}}
 	p.Terms.Start, p.History.AcceptedAt = &s.plan.Start, r.engine.now
-	rejection, err := starts.Counter{Engine: r.engine, Heads: &velocity.Heads{}}.Claim(ctx, p)
+	rejection, err := starts.Counter{Engine: r.client, Heads: &velocity.Heads{}}.Claim(ctx, p)
 	if rejection != nil {
 		return s.resolve(response{Reject: string(rejection.Code)})
 	}
 	return err
 }
 
-func (s *started) resolve(with response) error {
+func (s *assumed) resolve(with response) error {
 	failure := &contract.PaymentFailure{Code: contract.Code(cmp.Or(with.Reject, string(contract.CodeOther))), Reason: "rejected by a mock"}
 	switch {
 	case with.Reject != "", with.Fault == faultUnconfirmed:
@@ -163,8 +148,8 @@ func (s *started) resolve(with response) error {
 }
 
 // pendingStart returns the oldest pending payment that a mock's name stands for; nil if there is none.
-func (r *run) pendingStart(name string) *started {
-	for _, s := range r.started {
+func (r *run) pendingStart(name string) *assumed {
+	for _, s := range r.assumed {
 		if startedMock+s.request.Name == name && !s.outcome.State.Final() {
 			return s
 		}
@@ -172,7 +157,7 @@ func (r *run) pendingStart(name string) *started {
 	return nil
 }
 
-func (r *run) respondToStart(ctx context.Context, s *started, with response) error {
+func (r *run) respondToStart(ctx context.Context, s *assumed, with response) error {
 	if err := s.resolve(with); err != nil || !s.outcome.State.Final() {
 		return err
 	}
@@ -187,43 +172,25 @@ func (r *run) respondToStart(ctx context.Context, s *started, with response) err
 	return nil
 }
 
-// checkStarted compares every started payment, in order.
-func (r *run) checkStarted(want *[]startedExpectation) (problems []string) {
-	if want == nil {
-		return nil
+func (s *assumed) shown() started {
+	return started{
+		name: s.request.Name, amount: s.plan.Amount, payer: s.plan.Payer.Account, payee: s.request.Payee,
+		institution: s.request.Payee.FSP,
+		status:      contract.Status{State: s.outcome.State, Code: cmp.Or(s.outcome.Failure, &contract.PaymentFailure{}).Code},
 	}
-	for i, s := range r.started {
-		if i >= len(*want) {
-			problems = append(problems, fmt.Sprintf("the started payment %s of %s is not expected", s.request.Name, s.plan.Amount))
-			continue
-		}
-		problems = append(problems, s.differences((*want)[i], i+1)...)
-	}
-	for _, missing := range (*want)[min(len(r.started), len(*want)):] {
-		problems = append(problems, "the payment "+missing.Name+" was not started")
-	}
-	return problems
 }
 
-func (s *started) differences(want startedExpectation, number int) (problems []string) {
-	compare := func(field, got, wanted string, same bool) {
-		if wanted != "" && !same {
-			problems = append(problems, fmt.Sprintf("the %s of started payment %d is %q, want %q", field, number, got, wanted))
-		}
-	}
-	payee, state := s.request.Payee.Type+":"+s.request.Payee.ID, string(s.outcome.State)
-	compare("name", s.request.Name, want.Name, s.request.Name == want.Name)
-	compare("amount", s.plan.Amount.String(), want.Amount, sameAmount(s.plan.Amount, want.Amount))
-	compare("payer", s.plan.Payer.Account, want.Payer, s.plan.Payer.Account == want.Payer)
-	compare("payee", payee, want.Payee, payee == want.Payee)
-	compare("institution", s.request.Payee.FSP, want.Institution, s.request.Payee.FSP == want.Institution)
-	compare("state", state, want.State, strings.EqualFold(state, want.State))
-	return problems
+// rootOf returns the key of the top instance of an activated job.
+func rootOf(w *work) int64 {
+	var origin record.JobOrigin
+	variable, _ := w.job.Variables.Get(record.OriginVariable)
+	_ = json.Unmarshal(variable.Value, &origin) // The engine wrote it.
+	return origin.Root
 }
 
-// originOf reads the origin of an activated job.
-func originOf(job *record.Job) (origin record.JobOrigin, err error) {
-	variable, _ := job.Variables.Get(record.OriginVariable)
-	err = json.Unmarshal(variable.Value, &origin)
-	return origin, err
+func (r *run) warnings() (all []string) {
+	for _, s := range r.assumed {
+		all = append(all, "the started payment "+s.request.Name+" was only assumed, and moved no money: name the hub's settings to run it")
+	}
+	return slices.Compact(all)
 }

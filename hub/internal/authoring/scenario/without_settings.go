@@ -2,53 +2,49 @@ package scenario
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/entry"
 )
 
-// start starts the payment as the hub would, or else a plain instance of the flow.
-func (r *run) start(ctx context.Context) error {
-	tenants, err := r.directory()
-	if err != nil {
-		return err
+// bareHub serves a case without settings. It has the executor and the hooks, and none of a hub's routes, limits and safeguards.
+func (r *run) bareHub() Hub {
+	systemAt := func(at payment.Place) (ams.System, bool) {
+		_, known := r.Setup.Tenants[at.Tenant]
+		return r.systemAt(at), known
 	}
-	once := sdk.Once{
-		OnceKey: sdk.OnceKey{API: entry.APITransfer, Key: transactionID}, BodyHash: []byte{1},
-		ProcessID: r.flow(), Variables: r.Setup.Variables,
+	// It needs no Journals, because the ledger writes no memos.
+	e := executor.New(func(id string) (ams.System, bool) { return systemAt(payment.Place{Tenant: id}) }, nil, executor.Alone{})
+	e.Further = executor.FurtherSystems{At: systemAt, ByTenant: map[string][]tenant.System{}}
+	for id, t := range r.Setup.Tenants {
+		e.Further.ByTenant[id] = t.systems()
 	}
-	if r.suite.processes[once.ProcessID] == nil {
-		return fmt.Errorf("the flow %q is neither built in nor in the folder", once.ProcessID)
+	e.Rails = func(payment.Place) (rail.Rail, bool) { return mockRail{r.places}, true }
+	e.Suspense = func(tenant string, currency money.Currency) string {
+		return r.Setup.Tenants[tenant].SuspenseAccounts[string(currency)]
 	}
-	if r.Setup.Payment.Amount == "" && isScheduled(r.suite.processes[once.ProcessID]) {
-		return nil
-	}
-	if r.Setup.Payment.Amount != "" {
-		once, err = r.describePayment(tenants, once)
-		if err != nil {
-			return fmt.Errorf("payment: %w", err)
-		}
-	}
-	r.key = once.OnceKey
-	_, _, err = r.engine.CreateOnce(ctx, once)
-	return err
+	e.Screen = hooks.Screener{Engine: r.client, Evaluate: hooks.EvaluateAt(r.client), Tenants: r.directory}.Screen
+	e.Clock = r.engine.clock
+	return Hub{Handlers: slices.Concat(e.Handlers(), hooks.Handlers(r.client, r.engine.clock))}
 }
 
-// isScheduled reports whether a process can be started by its timer, and not by a caller.
-func isScheduled(p *bpmn.Process) bool {
-	return p.Root().NoneStart == nil && slices.ContainsFunc(p.Root().Starts, func(e *bpmn.Element) bool { return e.Timer != nil })
+func (t tenantSpec) systems() (all []tenant.System) {
+	for _, id := range t.AccountSystems {
+		all = append(all, tenant.System{ID: id})
+	}
+	return all
 }
 
 func (r *run) directory() (*tenant.Directory, error) {
@@ -87,25 +83,21 @@ func (r *run) defaultFlow() string {
 	return flows.LocalTransfer
 }
 
+// describePayment turns the start of a flow into that of a payment, which passes no entrance.
 func (r *run) describePayment(tenants *tenant.Directory, once sdk.Once) (sdk.Once, error) {
 	p := r.Setup.Payment
-	sum, amountErr := parseAmount(p.Amount)
-	payer, payerErr := parseParty(p.Payer)
-	payee, payeeErr := parseParty(p.Payee)
-	if err := cmp.Or(amountErr, payerErr, payeeErr); err != nil {
+	terms, err := p.terms()
+	if err != nil {
 		return once, err
 	}
-	terms := payment.Terms{
-		TransactionID: transactionID, Tenant: p.Tenant, PayeeTenant: p.PayeeTenant, Payer: payer, Payee: payee, Amount: payment.Wire(sum),
-		PayerRail: p.PayerRail, PayeeRail: p.PayeeRail,
-	}
+	terms.TransactionID = transactionID
 	if r.suite.hasMoneyTasks(once.ProcessID) {
 		return r.withLegs(tenants, once, terms)
 	}
 	if p.PayerRail != "" || p.PayeeRail != "" {
 		return once, fmt.Errorf("the flow %q has no money tasks, so it cannot use a rail", once.ProcessID)
 	}
-	once, _, err := hooks.Attach(tenants, r.withoutLegs(once, terms))
+	once, _, err = hooks.Attach(tenants, r.withoutLegs(once, terms))
 	return once, err
 }
 

@@ -1,0 +1,36 @@
+package server
+
+import (
+	"log/slog"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// openIntake opens the entrance of all payments, and serves the jobs of their hooks. store may be nil.
+func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models, store *ops.Store) error {
+	h.starter = intake.NewStarter(h.Client, tenants, models, flowDeployer{h.process, h.Client, store}.deployAll)
+	if err := connectStarter(h); err != nil {
+		return err
+	}
+	h.starter.OwnCustomer, h.starter.SchemeNames = ownCustomers(h), schemeNames(h.Hub.Tenants)
+	h.starter.Defaults, h.starter.Recovery = paymentModels(h, store), recoveryBarrier(h)
+	rails, err := h.rails()
+	if err != nil {
+		return err
+	}
+	directories, err := openDirectories(h)
+	if err != nil {
+		return err
+	}
+	h.intake = &intake.Service{
+		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: h.archive, Now: h.now,
+		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")),
+	}
+	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now))
+	return nil
+}
