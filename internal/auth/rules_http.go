@@ -62,6 +62,8 @@ var HTTPRules = map[string]Rule{
 
 	"GET /v1/accounts/{type}/{party}/balance": byAccount(Pay),
 
+	"POST /v1/processes/{process}/instances": byTenant(Pay), // a grant's account is no key's own
+
 	// Events and webhooks.
 	"GET /v1/events":                                   byAccount(Pay),
 	"POST /v1/webhooks":                                byAccount(Pay),

@@ -90,7 +90,9 @@ func (h *hub) actionRoutes() (routes []string) {
 
 func TestEveryChangeIsRecordedWithItsEffect(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		tenants := `[{id: greenbank, duplicateBatches: hold, rails: [{id: bank, kind: simulated-bank}]}, bluebank,
+		tenants := `[{id: greenbank, duplicateBatches: hold, rails: [{id: bank, kind: simulated-bank}],
+			grants: [{process: waits, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
+			limit: {period: day, amount: "1", currency: USD}}]}, bluebank,
 			{id: redbank, rails: [{id: acme, kind: http, url: "` +
 			hubtest.NewServer(t, http.HandlerFunc(wantsPassword)).URL + `"}], flows: {transaction-request: waits,
 			party-registration: waits, party-bulk-registration: waits, party-removal: waits, party-holder: waits}}]`
@@ -133,6 +135,7 @@ func (e *effects) payments() {
 	waiting := func() string {
 		return e.request("POST /v1/payments", with(orderToBlue("1"), `"confirm":true`)).field("id")
 	}
+	e.expect("POST /v1/processes/{process}/instances", "{}", "waits is started as instance", "waits")
 	id := waiting()
 	e.expect("POST /v1/payments/{id}/confirm", "{}", id+" is confirmed", id)
 	id = waiting()

@@ -126,6 +126,7 @@ func isDescribed(document, object map[string]any) bool {
 var v1Tour = []struct{ example, idOf, want string }{
 	{"createWebhook/local", "", `"secret":`},
 	{"checkPayment/payout", "", `"rail":"simrail"`},
+	{"startProcess/bonus", "", `"process":"bonus"`},
 	{"getParty", "", `"institution":"bluebank"`},
 	{"createPayment/transfer", "", `"kind":"transfer","state":"COMMITTED"`},
 	{"createPayment/payout", "", `"kind":"payout","state":"COMMITTED"`},
@@ -152,7 +153,8 @@ var v1Tour = []struct{ example, idOf, want string }{
 
 func TestV1IsDescribedAndItsExamplesWork(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.Start(t, "", "--flows", "../years/testdata/bonus", "--hub.tenants", `[{id: greenbank, grants: [{process: bonus, version: v2,
+			payer: green-1, payees: [{type: MSISDN, id: "27713803912"}], limit: {period: day, amount: "1", currency: USD}}]}, bluebank]`)
 		var document map[string]any
 		var reference v1Reference
 		served := p.Ask(http.MethodGet, "/v1/openapi.json", "")

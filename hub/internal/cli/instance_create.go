@@ -1,10 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
+	"net/url"
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
@@ -12,16 +15,23 @@ import (
 )
 
 func instanceCreateCommand(a *app) *cobra.Command {
-	var vars string
+	var vars, key, tenant string
 	var version int32
 	var wait time.Duration
 	c := &cobra.Command{
 		Use: "create PROCESS-ID", Short: "start a process instance", Args: arguments(1, 1, "one process id"),
 		Example: `  payhub instance create order --vars '{"amount": 5}'
-  payhub instance create order --wait 10s   # waits for its end and prints its variables`,
+  payhub instance create order --wait 10s   # waits for its end and prints its variables
+  payhub instance create bonus --tenant greenbank --idempotency-key 2030-01   # a process with a grant`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := checkVariables("instance create", vars); err != nil {
 				return err
+			}
+			if key != "" || tenant != "" {
+				if key == "" || c.Flags().Changed("version") || wait > 0 {
+					return usage("instance create", "a granted process needs --idempotency-key, and takes neither --version nor --wait", "")
+				}
+				return startGranted(c.Context(), a, args[0], tenant, key, vars)
 			}
 			request := &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: args[0], Version: version, Variables: vars}
 			return a.withGateway(c.Context(), "instance create", func(ctx context.Context, g gatewayClient) error {
@@ -41,7 +51,30 @@ func instanceCreateCommand(a *app) *cobra.Command {
 	c.Flags().StringVar(&vars, "vars", "", "variables, a JSON object")
 	c.Flags().Int32Var(&version, "version", -1, "version of the process; -1 is the latest")
 	c.Flags().DurationVar(&wait, "wait", 0, "wait this long for the end of the instance")
+	c.Flags().StringVar(&key, "idempotency-key", "", "start a granted process once for this key, with a credential of the payment API")
+	c.Flags().StringVar(&tenant, "tenant", "", "the tenant of the grant, unless the credential has only one")
 	return c
+}
+
+func startGranted(ctx context.Context, a *app, process, tenant, key, vars string) error {
+	call := httpCall{
+		method: http.MethodPost, path: "/v1/processes/" + url.PathEscape(process) + "/instances",
+		header: map[string]string{"Idempotency-Key": key}, body: map[string]json.RawMessage{"variables": json.RawMessage(cmp.Or(vars, "{}"))},
+	}
+	if tenant != "" {
+		call.header["Platform-TenantId"] = tenant
+	}
+	var started struct {
+		ID      string `json:"id"`
+		Process string `json:"process"`
+		Version int32  `json:"version"`
+	}
+	if err := a.callHTTP(ctx, "instance create", call, &started); err != nil {
+		return err
+	}
+	return a.print(started, func(w io.Writer) {
+		fmt.Fprintf(w, "instance %s of %s version %d\n", started.ID, process, started.Version)
+	})
 }
 
 // createdInstance is the answer of instance create.

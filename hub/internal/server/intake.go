@@ -11,6 +11,17 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 )
 
+// grantedProcesses reports whether a tenant has a grant for a process.
+func grantedProcesses(h *Host) func(tenant, process string) bool {
+	granted := map[[2]string]bool{}
+	for _, t := range h.Hub.Tenants {
+		for _, g := range t.Grants {
+			granted[[2]string{t.ID, g.Process}] = true
+		}
+	}
+	return func(tenant, process string) bool { return granted[[2]string{tenant, process}] }
+}
+
 // openIntake opens the entrance of all payments, and serves the jobs of their hooks. store may be nil.
 func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models, store *ops.Store) error {
 	h.starter = intake.NewStarter(h.Client, tenants, models, flowDeployer{h.process, h.Client, store}.deployAll)

@@ -65,7 +65,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		Orders: h.intake, Batches: batches, Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, h.archive, time.Now), Now: time.Now, Draining: l.draining,
 		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },
-		ConfirmHolder: confirmHolder(h),
+		ConfirmHolder: confirmHolder(h), IsGranted: grantedProcesses(h),
 	}
 	routes.Add(orders.Routes()...)
 

@@ -38,6 +38,8 @@ type API struct {
 	Now           func() time.Time
 	// GuardsPayrolls keeps a caller from cancelling a batch that another user has prepared as a draft.
 	GuardsPayrolls bool
+	// IsGranted reports whether a tenant has a grant for a process. It may be nil.
+	IsGranted func(tenant, process string) bool
 	// Draining ends every wait when the node stops.
 	Draining context.Context
 
@@ -55,6 +57,7 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "POST /v1/payments/{id}/confirm", Handle: payments.confirm},
 		{Pattern: "POST /v1/payments/{id}/cancel", Handle: payments.cancel},
 		{Pattern: "POST /v1/payments/{id}/refunds", Handle: payments.refund},
+		{Pattern: "POST /v1/processes/{process}/instances", Handle: a.startProcess},
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"institution", "currency", "bankCode"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
 		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: 8 << 20},

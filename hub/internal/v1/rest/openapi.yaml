@@ -227,6 +227,38 @@ paths:
       responses:
         '201': {$ref: '#/components/responses/Payment'}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/processes/{process}/instances:
+    post:
+      operationId: startProcess
+      tags: [payments]
+      summary: Start a granted process
+      description: |
+        Starts the latest version of a process that the tenant has granted payments, once for each key. A key that is limited to accounts gets 403.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: process, in: path, required: true, description: The id of the process., schema: {type: string, minLength: 1}, example: bonus}
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ProcessRequest'}
+            examples:
+              bonus:
+                summary: Start a process of your own, which needs a grant
+                value: {variables: {amount: 25}}
+      responses:
+        '201':
+          description: The instance that this key has started, now or before.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id, process, version]
+                properties:
+                  id: {type: string, description: The key of the process instance.}
+                  process: {type: string, description: The id of the process.}
+                  version: {type: integer, description: The version that it runs.}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/parties/{type}/{id}:
     get:
       operationId: getParty
@@ -691,6 +723,12 @@ components:
       properties:
         quoteVersion: {type: integer, minimum: 0, maximum: 1000000, description: The quote that the payer saw. Any other is a 409.}
         otp: {type: string, pattern: '^[!-~]{1,32}$', description: The payer's one-time password.}
+    ProcessRequest:
+      type: object
+      additionalProperties: false
+      description: What a granted process starts with.
+      properties:
+        variables: {type: object, additionalProperties: true, description: The variables of the new instance.}
     RefundRequest:
       type: object
       additionalProperties: false
