@@ -11,7 +11,7 @@ import (
 
 var (
 	// orderingJobs order a further payment, whose key is their request.name.
-	orderingJobs = []string{contract.JobPaymentStart}
+	orderingJobs = []string{contract.JobPaymentStart, contract.JobPaymentRepeat}
 	// movingJobs send the operations of the flow's own payment, and so do the payingFlows.
 	movingJobs  = []string{string(contract.StepReserve), string(contract.StepDeliver), string(contract.StepTransfer), string(contract.StepBook)}
 	payingFlows = []string{contract.PaymentBetweenAccounts, contract.PaymentPayout, contract.PaymentCollection, contract.PaymentIncoming}
@@ -43,7 +43,8 @@ func loopWarnings(p *bpmn.Process, all []*bpmn.Process) (found []string) {
 		case adds && isConstant(e, "id"):
 			warn("its request.id is constant, so the loop repeats it to no effect: put the round into the id")
 		case moves:
-			warn("the loop repeats it to no effect, because a payment is tried only once: order a new payment in each round")
+			warn("the loop repeats it to no effect, because a payment is tried only once: use " +
+				contract.JobPaymentRepeat + " for a collection, or " + contract.JobPaymentStart)
 		}
 	}
 	return found
@@ -66,7 +67,8 @@ func runs(e *bpmn.Element, all []*bpmn.Process, jobTypes, flows []string, seen m
 // waits reports whether a token passes an element only after a time, or after something has happened outside the flow.
 func waits(e *bpmn.Element) bool {
 	catches := e.Type == bpmn.IntermediateCatchEvent || e.AttachedTo != nil
-	return catches && (e.Timer != nil || e.Message != nil || e.Signal != nil) || e.Type == bpmn.ReceiveTask || e.Type == bpmn.UserTask
+	asks := e.Type == bpmn.ReceiveTask || e.Type == bpmn.UserTask || jobTypeOf(e) == contract.JobPaymentAsk
+	return asks || catches && (e.Timer != nil || e.Message != nil || e.Signal != nil)
 }
 
 // reachesItself reports whether a path leads from an element back to it, without passing one that stops it.

@@ -62,6 +62,7 @@ func TestLintWarnsOfALoopThatSpinsOrPaysNothing(t *testing.T) {
 		"no timer after an error":         {onError, "without a timer"},
 		"no timer around a sub-process":   {loop(inner, nothing), "without a timer"},
 		"no timer around a called start":  {loop(call("other"), nothing), "without a timer"},
+		"a repeat with a constant name":   {loop(moneyTask("repeat", "name", "a", ""), timer), "request.name is constant"},
 		"a constant name":                 {loop(constant, timer), "request.name is constant"},
 		"a constant expression":           {loop(moneyTask("start", "name", `="a"`, ""), nothing), "without a timer,request.name is constant"},
 		"a constant name for each row":    {once + moneyTask("start", "name", "a", each), "request.name is constant"},

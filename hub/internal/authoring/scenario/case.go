@@ -141,6 +141,8 @@ func (r *run) step(ctx context.Context, s step) []string {
 		err = r.pay(ctx, s.Pay.over(r.Setup.Payment))
 	case s.Refund != nil:
 		err = r.refund(ctx, s.Refund.Amount)
+	case s.Confirm != nil:
+		err = r.confirm(ctx, *s.Confirm)
 	case s.Decide != "":
 		err = r.decide(ctx, s.Decide)
 	case s.Cancel:

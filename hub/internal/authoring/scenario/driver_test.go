@@ -162,6 +162,14 @@ func (d *Driver) step(s step) {
 		d.must(err)
 		amount, _, _ := strings.Cut(s.Refund.Amount, " ")
 		d.order(paid.Terms.PayeeTenant, "/v1/payments/"+latest.Key+"/refunds", withoutEmpty(object{"amount": amount}))
+	case s.Confirm != nil:
+		d.listPayments()
+		q := d.run.questions(d.t.Context())[0]
+		caller := map[payment.Role]string{payment.RolePayer: q.of.Terms.Tenant, payment.RolePayee: q.of.Terms.PayeeTenant}[q.Side]
+		body := withoutEmpty(object{"actionId": q.ID(), "otp": s.Confirm.OTP})
+		d.post("/v1/payments/"+q.of.Terms.TransactionID+"/confirm", body, "Platform-TenantId: "+caller)
+	case s.Cancel:
+		d.post("/v1/payments/"+latest.Key+"/cancel", object{}, "Platform-TenantId: "+latest.Tenant)
 	case s.Publish != nil:
 		message := sdk.Message{Name: s.Publish.Name, CorrelationKey: d.run.idOf(s.Publish.Key), Variables: s.Publish.Variables}
 		d.must(d.hub.Client.Publish(d.t.Context(), message))
@@ -311,6 +319,12 @@ func (d *Driver) completeJobs() (completed int) {
 		with, mocked := d.mock(job.ElementId)
 		if !mocked {
 			with, _ = d.mock(job.Type)
+		}
+		if with.Response != nil {
+			var headers map[string]string
+			d.must(json.Unmarshal([]byte(job.CustomHeaders), &headers))
+			with.Complete, err = mapResult(headers, with.Response, time.Now().UnixMilli())
+			d.must(err)
 		}
 		_, err = gateway.CompleteJob(d.t.Context(), &gatewaypb.CompleteJobRequest{JobKey: job.Key, Variables: d.variables(with)})
 		d.must(err)

@@ -58,7 +58,7 @@ func (r *run) check(ctx context.Context, want *expectation) (problems []string) 
 		}
 	}
 	return slices.Concat(problems, checkLegs(paid.Payment, want.Legs), r.checkPayments(ctx, want.Payments),
-		r.checkStarted(ctx, want.Started), r.checkBooks(ctx, want), r.checkPath(want))
+		r.checkStarted(ctx, want.Started), r.checkQuestions(ctx, want.Asks), r.checkBooks(ctx, want), r.checkPath(want))
 }
 
 // checkPayments compares the states of all orders.

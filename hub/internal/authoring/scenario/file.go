@@ -156,6 +156,7 @@ type step struct {
 	Respond map[string]response `yaml:"respond"`
 	Decide  contract.Decision   `yaml:"decide"`
 	Cancel  bool                `yaml:"cancel"`
+	Confirm *confirmation       `yaml:"confirm"`
 	Pay     *paymentSpec        `yaml:"pay"`
 	Refund  *struct {
 		Amount string `yaml:"amount"`
@@ -182,6 +183,8 @@ type expectation struct {
 	Incident   string            `yaml:"incident"`
 	// Payments has the state of each of the case's own payments and refunds.
 	Payments []string `yaml:"payments"`
+	// Asks has the names of the open questions. It is nil if the case does not check them.
+	Asks *[]string `yaml:"asks"`
 	// Legs names every leg of the payment, by its id.
 	Legs map[string]legExpectation `yaml:"legs"`
 	// Started lists every payment that the flows have started. It is nil if the case does not check them.
@@ -270,9 +273,9 @@ func defaultTenants() map[string]tenantSpec {
 }
 
 func (c *testCase) validate() error {
-	orders := slices.ContainsFunc(c.Steps, func(s step) bool { return s.Pay != nil || s.Refund != nil })
+	orders := slices.ContainsFunc(c.Steps, func(s step) bool { return s.Pay != nil || s.Refund != nil || s.Confirm != nil })
 	if orders && c.Setup.Settings == "" {
-		return errors.New("the steps pay and refund need settings")
+		return errors.New("the steps pay, refund and confirm need settings")
 	}
 	for _, id := range sortedKeys(c.Setup.Tenants) {
 		if misfit := c.Setup.Tenants[id].misfit; misfit != nil && c.Setup.Settings == "" {
@@ -305,8 +308,9 @@ func (c *testCase) validate() error {
 }
 
 func (s step) validate() error {
-	if count(s.Advance != "", s.Publish != nil, s.Decide != "", s.Cancel, s.Pay != nil, s.Refund != nil, s.Expect != nil)+len(s.Respond) != 1 {
-		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel, pay, refund and expect")
+	byCaller := count(s.Pay != nil, s.Refund != nil, s.Confirm != nil)
+	if count(s.Advance != "", s.Publish != nil, s.Decide != "", s.Cancel, s.Expect != nil)+byCaller+len(s.Respond) != 1 {
+		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel, pay, refund, confirm and expect")
 	}
 	if !slices.Contains([]contract.Decision{"", contract.DecideDone, contract.DecideRejected, contract.DecideRetry}, s.Decide) {
 		return fmt.Errorf("decide %q must be done, rejected or retry", s.Decide)
@@ -322,7 +326,7 @@ func (s step) validate() error {
 
 func (e *expectation) empty() bool {
 	listed := len(e.Legs) + len(e.Balances) + len(e.Held) + len(e.Variables) + len(e.Visited) + len(e.NotVisited)
-	return listed == 0 && e.Started == nil && e.Payments == nil && e.State+e.Code+e.Fee+e.Incident == ""
+	return listed == 0 && e.Started == nil && e.Payments == nil && e.Asks == nil && e.State+e.Code+e.Fee+e.Incident == ""
 }
 
 func (r response) validate() error {

@@ -99,13 +99,21 @@ func (r *run) started(ctx context.Context) (all []started) {
 		all = append(all, s.shown())
 	}
 	for _, p := range r.payments(ctx) {
-		if t := p.Terms; t.Start != nil {
-			amount, _ := money.Parse(t.Amount.Value, t.Amount.Currency) // The intake has validated it.
-			all = append(all, started{
-				name: t.Start.Name, amount: amount, payer: t.Payer.ID, payee: t.Payee, status: p.Status(),
-				institution: cmp.Or(railOf(p.Payment, p.Leg(payment.PayeeLeg)), t.PayeeTenant),
-			})
+		t := p.Terms
+		amount, _ := money.Parse(t.Amount.Value, t.Amount.Currency) // The intake has validated it.
+		s := started{
+			amount: amount, payer: t.Payer.ID, payee: t.Payee, status: p.Status(),
+			institution: cmp.Or(railOf(p.Payment, p.Leg(payment.PayeeLeg)), t.PayeeTenant),
 		}
+		switch {
+		case t.Start != nil:
+			s.name = t.Start.Name
+		case t.IsRepeat(): // Its terms do not have the author's name.
+			s.name = "repeat"
+		default:
+			continue
+		}
+		all = append(all, s)
 	}
 	return all
 }

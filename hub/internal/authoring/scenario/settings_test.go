@@ -98,6 +98,8 @@ func TestAFailingCaseWithSettingsSaysWhy(t *testing.T) {
 		{`payment: {payeeRail: acme}, expect: {balances: {green-1: 1000}}`, "the hub has rejected the order"},
 		{`payment: {payerRail: acme}, expect: {state: COMMITTED}`, `the tenant bluebank has no rail "acme"`},
 		{`payment: {tenant: redbank}, expect: {state: COMMITTED}`, `the settings have no tenant "redbank"`},
+		{`steps: [confirm: {}], expect: {state: COMMITTED}`, "nothing to confirm"},
+		{`expect: {asks: [release]}`, "the open questions are [], want [release]"},
 		{`variables: {rate: 2}, expect: {state: COMMITTED}`, "without the variable rate"},
 		{`steps: [pay: {amount: 5000 USD}], expect: {payments: [COMMITTED]}`, "the payments are [COMMITTED ABORTED], want [COMMITTED]"},
 		{`tenants: {greenbank: {payerLimits: [{period: year}]}}, expect: {state: COMMITTED}`, "a hub would not start with these settings"},

@@ -3,11 +3,14 @@ package scenario
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -20,15 +23,41 @@ type system struct {
 	prefix string
 	// accounts are those of the tenant, by the hub's ids.
 	accounts map[string]accountSpec
+	// shows reports whether a lookup shows an attribute.
+	shows func(attribute string) bool
 }
 
 func (r *run) systemAt(at payment.Place) ams.System {
 	prefix := r.books.prefix(at.Tenant) + payment.QualifiedAccount(at.System, "")
-	return system{r.books.ledger, r.places, at, prefix, r.Setup.Tenants[at.Tenant].Accounts}
+	shows := func(attribute string) bool {
+		return r.settings == nil || slices.Contains(shownAttributes(r.settings, at), attribute)
+	}
+	return system{r.books.ledger, r.places, at, prefix, r.Setup.Tenants[at.Tenant].Accounts, shows}
+}
+
+func shownAttributes(settings *config.Loaded, at payment.Place) []string {
+	t := settings.Hub.Tenants[slices.Index(settings.TenantIDs(), at.Tenant)]
+	for _, further := range t.AccountSystems {
+		if further.ID == at.System {
+			return further.Attributes
+		}
+	}
+	return t.AccountSystem.Attributes
+}
+
+func (s system) attributes(a ams.Account) map[string]string {
+	return maps.Clone(s.accounts[payment.QualifiedAccount(s.at.System, string(a))].Attributes)
+}
+
+// AccountAttributes implements ams.AttributeReader.
+func (s system) AccountAttributes(_ context.Context, a ams.Account) ams.Outcome[map[string]string] {
+	return ams.Done(s.attributes(a))
 }
 
 func (s system) details(a ams.Account) *ams.PartyDetails {
-	return &ams.PartyDetails{Attributes: s.accounts[payment.QualifiedAccount(s.at.System, string(a))].Attributes}
+	shown := s.attributes(a)
+	maps.DeleteFunc(shown, func(name, _ string) bool { return !s.shows(name) })
+	return &ams.PartyDetails{Attributes: shown}
 }
 
 func (s system) account(a ams.Account) ams.Account { return ams.Account(s.prefix) + a }
