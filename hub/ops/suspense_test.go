@@ -49,7 +49,7 @@ func TestOpenSuspenseOutlivesTheRetention(t *testing.T) {
 	if n, err := s.countUpTo(t.Context(), "SELECT 1 FROM payments WHERE "+maySuspend, nil, 9); n != 1 || err != nil {
 		t.Errorf("the query selects %d candidates: %v", n, err)
 	}
-	if _, err := s.write.ExecContext(t.Context(), "UPDATE payments SET reason = 'another sentence'"); err != nil {
+	if err := s.update(t.Context(), func(t *transaction) { t.exec("UPDATE payments SET reason = 'another sentence'") }); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := s.forget(t.Context(), 1_000_000); n != 4 || err != nil {
