@@ -17,8 +17,9 @@ func (l *Ledger) Fund(ctx context.Context, reference string, id ams.Account, amo
 	if err := op.reference.Check(); err != nil || reference == "" || !amount.IsPositive() {
 		return *rejection(ams.CodeInvalidRequest, "funding needs a positive amount and a reference of at most %d bytes", ams.MaxReference-len("fund:"))
 	}
+	reads := &readSet{References: []ams.Reference{op.reference}, Accounts: []ams.Account{id, ams.Account(opening + string(amount.Currency))}}
 	// Unlike once, this stores no rejection: the same deposit can be entered again after the account is unblocked.
-	return submit(ctx, l, func(b *batch) (none ams.Outcome[ams.Receipt], _ error) {
+	return enqueue(ctx, l, false, reads, func(b *batch) (none ams.Outcome[ams.Receipt], _ error) {
 		known, err := b.find(op.reference)
 		if err != nil {
 			return none, err

@@ -81,7 +81,10 @@ func (b *batch) readAccount(id ams.Account) (*account, error) {
 		return scanAccount(id, b.account.QueryRowContext(b.ctx, id))
 	}
 	row, err := declared(b.prefetched.Accounts, id)
-	return row.account(id), err
+	if row == nil {
+		return nil, err
+	}
+	return row.account(id), nil
 }
 
 // storedAccount has the columns of accounts.

@@ -79,14 +79,14 @@ func (w *writer) transactOnServer(requests []request, now time.Time) error {
 
 // takeSnapshot returns all the rows that the requests need, or else begins a transaction in which they can query.
 func (w *writer) takeSnapshot(requests []request) (*prefetched, error) {
-	if reads := readsOf(requests); reads != nil {
-		if rows, err := w.prefetch(reads); rows != nil || err != nil {
-			return rows, err
-		}
-	}
 	if slices.ContainsFunc(requests, func(r request) bool { return r.barrier }) {
 		if err := w.call(`SELECT post_changes('{}')`); err != nil {
 			return nil, err
+		}
+	}
+	if reads := readsOf(requests); reads != nil {
+		if rows, err := w.prefetch(reads); rows != nil || err != nil {
+			return rows, err
 		}
 	}
 	return nil, w.call(beginSnapshot)

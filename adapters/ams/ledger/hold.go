@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -64,7 +65,11 @@ type storedHold struct {
 
 func (b *batch) readHold(reference ams.Reference) (h storedHold, err error) {
 	if b.prefetched != nil {
-		return declared(b.prefetched.Holds, reference)
+		row, err := declared(b.prefetched.Holds, reference)
+		if row == nil {
+			return h, cmp.Or(err, sql.ErrNoRows)
+		}
+		return *row, nil
 	}
 	err = b.hold.QueryRowContext(b.ctx, reference).Scan(&h.Account, &h.Amount, &h.Booked, &h.State, &h.Expires, &h.EndedBy)
 	return h, err

@@ -145,5 +145,5 @@ func (l *Ledger) Capabilities() ams.Capabilities {
 // Health goes the way of a write: it fails when the books cannot be written any more, or a synchronous standby is missing.
 // It checks the marks of a [Witness], but does not fail because that has stopped the ledger.
 func (l *Ledger) Health(ctx context.Context) error {
-	return query(withoutAdmission(ctx), l, doNothing).Err()
+	return query(withoutAdmission(ctx), l, &readSet{}, doNothing).Err()
 }

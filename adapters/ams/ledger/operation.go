@@ -124,22 +124,30 @@ func (b *batch) find(reference ams.Reference) (*operation, error) {
 	if b.changes.concern(reference) { // a read does not see them
 		return nil, errConflict
 	}
-	if b.prefetched != nil {
-		_, err := declared(b.prefetched.unused, reference)
-		return nil, err
-	}
-	o := &operation{reference: reference}
-	var at int64
-	err := b.operation.QueryRowContext(b.ctx, reference).
-		Scan(&o.seq, &o.operation, &o.body, &o.code, &o.reason, &o.account, &o.amount.Minor, &o.amount.Currency, &o.target, &at)
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil, nil
-	}
+	row, err := b.readOperation(reference)
 	if err != nil {
 		return nil, fmt.Errorf("read operation %s: %w", reference, err)
 	}
-	o.at = fromMillis(at)
-	return o, nil
+	if row == nil {
+		return nil, nil
+	}
+	return &operation{
+		seq: row.Seq, reference: reference, operation: row.Operation, body: row.Body, code: row.Code, reason: row.Reason,
+		account: row.Account, amount: money.Amount{Minor: row.Amount, Currency: row.Currency}, target: row.Target, at: fromMillis(row.At),
+	}, nil
+}
+
+func (b *batch) readOperation(reference ams.Reference) (*operationRow, error) {
+	if b.prefetched != nil {
+		return declared(b.prefetched.Operations, reference)
+	}
+	var o operationRow
+	err := b.operation.QueryRowContext(b.ctx, reference).
+		Scan(&o.Seq, &o.Operation, &o.Body, &o.Code, &o.Reason, &o.Account, &o.Amount, &o.Currency, &o.Target, &o.At)
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil, nil
+	}
+	return &o, err
 }
 
 // record adds an operation's row and gives it its number within the batch.

@@ -9,7 +9,8 @@ import (
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
-// readSet names the rows that a decision may read. The account of each hold is implied.
+// readSet names the rows that a decision may read. A hold implies its account, or its operation if there is no such hold. A known
+// reference implies its reversal, its account and the clearing account of its currency.
 type readSet struct {
 	References []ams.Reference `json:"references,omitempty"`
 	Holds      []ams.Reference `json:"holds,omitempty"`
@@ -30,28 +31,33 @@ func readsOf(requests []request) *readSet {
 	return &all
 }
 
-// prefetchQuery reads a readSet. It is one statement, so it sees one snapshot. Each LIMIT keeps the plan at an index lookup for each key.
-const prefetchQuery = `WITH held AS (
-	SELECT h.* FROM jsonb_array_elements_text($1::jsonb -> 'holds') AS k, LATERAL (SELECT * FROM holds WHERE reference = k LIMIT 1) AS h)
+// prefetchQuery reads a readSet. It is one statement, so it sees one snapshot. Each subquery for one key keeps the plan at an index lookup.
+const prefetchQuery = `WITH held AS MATERIALIZED (
+	SELECT k, (SELECT h FROM holds h WHERE reference = k) AS h FROM jsonb_array_elements_text($1::jsonb -> 'holds') AS k),
+known AS MATERIALIZED (
+	SELECT k, (SELECT o FROM operations o WHERE reference = k) AS o
+	FROM (SELECT jsonb_array_elements_text($1::jsonb -> 'references') UNION ALL SELECT k FROM held WHERE h IS NULL) AS wanted (k))
 SELECT json_build_object(
-	'known', (SELECT count((SELECT 1 FROM operations WHERE reference = k)) FROM jsonb_array_elements_text($1::jsonb -> 'references') AS k),
-	'holds', (SELECT json_object_agg(reference, held) FROM held),
-	'accounts', (SELECT json_object_agg(id, a)
-		FROM (SELECT jsonb_array_elements_text($1::jsonb -> 'accounts') UNION ALL SELECT account FROM held) AS wanted (k),
-		LATERAL (SELECT * FROM accounts WHERE id = k LIMIT 1) AS a))`
+	'operations', (SELECT json_object_agg(k, o) FROM known),
+	'reversals', (SELECT json_object_agg(k, (SELECT reference FROM operations
+		WHERE operation = 'reverse' AND code = '' AND account <> '' AND target = k)) FROM known WHERE o IS NOT NULL),
+	'holds', (SELECT json_object_agg(k, h) FROM held),
+	'accounts', (SELECT json_object_agg(k, (SELECT a FROM accounts a WHERE id = k)) FROM (
+		SELECT jsonb_array_elements_text($1::jsonb -> 'accounts')
+		UNION SELECT (h).account FROM held
+		UNION SELECT unnest(ARRAY[(o).account, '` + clearing + `' || (o).currency]) FROM known WHERE o IS NOT NULL
+	) AS wanted (k) WHERE k IS NOT NULL))`
 
-// prefetched is the result of prefetchQuery.
+// prefetched is the result of prefetchQuery. A nil row does not exist in the books.
 type prefetched struct {
-	// Known counts the references that the books have already.
-	Known    int
-	Holds    map[ams.Reference]storedHold
-	Accounts map[ams.Account]storedAccount
-
-	unused map[ams.Reference]bool
+	Operations map[ams.Reference]*operationRow
+	// Reversals has the reference that has reversed each of the operations that exist.
+	Reversals map[ams.Reference]*ams.Reference
+	Holds     map[ams.Reference]*storedHold
+	Accounts  map[ams.Account]*storedAccount
 }
 
-// prefetch reads in one round trip what takes a snapshot several for each operation. It covers the usual case, in which all references
-// are new, and all holds and accounts exist. Otherwise it returns nil.
+// prefetch reads in one round trip what takes a snapshot several for each operation. It returns nil if a key is no valid text.
 func (w *writer) prefetch(reads *readSet) (*prefetched, error) {
 	argument, err := json.Marshal(reads)
 	if err != nil {
@@ -71,12 +77,8 @@ func (w *writer) prefetch(reads *readSet) (*prefetched, error) {
 	if err != nil {
 		return nil, err
 	}
-	if rows.Known > 0 || !hasAll(rows.Holds, reads.Holds) || !hasAll(rows.Accounts, reads.Accounts) {
+	if !hasAll(rows.Operations, reads.References) || !hasAll(rows.Holds, reads.Holds) || !hasAll(rows.Accounts, reads.Accounts) {
 		return nil, nil
-	}
-	rows.unused = map[ams.Reference]bool{}
-	for _, reference := range reads.References {
-		rows.unused[reference] = true
 	}
 	return &rows, nil
 }

@@ -16,7 +16,8 @@ func (l *Ledger) Release(ctx context.Context, request ams.ReleaseRequest) ams.Ou
 	}
 	op := operation{
 		reference: request.Reference, operation: ams.OperationRelease, target: request.Hold,
-		body: fmt.Sprintf("hold %q", request.Hold),
+		body:  fmt.Sprintf("hold %q", request.Hold),
+		reads: &readSet{References: []ams.Reference{request.Reference}, Holds: []ams.Reference{request.Hold}},
 	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) { return b.release(op) })
 }

@@ -18,6 +18,7 @@ func (l *Ledger) Reverse(ctx context.Context, request ams.ReverseRequest) ams.Ou
 	op := operation{
 		reference: request.Reference, operation: ams.OperationReverse, target: request.Original,
 		body: fmt.Sprintf("of %q", request.Original), reason: request.Reason,
+		reads: &readSet{References: []ams.Reference{request.Reference, request.Original}},
 	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) { return b.reverse(op) })
 }
@@ -78,6 +79,13 @@ func (b *batch) undoOf(original *operation) (effect, *ams.Rejection, error) {
 
 // reversal is the reference that reversed an operation, empty when none did.
 func (b *batch) reversal(original ams.Reference) (by ams.Reference, err error) {
+	if b.prefetched != nil {
+		found, err := declared(b.prefetched.Reversals, original)
+		if found == nil {
+			return "", err
+		}
+		return *found, nil
+	}
 	err = b.reversalOf.QueryRowContext(b.ctx, original).Scan(&by)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return "", fmt.Errorf("read the reversal of %s: %w", original, err)

@@ -12,7 +12,8 @@ func (l *Ledger) Status(ctx context.Context, reference ams.Reference) ams.Outcom
 	if err := reference.Check(); err != nil {
 		return ams.Rejected[ams.Status](ams.CodeInvalidRequest, "status: %s", err)
 	}
-	return query(ctx, l, func(b *batch) (ams.Outcome[ams.Status], error) {
+	reads := &readSet{References: []ams.Reference{reference}, Holds: []ams.Reference{reference}}
+	return query(ctx, l, reads, func(b *batch) (ams.Outcome[ams.Status], error) {
 		status, err := b.status(reference)
 		return ams.Done(status), err
 	})

@@ -65,8 +65,8 @@ func submit[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome
 }
 
 // query has the writer run a read after every write that has reached the books.
-func query[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
-	return enqueue(ctx, l, true, nil, run)
+func query[T any](ctx context.Context, l *Ledger, reads *readSet, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
+	return enqueue(ctx, l, true, reads, run)
 }
 
 func enqueue[T any](ctx context.Context, l *Ledger, barrier bool, reads *readSet, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
