@@ -205,7 +205,7 @@ func TestEveryRowIsPaidOnce(t *testing.T) {
 			step(t, gateway, &b, random.IntN(3) == 0)
 		}
 		end()
-		if n := len(w.of("local-transfer")); n != len(states) || w.most > 16 {
+		if n := len(w.of("local-transfer")); n != len(states) || w.most > 64 {
 			t.Errorf("seed %d: %d payments for %d rows, %d at the same time", seed, n, len(states), w.most)
 		}
 		if most := (len(states)+99)/100 + 1; steps > most {

@@ -27,7 +27,7 @@ import (
 // How much of the engine batches take, so that single payments do not wait behind them.
 const (
 	batchesAtOnce  = 4    // of a tenant; its others take turns with them, a hundred rows each
-	paymentsAtOnce = 16   // of a batch
+	paymentsAtOnce = 16   // of a batch, until its width grows
 	mostOpen       = 1000 // payments of a batch that no rail has accepted and that do not end; no more are started before some do
 )
 
@@ -153,11 +153,14 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 	accounts := rowPayers{engine: p.engine, tenant: s.Tenant, order: s.Batch}
 	var expectsPending atomic.Bool
 	expectsPending.Store(len(found.pending) > 0)
-	return len(rows), each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
+	var took atomic.Int64 // the sum of the rows' durations
+	err = each(ctx, slots.widthOf(s.Batch.ID), len(rows), func(ctx context.Context, i int) error {
 		if err := slots.enter(ctx); err != nil {
 			return err
 		}
 		defer slots.leave()
+		began := p.now()
+		defer func() { took.Add(int64(p.now().Sub(began))) }()
 		account, err := accounts.of(ctx, rows[i])
 		if err != nil {
 			return err
@@ -183,6 +186,10 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 		}
 		return found.add(rows[i].Row, seen, err)
 	})
+	if err == nil && len(rows) == contract.BatchPart {
+		slots.adapt(s.Batch.ID, time.Duration(took.Load())/contract.BatchPart)
+	}
+	return len(rows), err
 }
 
 // checkRunning returns errCancelled if a batch must start no further row, and otherwise its [supersededRows].
