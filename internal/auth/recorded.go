@@ -7,6 +7,7 @@ import (
 
 // downloads are the routes that export many payments as a file.
 var downloads = []string{
+	"GET /v1/batches/{id}/result.csv",
 	"GET /api/v1/transfers.csv",
 	"POST /api/v1/transactionRequests",
 	"GET /api/v1/batches/{id}/result.csv",
@@ -30,6 +31,7 @@ var Starts = []string{
 	"POST /v1/payments",
 	"POST /v1/payments/{id}/refunds",
 	"POST /v1/batches",
+	"POST /v1/batches/upload",
 	"POST /channel/transfer",
 	"POST /channel/transfer/{id}/refund",
 	"POST /channel/transactionRequest",

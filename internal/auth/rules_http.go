@@ -59,13 +59,17 @@ var HTTPRules = map[string]Rule{
 	"GET /v1/batches":                byAccount(Pay),
 	"GET /v1/batches/{id}":           byAccount(Pay),
 	"POST /v1/batches/{id}/cancel":   byAccount(Pay),
+	"POST /v1/batches/{id}/retry":    byAccount(Pay),
+	"POST /v1/batches/upload":        byAccount(Pay),
 
 	"GET /v1/accounts/{type}/{party}/balance": byAccount(Pay),
+	"GET /v1/batches/{id}/result.csv":         byAccount(Pay),
 
 	// Events and webhooks.
 	"GET /v1/events":                                   byAccount(Pay),
 	"POST /v1/webhooks":                                byAccount(Pay),
 	"GET /v1/webhooks":                                 byAccount(Pay),
+	"PUT /v1/webhooks/{id}":                            byAccount(Pay),
 	"DELETE /v1/webhooks/{id}":                         byAccount(Pay),
 	"POST /v1/webhooks/{id}/rotate":                    byAccount(Pay),
 	"GET /v1/webhooks/{id}/deliveries":                 byAccount(Pay),
