@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/breaks"
 	"github.com/payhub/payhub/hub/internal/dayclose"
+	"github.com/payhub/payhub/hub/internal/sheet"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -168,7 +169,7 @@ func (a *dayCloseAPI) exportDayClose(part func(*dayclose.Close) dayclose.Table) 
 		for _, row := range table.Rows[1:] {
 			for i := range row {
 				if !slices.Contains(table.Numbers, table.Rows[0][i]) {
-					row[i] = asText(row[i])
+					row[i] = sheet.AsText(row[i])
 				}
 			}
 		}

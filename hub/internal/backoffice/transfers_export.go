@@ -5,11 +5,10 @@ import (
 	"encoding/csv"
 	"io"
 	"net/http"
-	"regexp"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/sheet"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -108,21 +107,9 @@ func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.Tra
 func (m maskers) harmless(ctx context.Context, columns, row []string) []string {
 	masker := m.masker(ctx)
 	for i := range row {
-		row[i] = asText(masker.Value(columns[i], row[i]))
+		row[i] = sheet.AsText(masker.Value(columns[i], row[i]))
 	}
 	return row
-}
-
-// formulaStart matches where a spreadsheet may see a formula begin. One that splits at semicolons or tabs does not see our
-// quotes, so a cell can also begin after any separator or line break inside a value.
-var formulaStart = regexp.MustCompile(`(^|[,;|\t\r\n])([\p{Zs}"]*[=+\-@＝＋－＠])`)
-
-func asText(cell string) string {
-	cell = formulaStart.ReplaceAllString(cell, "$1'$2")
-	if strings.HasPrefix(cell, "\t") || strings.HasPrefix(cell, "\r") {
-		return "'" + cell
-	}
-	return cell
 }
 
 // timeOf writes a time in ms since the epoch; empty for 0.
