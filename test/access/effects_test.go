@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -76,13 +77,13 @@ func (h *hub) actionRoutes() (routes []string) {
 	described, err := openapi3.NewLoader().LoadFromData([]byte(h.as("viewer", "GET /api/v1/openapi.yaml", "").body))
 	h.must(err)
 	isAction := func(s *openapi3.SchemaRef) bool { return s.Ref == "#/components/schemas/Action" }
-	for path, item := range described.Paths.Map() {
+	for route, item := range described.Paths.Map() {
 		if item.Post == nil || item.Post.Responses.Value("202") == nil {
 			continue
 		}
 		schema := item.Post.Responses.Value("202").Value.Content.Get("application/json").Schema
 		if isAction(schema) || slices.ContainsFunc(schema.Value.OneOf, isAction) {
-			routes = append(routes, "POST "+path)
+			routes = append(routes, "POST "+route)
 		}
 	}
 	return routes
@@ -126,6 +127,7 @@ func (e *effects) webhooks() {
 	event := deliveries().values("id")[0]
 	e.expect("POST /v1/webhooks/{id}/deliveries/{event}/resend", "", "gets the event "+regexp.QuoteMeta(event), id, event)
 	e.expect("POST /v1/webhooks/{id}/rotate", "", "has a new secret", id)
+	e.expect("PUT /v1/webhooks/{id}", `{"url":"`+receiver+`/zqtoken/2"}`, "is changed, and gets the events of every type", id)
 	e.expect("DELETE /v1/webhooks/{id}", "", "webhook "+id+" .* is deleted", id)
 }
 
@@ -157,7 +159,9 @@ func (e *effects) batches() {
 	e.awaitBatch(id, `"failed":1`)
 	draft := e.expect("POST /api/v1/batches/{id}/retry", "{}", "is held for an approval", id).field("batchId")
 	e.expect("POST /api/v1/batches/{id}/reject", "", draft+" is rejected", draft)
-	e.expect("POST /batchtransactions/{id}/retry", "{}", "retries rows of the batch "+id, id)
+	id = path.Base(e.expect("POST /batchtransactions/{id}/retry", "{}", "retries rows of the batch "+id, id).field("PollingPath"))
+	e.awaitBatch(id, `"failed":1`)
+	e.expect("POST /v1/batches/{id}/retry", "{}", "retries rows of the batch "+id, id)
 	e.request("POST /v1/batches", strings.Replace(batchToBlue(""), `"2"`, `"3"`, 1))
 	for verb, outcome := range map[string]string{"approve": "approved", "approve-new-rows": "approved", "reject": "rejected"} {
 		id = e.request("POST /v1/batches", strings.Replace(batchToBlue(""), `"2"`, `"3"`, 1)).field("id")

@@ -72,7 +72,7 @@ func TestEveryChangeAndDownloadIsRecordedWithItsActor(t *testing.T) {
 		if !slices.Contains(downloads, "GET /api/v1/batch/detail") {
 			t.Fatalf("the downloads are only %v", downloads)
 		}
-		for _, pattern := range downloads {
+		for _, pattern := range append(downloads, "GET /v1/batches/{id}/result.csv") {
 			expect(pattern, "?command=download")
 		}
 		h.want(http.StatusCreated, send("POST /v1/payments", orderToBlue("1")))

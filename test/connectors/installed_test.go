@@ -58,15 +58,18 @@ func nodeModules(t *testing.T) string {
 }
 
 // pythonWith installs the pinned packages of python/ and gives the interpreter that has them.
-func pythonWith(t *testing.T) string {
+func pythonWith(t *testing.T) string { return pythonFor(t, "python") }
+
+// pythonFor is pythonWith for the packages of any folder.
+func pythonFor(t *testing.T, folder string) string {
 	t.Helper()
 	needs(t, "python3")
-	dir := cache(t, "python")
-	once(t, "python/requirements.txt", dir, func() error {
+	dir, list := cache(t, folder), folder+"/requirements.txt"
+	once(t, list, dir, func() error {
 		if err := command(".", "python3", "-m", "venv", dir); err != nil {
 			return err
 		}
-		return command(".", filepath.Join(dir, "bin", "pip"), "install", "-q", "-r", "python/requirements.txt")
+		return command(".", filepath.Join(dir, "bin", "pip"), "install", "-q", "-r", list)
 	})
 	return filepath.Join(dir, "bin", "python")
 }

@@ -1,7 +1,6 @@
 package payments_test
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -69,13 +68,17 @@ func (r v1Reference) examples(t *testing.T) map[string]v1Example {
 				all[o.OperationID] = e
 				continue
 			}
-			bodies := o.RequestBody.Content["application/json"].Examples
-			if len(bodies) == 0 {
-				t.Errorf("%s has no example", o.OperationID)
-			}
-			for name, body := range bodies {
-				e.body = string(body.Value)
-				all[o.OperationID+"/"+name] = e
+			for mediaType, content := range o.RequestBody.Content {
+				if len(content.Examples) == 0 {
+					t.Errorf("%s has no example", o.OperationID)
+				}
+				e.header["Content-Type"] = mediaType
+				for name, body := range content.Examples {
+					if isFile := json.Unmarshal(body.Value, &e.body) == nil; !isFile {
+						e.body = string(body.Value)
+					}
+					all[o.OperationID+"/"+name] = e
+				}
 			}
 		}
 	}
@@ -141,13 +144,17 @@ var v1Tour = []struct{ example, idOf, want string }{
 	{"getBatch", "createBatch/wages", `"committed":1`},
 	{"listBatches", "", `"state":"IN_PROGRESS"`},
 	{"cancelBatch", "createBatch/wages", `"committed":1`},
+	{"uploadBatch/wages", "", `"total":2`},
+	{"getBatchResult", "uploadBatch/wages", "254700000001,simrail,12.00,USD,,ABORTED,PARTY_NOT_FOUND"},
+	{"retryBatch/corrected", "uploadBatch/wages", `"retryOf":`},
 	{"listEvents", "", `"type":"payment.committed"`},
 	{"listWebhooks", "", `"url":`},
 	{"listDeliveries", "createWebhook/local", `"state":"succeeded"`},
 	{"resendDelivery", "createWebhook/local", `"state":"pending"`},
 	{"rotateWebhookSecret/hour", "createWebhook/local", `"secret":`},
+	{"changeWebhook/moved", "createWebhook/local", `/events"`},
 	{"deleteWebhook", "createWebhook/local", ""},
-	{"getBalance", "", `"booked":"932.50"`},
+	{"getBalance", "", `"booked":"909.50"`},
 }
 
 func TestV1IsDescribedAndItsExamplesWork(t *testing.T) {
@@ -170,7 +177,7 @@ func TestV1IsDescribedAndItsExamplesWork(t *testing.T) {
 				t.Fatalf("the document lacks the example %s", step.example)
 			}
 			delete(examples, step.example)
-			header := []string{"Content-Type: application/json"}
+			var header []string
 			for name, value := range e.header {
 				if name == "Idempotency-Key" && usedKeys[value] {
 					value = step.example
@@ -198,7 +205,9 @@ func firstID(t *testing.T, a dev.Answer) string {
 		ID    string
 		Items []struct{ ID string }
 	}
-	a.Body = cmp.Or(a.Body, "{}")
+	if a.Header.Get("Content-Type") != "application/json" {
+		return ""
+	}
 	if a.JSON(t, &response); len(response.Items) > 0 {
 		return response.Items[0].ID
 	}

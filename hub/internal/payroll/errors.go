@@ -40,6 +40,12 @@ type RowsError struct {
 // Error implements error.
 func (e *RowsError) Error() string { return e.Violations[0].String() }
 
+// ForbiddenError means that a row's payer is not among the accounts that the client is limited to.
+type ForbiddenError struct{ Violation }
+
+// Error implements error.
+func (e *ForbiddenError) Error() string { return e.String() }
+
 // RepeatCheckError means that a request is rejected unless it repeats an accepted one, and that this could not be checked.
 // The client must repeat it.
 type RepeatCheckError struct{ Cause error }

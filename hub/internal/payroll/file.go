@@ -45,6 +45,14 @@ func OrdersFile(body []byte, orders []public.Order) File {
 	return File{format: formatOrders, content: body, orders: orders}
 }
 
+// PathSeparator is the argument of [Violation.Path] that gives "payments.3.amount" or "line 4, amount".
+func (f File) PathSeparator() string {
+	if f.format == formatOrders {
+		return "."
+	}
+	return ", "
+}
+
 func (f File) checksum() string { return hex.EncodeToString(intake.Hash(f.content, f.hashed...)) }
 
 // read adds the file's rows to a list, which validates them.

@@ -17,6 +17,8 @@ func isRejection(err error) bool {
 	switch {
 	case errors.As(err, new(*RowsError)), errors.As(err, new(*RequestError)), errors.As(err, new(*intake.UnsupportedError)):
 		return true
+	case errors.As(err, new(*ForbiddenError)):
+		return true
 	case errors.Is(err, sdk.ErrKeyReused), errors.Is(err, sdk.ErrNotSupported), errors.Is(err, batch.ErrNeedsFormat):
 		return true
 	}

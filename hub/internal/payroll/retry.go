@@ -24,9 +24,9 @@ type Retried struct {
 	HeldID string
 }
 
-// Retry starts a client's retry, which needs no approver. It is idempotent.
-func (s *Service) Retry(ctx context.Context, r batch.Retry) (Retried, error) {
-	id, created, err := s.HoldRetry(ctx, r)
+// Retry starts a client's retry, which needs no approver. It is idempotent. accounts are as in [Request].
+func (s *Service) Retry(ctx context.Context, r batch.Retry, accounts ...string) (Retried, error) {
+	id, created, err := s.holdRetry(ctx, r, accounts)
 	if err != nil {
 		return Retried{}, err
 	}
@@ -39,6 +39,10 @@ func (s *Service) Retry(ctx context.Context, r batch.Retry) (Retried, error) {
 
 // HoldRetry is [batch.HoldRetry] with the tenant's current routes. It sets the order's time and checksum.
 func (s *Service) HoldRetry(ctx context.Context, r batch.Retry) (id string, created bool, err error) {
+	return s.holdRetry(ctx, r, nil)
+}
+
+func (s *Service) holdRetry(ctx context.Context, r batch.Retry, accounts []string) (id string, created bool, err error) {
 	if r.Rows != nil && len(r.Rows) == 0 {
 		return "", false, batch.InvalidError{"rows is empty: omit it to retry every failed row"}
 	}
@@ -64,8 +68,12 @@ func (s *Service) HoldRetry(ctx context.Context, r batch.Retry) (id string, crea
 			return nil, nil, err
 		}
 		rows := s.newRows(ctx, owner, original, "")
+		rows.accounts = accounts
 		for i, row := range failed {
 			failed[i] = rows.corrected(row, corrections[row.Row])
+		}
+		if rows.forbidden != nil {
+			return nil, nil, rows.forbidden
 		}
 		if err := rows.err(); err != nil {
 			return nil, nil, forOperator(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // Bounds of a batch. Validation errors beyond maxViolations are only counted, and reading stops at maxCounted.
@@ -68,6 +69,9 @@ type rowList struct {
 	// resolves is true once a row has got a party from resolution.
 	resolution resolution
 	resolves   bool
+	// accounts are as in [Request]. forbidden is the first row whose payer is not among them.
+	accounts  []string
+	forbidden *ForbiddenError
 
 	rows       batch.Rows
 	sums       map[string]money.Amount
@@ -138,6 +142,9 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 	}
 	l.unique(&v, where, names.RequestID, f.RequestID)
 	payer := parseParty(&v, names.PayerType, f.PayerType, names.Payer, f.Payer)
+	if len(v) == 0 {
+		l.authorize(where, names.Payer, payer)
+	}
 	payee := parseParty(&v, names.PayeeType, f.PayeeType, names.Payee, f.Payee)
 	institution, rail := l.route(&v, names, f, payee)
 	payee.FSP = rail
@@ -172,6 +179,12 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 		l.rows.Add(row)
 	}
 	return row
+}
+
+func (l *rowList) authorize(where, field string, payer contract.Party) {
+	if l.forbidden == nil && !(public.Viewer{Accounts: l.accounts}).Covers(payer) {
+		l.forbidden = &ForbiddenError{Violation{Row: where, Field: field, Problem: "is not one of the caller's accounts"}}
+	}
 }
 
 var zeroAmount = regexp.MustCompile(`^0+(\.0+)?$`)
@@ -265,6 +278,8 @@ func (l *rowList) amounts() (all []money.Amount) {
 // err returns nil if the file can be paid.
 func (l *rowList) err() error {
 	switch {
+	case l.forbidden != nil:
+		return l.forbidden
 	case l.errorCount > 0:
 		return l.rowsError()
 	case l.rows.Count() == 0:

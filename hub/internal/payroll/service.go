@@ -51,6 +51,8 @@ func New(deps Dependencies) *Service { return &Service{deps} }
 // Request is a client's batch.
 type Request struct {
 	Tenant tenant.Tenant
+	// Accounts are the payers that the client is limited to, as in public.Viewer. Empty is no limit.
+	Accounts []string
 	// Order has what the client has sent beside the rows. The service adds the id, the time, the checksum and the totals.
 	Order contract.BatchOrder
 	File  File
@@ -97,7 +99,7 @@ func (s *Service) Accept(ctx context.Context, r Request) (Accepted, error) {
 
 func (s *Service) accept(ctx context.Context, r Request, resolved resolution) (Accepted, error) {
 	rows := s.newRows(ctx, r.Tenant, r.Order, r.File.payee)
-	rows.resolution = resolved
+	rows.resolution, rows.accounts = resolved, r.Accounts
 	if err := s.validate(r.Order, r.File, rows); err != nil {
 		return Accepted{}, err
 	}
@@ -106,7 +108,8 @@ func (s *Service) accept(ctx context.Context, r Request, resolved resolution) (A
 		return Accepted{}, err
 	}
 	log := s.deps.Log.With("batchId", accepted.ID)
-	if accepted.Created { // The float of a repeat has paid some of the rows already.
+	// The float of a repeat has paid some of the rows already, and a limited client must not learn the tenant's float.
+	if accepted.Created && len(r.Accounts) == 0 {
 		rows.warnOfFloats(ctx, s.deps.Rails, log)
 	}
 	log.Info("a batch was accepted", "payments", rows.rows.Count(), "new", accepted.Created)

@@ -56,10 +56,8 @@ func batchFilter(r *rest.Request) (f ops.SubmittedFilter, err error) {
 	if len(r.Viewer.Accounts) > 0 {
 		f.CreatedBy = r.Viewer.Caller
 	}
-	if query := r.URL.Query(); query.Has("state") {
-		if err := rest.Check("state", "BatchState", query.Get("state")); err != nil {
-			return f, err
-		}
+	if err := r.CheckQuery(map[string]string{"state": "BatchState"}); err != nil {
+		return f, err
 	}
 	if f.Started.From, err = boundOf(r, "createdFrom"); err != nil {
 		return f, err

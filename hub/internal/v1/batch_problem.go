@@ -18,16 +18,21 @@ import (
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 )
 
-// batchProblem maps an error of [payroll.Service.Accept].
-func batchProblem(ctx context.Context, err error) error {
+// batchProblem maps an error of [payroll.Service.Accept]. separator stands between a row and its field.
+func batchProblem(ctx context.Context, err error, separator string) error {
 	if invalid, ok := errors.AsType[*payroll.RowsError](err); ok {
-		return rowsProblem(invalid)
+		return rowsProblem(invalid, separator)
+	}
+	if forbidden, ok := errors.AsType[*payroll.ForbiddenError](err); ok {
+		return forbiddenAccount(forbidden.Path(separator))
 	}
 	if invalid, ok := errors.AsType[*payroll.RequestError](err); ok {
 		return rest.InvalidFields([]rest.FieldError{{Field: invalid.Field, Detail: invalid.Reason}})
 	}
 	var busy *sdk.Busy
 	switch {
+	case errors.As(err, new(*rest.Problem)):
+		return err
 	case errors.Is(err, payroll.ErrBusy):
 		return retryAfter(10*time.Second, rest.Errorf(rest.TooManyRequests, "%v"+again, err))
 	case errors.Is(err, payroll.ErrTooManyRows):
@@ -47,10 +52,28 @@ func batchProblem(ctx context.Context, err error) error {
 	return engineProblem(ctx, err, flows.Batch)
 }
 
-func rowsProblem(invalid *payroll.RowsError) error {
+// retryProblem maps an error of [payroll.Service.Retry].
+func retryProblem(ctx context.Context, err error) error {
+	if invalid, ok := errors.AsType[batch.InvalidError](err); ok {
+		var all []rest.FieldError
+		for _, sentence := range invalid {
+			all = append(all, rest.FieldError{Field: "rows", Detail: sentence})
+		}
+		return rest.InvalidFields(all)
+	}
+	switch {
+	case errors.Is(err, batch.ErrNotRetryable), errors.Is(err, batch.ErrDraft):
+		return rest.Errorf(rest.InvalidState, "%v", err)
+	case errors.Is(err, sdk.ErrNotFound):
+		return rest.Errorf(rest.InvalidState, "the batch has not started, so no row has failed")
+	}
+	return batchProblem(ctx, err, ", ")
+}
+
+func rowsProblem(invalid *payroll.RowsError, separator string) error {
 	var all []rest.FieldError
 	for _, v := range invalid.Violations {
-		all = append(all, rest.FieldError{Field: v.Path("."), Detail: v.Path(".") + " " + v.Problem})
+		all = append(all, rest.FieldError{Field: v.Path(separator), Detail: v.Path(separator) + " " + v.Problem})
 	}
 	if invalid.Unlisted != "" {
 		all = append(all, rest.FieldError{Field: "body", Detail: invalid.Unlisted})

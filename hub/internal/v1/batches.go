@@ -8,7 +8,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/auth"
@@ -18,14 +17,20 @@ import (
 // batches serves /v1/batches.
 type batches struct{ *API }
 
-const batchScheduled = "SCHEDULED"
+const (
+	batchScheduled = "SCHEDULED"
+	maxBatchBody   = 8 << 20
+)
 
 type batchObject struct {
 	ID          string            `json:"id"`
 	State       string            `json:"state"`
 	Purpose     string            `json:"purpose,omitempty"`
 	Metadata    map[string]string `json:"metadata,omitempty"`
+	FileName    string            `json:"fileName,omitempty"`
+	Program     string            `json:"program,omitempty"`
 	RetryOf     string            `json:"retryOf,omitempty"`
+	HeldBatch   string            `json:"heldBatch,omitempty"`
 	Counts      batchCounts       `json:"counts"`
 	Totals      []batchTotal      `json:"totals"`
 	DuplicateOf string            `json:"duplicateOf,omitempty"`
@@ -64,7 +69,7 @@ func (h batches) create(r *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	for i, row := range order.Payments {
-		if err := checkRow(r, fmt.Sprint("payments.", i), row); err != nil {
+		if err := checkRow(r, fmt.Sprint("payments.", i), row, order.Program); err != nil {
 			return rest.Response{}, err
 		}
 	}
@@ -72,28 +77,32 @@ func (h batches) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	accepted, err := h.Batches.Accept(r.Context(), order.request(e))
+	stored := contract.BatchOrder{
+		CorrelationID: e.Key, Purpose: order.Purpose, CreatedBy: e.CreatedBy, ExecuteAt: millis(order.ExecuteAt),
+		Program: order.Program, Institution: order.Registrar, Labels: contract.BatchLabels{Metadata: order.Metadata},
+	}
+	return h.accept(r, stored, payroll.OrdersFile(e.Content, order.Payments))
+}
+
+// accept creates the batch of a list or a file.
+func (h batches) accept(r *rest.Request, order contract.BatchOrder, file payroll.File) (rest.Response, error) {
+	accepted, err := h.Batches.Accept(r.Context(), payroll.Request{
+		Tenant: r.Tenant, Accounts: r.Viewer.Accounts, Order: order, File: file,
+		Rejection: checkProgram(h.Orders.Directories[r.Tenant.ID], order.Program),
+	})
 	if err != nil {
-		return rest.Response{}, batchProblem(r.Context(), err)
+		return rest.Response{}, batchProblem(r.Context(), err, file.PathSeparator())
 	}
 	b, err := h.read(r, accepted.ID)
-	if len(r.Viewer.Accounts) == 0 { // Warnings may name the tenant's float.
-		b.Warnings = accepted.Warnings
-	}
+	b.Warnings = accepted.Warnings
 	return created("/v1/batches/"+accepted.ID, !accepted.Created, b), err
 }
 
-func (b BatchRequest) request(e intake.Envelope) payroll.Request {
-	order := contract.BatchOrder{
-		CorrelationID: e.Key, Purpose: b.Purpose, CreatedBy: e.CreatedBy, ExecuteAt: millis(b.ExecuteAt),
-		Labels: contract.BatchLabels{Metadata: b.Metadata},
-	}
-	return payroll.Request{Tenant: e.Tenant, Order: order, File: payroll.OrdersFile(e.Content, b.Payments)}
-}
-
 // checkRow rejects what a row of a batch cannot hold.
-func checkRow(r *rest.Request, field string, row public.Order) error {
+func checkRow(r *rest.Request, field string, row public.Order, program string) error {
 	switch {
+	case row.From.ID == "" && program == "":
+		return rest.Invalid(field+".from", "is required")
 	case row.From.Institution != "" && row.From.Institution != r.Tenant.ID:
 		return rest.Invalid(field+".from.institution", "must be the caller's tenant: a batch cannot collect")
 	case row.From.BankCode != "":
@@ -101,7 +110,7 @@ func checkRow(r *rest.Request, field string, row public.Order) error {
 	case row.From.Address != contract.Address{}:
 		return rest.Invalid(field+".from.address", "is not available in a batch")
 	}
-	return checkAccount(r, field+".from", row.From)
+	return nil
 }
 
 func (h batches) get(r *rest.Request) (rest.Response, error) {
@@ -143,20 +152,29 @@ func (h batches) cancel(r *rest.Request) (rest.Response, error) {
 	return rest.OK(b), err
 }
 
-// read returns a batch. A key with limited accounts finds only those that it has created.
-func (h batches) read(r *rest.Request, id string) (batchObject, error) {
+// submitted returns the order of a batch. A key with limited accounts finds only those that it has created.
+func (h batches) submitted(r *rest.Request, id string) (contract.BatchOrder, error) {
 	missing := rest.Errorf(rest.NotFound, "there is no such batch")
 	if len(id) > maxID {
-		return batchObject{}, missing
+		return contract.BatchOrder{}, missing
 	}
 	order, _, err := batch.Submitted(r.Context(), h.Engine, r.Tenant.ID, id)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
-		return batchObject{}, missing
+		return contract.BatchOrder{}, missing
 	case err != nil:
-		return batchObject{}, err
+		return contract.BatchOrder{}, err
 	case len(r.Viewer.Accounts) > 0 && order.CreatedBy != auth.Origin(r.Context()):
-		return batchObject{}, missing
+		return contract.BatchOrder{}, missing
+	}
+	return order, nil
+}
+
+// read returns a batch with its current counts.
+func (h batches) read(r *rest.Request, id string) (batchObject, error) {
+	order, err := h.submitted(r, id)
+	if err != nil {
+		return batchObject{}, err
 	}
 	s, err := batch.Find(r.Context(), h.Engine, h.BatchTotals, r.Tenant.ID, id)
 	if err != nil {
@@ -164,7 +182,7 @@ func (h batches) read(r *rest.Request, id string) (batchObject, error) {
 	}
 	b := batchObject{
 		ID: id, State: s.Status, Purpose: s.Purpose, DuplicateOf: s.PossibleDuplicateOf, CreatedAt: time.UnixMilli(s.CreatedAt).UTC(),
-		Metadata: order.Labels.Metadata, RetryOf: s.RetryOf,
+		Metadata: order.Labels.Metadata, FileName: order.FileName, Program: order.Program, RetryOf: s.RetryOf,
 		Counts: batchCounts{
 			Total: s.Total, Committed: s.Successful, Aborted: s.Failed, InDoubt: s.InDoubt,
 			Pending: s.Ongoing, Cancelled: s.Cancelled, Skipped: s.Skipped, Returned: s.Returned, Refunded: s.Refunded,

@@ -72,12 +72,8 @@ func (h payments) list(r *rest.Request) (rest.Response, error) {
 
 func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, error) {
 	f := ops.CallerFilter{Tenant: r.Tenant.ID, State: contract.State(query.Get("state"))}
-	for _, enum := range [][2]string{{"state", "State"}, {"kind", "Kind"}} {
-		if name := enum[0]; query.Has(name) {
-			if err := rest.Check(name, enum[1], query.Get(name)); err != nil {
-				return f, err
-			}
-		}
+	if err := r.CheckQuery(map[string]string{"state": "State", "kind": "Kind"}); err != nil {
+		return f, err
 	}
 	var err error
 	if f.Started.From, err = boundOf(r, "createdFrom"); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/directory"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/auth"
@@ -25,6 +26,9 @@ import (
 type PaymentRequest struct {
 	public.Order
 	Confirm bool `json:"confirm,omitempty"`
+	// Kind is empty, or a collection.
+	Kind payment.InstructionKind `json:"kind,omitempty"`
+	Programme
 }
 
 // RefundRequest is the body of POST /v1/payments/{id}/refunds.
@@ -42,6 +46,7 @@ type BatchRequest struct {
 	Purpose   string            `json:"purpose"`
 	ExecuteAt time.Time         `json:"executeAt"`
 	Metadata  map[string]string `json:"metadata,omitempty"`
+	Programme
 }
 
 // Instruction returns the instruction of the order.
@@ -81,7 +86,8 @@ func envelopeOf(r *rest.Request, body any) (intake.Envelope, error) {
 const headerCallback = "X-CallbackURL"
 
 // order returns the order of a request. Money from outside the tenant makes it a collection or a request to pay.
-func (p PaymentRequest) order(e intake.Envelope) intake.Order {
+func (p PaymentRequest) order(e intake.Envelope, d directory.Directory) intake.Order {
+	e.Program, e.Registrar = p.Program, p.Registrar
 	o := intake.Order{
 		Envelope: e, Kind: payment.KindTransfer, API: journal.APITransfer, SharedKey: true,
 		Payer: p.From.Identifier(), Payee: p.To.Identifier(), Amount: contract.Amount{Value: p.Amount, Currency: p.Currency},
@@ -91,18 +97,42 @@ func (p PaymentRequest) order(e intake.Envelope) intake.Order {
 	switch from := p.From.Institution; {
 	case e.Tenant.HasRail(from):
 		o.Kind, o.Via = payment.KindCollection, from
+	case p.Kind == payment.KindCollection:
+		o.Kind = payment.KindCollection
+		o.RoutedRail, o.Rejection = routedRail(o)
 	case from != "" && from != e.Tenant.ID:
 		o.Kind, o.API = payment.KindRequest, journal.APIRequest
 	}
 	if p.ExpiresAt.UTC().Year() > 9999 {
 		o.Rejection = rest.Invalid("expiresAt", "must be before the year 10000")
 	}
+	o.Rejection = cmp.Or(checkProgram(d, o.Program), checkPayer(d, o), o.Rejection)
 	return o
 }
 
-func checkAccount(r *rest.Request, field string, party public.Party) error {
-	if !r.Viewer.Covers(party.Identifier()) {
-		return forbiddenAccount(field)
+// routedRail returns the rail of a collection that names none of the tenant's.
+func routedRail(o intake.Order) (string, error) {
+	if o.Payer.FSP != "" {
+		return "", rest.Invalid("from.institution", "of a collection must be absent, or one of the rails %v", o.Tenant.Rails)
+	}
+	rail := intake.CollectionRail(o.Tenant, o.Payer, o.Amount.Currency, false)
+	if rail == "" {
+		return "", rest.Invalid("from.institution", "is required, because no route matches the payer; the rails are %v", o.Tenant.Rails)
+	}
+	return rail, nil
+}
+
+// checkPayer requires a payer, unless the account of the order's programme pays.
+func checkPayer(d directory.Directory, o intake.Order) error {
+	switch {
+	case o.Program != "" && o.Kind != payment.KindTransfer:
+		return rest.Invalid("program", "is only for a transfer or a payout")
+	case o.Payer.ID != "":
+		return nil
+	case o.Program == "":
+		return rest.Invalid("from", "is required")
+	case d.LacksPayerOf(o.Program):
+		return rest.Invalid("from", directory.NoPayer, o.Program)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (h payments) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	accepted, err := h.Orders.Submit(r.Context(), body.order(envelope))
+	accepted, err := h.Orders.Submit(r.Context(), body.order(envelope, h.Orders.Directories[r.Tenant.ID]))
 	if err != nil {
 		return rest.Response{}, problemOf(err)
 	}
@@ -48,7 +48,8 @@ func (h payments) check(r *rest.Request) (rest.Response, error) {
 	if err := r.Decode("PaymentRequest", &body); err != nil {
 		return rest.Response{}, err
 	}
-	plan, err := h.Orders.Check(r.Context(), body.order(intake.Envelope{Tenant: r.Tenant, Accounts: r.Viewer.Accounts}))
+	envelope := intake.Envelope{Tenant: r.Tenant, Accounts: r.Viewer.Accounts}
+	plan, err := h.Orders.Check(r.Context(), body.order(envelope, h.Orders.Directories[r.Tenant.ID]))
 	return rest.OK(checked(plan)), problemOf(err)
 }
 

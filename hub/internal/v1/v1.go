@@ -57,10 +57,16 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "POST /v1/payments/{id}/refunds", Handle: payments.refund},
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"institution", "currency", "bankCode"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
-		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: 8 << 20},
+		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: maxBatchBody},
+		{
+			Pattern: "POST /v1/batches/upload", Handle: batches.upload, Query: uploadParameters, MediaTypes: uploadMediaTypes,
+			Timeout: time.Minute, MaxBody: maxBatchBody,
+		},
 		{Pattern: "GET /v1/batches", Handle: batches.list, Query: batchListParameters},
 		{Pattern: "GET /v1/batches/{id}", Handle: batches.get},
 		{Pattern: "POST /v1/batches/{id}/cancel", Handle: batches.cancel, Timeout: time.Minute},
+		{Pattern: "GET /v1/batches/{id}/result.csv", Handle: batches.result, Timeout: 5 * time.Minute},
+		{Pattern: "POST /v1/batches/{id}/retry", Handle: batches.retry, Timeout: time.Minute, MaxBody: maxBatchBody},
 	}
 }
 

@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -23,6 +22,7 @@ func (s *Service) Routes() []rest.Route {
 	return []rest.Route{
 		{Pattern: "POST /v1/webhooks", Handle: s.changing(s.create)},
 		{Pattern: "GET /v1/webhooks", Handle: s.list},
+		{Pattern: "PUT /v1/webhooks/{id}", Handle: s.changing(s.change)},
 		{Pattern: "DELETE /v1/webhooks/{id}", Handle: s.changing(s.remove)},
 		{Pattern: "POST /v1/webhooks/{id}/rotate", Handle: s.changing(s.rotate)},
 		{Pattern: "GET /v1/webhooks/{id}/deliveries", Query: []string{"state", "after", "limit"}, Handle: s.listDeliveries},
@@ -104,22 +104,33 @@ func (s *Service) named(r *rest.Request) (*registry, webhook, error) {
 	return all, *w, nil
 }
 
-// requested returns the webhook of a request's body.
-func (s *Service) requested(r *rest.Request) (w webhook, err error) {
-	var body struct {
-		URL        string   `json:"url"`
-		Types      []string `json:"types"`
-		StopOnGone bool     `json:"stopOnGone"`
-	}
-	if err := r.Decode("WebhookRequest", &body); err != nil {
-		return w, err
+// settings are what a caller chooses of a webhook.
+type settings struct {
+	URL        string   `json:"url"`
+	Types      []string `json:"types"`
+	StopOnGone bool     `json:"stopOnGone"`
+}
+
+func (s settings) areThoseOf(w webhook) bool {
+	return s.URL == w.URL && slices.Equal(s.Types, w.Types) && s.StopOnGone == w.StopOnGone
+}
+
+// requestedSettings validates the body of a creation or a change.
+func (s *Service) requestedSettings(r *rest.Request) (wanted settings, err error) {
+	if err := r.Decode("WebhookRequest", &wanted); err != nil {
+		return wanted, err
 	}
 	policy, _ := s.policy(r.Tenant.ID)
-	if err := policy.Check(body.URL); err != nil {
-		return w, rest.Invalid("url", "is rejected: %v", err)
+	if err := policy.Check(wanted.URL); err != nil {
+		return wanted, rest.Invalid("url", "is rejected: %v", err)
 	}
-	w = webhook{Tenant: r.Tenant.ID, Owner: ownerOf(r), URL: body.URL, Types: body.Types, Salt: rand.Text(), By: auth.Origin(r.Context())}
-	w.StopOnGone, w.CreatedBy = body.StopOnGone, w.By
+	return wanted, nil
+}
+
+// newWebhook returns the webhook that a request creates.
+func (s *Service) newWebhook(r *rest.Request, wanted settings) (w webhook, err error) {
+	w = webhook{Tenant: r.Tenant.ID, Owner: ownerOf(r), URL: wanted.URL, Types: wanted.Types, Salt: rand.Text(), By: auth.Origin(r.Context())}
+	w.StopOnGone, w.CreatedBy = wanted.StopOnGone, w.By
 	w.ID, err = requestID(r)
 	w.Seal = s.Key.seal(w)
 	return w, err
@@ -127,7 +138,11 @@ func (s *Service) requested(r *rest.Request) (w webhook, err error) {
 
 func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	ctx := r.Context()
-	w, err := s.requested(r)
+	wanted, err := s.requestedSettings(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	w, err := s.newWebhook(r, wanted)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -135,10 +150,11 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	hadSettings := func(change webhook) bool { return change.ID == w.ID && wanted.areThoseOf(change) }
 	switch earlier := all.find(w.ID); {
 	case earlier == nil:
 		err = all.put(ctx, w, s.Now())
-	case earlier.Deleted, earlier.URL != w.URL, !slices.Equal(earlier.Types, w.Types), earlier.StopOnGone != w.StopOnGone:
+	case earlier.Deleted, !slices.ContainsFunc(all.changes, hadSettings):
 		err = rest.Errorf(rest.KeyReused, "the Idempotency-Key belongs to another webhook, or to a deleted one")
 	default:
 		w = *earlier
@@ -146,7 +162,7 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	noteEffect(r, w, fmt.Sprintf("is created for the events %s", cmp.Or(strings.Join(w.Types, " "), "of every type")))
+	noteEffect(r, w, "is created for the events "+typesText(w))
 	header := http.Header{"Location": {"/v1/webhooks/" + w.ID}}
 	return rest.Response{Status: http.StatusCreated, Header: header, Body: s.showWithSecret(w)}, s.queueOf(w).Open(ctx)
 }

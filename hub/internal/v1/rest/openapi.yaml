@@ -41,6 +41,7 @@ paths:
       summary: Create a payment
       description: |
         A `from` on a rail makes a collection, and one at another tenant or DFSP makes a request to pay.
+        With `kind: collection`, the tenant's routes choose the rail.
         A repeated request returns the same payment as it is now.
       parameters:
         - $ref: '#/components/parameters/Tenant'
@@ -331,6 +332,47 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/BatchList'}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/batches/upload:
+    post:
+      operationId: uploadBatch
+      tags: [batches]
+      summary: Create a batch from a file
+      description: |
+        The body is a CSV file or an xlsx workbook of at most 8 MiB. One invalid row rejects the whole file, and the error names its
+        line and column. `Content-Type` may also be `text/csv` or that of a workbook.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - {name: fileName, in: query, description: The name that operators see., schema: {$ref: '#/components/schemas/Text'}}
+        - {name: purpose, in: query, description: A code for the purpose of all rows., schema: {$ref: '#/components/schemas/Code'}}
+        - {name: executeAt, in: query, description: 'When to start, at most 31 days ahead.', schema: {type: string, format: date-time}}
+        - name: institution
+          in: query
+          description: The tenant, rail or DFSP of each payee whose row names none.
+          schema: {$ref: '#/components/schemas/Institution'}
+        - name: program
+          in: query
+          description: A programme of the tenant's directory. Its account pays the rows without a payer.
+          schema: {$ref: '#/components/schemas/Label'}
+        - name: registeringInstitution
+          in: query
+          description: The institution that has registered the beneficiaries. The directory's adapter gets it.
+          schema: {$ref: '#/components/schemas/Label'}
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: {type: string, format: binary}
+            examples:
+              wages:
+                summary: Two wages, of which the second has an unknown payee
+                value: |
+                  request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,payee_dfsp_id,amount,currency
+                  june-1,MSISDN,27710101999,MSISDN,27713803912,bluebank,11.00,USD
+                  june-2,MSISDN,27710101999,MSISDN,254700000001,simrail,12.00,USD
+      responses:
+        '201': {$ref: '#/components/responses/Batch'}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/batches/{id}:
     get:
       operationId: getBatch
@@ -343,6 +385,51 @@ paths:
         - $ref: '#/components/parameters/BatchID'
       responses:
         '200': {$ref: '#/components/responses/Batch'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/batches/{id}/result.csv:
+    get:
+      operationId: getBatchResult
+      tags: [batches]
+      summary: Download a batch's result
+      description: |
+        Returns one line for each row, with the columns `row`, `request_id`, `payer_identifier_type`, `payer_identifier`,
+        `payee_identifier_type`, `payee_identifier`, `payee_dfsp_id`, `amount`, `currency`, `note`, `status`, `error_code`, `reason`,
+        `transaction_id`, `completed_at`, `returned_amount` and `refunded_amount`. The file may gain columns.
+
+        `status` is the state of the row's payment, `NOT_STARTED`, or `SKIPPED` for a duplicate that was left out. `transaction_id` is
+        the payment's `id`. A value that a spreadsheet would take for a formula, such as `+254708374149`, has a leading apostrophe.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/BatchID'
+      responses:
+        '200':
+          description: The rows as they are now, also before the batch has ended.
+          content:
+            text/csv:
+              schema: {type: string}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/batches/{id}/retry:
+    post:
+      operationId: retryBatch
+      tags: [batches]
+      summary: Retry failed rows
+      description: |
+        Pays failed or returned rows again, as a new batch. A row is retried once, so if it fails again, retry the new batch.
+        A row that has not failed, or that only an operator may retry, is a 409.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/BatchID'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RetryRequest'}
+            examples:
+              corrected:
+                summary: Correct the unknown payee in the example of a file
+                value: {rows: [{row: 2, to: {id: '254708374149'}}]}
+      responses:
+        '201': {$ref: '#/components/responses/Batch'}
         default: {$ref: '#/components/responses/Problem'}
   /v1/batches/{id}/cancel:
     post:
@@ -403,6 +490,7 @@ paths:
           links:
             listDeliveries: {operationId: listDeliveries, parameters: {id: '$response.body#/id'}}
             rotateWebhookSecret: {operationId: rotateWebhookSecret, parameters: {id: '$response.body#/id'}}
+            changeWebhook: {operationId: changeWebhook, parameters: {id: '$response.body#/id'}}
             deleteWebhook: {operationId: deleteWebhook, parameters: {id: '$response.body#/id'}}
           content:
             application/json:
@@ -424,6 +512,32 @@ paths:
               schema: {$ref: '#/components/schemas/WebhookList'}
         default: {$ref: '#/components/responses/Problem'}
   /v1/webhooks/{id}:
+    put:
+      operationId: changeWebhook
+      tags: [webhooks]
+      summary: Change a webhook
+      description: |
+        Replaces all settings, so an absent field gets its default. Only the caller that has created the webhook can change it.
+        The secret stays, and waiting deliveries go to the new URL.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/WebhookID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/WebhookRequest'}
+            examples:
+              moved:
+                summary: All events of payments, to another path
+                value: {url: 'http://127.0.0.1:9000/events'}
+      responses:
+        '200':
+          description: The webhook without its secret.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Webhook'}
+        default: {$ref: '#/components/responses/Problem'}
     delete:
       operationId: deleteWebhook
       tags: [webhooks]
@@ -561,6 +675,8 @@ components:
       description: The batch.
       links:
         getBatch: {operationId: getBatch, parameters: {id: '$response.body#/id'}}
+        getBatchResult: {operationId: getBatchResult, parameters: {id: '$response.body#/id'}}
+        retryBatch: {operationId: retryBatch, parameters: {id: '$response.body#/id'}}
         cancelBatch: {operationId: cancelBatch, parameters: {id: '$response.body#/id'}}
       headers:
         X-Request-Id: {$ref: '#/components/headers/RequestID'}
@@ -625,6 +741,8 @@ components:
     Line: {type: string, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
     Cursor: {type: string, pattern: '^[!-~]*$'}
     Code: {type: string, pattern: '^[!-~]{1,35}$'}
+    Institution: {type: string, pattern: '^[!-~]{1,64}$'}
+    Label: {type: string, pattern: '^[ -~]{1,128}$'}
     Strings: {type: object, additionalProperties: {type: string}}
     Attributes:
       type: object
@@ -668,9 +786,9 @@ components:
     PaymentRequest:
       type: object
       additionalProperties: false
-      required: [from, to, amount, currency]
+      required: [to, amount, currency]
       properties:
-        from: {$ref: '#/components/schemas/PartyRequest', description: The payer.}
+        from: {$ref: '#/components/schemas/PartyRequest', description: The payer. Required unless the account of `program` pays.}
         to: {$ref: '#/components/schemas/PartyRequest', description: The payee.}
         amount: {$ref: '#/components/schemas/Amount'}
         currency: {$ref: '#/components/schemas/Currency'}
@@ -681,6 +799,16 @@ components:
           $ref: '#/components/schemas/Text'
           description: The caller's own reference, by which it can list payments. It need not be unique.
         metadata: {$ref: '#/components/schemas/Metadata'}
+        kind:
+          type: string
+          enum: [collection]
+          description: Collect from the payer on a rail. Without `from.institution`, the tenant's routes choose that rail.
+        program:
+          $ref: '#/components/schemas/Label'
+          description: A programme of the tenant's directory, for a transfer or a payout. Its account pays if there is no `from`.
+        registeringInstitution:
+          $ref: '#/components/schemas/Label'
+          description: The institution that has registered the beneficiary. The directory's adapter gets it.
         confirm: {type: boolean, description: Stop at the quote until the payment is confirmed. Not with `executeAt`.}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
         expiresAt: {type: string, format: date-time, description: When to give up a payment that has not been sent.}
@@ -866,6 +994,40 @@ components:
         purpose: {$ref: '#/components/schemas/Code', description: 'A code for the purpose of all rows, such as SALA.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
+        program:
+          $ref: '#/components/schemas/Label'
+          description: A programme of the tenant's directory. Its account pays the rows without `from`.
+        registeringInstitution:
+          $ref: '#/components/schemas/Label'
+          description: The institution that has registered the beneficiaries. The directory's adapter gets it.
+    RetryRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        rows:
+          type: array
+          minItems: 1
+          maxItems: 10000
+          items: {$ref: '#/components/schemas/RetryRow'}
+          description: The default is every row that has certainly not been paid, and was not retried before.
+    RetryRow:
+      type: object
+      additionalProperties: false
+      required: [row]
+      properties:
+        row: {type: integer, minimum: 1, maximum: 1000000, description: The row's number in the result file. The first is 1.}
+        to: {$ref: '#/components/schemas/PayeeCorrection'}
+    PayeeCorrection:
+      type: object
+      additionalProperties: false
+      description: Corrects the row's payee. An absent field keeps its value.
+      properties:
+        type: {$ref: '#/components/schemas/PartyType'}
+        id: {type: string, minLength: 1, maxLength: 128, description: 'The identifier, such as a phone number or an account number.'}
+        institution: {$ref: '#/components/schemas/Institution', description: 'A tenant, a rail or a DFSP.'}
+        name: {$ref: '#/components/schemas/Text', description: The payee's name.}
+        bankCode: {$ref: '#/components/schemas/Code', description: 'The payee''s bank on a rail, from the rail''s list of codes.'}
+        address: {$ref: '#/components/schemas/Address'}
     BatchParty:
       type: object
       additionalProperties: false
@@ -882,9 +1044,9 @@ components:
       type: object
       additionalProperties: false
       description: A transfer or a payout. Its `reference` is unique in the batch, and its `description` has at most 256 bytes.
-      required: [from, to, amount, currency]
+      required: [to, amount, currency]
       properties:
-        from: {$ref: '#/components/schemas/BatchParty', description: The payer.}
+        from: {$ref: '#/components/schemas/BatchParty', description: The payer. Required unless the account of `program` pays.}
         to: {$ref: '#/components/schemas/BatchParty', description: The payee.}
         amount: {$ref: '#/components/schemas/Amount'}
         currency: {$ref: '#/components/schemas/Currency'}
@@ -899,6 +1061,13 @@ components:
         purpose: {type: string, description: The code for the purpose of all rows.}
         metadata: {$ref: '#/components/schemas/Metadata'}
         retryOf: {type: string, description: The batch in which the rows have failed.}
+        fileName: {type: string, description: The name of the batch's file.}
+        program: {type: string, description: The batch's programme.}
+        heldBatch:
+          type: string
+          description: >-
+            Only in the response to a retry: the batch with those skipped rows that equal a row of another batch. It waits for an
+            operator, because such a row may be another debt.
         counts: {$ref: '#/components/schemas/BatchCounts', description: 'The number of rows, by outcome.'}
         totals: {type: array, items: {$ref: '#/components/schemas/BatchTotal'}, description: 'The sums of the rows, for each currency.'}
         duplicateOf: {type: string, description: A recent batch with some of the same payments.}

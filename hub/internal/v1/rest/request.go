@@ -55,7 +55,7 @@ func (s *Server) read(route Route, r *http.Request) (*Request, error) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		return request, nil
 	}
-	if request.Content, err = readBody(r, cmp.Or(route.MaxBody, defaultMaxBody)); err != nil {
+	if request.Content, err = readBody(r, route); err != nil {
 		return nil, err
 	}
 	return request, s.verify(request)
@@ -103,7 +103,11 @@ func checkQuery(raw string, known []string) error {
 	return nil
 }
 
-func readBody(r *http.Request, limit int64) ([]byte, error) {
+func readBody(r *http.Request, route Route) ([]byte, error) {
+	limit, accepted := cmp.Or(route.MaxBody, defaultMaxBody), route.MediaTypes
+	if accepted == nil {
+		accepted = []string{"application/json"}
+	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
 	mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	switch {
@@ -111,8 +115,8 @@ func readBody(r *http.Request, limit int64) ([]byte, error) {
 		return nil, Errorf(InvalidRequest, "the body could not be read to its end")
 	case int64(len(body)) > limit:
 		return nil, Errorf(TooLarge, "the body is larger than %d bytes", limit)
-	case len(body) > 0 && mediaType != "application/json":
-		return nil, Errorf(UnsupportedMediaType, "Content-Type must be application/json")
+	case len(body) > 0 && !slices.Contains(accepted, mediaType):
+		return nil, Errorf(UnsupportedMediaType, "Content-Type must be %s", strings.Join(accepted, " or "))
 	}
 	return body, nil
 }
@@ -147,6 +151,20 @@ func (r *Request) IdempotencyKey() (string, error) {
 		return auth.Origin(r.Context()) + " " + keys[0], nil
 	}
 	return keys[0], nil
+}
+
+// CheckQuery validates the query parameters that are present. schemas has the name of a schema for each parameter.
+func (r *Request) CheckQuery(schemas map[string]string) error {
+	query := r.URL.Query()
+	for _, name := range slices.Sorted(maps.Keys(schemas)) {
+		if !query.Has(name) {
+			continue
+		}
+		if err := Check(name, schemas[name], query.Get(name)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Limit returns the query parameter limit.

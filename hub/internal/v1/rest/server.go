@@ -36,6 +36,8 @@ type Route struct {
 	Handle func(*Request) (Response, error)
 	// Query lists the query parameters. Any other is a 400.
 	Query []string
+	// MediaTypes are those that the body may have. The default is JSON.
+	MediaTypes []string
 	// Timeout and MaxBody have defaults.
 	Timeout time.Duration
 	MaxBody int64
@@ -46,6 +48,8 @@ type Response struct {
 	Status int
 	Header http.Header
 	Body   any
+	// File takes the place of a JSON body, and Header has its Content-Type.
+	File []byte
 }
 
 // OK returns a response with status 200.
@@ -157,5 +161,8 @@ func (r Response) write(w http.ResponseWriter) {
 	w.WriteHeader(r.Status)
 	if r.Body != nil {
 		_ = json.NewEncoder(w).Encode(r.Body) // fails only if the caller is gone
+	}
+	if r.File != nil {
+		_, _ = w.Write(r.File) // fails only if the caller is gone
 	}
 }
