@@ -20,8 +20,8 @@ import (
 func actionCommand(a *app) *cobra.Command {
 	return group("action", "list and approve operator actions", "  payhub action list --state WAITING\n  payhub action approve 0c0b1c8e-… --by grace --reason 'seen in the ledger'",
 		actionListCommand(a), actionShowCommand(a),
-		actionAnswerCommand(a, "approve", "approve another operator's action"),
-		actionAnswerCommand(a, "refuse", "reject an action, or withdraw your own"))
+		actionAnswerCommand(a, "approve", "approve", "approve another operator's action"),
+		actionAnswerCommand(a, "reject", "refuse", "reject an action, or withdraw your own"))
 }
 
 // act is how every command that repairs something is asked for: who does it and why is written down.
@@ -36,6 +36,7 @@ func (o *act) flags(c *cobra.Command) {
 	f.StringVar(&o.reason, "reason", "", "reason, recorded with the action")
 	f.StringVar(&o.by, "by", "", "operator name, in payhub dev")
 	f.StringVar(&o.id, "id", "", "idempotency key of the action (X-CorrelationID); generated if empty")
+	addSynonym(c, "id", "idempotency-key")
 	f.BoolVar(&o.dryRun, "dry-run", false, "preview the action")
 	f.BoolVar(&o.watch, "watch", false, "wait until the action has finished, including any approval")
 }
@@ -114,7 +115,7 @@ func printAction(w io.Writer, r ops.Action) {
 		fmt.Fprintf(w, "  %s\n", line)
 	}
 	if r.Approval != nil {
-		answer := "refused"
+		answer := "rejected"
 		if r.Approval.Approve {
 			answer = "approved"
 		}

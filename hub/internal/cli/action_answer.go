@@ -6,16 +6,19 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// actionAnswerCommand makes the command by which a second person agrees or refuses.
-func actionAnswerCommand(a *app, answer, short string) *cobra.Command {
+// actionAnswerCommand makes the command that approves or rejects an action. route is its name in the API, and in earlier releases.
+func actionAnswerCommand(a *app, answer, route, short string) *cobra.Command {
 	var o act
 	what := "action " + answer
 	c := &cobra.Command{
 		Use: answer + " ID", Short: short, Args: arguments(1, 1, "one action id"),
 		Example: "  payhub action " + answer + " 0c0b1c8e-… --by grace --reason 'confirmed by the customer'",
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.perform(c.Context(), what, "/api/v1/actions/"+url.PathEscape(args[0])+"/"+answer, o, nil)
+			return a.perform(c.Context(), what, "/api/v1/actions/"+url.PathEscape(args[0])+"/"+route, o, nil)
 		},
+	}
+	if route != answer {
+		c.Aliases = []string{route}
 	}
 	c.Flags().StringVar(&o.reason, "reason", "", "reason (required)")
 	c.Flags().StringVar(&o.by, "by", "", "operator name, in payhub dev")

@@ -11,7 +11,7 @@ func actionListCommand(a *app) *cobra.Command {
 		what: "action list", short: "list operator actions, newest first", example: "  payhub action list --state WAITING -o json",
 		path: "/api/v1/actions",
 		filters: map[string]filter{
-			"state": {"state", "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED, EXPIRED, SUSPENDED or CANCELLED"},
+			"state": {"state", "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED (or rejected), EXPIRED, SUSPENDED or CANCELLED"},
 			"kind":  {"kind", "kind of action, such as retry, decide or refund"},
 			"by":    {"by", "only this operator's actions"},
 		},

@@ -23,7 +23,7 @@ import (
 
 func batchCommand(a *app) *cobra.Command {
 	return group("batch", "pay the rows of a file and follow their progress", "  payhub batch create wages.csv --tenant greenbank --watch",
-		batchCreateCommand(a), batchShowCommand(a), batchRetryCommand(a), batchResultCommand(a),
+		batchCreateCommand(a), batchListCommand(a), batchShowCommand(a), batchRetryCommand(a), batchResultCommand(a),
 		batchTemplateCommand(a), batchUploadCommand(a), batchPreviewCommand(a), batchHeldCommand(a), batchCancelCommand(a),
 		batchDecideCommand(a, "approve-new-rows", "pay a held batch without its duplicate rows"),
 		batchDecideCommand(a, "approve", "pay every row of a held batch, also the duplicates"),

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 
@@ -19,6 +20,9 @@ func batchCancelCommand(a *app) *cobra.Command {
 			}
 			call := httpCall{method: http.MethodGet, path: "/api/v1/batches/" + url.PathEscape(args[0])}
 			if err := a.callHTTP(c.Context(), what, call, &shown); err != nil {
+				if f := asFailure(err); f.httpStatus == http.StatusNotFound {
+					f.why, f.cure = fmt.Sprintf("no batch %q has started", args[0]), "payhub batch reject discards one that is held"
+				}
 				return err
 			}
 			return a.perform(c.Context(), what, "/api/v1/instances/"+url.PathEscape(shown.Instance)+"/cancel", o, nil)

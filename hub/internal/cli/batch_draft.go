@@ -114,15 +114,12 @@ func batchHeldCommand(a *app) *cobra.Command {
 		Use: "held", Short: "list the batches that wait for a decision", Args: arguments(0, 0, "no arguments"),
 		Example: "  payhub batch held",
 		RunE: func(c *cobra.Command, _ []string) error {
-			held := []batch.Summary{}
-			for after, more := "", true; more; more = after != "" {
-				var page ops.List[batch.Summary]
-				query := url.Values{"after": {after}, "tenant": {flagText(c, "tenant")}}
-				call := httpCall{method: http.MethodGet, path: "/api/v1/batches/held?" + query.Encode()}
-				if err := a.callHTTP(c.Context(), "batch held", call, &page); err != nil {
-					return err
-				}
-				held, after = append(held, page.Items...), page.Next
+			held, err := a.heldBatches(c)
+			if err != nil {
+				return err
+			}
+			if len(held) == 0 {
+				a.warnOfUnknownTenant(c)
 			}
 			return a.print(held, func(w io.Writer) {
 				for _, s := range held {
@@ -131,4 +128,18 @@ func batchHeldCommand(a *app) *cobra.Command {
 			})
 		},
 	})
+}
+
+func (a *app) heldBatches(c *cobra.Command) ([]batch.Summary, error) {
+	held := []batch.Summary{}
+	for after, more := "", true; more; more = after != "" {
+		var page ops.List[batch.Summary]
+		query := url.Values{"after": {after}, "tenant": {flagText(c, "tenant")}}
+		call := httpCall{method: http.MethodGet, path: "/api/v1/batches/held?" + query.Encode()}
+		if err := a.callHTTP(c.Context(), commandName(c), call, &page); err != nil {
+			return nil, err
+		}
+		held, after = append(held, page.Items...), page.Next
+	}
+	return held, nil
 }

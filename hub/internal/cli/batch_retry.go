@@ -70,6 +70,9 @@ func batchResultCommand(a *app) *cobra.Command {
 			call := httpCall{method: http.MethodGet, path: batchPath(args[0], "/result.csv"), timeout: batchTimeout}
 			call.header = map[string]string{"Platform-TenantId": flagText(c, "tenant")}
 			if err := a.callHTTP(c.Context(), "batch result", call, &result); err != nil {
+				if f := asFailure(err); f.httpStatus == http.StatusNotFound {
+					f.cure = "one that is held or scheduled has no result yet: see payhub batch list"
+				}
 				return err
 			}
 			if len(result) >= maxAnswer {

@@ -63,7 +63,7 @@ func asFailure(err error) *failure {
 	if server.IsUsage(err) {
 		return &failure{why: err.Error(), code: exitUsage}
 	}
-	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") {
+	if text := err.Error(); strings.HasPrefix(text, "unknown command") {
 		return &failure{why: text, cure: "see payhub --help", code: exitUsage}
 	}
 	return &failure{why: err.Error(), code: exitFailed}

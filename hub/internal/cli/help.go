@@ -18,7 +18,7 @@ func showOwnFlags(root *cobra.Command) {
 		var footer string
 		if c.HasParent() {
 			c.InheritedFlags().VisitAll(func(f *pflag.Flag) { f.Hidden = true })
-			footer = "\nGlobal flags, such as --output and --address, are listed by payhub --help.\n"
+			footer = "\nGlobal flags, such as --output and --address, are listed by payhub help all.\n"
 		}
 		settings := config.Settings()
 		if !slices.ContainsFunc(settings, func(s config.Setting) bool { return c.Flags().Lookup(s.Flag()) == nil }) {

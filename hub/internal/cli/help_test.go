@@ -11,7 +11,11 @@ func TestHelpListsOnlyOwnFlags(t *testing.T) {
 		{"lint --help", "--dfsp", "--cert"},
 		{"dev --help", "--temporary", "--engine.partitions"},
 		{"config show --help", "--engine.partitions", "--cert "},
-		{"--help", "--cert", "Global flags"},
+		{"--help", "payhub help all", "rebalance"},
+		{"help", "payhub help all", "rebalance"},
+		{"help all", "--cert", "Global flags"},
+		{"help all", "rebalance", "Everyday"},
+		{"help batch list", "--state", "Everyday"},
 		{"--version", "payhub version " + version, "unknown"},
 		{"flow list", "local-transfer", "Usage"},
 	} {

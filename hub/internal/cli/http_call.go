@@ -66,7 +66,7 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 		return a.ofHTTP(what, err)
 	}
 	if response.StatusCode/100 != 2 {
-		return refused(what, response.StatusCode, content)
+		return responseError{refused(what, response.StatusCode, content), call.path}
 	}
 	if response.StatusCode == http.StatusNoContent {
 		return nil
@@ -80,6 +80,15 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 	}
 	return nil
 }
+
+// responseError is a failure with the path of its request.
+type responseError struct {
+	error
+	path string
+}
+
+// Unwrap returns the failure.
+func (e responseError) Unwrap() error { return e.error }
 
 // refused words an answer that is no success. Payment Hub EE's errors and ours name their text
 // differently.

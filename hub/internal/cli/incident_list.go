@@ -12,7 +12,7 @@ func incidentListCommand(a *app) *cobra.Command {
 		what: "incident list", short: "list incidents, newest first", example: "  payhub incident list --state OPEN",
 		path: "/api/v1/incidents",
 		filters: map[string]filter{
-			"state": {"state", "OPEN or RESOLVED"}, "process": {"processDefinitionId", "only of this process"},
+			"state": {"state", "OPEN or RESOLVED"}, "process": {"processDefinitionId", "only of this flow"},
 			"element": {"elementId", "only at this element"}, "error-type": {"errorType", "only of this type"},
 		},
 		heading: []string{"INCIDENT", "TYPE", "INSTANCE", "ELEMENT", "JOB", "CREATED", "RESOLVED", "ERROR"},

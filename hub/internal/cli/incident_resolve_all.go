@@ -19,7 +19,7 @@ func incidentResolveAllCommand(a *app) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().StringVar(&process, "process", "", "only of this process")
+	c.Flags().StringVar(&process, "process", "", "only of this flow")
 	c.Flags().StringVar(&element, "element", "", "only at this element")
 	c.Flags().StringVar(&errorType, "error-type", "", "only of this type, such as JOB_NO_RETRIES")
 	o.flags(c)

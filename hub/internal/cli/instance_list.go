@@ -13,7 +13,7 @@ func instanceListCommand(a *app) *cobra.Command {
 		path: "/api/v1/instances",
 		filters: map[string]filter{
 			"state":   {"state", "ACTIVE, INCIDENT, COMPLETED or TERMINATED"},
-			"process": {"processDefinitionId", "id of the process"},
+			"process": {"processDefinitionId", "id of the flow"},
 		},
 		heading: []string{"INSTANCE", "PROCESS", "VERSION", "STATE", "STARTED", "ENDED"},
 		row: func(i *ops.Instance) []string {

@@ -47,6 +47,9 @@ func listCommand[T any](a *app, l listOf[T]) *cobra.Command {
 			if err := a.callHTTP(c.Context(), l.what, httpCall{method: http.MethodGet, path: path + "?" + query.Encode()}, &list); err != nil {
 				return err
 			}
+			if len(list.Items) == 0 {
+				a.warnOfUnknownTenant(c)
+			}
 			return a.print(list, func(w io.Writer) {
 				rows := make([][]string, 0, len(list.Items))
 				for i := range list.Items {
@@ -64,6 +67,7 @@ func listCommand[T any](a *app, l listOf[T]) *cobra.Command {
 	for flag, f := range l.filters {
 		text, boolean := strings.CutPrefix(f.usage, "true: ")
 		c.Flags().String(flag, "", text)
+		sentAs(c, flag, f.parameter)
 		if boolean {
 			c.Flags().Lookup(flag).NoOptDefVal = "true"
 		}

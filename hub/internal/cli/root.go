@@ -6,9 +6,9 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/spf13/cobra"
 	"golang.org/x/oauth2"
 )
@@ -41,6 +41,7 @@ type app struct {
 	httpAddress string
 	files       clientFiles
 	tokens      oauth2.TokenSource // of the environment, once they were needed
+	tenantCheck sync.Once          // so that --watch does not repeat it
 }
 
 // execute runs one command line and gives the exit code: 0 done, 1 failed, 2 wrong usage, 3 not
@@ -53,11 +54,14 @@ func execute(ctx context.Context, args []string, t terminal) int {
 	root.SetIn(t.In)
 	root.SetOut(t.Out)
 	root.SetErr(t.Err)
-	err := root.ExecuteContext(ctx)
+	c, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return 0
 	}
-	failed := asFailure(err)
+	failed := asTyped(c, *asFailure(err))
+	if mayBeOfUnknownTenant(err) {
+		a.warnOfUnknownTenant(c)
+	}
 	fmt.Fprintln(a.Err, "payhub: "+failed.Error())
 	return failed.code
 }
@@ -82,16 +86,10 @@ func (a *app) root() *cobra.Command {
 			if warning := a.files.expiryWarning(time.Now()); warning != "" {
 				a.warn(warning)
 			}
-			return nil
+			return checkFlags(c)
 		},
 	}
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		cure := "see " + c.CommandPath() + " --help"
-		if mistyped, ok := strings.CutPrefix(err.Error(), "unknown flag: --"); ok {
-			cure = "the nearest is --" + config.NearestFlag(c.Flags(), mistyped) + "; " + cure
-		}
-		return usage(strings.TrimPrefix(c.CommandPath(), "payhub "), err.Error(), cure)
-	})
+	root.SetFlagErrorFunc(flagError)
 	flags := root.PersistentFlags()
 	flags.StringVarP(&a.output, "output", "o", "text", "output format: text or json")
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"text", "json"}, cobra.ShellCompDirectiveNoFileComp)) // the flag is there
@@ -116,6 +114,8 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(signalCommand(a), mojaloopCommand(a))
 	root.AddCommand(initCommand(a), rotateCommand(a), doctorCommand(a))
 	groupCommands(root)
+	addFlagSynonyms(root)
+	splitHelp(root)
 	return root
 }
 
@@ -159,6 +159,9 @@ func arguments(least, most int, names string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) < least || most >= 0 && len(args) > most {
 			return usage(strings.TrimPrefix(c.CommandPath(), "payhub "), fmt.Sprintf("takes %s, and got %d", names, len(args)), "see "+c.CommandPath()+" --help")
+		}
+		if len(args) > 0 && args[0] == "" { // In a path, an empty id would select the list.
+			return usage(commandName(c), "takes "+names+", and got an empty argument", helpHint(c))
 		}
 		return nil
 	}

@@ -59,7 +59,7 @@ func taskListCommand(a *app) *cobra.Command {
 		{"assignee", "assignee", "assigned user"},
 		{"group", "candidateGroup", "candidate group"},
 		{"user", "candidateUser", "candidate user"},
-		{"process", "processDefinitionId", "process id"},
+		{"process", "processDefinitionId", "id of the flow"},
 		{"instance", "processInstanceKey", "process instance key"},
 		{"state", "state", "CREATED, COMPLETED, CANCELED or a transition such as COMPLETING (default: not ended)"},
 	}

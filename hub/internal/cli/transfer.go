@@ -4,8 +4,8 @@ import "github.com/spf13/cobra"
 
 func transferCommand(a *app) *cobra.Command {
 	c := group("payment",
-		"make, inspect, refund and correct payments", "  payhub payment list --state IN_DOUBT\n  payhub payment show 6f2d0c1e-…",
-		transferCreateCommand(a), transferShowCommand(a), transferListCommand(a), transferSuspenseCommand(a),
+		"make, inspect, cancel, refund and correct payments", "  payhub payment list --state IN_DOUBT\n  payhub payment show 6f2d0c1e-…",
+		transferCreateCommand(a), transferShowCommand(a), transferListCommand(a), transferSuspenseCommand(a), transferCancelCommand(a),
 		transferRetryCommand(a), transferDecideCommand(a), transferRefundCommand(a), transferAssignCommand(a), transferReturnCommand(a),
 		transferMoneyCommand(a), transferCorrectCommand(a), transferUndoCommand(a),
 		transferReceivablesCommand(a), transferRecoverCommand(a), transferWriteOffCommand(a))

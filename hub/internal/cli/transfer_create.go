@@ -29,9 +29,9 @@ func transferCreateCommand(a *app) *cobra.Command {
   payhub payment create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD --watch   # follows it
   payhub payment create --payer 27710101999 --payee 27710100001 --payee-fsp greenbank --amount 5 --currency USD   # within greenbank`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			for flag, value := range map[string]string{"payer": o.payer, "payee": o.payee, "amount": o.amount, "currency": o.currency} {
-				if value == "" {
-					return usage("payment create", "--"+flag+" is missing", "see payhub payment create --help")
+			for _, flag := range []string{"payer", "payee", "amount", "currency"} {
+				if flagText(c, flag) == "" {
+					return usage("payment create", "--"+flag+" is missing", helpHint(c))
 				}
 			}
 			if o.id == "" {
@@ -52,6 +52,10 @@ func transferCreateCommand(a *app) *cobra.Command {
 	f.StringVar(&o.id, "id", "", "idempotency key of the payment; generated if empty")
 	f.BoolVar(&o.watch, "watch", false, "follow the payment to its end and show its steps, and in dev both ledgers")
 	f.DurationVar(&o.wait, "wait", 30*time.Second, "longest time to follow it")
+	sentAs(c, "payer", "from", "from.id", "payer.partyIdInfo.partyIdentifier")
+	sentAs(c, "payee", "to", "to.id", "payee", "payee.partyIdInfo.partyIdentifier")
+	sentAs(c, "payee-fsp", "to.institution", "payee.partyIdInfo.fspId")
+	sentAs(c, "party-type", "from.type", "to.type", "payer.partyIdInfo.partyIdType", "payee.partyIdInfo.partyIdType")
 	return c
 }
 
@@ -69,7 +73,7 @@ func createTransfer(ctx context.Context, a *app, o transferOrder) error {
 		return watch.follow(ctx, id)
 	}
 	return a.print(map[string]string{"transactionId": id, "correlationId": o.id}, func(w io.Writer) {
-		fmt.Fprintf(w, "payment %s accepted (your id %s)\n", id, o.id)
+		fmt.Fprintf(w, "payment %s accepted (idempotency key %s)\n", id, o.id)
 	})
 }
 

@@ -17,7 +17,7 @@ func TestTransferCreateUsesChannelOnlyWhereV1CannotServe(t *testing.T) {
 		posts             []string
 		want              string
 	}{
-		"a new payment":            {404, 201, 200, []string{v1}, "payment by-v1 accepted (your id k)"},
+		"a new payment":            {404, 201, 200, []string{v1}, "payment by-v1 accepted (idempotency key k)"},
 		"a hub without /v1":        {404, 404, 200, []string{v1, channel}, "payment by-channel accepted"},
 		"a hub on Zeebe":           {501, 503, 200, []string{channel}, "payment by-channel accepted"},
 		"an unknown outcome":       {404, 503, 200, []string{v1}, "(HTTP 503)"},

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"net/url"
 
 	"github.com/spf13/cobra"
@@ -10,12 +11,13 @@ func transferDecideCommand(a *app) *cobra.Command {
 	var o act
 	var operation, reference string
 	c := &cobra.Command{
-		Use: "decide PAYMENT-ID done|rejected|retry|resend", Short: "decide the outcome of a payment in doubt",
+		Use: "decide PAYMENT-ID succeeded|failed|retry|resend", Short: "decide the outcome of a payment in doubt",
+		Long: "Decide the outcome of a payment in doubt. The decisions succeeded and failed are also called done and rejected.",
 		Args: arguments(2, 2, "a payment id and a decision"),
-		Example: "  payhub payment decide 6f2d0c1e-… done --reference 4711 --reason 'seen in the ledger'\n" +
-			"  payhub payment decide 6f2d0c1e-… rejected --operation payout --reason 'the provider has cancelled it'",
+		Example: "  payhub payment decide 6f2d0c1e-… succeeded --reference 4711 --reason 'seen in the ledger'\n" +
+			"  payhub payment decide 6f2d0c1e-… failed --operation payout --reason 'the provider has cancelled it'",
 		RunE: func(c *cobra.Command, args []string) error {
-			body := map[string]any{"decision": args[1], "operation": operation, "reference": reference}
+			body := map[string]any{"decision": cmp.Or(decisionNames[args[1]], args[1]), "operation": operation, "reference": reference}
 			return a.perform(c.Context(), "payment decide", "/api/v1/transfers/"+url.PathEscape(args[0])+"/decide", o, body)
 		},
 	}

@@ -10,7 +10,7 @@ func transferListCommand(a *app) *cobra.Command {
 		what: "payment list", short: "list payments, newest first",
 		example: "  payhub payment list --state IN_DOUBT --any-tenant greenbank -o json", path: "/api/v1/transfers",
 		filters: map[string]filter{
-			"state":      {"state", "RECEIVED, RESERVED, COMMITTED, ABORTED or IN_DOUBT"},
+			"state":      {"state", "RECEIVED, RESERVED, COMMITTED (or paid), ABORTED (or failed) or IN_DOUBT"},
 			"requests":   {"requests", "true: requests to pay and refunds instead, in the states RECEIVED, PENDING, ACCEPTED and REJECTED"},
 			"tenant":     {"tenant", "the payer's tenant; money from a rail has none"},
 			"any-tenant": {"anyTenant", "the payer's or the payee's tenant"},

@@ -74,8 +74,8 @@ func transferShowCommand(a *app) *cobra.Command {
 					return unread
 				}
 				if shown.Details == nil {
-					return failed("payment show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why,
-						"pass the payment id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
+					return failed("payment show", fmt.Sprintf("%q is not in the operations store, and as %s: %s", args[0], tenant, asFailure(err).why),
+						"pass the whole id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
 				}
 				shown.channelTransfer, err = transferState(c.Context(), a, "payment show", shown.Details.Tenant, args[0])
 			}

@@ -47,6 +47,9 @@ func workListCommand(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if len(list.Items) == 0 {
+				a.warnOfUnknownTenant(c)
+			}
 			return a.print(list, func(w io.Writer) { printWork(w, list) })
 		},
 	}
@@ -125,8 +128,10 @@ func (a *app) findOffer(ctx context.Context, by, itemID, offerID string) (offer 
 		return offer, failed(workDo, "there is no open item "+itemID, "see payhub work list")
 	}
 	item := list.Items[0]
-	if i := slices.IndexFunc(item.Offers, func(o backoffice.Offer) bool { return o.ID == offerID }); i >= 0 {
-		return item.Offers[i], nil
+	for _, id := range []string{offerID, offerIDs[offerID]} {
+		if i := slices.IndexFunc(item.Offers, func(o backoffice.Offer) bool { return o.ID == id }); i >= 0 {
+			return item.Offers[i], nil
+		}
 	}
 	if i := slices.IndexFunc(item.Unchecked, func(o backoffice.UncheckedOffer) bool { return o.ID == offerID }); i >= 0 {
 		return offer, failed(workDo, "the offer cannot be checked now: "+item.Unchecked[i].Error, "retry")
