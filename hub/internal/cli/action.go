@@ -68,8 +68,10 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 			return err
 		}
 		return a.print(p, func(w io.Writer) {
-			fmt.Fprintf(w, "this touches %d: %s\n", p.Touches, p.Effect)
-			for _, line := range actiontext.Movements(p.TypedEffect) {
+			planned := contract.OperatorAction{Kind: p.Kind, Targets: p.Targets, TypedEffect: &p.TypedEffect}
+			decision, _ := body["decision"].(string)
+			planned.Decision = contract.Decision(decision)
+			for _, line := range actiontext.Effect(planned, fmt.Sprintf("this touches %d: %s", p.Touches, p.Effect)) {
 				fmt.Fprintln(w, line)
 			}
 			if p.Approval {

@@ -60,7 +60,8 @@ func cancelAsClient(ctx context.Context, a *app, id, tenant string) error {
 
 func cancelAsOperator(ctx context.Context, a *app, id string, o act) error {
 	var t ops.Transfer
-	if err := a.callHTTP(ctx, paymentCancel, httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(id)}, &t); err != nil {
+	call := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(id)}
+	if err := a.callHTTP(ctx, paymentCancel, call, &t); err != nil {
 		return err
 	}
 	// Only the hub can recognize a repeat, whose first request may have ended the payment.

@@ -78,7 +78,7 @@ func TestAnErrorNamesWhatWasTyped(t *testing.T) {
 	ofOrder := invalid("payer.partyIdInfo.partyIdentifier must be a phone number; amount.amount must be a decimal number")
 	responses := map[string]string{
 		"/api/v1/instances": invalid(`operations store: invalid filter: a state is ACTIVE, not \"RUNNING\"`),
-		"/v1/payments": invalid("amount is wrong"), "/channel/transfer": ofOrder, "/api/v1/transfers/nope/refund": lacking,
+		"/v1/payments":      invalid("amount is wrong"), "/channel/transfer": ofOrder, "/api/v1/transfers/nope/refund": lacking,
 		"/api/v1/actions": invalid(`operations store: invalid page cursor: \"x\"`), "/batch/Summary/b": invalid("Platform-TenantId is unknown"),
 	}
 	for line, want := range map[string]string{
@@ -93,7 +93,7 @@ func TestAnErrorNamesWhatWasTyped(t *testing.T) {
 		"day show --tenant t --date 31.05.2026": `day show: --date "31.05.2026" is not a day such as 2026-05-31`,
 		"day show":                              "day show: --date is missing; --tenant is missing (see payhub day show --help)",
 		"break list --date yesterday":           `--date "yesterday" is not a day`,
-		"instance list --state running": `list: a state is ACTIVE, not "running" (HTTP 400)`,
+		"instance list --state running":         `list: a state is ACTIVE, not "running" (HTTP 400)`,
 		"help paymnt":                           "did you mean payhub payment?",
 	} {
 		if code, output, _ := scriptedHub(t, responses, line); code == 0 || !strings.Contains(output, want) {

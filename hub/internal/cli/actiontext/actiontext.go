@@ -79,11 +79,11 @@ func Request(a contract.OperatorAction) []string {
 	if a.Kind != contract.ActionEngine && a.Kind != contract.ActionApplySettings {
 		add("variables", string(a.Variables))
 	}
-	add("effect", a.Effect)
-	if a.TypedEffect != nil {
-		lines = append(lines, Movements(*a.TypedEffect)...)
+	var sentence string
+	if a.Effect != "" {
+		sentence = "effect: " + oneLine(a.Effect)
 	}
-	return lines
+	return append(lines, Effect(a, sentence)...)
 }
 
 // Result words what came of an action at one target.
