@@ -31,7 +31,7 @@ def route(document: Json, operation: Json) -> Iterator[str]:
         yield f"**Body:** {type_of(body['schema'])}"
         yield fields(body["schema"])
         for example in body.get("examples", {}).values():
-            yield f"{example['summary']}:\n\n```json\n{json.dumps(example['value'], indent=2, default=str)}\n```"
+            yield f"{example['summary']}:\n\n{code_block(example['value'])}"
     for status, reference in operation["responses"].items():
         response = resolve(document, reference)
         schemas = [body["schema"] for body in response.get("content", {}).values()]
@@ -40,6 +40,13 @@ def route(document: Json, operation: Json) -> Iterator[str]:
         yield from map(fields, schemas)
         headers = response.get("headers", {}).items()
         yield "\n".join(f"- `{name}`: {resolve(document, header)['description']}" for name, header in headers)
+
+
+def code_block(value: Json | str) -> str:
+    """Return an example of a body, which is a string if it is a file."""
+    if isinstance(value, str):
+        return f"```text\n{value}```"
+    return f"```json\n{json.dumps(value, indent=2, default=str)}\n```"
 
 
 def resolve(document: Json, value: Json) -> Json:
