@@ -23,11 +23,19 @@ type Notice struct {
 
 // Channel delivers notices to some recipients.
 type Channel struct {
-	// Name is stored with what the channel has announced.
-	Name  string
-	Wants func(kind string) bool
-	// Send may be called again with the same id after it has failed.
-	Send func(ctx context.Context, id string, n Notice) error
+	wants      func(kind string) bool
+	recipients []*recipient
+}
+
+// recipient is one address. It succeeds and fails by itself.
+type recipient struct {
+	// key is stored with what the recipient has got, and name is for errors.
+	key, name string
+	// send may be called again with the same id after it has failed.
+	send func(ctx context.Context, id string, n Notice) error
+	// failure is that of the last delivery. Each run reports it until failureUntil, by when some node has tried again.
+	failure      error
+	failureUntil time.Time
 }
 
 // Notifier announces each item once as new, and once as overdue. Any number of nodes may run one on the same store.
@@ -53,21 +61,26 @@ type news struct {
 	items     int
 }
 
-// Run sends at most one notice on each channel.
+// Run sends at most one notice to each recipient. It fails as long as one of them has not got its last notice. It is not safe for
+// concurrent use.
 func (n Notifier) Run(ctx context.Context, now time.Time) error {
 	if len(n.Channels) == 0 {
 		return nil
 	}
-	open, err := n.openNews(ctx, now)
+	open, readErr := n.openNews(ctx, now)
+	var failures error
 	for _, c := range n.Channels {
-		if failure := n.announce(ctx, c, open, now); failure != nil {
-			err = errors.Join(err, fmt.Errorf("the notice to %s: %w", c.Name, failure))
+		wanted := slices.DeleteFunc(slices.Collect(maps.Keys(open)), func(name string) bool { return !c.wants(open[name].kind) })
+		for _, to := range c.recipients {
+			if err := n.announce(ctx, to, wanted, open, now); err != nil {
+				failures = errors.Join(failures, fmt.Errorf("the notice to %s: %w", to.name, err))
+			}
 		}
 	}
-	if err != nil { // What could not be read may still be open.
-		return err
+	if readErr != nil { // What could not be read may still be open.
+		return errors.Join(readErr, failures)
 	}
-	return n.Sent.Forget(ctx, now)
+	return errors.Join(failures, n.Sent.Forget(ctx, now))
 }
 
 // openNews returns the news of all open items, by a name of bounded length.
@@ -88,11 +101,13 @@ func (n Notifier) openNews(ctx context.Context, now time.Time) (open map[string]
 	return open, err
 }
 
-func (n Notifier) announce(ctx context.Context, c Channel, open map[string]news, now time.Time) error {
-	wanted := slices.DeleteFunc(slices.Collect(maps.Keys(open)), func(name string) bool { return !c.Wants(open[name].kind) })
-	leased, err := n.Sent.Claim(ctx, c.Name, wanted, now, now.Add(noticeLease))
+func (n Notifier) announce(ctx context.Context, to *recipient, wanted []string, open map[string]news, now time.Time) error {
+	leased, err := n.Sent.Claim(ctx, to.key, wanted, now, now.Add(noticeLease))
+	if now.After(to.failureUntil) {
+		to.failure = nil
+	}
 	if err != nil || len(leased) == 0 {
-		return err
+		return cmp.Or(err, to.failure)
 	}
 	notice := Notice{New: map[string]int{}, Overdue: map[string]int{}, Link: n.Link}
 	for _, name := range leased {
@@ -105,9 +120,10 @@ func (n Notifier) announce(ctx context.Context, c Channel, open map[string]news,
 	sending, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	// The hour tells a repeat from the notice of an item that has closed and opened again.
-	id := fmt.Sprintf("work-%x-%d", hashOf(c.Name+strings.Join(leased, ",")), now.Truncate(time.Hour).Unix())
-	if err := c.Send(sending, id, notice); err != nil {
-		return err
+	id := fmt.Sprintf("work-%x-%d", hashOf(to.key+strings.Join(leased, ",")), now.Truncate(time.Hour).Unix())
+	if to.failure = to.send(sending, id, notice); to.failure != nil {
+		to.failureUntil = now.Add(noticeLease + sendTimeout)
+		return to.failure
 	}
-	return n.Sent.Finish(context.WithoutCancel(ctx), c.Name, leased) // A node that stops now must not cause a second notice.
+	return n.Sent.Finish(context.WithoutCancel(ctx), to.key, leased) // A node that stops now must not cause a second notice.
 }
