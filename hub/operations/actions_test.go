@@ -230,6 +230,9 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/batches/{batchId}/approve-new-rows": operations.Money,
 		"POST /api/v1/batches/{batchId}/reject":           operations.Money,
 
+		"POST /api/v1/batches/{batchId}/dismiss-failed-rows":      operations.Money,
+		"GET /api/v1/ledgers/{tenant}/accounts/{account}/entries": operations.Repair,
+
 		"POST /api/v1/settings":      operations.Administer,
 		"POST /api/v1/lint":          operations.Read,
 		"POST /api/v1/recovery":      operations.Money,

@@ -211,6 +211,12 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/batches/{id}/approve-new-rows": byTenant(Money),
 	"POST /api/v1/batches/{id}/reject":           byTenant(Money),
 
+	// What only the console and the list of work need.
+	"GET /api/v1/restrictions":                                byTenant(ReadActions),
+	"POST /api/v1/batches/{id}/dismiss-failed-rows":           byTenant(Money),
+	"GET /api/v1/ledgers/{tenant}/accounts/{account}/entries": byTenant(Repair),
+	"GET /api/v1/webhooks/{tenant}/{id}/deliveries":           byTenant(Read),
+
 	// What payment clients have set up.
 	"GET /api/v1/webhooks":                          byTenant(Read),
 	"POST /api/v1/webhooks/{tenant}/{id}/disable":   byTenant(Repair),

@@ -157,6 +157,8 @@ func (e *effects) batches() {
 	e.awaitBatch(id, `"failed":1`)
 	draft := e.expect("POST /api/v1/batches/{id}/retry", "{}", "is held for an approval", id).field("batchId")
 	e.expect("POST /api/v1/batches/{id}/reject", "", draft+" is rejected", draft)
+	e.awaitBatch(id, `"COMPLETED"`)
+	e.expect("POST /api/v1/batches/{id}/dismiss-failed-rows", "", id+" are dismissed", id)
 	e.expect("POST /batchtransactions/{id}/retry", "{}", "retries rows of the batch "+id, id)
 	e.request("POST /v1/batches", strings.Replace(batchToBlue(""), `"2"`, `"3"`, 1))
 	for verb, outcome := range map[string]string{"approve": "approved", "approve-new-rows": "approved", "reject": "rejected"} {

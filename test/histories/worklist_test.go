@@ -100,6 +100,7 @@ const unmatchedTime = 32 * time.Second
 // workItems returns the list in the order in which the operator works on it.
 func (w *world) workItems() []*workItem {
 	items := list[*workItem](w.hub, operator, "/api/v1/work/items?")
+	items = filter(items, func(it *workItem) bool { return it.Kind != "failedRows" }) // The employer decides whether to retry those.
 	var breaks []*difference
 	for _, it := range items {
 		if it.Kind == "breaks" && breaks == nil {
