@@ -15,6 +15,7 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -62,6 +63,8 @@ var workCases = []workCase{
 		name: "duplicate", kind: "batches", offers: "reject-batch approve-batch approve-new-rows",
 		open: func(s *scene) string { return s.duplicateBatch("2") },
 	},
+	{name: "left-unpaid", kind: "failedRows", offers: "dismiss-rows retry-rows", open: (*scene).failedBatch},
+	{name: "retried", kind: "failedRows", offers: "retry-rows dismiss-rows", open: (*scene).failedBatch},
 	{name: "paused", kind: "railsPaused", rail: payingRail, offers: "resume-rail", open: func(s *scene) string {
 		s.act(s.onRail("pause"))
 		return "greenbank/paused"
@@ -75,6 +78,18 @@ var workCases = []workCase{
 		run, _ := s.upload("8.00")
 		return lastSegment(run)
 	}},
+}
+
+// failedBatch returns a batch whose only row is for more than its payer has.
+func (s *scene) failedBatch() string {
+	return s.do(client, post("/v1/batches", `{"payments":[`+orderToShop(fmt.Sprint(90_000+len(s.name)))+`]}`)).field("id")
+}
+
+// mainOffers has the offer that the evidence favours, by case. The other cases have none.
+var mainOffers = map[string]string{
+	"break": "book:credit", "task": "complete-task", "incident": "retry", "assigned": "assign", "refunded": "assign", "recovered": "recover",
+	"written-off": "recover", "draft": "approve-batch", "duplicate": "approve-new-rows", "left-unpaid": "retry-rows", "retried": "retry-rows",
+	"submission": "upload-response", "statement": "accept-statement",
 }
 
 const oneUserTask = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
@@ -175,9 +190,16 @@ func (s *scene) checkOtherUsers(id string) {
 	}
 }
 
+func hasID(id string) func(item any) bool {
+	return func(item any) bool { return field(item, "id") == id }
+}
+
 func (s *scene) takeOffer(id string, c workCase) {
 	offers := s.expectOffers(staff, id, c.offers)
-	for _, offer := range offers {
+	for name, offer := range offers {
+		if isMain := lookUp(offer, "main") == true; isMain != (name == mainOffers[c.name]) {
+			s.Errorf("%s is the main offer: %t", name, isMain)
+		}
 		if r := requestOf(offer, nil); lookUp(offer, "needsReason") == true && field(offer, "inputs.0") == "" {
 			s.do(staff, request{r.route + "?dryRun=true", r.body})
 		}
@@ -192,14 +214,42 @@ func (s *scene) takeOffer(id string, c workCase) {
 	}
 	approval := s.awaitWork("approvals", got.field("action.id"))
 	s.checkOtherUsers(approval)
+	isAboutAPlace := c.kind == "railsPaused" || c.kind == "submissions"
+	if listed := s.do(staff, get(workItems)).items(); !isAboutAPlace && slices.ContainsFunc(listed, hasID(id)) {
+		s.Errorf("%s is listed beside the approval that would close it", id)
+	}
 	s.expectOffers(maker("operator", "approver"), approval, "refuse")
-	if c.kind != "railsPaused" && c.kind != "submissions" && s.offersOf(staff, id)[taken] != nil { // The store has no name for a place.
+	if !isAboutAPlace && s.offersOf(staff, id)[taken] != nil { // The store has no name for a place.
 		s.Errorf("%s is still offered while it waits for its approval", taken)
 	}
 	s.do(checker, requestOf(s.expectOffers(checker, approval, "approve refuse")["approve"], nil))
 	if got = s.awaitResult(got.field("action.id")); got.field("state") != "DONE" {
 		s.Fatalf("the offer ends as %v", got)
 	}
+}
+
+func TestStaffSeeTheirTenantsDeliveriesMaskedByRole(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Run(t, "of one payment", func(t *testing.T) {
+		startHub(t, []actionCase{{name: "doubt", rail: silentRail}}, "").play("doubt", func(s *scene) {
+			path := "/api/v1/webhooks/greenbank/" + s.webhook(s.token(client)) + "/deliveries"
+			id := s.payOut("IN_DOUBT")
+			s.await(path+"?state=succeeded", id)
+			if got := s.do(member("operator@greenbank"), get(path)).String(); !strings.Contains(got, wallet) {
+				s.Errorf("an operator does not see the payee: %s", got)
+			}
+			masked := s.do(member("viewer"), get(path))
+			want := `{"amount":"10","currency":"USD","id":"` + id + `","state":"IN_DOUBT"}`
+			if data := encode(lookUp(masked.Body, "items.0.event.data")); data != want {
+				s.Errorf("a viewer sees %s", data)
+			}
+			for who, path := range map[string]string{"operator@bluebank": path, "operator": strings.Replace(path, "greenbank", "bluebank", 1)} {
+				if got := s.try(member(who), get(path)); !isDenied(got) {
+					s.Errorf("%s gets %v for %s", who, got, path)
+				}
+			}
+		})
+	})
 }
 
 func TestOpenWorkIsAnnouncedMeasuredAndSigned(t *testing.T) {

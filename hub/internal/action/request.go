@@ -45,6 +45,10 @@ type Preview struct {
 	// Effect is what would happen, in a sentence. TypedEffect has the same as data.
 	Effect      string                `json:"effect"`
 	TypedEffect contract.ActionEffect `json:"typedEffect"`
+	// Decision, Operation and Settle are as the action would have them. They say what its movements mean.
+	Decision  contract.Decision    `json:"decision,omitempty"`
+	Operation contract.Operation   `json:"operation,omitempty"`
+	Settle    contract.InboxAction `json:"settle,omitempty"`
 }
 
 // draft is an action that has passed its kind's checks, and is not stored yet.
@@ -64,7 +68,7 @@ func (s *Service) Preview(ctx context.Context, caller Caller, r Request) (Previe
 	auth.NoteEffect(ctx, "nothing is changed: a dry run of %s", d.Kind)
 	return Preview{
 		Kind: d.Kind, Touches: len(d.Targets), Targets: d.Targets, Approval: d.Approval,
-		Effect: d.effect.Sentence, TypedEffect: d.effect.ActionEffect,
+		Effect: d.effect.Sentence, TypedEffect: d.effect.ActionEffect, Decision: d.Decision, Operation: d.Operation, Settle: d.Settle,
 	}, nil
 }
 

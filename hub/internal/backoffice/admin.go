@@ -48,6 +48,27 @@ func (a *adminAPI) listWebhooks(r *request) (any, error) {
 	return list, nil
 }
 
+// listDeliveries serves GET /api/v1/webhooks/{tenant}/{id}/deliveries.
+func (a *adminAPI) listDeliveries(r *request) (any, error) {
+	q, err := r.query("state", "after", "limit")
+	if err != nil {
+		return nil, err
+	}
+	filter := webhook.DeliveryFilter{State: q.Get("state"), After: q.Get("after"), Masked: auth.Masked(r.Context())}
+	if filter.Limit, err = q.number("limit", 50, 200); err != nil {
+		return nil, err
+	}
+	tenant := r.PathValue("tenant")
+	all, err := a.kinds.WebhooksOf(r.Context(), tenant, "")
+	if err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(all, func(w webhook.Summary) bool { return w.ID == r.PathValue("id") }) {
+		return nil, action.NotFound("see payhub webhook list", "the tenant has no webhook %q", action.Short(r.PathValue("id")))
+	}
+	return a.kinds.Webhooks.Deliveries(r.Context(), tenant, r.PathValue("id"), filter)
+}
+
 // listLeftovers serves GET /api/v1/api-keys/{tenant}/{key}/leftovers.
 func (a *adminAPI) listLeftovers(r *request) (any, error) {
 	if _, err := r.query(); err != nil {

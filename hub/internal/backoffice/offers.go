@@ -35,6 +35,8 @@ type Offer struct {
 	Approval bool `json:"approval"`
 	// Effect is empty if it depends on the inputs, or if the caller may not see personal data.
 	Effect string `json:"effect,omitempty"`
+	// Main marks the one offer that the evidence favours, if there is one.
+	Main bool `json:"main,omitempty"`
 }
 
 // UncheckedOffer is a request whose check has failed without a verdict.
@@ -79,6 +81,7 @@ type offerChecker struct {
 
 func (c offerChecker) checkItem(item work.Item) WorkItem {
 	itemErr := c.api.work.Complete(c.list.Context(), &item)
+	item.Mask(func(text string) string { return c.shown(text, "") })
 	checked := WorkItem{Item: item, Offers: []Offer{}}
 	if c.api.engine == nil {
 		return checked
@@ -101,7 +104,17 @@ func (c offerChecker) checkItem(item work.Item) WorkItem {
 			checked.Unchecked = append(checked.Unchecked, UncheckedOffer{candidate.ID, candidate.Label, c.shown(p.What, "the check has failed")})
 		}
 	}
+	markMain(checked.Offers, item.Favoured)
 	return checked
+}
+
+func markMain(offers []Offer, favoured []string) {
+	for _, id := range favoured {
+		if i := slices.IndexFunc(offers, func(o Offer) bool { return o.ID == id }); i >= 0 {
+			offers[i].Main = true
+			return
+		}
+	}
 }
 
 // isVerdict reports whether a problem means that a request is not possible for its caller now.

@@ -5,12 +5,15 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net/http"
 	"slices"
 
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/dayclose"
 	"github.com/payhub/payhub/hub/internal/work"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // WorkList is a page of the list of work.
@@ -35,6 +38,7 @@ const maxWorkPage = 200
 func (a *API) newBoard() *work.Board {
 	payroll, places := a.subjects().payroll, a.kinds.places
 	return work.NewBoard(work.Dependencies{
+		Batches: a.batchEngine(), Now: a.now,
 		Store: a.store, Log: a.log, Exceptions: a.kinds.breaks.Exceptions,
 		Places: places.Directory.All, Rails: places.Rails, Submissions: places.Submissions, Engine: a.kinds.admin.Client,
 		HeldBatches: func(ctx context.Context, page ops.Page) (ops.List[batch.Summary], error) {
@@ -44,6 +48,36 @@ func (a *API) newBoard() *work.Board {
 			return payroll.held(ctx, "", page)
 		},
 	})
+}
+
+// batchEngine returns nil on a node without an engine.
+func (a *API) batchEngine() work.BatchEngine {
+	if a.engine == nil {
+		return nil
+	}
+	return struct {
+		action.Engine
+		action.Extensions
+	}{a.engine, a.kinds.payments.Extensions}
+}
+
+// dismissFailedRows serves POST /api/v1/batches/{batchId}/dismiss-failed-rows.
+func (a *API) dismissFailedRows(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
+	}
+	s, err := a.subjects().payroll.find(r)
+	if err != nil {
+		return nil, err
+	}
+	if s.Status != batch.Completed {
+		return nil, refuse(http.StatusConflict, "wait until all its rows have ended", "the batch is %s", s.Status)
+	}
+	if err := work.DismissFailedRows(r.Context(), a.batchEngine(), s.PayerFSP, s.BatchID, r.actor); err != nil {
+		return nil, err
+	}
+	auth.NoteEffect(r.Context(), "the failed rows of batch %s are dismissed", s.BatchID)
+	return s, nil
 }
 
 // Work returns the list of work. It needs an operations store.
@@ -68,6 +102,7 @@ func (a *API) listWork(r *request) (any, error) {
 		return nil, err
 	}
 	filter := work.Filter{Tenant: q.Get("tenant"), Kind: q.Get("kind"), ID: q.Get("id"), After: q.Get("after")}
+	filter.OnePerCause = filter.Kind == "" && filter.ID == ""
 	if filter.Limit, err = q.number("limit", 50, maxWorkPage); err != nil {
 		return nil, err
 	}
@@ -79,7 +114,7 @@ func (a *API) listWork(r *request) (any, error) {
 		return nil, err
 	}
 	list := WorkList{Items: a.withOffers(r, page.Items), Next: page.Next, Unreadable: page.Unreadable}
-	// It is sent unmasked. An item has no personal data, and a key in a path or a cursor may look like a card number.
+	// It is sent unmasked. Each item is masked already, and a key in a path or a cursor may look like a card number.
 	return document{"application/json", func(w io.Writer) error { return json.NewEncoder(w).Encode(list) }}, nil
 }
 

@@ -1133,6 +1133,18 @@ paths:
             text/csv:
               schema: {type: string}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/restrictions:
+    get:
+      operationId: listRestrictions
+      tags: [lists]
+      summary: "The routes that the caller may not use, or only for some tenants"
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Restriction"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/action-kinds:
     get:
       operationId: listActionKinds
@@ -1396,6 +1408,24 @@ paths:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/ledgers/{tenant}/accounts/{account}/entries:
+    get:
+      operationId: listEntries
+      tags: [lists]
+      summary: "List the debits and credits of an account in a built-in ledger"
+      description: "For operators only. Oldest first."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: account, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/After"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: One page
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/LedgerEntry"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/ledgers/{tenant}/accounts:
     get:
       operationId: listAccounts
@@ -1580,6 +1610,25 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Rail"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/webhooks/{tenant}/{id}/deliveries:
+    get:
+      operationId: listDeliveries
+      tags: [lists]
+      summary: "List the deliveries of a webhook"
+      description: "Newest first. Of each event, a viewer gets only its type, its time, and the id, state and amount of its payment."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {name: state, in: query, schema: {type: string, enum: [pending, succeeded, failed]}}
+        - {$ref: "#/components/parameters/After"}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        "200":
+          description: One page
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Delivery"}}, next: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/webhooks:
     get:
@@ -2650,6 +2699,22 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/BatchSummary"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/{batchId}/dismiss-failed-rows:
+    post:
+      operationId: dismissFailedRows
+      tags: [actions]
+      summary: "Take the failed rows of a completed batch off the list of work"
+      description: "No money moves, and the rows can still be retried."
+      parameters:
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/Operator"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchSummary"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches/{batchId}/result.csv:
     get:
       operationId: downloadBatch
@@ -3145,6 +3210,9 @@ components:
         approval: {type: boolean}
         effect: {type: string, description: "the effect of the action"}
         typedEffect: {$ref: "#/components/schemas/Effect"}
+        decision: {type: string, description: "as the action would have it, like operation and settle"}
+        operation: {type: string}
+        settle: {type: string}
     Whereabouts:
       type: object
       required: [held, owed, linked]
@@ -4104,7 +4172,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}
@@ -4610,8 +4678,91 @@ components:
             railsPaused: operator or itself.
             stops: ledger, engine or restore.
         about: {$ref: "#/components/schemas/WorkSubject"}
+        facts: {$ref: "#/components/schemas/WorkFacts"}
+        evidence: {$ref: "#/components/schemas/WorkEvidence"}
         offers: {type: array, items: {$ref: "#/components/schemas/Offer"}}
         unchecked: {type: array, items: {$ref: "#/components/schemas/UncheckedOffer"}}
+    WorkEvidence:
+      type: object
+      description: "The item that the action of an approval is about. Its fields are those of a WorkItem."
+      required: [id, kind, amounts, summary, about]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        kind: {type: string}
+        tenantId: {type: string}
+        since: {$ref: "#/components/schemas/Time"}
+        amounts: {type: array, items: {$ref: "#/components/schemas/Amount"}}
+        summary: {type: string}
+        cause: {type: string}
+        about: {$ref: "#/components/schemas/WorkSubject"}
+        facts: {$ref: "#/components/schemas/WorkFacts"}
+    WorkFacts:
+      type: object
+      description: "Who and where an item is about. A caller who may not see personal data gets none of the fields from payerName on."
+      additionalProperties: false
+      properties:
+        variant: {type: string, description: "tells the cases of one cause apart, such as in or out for a statement's row"}
+        place: {type: string, description: "the rail or the account system"}
+        operation: {type: string}
+        amount: {$ref: "#/components/schemas/Amount"}
+        debit: {$ref: "#/components/schemas/Amount"}
+        recorded: {$ref: "#/components/schemas/Amount"}
+        code: {type: string, description: "why a payment has failed"}
+        date: {type: string}
+        rows: {type: integer, description: "the rows or payouts that the item is about"}
+        totalRows: {type: integer}
+        flow: {type: string}
+        step: {type: string}
+        by: {type: string, description: "the operator who has caused the item"}
+        payerName: {type: string, description: "a name, or else an identifier"}
+        payeeName: {type: string}
+        account: {type: string}
+        typed: {type: string, description: "what a payer has given as the account"}
+        file: {type: string}
+        message: {type: string}
+        report: {type: string, description: "the text of a provider, a worker or a statement's row"}
+        reason: {type: string, description: "the text of an operator"}
+    Restriction:
+      type: object
+      required: [route, tenants]
+      additionalProperties: false
+      properties:
+        route: {type: string, description: "a method and the pattern of a path"}
+        tenants: {type: array, items: {type: string}, description: "the only tenants for which the caller may use it; often none"}
+    LedgerEntry:
+      type: object
+      required: [at, operation, reference, amount, balance]
+      additionalProperties: false
+      properties:
+        at: {$ref: "#/components/schemas/Time"}
+        operation: {type: string}
+        reference: {type: string}
+        amount: {$ref: "#/components/schemas/SignedAmount"}
+        balance: {$ref: "#/components/schemas/SignedAmount"}
+    SignedAmount:
+      type: object
+      required: [amount, currency]
+      additionalProperties: false
+      properties:
+        amount: {type: string, description: "a decimal number, which may be negative"}
+        currency: {type: string}
+    Delivery:
+      type: object
+      required: [id, state, event, attempts]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [pending, succeeded, failed]}
+        event: {type: object, additionalProperties: true, description: "the request's body, as /v1 describes it"}
+        attempts:
+          type: array
+          items:
+            type: object
+            required: [at]
+            additionalProperties: false
+            properties: {at: {type: string, format: date-time}, status: {type: integer}, error: {type: string}}
+        nextAttemptAt: {type: string, format: date-time}
     WorkSubject:
       type: object
       additionalProperties: false
@@ -4635,7 +4786,7 @@ components:
       additionalProperties: false
       properties:
         id: {type: string, description: "unique within the item, such as decide:done"}
-        kind: {type: string, description: "the kind of action; or approve, refuse, reject-batch, download or complete-task, which start none and have no dry run"}
+        kind: {type: string, description: "the kind of action; or approve, refuse, reject-batch, retry-rows, dismiss-rows, download or complete-task, which start none and have no dry run"}
         label: {type: string}
         method: {type: string, enum: [POST]}
         path: {type: string}
@@ -4644,6 +4795,7 @@ components:
         needsReason: {type: boolean, description: "if false, the body must have no reason"}
         approval: {type: boolean, description: "a second user would have to approve it"}
         effect: {type: string, description: "absent if it depends on the inputs, or if the caller may not see personal data"}
+        main: {type: boolean, description: "the evidence favours this offer; at most one of an item has it"}
     UncheckedOffer:
       type: object
       description: "A request that may be possible too, but whose check has failed"

@@ -69,6 +69,7 @@ func (a *API) routes() []route {
 // lists need only the operations store.
 func (a *API) lists(s subjects) []route {
 	return []route{
+		{"GET /api/v1/restrictions", a.listRestrictions},
 		{"GET /api/v1/overview", a.overview},
 		{"GET /api/v1/work", a.countWork},
 		{"GET /api/v1/work/items", a.listWork},
@@ -123,6 +124,7 @@ func storeAndEngineRoutes(s subjects) []route {
 	return []route{
 		{"GET /api/v1/batches/held", s.payroll.listHeld},
 		{"GET /api/v1/webhooks", s.admin.listWebhooks},
+		{"GET /api/v1/webhooks/{tenant}/{id}/deliveries", s.admin.listDeliveries},
 		{"GET /api/v1/api-keys/{tenant}/{key}/leftovers", s.admin.listLeftovers},
 		{"POST /api/v1/reconciliations", s.reconciliations.startReconciliation},
 		{"POST /api/v1/statements/preview", s.reconciliations.previewStatement},
@@ -138,12 +140,14 @@ func (a *API) engineRoutes(s subjects) []route {
 		{"POST /api/v1/actions/{id}/refuse", a.answerAction(false)},
 		{"GET /api/v1/settings", s.admin.listVersions},
 		{"GET /api/v1/ledgers/{tenant}/accounts", s.places.listAccounts},
+		{"GET /api/v1/ledgers/{tenant}/accounts/{account}/entries", s.places.listEntries},
 		{"GET /api/v1/batches/template.csv", batchTemplate},
 		{"GET /api/v1/batches/{batchId}/preview", slowly(s.payroll.preview)},
 		{"GET /api/v1/batches/{batchId}/failed-rows", slowly(s.payroll.failedRows)},
 		{"POST /api/v1/batches", slowly(s.payroll.upload)},
 		{"POST /api/v1/batches/{batchId}/retry", slowly(s.payroll.retry)},
 		{"POST /api/v1/batches/{batchId}/reject", s.payroll.reject},
+		{"POST /api/v1/batches/{batchId}/dismiss-failed-rows", a.dismissFailedRows},
 		{"GET /api/v1/places", s.places.listPlaces},
 		{"GET /api/v1/rails", s.places.listRails},
 		{"GET /api/v1/submissions", s.places.listSubmissions},

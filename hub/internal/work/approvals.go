@@ -7,8 +7,6 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
-const kindApprovals = "approvals"
-
 // approvals are the actions that wait for a second user.
 func approvals(d Dependencies) source {
 	stored := fromStore(ops.NewOpenWork(d.Store).ApprovalRows, approvalItem)
@@ -28,6 +26,7 @@ func approvalItem(waiting ops.Action) Item {
 	item := Item{
 		key: a.ID, Tenant: a.Tenant, Cause: string(a.Kind), About: Subject{Action: a.ID},
 		Summary: fmt.Sprintf("The action %s waits for an approver.", a.Kind),
+		Facts:   Facts{By: a.By, Personal: Personal{Reason: a.Reason}}, action: a,
 	}
 	if item.Tenant == "" && len(a.Targets) > 0 {
 		item.Tenant = a.Targets[0].Tenant
@@ -46,5 +45,6 @@ func approvalItem(waiting ops.Action) Item {
 	refuse := post("refuse", "Refuse it", nil, "/api/v1/actions/{id}/refuse", a.ID)
 	refuse.Answers, refuse.Effect = &Answer{ActionID: a.ID}, "the action ends, and nothing is done"
 	item.propose(approve, refuse)
+	item.favour(approve.ID)
 	return item
 }

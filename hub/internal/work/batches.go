@@ -1,6 +1,7 @@
 package work
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -10,7 +11,7 @@ import (
 
 // batches are the drafts and the possible duplicates that are held.
 func batches(d Dependencies) source {
-	return source{kind: "batches", list: fromAll(func(ctx context.Context, q query) (items []Item, err error) {
+	return source{kind: kindBatches, list: fromAll(func(ctx context.Context, q query) (items []Item, err error) {
 		for page := (ops.Page{}); ; {
 			held, err := d.HeldBatches(q.scope(ctx), page)
 			for _, b := range held.Items {
@@ -27,6 +28,7 @@ func batchItem(b batch.Summary) Item {
 	item := Item{
 		key: b.BatchID, Tenant: b.PayerFSP, Since: b.CreatedAt, Cause: "draft", About: Subject{Batch: b.BatchID},
 		Summary: fmt.Sprintf("A batch waits to be paid (rows: %d).", b.Total),
+		Facts:   Facts{Rows: cmp.Or(b.DuplicateRows, b.Total), TotalRows: b.Total, Personal: Personal{File: b.File}},
 	}
 	for _, sum := range b.Amounts {
 		item.addAmount(sum.TotalAmount, sum.Currency)
@@ -34,6 +36,9 @@ func batchItem(b batch.Summary) Item {
 	if b.PossibleDuplicateOf != "" {
 		item.Cause, item.Summary = "duplicate", fmt.Sprintf("A batch is held because it may repeat another (rows: %d).", b.Total)
 		item.propose(post("approve-new-rows", "Pay only its new rows", nil, "/api/v1/batches/{id}/approve-new-rows", b.BatchID))
+		item.favour("approve-new-rows")
+	} else {
+		item.favour("approve-batch")
 	}
 	reject := post("reject-batch", "Reject it", nil, "/api/v1/batches/{id}/reject", b.BatchID)
 	reject.Effect = "no row is paid"

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
@@ -33,18 +32,24 @@ type Dependencies struct {
 	Exceptions  ExceptionQueue
 	// Engine may be nil.
 	Engine *sdk.Client
+	// Batches may be nil. With it, Now is required.
+	Batches BatchEngine
+	Now     func() time.Time
 }
 
 // Board reads the list of work. A caller sees what the tenants and the access of its context allow. It is safe for concurrent use.
 type Board struct {
 	store      *ops.Store
+	batches    BatchEngine
 	log        *slog.Logger
 	sources    []source
 	lastCounts atomic.Pointer[[]Count]
 }
 
 // NewBoard returns the list of work of a node.
-func NewBoard(d Dependencies) *Board { return &Board{store: d.Store, log: d.Log, sources: sources(d)} }
+func NewBoard(d Dependencies) *Board {
+	return &Board{store: d.Store, batches: d.Batches, log: d.Log, sources: sources(d)}
+}
 
 // sourceTimeout bounds each source for a request, so that the places are still reported while the store is down.
 const sourceTimeout = 4 * time.Second
@@ -111,6 +116,8 @@ type Filter struct {
 	Tenant, Kind, ID string
 	After            string
 	Limit            int
+	// OnePerCause leaves out the items that a waiting action would close. A page may then be short before the last one.
+	OnePerCause bool
 }
 
 // Page is a part of the list, oldest first.
@@ -182,6 +189,9 @@ func (b *Board) List(ctx context.Context, f Filter) (page Page, err error) {
 		page.Items = page.Items[:end]
 		page.Next = position{last.Since, slices.Index(kinds, last.Kind), last.seq}.String()
 	}
+	if f.OnePerCause {
+		page.Items = b.withoutRequested(ctx, f.Tenant, page.Items)
+	}
 	return page, nil
 }
 
@@ -207,17 +217,17 @@ func (s source) read(ctx context.Context, f Filter, page ops.WorkPage) (items []
 		})
 	}
 	for i := range items {
-		items[i].ID, items[i].Kind = s.kind+":"+items[i].key, s.kind
-		if items[i].Amounts == nil {
-			items[i].Amounts = []contract.Amount{}
-		}
+		items[i].finish(s.kind)
 	}
 	return items, err
 }
 
-// Complete adds what takes further queries, so that List leaves it out: the tenant of an item that only its instance relates to one, and
-// the candidates that depend on its payment. Those come first.
+// Complete adds what takes further queries, so that List leaves it out: the tenant of an item that only its instance relates to one, the
+// parties, the evidence, and the candidates that depend on its payment. Those come first.
 func (b *Board) Complete(ctx context.Context, item *Item) (err error) {
+	if err := errors.Join(b.addParties(ctx, item), b.addEvidence(ctx, item)); err != nil { // Its offers do not depend on these.
+		b.log.Debug("the facts of an item cannot be read", "kind", item.Kind, "error", err)
+	}
 	isOfInstance := item.About.Task != 0 || item.About.Incident != 0
 	if item.Tenant == "" && isOfInstance {
 		item.Tenant, err = ops.NewFinder(b.store).TenantOf(ctx, item.About.Instance)

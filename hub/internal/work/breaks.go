@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -13,7 +14,7 @@ import (
 // breaks are the differences that reconciliations have found.
 func breaks(d Dependencies) source {
 	stored := ops.NewOpenWork(d.Store)
-	return source{kind: "breaks", list: fromStore(stored.BreakRows, breakItem), count: stored.Breaks}
+	return source{kind: kindBreaks, list: fromStore(stored.BreakRows, breakItem), count: stored.Breaks}
 }
 
 var bookingLabels = map[contract.BookingKind]string{
@@ -24,6 +25,9 @@ var bookingLabels = map[contract.BookingKind]string{
 	contract.BookTransfer: "Book it as an own transfer",
 	contract.BookWriteOff: "Write it off",
 }
+
+// evident are the bookings that come first only if the row speaks for them. The others fit any row.
+var evident = []contract.BookingKind{contract.BookCredit, contract.BookReturn, contract.BookTransfer}
 
 var settlementLabels = map[contract.InboxAction]string{
 	contract.InboxCompensate: "Post the payment late",
@@ -36,11 +40,16 @@ func breakItem(c ops.BreakCase) Item {
 	item := Item{
 		key: c.ID, Tenant: c.Tenant, Cause: string(b.Kind), About: Subject{Break: c.ID, Instance: b.InstanceKey, Reconciliation: c.Run},
 		Summary: fmt.Sprintf("The hub and the %s of %s disagree: %s.", b.Source, c.Date, b.Kind),
+		Facts:   breakFacts(c),
 	}
 	if b.InstanceKey != 0 { // Otherwise the id is text from a statement.
 		item.About.TransactionID = b.TransactionID
 	}
 	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
+	item.favour("reverse-booking", "settle-difference")
+	if b.Kind == ops.BreakMissingInHub && b.Item != nil && len(b.Item.Bookings) > 0 && slices.Contains(evident, b.Item.Bookings[0]) {
+		item.favour("book:" + string(b.Item.Bookings[0]))
+	}
 	ids := []string{c.ID}
 	if b.Item != nil && b.Item.StaleBooking != "" {
 		stale := Body{"ids": []string{b.Item.StaleBooking}}
@@ -62,6 +71,22 @@ func breakItem(c ops.BreakCase) Item {
 		item.propose(post("settle:"+string(how), settlementLabels[how], Body{"ids": ids}, "/api/v1/breaks/"+string(how)))
 	}
 	return item
+}
+
+func breakFacts(c ops.BreakCase) Facts {
+	b := c.Break
+	row := cmp.Or(b.Item, &ops.BreakItem{})
+	f := Facts{
+		Date: c.Date, Variant: b.Source, Place: c.Tenant, Recorded: contract.Amount{Value: b.Amount, Currency: b.Currency},
+		Personal: Personal{Account: b.Account, Report: row.Text},
+	}
+	if b.Kind == ops.BreakMissingInHub {
+		f.Variant = cmp.Or(row.Direction, b.Source)
+	}
+	if rail, isRail := strings.CutPrefix(cmp.Or(row.Place, b.Place), ops.PlaceRailPrefix); isRail {
+		f.Place = rail
+	}
+	return f
 }
 
 // remedies make a payment agree with its statement. The next run then clears the break.

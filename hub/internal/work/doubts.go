@@ -11,7 +11,7 @@ import (
 // doubts are the payments that are IN_DOUBT. They count from their start.
 func doubts(d Dependencies) source {
 	stored := ops.NewOpenWork(d.Store)
-	return source{kind: "doubts", list: fromStore(stored.DoubtRows, doubtItem), count: stored.Doubts}
+	return source{kind: kindDoubts, list: fromStore(stored.DoubtRows, doubtItem), count: stored.Doubts}
 }
 
 // doubtSummaries are by the reason code of a payment.
@@ -30,6 +30,7 @@ func doubtItem(t ops.Transfer) Item {
 		item.Cause = t.Details.Summary.ReasonCode
 	}
 	item.Summary = cmp.Or(doubtSummaries[item.Cause], "The payment cannot end without an operator.")
+	item.Facts.addOpenOperation(t)
 	if isPaidTwice(t.Payment) {
 		return paidTwiceItem(item, t.Payment)
 	}
@@ -41,8 +42,27 @@ func doubtItem(t ops.Transfer) Item {
 	)
 	if t.HasIncident {
 		item.propose(post("retry", "Retry its failed task", nil, "/api/v1/transfers/{id}/retry", item.key))
+		item.favour("retry")
 	}
 	return item
+}
+
+// addOpenOperation adds the operation that a payment in doubt waits for, if the caller may see it.
+func (f *Facts) addOpenOperation(t ops.Transfer) {
+	if t.Details.Debit != f.Amount {
+		f.Debit = t.Details.Debit
+	}
+	var undecided *payment.Operation
+	if t.Payment != nil {
+		undecided = t.Payment.Undecided()
+	}
+	for _, m := range t.Details.Movements {
+		isUndecided := undecided != nil && m.Key == undecided.Reference
+		isUnsuccessful := undecided == nil && (m.Outcome == contract.Unknown || m.Outcome == contract.Rejected)
+		if isUndecided || isUnsuccessful {
+			f.Place, f.Operation, f.Report = cmp.Or(m.Rail, m.Tenant), string(m.Operation), m.Reason
+		}
+	}
 }
 
 // isPaidTwice reports whether the doubt is about undoing a surplus payout, which the hub cannot do. p may be nil.
@@ -66,10 +86,12 @@ func paidTwiceItem(item Item, p *payment.Payment) Item {
 
 // paymentItem has the instance as its key, because the two sides of a scheme's payment can share a transaction id.
 func paymentItem(t ops.Transfer) Item {
-	return Item{
+	item := Item{
 		key: decimal(t.InstanceKey), group: t.Details.BatchID, Tenant: cmp.Or(t.Tenant, t.PayeeTenant),
 		About: Subject{TransactionID: t.TransactionID, Instance: t.InstanceKey, Batch: t.Details.BatchID},
 	}
+	item.Facts.addPayment(t)
+	return item
 }
 
 func decide(payment string, d contract.Decision, label string) Candidate {

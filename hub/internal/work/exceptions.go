@@ -23,7 +23,7 @@ func exceptions(d Dependencies) source {
 		return stored.ExceptionRows(ctx, p)
 	}
 	return source{
-		kind: "exceptions", list: fromStore(rows, exceptionItem), count: stored.Exceptions,
+		kind: kindExceptions, list: fromStore(rows, exceptionItem), count: stored.Exceptions,
 		refresh: func(ctx context.Context, _ time.Time) error { return dismissSettled(ctx, d) },
 	}
 }
@@ -58,6 +58,7 @@ var ownExceptions = map[string]ownException{
 func exceptionItem(m ops.Inbound) Item {
 	item := Item{key: m.Key, Tenant: m.Tenant, Cause: string(m.Outcome), About: Subject{Message: m.Key, Instance: m.Status.Instance}}
 	item.addAmount(m.Facts.Amount.Value, m.Facts.Amount.Currency)
+	item.Facts.Personal = Personal{Payer: m.Facts.Payer, Payee: m.Facts.Payee, Message: m.Name + ", " + m.Source}
 	settle := func(how contract.InboxAction, label string) Candidate {
 		return post("settle:"+string(how), label, nil, "/api/v1/inbox/{key}/{action}", m.Key, string(how))
 	}
@@ -65,6 +66,7 @@ func exceptionItem(m ops.Inbound) Item {
 	switch {
 	case isOwn:
 		item.Summary, item.Cause, item.About.TransactionID = own.summary, m.Name, m.Message.Key
+		item.Facts.Personal = Personal{}
 	case m.Name == submission.MessageResponse:
 		describeResponse(&item, m)
 	case m.Outcome == contract.InboxLate:
@@ -83,6 +85,7 @@ func exceptionItem(m ops.Inbound) Item {
 	}
 	if m.Name == openReturn {
 		item.propose(returnCandidates(m)...)
+		item.favour("return")
 	}
 	if !isOwn && m.Status.After != 0 { // It reports the success of a payment that has ended otherwise.
 		item.propose(settle(contract.InboxCompensate, "Post the payment late"), settle(contract.InboxRefund, "Reverse the payee's credit"))

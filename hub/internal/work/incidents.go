@@ -9,7 +9,7 @@ import (
 // incidents are the elements at which a flow has stopped.
 func incidents(d Dependencies) source {
 	stored := ops.NewOpenWork(d.Store)
-	return source{kind: "incidents", list: fromStore(stored.IncidentRows, incidentItem), count: stored.Incidents}
+	return source{kind: kindIncidents, list: fromStore(stored.IncidentRows, incidentItem), count: stored.Incidents}
 }
 
 func incidentItem(i ops.Incident) Item {
@@ -17,7 +17,9 @@ func incidentItem(i ops.Incident) Item {
 		key: decimal(i.Key), group: fmt.Sprintf("%q %q %s", i.ProcessID, i.ElementID, i.ErrorType),
 		Cause: i.ErrorType, About: Subject{Incident: i.Key, Instance: i.InstanceKey},
 		Summary: fmt.Sprintf("The flow %s has stopped at %s.", i.ProcessID, i.ElementID),
+		Facts:   Facts{Flow: i.ProcessID, Step: i.ElementID, Personal: Personal{Report: i.Error}},
 	}
 	item.propose(post("retry", "Retry it", nil, "/api/v1/incidents/{key}/resolve", item.key))
+	item.favour("retry")
 	return item
 }

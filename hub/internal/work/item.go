@@ -12,8 +12,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// Item is one piece of open work. No field may hold personal data, or text that a caller or a provider has written, because viewers
-// get an item unmasked.
+// Item is one piece of open work. Only [Personal] may hold personal data, or text that a caller or a provider has written, because
+// viewers get the other fields unmasked.
 type Item struct {
 	// ID is the kind, a colon, and what names the item within its kind.
 	ID   string `json:"id"`
@@ -27,8 +27,13 @@ type Item struct {
 	Summary string  `json:"summary"`
 	Cause   string  `json:"cause,omitempty"`
 	About   Subject `json:"about"`
+	Facts   Facts   `json:"facts,omitzero"`
+	// Evidence is the item that the action of an approval is about. Only [Board.Complete] sets it.
+	Evidence *Item `json:"evidence,omitempty"`
 
 	Candidates []Candidate `json:"-"`
+	// Favoured are the ids of the candidates that the evidence speaks for. The first that is possible is the main offer.
+	Favoured []string `json:"-"`
 
 	// further is optional. It proposes what depends on the item's payment, which only [Board.Complete] reads.
 	further func(subject) ([]Candidate, error)
@@ -37,6 +42,16 @@ type Item struct {
 	seq int64
 	// group is shared by items that are announced as one, such as the rows of a batch. It is optional.
 	group string
+	// action is that of an approval.
+	action contract.OperatorAction
+}
+
+// finish gives an item its kind and its id.
+func (i *Item) finish(kind string) {
+	i.ID, i.Kind = kind+":"+i.key, kind
+	if i.Amounts == nil {
+		i.Amounts = []contract.Amount{}
+	}
 }
 
 // Subject names what an item is about.
@@ -95,6 +110,8 @@ func post(id, label string, body Body, route string, values ...string) Candidate
 }
 
 func (i *Item) propose(c ...Candidate) { i.Candidates = append(i.Candidates, c...) }
+
+func (i *Item) favour(ids ...string) { i.Favoured = append(i.Favoured, ids...) }
 
 // addAmount skips an amount that is not known.
 func (i *Item) addAmount(value, currency string) {

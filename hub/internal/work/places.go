@@ -27,9 +27,11 @@ func placesDown(d Dependencies) source {
 			item := Item{
 				key: p.Place.String(), Tenant: p.Tenant, Since: max(0, since.UnixMilli()), About: Subject{Rail: p.Rail, System: p.System},
 				Summary: fmt.Sprintf("The place %s does not respond, and its payments wait.", p.Place),
+				Facts:   Facts{Place: p.Place.String(), Rows: status.Backlog, Personal: Personal{Report: status.LastError}},
 			}
 			if kind != "" {
 				item.Summary = fmt.Sprintf("The place %s fails the operation %q, and serves its others.", p.Place, kind)
+				item.Facts.Variant, item.Facts.Operation = "operation", kind
 			}
 			if on := d.Rails.Find(p.Tenant, p.Rail); on != nil && !on.KnownToBePaused(ctx) {
 				item.propose(post("pause-rail", "Pause the rail", nil, "/api/v1/rails/{tenant}/{rail}/pause", p.Tenant, p.Rail))

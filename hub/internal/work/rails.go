@@ -15,6 +15,7 @@ func railsPaused(d Dependencies) source {
 			return false
 		}
 		item.Since = max(0, h.Pause.At.UnixMilli())
+		item.Facts.By, item.Facts.Reason = h.Pause.By, h.Pause.Reason
 		item.Cause, item.Summary = "operator", fmt.Sprintf("An operator has paused the rail %s.", h.ID)
 		if h.Pause.By == "" {
 			item.Cause, item.Summary = "itself", fmt.Sprintf("The rail %s has paused itself.", h.ID)
@@ -46,6 +47,7 @@ func fromRails(rails places.Set, describe func(places.Health, *Item) bool) listF
 			health, err := on.Health(ctx)
 			failure = cmp.Or(failure, err)
 			item := Item{key: on.Place.String(), Tenant: on.Place.Tenant, About: Subject{Rail: on.Place.Rail}}
+			item.Facts.Place = on.Place.Rail
 			if describe(health, &item) {
 				items = append(items, item)
 			}

@@ -11,7 +11,7 @@ import (
 // receivables are the debits that no account has paid in full. A payment may have several, each with its own debtor.
 func receivables(d Dependencies) source {
 	stored := ops.NewOpenWork(d.Store)
-	return source{kind: "receivables", list: func(ctx context.Context, q query) (items []Item, err error) {
+	return source{kind: kindReceivables, list: func(ctx context.Context, q query) (items []Item, err error) {
 		rows, err := stored.ReceivableRows(q.scope(ctx), q.page)
 		for _, r := range rows {
 			for _, owed := range r.Row {
@@ -29,6 +29,10 @@ func receivableItem(owed ops.Receivable) Item {
 	item := Item{
 		key: id, Tenant: owed.Tenant, About: Subject{TransactionID: owed.TransactionID, Instance: owed.InstanceKey},
 		Summary: "Money had to come back, and was no longer in its account.", Amounts: []contract.Amount{payment.Wire(owed.Owed)},
+		Facts: Facts{Personal: Personal{Account: owed.Account}},
+	}
+	if owed.Account != "" {
+		item.favour("recover")
 	}
 	if owed.Leg != payment.PayerLeg {
 		item.key += "/" + owed.Leg

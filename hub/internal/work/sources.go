@@ -10,6 +10,19 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 )
 
+// The kinds that other sources refer to.
+const (
+	kindApprovals   = "approvals"
+	kindBatches     = "batches"
+	kindBreaks      = "breaks"
+	kindDoubts      = "doubts"
+	kindExceptions  = "exceptions"
+	kindIncidents   = "incidents"
+	kindReceivables = "receivables"
+	kindStatements  = "statements"
+	kindSuspense    = "suspense"
+)
+
 // sources is the table of all kinds of work. Its order is that of the counts, and breaks ties in the list.
 func sources(d Dependencies) []source {
 	return []source{
@@ -21,6 +34,7 @@ func sources(d Dependencies) []source {
 		incidents(d),
 		suspense(d),
 		batches(d),
+		failedRows(d),
 		placesDown(d),
 		railsPaused(d),
 		floatsLow(d),

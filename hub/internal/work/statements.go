@@ -9,14 +9,16 @@ import (
 
 // statements are those that count only with an approval. One goes when it is accepted, or when its acceptance is refused.
 func statements(d Dependencies) source {
-	return source{kind: "statements", list: fromAll(func(ctx context.Context, q query) (items []Item, err error) {
+	return source{kind: kindStatements, list: fromAll(func(ctx context.Context, q query) (items []Item, err error) {
 		held, err := ops.NewOpenWork(d.Store).HeldStatements(q.scope(ctx))
 		for _, run := range held {
 			item := Item{
 				key: run.ID, Tenant: run.Tenant, Since: run.CreatedAt, Amounts: run.Held.Statement.Totals, About: Subject{Reconciliation: run.ID},
 				Summary: fmt.Sprintf("A statement for %s counts only once it is accepted.", run.Date),
+				Facts:   Facts{Date: run.Date},
 			}
 			item.propose(post("accept-statement", "Accept the statement", nil, "/api/v1/reconciliations/{id}/accept", run.ID))
+			item.favour("accept-statement")
 			items = append(items, item)
 		}
 		return items, err

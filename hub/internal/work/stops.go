@@ -19,6 +19,7 @@ func stops(d Dependencies) source {
 				items = append(items, Item{
 					key: p.Place.String(), Tenant: p.Tenant, Cause: "ledger",
 					Summary: fmt.Sprintf("The ledger of %s is stopped: %s.", p.Place, reason),
+					Facts:   Facts{Place: p.Place.String(), Personal: Personal{Report: reason}},
 				})
 			}
 		}

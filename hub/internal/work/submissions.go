@@ -22,6 +22,7 @@ func submissions(d Dependencies) source {
 		item.Summary = fmt.Sprintf("The outcome of a submission to %s is unknown (payouts: %d).", s.Rail, s.Count)
 		if s.HasFile {
 			item.propose(post("upload-response", "Upload the bank's response", nil, "/api/v1/rails/{tenant}/{rail}/responses", s.Tenant, s.Rail))
+			item.favour("upload-response")
 		}
 		for _, decision := range s.Decisions {
 			item.propose(decideSubmission(s, decision, submissionLabels[decision]))
@@ -61,6 +62,7 @@ func files(d Dependencies) source {
 			download.Effect = "the file counts as sent, so it must then reach the bank exactly once"
 			if !on.Paused(ctx) {
 				item.propose(download)
+				item.favour(download.ID)
 			}
 		}
 		if s.State == submission.Sealed {
@@ -76,6 +78,7 @@ func describeResponse(item *Item, m ops.Inbound) {
 	_ = json.Unmarshal(m.Message.Variables, &about) // Without them, it gets the general sentence.
 	id := m.Source
 	item.Cause, item.About.Rail = "rail."+cmp.Or(about.Cause, "response"), id
+	item.Facts = Facts{Place: id, Rows: about.Count}
 	switch about.Cause {
 	case submission.CauseUnreadable:
 		item.Summary = fmt.Sprintf("A file from %s cannot be fetched, opened or read.", id)
@@ -108,6 +111,7 @@ func fromSubmissions(service *submission.Service, describe func(context.Context,
 				item := Item{
 					key: queue.Place().String() + "/" + s.ID, Tenant: s.Tenant, Since: cmp.Or(s.SealedAt, s.OpenedAt).UnixMilli(),
 					About: Subject{Submission: s.ID, Rail: s.Rail, Batch: s.Batch},
+					Facts: Facts{Place: s.Rail, Rows: s.Count},
 				}
 				if s.Total != nil {
 					item.addAmount(s.Total.Value, s.Total.Currency)

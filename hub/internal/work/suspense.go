@@ -24,7 +24,7 @@ func suspense(d Dependencies) source {
 	var filter atomic.Pointer[ops.SuspenseFilter]
 	filter.Store(&ops.SuspenseFilter{})
 	return source{
-		kind: "suspense",
+		kind: kindSuspense,
 		list: func(ctx context.Context, q query) ([]Item, error) { return listWith(*filter.Load())(ctx, q) },
 		refresh: func(ctx context.Context, now time.Time) error {
 			next := ops.SuspenseFilter{Before: now.Add(-alwaysRead).UnixMilli()}
@@ -44,6 +44,10 @@ const alwaysRead = time.Hour
 func suspenseItem(t ops.Transfer) Item {
 	item := paymentItem(t)
 	item.Summary = "Money that could not be credited is in a suspense account."
+	item.favour("assign")
+	if isPayeeInSuspense(t.Payment) {
+		item.Facts.Variant, item.Facts.Payee, item.Facts.Typed = payment.PayeeLeg, "", identifier(t.Payee)
+	}
 	isAssignable := false
 	for _, s := range t.Details.Suspense {
 		if s.Remaining.IsPositive() {

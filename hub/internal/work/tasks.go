@@ -21,6 +21,7 @@ func taskItem(ctx context.Context, t ops.UserTask) Item {
 	item := Item{
 		key: decimal(t.Key), About: Subject{Task: t.Key, Instance: t.InstanceKey},
 		Summary: fmt.Sprintf("The task %s of the flow %s waits for a user.", t.ElementID, t.ProcessID),
+		Facts:   Facts{Flow: t.ProcessID, Step: t.ElementID},
 	}
 	if t.State != "CREATED" || !mayComplete(ctx, t) {
 		return item
@@ -31,6 +32,7 @@ func taskItem(ctx context.Context, t ops.UserTask) Item {
 		complete.Inputs = []string{"variables"}
 	}
 	item.propose(complete)
+	item.favour(complete.ID)
 	return item
 }
 

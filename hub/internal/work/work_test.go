@@ -228,7 +228,7 @@ func allNodesTogetherAnnounceAnItemOnce(t *testing.T, f filled) {
 	outage = nil
 	expectAt(time.Hour+noticeLease, "{map[doubts:500 suspense:500] map[] L}")
 	expectAt(3 * time.Hour)
-	f.exec("UPDATE payments SET state = 'IN_DOUBT', reason = '' WHERE instance_key = 1") // It is new, although it has started long ago.
+	f.exec("UPDATE payments SET state = 'IN_DOUBT', facts = '{}' WHERE instance_key = 1") // It is new, although it has started long ago.
 	expectAt(3*time.Hour, "{map[doubts:1] map[] L}")
 	expectAt(5*time.Hour, "{map[] map[doubts:501 suspense:499] L}")
 }
