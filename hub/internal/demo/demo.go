@@ -32,6 +32,8 @@ const fillTimeout = 5 * time.Minute
 type Demo struct {
 	out    io.Writer
 	folder string
+	// tenant has greenbank's settings.
+	tenant object
 	// railKey authenticates what the demo reports in the name of its rails.
 	railKey  string
 	status   atomic.Pointer[status]
@@ -50,6 +52,8 @@ type work struct {
 	Deposit string `json:"deposit"`
 	Doubt   string `json:"doubt"`
 	Break   string `json:"break"`
+	// Version is that of the filling.
+	Version int `json:"version,omitempty"`
 }
 
 // New returns a demo that prints the console's address to out.

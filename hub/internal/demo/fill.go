@@ -21,7 +21,7 @@ func fill(ctx context.Context, c *client) (left *work, err error) {
 			return nil, err
 		}
 	}
-	left = &work{}
+	left = &work{Version: 1}
 	if left.Payroll, err = holdPayroll(ctx, c); err != nil {
 		return nil, err
 	}

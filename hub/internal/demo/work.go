@@ -98,7 +98,7 @@ func leaveBreak(ctx context.Context, c *client) (string, error) {
 		day = p.CreatedAt.UTC().Format(time.DateOnly)
 	}
 	file += "CH2601,Monthly charge,2.50,,USD\n"
-	statement := object{"name": "simpay-" + day + ".csv", "rail": suppliers, "content": []byte(file)}
+	statement := object{"name": suppliers + "-" + day + ".csv", "rail": suppliers, "content": []byte(file)}
 	run := ofOperator("/reconciliations", "statement", object{"tenantId": greenbank, "date": day, "statement": statement})
 	if err := c.send(ctx, run, nil); err != nil {
 		return "", err
