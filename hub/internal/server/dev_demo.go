@@ -6,6 +6,8 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // Demo is a client that runs inside `payhub dev --demo`. It is served under /sim/demo.
@@ -13,6 +15,8 @@ type Demo interface {
 	http.Handler
 	// Run sends requests to the node's HTTP address until ctx ends.
 	Run(ctx context.Context, address string, log *slog.Logger)
+	// Float returns the balance that one of its simulated rails reports.
+	Float(rail string) money.Amount
 }
 
 // demoOf returns nil if the node has no demo.

@@ -91,6 +91,12 @@ func configureRail(n *node, c *places.Configured, r config.Rail, settings map[st
 }
 
 func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, error) {
+	switch demo := demoOf(e.node); {
+	case demo != nil && kind == simulatedKind:
+		return &devrail.RailWithFloat{Float: devrail.Float(demo.Float(e.ID))}, nil
+	case demo != nil && kind == simulatedKind+"-bank":
+		return devrail.BankWithFloat{Float: devrail.Float(demo.Float(e.ID))}, nil
+	}
 	if e.node.dev && kind == simulatedKind { // it reports payouts as done and pays nobody, so only dev has it
 		return &devrail.Rail{}, nil
 	}
