@@ -9,3 +9,9 @@ SwaggerUIBundle({
   defaultModelsExpandDepth: 0,
   validatorUrl: null, // the default is an online service
 });
+
+// Swagger UI gives its lists no names, and a keyboard cannot scroll its tables and examples.
+new MutationObserver(() => {
+  for (const list of document.querySelectorAll('#reference select:not([aria-label])')) list.ariaLabel = list.closest('.servers') ? 'Server' : 'Value';
+  for (const area of document.querySelectorAll('#reference :is(.info table, pre.microlight):not([tabindex])')) area.tabIndex = 0;
+}).observe(document.getElementById('reference'), { childList: true, subtree: true });
