@@ -162,6 +162,8 @@ func (e *effects) batches() {
 	e.awaitBatch(id, `"failed":1`)
 	draft := e.expect("POST /api/v1/batches/{id}/retry", "{}", "is held for an approval", id).field("batchId")
 	e.expect("POST /api/v1/batches/{id}/reject", "", draft+" is rejected", draft)
+	e.awaitBatch(id, `"COMPLETED"`)
+	e.expect("POST /api/v1/batches/{id}/dismiss-failed-rows", "", id+" are dismissed", id)
 	id = path.Base(e.expect("POST /batchtransactions/{id}/retry", "{}", "retries rows of the batch "+id, id).field("PollingPath"))
 	e.awaitBatch(id, `"failed":1`)
 	e.expect("POST /v1/batches/{id}/retry", "{}", "retries rows of the batch "+id, id)
