@@ -34,7 +34,7 @@ type Dependencies struct {
 	Overdue time.Duration
 	// Engine may be nil.
 	Engine *sdk.Client
-	// Batches may be nil. With it, Now is required.
+	// Batches may be nil. With it or with Overdue, Now is required.
 	Batches BatchEngine
 	Now     func() time.Time
 }

@@ -2,7 +2,6 @@ package work
 
 import (
 	"context"
-	"time"
 
 	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/internal/payment"
@@ -14,7 +13,7 @@ func waits(d Dependencies) source {
 		if d.Overdue == 0 {
 			return nil, nil
 		}
-		overdue, err := opsmoney.Of(d.Store).OverdueWaits(ctx, time.Now().Add(-d.Overdue).UnixMilli())
+		overdue, err := opsmoney.Of(d.Store).OverdueWaits(ctx, d.Now().Add(-d.Overdue).UnixMilli())
 		for _, w := range overdue {
 			if q.covers(ctx, w.Payment.Terms.Owner()) {
 				items = append(items, waitItem(w))
