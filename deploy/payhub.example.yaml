@@ -247,6 +247,8 @@ backup:
   store: ""
   # interval of scheduled backups; 0s is off
   interval: 0s
+  # lets the scheduled backups of a day (UTC) share files, so that each uploads only new ones
+  incremental: false
   # the age from which only the last periodic backup of each day (UTC) is kept; 0s keeps all
   thinAfter: 0s
   # how long periodic backups are kept, except the newest complete one; 0s is forever
@@ -284,7 +286,7 @@ mask:
   # whether exporters mask personal data by default: on or off; logs are always masked
   mode: "on"
   # names of fields to mask; *name matches a suffix, usual is the default list, unlisted masks every variable that is not known to be harmless, and clear:name exempts one
-  fields: [partyIdentifier, partyIdIdentifier, partySubIdOrType, "*partyId", payeePartyIds, primaryIdentifier, secondaryIdentifier, idValue, identityId, "*msisdn", "*phoneNumber", "*email", "*emailAddress", "*iban", "*accountNumber", account, accountId, externalAccountId, holder, "*firstName", "*middleName", "*lastName", "*fullName", displayName, complexName, dateOfBirth, personalInfo, kycInformation, nationalId, passport, address, latitude, longitude, ilpPacket, payerName, payeeName, payerAccount, payeeAccount, iso20022, note, customData, extensionList, descriptionText, refundReason, cardNumber, pan, cvv, cvc, pin, otp, authenticationValue, "*password", passwd, "*secret", apiKey, "*token", authorization, credentials, securityCredential]
+  fields: [partyIdentifier, partyIdIdentifier, partySubIdOrType, "*partyId", payeePartyIds, primaryIdentifier, secondaryIdentifier, idValue, identityId, "*msisdn", "*phoneNumber", "*email", "*emailAddress", "*iban", "*accountNumber", account, accountId, externalAccountId, holder, "*firstName", "*middleName", "*lastName", "*fullName", displayName, complexName, dateOfBirth, personalInfo, kycInformation, nationalId, passport, address, latitude, longitude, ilpPacket, payerName, payeeName, payerAccount, payeeAccount, iso20022, accountAttributes, note, customData, extensionList, descriptionText, refundReason, cardNumber, pan, cvv, cvc, pin, otp, authenticationValue, "*password", passwd, "*secret", apiKey, "*token", authorization, credentials, securityCredential]
   # patterns to mask in exported strings: pan, iban, msisdn, email, token
   patterns: [pan, iban, msisdn, email, token]
 

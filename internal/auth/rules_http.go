@@ -59,13 +59,19 @@ var HTTPRules = map[string]Rule{
 	"GET /v1/batches":                byAccount(Pay),
 	"GET /v1/batches/{id}":           byAccount(Pay),
 	"POST /v1/batches/{id}/cancel":   byAccount(Pay),
+	"POST /v1/batches/{id}/retry":    byAccount(Pay),
+	"POST /v1/batches/upload":        byAccount(Pay),
 
 	"GET /v1/accounts/{type}/{party}/balance": byAccount(Pay),
+	"GET /v1/batches/{id}/result.csv":         byAccount(Pay),
+
+	"POST /v1/processes/{process}/instances": byTenant(Pay), // a grant's account is no key's own
 
 	// Events and webhooks.
 	"GET /v1/events":                                   byAccount(Pay),
 	"POST /v1/webhooks":                                byAccount(Pay),
 	"GET /v1/webhooks":                                 byAccount(Pay),
+	"PUT /v1/webhooks/{id}":                            byAccount(Pay),
 	"DELETE /v1/webhooks/{id}":                         byAccount(Pay),
 	"POST /v1/webhooks/{id}/rotate":                    byAccount(Pay),
 	"GET /v1/webhooks/{id}/deliveries":                 byAccount(Pay),
@@ -168,6 +174,7 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/ledgers/{tenant}/accounts":                   byTenant(Repair),
 	"POST /api/v1/ledgers/{tenant}/accounts/{account}/block":   byTenant(Repair),
 	"POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock": byTenant(Repair),
+	"POST /api/v1/ledgers/{tenant}/accounts/{account}/set":     byTenant(Repair),
 	"GET /api/v1/places":                                       byTenant(Read),
 	"POST /api/v1/ledgers/{tenant}/resume":                     byTenant(Money),
 	"POST /api/v1/places/{tenant}/confirm-move":                byTenant(Money),
@@ -210,6 +217,12 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/batches/{id}/approve":          byTenant(Money),
 	"POST /api/v1/batches/{id}/approve-new-rows": byTenant(Money),
 	"POST /api/v1/batches/{id}/reject":           byTenant(Money),
+
+	// What only the console and the list of work need.
+	"GET /api/v1/restrictions":                                byTenant(ReadActions),
+	"POST /api/v1/batches/{id}/dismiss-failed-rows":           byTenant(Money),
+	"GET /api/v1/ledgers/{tenant}/accounts/{account}/entries": byTenant(Repair),
+	"GET /api/v1/webhooks/{tenant}/{id}/deliveries":           byTenant(Read),
 
 	// What payment clients have set up.
 	"GET /api/v1/webhooks":                          byTenant(Read),

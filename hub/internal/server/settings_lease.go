@@ -37,11 +37,11 @@ func (f *follower) confirmFile(ctx context.Context) {
 func requireLease(e *executor.Executor, lease *settings.Lease) {
 	claim, due := e.Limits, e.Due
 	check := func(p *payment.Payment) error { return lease.Check(time.UnixMilli(payment.DueAt(p))) }
-	e.Limits = func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
+	e.Limits = func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
 		if err := check(p); err != nil {
 			return nil, err
 		}
-		return claim(ctx, p, account)
+		return claim(ctx, p, payer)
 	}
 	e.Due = func(ctx context.Context, p *payment.Payment) (payment.Due, error) {
 		if err := check(p); err != nil {
