@@ -153,7 +153,7 @@ func TestTheKitFailsEachBrokenBulkAdapter(t *testing.T) {
 		"":                                     nil,
 		"ignores the deadline":                 {"not sent after its deadline"},
 		"pays twice":                           {"a repeated operation is executed once", "copy is dropped"},
-		"rejects a duplicate":                  {"a repeated operation is executed once", "concurrent copies", "the member of the copy is rejected"},
+		"rejects a duplicate":                  {"a repeated operation is executed once", "concurrent copies", "of the copy is rejected"},
 		"shortens nothing":                     {"a full instruction is accepted"},
 		"calls an accepted submission done":    {"a pending operation ends", "a submission gives each member its outcome"},
 		"calls a timeout notSent":              {"a lost response of the provider"},
