@@ -47,7 +47,7 @@ cases:
       started: [{state: COMMITTED}, {state: ABORTED, code: LIMIT_EXCEEDED}, {state: COMMITTED}]
       balances: {agent-1: 1406, commissions: 94}
 
-  - name: an agent outside the grant needs an operator
+  - name: an agent outside the grant earns none
     payment: {payee: "ACCOUNT_ID:agent-2"}
     steps: [advance: 1m]
-    expect: {state: COMMITTED, started: [], incident: NOT_ADMITTED}
+    expect: {state: COMMITTED, started: [], visited: [not_granted]}
