@@ -31,7 +31,7 @@ func TestATenantStartsItsGrantedProcessOnceForAKey(t *testing.T) {
 		s.expectRefusal("no grant", "tenants/bluebank.env", start+"march")
 		s.expectRefusal("no grant", client, "instance create payment-payout --idempotency-key march")
 		s.expectRefusal("403", operator, start+"march --tenant greenbank")
-		time.Sleep(5 * time.Second)
+		time.Sleep(10 * time.Second)
 		s.expectBalance("staff", "50.00")
 
 		text, err := os.ReadFile(model)

@@ -69,6 +69,18 @@ func (m *Models) Version(ctx context.Context, process, pin string) (int32, error
 	return 0, fmt.Errorf("%w: no version of %s has the tag %q", ErrNoVersion, process, pin)
 }
 
+// CheckCaughtUp returns an error while the store lacks a version that the engine has. [ErrNoVersion] proves nothing until then.
+func (m *Models) CheckCaughtUp(ctx context.Context, process string, version int32) error {
+	if m.store == nil {
+		return nil
+	}
+	versions, err := m.definitions(ctx, process)
+	if err == nil && (len(versions) == 0 || versions[len(versions)-1].Version < version) {
+		return fmt.Errorf("the operations store does not list version %d of %s yet", version, process)
+	}
+	return err
+}
+
 // definitions lists the versions of a process, or of all processes, oldest first.
 func (m *Models) definitions(ctx context.Context, process string) (all []ops.Definition, err error) {
 	page := ops.Page{Limit: 1000, Sort: "version", Ascending: true}

@@ -129,7 +129,7 @@ func (d *Driver) find(id string) (sdk.OnceKey, sdk.InstanceView) {
 func (d *Driver) Play(hub WholeHub) *Outcome {
 	r := d.run
 	d.hub, r.client = hub, hub.Client
-	time.Sleep(settle) // The hub reads version tags from its operations store, which lags.
+	time.Sleep(settle) // The operations store lists the deployment a moment later.
 	if r.Setup.Payment.Amount != "" {
 		d.pay(r.Setup.Payment)
 	}

@@ -225,6 +225,12 @@ func (s *Service) grantOf(job Job) (a authority, err error) {
 
 func (s *Service) runs(ctx context.Context, job Job, version string) (bool, error) {
 	granted, err := s.Models.Version(ctx, job.ProcessID, version)
+	if errors.Is(err, deployed.ErrNoVersion) { // The job's own version may have the tag, and be too new for the store.
+		if err := s.Models.CheckCaughtUp(ctx, job.ProcessID, job.ProcessVersion); err != nil {
+			return false, err
+		}
+		granted, err = s.Models.Version(ctx, job.ProcessID, version)
+	}
 	if errors.Is(err, deployed.ErrNoVersion) { // A tenant may grant a version before it is deployed.
 		return false, nil
 	}
