@@ -13,7 +13,9 @@ var (
 	// orderingJobs order a further payment, whose key is their request.name.
 	orderingJobs = []string{contract.JobPaymentStart, contract.JobPaymentRepeat}
 	// movingJobs send the operations of the flow's own payment, and so do the payingFlows.
-	movingJobs  = []string{string(contract.StepReserve), string(contract.StepDeliver), string(contract.StepTransfer), string(contract.StepBook)}
+	movingJobs = []string{
+		string(contract.StepReserve), string(contract.StepDeliver), string(contract.StepTransfer), string(contract.StepBook),
+	}
 	payingFlows = []string{contract.PaymentBetweenAccounts, contract.PaymentPayout, contract.PaymentCollection, contract.PaymentIncoming}
 	// addingJobs add a leg, whose key is their request.id.
 	addingJobs = []string{string(contract.StepFee), string(contract.StepSplit)}
