@@ -50,6 +50,10 @@ var (
 		Name: "operations-store-retention", Interval: time.Minute, Deadline: time.Hour, RunsAtStart: true,
 		Deletes: "payments, instances and events past operations.retention",
 	})
+	StoreUpkeep = declare(Job{
+		Name: "operations-store-upkeep", Interval: 10 * time.Minute, Deadline: time.Hour,
+		Deletes: "the tenants' counts by minute after two hours",
+	})
 	WebhookRetention = declare(Job{
 		Name: "webhook-retention", Interval: 10 * time.Minute, Deadline: 30 * time.Minute,
 		Deletes: "old deliveries, and webhooks that were deleted or are long disabled",
