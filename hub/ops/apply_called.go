@@ -109,5 +109,6 @@ func (t *transaction) unlist(key int64, row *storedPayment, counted counts, sums
 		t.exec("DELETE FROM payment_names WHERE name = ? AND instance_key = ?", indexable(name, 1), key)
 	}
 	counted[countedAt(row.startedAt, measureStarted)]--
+	counted.tenantVolume(&f, row, -1)
 	sums.add(&f, row.state, -1)
 }

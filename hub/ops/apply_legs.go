@@ -89,14 +89,16 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	t.execRow(putPayment, 1, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
-		before.startedAt, change.ChangedAt, endedAt, stored, p.Terms.CreatedBy, failureSource(p, status), state)
+		before.startedAt, change.ChangedAt, endedAt, stored, p.Terms.CreatedBy, failureSource(p, status), state, change.ChangedAt)
 	noteSchedule(t, key, f.Payment)
+	completeNames(t, key, before)
 	t.replaceNames(key, named, f.names())
 	if columns := moneyColumnsOf(p); columns != (moneyColumns{}) || columns != moneyBefore {
 		columns.write(t, key, change.ChangedAt)
 	}
 	sums.add(&f, state, 1)
-	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: stored, endedAt: endedAt}
+	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: stored}
+	after.startedAt, after.endedAt = before.startedAt, endedAt
 	counted.tenantVolume(&f, &after, 1)
 	counted.ended(before.startedAt, endedAt, f.Amount, state, 1)
 }

@@ -16,6 +16,8 @@ type storedPayment struct {
 	facts              string
 	failures           int64
 	startedAt, endedAt int64
+	// lacksNames is true if an earlier release has written the row, whose names may then lack customers.
+	lacksNames bool
 }
 
 // payments brings the rows of payments to what is known now, and gives those that have ended and may change all the same. Variables of an
@@ -43,14 +45,14 @@ func (t *transaction) payments(c *Changes) (ended []int64) {
 // storedPayments reads the rows of the instances that have one.
 func (t *transaction) storedPayments(keys []int64) map[int64]*storedPayment {
 	stored := map[int64]*storedPayment{}
-	t.keyed("SELECT instance_key, kind, state, code, facts, failures, started_at, ended_at FROM payments WHERE instance_key",
-		keys, func(r row) error {
-			var key int64
-			var p storedPayment
-			err := r.Scan(&key, &p.kind, &p.state, &p.code, &p.facts, &p.failures, &p.startedAt, &p.endedAt)
-			stored[key] = &p
-			return err
-		})
+	const columns = "instance_key, kind, state, code, facts, failures, started_at, ended_at, named_at <> changed_at"
+	t.keyed("SELECT "+columns+" FROM payments WHERE instance_key", keys, func(r row) error {
+		var key int64
+		var p storedPayment
+		err := r.Scan(&key, &p.kind, &p.state, &p.code, &p.facts, &p.failures, &p.startedAt, &p.endedAt, &p.lacksNames)
+		stored[key] = &p
+		return err
+	})
 	return stored
 }
 
@@ -101,9 +103,10 @@ func (t *transaction) begun(c *Changes, stored map[int64]*storedPayment) {
 
 const putPayment = `INSERT INTO payments (instance_key, kind, transaction_id, client_ref, correlation_id, tenant, payee_tenant, payer, payee, payer_fsp, payee_fsp,
 	amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts,
-	created_by, failure_source, failure_state)
-	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (instance_key) DO UPDATE SET
+	created_by, failure_source, failure_state, named_at)
+	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (instance_key) DO UPDATE SET
 	created_by = excluded.created_by, failure_source = excluded.failure_source, failure_state = excluded.failure_state,
+	named_at = excluded.named_at,
 	transaction_id = excluded.transaction_id, client_ref = excluded.client_ref, correlation_id = excluded.correlation_id, tenant = excluded.tenant,
 	payee_tenant = excluded.payee_tenant, payer = excluded.payer, payee = excluded.payee, payer_fsp = excluded.payer_fsp, payee_fsp = excluded.payee_fsp,
 	amount = excluded.amount, amount_sorted = excluded.amount_sorted, currency = excluded.currency, batch_id = excluded.batch_id, state = excluded.state,
@@ -149,13 +152,14 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 	state, reason, code := statusOf(kind, text, endedAt > 0)
 	t.exec(putPayment, key, kind, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant, partyText(f.Payer), partyText(f.Payee),
 		f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency, f.Labels.BatchID, state, reason, code,
-		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text), "", "", "")
+		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text), "", "", "", change.ChangedAt)
 	t.names(key, before, f.names())
-	if before.endedAt > 0 {
+	if before.kind == kindTransfer {
 		old := readFacts([]byte(before.facts))
 		counted.tenantVolume(&old, before, -1)
 	}
-	counted.tenantVolume(&f, &storedPayment{kind: kind, state: state, code: code, facts: string(text), endedAt: endedAt}, 1)
+	after := storedPayment{kind: kind, state: state, code: code, facts: string(text), startedAt: before.startedAt, endedAt: endedAt}
+	counted.tenantVolume(&f, &after, 1)
 	if f.Labels.BatchRow > 0 {
 		sums.note(before, kind, &f, state)
 	}
@@ -186,6 +190,7 @@ func (t *transaction) fail(err error) {
 
 // names adds what the payment can be found by since this change.
 func (t *transaction) names(key int64, before *storedPayment, names []string) {
+	completeNames(t, key, before)
 	if before.kind != "" {
 		old := readFacts([]byte(before.facts))
 		known := old.names()

@@ -270,9 +270,8 @@ func (b Batches) Payments(ctx context.Context, transactionIDs []string) (map[str
 	if len(transactionIDs) == 0 {
 		return found, nil
 	}
-	var names condition
-	names.among("name", transactionIDs)
-	return found, b.store.each(ctx, "SELECT "+transferList.columns+" FROM payments WHERE instance_key IN (SELECT instance_key FROM payment_names"+names.sql()+")", names.args, func(r row) error {
+	query := "SELECT " + transferList.columns + " FROM payments WHERE instance_key" + b.store.amongResults(b.store.keysWithNames())
+	return found, b.store.each(ctx, query, []any{nameList(transactionIDs)}, func(r row) error {
 		var t Transfer
 		err := transferList.scan(r, &t)
 		found[t.TransactionID] = t

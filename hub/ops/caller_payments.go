@@ -32,19 +32,23 @@ var requestStatesOf = map[contract.State][]string{
 
 // CallerPayments lists payments together with the refunds and requests to pay that have led to none, newest first.
 func CallerPayments(ctx context.Context, s *Store, f CallerFilter, p Page) (List[Transfer], error) {
-	// Each index begins with the kind, so one query for both kinds would sort the whole table.
 	var page List[Transfer]
 	more := false
-	for _, kind := range []string{kindTransfer, kindRequest} {
-		part, err := f.list(ctx, s, kind, p)
+	for _, part := range f.parts() {
+		c, err := part(ctx, s)
 		if err != nil {
 			return page, err
 		}
-		page.Items, more = append(page.Items, part.Items...), more || part.Next != ""
+		found, err := list(ctx, s, transferList, c, p)
+		if err != nil {
+			return page, err
+		}
+		page.Items, more = append(page.Items, found.Items...), more || found.Next != ""
 	}
 	slices.SortFunc(page.Items, func(a, b Transfer) int {
 		return cmp.Or(cmp.Compare(b.StartedAt, a.StartedAt), cmp.Compare(b.InstanceKey, a.InstanceKey))
 	})
+	page.Items = slices.CompactFunc(page.Items, func(a, b Transfer) bool { return a.InstanceKey == b.InstanceKey })
 	if more || len(page.Items) > p.limit() {
 		page.Items = page.Items[:p.limit()]
 		last := page.Items[p.limit()-1]
@@ -53,7 +57,19 @@ func CallerPayments(ctx context.Context, s *Store, f CallerFilter, p Page) (List
 	return page, nil
 }
 
-func (f CallerFilter) list(ctx context.Context, s *Store, kind string, p Page) (List[Transfer], error) {
+// listPart returns the condition of rows that one index yields in order.
+type listPart func(context.Context, *Store) (condition, error)
+
+// parts separates the kinds, because each index begins with the kind. The row of a refund's request has no parties.
+func (f CallerFilter) parts() []listPart {
+	if len(f.Customers) == 0 {
+		return []listPart{f.ofKind(kindTransfer).plan, f.ofKind(kindRequest).plan}
+	}
+	// In this order, a row that gets its names meanwhile is in the second part.
+	return []listPart{f.unnamedOfCustomers, f.namedOfCustomers, f.ofKind(kindRequest).plan}
+}
+
+func (f CallerFilter) ofKind(kind string) *paymentCondition {
 	var filter paymentCondition
 	filter.where("kind = ?", kind)
 	filter.where("state <> ?", string(contract.RequestAccepted))
@@ -72,25 +88,58 @@ func (f CallerFilter) list(ctx context.Context, s *Store, kind string, p Page) (
 	if f.CreatedBy != "" && kind == kindTransfer {
 		filter.where("(created_by = ? OR "+legacyPaymentCreator+")", f.CreatedBy, legacyCreatorPattern(f.CreatedBy))
 	}
-	if len(f.Customers) > 0 && kind == kindTransfer { // the row of a refund's request has no parties
-		var args []any
-		for _, id := range f.Customers {
-			quoted, _ := json.Marshal(id) // a string always has a JSON form
-			args = append(args, "%"+likeText(string(quoted[1:]))+"%")
-		}
-		filter.where("(1 = 0"+strings.Repeat(" OR facts LIKE ? ESCAPE '!'", len(f.Customers))+")", args...)
+	return &filter
+}
+
+// unnamedOfCustomers searches the text of the rows that an earlier release has written, until they have their customers' names.
+func (f CallerFilter) unnamedOfCustomers(ctx context.Context, s *Store) (condition, error) {
+	filter := f.ofKind(kindTransfer)
+	var args []any
+	for _, id := range f.Customers {
+		quoted, _ := json.Marshal(id) // a string always has a JSON form
+		args = append(args, "%"+likeText(string(quoted[1:]))+"%")
 	}
-	c, err := filter.plan(ctx, s)
+	filter.where(lacksCustomerNames)
+	filter.where("(1 = 0"+strings.Repeat(" OR facts LIKE ? ESCAPE '!'", len(f.Customers))+")", args...)
+	unnamed := lookup{query: "SELECT instance_key FROM payments WHERE " + lacksCustomerNames + " ORDER BY started_at"}
+	filter.lookups = slices.Insert(filter.lookups, 0, unnamed)
+	return filter.plan(ctx, s)
+}
+
+// namedOfCustomers reads the customers' own payments, unless those are both many and frequent enough to fill a page in list order.
+func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition, error) {
+	const sample, frequent = 5_000, 5
+	filter := f.ofKind(kindTransfer)
+	names, err := namesInUse(ctx, s, namesOfCustomers(f.Customers))
 	if err != nil {
-		return List[Transfer]{}, err
+		return condition{}, err
 	}
-	return list(ctx, s, transferList, c, p)
+	own := lookup{s.keysWithNames(), []any{nameList(names)}}
+	keys, isSelective, err := own.keys(ctx, s)
+	if err != nil || isSelective {
+		filter.where("instance_key"+s.amongKeys(), keys)
+		return filter.condition, err
+	}
+	var named condition
+	named.among("name", names)
+	isOwn := "EXISTS (SELECT 1 FROM payment_names AS n" + named.sql() + " AND n.instance_key = payments.instance_key" + eachRow + ")"
+	newest := "SELECT instance_key FROM payments WHERE kind = '" + kindTransfer + "' ORDER BY started_at DESC" + limitClause(sample)
+	n, err := s.countUpTo(ctx, "SELECT 1 AS one FROM ("+newest+") AS payments WHERE "+isOwn, named.args, frequent)
+	if err != nil {
+		return condition{}, err
+	}
+	if n == frequent {
+		filter.where(isOwn, named.args...)
+	} else {
+		filter.where("instance_key"+s.amongResults(own.query), own.args...)
+	}
+	return filter.plan(ctx, s)
 }
 
 // withLegAt requires a tenant to be on either side, or to have another leg.
 func (c *paymentCondition) withLegAt(tenant string) {
 	const further = "SELECT instance_key FROM payment_names WHERE name = ?"
-	l := prefixLookup([]string{tenant}, "tenant", "payee_tenant")
+	l := prefixLookup(maxSelective, []string{tenant}, "tenant", "payee_tenant")
 	l.query, l.args = l.query+" UNION ALL "+further, append(l.args, legTenantName+tenant)
 	c.where("(tenant = ? OR payee_tenant = ? OR EXISTS ("+further+" AND instance_key = payments.instance_key LIMIT 1))", l.args...)
 	c.lookups = append(c.lookups, l)

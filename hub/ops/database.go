@@ -28,7 +28,7 @@ var migrations embed.FS
 // readers is the number of connections that read while one writes.
 const readers = 4
 
-// writers is the size of the pool that writes to a server. Locks and migrations use it too.
+// writers is the size of the pool that writes to a server. Locks, migrations and background work use it too.
 const writers = 3
 
 // Connections is the most connections that a store opens to PostgreSQL.

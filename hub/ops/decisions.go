@@ -3,7 +3,6 @@ package ops
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 )
 
 // DecisionRequirements is a deployed DMN resource.
@@ -162,16 +161,5 @@ func (s *Store) forgetEvaluations(ctx context.Context, before int64) (int, error
 	if err != nil || len(keys) == 0 {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, writeTime)
-	defer cancel()
-	s.lock.Lock()
-	defer s.lock.Unlock()
-	t, err := s.begin(ctx)
-	if err != nil {
-		return 0, fmt.Errorf("%w: %w", ErrUnavailable, err)
-	}
-	for _, key := range keys {
-		t.exec("DELETE FROM decision_instances WHERE key = ?", key)
-	}
-	return len(keys), t.commit()
+	return len(keys), s.updateAside(ctx, func(t *transaction) { deleteKeyed(t, []keyedTable{{"decision_instances", "key"}}, keys) })
 }

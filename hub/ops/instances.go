@@ -74,6 +74,11 @@ func (s *Store) Instances(ctx context.Context, f InstanceFilter, p Page) (List[I
 	if f.Ended != (Period{}) {
 		c.where("ended_at > 0")
 	}
+	if f.Key == 0 && f.ParentKey == 0 && f.BusinessID == "" {
+		if err := c.ofOwnInstances(ctx, s); err != nil {
+			return List[Instance]{}, err
+		}
+	}
 	return list(ctx, s, instanceList, c, p)
 }
 

@@ -43,13 +43,10 @@ func ReturnsOf(ctx context.Context, s *Store, ids ...string) (map[string][]*paym
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	var names condition
-	names.among("name", ids)
-	names.where("transaction_id <> name")
-	query := "SELECT facts FROM payment_names JOIN payments ON payments.instance_key = payment_names.instance_key" + names.sql() +
-		" ORDER BY started_at"
+	const isOthers = "(SELECT transaction_id FROM payments WHERE payments.instance_key = named.instance_key) <> name"
+	query := "SELECT facts FROM payments WHERE instance_key" + s.amongResults(s.keysWithNames()+" WHERE "+isOthers) + " ORDER BY started_at"
 	found := map[string][]*payment.Payment{}
-	err := s.each(ctx, query, names.args, func(r row) error {
+	err := s.each(ctx, query, []any{nameList(ids)}, func(r row) error {
 		var known string
 		err := r.Scan(&known)
 		if p := readFacts([]byte(known)).Payment; p != nil && p.Terms.ReturnOf != "" {

@@ -136,10 +136,9 @@ func (f *facts) mayChange(state contract.State) bool {
 // after brings one payment that had ended to what it is now.
 func (t *transaction) after(key int64) {
 	var kind, state, code, facts string
-	var endedAt, changedAt int64
-	t.each("SELECT kind, state, code, facts, ended_at, changed_at FROM payments WHERE instance_key = ?", []any{key}, func(r row) error {
-		return r.Scan(&kind, &state, &code, &facts, &endedAt, &changedAt)
-	})
+	var startedAt, endedAt, changedAt int64
+	const query = "SELECT kind, state, code, facts, started_at, ended_at, changed_at FROM payments WHERE instance_key = ?"
+	t.each(query, []any{key}, func(r row) error { return r.Scan(&kind, &state, &code, &facts, &startedAt, &endedAt, &changedAt) })
 	if hasLegs(facts) { // only its journal changes it
 		return
 	}
@@ -169,7 +168,7 @@ func (t *transaction) after(key int64) {
 	counted.move(endedAt, measureEnded+state, measureEnded+string(now.State))
 	counted.volume(endedAt, f.Amount, state, -1)
 	counted.volume(endedAt, f.Amount, string(now.State), 1)
-	row := storedPayment{kind: kind, state: state, code: code, facts: facts, endedAt: endedAt}
+	row := storedPayment{kind: kind, state: state, code: code, facts: facts, startedAt: startedAt, endedAt: endedAt}
 	counted.tenantVolume(&f, &row, -1)
 	row.state, row.code = string(now.State), string(now.Code)
 	counted.tenantVolume(&f, &row, 1)

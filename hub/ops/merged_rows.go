@@ -70,15 +70,15 @@ func (t *transaction) appendValue(column, arg any) any {
 // queueRows adds the merged statements to the batch.
 func (t *transaction) queueRows() {
 	for _, rows := range t.merged {
-		t.batch.Queue(t.store.overArrays(rows), rows.columns...)
+		t.batch.Queue(t.overArrays(rows), rows.columns...)
 	}
 	t.merged = nil
 }
 
 // overArrays returns the statement for all rows, which is made once.
-func (s *Store) overArrays(rows *mergedRows) string {
+func (t *transaction) overArrays(rows *mergedRows) string {
 	const prefix = "merged "
-	if made, known := s.texts[prefix+rows.text]; known {
+	if made, known := t.texts[prefix+rows.text]; known {
 		return made
 	}
 	var arrays, names []string
@@ -103,6 +103,6 @@ func (s *Store) overArrays(rows *mergedRows) string {
 	default:
 		text = strings.Replace(text, "VALUES ("+strings.Join(names, ", ")+")", "SELECT * FROM "+source, 1)
 	}
-	s.texts[prefix+rows.text] = text
+	t.texts[prefix+rows.text] = text
 	return text
 }

@@ -136,9 +136,9 @@ func (o openMoney[T]) rows(ctx context.Context, p WorkPage, args ...any) (open [
 	}
 }
 
-// keptOpen returns an SQL list of the instances that must outlive the retention: the open items from before a time, with their lineages.
+// keptOpen returns a JSON array of the instances that must outlive the retention: the open items from before a time, with their lineages.
 func keptOpen(ctx context.Context, s *Store, before int64) (string, error) {
-	keys := []string{"0"}
+	var keys []string
 	for _, candidates := range []string{maySuspend, mayOwe} {
 		for page := (Page{Limit: mostRows}); ; {
 			open, err := openMoney[string]{s, candidates, keysIfOpen}.list(ctx, Period{To: before}, page)
@@ -150,7 +150,7 @@ func keptOpen(ctx context.Context, s *Store, before int64) (string, error) {
 			}
 		}
 	}
-	return strings.Join(keys, ", "), nil
+	return "[" + strings.Join(keys, ", ") + "]", nil
 }
 
 func keysIfOpen(ctx context.Context, t Transfer, l storedLineage) []string {

@@ -224,10 +224,11 @@ func (f *facts) names() []string {
 	all = slices.Concat(all, printedNames(f.Payment), drawnNames(f.Payment))
 	slices.Sort(all)
 	all = slices.Compact(all)
-	return slices.DeleteFunc(all, func(name string) bool {
+	all = slices.DeleteFunc(all, func(name string) bool {
 		// Keys that begin with the transaction's id are found by that.
 		return name == "" || len(name) > longestName || f.TransactionID != "" && strings.HasPrefix(name, f.TransactionID+":")
 	})
+	return f.withCustomers(all)
 }
 
 // longestName is the longest text in bytes that a payment is found by: an index has no room for longer ones.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"sync"
+
+	"github.com/jackc/pgx/v5"
 )
 
 // mostPrepared bounds the queries that stay prepared, because a filter's text depends on the number of its values.
@@ -33,6 +35,18 @@ func (p *preparedQueries) query(ctx context.Context, d database, text string, ar
 		return nil, err
 	}
 	return p.keep(text, statement).QueryContext(ctx, args...)
+}
+
+// queryFunc runs a SELECT.
+type queryFunc func(ctx context.Context, d database, text string, args []any) (*sql.Rows, error)
+
+// queryForValues has PostgreSQL plan a query for its arguments. A plan that it has cached for frequent values would scan the whole table
+// for a rare one.
+func (p *preparedQueries) queryForValues(ctx context.Context, d database, text string, args []any) (*sql.Rows, error) {
+	if d.server {
+		args = append([]any{pgx.QueryExecModeCacheDescribe}, args...)
+	}
+	return p.query(ctx, d, text, args)
 }
 
 // keep returns the statement of a text, which another goroutine may have prepared first.

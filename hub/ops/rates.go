@@ -26,7 +26,7 @@ type counted struct {
 	// currency and part are set for a volume, whose measure is a state.
 	currency string
 	part     int
-	// viewers is set for a volume of tenant_volumes.
+	// viewers is set for a number of tenant_volumes or tenant_rates.
 	viewers
 }
 
@@ -51,6 +51,10 @@ func (t *transaction) count(partition int32, all counts) {
 		return cmp.Or(cmp.Compare(a.minute, b.minute), cmp.Compare(a.measure, b.measure), cmp.Compare(a.currency, b.currency),
 			cmp.Compare(a.part, b.part), cmp.Compare(a.tenant, b.tenant), cmp.Compare(a.payee, b.payee))
 	}) {
+		if k.viewers != (viewers{}) && k.part == 0 {
+			addTenantRate(t, partition, k, all[k])
+			continue
+		}
 		if k.viewers != (viewers{}) {
 			addTenantVolume(t, partition, k, all[k])
 			continue

@@ -14,7 +14,7 @@ func TestARewindAccountsForEveryTable(t *testing.T) {
 	defer s.Close()
 	corrected := []string{
 		"payment_names", "rates", "volumes", "tenant_volumes", "batch_sums", "event_blocks", "event_partitions", "webhook_cursors",
-		"event_topics", "savepoints", "before_images", "lost_actions",
+		"event_topics", "savepoints", "before_images", "lost_actions", "tenant_rates",
 	}
 	kept := []string{
 		"reconciliations", "reconciliation_files", "breaks", "break_cases", "break_notes", "statements", "statement_rows", "statement_layouts",

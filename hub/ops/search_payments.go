@@ -101,11 +101,22 @@ func searchNames(ctx context.Context, s *Store, text string) ([]Transfer, error)
 	if err != nil {
 		return nil, err
 	}
-	keys.add(equalName, mostNamed, lower)
-	if names = append(names, spellings...); len(names) > 0 {
-		var c condition
-		c.among("name", names)
-		keys.add(c.text[0]+" ORDER BY instance_key DESC", mostNamed, c.args...)
+	own, err := ownPayments(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	keys.addEqual(own, mostNamed, lower)
+	phones, err := namesInUse(ctx, s, slices.Compact(slices.Sorted(slices.Values(spellings))))
+	if err != nil {
+		return nil, err
+	}
+	// A lookup for one name ends after its newest payments, and one for several sorts them all. SQLite limits the lookups of a query.
+	const mostLookups = 20
+	for _, phone := range phones[:min(len(phones), mostLookups)] {
+		keys.addEqual(own, mostNamed, phone)
+	}
+	if names = append(names, phones[min(len(phones), mostLookups):]...); len(names) > 0 {
+		keys.addEqual(own, mostNamed, names...)
 	}
 	matches := func(name string) bool {
 		begins := len(text) >= shortest && strings.HasPrefix(lowerASCII(name), lower)
@@ -129,8 +140,12 @@ func searchReceipts(ctx context.Context, s *Store, receipts []string) ([]Transfe
 	if err != nil {
 		return nil, err
 	}
+	own, err := ownPayments(ctx, s)
+	if err != nil {
+		return nil, err
+	}
 	for _, name := range append(names, receipts...) {
-		keys.add(equalName, mostFound, name)
+		keys.addEqual(own, mostFound, name)
 	}
 	matches := func(name string) bool { return slices.Contains(receipts, lowerASCII(name)) }
 	found, err := keys.payments(ctx, s)
@@ -140,9 +155,8 @@ func searchReceipts(ctx context.Context, s *Store, receipts []string) ([]Transfe
 	}), err
 }
 
-// The conditions of lookups. The last two read the index payment_names_lower, which has only the names with a capital.
+// The conditions of lookups that read the index payment_names_lower, which has only the names with a capital.
 const (
-	equalName       = "name = ? ORDER BY instance_key DESC"
 	equalInAnyCase  = "name <> lower(name) AND lower(name) = ? ORDER BY instance_key DESC"
 	beginsInAnyCase = "name <> lower(name) AND lower(name) > ? AND lower(name) < ? ORDER BY lower(name)"
 )
@@ -157,6 +171,14 @@ type nameLookups struct {
 func (l *nameLookups) add(where string, limit int, args ...any) {
 	l.queries = append(l.queries, "SELECT * FROM (SELECT name, instance_key FROM payment_names WHERE "+where+" LIMIT ?) AS named")
 	l.args = append(append(l.args, args...), limit)
+}
+
+// addEqual looks for the newest payments with one of some names. own is the result of [ownPayments], without which a small tenant would
+// read all of another one's payments with that name.
+func (l *nameLookups) addEqual(own condition, limit int, names ...string) {
+	c := condition{slices.Clone(own.text), slices.Clone(own.args)}
+	c.among("name", names)
+	l.add(strings.Join(c.text, " AND ")+" ORDER BY instance_key DESC", limit, c.args...)
 }
 
 func (l *nameLookups) sql() string { return strings.Join(l.queries, " UNION ALL ") }

@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"strings"
 )
@@ -19,7 +20,8 @@ type paymentCondition struct {
 	lookups []lookup
 }
 
-// lookup is a query for the keys of the payments that may match one filter.
+// lookup is a query for the keys of the payments that may match one filter. It asks for the order of its index. For a frequent value,
+// PostgreSQL would otherwise scan the table from its oldest rows on, although the value may be only among the newest.
 type lookup struct {
 	query string
 	args  []any
@@ -28,7 +30,7 @@ type lookup struct {
 // named requires that a payment can be found by a name.
 func (c *paymentCondition) named(name string) {
 	c.where("EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = ? AND n.instance_key = payments.instance_key LIMIT 1)", name)
-	c.lookups = append(c.lookups, lookup{"SELECT instance_key FROM payment_names WHERE name = ?", []any{name}})
+	c.lookups = append(c.lookups, lookup{"SELECT instance_key FROM payment_names WHERE name = ? ORDER BY instance_key", []any{name}})
 }
 
 // indexed requires a value, if one is given, in one of some columns that have a prefix index.
@@ -36,7 +38,7 @@ func (c *paymentCondition) indexed(value string, columns ...string) {
 	if value == "" {
 		return
 	}
-	l := prefixLookup([]string{value}, columns...)
+	l := prefixLookup(maxSelective, []string{value}, columns...)
 	c.where("("+strings.Join(columns, " = ? OR ")+" = ?)", l.args...)
 	c.lookups = append(c.lookups, l)
 }
@@ -44,15 +46,19 @@ func (c *paymentCondition) indexed(value string, columns ...string) {
 // ofFewPayments spares a user whose tenants have few payments the reading of all the others, which would never fill a page.
 func (c *paymentCondition) ofFewPayments(ctx context.Context) {
 	if tenants, _ := tenantsOf(ctx); len(tenants) > 0 {
-		c.lookups = append(c.lookups, prefixLookup(tenants, "tenant", "payee_tenant"))
+		c.lookups = append(c.lookups, prefixLookup(maxSelective, tenants, "tenant", "payee_tenant"))
 	}
 }
 
-func prefixLookup(values []string, columns ...string) (l lookup) {
-	prefixes := "substr(?, 1, 64)" + strings.Repeat(", substr(?, 1, 64)", len(values)-1)
+// prefixLookup yields all keys if they are at most some number, and otherwise more than that number.
+func prefixLookup(most int, values []string, columns ...string) (l lookup) {
+	// With one value alone, PostgreSQL would drop the order.
+	prefixes := strings.Repeat("substr(?, 1, 64), ", len(values)) + "NULL"
 	var queries []string
 	for _, column := range columns {
-		queries = append(queries, "SELECT instance_key FROM payments WHERE substr("+column+", 1, 64) IN ("+prefixes+")")
+		prefix := "substr(" + column + ", 1, 64)"
+		query := "SELECT instance_key FROM payments WHERE " + prefix + " IN (" + prefixes + ") ORDER BY " + prefix + limitClause(most+1)
+		queries = append(queries, "SELECT instance_key FROM ("+query+") AS prefixed")
 		for _, value := range values {
 			l.args = append(l.args, value)
 		}
@@ -61,48 +67,83 @@ func prefixLookup(values []string, columns ...string) (l lookup) {
 	return l
 }
 
-// plan returns the condition, led by the first of its lookups that is selective.
+// plan returns the condition, led by the first of its lookups that is selective. It has the keys themselves, because PostgreSQL may turn
+// a subquery into a join that reads all payments.
 func (c *paymentCondition) plan(ctx context.Context, s *Store) (condition, error) {
 	for _, l := range c.lookups {
-		n, err := s.countUpTo(ctx, l.query, l.args, maxSelective+1)
+		keys, isSelective, err := l.keys(ctx, s)
 		if err != nil {
 			return c.condition, err
 		}
-		if n <= maxSelective {
-			c.where("instance_key IN ("+l.query+")", l.args...)
+		if isSelective {
+			c.where("instance_key"+s.amongKeys(), keys)
 			break
 		}
 	}
 	return c.condition, nil
 }
 
+// keys returns the result of a selective lookup as a JSON array. It covers all tenants, because the list decides what is shown.
+func (l lookup) keys(ctx context.Context, s *Store) (list string, isSelective bool, err error) {
+	var keys []string
+	err = s.eachBy(forAllTenants(ctx), s.queries.queryForValues, l.query+limitClause(maxSelective+1), l.args, func(r row) error {
+		keys = append(keys, "")
+		return r.Scan(&keys[len(keys)-1])
+	})
+	return "[" + strings.Join(keys, ",") + "]", len(keys) <= maxSelective, err
+}
+
 // ofFewInstances names the instances that a user may see, if the user's tenants have few. A list of the parts of instances would otherwise
 // test the rows of all other tenants. The tenant views still decide what is shown.
 func ofFewInstances(ctx context.Context, s *Store, t Terms) (Terms, error) {
-	const most = 5 * maxSelective
-	tenants, _ := tenantsOf(ctx)
-	if len(tenants) == 0 || t.equal("processInstanceKey") != nil {
+	if t.equal("processInstanceKey") != nil {
 		return t, nil
 	}
-	payments := prefixLookup(tenants, "tenant", "payee_tenant")
+	keys, areFew, err := ownInstances(ctx, s, 5*maxSelective)
+	if areFew {
+		t.All = append(slices.Clip(t.All), Term{"processInstanceKey", In, keys})
+	}
+	return t, err
+}
+
+// ownInstances returns the keys of all instances that the context's tenants may see, unless they are more than some number.
+func ownInstances(ctx context.Context, s *Store, most int) (keys []any, areFew bool, err error) {
+	tenants, _ := tenantsOf(ctx)
+	if len(tenants) == 0 {
+		return nil, false, nil
+	}
+	payments := prefixLookup(most, tenants, "tenant", "payee_tenant")
 	var batches condition
 	batches.among("tenant", tenants)
 	roots, args := payments.query+" UNION ALL SELECT instance_key FROM batches"+batches.sql(), slices.Concat(payments.args, batches.args)
 	ctx = context.WithValue(ctx, tenantsKey{}, nil) // A tenant need not see the callers of its own hook.
-	if n, err := s.countUpTo(ctx, roots, args, most+1); err != nil || n > most {
-		return t, err
+	if n, err := s.countUpTo(ctx, roots, args, most+1); err != nil || n > int64(most) {
+		return nil, false, err
 	}
 	query := "WITH RECURSIVE own (id) AS (" + roots + ` UNION ALL SELECT key FROM instances JOIN own ON parent_key = id AND parent_key > 0)
 		SELECT id FROM own LIMIT ?`
-	var keys []any
-	err := s.each(ctx, query, append(args, most+1), func(r row) error {
+	err = s.each(ctx, query, append(args, most+1), func(r row) error {
 		var key int64
 		err := r.Scan(&key)
 		keys = append(keys, key)
 		return err
 	})
-	if len(keys) <= most {
-		t.All = append(slices.Clip(t.All), Term{"processInstanceKey", In, keys})
+	return keys, err == nil && len(keys) <= most, err
+}
+
+// ofOwnInstances is [ofFewInstances] for a list of the instances themselves.
+func (c *condition) ofOwnInstances(ctx context.Context, s *Store) error {
+	keys, areFew, err := ownInstances(ctx, s, maxSelective)
+	if areFew {
+		list, _ := json.Marshal(append([]any{}, keys...)) // Numbers always have a JSON form.
+		c.where("key"+s.amongKeys(), string(list))
 	}
-	return t, err
+	return err
+}
+
+// ownPayments returns the condition that a row belongs to a payment of the context's tenants. It is empty unless they have few.
+func ownPayments(ctx context.Context, s *Store) (own condition, err error) {
+	var c paymentCondition
+	c.ofFewPayments(ctx)
+	return c.plan(ctx, s)
 }

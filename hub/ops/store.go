@@ -75,7 +75,7 @@ func Retention(after time.Duration) Option { return func(o *options) { o.retenti
 // Log is where the store says what goes wrong beside its calls.
 func Log(log *slog.Logger) Option { return func(o *options) { o.log = log } }
 
-// Jobs makes the retention one of a node's periodic jobs.
+// Jobs makes the retention and the store's upkeep periodic jobs of a node.
 func Jobs(runner *periodic.Runner) Option { return func(o *options) { o.jobs = runner } }
 
 // Open opens the store at an address: the path of a SQLite file, which is made when necessary, or postgres://… . It is brought to
@@ -100,6 +100,9 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 	if s.options.retention > 0 {
 		jobs := cmp.Or(s.options.jobs, periodic.NewRunner(time.Now, s.options.log))
 		s.running.Go(func() { jobs.Run(s.life, periodic.StoreRetention, s.retention()) })
+	}
+	if jobs := s.options.jobs; jobs != nil {
+		s.running.Go(func() { jobs.Run(s.life, periodic.StoreUpkeep, s.upkeep) })
 	}
 	return s, nil
 }
@@ -165,6 +168,11 @@ func (s *Store) Progress(ctx context.Context, partition int32) (p Progress, err 
 
 // each asks the database and visits every row of the answer.
 func (s *Store) each(ctx context.Context, text string, args []any, visit func(row) error) error {
+	return s.eachBy(ctx, s.queries.query, text, args, visit)
+}
+
+// eachBy is [Store.each] with another way to run the query.
+func (s *Store) eachBy(ctx context.Context, run queryFunc, text string, args []any, visit func(row) error) error {
 	longest := askTime
 	if s.server {
 		longest += answerTime
@@ -175,7 +183,7 @@ func (s *Store) each(ctx context.Context, text string, args []any, visit func(ro
 		return s.reason(ctx, asking, err)
 	}
 	text, args = s.limit(ctx, text, args)
-	rows, err := s.queries.query(asking, s.database, text, storableArgs(args))
+	rows, err := run(asking, s.database, text, storableArgs(args))
 	if err != nil {
 		return s.reason(ctx, asking, err)
 	}

@@ -25,16 +25,21 @@ func viewersOf(f *facts, p *storedPayment) viewers {
 	return viewers{f.Tenant, f.PayeeTenant}
 }
 
-// tenantVolume adds a payment's row to its tenants' volumes, or with the sign -1 takes it out. f are the row's facts.
+// tenantVolume adds a payment's row to its tenants' rates and volumes, or with the sign -1 takes it out. f are the row's facts.
 func (c counts) tenantVolume(f *facts, p *storedPayment, sign int64) {
-	if p.kind != kindTransfer || p.endedAt == 0 {
+	if p.kind != kindTransfer {
+		return
+	}
+	seenBy := viewersOf(f, p)
+	c.tenantRate(seenBy, p, sign)
+	if p.endedAt == 0 {
 		return
 	}
 	c.money(f, p, sign)
-	own, seenBy := counts{}, viewersOf(f, p)
 	if seenBy == (viewers{}) {
 		return
 	}
+	own := counts{}
 	own.volume(p.endedAt, f.Amount, p.state, sign)
 	for k, value := range own {
 		k.viewers = seenBy
@@ -78,32 +83,3 @@ func uncountedVolumes(ctx context.Context, s *Store, from, to int64) (own counts
 // changedSince has every payment that has started or ended since a time. The LIMIT makes both databases read it by payments_changed.
 const changedSince = `(SELECT kind, state, amount, currency, started_at, ended_at FROM payments WHERE changed_at >= ?
 	LIMIT 1000000000) AS changed`
-
-// tenantRates is [Store.rates] for some tenants. It reads the payments of the last hour, and the volumes of the last day.
-func tenantRates(ctx context.Context, s *Store, now int64, o *Overview) error {
-	from, durations := o.Minutes[0].At, map[int64]int64{}
-	shown := func(at int64) bool { return at >= from && minuteOf(at) <= minuteOf(now) }
-	err := s.each(ctx, "SELECT started_at, ended_at FROM "+changedSince+" WHERE kind = ?", []any{from, kindTransfer}, func(r row) error {
-		var startedAt, endedAt int64
-		err := r.Scan(&startedAt, &endedAt)
-		if shown(startedAt) {
-			o.Minutes[minuteOf(startedAt-from)].Started++
-		}
-		if shown(endedAt) {
-			o.Minutes[minuteOf(endedAt-from)].Ended++
-			durations[endedAt-startedAt]++
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	o.Latency = latencyFrom(durations)
-	const day = 24 * 60
-	end := (minuteOf(now)/volumeMinutes + 1) * volumeMinutes
-	return s.eachVolume(ctx, end-day, day, end, func(_ int64, _ string, k volumePart, value int64) {
-		if k.part == partCount {
-			o.Payments[string(k.state)] += value
-		}
-	})
-}

@@ -28,12 +28,15 @@ const paymentOwner = "CASE tenant WHEN '' THEN payee_tenant ELSE tenant END"
 
 const (
 	ofTenant   = "tenant IN (SELECT id FROM scope)"
-	ofInstance = "EXISTS (SELECT 1 FROM instances AS own WHERE own.key = t.instance_key)"
+	ofInstance = "EXISTS (SELECT 1 FROM instances AS own WHERE own.key = t.instance_key" + eachRow + ")"
 	noRows     = "1 = 0"
+
+	// eachRow ends a subquery. It keeps PostgreSQL from turning that into a join, for which it may read the whole inner table.
+	eachRow = " LIMIT 1 OFFSET 0"
 
 	// The histories of payment-hooks and payment-checks have the results of both sides' hooks, so they are neither's.
 	ofOwnHistory = "EXISTS (SELECT 1 FROM instances AS own WHERE own.key = t.instance_key AND own.process_id NOT IN ('" +
-		contract.PaymentHooks + "', '" + contract.PaymentChecks + "'))"
+		contract.PaymentHooks + "', '" + contract.PaymentChecks + "')" + eachRow + ")"
 	// A payment that a hook of the payer rejected never reached the payee, and its code and reason are confidential.
 	reachedPayee = `(code IN ('', '` + string(contract.CodePayeeRejected) + `', '` + string(contract.CodeHookFailed) + `')
 		OR NOT ` + isFailedByHook + `)`
@@ -48,7 +51,7 @@ const (
 // stored, where the bare name means its view. The tables that are not here hold nothing of a tenant, which a test checks.
 var tenantViews = []struct{ table, condition string }{
 	{"payments", ofTenant + " OR payee_tenant IN (SELECT id FROM scope) AND (tenant = '' OR " + reachedPayee + ")"},
-	{"payment_names", "EXISTS (SELECT 1 FROM payments AS own WHERE own.instance_key = t.instance_key)"},
+	{"payment_names", "EXISTS (SELECT 1 FROM payments AS own WHERE own.instance_key = t.instance_key" + eachRow + ")"},
 	{"batches", ofTenant},
 	{"batch_sums", "EXISTS (SELECT 1 FROM batches AS own WHERE own.id = t.batch_id)"},
 	// An instance belongs to the payment or batch that it is, or that has called it, up to four levels down.
@@ -88,6 +91,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"volumes", noRows},
 	{"rates", noRows},
 	{"tenant_volumes", ofTenant + " OR payee_tenant IN (SELECT id FROM scope)"},
+	{"tenant_rates", ofTenant + " OR payee_tenant IN (SELECT id FROM scope)"},
 	{"positions", noRows},
 	{"savepoints", noRows},
 	{"lost_actions", noRows},

@@ -23,12 +23,18 @@ type transaction struct {
 	conn  *sql.Conn
 	batch *pgx.Batch // nil for a file
 	err   error
+	// isAside is true on a borrowed connection. The transaction then uses nothing that the store's lock guards.
+	isAside bool
+	texts   map[string]string // the statements as a server wants them
 	// merged has the rows of execRow that are not in the batch yet.
 	merged []*mergedRows
 
 	events []PaymentEvent // for writeEvents
 	packed map[int64]bool // the instances whose histories are packed
 }
+
+// A writer finds its rows by their keys. A plan that was cached while a table was small would scan it until the next ANALYZE.
+const beginOnServer = "BEGIN; SET LOCAL enable_seqscan = off"
 
 // begin starts a transaction; the caller holds the lock. The writer's connection stays open, and with it the statements that
 // were prepared on it: parsing them costs more than running them. One that has broken since the last time is made anew.
@@ -41,11 +47,10 @@ func (s *Store) begin(ctx context.Context) (t *transaction, err error) {
 			}
 			s.statements, s.texts = map[string]*sql.Stmt{}, map[string]string{}
 		}
-		t = &transaction{ctx: ctx, store: s, conn: s.writer, packed: map[int64]bool{}}
+		t = &transaction{ctx: ctx, store: s, conn: s.writer, texts: s.texts, packed: map[int64]bool{}}
 		start := "BEGIN IMMEDIATE"
 		if s.server {
-			// A writer finds its rows by their keys. A plan that was cached while a table was small would scan it until the next ANALYZE.
-			start, t.batch = "BEGIN; SET LOCAL enable_seqscan = off", &pgx.Batch{}
+			start, t.batch = beginOnServer, &pgx.Batch{}
 		}
 		if _, err = t.conn.ExecContext(ctx, start); err == nil {
 			return t, nil
@@ -60,7 +65,7 @@ func (t *transaction) exec(text string, args ...any) {
 	args = storableArgs(args)
 	if t.batch != nil {
 		t.queueRows()
-		t.batch.Queue(t.store.numbered(text), args...)
+		t.batch.Queue(t.numbered(text), args...)
 		return
 	}
 	// The driver starts a goroutine for each statement that can be cancelled, so the context is checked between statements.
@@ -71,12 +76,12 @@ func (t *transaction) exec(text string, args ...any) {
 }
 
 // numbered is the text of a statement as a server wants it, made once.
-func (s *Store) numbered(text string) string {
-	if made, ok := s.texts[text]; ok {
+func (t *transaction) numbered(text string) string {
+	if made, ok := t.texts[text]; ok {
 		return made
 	}
-	s.texts[text] = s.sql(text)
-	return s.texts[text]
+	t.texts[text] = t.store.sql(text)
+	return t.texts[text]
 }
 
 // statement prepares a text once; nil after an error.
@@ -96,11 +101,7 @@ func (t *transaction) statement(text string) *sql.Stmt {
 
 // each visits the rows of an answer.
 func (t *transaction) each(text string, args []any, visit func(row) error) {
-	prepared := t.statement(text)
-	if prepared == nil {
-		return
-	}
-	rows, err := prepared.QueryContext(t.ctx, args...)
+	rows, err := t.query(text, args)
 	if err != nil {
 		t.err = err
 		return
@@ -112,6 +113,17 @@ func (t *transaction) each(text string, args []any, visit func(row) error) {
 		}
 	}
 	t.err = rows.Err()
+}
+
+func (t *transaction) query(text string, args []any) (*sql.Rows, error) {
+	if t.isAside && t.err == nil {
+		return t.conn.QueryContext(t.ctx, t.numbered(text), args...)
+	}
+	prepared := t.statement(text)
+	if prepared == nil {
+		return nil, t.err
+	}
+	return prepared.QueryContext(t.ctx, args...)
 }
 
 // flush has a server write what was written so far, so that the transaction sees it.
@@ -147,6 +159,9 @@ func (t *transaction) rollback() {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.ctx), 5*time.Second)
 	defer cancel()
 	_, _ = t.conn.ExecContext(ctx, "ROLLBACK") // there may be nothing to undo
+	if t.isAside {
+		return
+	}
 	for _, prepared := range t.store.statements {
 		prepared.Close()
 	}

@@ -152,12 +152,9 @@ func WithRefunds(ctx context.Context, s *Store, ids []string) (map[string]bool, 
 	if len(ids) == 0 {
 		return found, nil
 	}
-	var names condition
-	names.among("name", ids)
 	// The concatenation keeps the planner from reading all requests by their kind.
-	query := "SELECT facts FROM payments WHERE kind || '' = '" + kindRequest + "' AND instance_key IN " +
-		"(SELECT instance_key FROM payment_names" + names.sql() + ")"
-	err := s.each(ctx, query, names.args, func(r row) error {
+	query := "SELECT facts FROM payments WHERE kind || '' = '" + kindRequest + "' AND instance_key" + s.amongResults(s.keysWithNames())
+	err := s.each(ctx, query, []any{nameList(ids)}, func(r row) error {
 		var known string
 		err := r.Scan(&known)
 		found[readFacts([]byte(known)).Original] = true
