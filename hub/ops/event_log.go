@@ -1,9 +1,6 @@
 package ops
 
-import (
-	"context"
-	"errors"
-)
+import "context"
 
 // EventLog is the stored form of the event feed: for each partition, the changes of its payments in the order of the log.
 // It shows nothing to a context that is limited to tenants, because a block has the events of all of them.
@@ -30,7 +27,7 @@ func (l EventLog) Ranges(ctx context.Context) (ranges []EventRange, err error) {
 		coalesce(e.gap, 0) + coalesce(c.missing, 0), coalesce((SELECT max(b.position) FROM event_blocks b WHERE b.partition = p.partition), 0)
 		FROM positions p LEFT JOIN event_partitions e ON e.partition = p.partition LEFT JOIN chains c ON c.partition = p.partition
 		ORDER BY p.partition`
-	err = l.store.each(ctx, query, nil, func(r row) error {
+	err = l.store.eachShared(ctx, query, nil, func(r row) error {
 		var e EventRange
 		err := r.Scan(&e.Partition, &e.Stored.Position, &e.Stored.Timestamp, &e.Deleted.Position, &e.Deleted.Timestamp, &e.Epoch, &e.Last)
 		ranges = append(ranges, e)
@@ -46,7 +43,7 @@ func (l EventLog) Blocks(ctx context.Context, partition int32, from int64, limit
 }
 
 func (l EventLog) blocks(ctx context.Context, query string, args ...any) (blocks []EventBlock, err error) {
-	err = l.store.each(ctx, query, args, func(r row) error {
+	err = l.store.eachShared(ctx, query, args, func(r row) error {
 		block := EventBlock{decoder: l.store.blocks.decoder}
 		err := r.Scan(&block.frame)
 		blocks = append(blocks, block)
@@ -59,10 +56,7 @@ func (l EventLog) blocks(ctx context.Context, query string, args ...any) (blocks
 func (l EventLog) EndBefore(ctx context.Context, partition int32, at int64) (end Progress, err error) {
 	const query = `SELECT position, timestamp FROM event_blocks WHERE partition = ? AND timestamp < ?
 		ORDER BY timestamp DESC, position DESC LIMIT 1`
-	err = l.store.one(ctx, query, []any{partition, at}, func(r row) error { return r.Scan(&end.Position, &end.Timestamp) })
-	if errors.Is(err, ErrNotFound) {
-		err = nil
-	}
+	err = l.store.eachShared(ctx, query, []any{partition, at}, func(r row) error { return r.Scan(&end.Position, &end.Timestamp) })
 	return end, err
 }
 

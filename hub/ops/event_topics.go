@@ -50,7 +50,7 @@ func (l EventLog) Topics(ctx context.Context, partition int32, after, through in
 	const span = "partition = ? AND position > ? AND position <= ?"
 	const query = "SELECT topic, 1 FROM event_topics WHERE " + span + " UNION SELECT 0, 0 FROM event_blocks WHERE has_topics = 0 AND " + span
 	complete = true
-	err = l.store.each(ctx, query, []any{partition, after, through, partition, after, through}, func(r row) error {
+	err = l.store.eachShared(ctx, query, []any{partition, after, through, partition, after, through}, func(r row) error {
 		var topic, known int64
 		err := r.Scan(&topic, &known)
 		topics, complete = append(topics, topic), complete && known == 1

@@ -7,6 +7,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -51,6 +52,10 @@ type Store struct {
 	queries  preparedQueries
 	names    *gather.Reader[[]string, bool] // for lacksNames on a server
 
+	sharedReads, sharedWrites *pipeline
+	// node identifies this process among those that share a server.
+	node string
+
 	migrating singleflight.Group
 	life      context.Context // ends when the store is closed
 	migrated  atomic.Bool
@@ -83,6 +88,7 @@ func Jobs(runner *periodic.Runner) Option { return func(o *options) { o.jobs = r
 func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err error) {
 	s = &Store{options: options{log: slog.New(slog.DiscardHandler)}, blocks: newBlockCodec()}
 	s.names = gather.NewReader(s.haveNames)
+	s.sharedReads, s.sharedWrites, s.node = gather.NewReader(s.readScripts), gather.NewReader(s.writeScripts), rand.Text()
 	for _, choose := range chosen {
 		choose(&s.options)
 	}

@@ -73,16 +73,14 @@ func (q WebhookQueue) Open(ctx context.Context) error {
 	})
 }
 
+const headQuery = `SELECT coalesce((SELECT next FROM webhook_cursors WHERE webhook = ?), ''),
+	coalesce((SELECT min(due_at) FROM webhook_deliveries WHERE webhook = ? AND state = 'pending'), 0)`
+
 // Head returns the cursor, and when the next delivery is due; zero if none is pending.
 func (q WebhookQueue) Head(ctx context.Context) (cursor string, dueAt time.Time, err error) {
-	const query = `SELECT coalesce((SELECT next FROM webhook_cursors WHERE webhook = ?), ''),
-		coalesce((SELECT min(due_at) FROM webhook_deliveries WHERE webhook = ? AND state = 'pending'), 0)`
 	var millis int64
-	err = q.Store.one(ctx, query, []any{q.Webhook, q.Webhook}, func(r row) error { return r.Scan(&cursor, &millis) })
-	if millis > 0 {
-		dueAt = time.UnixMilli(millis)
-	}
-	return cursor, dueAt, err
+	err = q.Store.one(ctx, headQuery, []any{q.Webhook, q.Webhook}, func(r row) error { return r.Scan(&cursor, &millis) })
+	return cursor, timeUnlessZero(millis), err
 }
 
 // WebhookClaim is the input of [WebhookQueue.Claim].
@@ -100,24 +98,22 @@ const deliveryColumns = "event_id, event, state, failures, attempts, event_at, d
 // Claim queues new events, moves the cursor and leases deliveries, in one transaction. Those with the fewest failures go first, so
 // events that a receiver always rejects block no others.
 func (q WebhookQueue) Claim(ctx context.Context, c WebhookClaim) (leased []WebhookDelivery, err error) {
-	err = q.Store.update(ctx, func(t *transaction) {
-		var cursor string
-		const lock = `INSERT INTO webhook_cursors (webhook, tenant, next) VALUES (?, ?, '')
-			ON CONFLICT (webhook) DO UPDATE SET tenant = excluded.tenant RETURNING next`
-		t.each(lock, []any{q.Webhook, q.Tenant}, func(r row) error { return r.Scan(&cursor) })
-		if cursor == c.From {
-			t.exec("UPDATE webhook_cursors SET next = ? WHERE webhook = ?", c.To, q.Webhook)
-			for _, d := range c.New {
-				t.exec("INSERT INTO webhook_deliveries (webhook, "+deliveryColumns+") "+
-					"VALUES (?, ?, ?, 'pending', 0, '[]', ?, ?, ?) ON CONFLICT DO NOTHING",
-					q.Webhook, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli(), d.Scope)
-			}
-			t.flush()
-		}
-		const lease = `UPDATE webhook_deliveries SET due_at = ? WHERE webhook = ? AND event_id IN (SELECT event_id FROM webhook_deliveries
-			WHERE webhook = ? AND state = 'pending' AND due_at <= ? ORDER BY failures, due_at LIMIT ?) RETURNING ` + deliveryColumns
-		t.each(lease, []any{c.LeaseEnd.UnixMilli(), q.Webhook, q.Webhook, c.Now.UnixMilli(), c.Limit}, collectDeliveries(&leased))
-	})
+	const (
+		lock = `INSERT INTO webhook_cursors (webhook, tenant, next) VALUES (?, ?, '')
+			ON CONFLICT (webhook) DO UPDATE SET tenant = excluded.tenant`
+		enqueue = "INSERT INTO webhook_deliveries (webhook, " + deliveryColumns + `)
+			SELECT webhook, ?, ?, 'pending', 0, '[]', ?, ?, ? FROM webhook_cursors WHERE webhook = ? AND next = ? ON CONFLICT DO NOTHING`
+		lease = `UPDATE webhook_deliveries SET due_at = ? WHERE webhook = ? AND event_id IN (SELECT event_id FROM webhook_deliveries
+			WHERE webhook = ? AND state = 'pending' AND due_at <= ? ORDER BY failures, due_at, event_at LIMIT ?) RETURNING ` + deliveryColumns
+	)
+	write := script{lock: q.Webhook}
+	write.add(lock, q.Webhook, q.Tenant)
+	for _, d := range c.New {
+		write.add(enqueue, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli(), d.Scope, q.Webhook, c.From)
+	}
+	write.add("UPDATE webhook_cursors SET next = ? WHERE webhook = ? AND next = ?", c.To, q.Webhook, c.From)
+	write.add(lease, c.LeaseEnd.UnixMilli(), q.Webhook, q.Webhook, c.Now.UnixMilli(), c.Limit)
+	err = q.Store.updateShared(ctx, write, collectDeliveries(&leased))
 	return leased, err
 }
 
@@ -136,15 +132,18 @@ func collectDeliveries(into *[]WebhookDelivery) func(row) error {
 
 // Finish stores the results of leased deliveries, except those that were resent or leased again since.
 func (q WebhookQueue) Finish(ctx context.Context, leaseEnd time.Time, deliveries []WebhookDelivery) error {
-	return q.Store.update(ctx, func(t *transaction) {
-		for _, d := range deliveries {
-			attempts, err := json.Marshal(d.Attempts)
-			t.fail(err)
-			t.exec("UPDATE webhook_deliveries SET state = ?, failures = ?, attempts = ?, due_at = ? "+
-				"WHERE webhook = ? AND event_id = ? AND due_at = ?",
-				d.State, d.Failures, string(attempts), d.DueAt.UnixMilli(), q.Webhook, d.EventID, leaseEnd.UnixMilli())
+	const finish = `UPDATE webhook_deliveries SET state = ?, failures = ?, attempts = ?, due_at = ?
+		WHERE webhook = ? AND event_id = ? AND due_at = ?`
+	write := script{lock: q.Webhook}
+	write.add("UPDATE webhook_cursors SET tenant = tenant WHERE webhook = ?", q.Webhook)
+	for _, d := range deliveries {
+		attempts, err := json.Marshal(d.Attempts)
+		if err != nil {
+			return err
 		}
-	})
+		write.add(finish, d.State, d.Failures, string(attempts), d.DueAt.UnixMilli(), q.Webhook, d.EventID, leaseEnd.UnixMilli())
+	}
+	return q.Store.updateShared(ctx, write, func(row) error { return nil })
 }
 
 // Resend makes a delivery due, whatever its state. It returns [ErrNotFound] for an unknown event.
@@ -194,20 +193,20 @@ func (q WebhookQueue) Drop(ctx context.Context) error {
 	return q.Store.update(ctx, func(t *transaction) { t.exec("DELETE FROM webhook_cursors WHERE webhook = ?", q.Webhook) })
 }
 
-// delete works in small transactions, because the exporter waits for each.
+// delete works in small transactions, because in a file the exporter waits for each.
 func (q WebhookQueue) delete(ctx context.Context, condition string, args ...any) error {
 	first := "SELECT 1 FROM webhook_deliveries WHERE webhook = ?" + condition + " LIMIT 1"
 	err := q.Store.one(ctx, first, append([]any{q.Webhook}, args...), func(row) error { return nil })
 	if errors.Is(err, ErrNotFound) { // an idle webhook costs no write
 		return nil
 	}
-	statement := "DELETE FROM webhook_deliveries WHERE webhook = ? AND event_id IN " +
+	deletion := "DELETE FROM webhook_deliveries WHERE webhook = ? AND event_id IN " +
 		"(SELECT event_id FROM webhook_deliveries WHERE webhook = ?" + condition + " LIMIT ?) RETURNING 1"
 	args = append(append([]any{q.Webhook, q.Webhook}, args...), retentionStep)
 	for {
 		n := 0
-		err := q.Store.update(ctx, func(t *transaction) {
-			t.each(statement, args, func(row) error { n++; return nil })
+		err := q.Store.updateAside(ctx, func(t *transaction) {
+			t.each(deletion, args, func(row) error { n++; return nil })
 		})
 		if err != nil || n < retentionStep {
 			return err

@@ -31,6 +31,7 @@ var (
 type result struct {
 	ops.WebhookDelivery
 	leaseEnd time.Time
+	caller   *callback.Caller
 	// sent is false if no request was made. status is 0 without a response.
 	sent       bool
 	status     int
@@ -38,8 +39,8 @@ type result struct {
 }
 
 // attempt sends a leased delivery once.
-func (s *sender) attempt(ctx context.Context, w webhook, viewer public.Viewer, d ops.WebhookDelivery) result {
-	r, began := result{WebhookDelivery: d, leaseEnd: d.DueAt}, s.Now()
+func (s *sender) attempt(ctx context.Context, caller *callback.Caller, w webhook, viewer public.Viewer, d ops.WebhookDelivery) result {
+	r, began := result{WebhookDelivery: d, leaseEnd: d.DueAt, caller: caller}, s.Now()
 	visible, err := s.rescope(ctx, &d, viewer)
 	switch {
 	case err != nil:
@@ -48,7 +49,7 @@ func (s *sender) attempt(ctx context.Context, w webhook, viewer public.Viewer, d
 		err = errWithheld
 	default:
 		r.sent = true
-		r.status, err = s.caller.Post(ctx, w.Tenant, w.URL, s.Key.sign(w, d.EventID, d.Event, began), d.Event)
+		r.status, err = caller.Post(ctx, w.Tenant, w.URL, s.Key.sign(w, d.EventID, d.Event, began), d.Event)
 	}
 	if refused, ok := errors.AsType[*callback.Refused](err); ok {
 		r.retryAfter = refused.RetryAfter

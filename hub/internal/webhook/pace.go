@@ -8,8 +8,13 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// maxInFlight is how many requests one node may have in flight to one webhook.
-const maxInFlight = 32
+const (
+	// maxInFlight is how many requests one node may have in flight to one webhook. It begins with initialWindow.
+	maxInFlight   = 128
+	initialWindow = 32
+	// pausingFailures in a row begin a pause.
+	pausingFailures = 32
+)
 
 // pauseBackoff slows a sender whose receiver or store is in trouble, so that the backlog stays in the feed.
 var pauseBackoff = sdk.Backoff{Min: time.Second, Max: time.Minute, Factor: 2}
@@ -37,7 +42,7 @@ func (p *pace) observe(r result, now time.Time) (paused bool) {
 			p.resumeAt = requested
 		}
 	default:
-		if p.failures++; p.failures >= maxInFlight {
+		if p.failures++; p.failures >= pausingFailures {
 			paused = p.pause(now)
 		}
 	}

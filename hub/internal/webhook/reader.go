@@ -20,6 +20,9 @@ const (
 	// An idle webhook reads the feed after one to two refreshIntervals. That keeps its cursor ahead of the shortest retention, and
 	// finds an alias that has moved to another account.
 	refreshInterval = 10 * time.Minute
+
+	// A read costs several round trips, whatever its size. Sellers get smaller pages, because thousands may have a backlog at once.
+	tenantPage, sellerPage = 256, 64
 )
 
 // reader is a sender's consumer of the feed.
@@ -35,10 +38,17 @@ type reader struct {
 	// Invariant: no event between the stored cursor skippedFrom and skippedTo is for this webhook.
 	skippedFrom, skippedTo string
 	savedAt                time.Time
+
+	// end is the cursor at which the last read found no further event. It is empty once there may be one.
+	end string
 }
 
 // read adds the events behind the stored cursor to a claim. It returns how long the sender may wait for the dispatcher.
 func (r *reader) read(ctx context.Context, w webhook, viewer public.Viewer, claim *ops.WebhookClaim) (wait time.Duration, err error) {
+	if r.isAtEnd(claim.From, viewer) {
+		return idleWait(w), nil
+	}
+	r.end = ""
 	if scope := scopeOf(viewer); !r.isSubscribed || scope != r.scope {
 		// Until a read has resolved the aliases, any event of the tenant may be the viewer's.
 		r.dispatcher.subscribe(r.wake, public.Viewer{Tenant: w.Tenant}.Topics())
@@ -66,8 +76,31 @@ func (r *reader) read(ctx context.Context, w webhook, viewer public.Viewer, clai
 	case r.isUnresolved: // the alias's future account has no topic yet
 		return syncInterval, nil
 	}
+	r.end = claim.To
+	return idleWait(w), nil
+}
+
+// isAtEnd reports whether a read would find nothing, as after most results of deliveries.
+func (r *reader) isAtEnd(stored string, viewer public.Viewer) bool {
+	select {
+	case <-r.wake:
+		return false
+	default:
+	}
+	return r.end != "" && r.end == r.unskipped(stored) && r.isSubscribed && r.scope == scopeOf(viewer)
+}
+
+// unskipped returns the cursor at which a read continues.
+func (r *reader) unskipped(stored string) string {
+	if stored == r.skippedFrom {
+		return r.skippedTo
+	}
+	return stored
+}
+
+func idleWait(w webhook) time.Duration {
 	spread := time.Duration(crc32.ChecksumIEEE([]byte(w.ID))) * time.Millisecond % refreshInterval
-	return refreshInterval + spread, nil
+	return refreshInterval + spread
 }
 
 func (r *reader) unsubscribe() {
@@ -86,11 +119,11 @@ func (r *reader) skip(claim ops.WebhookClaim) bool {
 }
 
 func (r *reader) readPage(ctx context.Context, w webhook, viewer public.Viewer, stored string) (feed.Page, error) {
-	query := feed.Query{Viewer: viewer, Keep: w.wants, Limit: maxInFlight}
-	if stored == r.skippedFrom {
-		stored = r.skippedTo
+	query := feed.Query{Viewer: viewer, Keep: w.wants, Limit: tenantPage}
+	if w.Owner != "" {
+		query.Limit = sellerPage
 	}
-	if cursor, err := feed.ParseCursor(stored); err == nil {
+	if cursor, err := feed.ParseCursor(r.unskipped(stored)); err == nil {
 		page, err := r.Feed.Read(ctx, cursor, query)
 		if errors.Is(err, feed.ErrGone) {
 			if cursor, err = r.Feed.Resume(ctx, cursor); err == nil {

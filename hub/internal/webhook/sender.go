@@ -10,11 +10,19 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/opsqueue"
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// lease outlasts the timeout of a request.
-const lease = 20 * time.Second
+const (
+	// lease outlasts the timeout of a request.
+	lease = 20 * time.Second
+	// reservation is how long the other nodes leave a webhook to one that has worked on it. Racing for the cursor, each would read the
+	// same events.
+	reservation = 5 * time.Second
+	// callerConnections is the most connections that a [callback.Caller] opens to a host.
+	callerConnections = 32
+)
 
 // sender delivers to one webhook. It shares no connection with another, so a receiver that hangs delays only itself. Each request has
 // a slot of its own, so an event that hangs delays no other.
@@ -22,7 +30,7 @@ type sender struct {
 	*Service
 	webhook atomic.Pointer[webhook]
 	queue   ops.WebhookQueue
-	caller  *callback.Caller
+	callers []*callback.Caller
 	wake    signal
 	stop    context.CancelFunc
 	// accounts are the owner's at the last update. They belong to the goroutine of [Service.Run].
@@ -35,16 +43,20 @@ type sender struct {
 	reader   reader
 	pace     pace
 	inFlight int
-	finished []result // not stored yet
-	isGone   bool     // the receiver has ended the webhook with a 410
+	// slots has a caller for each request that may yet start. The last is used first, so that few connections serve a low rate.
+	slots []*callback.Caller
+	// reservedUntil is the end of another node's reservation.
+	reservedUntil time.Time
+	finished      []result // not stored yet
+	isGone        bool     // the receiver has ended the webhook with a 410
 	// hasBacklog is true if the queue may have deliveries that were never attempted. Further events then stay in the feed.
 	hasBacklog bool
 }
 
 func newSender(service *Service, w webhook, stop context.CancelFunc) *sender {
 	s := &sender{
-		Service: service, queue: service.queueOf(w), caller: callback.NewCaller(service.policy, service.Now, service.Network),
-		wake: make(signal, 1), stop: stop, results: make(chan result, maxInFlight), pace: pace{window: maxInFlight},
+		Service: service, queue: service.queueOf(w),
+		wake: make(signal, 1), stop: stop, results: make(chan result, maxInFlight), pace: pace{window: initialWindow},
 	}
 	s.reader = reader{Config: &service.Config, dispatcher: service.dispatcher, wake: s.wake}
 	s.update(w)
@@ -62,7 +74,7 @@ func (s *sender) update(w webhook) {
 }
 
 func (s *sender) run(ctx context.Context) {
-	defer s.caller.Close()
+	defer s.closeCallers()
 	defer s.dispatcher.subscribe(s.wake, nil)
 	defer s.requests.Wait()
 	for failures := 0; ctx.Err() == nil; {
@@ -86,13 +98,16 @@ func (s *sender) await(ctx context.Context, wait time.Duration) {
 	case r := <-s.results:
 		s.observe(r)
 	case <-s.wake:
+		s.reader.end = ""
 	case <-time.After(wait):
+		s.reader.end = ""
 	case <-ctx.Done():
 	}
 }
 
 func (s *sender) observe(r result) {
 	s.inFlight, s.finished = s.inFlight-1, append(s.finished, r)
+	s.slots = append(s.slots, r.caller)
 	s.isGone = s.isGone || r.status == http.StatusGone && s.webhook.Load().StopOnGone
 	if s.pace.observe(r, s.Now()) {
 		s.Log.Warn("a webhook's receiver is down or overloaded; pausing", "webhook", s.queue.Webhook, "tenant", s.queue.Tenant,
@@ -116,6 +131,9 @@ func (s *sender) round(ctx context.Context, w webhook) (wait time.Duration, err 
 	}
 	if pause := s.pace.resumeAt.Sub(s.Now()); pause > 0 {
 		return pause, nil
+	}
+	if pause := s.reservedUntil.Sub(s.Now()); pause > 0 {
+		return min(pause, reservation), nil
 	}
 	if s.inFlight >= s.pace.window {
 		return lease, nil
@@ -156,11 +174,14 @@ func (s *sender) fill(ctx context.Context, w webhook) (wait time.Duration, err e
 	if err != nil {
 		return 0, err
 	}
-	stored, dueAt, err := s.queue.Head(ctx)
+	head, err := opsqueue.Reserve(ctx, s.queue, s.Now(), reservation)
 	if err != nil {
 		return 0, err
 	}
-	claim := ops.WebhookClaim{From: stored, To: stored, Limit: s.pace.window - s.inFlight}
+	if s.reservedUntil = head.ReservedUntil; s.reservedUntil.After(s.Now()) {
+		return 0, nil
+	}
+	claim := ops.WebhookClaim{From: head.Cursor, To: head.Cursor, Limit: s.pace.window - s.inFlight}
 	if !s.hasBacklog {
 		if wait, err = s.reader.read(ctx, w, viewer, &claim); err != nil {
 			return 0, err
@@ -168,7 +189,7 @@ func (s *sender) fill(ctx context.Context, w webhook) (wait time.Duration, err e
 	}
 	now := s.Now()
 	claim.Now, claim.LeaseEnd, s.hasBacklog = now, now.Add(lease), false
-	retryIsDue := !dueAt.IsZero() && !dueAt.After(now)
+	retryIsDue := !head.DueAt.IsZero() && !head.DueAt.After(now)
 	if len(claim.New) == 0 && !retryIsDue && s.reader.skip(claim) {
 		return wait, nil
 	}
@@ -183,7 +204,26 @@ func (s *sender) fill(ctx context.Context, w webhook) (wait time.Duration, err e
 	s.hasBacklog = len(batch) == claim.Limit && !slices.ContainsFunc(batch, isRetry)
 	s.inFlight += len(batch)
 	for _, d := range batch {
-		s.requests.Go(func() { s.results <- s.attempt(ctx, w, viewer, d) })
+		caller := s.takeSlot()
+		s.requests.Go(func() { s.results <- s.attempt(ctx, caller, w, viewer, d) })
 	}
 	return wait, nil
+}
+
+// takeSlot returns a caller that has a connection to spare, so that no request spends its timeout in a queue.
+func (s *sender) takeSlot() *callback.Caller {
+	if len(s.slots) == 0 {
+		added := callback.NewCaller(s.policy, s.Now, s.Network)
+		s.callers, s.slots = append(s.callers, added), slices.Repeat([]*callback.Caller{added}, callerConnections)
+	}
+	last := len(s.slots) - 1
+	caller := s.slots[last]
+	s.slots = s.slots[:last]
+	return caller
+}
+
+func (s *sender) closeCallers() {
+	for _, caller := range s.callers {
+		caller.Close()
+	}
 }

@@ -1,8 +1,9 @@
 // Package webhook delivers the event feed to standing receivers, as the Standard Webhooks specification describes.
 //
 // A tenant's webhooks are entries of a register in the engine, so they are replicated and backed up. Each webhook is a consumer of the
-// feed, with a cursor and a queue in the operations store. Every hub node runs one sender for each webhook, and leases keep them
-// from sending the same delivery. A delivery costs the engine nothing, and a dead receiver holds back only its own cursor.
+// feed, with a cursor and a queue in the operations store. Every hub node runs one sender for each webhook. One of them reserves
+// the queue while it has work, and leases keep them from sending the same delivery in any case.
+// A delivery costs the engine nothing, and a dead receiver holds back only its own cursor.
 //
 // A sender sleeps until the node's dispatcher sees a new event with one of its topics.
 package webhook
