@@ -145,7 +145,11 @@ func (a *pheeAPI) requestsBy(r *request, base ops.TransferFilter, body map[strin
 	if len(filters)+len(keys) > mostChecked {
 		return nil, refuse(http.StatusUnprocessableEntity, "split the request", "the request has more than %d ids", mostChecked)
 	}
-	all, err := a.unite(r, filters)
+	all, isCut, err := a.unite(r, filters)
+	if isCut {
+		return nil, refuse(http.StatusUnprocessableEntity, "narrow the period with startFrom and startTo",
+			"an id or a state matches more than %d requests", mostUnited)
+	}
 	for _, key := range keys {
 		if err != nil {
 			return nil, err

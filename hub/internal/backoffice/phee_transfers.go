@@ -60,7 +60,7 @@ func (a *pheeAPI) checkTransfers(r *request) (any, error) {
 	for _, id := range body.PayeeIDs {
 		filters = append(filters, ops.TransferFilter{AnyTenant: tenant, PayeeID: id})
 	}
-	all, err := a.unite(r, filters)
+	all, _, err := a.unite(r, filters)
 	if err != nil {
 		return nil, err
 	}
@@ -68,14 +68,18 @@ func (a *pheeAPI) checkTransfers(r *request) (any, error) {
 	return pheePageOf(list, 0, max(1, len(all)), func(t *ops.Transfer) pheeTransfer { return pheeTransferOf(t, tenant) }), nil
 }
 
-// unite gives what any of some filters finds, each payment once.
-func (a *pheeAPI) unite(r *request, filters []ops.TransferFilter) (all []ops.Transfer, err error) {
+// mostUnited bounds the payments that one id or state finds.
+const mostUnited = 1000
+
+// unite gives what any of some filters finds, each payment once. isCut is true if a filter has more than mostUnited.
+func (a *pheeAPI) unite(r *request, filters []ops.TransferFilter) (all []ops.Transfer, isCut bool, err error) {
 	seen := map[int64]bool{}
 	for _, f := range filters {
-		found, err := a.store.Transfers(r.Context(), f, ops.Page{Limit: 1000})
+		found, err := a.store.Transfers(r.Context(), f, ops.Page{Limit: mostUnited})
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
+		isCut = isCut || found.Next != ""
 		for _, t := range found.Items {
 			if !seen[t.InstanceKey] {
 				seen[t.InstanceKey] = true
@@ -83,5 +87,5 @@ func (a *pheeAPI) unite(r *request, filters []ops.TransferFilter) (all []ops.Tra
 			}
 		}
 	}
-	return all, nil
+	return all, isCut, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/csv"
 	"io"
-	"net/http"
 	"regexp"
 	"strings"
 	"time"
@@ -13,9 +12,6 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
-
-// mostExported bounds the rows of one download.
-const mostExported = 100_000
 
 var transferColumns = []string{
 	"transactionId", "state", "startedAt", "endedAt", "amount", "currency", "tenantId", "payerPartyId", "payeeTenantId", "payeePartyId",
@@ -76,13 +72,13 @@ func (a *transferAPI) exportTransfers(r *request) (any, error) {
 	return document{csvType, func(w io.Writer) error { return a.writeTransfers(ctx, w, f, first) }}, nil
 }
 
-// writeTransfers writes page after page.
+// writeTransfers holds one page at a time, so a download may have any length.
 func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFilter, page ops.List[ops.Transfer]) error {
 	out := csv.NewWriter(w)
 	if err := out.Write(transferColumns); err != nil {
 		return err
 	}
-	for n := len(page.Items); ; n += len(page.Items) {
+	for {
 		if err := addSequels(ctx, a.store, pointersTo(page.Items)...); err != nil {
 			return err
 		}
@@ -93,9 +89,6 @@ func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.Tra
 		}
 		if out.Flush(); out.Error() != nil || page.Next == "" {
 			return out.Error()
-		}
-		if n >= mostExported {
-			return refuse(http.StatusUnprocessableEntity, "filter by time or state", "there are more than %d payments", mostExported)
 		}
 		var err error
 		if page, err = a.store.Transfers(ctx, f, ops.Page{Limit: 1000, After: page.Next}); err != nil {
