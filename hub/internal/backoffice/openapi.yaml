@@ -174,7 +174,7 @@ paths:
       operationId: exportTransfers
       tags: [lists]
       summary: "Payments as CSV"
-      description: "At most 100,000 rows; a larger download is aborted. A cell that a spreadsheet would read as a formula begins with an apostrophe. The last three columns describe changes after the payment's end."
+      description: "The download has every payment that matches. A cell that a spreadsheet would read as a formula begins with an apostrophe. The last three columns describe changes after the payment's end."
       parameters:
         - {name: bom, in: query, schema: {type: boolean}, description: "true: begin with a byte order mark, which Excel needs to read UTF-8"}
         - {name: requests, in: query, schema: {type: boolean}, description: "true: requests to pay and refunds, not payments"}

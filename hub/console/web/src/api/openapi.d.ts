@@ -139,7 +139,7 @@ export interface paths {
         };
         /**
          * Payments as CSV
-         * @description At most 100,000 rows; a larger download is aborted. A cell that a spreadsheet would read as a formula begins with an apostrophe. The last three columns describe changes after the payment's end.
+         * @description The download has every payment that matches. A cell that a spreadsheet would read as a formula begins with an apostrophe. The last three columns describe changes after the payment's end.
          */
         get: operations["exportTransfers"];
         put?: never;
