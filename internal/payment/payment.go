@@ -73,6 +73,10 @@ type Flow struct {
 	// ErrorCode and ErrorMessage are the last error that the flow threw or set.
 	ErrorCode    string `json:"errorCode,omitempty"`
 	ErrorMessage string `json:"errorMessage,omitempty"`
+	// Questions, Starts and Repeats are what the flow has asked its callers, and what it has ordered, oldest first.
+	Questions []Question `json:"questions,omitempty"`
+	Starts    Starts     `json:"starts,omitzero"`
+	Repeats   []string   `json:"repeats,omitempty"`
 }
 
 // History records when the payment reached its states. Times are ms since the epoch.

@@ -343,13 +343,13 @@ func (l Leg) reversed(id string, r Refund) Leg {
 	}
 	return Leg{
 		ID: id, Side: side, Role: l.Role, Amount: amount, Place: l.Place, Party: l.Party, Account: l.Account, Name: l.Name,
-		OnLoan: OnLoan{Reverses: r.Postings[l.ID]},
+		AccountKind: AccountKind{Reverses: r.Postings[l.ID]},
 	}
 }
 
-// DependsOnOthers reports whether a payment that waits may lose its reason: a row by its batch or an earlier attempt, and a refund over
-// a rail by that rail's reversal of the original.
+// DependsOnOthers reports whether a payment that waits may lose its reason: a row by its batch or an earlier attempt, a repeat by an
+// earlier attempt or a cancellation, and a refund over a rail by that rail's reversal of the original.
 func DependsOnOthers(t Terms) bool {
 	refundsOverRail := t.Refund != nil && t.PayeeRail != "" && t.ReturnOf == ""
-	return t.BatchID != "" || refundsOverRail
+	return t.BatchID != "" || refundsOverRail || t.IsRepeat()
 }

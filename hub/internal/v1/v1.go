@@ -38,6 +38,8 @@ type API struct {
 	Now           func() time.Time
 	// GuardsPayrolls keeps a caller from cancelling a batch that another user has prepared as a draft.
 	GuardsPayrolls bool
+	// IsGranted reports whether a tenant has a grant for a process. It may be nil.
+	IsGranted func(tenant, process string) bool
 	// Draining ends every wait when the node stops.
 	Draining context.Context
 
@@ -55,12 +57,19 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "POST /v1/payments/{id}/confirm", Handle: payments.confirm},
 		{Pattern: "POST /v1/payments/{id}/cancel", Handle: payments.cancel},
 		{Pattern: "POST /v1/payments/{id}/refunds", Handle: payments.refund},
+		{Pattern: "POST /v1/processes/{process}/instances", Handle: a.startProcess},
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"institution", "currency", "bankCode"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
-		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: 8 << 20},
+		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: maxBatchBody},
+		{
+			Pattern: "POST /v1/batches/upload", Handle: batches.upload, Query: uploadParameters, MediaTypes: uploadMediaTypes,
+			Timeout: time.Minute, MaxBody: maxBatchBody,
+		},
 		{Pattern: "GET /v1/batches", Handle: batches.list, Query: batchListParameters},
 		{Pattern: "GET /v1/batches/{id}", Handle: batches.get},
 		{Pattern: "POST /v1/batches/{id}/cancel", Handle: batches.cancel, Timeout: time.Minute},
+		{Pattern: "GET /v1/batches/{id}/result.csv", Handle: batches.result, Timeout: 5 * time.Minute},
+		{Pattern: "POST /v1/batches/{id}/retry", Handle: batches.retry, Timeout: time.Minute, MaxBody: maxBatchBody},
 	}
 }
 

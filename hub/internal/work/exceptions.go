@@ -23,7 +23,7 @@ func exceptions(d Dependencies) source {
 		return stored.ExceptionRows(ctx, p)
 	}
 	return source{
-		kind: "exceptions", list: fromStore(rows, exceptionItem), count: stored.Exceptions,
+		kind: kindExceptions, list: fromStore(rows, exceptionItem), count: stored.Exceptions,
 		refresh: func(ctx context.Context, _ time.Time) error { return dismissSettled(ctx, d) },
 	}
 }
@@ -36,9 +36,10 @@ type ownException struct {
 }
 
 const (
-	openReturn    = "rail.return"
-	contradicted  = "payment.contradicted"
-	creditedTwice = "rail.credited-twice"
+	openReturn     = "rail.return"
+	contradicted   = "payment.contradicted"
+	creditedTwice  = "rail.credited-twice"
+	collectedTwice = "payment.collected-twice"
 )
 
 // ownExceptions are by the name of the message, whose key is the id of its payment.
@@ -47,6 +48,8 @@ var ownExceptions = map[string]ownException{
 		"An operator marked a payment as paid, its place denies that, and what is left of it must go back.", isContradictionSettled,
 	},
 	"payment.succeeded-late": {"A rail has executed a payment that its caller had cancelled.", isReturned},
+	collectedTwice:           {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
+	"payment.start-failed":   {"A flow could not pass a payment's money on, so the money is still in the account that was credited.", nil},
 	"batch.row-paid-twice":   {"A row of a batch may have been paid twice.", isReturned},
 	creditedTwice:            {"Two payments have credited the same receipt.", isReturned},
 	"rail.other-outcome":     {"A rail reports that a payment failed after it had succeeded.", isReturned},
@@ -58,6 +61,7 @@ var ownExceptions = map[string]ownException{
 func exceptionItem(m ops.Inbound) Item {
 	item := Item{key: m.Key, Tenant: m.Tenant, Cause: string(m.Outcome), About: Subject{Message: m.Key, Instance: m.Status.Instance}}
 	item.addAmount(m.Facts.Amount.Value, m.Facts.Amount.Currency)
+	item.Facts.Personal = Personal{Payer: m.Facts.Payer, Payee: m.Facts.Payee, Message: m.Name + ", " + m.Source}
 	settle := func(how contract.InboxAction, label string) Candidate {
 		return post("settle:"+string(how), label, nil, "/api/v1/inbox/{key}/{action}", m.Key, string(how))
 	}
@@ -65,6 +69,7 @@ func exceptionItem(m ops.Inbound) Item {
 	switch {
 	case isOwn:
 		item.Summary, item.Cause, item.About.TransactionID = own.summary, m.Name, m.Message.Key
+		item.Facts.Personal = Personal{}
 	case m.Name == submission.MessageResponse:
 		describeResponse(&item, m)
 	case m.Outcome == contract.InboxLate:
@@ -81,8 +86,12 @@ func exceptionItem(m ops.Inbound) Item {
 	case contradicted, creditedTwice:
 		item.further = func(s subject) ([]Candidate, error) { return append(relinkToHolder(s), neverMoved(s)...), nil }
 	}
+	if m.Name == collectedTwice {
+		item.propose(post("refund", "Refund it to its payer", nil, "/api/v1/transfers/{id}/refund", paymentOf(m)))
+	}
 	if m.Name == openReturn {
 		item.propose(returnCandidates(m)...)
+		item.favour("return")
 	}
 	if !isOwn && m.Status.After != 0 { // It reports the success of a payment that has ended otherwise.
 		item.propose(settle(contract.InboxCompensate, "Post the payment late"), settle(contract.InboxRefund, "Reverse the payee's credit"))
