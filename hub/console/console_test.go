@@ -95,7 +95,7 @@ func TestCompressedFilesAreTheSame(t *testing.T) {
 	}
 }
 
-// The budget of the console, compressed, in bytes: what the first page needs, and all with diagrams, decisions and forms (docs/guides/operate/console.md).
+// The budget of the console, compressed, in bytes: what the first page needs, and all with diagrams, decisions and forms.
 const (
 	firstBudget = 110 << 10
 	wholeBudget = 600 << 10

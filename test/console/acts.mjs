@@ -87,7 +87,9 @@ export function acts() {
     await s.page.getByText('Select the target for the token at “Post to the ledger”').waitFor();
     await s.page.locator('[data-element-id="posted"]').first().click();
     await s.page.getByRole('dialog').getByText('Post to the ledger → Posted').waitFor();
-    await s.page.getByText('the token moves from post_to_ledger to posted; no step that moves money runs again; only its worker knows whether post_to_ledger', { exact: false }).waitFor();
+    for (const text of ['The token moves from post_to_ledger to posted.', 'No step that moves money runs again.', 'Only its worker knows whether post_to_ledger']) {
+      await s.page.getByText(text).waitFor();
+    }
     await s.page.getByText(new RegExp(`payhub instance move ${instance} --to posted --token \\d+ `)).waitFor();
     await confirm(s.page, 'posted by hand', 'Pending approval');
     await approve('posted by hand');
@@ -174,7 +176,7 @@ export function acts() {
   });
 
   test('what a scheme says about a payment that was given up is booked after all, or given back', async () => {
-    await Promise.all([['Post late', 'COMMITTED'], ['Return funds', 'ABORTED']].map(async ([button, becomes]) => {
+    await Promise.all([['Post late', 'COMMITTED'], ['Refund', 'ABORTED']].map(async ([button, becomes]) => {
       const { id, key } = await late(button);
       await eventually('it is in doubt', async () => (await state(id)).state === 'IN_DOUBT');
       const s = await open(`/inbox/${key}`, { name: 'ada' });

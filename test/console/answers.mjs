@@ -87,6 +87,7 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
       unreadable: [text('kind', 'batches')],
       items: [{
         id: 'x', kind: text('kind', 'doubts'), summary: text('summary', 'It waits.'), tenantId: text('tenantId', 'greenbank'), amounts: [], about: { transactionId: text('transactionId', 'x') },
+        facts: { payerName: text('payerName', 'Ada'), report: text('report', 'no response'), file: text('file', 'wages.csv') },
         offers: [{ id: 'retry', label: text('label', 'Retry it'), inputs: [] }], unchecked: [{ id: 'decide', label: text('label', 'Decide'), error: text('error', 'no response') }],
       }],
     },

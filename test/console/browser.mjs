@@ -1,4 +1,5 @@
 // One browser for the whole test. Each page notes what must never happen: errors, dialogs, breaches of the page's policy.
+import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 import assert from 'node:assert/strict';
 import * as hub from './hub.mjs';
@@ -46,6 +47,16 @@ export async function fits(page, name) {
     if (folder) await page.screenshot({ path: `${folder}/${name}-${size.width}.png`, fullPage: true });
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways at ${size.width} px`);
   }
+}
+
+/** What axe finds that is serious, in words. */
+export async function offences(page) {
+  if (!await page.evaluate(() => !!window.axe)) { // The page's policy allows no script, so the browser itself puts it in.
+    const session = await page.context().newCDPSession(page);
+    await session.send('Runtime.evaluate', { expression: axe.source });
+  }
+  const found = await page.evaluate(() => window.axe.run(document, { resultTypes: ['violations'], runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'] }));
+  return found.violations.filter(v => v.impact === 'serious' || v.impact === 'critical').map(v => `${v.id}: ${v.nodes.slice(0, 3).map(n => n.html.slice(0, 160) + ' ' + n.any.map(a => a.message).join(' ')).join(' | ')}`);
 }
 
 export const close = () => browser.close();

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { act, confirm } from './acts.mjs';
-import { fits, open, visit } from './browser.mjs';
+import { fits, offences, open, visit } from './browser.mjs';
 import { eventually } from './hub.mjs';
 import { user } from './login.mjs';
 
@@ -90,6 +90,7 @@ async function resendDelivery(page) {
   assert.equal(resent.status(), 202);
   await row.getByRole('listitem').nth(responses).getByText(/HTTP \d+/).waitFor();
   await fits(page, 'webhooks');
+  assert.deepEqual(await offences(page), []);
 }
 
 export function demo() {
@@ -99,7 +100,12 @@ export function demo() {
     t.after(() => hub.stop());
     const { page, done } = await open('/', { origin: hub.origin, allow: /400/ });
     await thing(page, 'Book a break').waitFor();
-    await page.getByRole('region', { name: 'Needs attention' }).getByText('75.25 USD').waitFor();
+    const work = page.getByRole('region', { name: 'Needs attention' }).getByRole('listitem');
+    await work.filter({ hasText: /75\.25 USD has arrived.*From Lerato Molefe.*gren-4/s }).waitFor();
+    await work.filter({ hasText: /kilima-bank has not confirmed the payout of 240\.00 USD.*Rift Haulage.*the bank reports 204\.00 USD/s }).waitFor();
+    await work.filter({ hasText: /operator asks for an approval.*acacia-wages\.csv/s }).waitFor();
+    assert.equal(await work.filter({ hasText: '2,074.25 USD' }).count(), 1);
+    await page.getByRole('group', { name: 'Float' }).getByText('38,759.00 USD').waitFor();
     await fits(page, 'demo');
 
     await finish(page, 'Make a payment', () => makePayment(page, hub));
@@ -109,6 +115,7 @@ export function demo() {
       await act(page, 'Approve', 'the wrong number will fail');
       await page.getByText('1,688.75 of 2,074.25 USD').waitFor();
     });
+    await work.filter({ hasText: /385\.50 USD is not paid.*Sipho Dlamini.*No account has this number/s }).getByRole('link', { name: 'Correct and retry' }).waitFor();
     await finish(page, 'Correct a deposit', async () => {
       await button(page, 'Correct').click();
       await page.getByRole('dialog').getByRole('textbox', { name: 'Account' }).fill('green-2');
@@ -121,6 +128,9 @@ export function demo() {
     await finish(page, 'Decide a payout in doubt', async () => {
       await button(page, 'Decide').click();
       await page.getByLabel('Succeeded').check();
+      await page.getByRole('dialog').getByText('the bank reports 204.00 USD”').waitFor();
+      await page.getByRole('dialog').getByRole('row', { name: /Acacia Tea Estate.*240\.00 USD/ }).waitFor();
+      await fits(page, 'demo-decide');
       await confirm(page, 'the bank confirms it');
       await page.keyboard.press('Escape');
     });
@@ -130,6 +140,8 @@ export function demo() {
       await approve(page);
     });
     await guide(page).getByText('5 of 5 done').waitFor();
+    await guide(page).getByText('What to do next').waitFor();
+    await fits(page, 'demo-done');
     await done();
 
     const signedIn = await open('/pay', { origin: hub.origin, route: c => c.route('**/v2/authentication/me', r => r.fulfill({ json: user })) });

@@ -1,7 +1,7 @@
 // The API reference at /docs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { open } from './browser.mjs';
+import { offences, open } from './browser.mjs';
 import { origin } from './hub.mjs';
 
 export function docs() {
@@ -10,6 +10,7 @@ export function docs() {
     const s = await open('/../docs', { route: context => context.on('request', r => origins.add(new URL(r.url()).origin)) });
     await s.page.getByRole('cell', { name: '254700990005' }).waitFor();
     await s.page.locator('[data-path="/v1/payments/check"]').waitFor();
+    assert.deepEqual(await offences(s.page), []);
     await s.page.getByRole('link', { name: 'Channel API' }).click();
     await s.page.locator('[data-path="/channel/transfer"]').click();
     await s.page.getByText('Platform-TenantId').first().waitFor();
@@ -18,6 +19,7 @@ export function docs() {
     await s.page.getByRole('button', { name: 'Try it out' }).click();
     await s.page.getByRole('button', { name: 'Execute' }).click();
     await s.page.locator('.live-responses-table').getByText('"partitionsCount"').waitFor();
+    assert.deepEqual(await offences(s.page), []);
     assert.deepEqual([...origins], [origin]);
     await s.done();
   });

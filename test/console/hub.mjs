@@ -38,7 +38,7 @@ const wallets = createServer(async (r, w) => {
 await new Promise(listening => wallets.listen(0, '127.0.0.1', listening).unref());
 const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address().port}"}]`;
 
-// Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails are greenbank's.
+// Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails are greenbank's, and security has JSON for gateway.security.
 const options = new URL(import.meta.url).searchParams;
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a released flow; a refund needs a second person.
 const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}, rails: ${options.get('rails') ?? '[]'}}, `
@@ -49,7 +49,8 @@ const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}, rails
 const fourEyes = options.get('fourEyes') ?? '[refund]';
 let log = '';
 const free = ['grpc', 'http', 'management'].flatMap(l => [`--${l}-listen`, '127.0.0.1:0']);
-const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, '--hub.tenants', tenants, '--operations.fourEyes', fourEyes], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+const security = Object.entries(JSON.parse(options.get('security') ?? '{}')).flatMap(([key, value]) => ['--gateway.security.' + key, value]);
+const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, ...security, '--hub.tenants', tenants, '--operations.fourEyes', fourEyes], { env, stdio: ['ignore', 'pipe', 'pipe'] });
 for (const out of [hub.stdout, hub.stderr]) out.on('data', d => { log = (log + d).slice(-20_000); });
 process.on('exit', () => hub.kill()); // also when the test itself breaks
 const ended = new Promise(r => hub.on('exit', r));
@@ -75,7 +76,7 @@ export async function call(method, path, body, headers = {}) {
   return text ? JSON.parse(text) : undefined;
 }
 
-await payhub('deploy', new URL('stuck.bpmn', import.meta.url).pathname);
+if (!security.length) await payhub('deploy', new URL('stuck.bpmn', import.meta.url).pathname);
 
 const party = id => ({ partyIdInfo: { partyIdType: 'MSISDN', partyIdentifier: id } });
 

@@ -69,7 +69,7 @@ export function models() {
     const xml = await readFile(await download.path(), 'utf8');
     assert.equal(xml, await readFile(local('elements.bpmn'), 'utf8'));
 
-    await s.page.getByRole('main').getByRole('link', { name: 'Processes' }).click();
+    await s.page.getByRole('main').getByRole('link', { name: 'Flows' }).click();
     await s.page.getByRole('button', { name: 'Deploy' }).click();
     const dialog = s.page.getByRole('dialog');
     async function deploy(text) {

@@ -112,7 +112,7 @@ export function payroll() {
         /John.*must be a Kenyan number/, /Mary.*Same payee as row 5/,
       ]) await page.getByRole('row', { name }).waitFor();
     }
-    await grace.getByText('The preview has warnings. Payees that could not be checked: 6.').waitFor();
+    for (const risk of ['The preview has warnings.', 'Payees that could not be checked: 6.']) await grace.getByRole('list', { name: 'Risks' }).getByText(risk).waitFor();
     await fits(grace, 'mistakes-approval');
     await grace.getByRole('button', { name: 'Show: Rows that the rail will reject' }).click();
     await grace.getByRole('row', { name: 'Wanjiru' }).waitFor({ state: 'detached' });
@@ -125,7 +125,7 @@ export function payroll() {
   });
 
   test('two users pay a payroll, correct its failed row, and discard a second copy', async () => {
-    const maker = await open('/batches', { name: 'ada', allow: /400|409/ }), checker = await open('/batches', { name: 'grace' });
+    const maker = await open('/batches', { name: 'ada', allow: /400/ }), checker = await open('/batches', { name: 'grace' });
     const [ada, grace] = [maker.page, checker.page];
     const template = await download(ada, 'Download template');
     await upload(ada, template + wages(undefined, 'three'));
@@ -140,11 +140,8 @@ export function payroll() {
     await ada.getByRole('row', { name: 'Thandi' }).waitFor();
     const first = ada.url();
     await act(ada, 'Pay', 'wages for July', 'Pending approval');
-    await ada.getByRole('button', { name: 'Approve' }).click();
-    await ada.getByLabel('Reason', { exact: true }).fill('my own');
-    await ada.keyboard.press('Enter');
-    await ada.getByText('cannot also approve it').waitFor();
-    await ada.keyboard.press('Escape');
+    await button(ada, 'Reject').waitFor();
+    assert.equal(await button(ada, 'Approve').count(), 0); // It is her own request.
 
     const waiting = grace.getByRole('table', { name: 'Waiting for a decision' }).getByRole('link', { name: 'wages-july.csv' });
     await waiting.waitFor();

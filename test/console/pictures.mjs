@@ -1,4 +1,4 @@
-// Takes the screenshots of docs/guides/operate/console.md from a payhub dev with real payments: node pictures.mjs [FOLDER [REGEXP]], see run.
+// Takes the screenshots of docs/guides/operate/work.md from a payhub dev with real payments: node pictures.mjs [FOLDER [REGEXP]], see run.
 // With a folder, it takes one of every screen, or of those whose name matches, at the widths of a desktop and a phone.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -89,7 +89,7 @@ if (all) {
     decisions: ['/decisions', 'Evaluated'], decision: [`/decisions/${evaluation.decisionDefinitionKey}?evaluation=${evaluation.decisionEvaluationInstanceKey}`, 'Hit policy'],
     batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed rows'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
     reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '42.00'],
-    breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'],
+    breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'], account: ['/accounts/greenbank/green-1', 'View payment'],
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],
     workers: ['/workers', 'payhub.payment.deliver'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
     returned: [`/payments/${bounced}`, 'RT26001'], suspense: ['/suspense', 'Baraka'],

@@ -1,4 +1,5 @@
 // The page of the places, and what an operator does about a payout on a rail.
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { confirm } from './acts.mjs';
 import { fits, open, visit } from './browser.mjs';
@@ -26,7 +27,10 @@ export function places() {
 
   test('the approver of a move sees its place', async () => {
     const s = await open('/rails');
-    await rowOf(s.page, 'bluebank/slow').getByRole('button', { name: 'Confirm move' }).click();
+    await s.page.getByRole('button', { name: 'A place has a new address' }).click();
+    assert.equal(await rowOf(s.page, 'bluebank/slow').count(), 1);
+    await fits(s.page, 'places');
+    await s.page.getByRole('button', { name: 'bluebank/slow' }).click();
     await s.page.getByText('payhub place confirm-move bluebank/slow').waitFor();
     await confirm(s.page, 'a new host name', 'Pending approval');
     await s.page.keyboard.press('Escape');
@@ -34,7 +38,7 @@ export function places() {
     await s.page.getByRole('link', { name: 'New address of a place' }).first().click();
     await s.page.getByRole('link', { name: 'bluebank/slow' }).waitFor();
     await approve('a new host name');
-    await s.page.getByText('the open payments of bluebank/slow continue').waitFor();
+    await s.page.getByText('the open payments of bluebank/slow continue', { exact: true }).waitFor();
     await s.done();
   });
 
@@ -51,6 +55,8 @@ export function places() {
     await s.page.waitForURL(`**/payments/${booking.transactionId}`);
     await s.page.locator('dt:text-is("Return of") + dd').getByRole('link', { name: id }).waitFor();
     await s.page.locator('dt:text-is("Created by") + dd').getByText('ada').waitFor();
+    await s.page.getByRole('table', { name: 'Debits and credits' }).getByRole('row', { name: /Original payer.*green-1/ }).waitFor();
+    await fits(s.page, 'return');
     await s.done();
   });
 }

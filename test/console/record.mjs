@@ -37,7 +37,7 @@ export function record() {
       await s.page.getByText(badge, { exact: true }).waitFor();
     }
     assert.equal(await button.count(), 0);
-    await s.page.getByText('9.00 USD was returned to the payer.').waitFor();
+    await s.page.getByText('9.00 USD was refunded to the payer.').waitFor();
     const refunds = s.page.getByRole('table', { name: 'Refunds' });
     assert.match(await refunds.innerText(), /Paid\s+2\.50 USD[^]*Paid\s+6\.50 USD/);
     await refunds.getByRole('link').first().click();

@@ -1,9 +1,8 @@
 // Each screen with what a real hub has to show, in both colours, checked for those who cannot see it or use no mouse.
-import axe from 'axe-core';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batch } from './batches.mjs';
-import { open, visit } from './browser.mjs';
+import { offences, open, visit } from './browser.mjs';
 import { call, eventually, orphan, origin, pay, payhub, request, stuck } from './hub.mjs';
 import { jargon } from './words.mjs';
 
@@ -18,29 +17,20 @@ const wages = await batch('wages-may.csv', ['27713803912', '27719999999']);
 const { items: processes } = await call('GET', '/api/v1/definitions?processDefinitionId=stuck-transfer');
 
 const pages = {
-  '/': 'A message matches no payment.', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Retry selected rows', '/incidents': 'account 7 is locked',
+  '/': 'matches no payment.', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Retry selected rows', '/incidents': 'account 7 is locked',
   [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer that the test posts',
   [`/processes/${processes[0].processDefinitionKey}`]: 'Active instances', '/workers': 'payhub.payment.deliver', '/actions': 'Audit trail', '/cluster': 'Healthy',
-  '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/breaks': 'No breaks match.', '/days': 'No reconciled days.', '/accounts': 'green-1',
+  '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/breaks': 'No breaks match.', '/days': 'No reconciled days.', '/accounts': 'green-1', '/accounts/greenbank/green-1': '-10.50 USD',
   '/pay': 'The same request with curl', '/webhooks': 'No webhooks',
   '/suspense': 'No money is in suspense.', '/places': 'greenbank/simrail', '/search?q=27710101999': '42.00', '/nowhere': 'This page does not exist',
 };
 
 const engineers = /^\/(incidents|instances|processes|workers|cluster|decisions)/;
 
-/** What axe finds that is serious, in words. */
-async function offences(page) {
-  const found = await page.evaluate(() => window.axe.run(document, { resultTypes: ['violations'], runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'] }));
-  return found.violations.filter(v => v.impact === 'serious' || v.impact === 'critical').map(v => `${v.id}: ${v.nodes.slice(0, 3).map(n => n.html.slice(0, 160) + ' ' + n.any.map(a => a.message).join(' ')).join(' | ')}`);
-}
-
 export function screens() {
   for (const dark of [false, true]) {
     test(`every screen shows what there is and serves everybody, ${dark ? 'dark' : 'light'}`, async () => {
       const s = await open('/', { dark });
-      // axe is put in by the browser's own hand, not by a script of the page: the policy allows none.
-      const session = await s.context.newCDPSession(s.page);
-      await session.send('Runtime.evaluate', { expression: axe.source });
       for (const [path, text] of Object.entries(pages)) {
         await visit(s.page, path);
         await s.page.locator('main').getByText(text).first().waitFor();

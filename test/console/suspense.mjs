@@ -1,4 +1,4 @@
-// Money without an account: ada assigns or returns it, and grace approves.
+// Money without an account: ada assigns or refunds it, and grace approves.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { act, confirm } from './acts.mjs';
@@ -11,12 +11,12 @@ export const arrive = (payerName, account, amount) => call('POST', '/rails/incom
 }, { Authorization: 'Bearer dev' });
 
 export function suspense() {
-  test('two users assign one payment in suspense and return another', async () => {
+  test('two users assign one payment in suspense and refund another', async () => {
     const { transactionId } = await arrive('Achieng Otieno', 'gren-1', '21.00');
     await arrive('Baraka Mwangi', 'school fees', '22.00');
     const maker = await open('/suspense', { name: 'ada' }), checker = await open('/suspense', { name: 'grace' });
     const [ada, grace] = [maker.page, checker.page];
-    await ada.getByRole('row', { name: /Baraka.*school fees/ }).getByRole('button', { name: 'Return' }).click();
+    await ada.getByRole('row', { name: /Baraka.*school fees/ }).getByRole('button', { name: 'Refund' }).click();
     await confirm(ada, 'not our customer', 'Pending approval');
     await ada.keyboard.press('Escape');
     await fits(ada, 'suspense');
@@ -25,15 +25,15 @@ export function suspense() {
     await fits(ada, 'in-suspense');
     await ada.getByRole('button', { name: 'Assign' }).click();
     await ada.getByRole('dialog').getByRole('textbox', { name: 'Account' }).fill('gren-1');
-    await ada.getByRole('dialog').getByText('The account does not exist').waitFor();
+    await ada.getByRole('dialog').getByText('That is not possible. The account does not exist').waitFor();
     assert.ok(await ada.getByRole('dialog').getByRole('button', { name: 'Assign' }).isDisabled());
     await ada.getByRole('dialog').getByRole('textbox', { name: 'Account' }).fill('green-1');
-    const holder = (await ada.getByRole('dialog').getByText('Its holder is').textContent()).match(/Its holder is .+/)[0];
+    await ada.getByRole('dialog').getByText('Its holder is Grace Green.', { exact: true }).waitFor();
     await fits(ada, 'assign');
     await confirm(ada, 'a typing error', 'Pending approval');
     await ada.keyboard.press('Escape');
 
-    const effects = { Baraka: '22.00 USD goes back to 254708374149', Achieng: `21.00 USD goes from suspense to the account green-1. ${holder}` };
+    const effects = { Baraka: '22.00 USD goes back to the payer', Achieng: 'Its holder is Grace Green.' };
     for (const [name, effect] of Object.entries(effects)) {
       await grace.getByRole('row', { name }).getByRole('link', { name: 'Pending approval' }).click();
       await grace.getByText(effect).waitFor();

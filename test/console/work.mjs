@@ -42,15 +42,33 @@ async function find(page, kind, text) {
   await visit(page, `/?kind=${kind}`);
   const item = items(page).filter({ hasText: text });
   await item.waitFor();
+  await picture(item, `item ${++found} ${kind}`);
   return item;
 }
 
+/** Presses a button, which may be behind the menu of an item. */
+async function choose(scope, name) {
+  const button = scope.getByRole('button', { name, exact: true }), menu = scope.getByRole('button', { name: /^(Other actions|Choose an action)$/, expanded: false });
+  await button.or(menu).first().waitFor();
+  if (!await button.count()) await menu.click();
+  await button.click();
+}
+
+/** With CONSOLE_PICTURES=FOLDER, saves an item or a dialog. */
+async function picture(element, name) {
+  const folder = process.env.CONSOLE_PICTURES;
+  if (folder) await element.screenshot({ path: `${folder}/${name.replace(/\W+/g, '-')}.png` });
+}
+let found = 0;
+
 /** Presses a button, and submits its dialog once that shows an effect. Returns whether the action waits for an approver. */
 async function press(scope, page, name, { fields = {}, effect = /\w/ } = {}) {
-  await scope.getByRole('button', { name, exact: true }).click();
+  await choose(scope, name);
   const dialog = page.getByRole('dialog');
   for (const [label, value] of Object.entries({ ...fields, Reason: name })) await dialog.getByRole('textbox', { name: label }).first().fill(value);
+  await dialog.locator('.effect .pulse').waitFor({ state: 'detached' });
   await dialog.locator('.effect').getByText(effect).first().waitFor();
+  await picture(dialog, `item ${found} dialog ${name}`);
   await dialog.locator('button[type=submit]').click();
   const result = await dialog.getByRole('status').innerText();
   assert.doesNotMatch(result, /Failed/);
@@ -67,8 +85,9 @@ async function close(kind, text, offer, options) {
 
 /** The same for a request that starts no action, and so has no reason. */
 async function closeAtOnce(item, offer) {
-  await item.getByRole('button', { name: offer }).click();
+  await choose(item, offer);
   assert.equal(await ada.getByRole('dialog').getByRole('textbox').count(), 0);
+  await picture(ada.getByRole('dialog'), `item ${found} dialog ${offer}`);
   await ada.getByRole('dialog').getByRole('button', { name: offer }).click();
   await item.waitFor({ state: 'detached' });
 }
@@ -108,25 +127,25 @@ function closing() {
 
   test('exceptions', async () => {
     await hub.orphan();
-    await close('exceptions', 'A message matches no payment.', 'Dismiss', { effect: 'leaves the exception queue' });
+    await close('exceptions', 'matches no payment.', 'Dismiss', { effect: 'leaves the exception queue' });
   });
 
   test('incidents', async () => {
     await hub.stuck('the ledger is away');
-    await close('incidents', 'post_to_ledger', 'Retry');
+    await close('incidents', 'the ledger is away', 'Retry');
   });
 
   test('tasks', async () => {
     await hub.payhub('deploy', new URL('review.bpmn', import.meta.url).pathname);
     await hub.call('POST', '/v2/process-instances', { processDefinitionId: 'review' });
-    await closeAtOnce(await find(ada, 'tasks', 'The task check'), 'Complete');
+    await closeAtOnce(await find(ada, 'tasks', 'The task “Check”'), 'Complete');
   });
 
   test('suspense and approvals', async () => {
     await receive('gren-shop', '2.02');
     const item = await find(ada, 'suspense', '2.02 USD');
     await fits(ada, 'work');
-    assert.ok(await press(item, ada, 'Assign', { fields: { Account: 'green-shop' }, effect: 'Green Shop' }));
+    assert.ok(await press(item, ada, 'Assign to an account', { fields: { Account: 'green-shop' }, effect: 'Green Shop' }));
     const own = await find(ada, 'approvals', 'Assignment from suspense');
     assert.deepEqual(await own.getByRole('button').allInnerTexts(), ['Reject']);
     const approval = await find(grace, 'approvals', 'Assignment from suspense');
@@ -142,11 +161,18 @@ function closing() {
     await closeAtOnce(await find(ada, 'batches', '3.03 USD'), 'Discard');
   });
 
+  test('failedRows', async () => {
+    const party = id => ({ type: 'MSISDN', id, institution: 'greenbank' });
+    const payments = [{ from: party('27710101999'), to: party('27719999999'), amount: '3.04', currency: 'USD' }];
+    await hub.call('POST', '/v1/batches', { payments }, { 'Platform-TenantId': 'greenbank', 'Idempotency-Key': 'wages' });
+    await closeAtOnce(await find(ada, 'failedRows', /3\.04 USD is not paid.*No account has this number/s), 'Leave unpaid');
+  });
+
   test('statements and breaks', async () => {
     const asAda = { call: (method, path, body) => hub.call(method, path, body, { 'X-Operator': 'ada' }) }; // only its uploader can accept it
     await reconcile('bluebank', today(), 'Reference,Description,Debit,Credit,Currency\nX1,Payout,7.07,,USD\n', 'statement.csv', asAda);
     const statement = await find(ada, 'statements', 'bluebank');
-    assert.ok(await press(statement, ada, 'Accept'));
+    assert.ok(await press(statement, ada, 'Request approval'));
     // The approver of a statement must compare its checksum, which only the action's page has.
     await (await find(grace, 'approvals', 'Acceptance of a statement')).getByRole('link', { name: 'Approve…' }).click();
     await grace.getByText(/^sha256:/).waitFor();
@@ -184,7 +210,7 @@ function closing() {
     await ada.getByRole('link', { name: 'Write-off, 0.06 USD' }).click();
     assert.ok(await press(ada, ada, 'Undo', { effect: '0.06 USD' }));
     await close('approvals', 'Correction', 'Reject');
-    await close('receivables', '6.00 USD', 'Recover', { fields: { Account: 'green-1' }, effect: /green-1.*before.*after/ });
+    await close('receivables', '6.00 USD', 'Debit an account', { fields: { Account: 'green-1' }, effect: /green-1.*before.*after/ });
   });
 
   test('railsPaused', async () => {
@@ -209,7 +235,7 @@ function correcting() {
     assert.ok(await press(money, ada, 'Correct', { fields: { Account: 'right-1', Amount: '5.00' }, effect }));
 
     await (await find(grace, 'approvals', 'Correction')).getByRole('link').click();
-    await grace.getByText('5.00 USD from wrong-1, Wendy Wrong (greenbank) to right-1, Rita Right (greenbank)').waitFor();
+    await grace.getByRole('row', { name: 'Wendy Wrong wrong-1 · greenbank Rita Right right-1 · greenbank 5.00 USD' }).waitFor();
     assert.equal(await grace.getByText('typedEffect').count(), 0);
     await fits(grace, 'correction');
     await press(grace, grace, 'Approve');
@@ -266,6 +292,7 @@ export function work() {
       assert.equal(new URL(ada.url()).search, '?tenant=redbank&kind=exceptions');
       await ada.evaluate(() => localStorage.setItem('payhub.language', 'fr'));
       await ada.reload();
+      await ada.getByRole('button', { name: 'Choisir une action' }).click();
       await ada.getByRole('listitem').filter({ hasText: 'ne correspond à aucun paiement' }).getByRole('button', { name: 'Classer sans suite' }).waitFor();
     });
   });

@@ -2,6 +2,7 @@
   import { onMount, tick } from 'svelte';
   import ActDialog from './act/ActDialog.svelte';
   import { asking, stopAsking } from './act/ask.svelte';
+  import { isDenied, limitTo, may } from './api/access.svelte';
   import { demo } from './api/demo.svelte';
   import { follow } from './api/live.svelte';
   import * as payhub from './api/payhub';
@@ -18,12 +19,13 @@
   import Lazy from './parts/Lazy.svelte';
   import Trouble from './parts/Trouble.svelte';
   import { followLinks, go, match, route, to } from './route.svelte';
-  import { menus, pages } from './screens';
+  import { menus, needsOf, pages } from './screens';
   import { t } from './texts/index.svelte';
 
   let menu = $state(false);
   let open = $state<'keys' | 'settings'>();
-  const work = load(payhub.work, c => !!(c.actions || c.incidents), 5000);
+  limitTo(() => []);
+  const work = load(async s => (may('GET /api/v1/work') ? payhub.work(s) : []), c => !!(c.actions || c.incidents), 5000);
 
   /** The kind of open work that each entry of the menu counts. */
   const counted: Record<string, string> = {
@@ -38,6 +40,7 @@
     }
     return undefined;
   });
+  const entriesOf = (group: string) => pages.filter(p => p.menu === group && !isDenied(needsOf(p)));
   const current = (path: string) => route.path === path || (path !== '/' && route.path.startsWith(path + '/'));
 
   onMount(() => {
@@ -64,7 +67,7 @@
 <header class="top">
   <button type="button" class="plain menu" aria-expanded={menu} aria-controls="menu" onclick={() => { menu = !menu; }}><svg viewBox="0 0 16 16" aria-hidden="true"><path d="M2 4h12M2 8h12M2 12h12" /></svg><span class="hidden">{t('menu')}</span></button>
   <a class="name" href={to('/')}><svg viewBox="0 0 32 32" aria-hidden="true"><rect width="32" height="32" rx="8" /><path d="M8 12h13l-4-4m7 12H11l4 4" /></svg><span>payhub</span></a>
-  <Search />
+  {#if !isDenied('GET /api/v1/search')}<Search />{/if}
   <div class="row tools">
     <button type="button" class="plain" onclick={() => { open = 'keys'; }} aria-label={t('keys')} title={t('keys')}>?</button>
     <button type="button" class="plain" onclick={() => { open = 'settings'; }} aria-label={t('settings')} title={t('settings')}><svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1.5 4.5h7m3 0h3M1.5 11.5h3m3 0h7" /><circle cx="10" cy="4.5" r="1.6" /><circle cx="6" cy="11.5" r="1.6" /></svg></button>
@@ -74,10 +77,10 @@
 <Link />
 <div class="frame">
   <nav id="menu" class:open={menu} aria-label={t('menu')}>
-    {#each menus as group (group)}
+    {#each menus.filter(group => entriesOf(group).length) as group (group)}
       <p class="group" id="menu-{group}">{t(`menu.${group}`)}</p>
       <ul aria-labelledby="menu-{group}">
-        {#each pages.filter(p => p.menu === group) as p (p.path)}
+        {#each entriesOf(group) as p (p.path)}
           <li><a href={to(p.path)} aria-current={current(p.path) ? 'page' : undefined}>{t(p.title)}{#if countOf(p.path)}<span class="count {['/incidents', '/places'].includes(p.path) ? 'bad' : 'wait'}">{countOf(p.path)}</span>{/if}</a></li>
         {/each}
       </ul>
@@ -86,7 +89,10 @@
   <main id="main">
     {#if demo.status}<Lazy code={() => import('./demo/Demo.svelte')} given={{}} />{/if}
     {#key route.path}
-      {#if found}
+      {#if found && isDenied(needsOf(found.page))}
+        <h1 tabindex="-1">{t('denied')}</h1>
+        <div class="card"><Empty title={t('denied.title')} /></div>
+      {:else if found}
         {@const Page = found.page.shows}
         {@const code = found.page.loads}
         <svelte:boundary onerror={thrown => console.error(thrown)}>

@@ -1,11 +1,13 @@
 <script lang="ts">
   // The console is unmounted after a logout, so that no data stays on the screen.
+  import { readRestrictions } from './api/access.svelte';
   import { currentUser } from './api/call';
   import { findDemo } from './api/demo.svelte';
   import { login, session } from './api/session.svelte';
   import App from './App.svelte';
   import { t } from './texts/index.svelte';
 
+  void readRestrictions();
   // If this fails, the pages' own requests report the cause.
   currentUser().then(me => {
     session.start(me);

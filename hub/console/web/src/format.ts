@@ -121,8 +121,7 @@ export function shownState(x: Transfer): string {
   const undone = x.details?.summary?.undone, suspense = x.details?.suspense;
   if (!suspense) return undone ?? x.state;
   if (suspense.some(s => some(s.remaining.amount))) return 'IN_SUSPENSE';
-  // A clerk returns money from suspense, although the hub books that as a refund.
-  return undone?.replace('REFUNDED', 'RETURNED') ?? 'LEFT_SUSPENSE';
+  return undone ?? 'LEFT_SUSPENSE';
 }
 
 /** Whether a side of a payment has a fee. That of a failed payment was planned, and never charged. */
@@ -133,3 +132,9 @@ export function startOfDay(date: string): string {
   const start = new Date(date + 'T00:00');
   return isNaN(start.getTime()) ? date : start.toISOString();
 }
+
+/** Whether a payment books the return of a payout. Its payee is then the customer who had paid. */
+export const isReturnOfPayout = (x: Transfer): boolean => !!x.details?.returnOf && !!x.details.legs?.some(l => l.id === 'payer' && l.rail);
+
+/** Whether a text is a phone number, which must not wrap. A longer identifier has to. */
+export const isPhone = (text?: string): boolean => /^\+?\d{1,15}$/.test(text ?? '');

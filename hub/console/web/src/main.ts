@@ -1,5 +1,6 @@
 import './style.css';
 import { mount } from 'svelte';
 import Root from './Root.svelte';
+import { loadLanguage } from './texts/index.svelte';
 
-mount(Root, { target: document.getElementById('app')! });
+void loadLanguage().then(() => mount(Root, { target: document.getElementById('app')! }));

@@ -20,7 +20,7 @@ const tones: Record<string, Record<string, Tone>> = {
   return: { reported: 'busy', booked: 'calm', matched: 'calm', open: 'wait' },
   callback: { PENDING: 'busy', RETRYING: 'wait', DELIVERED: 'good', FAILED: 'bad' },
   evaluation: { EVALUATED: 'good', FAILED: 'bad' },
-  rail: { up: 'good', paused: 'wait', down: 'bad', idle: 'calm' },
+  rail: { up: 'good', paused: 'wait', down: 'bad', idle: 'calm', failing: 'wait' },
   submission: { GATHERING: 'busy', SEALED: 'wait', SENT: 'busy', RECEIVED: 'busy', IN_DOUBT: 'wait', COMPLETED: 'good', REFUSED: 'bad' },
   incident: { OPEN: 'bad', RESOLVED: 'good' },
 };

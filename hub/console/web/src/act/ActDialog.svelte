@@ -11,10 +11,13 @@
   import { quoted } from '../format';
   import Badge from '../parts/Badge.svelte';
   import Dialog from '../parts/Dialog.svelte';
+  import Explanation from '../parts/Explanation.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { to } from '../route.svelte';
   import { t, worded } from '../texts/index.svelte';
+  import ItemText from '../work/ItemText.svelte';
   import type { Act } from './acts';
+  import { explain } from './explain';
   import { once } from './once';
 
   let { act, done, close }: { act: Act; done: () => void; close: () => void } = $props();
@@ -36,8 +39,8 @@
   });
   const fields = $derived(act.fields.filter(f => f.when?.(values) ?? true));
   const complete = $derived(body !== undefined && fields.every(f => !f.needed || values[f.name].trim()));
-  const checked = $derived(preview && previewed === body ? act.check?.(preview, values) : undefined);
-  const ready = $derived(complete && (!act.check || checked?.blocks === false));
+  const explanation = $derived(act.explanation ?? (preview && (previewed === body || !act.needsPreview) ? explain(preview) : undefined));
+  const ready = $derived(complete && (!act.needsPreview || explanation?.blocks === false));
   const why = $derived(act.send ? [] : ['--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]);
   const command = $derived(['payhub', ...act.command(values), ...why]
     .map((w, i) => (i === 0 ? w : quoted(w))).join(' '));
@@ -93,7 +96,10 @@
 </script>
 
 <Dialog title={worded(act.title)} {close}>
-  <p class="soft wrap subject">{act.subject}</p>
+  <div class="subject">
+    {#if act.subject}<p class="soft wrap">{act.subject}</p>{/if}
+    {#if act.evidence && !result}<ItemText item={act.evidence} />{/if}
+  </div>
   {#if result}
     <div class="stack" role="status">
       <p><Badge kind="action" value={result.state} /></p>
@@ -122,13 +128,19 @@
         {/if}
       {/each}
       {#if body === undefined}<p class="bad" role="alert">{t('act.json')}</p>{/if}
+      <div class="effect" aria-live="polite">
+        {#if explanation}<Explanation of={explanation} />{/if}
+        {#if act.effect}<p>{worded(act.effect)}</p>
+        {:else if explanation && preview}
+          {#if preview.touches > 1}<p>{t('act.touches', { n: preview.touches })}</p>{/if}
+          {#if preview.approval && !explanation.blocks}<p class="wait">{t('act.approval')}</p>{/if}
+        {:else if !complete}<p class="soft">{t('act.check')}</p>
+        {:else if !shownProblem}<p class="soft pulse">{t('act.preview')}</p>{/if}
+      </div>
       {#if !act.send}
         <!-- svelte-ignore a11y_autofocus -->
         <label><span>{t(act.reason ?? 'act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} /></label>
       {/if}
-      <div class="effect" aria-live="polite">
-        {#if act.effect}<p>{worded(act.effect)}</p>{:else if checked}<p class="wrap" class:bad={checked.blocks}><strong>{checked.text}</strong></p>{#if preview?.approval && ready}<p class="wait">{t('act.approval')}</p>{/if}{:else if act.check && !complete}<p class="soft">{t('act.check')}</p>{:else if preview && !act.check}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !shownProblem}<p class="soft pulse">{t('act.preview')}</p>{/if}
-      </div>
       {#if shownProblem}<Trouble problem={shownProblem} />{/if}
       <div class="row buttons">
         <button type="button" onclick={close}>{t(act.dismiss ?? 'cancel')}</button>
@@ -144,7 +156,8 @@
 
 <style>
   .subject { margin-bottom: 1rem; }
-  .subject, .effect p { white-space: pre-line; }
+  .subject p { white-space: pre-line; }
+  .effect { display: grid; gap: .5rem; grid-template-columns: minmax(0, 1fr); align-content: center; }
   fieldset { border: 0; padding: 0; margin: 0; display: grid; gap: .4rem; }
   .choice { display: flex; gap: .5rem; align-items: baseline; }
   .effect p:first-letter { text-transform: uppercase; }

@@ -1,11 +1,15 @@
 // What an operator can do, as calls and as commands. Each is a request that any program may send.
+import { may } from '../api/access.svelte';
 import { exactly } from '../api/json';
-import type { Action, Inbound, Incident, PaymentRecord, Preview, Suspense, Transfer, Variable } from '../api/types';
+import { me } from '../api/operator.svelte';
+import type { Action, Inbound, Incident, PaymentRecord, Suspense, Transfer, Variable } from '../api/types';
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
 import { amount, idOf, nameOf } from '../format';
 import { type Key, t, type Wording } from '../texts/index.svelte';
-import { holderOf, titleOf } from './effect';
+import type { Described } from '../work/item';
+import { explanationOf, titleOf } from './effect';
+import type { Explanation } from './explain';
 
 /** A question that an act asks beside the reason. */
 export interface Field {
@@ -28,6 +32,8 @@ export interface Act {
   title: Wording;
   /** What it is done to, for a person. */
   subject: string;
+  /** The item of work that speaks for or against it. */
+  evidence?: Described;
   button: Wording;
   /** The button that closes the dialog without acting. */
   dismiss?: Key;
@@ -40,16 +46,17 @@ export interface Act {
   body(v: Values): object;
   /** The words of the same command, without the reason. */
   command(v: Values): string[];
-  /** Words the preview. The act cannot be confirmed before that is shown for the values as they are. */
-  check?(p: Preview, v: Values): { text: string; blocks: boolean };
+  /** The act cannot be confirmed before its preview is shown for the values as they are. */
+  needsPreview?: boolean;
+  /** What the action does that the act approves. */
+  explanation?: Explanation;
+  /** It replaces the access rule of the path. */
+  isPermitted?: boolean;
   /** What happens, where payhub gives no preview of it. */
   effect?: Wording;
   /** Sends a request that starts no action, and so has no reason, preview or record. */
   send?(body: object): Promise<unknown>;
 }
-
-/** The check of an act whose preview payhub words itself. */
-export const serverPreview = (p: Preview) => ({ text: p.effect, blocks: !!p.typedEffect?.warnings?.some(w => w.code === 'account-rejects') });
 
 const enc = encodeURIComponent;
 export const given = (o: Record<string, string | undefined>) => Object.fromEntries(Object.entries(o).filter(([, v]) => v));
@@ -70,8 +77,16 @@ export function pendingOperation(x: Transfer): string | undefined {
 const decisions = (x: Transfer): ('retry' | 'done' | 'rejected' | 'resend')[] =>
   x.details?.movements?.some(m => m.resendable) ? ['retry', 'done', 'rejected', 'resend'] : ['retry', 'done', 'rejected'];
 
+/** A payment whose operation has no outcome, in the words of the list of work. */
+function doubtOf(x: Transfer): Described | undefined {
+  const open = x.details?.movements?.findLast(m => m.state === 'open' || m.state === 'pending');
+  const facts = { place: open?.rail || open?.tenantId, operation: open?.operation, report: open?.reason, payerName: nameOf(x, 'payer'), payeeName: nameOf(x, 'payee') };
+  const cause = x.state === 'IN_DOUBT' ? x.details?.summary?.reasonCode : 'OUTCOME_UNKNOWN';
+  return open && { kind: 'doubts', cause, summary: money(x), amounts: [{ amount: x.amount, currency: x.currency }], facts };
+}
+
 export const decide = (x: Transfer, operation = pendingOperation(x)): Act => ({
-  title: 'act.decide.title', subject: money(x), button: 'act.decide', path: `/api/v1/transfers/${enc(idOf(x))}/decide`,
+  title: 'act.decide.title', subject: doubtOf(x) ? '' : money(x), evidence: doubtOf(x), button: 'act.decide', path: `/api/v1/transfers/${enc(idOf(x))}/decide`,
   fields: [
     { name: 'decision', label: 'act.decide.what', kind: 'choice', initial: 'retry', options: decisions(x).map(value => ({ value, label: t(`act.decide.${value}`) })) },
     { name: 'reference', label: 'act.decide.reference', kind: 'text' },
@@ -97,10 +112,7 @@ export function assign(x: Transfer, held: Suspense): Act {
       { name: 'amount', label: 'payment.amount', kind: 'text', initial: held.remaining.amount, needed: true },
     ],
     body: v => ({ account: v.account.trim(), amount: part(v.amount) }),
-    check: ({ targets: [target] }, v) => ({
-      text: `${t('effect.assign', { amount: `${v.amount.trim()} ${held.remaining.currency}`, account: target.account ?? '' })} ${holderOf(target)}`,
-      blocks: !!target.accountCode,
-    }),
+    needsPreview: true,
     command: v => ['payment', 'assign', idOf(x), '--account', v.account.trim(), ...options({ amount: part(v.amount) })],
   };
 }
@@ -109,7 +121,7 @@ export function assign(x: Transfer, held: Suspense): Act {
 export function sendBack(x: Transfer, held: Suspense): Act {
   const rest = held.exits.length ? held.remaining : undefined;
   return {
-    title: 'suspense.return.title', subject: money(x), button: 'suspense.return', path: `/api/v1/transfers/${enc(idOf(x))}/refund`, fields: [],
+    title: 'act.refund.title', subject: money(x), button: 'act.refund', path: `/api/v1/transfers/${enc(idOf(x))}/refund`, fields: [],
     body: () => ({ amount: rest }), command: () => ['payment', 'refund', idOf(x), ...options({ ...rest })],
   };
 }
@@ -150,11 +162,16 @@ export const move = (instance: string, token: Token, to: string, subject: string
   command: v => ['instance', 'move', instance, '--to', to, '--token', token.key, ...(v.settled ? ['--settled'] : [])],
 });
 
-export const answer = (a: Action, yes: boolean, effect = ''): Act => ({
-  title: yes ? 'act.approve.title' : 'act.refuse.title', subject: `${titleOf(a)}: ${effect || a.action.reason}`, button: yes ? 'act.approve' : 'act.refuse', danger: !yes,
-  path: `/api/v1/actions/${enc(a.action.id)}/${yes ? 'approve' : 'refuse'}`, fields: [], body: () => ({}), command: () => ['action', yes ? 'approve' : 'refuse', a.action.id],
-  effect: yes ? 'act.approve.effect' : 'act.refuse.effect',
-});
+/** Approves or rejects an action. Its requester cannot approve it, and may withdraw it. */
+export function answer(a: Action, yes: boolean, explanation = explanationOf(a)): Act {
+  const { id, by, reason, tenantId } = a.action, verb = yes ? 'approve' : 'refuse';
+  const mayApprove = may(`POST /api/v1/actions/${enc(id)}/approve`, [tenantId]), isOwn = by === me();
+  return {
+    title: `act.${verb}.title`, subject: `${titleOf(a)}\n${t('action.requested', { by, reason })}`, button: `act.${verb}`, danger: !yes,
+    path: `/api/v1/actions/${enc(id)}/${verb}`, fields: [], body: () => ({}), command: () => ['action', verb, id],
+    effect: `act.${verb}.effect`, explanation: yes ? explanation : undefined, isPermitted: yes ? mayApprove && !isOwn : mayApprove || isOwn,
+  };
+}
 
 /** How a message in the exception queue can be resolved. */
 export const queueActs = ['attach', 'compensate', 'refund', 'dismiss'] as const;

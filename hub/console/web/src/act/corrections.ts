@@ -2,7 +2,7 @@
 import type { MoneyPart } from '../api/types';
 import { money } from '../format';
 import { t } from '../texts/index.svelte';
-import { type Act, type Field, given, options, serverPreview, type Values } from './acts';
+import { type Act, type Field, given, options, type Values } from './acts';
 
 const amount: Field = { name: 'amount', label: 'payment.amount', kind: 'text', hint: 'draw.amount.hint' };
 const account: Field = { name: 'account', label: 'legs.account', kind: 'text', needed: true };
@@ -16,7 +16,7 @@ function draw(verb: 'correct' | 'recover' | 'write-off', part: MoneyPart, fields
   const request = (v: Values) => ({ leg: part.leg, ...members(v), amount: v.amount.trim() });
   return {
     title: `draw.${verb}.title`, button: `draw.${verb}`, subject: [money(part.amount.amount, part.amount.currency), part.account].filter(Boolean).join(', '),
-    path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields, check: serverPreview,
+    path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields, needsPreview: true,
     body: v => ({ ...given(request(v)), ...debitMembers(v) }),
     command: v => ['payment', verb, part.transactionId, ...options(request(v)), ...debitFlags(v)],
   };
@@ -42,6 +42,6 @@ export const writeOff = (part: MoneyPart): Act => ({ ...draw('write-off', part, 
 export const undo = (id: string, subject: string): Act => ({
   title: 'draw.undo.title', button: 'draw.undo', subject, path: `/api/v1/transfers/${encodeURIComponent(id)}/correct`,
   fields: [amount, byHand, owed],
-  check: serverPreview, body: v => ({ ...given({ to: 'source', amount: v.amount.trim() }), ...debitMembers(v) }),
+  needsPreview: true, body: v => ({ ...given({ to: 'source', amount: v.amount.trim() }), ...debitMembers(v) }),
   command: v => ['payment', 'undo', id, ...options({ amount: v.amount.trim() }), ...debitFlags(v)],
 });

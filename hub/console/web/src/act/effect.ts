@@ -1,9 +1,10 @@
-// What an approval does to money, in a sentence.
+// What the approver of an action is shown.
 import type { BatchPreview } from '../api/batches';
-import type { Action, Target, Transfer } from '../api/types';
+import type { Action } from '../api/types';
 import { hasWarnings, uncheckedPayees } from '../batch/warnings';
-import { money, party } from '../format';
+import { money } from '../format';
 import { named, t } from '../texts/index.svelte';
+import { explain, type Explanation } from './explain';
 
 export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal' : action.kind);
 
@@ -43,26 +44,12 @@ export function otherDetails({ action }: Action): [string, string][] {
   return [...others(action, isDraw ? presentedOfDraw : presented, ''), ...others(effect, presentedOfEffect, 'typedEffect.'), ...ofTargets];
 }
 
-/** What the account system has said of the account of an assignment. */
-export function holderOf({ holder, accountCode }: Target): string {
-  if (accountCode) return t('suspense.holder.rejected', { why: named('reason', accountCode) });
-  return holder ? t('suspense.holder', { holder }) : t('suspense.holder.unchecked');
-}
-
-/** It is payhub's own sentence, which names the risks, unless the console can say the same in the user's language. */
-export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPreview): string {
-  if (batch?.status === 'HELD') {
-    const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
-    const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');
-    const effect = t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount });
-    return [effect, ...(hasWarnings(batch) ? [t('effect.warnings')] : []), ...uncheckedPayees(batch)].join(' ');
-  }
-  if (action.kind === 'accept-statement') return t('effect.accept-statement');
-  const suspended = payment?.details?.legs?.find(l => l.id === 'payee' && l.role === 'suspense')?.amount;
-  const moved = action.amount ?? suspended ?? payment;
-  const kind = (['assign', 'refund', 'fund'] as const).find(k => k === action.kind);
-  if (!moved || !kind || action.targets[0]?.despite) return action.effect ?? '';
-  const payer = payment ? party(payment.payer) : t('payment.payer').toLowerCase();
-  const effect = t(`effect.${kind}`, { amount: money(moved.amount, moved.currency), account: action.targets[0]?.account ?? '', payer });
-  return kind === 'assign' ? `${effect} ${holderOf(action.targets[0])}` : effect;
+/** Explains a stored action. The preview of a held batch knows which of its rows are duplicates, and what is still unchecked. */
+export function explanationOf({ action }: Action, batch?: BatchPreview): Explanation {
+  const explanation = explain(action);
+  if (batch?.status !== 'HELD') return explanation;
+  const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
+  const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');
+  const risks = [...(hasWarnings(batch) ? [t('effect.warnings')] : []), ...uncheckedPayees(batch)].map(text => ({ text }));
+  return { ...explanation, outcome: t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount }), risks: [...explanation.risks, ...risks] };
 }

@@ -1,12 +1,8 @@
 // What finance can do: work on breaks, sign a day, and manage the built-in ledger's accounts.
 import { type Account, accountsPath, type BreakCase, type DayClose, dayPath, type Resolution } from '../api/finance';
-import { operator } from '../api/operator.svelte';
-import { session } from '../api/session.svelte';
+import { me } from '../api/operator.svelte';
 import { named, t } from '../texts/index.svelte';
 import type { Act } from './acts';
-
-/** The name under which the user's actions are recorded. */
-export const me = (): string => session.user?.username ?? operator.name;
 
 function onBreaks(cases: BreakCase[], what: Resolution | 'note' | 'assign'): Act {
   const ids = cases.map(c => c.id);

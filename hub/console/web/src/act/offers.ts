@@ -3,9 +3,9 @@ import { post } from '../api/call';
 import * as payhub from '../api/payhub';
 import { download } from '../api/submissions';
 import type { Offer, WorkItem } from '../api/types';
-import { named, t } from '../texts/index.svelte';
-import { amountsOf, labelOf, summaryOf } from '../work/item';
-import { type Act, answer, type Field, serverPreview } from './acts';
+import { named } from '../texts/index.svelte';
+import { labelOf } from '../work/item';
+import { type Act, answer, type Field } from './acts';
 
 /** The kinds of action that their effect describes in full. The page of any other has more to check, such as the rows of a batch. */
 const describedByEffect = new Set([
@@ -15,7 +15,7 @@ const describedByEffect = new Set([
 /** Reports whether an offer is taken on the page of its item, because a dialog cannot show what the user must see. */
 export function needsItsPage(item: WorkItem, offer: Offer): boolean {
   if (offer.kind === 'approve') return !offer.effect || !describedByEffect.has(item.cause ?? '');
-  return offer.kind === 'complete-task' && offer.inputs.length > 0;
+  return offer.kind === 'retry-rows' || offer.kind === 'complete-task' && offer.inputs.length > 0;
 }
 
 function fieldsOf({ kind, inputs }: Offer): Field[] {
@@ -26,20 +26,17 @@ function fieldsOf({ kind, inputs }: Offer): Field[] {
 export async function actOf(item: WorkItem, offer: Offer): Promise<Act> {
   const { actionId = '', submissionId = '', rail = '' } = item.about, tenantId = item.tenantId ?? '';
   if (offer.kind === 'approve' || offer.kind === 'refuse') {
-    const waiting = await payhub.action(actionId);
-    const { by, reason, effect = '' } = waiting.action;
-    const act = answer(waiting, offer.kind === 'approve', effect);
-    return { ...act, subject: `${act.subject}\n${t('action.requested', { by, reason })}` };
+    return { ...answer(await payhub.action(actionId), offer.kind === 'approve'), evidence: item.evidence };
   }
   const label = { text: labelOf(item, offer) };
   const act: Act = {
-    title: label, button: label, subject: [amountsOf(item), summaryOf(item)].filter(Boolean).join('\n'), path: offer.path, fields: fieldsOf(offer),
+    title: label, button: label, subject: '', evidence: item, path: offer.path, fields: fieldsOf(offer),
     body: v => ({ ...offer.body, ...Object.fromEntries(offer.inputs.map(name => [name, v[name]?.trim()])) }),
     command: v => ['work', 'do', item.id, offer.id, ...offer.inputs.flatMap(name => ['--input', `${name}=${v[name]?.trim()}`])],
   };
   const onRail = ['--tenant', tenantId, '--rail', rail];
   if (offer.kind === 'upload-response') act.command = v => ['submission', 'upload', v.name || '…', ...onRail];
-  if (offer.needsReason) return { ...act, check: serverPreview };
+  if (offer.needsReason) return { ...act, needsPreview: true };
 
   act.effect = { text: named('offer.effect', offer.id, offer.effect ?? '') };
   if (offer.kind !== 'download') return { ...act, send: body => post(offer.path, body) };

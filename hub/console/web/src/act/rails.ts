@@ -13,7 +13,7 @@ export function pauseOrResume(rail: Rail): Act {
 }
 
 export const confirmMove = (place: Place): Act => ({
-  title: 'places.move.title', subject: placeName(place), button: 'places.move', danger: true, fields: [],
+  title: 'places.move.title', subject: placeName(place), button: 'places.move.confirm', danger: true, fields: [],
   path: `/api/v1/places/${encodeURIComponent(place.tenantId)}/confirm-move`,
   body: () => ({ rail: place.rail ?? place.system }), command: () => ['place', 'confirm-move', placeName(place)],
 });

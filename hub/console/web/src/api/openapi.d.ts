@@ -961,6 +961,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/restrictions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The routes that the caller may not use, or only for some tenants */
+        get: operations["listRestrictions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/action-kinds": {
         parameters: {
             query?: never;
@@ -1177,6 +1194,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/ledgers/{tenant}/accounts/{account}/entries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the debits and credits of an account in a built-in ledger
+         * @description For operators only. Oldest first.
+         */
+        get: operations["listEntries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/ledgers/{tenant}/accounts": {
         parameters: {
             query?: never;
@@ -1314,6 +1351,26 @@ export interface paths {
          * @description The pause and the open payments are those of the whole hub. The other figures are what this node has seen.
          */
         get: operations["listRails"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/webhooks/{tenant}/{id}/deliveries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the deliveries of a webhook
+         * @description Newest first. Of each event, a viewer gets only its type, its time, and the id, state and amount of its payment.
+         */
+        get: operations["listDeliveries"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2258,6 +2315,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/batches/{batchId}/dismiss-failed-rows": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Take the failed rows of a completed batch off the list of work
+         * @description No money moves, and the rows can still be retried.
+         */
+        post: operations["dismissFailedRows"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/batches/{batchId}/result.csv": {
         parameters: {
             query?: never;
@@ -2805,6 +2882,10 @@ export interface components {
             /** @description the effect of the action */
             effect: string;
             typedEffect?: components["schemas"]["Effect"];
+            /** @description as the action would have it, like operation and settle */
+            decision?: string;
+            operation?: string;
+            settle?: string;
         };
         Whereabouts: {
             /** @description the credits that still have some of the money */
@@ -3839,7 +3920,7 @@ export interface components {
             volumes: components["schemas"]["Volumes"];
         };
         Work: {
-            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops */
+            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops */
             kind: string;
             count: number;
             oldestAt?: components["schemas"]["Time"];
@@ -4414,8 +4495,90 @@ export interface components {
             /** @description A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate. railsPaused: operator or itself. stops: ledger, engine or restore. */
             cause?: string;
             about: components["schemas"]["WorkSubject"];
+            facts?: components["schemas"]["WorkFacts"];
+            evidence?: components["schemas"]["WorkEvidence"];
             offers: components["schemas"]["Offer"][];
             unchecked?: components["schemas"]["UncheckedOffer"][];
+        };
+        /** @description The item that the action of an approval is about. Its fields are those of a WorkItem. */
+        WorkEvidence: {
+            id: string;
+            kind: string;
+            tenantId?: string;
+            since?: components["schemas"]["Time"];
+            amounts: components["schemas"]["Amount"][];
+            summary: string;
+            cause?: string;
+            about: components["schemas"]["WorkSubject"];
+            facts?: components["schemas"]["WorkFacts"];
+        };
+        /** @description Who and where an item is about. A caller who may not see personal data gets none of the fields from payerName on. */
+        WorkFacts: {
+            /** @description tells the cases of one cause apart, such as in or out for a statement's row */
+            variant?: string;
+            /** @description the rail or the account system */
+            place?: string;
+            operation?: string;
+            amount?: components["schemas"]["Amount"];
+            debit?: components["schemas"]["Amount"];
+            recorded?: components["schemas"]["Amount"];
+            /** @description why a payment has failed */
+            code?: string;
+            date?: string;
+            /** @description the rows or payouts that the item is about */
+            rows?: number;
+            totalRows?: number;
+            flow?: string;
+            step?: string;
+            /** @description the operator who has caused the item */
+            by?: string;
+            /** @description a name, or else an identifier */
+            payerName?: string;
+            payeeName?: string;
+            account?: string;
+            /** @description what a payer has given as the account */
+            typed?: string;
+            file?: string;
+            message?: string;
+            /** @description the text of a provider, a worker or a statement's row */
+            report?: string;
+            /** @description the text of an operator */
+            reason?: string;
+        };
+        Restriction: {
+            /** @description a method and the pattern of a path */
+            route: string;
+            /** @description the only tenants for which the caller may use it; often none */
+            tenants: string[];
+        };
+        LedgerEntry: {
+            at: components["schemas"]["Time"];
+            operation: string;
+            reference: string;
+            amount: components["schemas"]["SignedAmount"];
+            balance: components["schemas"]["SignedAmount"];
+        };
+        SignedAmount: {
+            /** @description a decimal number, which may be negative */
+            amount: string;
+            currency: string;
+        };
+        Delivery: {
+            id: string;
+            /** @enum {string} */
+            state: "pending" | "succeeded" | "failed";
+            /** @description the request's body, as /v1 describes it */
+            event: {
+                [key: string]: unknown;
+            };
+            attempts: {
+                /** Format: date-time */
+                at: string;
+                status?: number;
+                error?: string;
+            }[];
+            /** Format: date-time */
+            nextAttemptAt?: string;
         };
         WorkSubject: {
             transactionId?: string;
@@ -4436,7 +4599,7 @@ export interface components {
         Offer: {
             /** @description unique within the item, such as decide:done */
             id: string;
-            /** @description the kind of action; or approve, refuse, reject-batch, download or complete-task, which start none and have no dry run */
+            /** @description the kind of action; or approve, refuse, reject-batch, retry-rows, dismiss-rows, download or complete-task, which start none and have no dry run */
             kind: string;
             label: string;
             /** @enum {string} */
@@ -4453,6 +4616,8 @@ export interface components {
             approval: boolean;
             /** @description absent if it depends on the inputs, or if the caller may not see personal data */
             effect?: string;
+            /** @description the evidence favours this offer; at most one of an item has it */
+            main?: boolean;
         };
         /** @description A request that may be possible too, but whose check has failed */
         UncheckedOffer: {
@@ -6540,6 +6705,29 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listRestrictions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        items: components["schemas"]["Restriction"][];
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listActionKinds: {
         parameters: {
             query?: never;
@@ -7004,6 +7192,38 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listEntries: {
+        parameters: {
+            query?: {
+                /** @description the cursor in the previous page's next */
+                after?: components["parameters"]["After"];
+                /** @description page size, 1 to 1000; default 50 */
+                limit?: components["parameters"]["Limit"];
+            };
+            header?: never;
+            path: {
+                tenant: string;
+                account: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        items: components["schemas"]["LedgerEntry"][];
+                        next?: string;
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listAccounts: {
         parameters: {
             query?: {
@@ -7311,6 +7531,38 @@ export interface operations {
                 content: {
                     "application/json": {
                         items: components["schemas"]["Rail"][];
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listDeliveries: {
+        parameters: {
+            query?: {
+                state?: "pending" | "succeeded" | "failed";
+                /** @description the cursor in the previous page's next */
+                after?: components["parameters"]["After"];
+                limit?: number;
+            };
+            header?: never;
+            path: {
+                tenant: string;
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        items: components["schemas"]["Delivery"][];
+                        next?: string;
                     };
                 };
             };
@@ -9167,6 +9419,32 @@ export interface operations {
         };
     };
     rejectBatch: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                batchId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BatchSummary"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    dismissFailedRows: {
         parameters: {
             query?: never;
             header?: {

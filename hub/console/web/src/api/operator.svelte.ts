@@ -11,3 +11,6 @@ export const operator = {
     localStorage.setItem(place, name);
   },
 };
+
+/** The name under which the user's actions are recorded. */
+export const me = (): string => session.user?.username ?? operator.name;

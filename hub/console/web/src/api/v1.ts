@@ -35,7 +35,8 @@ export const confirm = (tenant: string, key: string, quoteVersion: number) =>
   post<Payment>(`/v1/payments/${id(key)}/confirm`, { quoteVersion }, {}, waiting(tenant));
 export const cancel = (tenant: string, key: string) => post<Payment>(`/v1/payments/${id(key)}/cancel`, {}, {}, waiting(tenant));
 
+/** Staff read the deliveries through the operations API, because a session never has the role payment-client. */
 export const deliveries = (tenant: string, webhook: string, q: Query, s: AbortSignal) =>
-  get<List<Delivery>>(`/v1/webhooks/${id(webhook)}/deliveries`, q, s, usable, of(tenant));
+  get<List<Delivery>>(`/api/v1/webhooks/${id(tenant)}/${id(webhook)}/deliveries`, q, s);
 export const resend = (tenant: string, webhook: string, event: string) =>
   post<Delivery>(`/v1/webhooks/${id(webhook)}/deliveries/${id(event)}/resend`, {}, {}, of(tenant));

@@ -2,11 +2,13 @@
   // The decision on a held batch: an operator requests it, and a second user approves it.
   import { answer } from '../act/acts';
   import { ask } from '../act/ask.svelte';
-  import { effectOf } from '../act/effect';
+  import { explanationOf } from '../act/effect';
+  import { may } from '../api/access.svelte';
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import { type Problem, problemOf } from '../api/problem';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { t } from '../texts/index.svelte';
@@ -30,14 +32,14 @@
 </script>
 
 {#each waiting.data?.items ?? [] as a (a.action.id)}
-  {@const effect = effectOf(a, undefined, b)}
+  {@const effect = explanationOf(a, b)}
   <div class="effect row">
-    <p class="wrap">{t('action.requested', { by: a.action.by, reason: a.action.reason })}<br /><strong>{effect}</strong></p>
-    <button type="button" class="main" onclick={() => ask(answer(a, true, effect), done)}>{t('act.approve')}</button>
-    <button type="button" onclick={() => ask(answer(a, false), done)}>{t('act.refuse')}</button>
+    <p class="wrap">{t('action.requested', { by: a.action.by, reason: a.action.reason })}<br /><strong>{[effect.outcome, ...effect.risks.map(risk => risk.text)].join(' ')}</strong></p>
+    <ActButton class="main" act={answer(a, true, effect)} done={done}>{t('act.approve')}</ActButton>
+    <ActButton act={answer(a, false)} done={done}>{t('act.refuse')}</ActButton>
   </div>
 {:else}
-  <div class="row">
+  <div class="row" hidden={!may(`POST ${batches.at(id)}/approve`, [b.payerFsp])}>
     <button type="button" class="main" onclick={() => pay('approve-new-rows', usual)}>{t(usual)}</button>
     {#if b.duplicateRows && (b.draft || !b.retryOf)}<button type="button" onclick={() => pay('approve', 'batch.pay.all')}>{t('batch.pay.all')}</button>{/if}
     <button type="button" onclick={() => { discarding = true; }}>{t('batch.discard')}</button>
@@ -54,5 +56,6 @@
 {/if}
 
 <style>
+  [hidden] { display: none; }
   .effect p { flex: 1 1 18rem; }
 </style>

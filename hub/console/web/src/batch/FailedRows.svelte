@@ -1,5 +1,6 @@
 <script lang="ts">
   // Corrects failed rows, and makes a draft of them.
+  import { may, pageTenants } from '../api/access.svelte';
   import * as batches from '../api/batches';
   import { type Problem, problemOf } from '../api/problem';
   import { money } from '../format';
@@ -12,6 +13,8 @@
   import Pages from './Pages.svelte';
 
   let { id, failed }: { id: string; failed: number } = $props();
+  const tenants = pageTenants();
+  const mayRetry = $derived(may(`POST ${batches.at(id)}/retry`, tenants()));
   let page = $state(1);
   let busy = $state(false);
   let problem = $state.raw<Problem>();
@@ -45,7 +48,7 @@
       <form onsubmit={e => { e.preventDefault(); void retry(selected); }} aria-label={t('batch.failedRows')}>
         {#each rows as r (r.row)}
           <div class="row">
-            {#if !r.retriedBy}
+            {#if !r.retriedBy && mayRetry}
               <input type="checkbox" aria-label={t('batch.retry.row', { row: r.row })} bind:checked={() => !isOmitted(r), on => { omitted[r.row] = !on; }} />
             {/if}
             <p class="wrap">
@@ -56,7 +59,7 @@
             </p>
             {#if r.retriedBy}
               <a href={to('/batches/' + part(r.retriedBy))}>{t('batch.retried')}</a>
-            {:else}
+            {:else if mayRetry}
               {#each fieldsOf(r) as [name, value] (name)}
                 <label>
                   <span>{t(`batch.${name}`)}</span>
@@ -68,7 +71,7 @@
           </div>
         {/each}
         {#if problem}<Trouble {problem} />{/if}
-        {#if rows.some(r => !r.retriedBy)}
+        {#if mayRetry && rows.some(r => !r.retriedBy)}
           <div class="row">
             <p class="soft">{t('batch.failedRows.about')}</p>
             {#if pages > 1}<button type="button" disabled={busy} onclick={() => retry()}>{t('batch.retry.all')}</button>{/if}

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The rows of a held batch, with the names that their payees' places have.
   import type { BatchPreview, View } from '../api/batches';
-  import { money, words } from '../format';
+  import { isPhone, money, words } from '../format';
   import { named, t } from '../texts/index.svelte';
   import { addressLine } from './address';
   import Marks from './Marks.svelte';
@@ -36,9 +36,9 @@
             {#if r.risk}<span class="count wait" title={r.risk}>{t('batch.atRisk')}</span>{/if}
           </td>
           <td class="end"><strong>{money(r.amount.amount, r.amount.currency)}</strong></td>
-          <td class="wide wrap payer" data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
+          <td class="wide wrap payer" class:whole={isPhone(r.payer.partyIdentifier)} data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
           <td class="wide wrap" data-label={t('payment.payee')}>
-            {r.payeeName ?? ''} {r.payee.partyIdentifier} <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
+            {r.payeeName ?? ''} <span class:whole={isPhone(r.payee.partyIdentifier)}>{r.payee.partyIdentifier}</span> <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
             {#if r.address}<p class="soft small">{addressLine(r.address)}</p>{/if}
           </td>
           <td class="wide wrap" data-label={t('batch.holder')}>

@@ -1,12 +1,12 @@
 <script lang="ts">
   // A batch that has started, with its payments.
   import { cancel } from '../act/acts';
-  import { ask } from '../act/ask.svelte';
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import type { Batch, StartedBatch } from '../api/types';
   import { amount, count, money } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import BatchBar from '../parts/BatchBar.svelte';
   import Empty from '../parts/Empty.svelte';
@@ -31,7 +31,7 @@
 <div class="row">
   <a class="button" href={batches.at(batchId) + '/result.csv?bom=true'} download="result.csv">{t('batch.result')}</a>
   {#if b.status === 'IN_PROGRESS' && !b.notStopped}
-    <button type="button" onclick={() => ask(cancel(b.processInstanceKey, subject, 'act.cancel.batch'), done)}>{t('act.cancel.batch')}</button>
+    <ActButton act={cancel(b.processInstanceKey, subject, 'act.cancel.batch')} done={done}>{t('act.cancel.batch')}</ActButton>
   {/if}
 </div>
 <section class="card facts">

@@ -54,6 +54,16 @@
       </li>
     {/each}
   </ol>
+  {#if all.length && all.every(x => x.done)}
+    <div class="note next">
+      <h3>{say('next')}</h3>
+      <ul>
+        <li><a href={to('/')}>{say('next.work')}</a></li>
+        <li><a href="/docs" target="_blank">{say('next.api')}</a></li>
+        <li>{say('next.own')} <code>payhub dev</code></li>
+      </ul>
+    </div>
+  {/if}
 </section>
 
 <style>
@@ -62,12 +72,14 @@
   section > header h2 { margin-right: 0; font-size: inherit; }
   .about { margin-right: auto; }
   .note { padding: .6rem 1rem; }
-  li { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; align-items: center; gap: .3rem .75rem; min-height: 2.9rem; padding: .4rem 1rem; border-top: 1px solid var(--line); }
+  .next { border-top: 1px solid var(--line); }
+  .next ul { list-style: disc; padding-left: 1.2rem; }
+  ol li { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; align-items: center; gap: .3rem .75rem; min-height: 2.9rem; padding: .4rem 1rem; border-top: 1px solid var(--line); }
   li strong { font-weight: 600; }
   li p strong { margin-right: .3rem; }
   .done { color: var(--good); background: var(--good-back); }
   @media (max-width: 44rem) {
-    li { grid-template-columns: auto minmax(0, 1fr); align-items: baseline; padding-block: .6rem; }
+    ol li { grid-template-columns: auto minmax(0, 1fr); align-items: baseline; padding-block: .6rem; }
     li p strong { display: block; }
     li div { grid-column: 2; }
   }

@@ -1,7 +1,7 @@
 <script lang="ts">
   // Where the money is: at the payer's ledger, on its way, or at the payee's, in the words of what the ledgers answered.
   import type { Leg, Movement, Transfer } from '../api/types';
-  import { money, nameOf, shownState } from '../format';
+  import { isReturnOfPayout, money, nameOf, shownState } from '../format';
   import { reasonOf } from '../reasons';
   import { t, type Key } from '../texts/index.svelte';
 
@@ -60,8 +60,8 @@
   });
   const why = (o: string[]) => o.map(k => moves.get(k)).find(m => m?.code && m.outcome !== 'done')?.code;
   const sides = $derived([
-    { role: 'payment.payer' as Key, who: nameOf(x, 'payer'), tenant: x.tenantId || x.details?.payer.dfspId, account: x.details?.payer.account, sum: x.details?.debit, side: payer, reason: byLegs ? last('payer')?.code : why(['release', 'book', 'hold']) },
-    { role: 'payment.payee' as Key, who: nameOf(x, 'payee'), tenant: x.payeeTenantId || x.details?.payee.dfspId, account: x.details?.payee.account, sum: leg('payee')?.amount, side: payee, reason: byLegs ? last('payee')?.code : why(['credit']) },
+    { role: (isReturnOfPayout(x) ? 'legs.back.payer' : 'payment.payer') as Key, who: nameOf(x, 'payer'), tenant: x.tenantId || x.details?.payer.dfspId, account: x.details?.payer.account, sum: x.details?.debit, side: payer, reason: byLegs ? last('payer')?.code : why(['release', 'book', 'hold']) },
+    { role: (isReturnOfPayout(x) ? 'legs.back.payee' : 'payment.payee') as Key, who: nameOf(x, 'payee'), tenant: x.payeeTenantId || x.details?.payee.dfspId, account: x.details?.payee.account, sum: leg('payee')?.amount, side: payee, reason: byLegs ? last('payee')?.code : why(['credit']) },
   ]);
 </script>
 

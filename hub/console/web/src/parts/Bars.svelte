@@ -3,14 +3,19 @@
   import { count } from '../format';
   import { t } from '../texts/index.svelte';
 
-  let { bars, series, label, scale }: {
+  let { bars: all, series, label, scale, first }: {
     bars: { time: string; values: number[]; title: string }[];
     series: { name: string; colour: string }[];
     label: string;
     /** The value and the label of the top of the axis, for values that are no counts. */
     scale?: { top: number; text: string };
+    /** The index of the first bar with data, for charts that share their time axis. */
+    first?: number;
   } = $props();
   const sum = (values: number[]) => values.reduce((a, b) => a + b, 0);
+  const fewestBars = 10;
+  // The range fits the data: the empty bars before the first value are left out.
+  const bars = $derived(all.slice(Math.max(0, Math.min(first ?? all.findIndex(b => sum(b.values)), all.length - fewestBars))));
   const top = $derived(scale?.top ?? 2 * Math.ceil(Math.max(1, ...bars.map(b => sum(b.values))) / 2));
   const width = $derived(bars.length * 10);
 </script>

@@ -3,8 +3,10 @@
   import { ask } from '../act/ask.svelte';
   import { bookBreaks, bookingsFor, reverseBookings, subjectOf } from '../act/bookings';
   import { assignBreaks, noteBreaks, resolveBreaks } from '../act/finance';
+  import { may } from '../api/access.svelte';
   import type { BreakCase } from '../api/finance';
   import { t } from '../texts/index.svelte';
+  import ActButton from './ActButton.svelte';
   import Dialog from './Dialog.svelte';
 
   let { cases, done }: { cases: BreakCase[]; done: () => void } = $props();
@@ -14,11 +16,11 @@
 </script>
 
 <div class="row">
-  {#if bookings.length}<button type="button" class="main" onclick={() => { choosing = true; }}>{t('book')}</button>{/if}
-  {#if cases.every(c => c.booked && !c.reversed)}<button type="button" onclick={() => ask(reverseBookings(cases), done)}>{t('book.reverse')}</button>{/if}
-  {#if fitting.length}<button type="button" onclick={() => ask(assignBreaks(cases), done)}>{t('breaks.assign')}</button>{/if}
-  <button type="button" onclick={() => ask(noteBreaks(cases), done)}>{t('breaks.note')}</button>
-  {#each fitting as what (what)}<button type="button" onclick={() => ask(resolveBreaks(cases, what), done)}>{t(`breaks.${what}`)}</button>{/each}
+  {#if bookings.length && may('POST /api/v1/breaks/book', cases.map(c => c.tenantId))}<button type="button" class="main" onclick={() => { choosing = true; }}>{t('book')}</button>{/if}
+  {#if cases.every(c => c.booked && !c.reversed)}<ActButton act={reverseBookings(cases)} done={done}>{t('book.reverse')}</ActButton>{/if}
+  {#if fitting.length}<ActButton act={assignBreaks(cases)} done={done}>{t('breaks.assign')}</ActButton>{/if}
+  <ActButton act={noteBreaks(cases)} done={done}>{t('breaks.note')}</ActButton>
+  {#each fitting as what (what)}<ActButton act={resolveBreaks(cases, what)} done={done}>{t(`breaks.${what}`)}</ActButton>{/each}
 </div>
 {#if choosing}
   <Dialog title={t('book.title')} close={() => { choosing = false; }}>

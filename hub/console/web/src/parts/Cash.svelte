@@ -3,7 +3,7 @@
   import * as payhub from '../api/payhub';
   import { placeName, type Rail, rails } from '../api/rails';
   import type { MoneyFlow } from '../api/types';
-  import { amount, duration, largest, money, share, stepTime } from '../format';
+  import { amount, duration, largest, money, share, some, stepTime } from '../format';
   import { load } from '../load.svelte';
   import { t } from '../texts/index.svelte';
   import Answer from './Answer.svelte';
@@ -45,6 +45,7 @@
       {#each currenciesOf(f) as currency (currency)}
         {@const sums = f.currencies.find(c => c.currency === currency)}
         {@const top = largest([...sums?.in.steps ?? [], ...sums?.out.steps ?? []])}
+        {@const first = sums?.in.steps.findIndex((sum, i) => !sum || some(sum) || some(sums.out.steps[i]))}
         {@const floats = floatsIn(currency)}
         {@const topFloat = largest(floats.map(r => r.balance!.available.amount))}
         <section class="card" aria-label={t('cash', { currency })}>
@@ -56,7 +57,7 @@
                 <h3>{t(`cash.${side}`)}</h3>
                 <p class="total wrap">{total}</p>
                 {#if sums}
-                  <Bars bars={barsOf(f, sums[side].steps, top, currency)} label="{t(`cash.${side}`)}: {total}" scale={{ top: height, text: amount(top, currency) }}
+                  <Bars {first} bars={barsOf(f, sums[side].steps, top, currency)} label="{t(`cash.${side}`)}: {total}" scale={{ top: height, text: amount(top, currency) }}
                     series={[{ name: '', colour }, { name: '', colour: 'var(--sunk)' }]} />
                 {/if}
               </div>

@@ -1,10 +1,11 @@
 <script lang="ts">
   // A webhook's deliveries with the receiver's responses, newest first.
+  import { may } from '../api/access.svelte';
   import { type Problem, problemOf } from '../api/problem';
-  import type { List, Schemas } from '../api/types';
+  import type { Schemas } from '../api/types';
   import * as v1 from '../api/v1';
   import { money } from '../format';
-  import { load, type Loaded } from '../load.svelte';
+  import { load } from '../load.svelte';
   import { filter, part, route, to } from '../route.svelte';
   import { say } from '../texts/webhooks';
   import Answer from './Answer.svelte';
@@ -16,11 +17,8 @@
   let { webhook }: { webhook: Schemas['Webhook'] } = $props();
   const id = $derived(webhook.id), tenant = $derived(webhook.tenantId);
   const wanted = $derived(route.query.get('state') ?? '');
-  // Each denial is an access record, so a denied request is not polled.
-  const list: Loaded<List<v1.Delivery>> = load(
-    s => v1.deliveries(tenant, id, { state: wanted, after: route.query.get('after') ?? '', limit: 20 }, s),
-    () => false, 2000, () => list.problem?.kind !== 'denied',
-  );
+  const list = load(s => v1.deliveries(tenant, id, { state: wanted, after: route.query.get('after') ?? '', limit: 20 }, s), () => false, 2000);
+  const mayResend = $derived(webhook.state !== 'disabled' && may(`POST /v1/webhooks/${part(id)}/deliveries/*/resend`, [tenant]));
   const tones = { pending: 'wait', succeeded: 'good', failed: 'bad' };
   let problem = $state.raw<Problem>();
 
@@ -39,40 +37,38 @@
     </select>
   </header>
   {#if problem}<Trouble {problem} />{/if}
-  {#if list.problem?.kind === 'denied'}<Empty title={say('denied')} />{:else}
-    <Answer of={list}>
-      {#snippet children(page)}
-        {#if page.items.length}
-          <table class="folds" aria-label={say('deliveries')}>
-            <thead><tr><th>{say('event')}</th><th>{say('state')}</th><th>{say('responses')}</th><th><span class="hidden">{say('resend')}</span></th></tr></thead>
-            <tbody>
-              {#each page.items as d (d.id)}
-                {@const { type, data } = d.event}
-                <tr>
-                  <td class="wide event">
-                    <code>{type}</code>
-                    <a href={to((type.startsWith('batch.') ? '/batches/' : '/payments/') + part(data.id))}>{money(data.amount, data.currency) || data.id}</a>
-                    <details class="small"><summary class="soft">{say('body')}</summary><pre class="wrap">{JSON.stringify(d.event, null, 2)}</pre></details>
-                  </td>
-                  <td class="wide"><strong class={tones[d.state]}>{say(d.state)}</strong></td>
-                  <td class="wide">
-                    <ol>
-                      {#each d.attempts as a, i (i)}
-                        <li class="wrap"><span class:bad={a.error}>{a.status ? `HTTP ${a.status}` : a.error}</span> <span class="soft small"><Time at={a.at} absolute /></span></li>
-                      {/each}
-                    </ol>
-                    {#if d.nextAttemptAt}<p class="soft small">{say('next')} <Time at={d.nextAttemptAt} /></p>{/if}
-                  </td>
-                  <td class="end wide">{#if webhook.state !== 'disabled'}<button type="button" onclick={() => resend(d)}>{say('resend')}</button>{/if}</td>
-                </tr>
-              {/each}
-            </tbody>
-          </table>
-        {:else}<Empty title={say('deliveries.none')} />{/if}
-        <More next={page.next} />
-      {/snippet}
-    </Answer>
-  {/if}
+  <Answer of={list}>
+    {#snippet children(page)}
+      {#if page.items.length}
+        <table class="folds" aria-label={say('deliveries')}>
+          <thead><tr><th>{say('event')}</th><th>{say('state')}</th><th>{say('responses')}</th><th><span class="hidden">{say('resend')}</span></th></tr></thead>
+          <tbody>
+            {#each page.items as d (d.id)}
+              {@const { type, data } = d.event}
+              <tr>
+                <td class="wide event">
+                  <code>{type}</code>
+                  <a href={to((type.startsWith('batch.') ? '/batches/' : '/payments/') + part(data.id))}>{money(data.amount, data.currency) || data.id}</a>
+                  <details class="small"><summary class="soft">{say('body')}</summary><pre class="wrap">{JSON.stringify(d.event, null, 2)}</pre></details>
+                </td>
+                <td class="wide"><strong class={tones[d.state]}>{say(d.state)}</strong></td>
+                <td class="wide">
+                  <ol>
+                    {#each d.attempts as a, i (i)}
+                      <li class="wrap"><span class:bad={a.error}>{a.status ? `HTTP ${a.status}` : a.error}</span> <span class="soft small"><Time at={a.at} absolute /></span></li>
+                    {/each}
+                  </ol>
+                  {#if d.nextAttemptAt}<p class="soft small">{say('next')} <Time at={d.nextAttemptAt} /></p>{/if}
+                </td>
+                <td class="end wide">{#if mayResend}<button type="button" onclick={() => resend(d)}>{say('resend')}</button>{/if}</td>
+              </tr>
+            {/each}
+          </tbody>
+        </table>
+      {:else}<Empty title={say('deliveries.none')} />{/if}
+      <More next={page.next} />
+    {/snippet}
+  </Answer>
 </section>
 
 <style>

@@ -9,7 +9,8 @@
   const show: Attachment<HTMLDialogElement> = d => {
     const before = document.activeElement as HTMLElement | null;
     d.showModal();
-    d.querySelector<HTMLElement>('[autofocus]')?.focus();
+    d.querySelector<HTMLElement>('[autofocus]')?.focus({ preventScroll: true });
+    d.scrollTop = 0; // The evidence comes first, also on a phone.
     return () => { d.close(); before?.isConnected && before.focus(); };
   };
 </script>

@@ -1,12 +1,13 @@
 <script lang="ts">
   // Asks about a file that was not stored: it has a new account, or needs an approval.
-  import { ask } from '../act/ask.svelte';
   import { once } from '../act/once';
   import { changeStatement } from '../act/statements';
+  import { may } from '../api/access.svelte';
   import { type Problem, problemOf } from '../api/problem';
   import * as api from '../api/reconciliations';
   import { go, part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
+  import ActButton from './ActButton.svelte';
   import HeldStatement from './HeldStatement.svelte';
   import StatementBreaks from './StatementBreaks.svelte';
   import Trouble from './Trouble.svelte';
@@ -31,7 +32,7 @@
       <p>{t(api.hasFileOf(run.id) ? 'hold.account.effect' : 'hold.account.again')}</p>
       <div class="row">
         <a class="button" href={to('/reconciliations', { tenant: run.tenantId })}>{t('hold.other')}</a>
-        {#if api.hasFileOf(run.id)}<button type="button" onclick={add}>{t('hold.account.add')}</button>{/if}
+        {#if api.hasFileOf(run.id) && may('POST /api/v1/reconciliations')}<button type="button" onclick={add}>{t('hold.account.add')}</button>{/if}
       </div>
       {#if problem}<Trouble {problem} />{/if}
     </div>
@@ -45,7 +46,7 @@
         <p><a href={to('/reconciliations/' + part(run.held.acceptedAs))}>{t('hold.accepted')}</a></p>
       {:else if !requested}
         <p>{t('hold.approval.effect')}</p>
-        <div class="row"><button type="button" class="main" onclick={() => ask(changeStatement(run, 'accept'), done)}>{t('statement.accept')}</button></div>
+        <div class="row"><ActButton class="main" act={changeStatement(run, 'accept')} done={done}>{t('statement.accept')}</ActButton></div>
       {/if}
     </div>
   {/if}

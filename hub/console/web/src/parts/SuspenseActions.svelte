@@ -1,10 +1,10 @@
 <script lang="ts">
   // The ways out of suspense that are open for the money of a payment's payee.
   import { assign, sendBack } from '../act/acts';
-  import { ask } from '../act/ask.svelte';
   import type { Transfer } from '../api/types';
   import { some } from '../format';
   import { t } from '../texts/index.svelte';
+  import ActButton from './ActButton.svelte';
 
   let { transfer, done }: { transfer: Transfer; done: () => void } = $props();
   const leg = $derived(transfer.details?.legs?.find(l => l.id === 'payee'));
@@ -14,6 +14,6 @@
 {#if held?.exits.some(exit => exit.state !== 'COMMITTED')}
   <span class="soft small">{t('suspense.leaving')}</span>
 {:else if held}
-  {#if held.assignable}<button type="button" onclick={() => ask(assign(transfer, held), done)}>{t('suspense.assign')}</button>{/if}
-  <button type="button" onclick={() => ask(sendBack(transfer, held), done)}>{t('suspense.return')}</button>
+  {#if held.assignable}<ActButton act={assign(transfer, held)} done={done}>{t('suspense.assign')}</ActButton>{/if}
+  <ActButton act={sendBack(transfer, held)} done={done}>{t('act.refund')}</ActButton>
 {/if}

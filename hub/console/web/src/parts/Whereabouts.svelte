@@ -1,6 +1,5 @@
 <script lang="ts">
   // Who has or owes the money of a paid payment now, and the payments that have moved it since.
-  import { ask } from '../act/ask.svelte';
   import { correct, recover, undo, writeOff } from '../act/corrections';
   import * as payhub from '../api/payhub';
   import type { MoneyPart, Transfer } from '../api/types';
@@ -8,6 +7,7 @@
   import { load } from '../load.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
+  import ActButton from './ActButton.svelte';
   import Answer from './Answer.svelte';
   import Badge from './Badge.svelte';
 
@@ -37,7 +37,7 @@
 <section class="card" aria-label={t('whereabouts')}>
   <header>
     <h2>{t('whereabouts')}</h2>
-    {#if undoable}<button type="button" onclick={() => ask(undo(id, subject), found.again)}>{t('draw.undo')}</button>{/if}
+    {#if undoable}<ActButton act={undo(id, subject)} done={found.again}>{t('draw.undo')}</ActButton>{/if}
   </header>
   <Answer of={found} lines={1}>
     {#snippet children({ held, owed, linked })}
@@ -45,14 +45,14 @@
         {#each held as p, i (i)}
           <li class="row">
             {@render holding(p, 'whereabouts.has')}
-            <button type="button" onclick={() => ask(correct(target(p)), found.again)}>{t('draw.correct')}</button>
+            <ActButton act={correct(target(p))} done={found.again}>{t('draw.correct')}</ActButton>
           </li>
         {/each}
         {#each owed as p, i (i)}
           <li class="row">
             {@render holding(p, 'whereabouts.owes')}
-            <button type="button" onclick={() => ask(recover(target(p)), found.again)}>{t('draw.recover')}</button>
-            <button type="button" onclick={() => ask(writeOff(target(p)), found.again)}>{t('draw.write-off')}</button>
+            <ActButton act={recover(target(p))} done={found.again}>{t('draw.recover')}</ActButton>
+            <ActButton act={writeOff(target(p))} done={found.again}>{t('draw.write-off')}</ActButton>
           </li>
         {/each}
         {#if !held.length && !owed.length}<li class="soft">{t('whereabouts.none')}</li>{/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
   // A button and dialog that deploy files: all of them, or none.
+  import { may } from '../api/access.svelte';
   import { post } from '../api/call';
   import { type Problem, problemOf } from '../api/problem';
   import Dialog from '../parts/Dialog.svelte';
@@ -50,7 +51,7 @@
   }
 </script>
 
-<button type="button" onclick={() => { open = true; }}>{t('deploy')}</button>
+{#if may('POST /v2/deployments')}<button type="button" onclick={() => { open = true; }}>{t('deploy')}</button>{/if}
 {#if open}
   <Dialog title={t('deploy.title')} {close}>
     {#if deployed}

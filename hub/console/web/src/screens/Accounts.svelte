@@ -1,27 +1,28 @@
 <script lang="ts">
-  import { ask } from '../act/ask.svelte';
   import { changeAccount, openAccount } from '../act/finance';
+  import { may } from '../api/access.svelte';
   import * as finance from '../api/finance';
   import type { List } from '../api/types';
   import { amount } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
   import More from '../parts/More.svelte';
   import TenantChoice from '../parts/TenantChoice.svelte';
-  import { route } from '../route.svelte';
+  import { part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
   const all = load(finance.tenants);
-  const tenants = $derived(all.data?.filter(x => x.ledger));
+  const tenants = $derived(all.data?.filter(x => x.ledger && may('GET ' + finance.accountsPath(x.id))));
   const tenant = $derived(route.query.get('tenant') ?? tenants?.[0]?.id ?? '');
   const list = load(s => (tenant ? finance.accounts(tenant, route.query.get('after') ?? '', s) : Promise.resolve<List<finance.Account>>({ items: [] })), c => !!c.actions, 10_000);
 </script>
 
 <h1 tabindex="-1">{t('accounts')}</h1>
 <section class="card">
-  {#if tenant}<header><TenantChoice {tenants} value={tenant} /><button type="button" class="new" onclick={() => ask(openAccount(tenant), list.again)}>{t('accounts.open')}</button></header>{/if}
+  {#if tenant}<header><TenantChoice {tenants} value={tenant} /><ActButton class="new" act={openAccount(tenant)} done={list.again}>{t('accounts.open')}</ActButton></header>{/if}
   <Answer of={list}>
     {#snippet children(page)}
       {#if page.items.length}
@@ -31,13 +32,13 @@
             {#each page.items as a (a.account)}
               {@const toggle = a.status === 'OPEN' ? 'block' : 'unblock'}
               <tr>
-                <td class="mono wrap">{a.account}</td>
+                <td class="mono wrap"><a href={to(`/accounts/${part(tenant)}/${part(a.account)}`)}>{a.account}</a></td>
                 <td><Badge kind="standing" value={a.status} /></td>
                 <td class="wide wrap">{a.displayName}<div class="soft small">{(a.aliases ?? []).map(x => x.partyIdentifier).join(', ')}</div></td>
                 {#each [a.balance, a.held, a.available] as sum, i (i)}<td class="end sum">{amount(sum, a.currency)} <span class="soft">{a.currency}</span></td>{/each}
                 <td class="end wide sum">{#if a.status !== 'CLOSED'}
-                  <button type="button" class="small" onclick={() => ask(changeAccount(tenant, a, 'fund'), list.again)}>{t('accounts.fund')}</button>
-                  <button type="button" class="small" onclick={() => ask(changeAccount(tenant, a, toggle), list.again)}>{t(`accounts.${toggle}`)}</button>
+                  <ActButton class="small" act={changeAccount(tenant, a, 'fund')} done={list.again}>{t('accounts.fund')}</ActButton>
+                  <ActButton class="small" act={changeAccount(tenant, a, toggle)} done={list.again}>{t(`accounts.${toggle}`)}</ActButton>
                 {/if}</td>
               </tr>
             {/each}
@@ -50,6 +51,6 @@
 </section>
 
 <style>
-  .new { margin-left: auto; }
+  header :global(.new) { margin-left: auto; }
   .sum { white-space: nowrap; }
 </style>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { answer } from '../act/acts';
-  import { ask } from '../act/ask.svelte';
-  import { effectOf, otherDetails, titleOf } from '../act/effect';
+  import { explanationOf, otherDetails, titleOf } from '../act/effect';
+  import { may } from '../api/access.svelte';
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import { placeName } from '../api/rails';
@@ -11,21 +11,24 @@
   import Review from '../batch/Review.svelte';
   import { money } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Booking from '../parts/Booking.svelte';
   import Command from '../parts/Command.svelte';
+  import Explanation from '../parts/Explanation.svelte';
   import Id from '../parts/Id.svelte';
   import StatementBreaks from '../parts/StatementBreaks.svelte';
   import Time from '../parts/Time.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
-  import TypedEffect from '../parts/TypedEffect.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
+  import ItemText from '../work/ItemText.svelte';
 
   let { id }: { id: string } = $props();
   const record = load(s => payhub.action(id, s), c => !!c.actions, 5000);
   const only = $derived(record.data?.action.targets.length === 1 ? record.data.action.targets[0] : undefined);
+  const isWaiting = $derived(record.data?.state === 'WAITING' && may('GET /api/v1/work/items'));
   const instance = $derived(only?.processInstanceKey);
   const transaction = $derived(only?.transactionId);
   const batchId = $derived(only?.batchId);
@@ -35,23 +38,25 @@
   }, c => !!c.actions);
   let view = $state({ page: 1, mark: '' });
   const batch = load(async s => (batchId ? batches.preview(batchId, view, s) : undefined), undefined, batches.lookupPollMs, found => batches.isLookingUp(found));
-  const outcome = $derived(record.data?.state === 'WAITING' ? effectOf(record.data, payment.data, batch.data) : record.data?.action.effect);
+  const work = load(async s => (isWaiting ? (await payhub.workItems({ id: 'approvals:' + id }, s)).items[0] : undefined), c => !!c.actions);
+  const evidence = $derived(isWaiting && !batchId ? work.data?.evidence : undefined);
   const address = (x: Target) => (x.breakId ? to('/breaks/' + part(x.breakId)) : x.day ? to(`/days/${part(x.tenantId ?? '')}/${part(x.day)}`)
     : x.batchId ? to('/batches/' + part(x.batchId)) : x.inboxKey ? to('/inbox/' + part(x.inboxKey)) : x.transactionId ? to('/payments/' + part(x.transactionId)) : to('/instances/' + part(x.processInstanceKey ?? '')));
 </script>
 
 <Answer of={record}>
   {#snippet children(a)}
+    {@const explanation = explanationOf(a, batch.data)}
     <div class="stack">
       <header class="head">
         <div><p class="small"><a href={to('/actions')}>{t('actions')}</a></p><h1 tabindex="-1">{titleOf(a)}</h1><p class="row"><Badge kind="action" value={a.state} /></p></div>
-        {#if a.state === 'WAITING'}<div class="row"><button type="button" class="main" onclick={() => ask(answer(a, true, outcome), record.again)}>{t('act.approve')}</button><button type="button" onclick={() => ask(answer(a, false), record.again)}>{t('act.refuse')}</button></div>{/if}
+        {#if a.state === 'WAITING'}<div class="row"><ActButton class="main" act={{ ...answer(a, true, explanation), evidence }} done={record.again}>{t('act.approve')}</ActButton><ActButton act={answer(a, false)} done={record.again}>{t('act.refuse')}</ActButton></div>{/if}
       </header>
       {#if batch.data?.review}<Review batch={batch.data} select={mark => { view = { page: 1, mark }; }} />{/if}
       <section class="card">
+        {#if evidence}<div class="pad part"><ItemText item={evidence} /></div>{/if}
+        {#if explanation.outcome}<div class="pad part"><Explanation of={a.state === 'WAITING' ? explanation : { ...explanation, caption: t('action.requested.movements') }} /></div>{/if}
         <dl class="facts pad">
-          {#if outcome}<dt>{t('action.effect')}</dt><dd class="wrap"><strong>{outcome}</strong></dd>{/if}
-          {#if a.action.typedEffect}<TypedEffect effect={a.action.typedEffect} />{/if}
           <dt>{t('action.by')}</dt><dd>{a.action.by}, <Time at={a.action.at} /></dd>
           <dt>{t('action.reason')}</dt><dd class="wrap">{a.action.reason}</dd>
           {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{[a.action.operation, a.action.decision].filter(Boolean).join(': ')} {a.action.reference ?? ''}{#if a.action.pending}<div class="bad">{t('action.pending')}</div>{/if}</dd>
@@ -90,6 +95,7 @@
   .head { display: flex; justify-content: space-between; align-items: end; gap: 1rem; flex-wrap: wrap; }
   .head p { margin-top: .3rem; }
   .pad { padding: .9rem 1rem; }
+  .part { border-bottom: 1px solid var(--line); }
   li { display: flex; flex-wrap: wrap; gap: .25rem 1.5rem; padding: .5rem 1rem; }
   li + li { border-top: 1px solid var(--line); }
 </style>

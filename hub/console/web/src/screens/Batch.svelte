@@ -1,5 +1,6 @@
 <script lang="ts">
   // The engine has a batch from its upload until its retention ends. The operations store has it from its start.
+  import { limitTo } from '../api/access.svelte';
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import Decide from '../batch/Decide.svelte';
@@ -21,6 +22,7 @@
   const preview = load(s => batches.preview(id, view, s), c => !!started && !!c.transfers, batches.lookupPollMs, batches.isLookingUp);
   const running = $derived(started && { ...preview.data, ...started, totals: [], rows: [], pages: 0 });
   const b = $derived(running ?? preview.data);
+  limitTo(() => [b?.payerFsp]);
 </script>
 
 {#if b}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { may } from '../api/access.svelte';
   import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import type { Batch, StartedBatch } from '../api/types';
@@ -38,7 +39,7 @@
 {/snippet}
 
 <h1 tabindex="-1">{t('batches')}</h1>
-<Upload />
+{#if may('POST /api/v1/batches')}<Upload />{/if}
 {#if held.data?.items.length || held.problem}
   <section class="card">
     <header><h2>{t('batches.held')}</h2></header>

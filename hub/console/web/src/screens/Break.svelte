@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { limitTo } from '../api/access.svelte';
   import * as finance from '../api/finance';
   import * as payhub from '../api/payhub';
   import { money, place } from '../format';
@@ -15,6 +16,7 @@
   let { id }: { id: string } = $props();
   const found = load(s => finance.breakCase(id, s), c => !!c.actions, 5000);
   const waiting = load(s => payhub.actions({ state: 'WAITING', target: id }, s), c => !!c.actions, 5000);
+  limitTo(() => [found.data?.tenantId]);
 </script>
 
 <Answer of={found}>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { me } from '../act/finance';
+  import { me } from '../api/operator.svelte';
   import * as finance from '../api/finance';
   import { kinds } from '../api/reconciliations';
   import { clockNow } from '../clock.svelte';

@@ -1,10 +1,10 @@
 <script lang="ts">
   import { answer } from '../act/acts';
-  import { ask } from '../act/ask.svelte';
-  import { me, signDay } from '../act/finance';
+  import { signDay } from '../act/finance';
   import * as finance from '../api/finance';
   import { amount, count, money, place } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import DayItems from '../parts/DayItems.svelte';
@@ -48,9 +48,9 @@
           <a class="button" href="{path}/close.xlsx" download="{tenant}-{date}.xlsx">{t('day.xlsx')}</a>
           {#if d.pending}
             {@const pending = d.pending}
-            <button type="button" onclick={() => ask(answer(pending, false), day.again)}>{t('act.refuse')}</button>
-            {#if pending.action.by !== me()}<button type="button" class="main" onclick={() => ask({ ...answer(pending, true), title: 'day.countersign.title', button: 'day.countersign' }, day.again)}>{t('day.countersign')}</button>{/if}
-          {:else if !d.signature}<button type="button" class="main" disabled={!!d.obstacle} onclick={() => ask(signDay(d), day.again)}>{t('day.sign')}</button>{/if}
+            <ActButton act={answer(pending, false)} done={day.again}>{t('act.refuse')}</ActButton>
+            <ActButton class="main" act={{ ...answer(pending, true), title: 'day.countersign.title', button: 'day.countersign' }} done={day.again}>{t('day.countersign')}</ActButton>
+          {:else if !d.signature}<ActButton class="main" disabled={!!d.obstacle} act={signDay(d)} done={day.again}>{t('day.sign')}</ActButton>{/if}
         </div>
       </header>
 

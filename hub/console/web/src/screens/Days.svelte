@@ -1,10 +1,10 @@
 <script lang="ts">
-  import { ask } from '../act/ask.svelte';
   import { endRule } from '../act/bookings';
   import * as finance from '../api/finance';
   import type { List } from '../api/types';
   import { money, place } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
@@ -56,7 +56,7 @@
     <table aria-label={t('rules')}><tbody>{#each rules.data as r (r.breakId)}
       <tr><td class="wrap"><a href={to('/breaks/' + part(r.breakId))}>{r.rule.descriptionText}</a>
         <div class="soft small">{place(r.place)} · {t(`breaks.${r.kind}`)} · {t('rules.limit')} {money(r.rule.limit, r.amount.currency)}</div></td>
-        <td class="end"><button type="button" onclick={() => ask(endRule(tenant, r), rules.again)}>{t('breaks.end-rule')}</button></td></tr>
+        <td class="end"><ActButton act={endRule(tenant, r)} done={rules.again}>{t('breaks.end-rule')}</ActButton></td></tr>
     {/each}</tbody></table>
   </section>
 {/if}

@@ -1,10 +1,10 @@
 <script lang="ts">
   import { resolve, resolveAlike } from '../act/acts';
-  import { ask } from '../act/ask.svelte';
   import * as payhub from '../api/payhub';
   import type { Incident } from '../api/types';
   import { words } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
   import More from '../parts/More.svelte';
@@ -34,7 +34,7 @@
                 <td><a data-lead href={to('/instances/' + i.processInstanceKey)}>{words(i.elementId)}</a><div class="soft small">{words(i.processDefinitionId)}</div></td>
                 <td class="wide wrap">{i.errorMessage}<div class="soft small">{i.errorType}</div></td>
                 <td class="end soft"><Time at={i.createdAt} /></td>
-                <td class="end push">{#if !i.resolvedAt}<button type="button" onclick={() => ask(resolve(i), list.again)}>{t('act.incident')}</button>{#if page.items.some(x => x !== i && alike(x, i))}<button type="button" onclick={() => ask(resolveAlike(i), list.again)}>{t('act.alike')}</button>{/if}{/if}</td>
+                <td class="end push">{#if !i.resolvedAt}<ActButton act={resolve(i)} done={list.again}>{t('act.incident')}</ActButton>{#if page.items.some(x => x !== i && alike(x, i))}<ActButton act={resolveAlike(i)} done={list.again}>{t('act.alike')}</ActButton>{/if}{/if}</td>
               </tr>
             {/each}
           </tbody>

@@ -1,10 +1,13 @@
 <script lang="ts">
+  import type { ComponentProps } from 'svelte';
   import { cancel, change, move, resolve } from '../act/acts';
   import { ask } from '../act/ask.svelte';
+  import { may } from '../api/access.svelte';
   import * as payhub from '../api/payhub';
   import Flow from '../flow/Flow.svelte';
   import { words } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Id from '../parts/Id.svelte';
@@ -17,6 +20,11 @@
   const about = load(s => payhub.instance(id, s), c => !!(c.incidents || c.transfers?.some(x => x.processInstanceKey === id)), 5000);
   const definition = $derived(about.data?.processDefinitionKey ?? '');
   let migrating = $state(false);
+  const repairs: Partial<ComponentProps<typeof Flow>> = {
+    change: v => ask(change(id, v), about.again),
+    resolve: x => ask(resolve(x), about.again),
+    move: (token, to, title) => ask(move(id, token, to, title), about.again),
+  };
 </script>
 
 <Answer of={about}>
@@ -30,15 +38,15 @@
         </div>
         {#if i.state === 'ACTIVE'}
           <div class="row">
-            <button type="button" onclick={() => { migrating = true; }}>{t('migrate')}</button>
-            {#if !i.parentProcessInstanceKey}<button type="button" onclick={() => ask(cancel(id, i.processDefinitionId), about.again)}>{t('act.cancel')}</button>{/if}
+            {#if may('POST /v2/process-instances/migration')}<button type="button" onclick={() => { migrating = true; }}>{t('migrate')}</button>{/if}
+            {#if !i.parentProcessInstanceKey}<ActButton act={cancel(id, i.processDefinitionId)} done={about.again}>{t('act.cancel')}</ActButton>{/if}
           </div>
         {/if}
       </header>
       {#if i.parentProcessInstanceKey || i.called.length}
         <p class="row">{#if i.parentProcessInstanceKey}<a href={to('/instances/' + i.parentProcessInstanceKey)}>{t('instance.parent')}</a>{/if}{#each i.called as c (c.processInstanceKey)}<a href={to('/instances/' + c.processInstanceKey)}>{t('instance.called', { name: words(c.processDefinitionId) })}</a>{/each}</p>
       {/if}
-      <section class="card"><Flow instance={id} change={v => ask(change(id, v), about.again)} resolve={x => ask(resolve(x), about.again)} move={(token, to, title) => ask(move(id, token, to, title), about.again)} /></section>
+      <section class="card"><Flow instance={id} {...may(`POST /api/v1/instances/${id}/move`) ? repairs : {}} /></section>
     </div>
     {#if migrating}<Migrate {definition} instance={id} close={() => { migrating = false; }} />{/if}
   {/snippet}

@@ -1,10 +1,11 @@
 <script lang="ts">
   import { resolveMessage, queueActs } from '../act/acts';
-  import { ask } from '../act/ask.svelte';
+  import { limitTo } from '../api/access.svelte';
   import { written } from '../api/json';
   import * as payhub from '../api/payhub';
   import { amount, idOf, nameOf, shownState } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Id from '../parts/Id.svelte';
@@ -16,6 +17,7 @@
 
   let { id }: { id: string } = $props();
   const message = load(s => payhub.inbound(id, s), () => true, 5000);
+  limitTo(() => [message.data?.tenantId]);
   // The entry of a break has that break's id at the start of its correlation key.
   $effect(() => {
     const m = message.data;
@@ -28,14 +30,14 @@
     <div class="stack">
       <header class="head">
         <div><p class="small"><a href={to('/inbox')}>{t('inbox')}</a></p><h1 tabindex="-1">{m.name}</h1><p class="row"><Badge kind="inbox" value={m.outcome} /><span class="soft wrap">{exceptionOf(m)}</span></p><Technical texts={[m.status.reason]} /></div>
-        {#if m.open}<div class="row">{#each queueActs as what (what)}<button type="button" onclick={() => ask(resolveMessage(m, what), message.again)}>{t(`queue.${what}`)}</button>{/each}</div>{/if}
+        {#if m.open}<div class="row">{#each queueActs as what (what)}<ActButton act={resolveMessage(m, what)} done={message.again}>{t(`queue.${what}`)}</ActButton>{/each}</div>{/if}
       </header>
       {#if m.matches?.length}
         <section class="card"><header><h2>{t('message.matches')}</h2></header>
           <ul>{#each m.matches as x (x.transfer.processInstanceKey)}
             <li><Badge kind="payment" value={shownState(x.transfer)} /><a href={to('/payments/' + part(idOf(x.transfer)))}>{amount(x.transfer.amount, x.transfer.currency)} {x.transfer.currency}, {nameOf(x.transfer, 'payer')} → {nameOf(x.transfer, 'payee')}</a>
               <span class="soft small">{t('message.because', { what: x.because.map(fact => named('because', fact)).join(', ') })}</span>
-              {#if m.open}<button type="button" onclick={() => ask(resolveMessage(m, 'attach', x.transfer.processInstanceKey), message.again)}>{t('queue.attach')}</button>{/if}</li>
+              {#if m.open}<ActButton act={resolveMessage(m, 'attach', x.transfer.processInstanceKey)} done={message.again}>{t('queue.attach')}</ActButton>{/if}</li>
           {/each}</ul>
         </section>
       {/if}
@@ -77,6 +79,6 @@
   pre { white-space: pre-wrap; }
   li { display: flex; flex-wrap: wrap; align-items: center; gap: .25rem 1rem; padding: .5rem 1rem; }
   li + li { border-top: 1px solid var(--line); }
-  ul button { margin-left: auto; }
+  ul :global(button) { margin-left: auto; }
   @media (max-width: 60rem) { .two { grid-template-columns: minmax(0, 1fr); } }
 </style>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { may } from '../api/access.svelte';
   import * as finance from '../api/finance';
   import * as payhub from '../api/payhub';
   import type { Overview } from '../api/types';
@@ -18,11 +19,23 @@
 
   let { work }: Given = $props();
   const periods = ['1h', '24h', '7d', '30d'] as const;
-  const period = $derived(periods.find(p => p === route.query.get('period')) ?? '24h');
+  const chosen = $derived(periods.find(p => p === route.query.get('period')));
   const tenant = $derived(route.query.get('tenant') ?? '');
   const tenants = load(finance.tenants);
-  const overview = load(s => payhub.overview(period, tenant, s), () => false, 5000);
-  const cluster = load(payhub.cluster, () => false, 10_000);
+  const found = load(readOverview, () => false, 5000);
+  const period = $derived(chosen ?? found.data?.period ?? '24h');
+  const cluster = load(async s => (may('GET /api/v1/cluster') ? payhub.cluster(s) : undefined), () => false, 10_000);
+
+  /** Without a choice, the period is the last hour if that has all payments of the last day. */
+  async function readOverview(s: AbortSignal): Promise<Overview & { period: string }> {
+    const read = async (period: string) => ({ ...await payhub.overview(period, tenant, s), period });
+    if (chosen) return read(chosen);
+    const ended = ({ volumes: { total } }: Overview) => total.committed + total.aborted;
+    const day = await read('24h');
+    if (!ended(day) || day.volumes.points.slice(0, -2).some(p => p.committed + p.aborted)) return day;
+    const hour = await read('1h');
+    return ended(hour) >= ended(day) ? hour : day;
+  }
 
   const store = $derived(cluster.data?.exporters.find(e => e.exporterId === 'operations-store'));
   // The store itself knows only how late its last write was.
@@ -39,7 +52,7 @@
 </header>
 <WorkList counts={work.data} {tenant} {findings} />
 <Cash {period} {tenant} />
-<Answer of={overview} lines={10}>
+<Answer of={found} lines={10}>
   {#snippet children(o)}
     <div class="stack">
       <Volumes volumes={o.volumes} />

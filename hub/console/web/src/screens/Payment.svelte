@@ -1,13 +1,15 @@
 <script lang="ts">
   import { cancel, change, decide, pendingOperation, refund, resolve, retry } from '../act/acts';
   import { ask } from '../act/ask.svelte';
+  import { limitTo, may } from '../api/access.svelte';
   import * as payhub from '../api/payhub';
   import type { TransferDetail } from '../api/types';
   import Flow from '../flow/Flow.svelte';
   import Legs from '../flow/Legs.svelte';
   import Money from '../flow/Money.svelte';
-  import { amount, duration, hasFee, idOf, nameOf, party, shownState, words } from '../format';
+  import { amount, duration, hasFee, idOf, isPhone, isReturnOfPayout, nameOf, party, shownState, words } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import ActionRows from '../parts/ActionRows.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
@@ -34,6 +36,7 @@
     const states = record.data?.refunds.map(r => r.state) ?? [];
     return states.includes('IN_DOUBT') ? 'IN_DOUBT' : states.includes('RECEIVED') || states.includes('RESERVED') ? 'PENDING' : '';
   });
+  const tenants = limitTo(() => [payment.data?.tenantId, payment.data?.payeeTenantId]);
   let picked = $state('');
 
   const open = (x: TransferDetail) => x.incidents.filter(i => !i.resolvedAt);
@@ -49,6 +52,7 @@
 <Answer of={payment} lines={14}>
   {#snippet children(x)}
     {@const summary = x.details?.summary}
+    {@const isBack = isReturnOfPayout(x)}
     <div class="stack">
       <header class="head">
         <div>
@@ -58,11 +62,11 @@
             <span class="soft">{record.data?.refunded && !x.details?.returns ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${shownState(x)}.means`)}</span></p>
         </div>
         <div class="row acts">
-          {#if open(x).length}<button type="button" class="main" data-key="r" aria-keyshortcuts="r" onclick={() => ask(retry(x), payment.again)}>{t('act.retry')}</button>{/if}
-          {#if x.state === 'IN_DOUBT' || pendingOperation(x)}<button type="button" class:main={x.state === 'IN_DOUBT' && !open(x).length} data-key="d" aria-keyshortcuts="d" onclick={() => ask(decide(x), payment.again)}>{t('act.decide')}</button>{/if}
+          {#if open(x).length}<ActButton class="main" data-key="r" aria-keyshortcuts="r" act={retry(x)} done={payment.again}>{t('act.retry')}</ActButton>{/if}
+          {#if x.state === 'IN_DOUBT' || pendingOperation(x)}<ActButton class={{ main: x.state === 'IN_DOUBT' && !open(x).length }} data-key="d" aria-keyshortcuts="d" act={decide(x)} done={payment.again}>{t('act.decide')}</ActButton>{/if}
           {#if x.details?.legs?.some(l => l.id === 'payee' && l.role === 'suspense')}<SuspenseActions transfer={x} done={payment.again} />
-          {:else if record.data?.refundable}<button type="button" onclick={() => ask(refund(x, record.data!), () => { payment.again(); record.again(); })}>{t('act.refund')}</button>{/if}
-          {#if runs(x)}<button type="button" onclick={() => ask(cancel(x.processInstanceKey, subject(x)), payment.again)}>{t('act.cancel')}</button>{/if}
+          {:else if record.data?.refundable}<ActButton act={refund(x, record.data!)} done={() => { payment.again(); record.again(); }}>{t('act.refund')}</ActButton>{/if}
+          {#if runs(x)}<ActButton act={cancel(x.processInstanceKey, subject(x))} done={payment.again}>{t('act.cancel')}</ActButton>{/if}
         </div>
       </header>
 
@@ -70,7 +74,7 @@
         <section class="why" class:stuck={open(x).length} aria-label={t('payment.why')}>
           <h2>{open(x).length ? t('payment.why.stuck') : t('payment.why')}</h2>
           {#each open(x) as i (i.incidentKey)}
-            <p class="stop"><span class="wrap"><strong>{words(i.elementId)}</strong>: {i.errorMessage} <span class="soft">(<Time at={i.createdAt} />)</span></span><button type="button" onclick={() => ask(resolve(i), payment.again)}>{t('act.incident')}</button></p>
+            <p class="stop"><span class="wrap"><strong>{words(i.elementId)}</strong>: {i.errorMessage} <span class="soft">(<Time at={i.createdAt} />)</span></span><ActButton act={resolve(i)} done={payment.again}>{t('act.incident')}</ActButton></p>
           {:else}<p class="wrap">{reasonOf(summary?.reasonCode || 'OTHER')}</p>{/each}
           {#if open(x).length}<p class="soft">{t('payment.why.retry')}</p>{:else if !x.late}<p class="soft">{named('advice', summary?.reasonCode ?? '', '')}</p>{/if}
           {#if summary?.duplicateOf}<p><a href={to('/payments/' + part(summary.duplicateOf))}>{t('payment.duplicateOf')}</a></p>{/if}
@@ -93,9 +97,9 @@
             {#if summary}<dt>{t('payment.kind')}</dt><dd>{named('kind', summary.kind)}</dd>{/if}
             {#if summary?.receipt}<dt>{t('payment.receipt')}</dt><dd><Id value={summary.receipt} what={t('payment.receipt')} /></dd>{/if}
             {#each ['payer', 'payee'] as const as side (side)}
-              <dt>{t(`payment.${side}`)}</dt>
+              <dt>{t(isBack ? `legs.back.${side}` : `payment.${side}`)}</dt>
               <dd class="wrap">
-                {summary?.[`${side}Name`] ?? ''} <span class="soft">{party(x[side])}</span>
+                {summary?.[`${side}Name`] ?? ''} <span class="soft" class:whole={isPhone(party(x[side]))}>{party(x[side])}</span>
                 {#if x.details?.[side].name && x.details[side].name !== nameOf(x, side)}<div class="soft">{t('suspense.typed')} “{x.details[side].name}”</div>{/if}
               </dd>
             {/each}
@@ -128,7 +132,7 @@
       {#if !x.request}
       <section class="card"><header><h2>{t('money')}</h2></header>
         <Money transfer={x} />
-        {#if x.details?.legs?.length}<Legs legs={x.details.legs} />{/if}
+        {#if x.details?.legs?.length}<Legs legs={x.details.legs} {isBack} />{/if}
         {#if x.details?.movements?.length}
           <details><summary>{t('money.movements')} <span class="count">{x.details.movements.length}</span></summary>
             <div class="scroll"><table class="folds">
@@ -153,7 +157,7 @@
           <div class="row" role="group" aria-label={t('flow.instances')}>{#each x.instances as i (i.processInstanceKey)}<button type="button" class="plain small" aria-pressed={shown(x) === i.processInstanceKey} onclick={() => { picked = i.processInstanceKey; }}>{words(i.processDefinitionId)}{#if i.hasIncident}<span class="bad"> !</span>{/if}</button>{/each}</div>
         {/if}
       </header>
-        {#key shown(x)}<Flow instance={shown(x)} change={v => ask(change(shown(x), v), payment.again)} known />{/key}
+        {#key shown(x)}<Flow instance={shown(x)} change={may(`POST /api/v1/instances/${shown(x)}/variables`, tenants()) ? v => ask(change(shown(x), v), payment.again) : undefined} known />{/key}
       </section>
 
       {#if record.data && !x.request}<Journal record={record.data} />{/if}

@@ -1,78 +1,88 @@
 <script lang="ts">
-  import { ask } from '../act/ask.svelte';
-  import { pauseOrResume } from '../act/rails';
-  import { places, type Rail, rails } from '../api/rails';
-  import { amount, count } from '../format';
+  // Each account system and rail, with its health and its backlog.
+  import { confirmMove, pauseOrResume } from '../act/rails';
+  import { may } from '../api/access.svelte';
+  import { type Place, placeName, places, type Rail, rails } from '../api/rails';
+  import { count, money } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
-  import Empty from '../parts/Empty.svelte';
-  import PlaceRows from '../parts/PlaceRows.svelte';
+  import Menu from '../parts/Menu.svelte';
   import Submissions from '../parts/Submissions.svelte';
   import Time from '../parts/Time.svelte';
+  import Trouble from '../parts/Trouble.svelte';
+  import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
-  const all = load(places, c => !!c.actions, 10_000);
-  const list = load(rails, () => true, 5000);
-  const successRate = (r: Rail): string => (r.done + r.rejected ? `${Math.floor((100 * r.done) / (r.done + r.rejected))} %` : '–');
-  const latency = (r: Rail): string => (r.calls ? `${count(r.p50Millis)} / ${count(r.p99Millis)} ms` : '–');
+  const all = load(places, () => true, 5000);
+  const health = load(rails, () => true, 5000);
+  const railOf = (p: Place): Rail | undefined => health.data?.items.find(r => r.tenantId === p.tenantId && r.id === p.rail);
+  const stateOf = (p: Place): string => (p.state === 'idle' && p.lastError ? 'failing' : p.state);
+  const successRate = (r: Rail): string => `${Math.floor((100 * r.done) / (r.done + r.rejected))} %`;
+  const movable = $derived(all.data?.items.filter(p => may('POST ' + confirmMove(p).path)) ?? []);
+
+  function refresh() {
+    all.again();
+    health.again();
+  }
 </script>
 
 <h1 tabindex="-1">{t('places')}</h1>
 <section class="card">
   <header><p class="soft">{t('places.about')}</p></header>
+  {#if health.problem && health.problem.kind !== 'lost'}<Trouble problem={health.problem} again={health.again} />{/if}
   <Answer of={all}>
-    {#snippet children(page)}<PlaceRows places={page.items} changed={all.again} />{/snippet}
-  </Answer>
-</section>
-<section class="card">
-  <header><h2>{t('rails')}</h2><p class="soft small">{t('rails.about')}</p></header>
-  <Answer of={list}>
     {#snippet children(page)}
-      {#if page.items.length}
-        <table class="folds" aria-label={t('rails')}>
-          <thead>
+      <table class="folds" aria-label={t('places')}>
+        <thead>
+          <tr>
+            <th>{t('legs.place')}</th><th>{t('rail.state')}</th><th class="end">{t('places.backlog')}</th><th class="end">{t('rail.latency')}</th>
+            <th class="end">{t('rail.success')}</th><th class="end">{t('rail.float')}</th><th><span class="hidden">{t('actions')}</span></th>
+          </tr>
+        </thead>
+        <tbody>
+          {#each page.items as p (placeName(p))}
+            {@const r = railOf(p)}
             <tr>
-              <th>{t('rail.name')}</th><th>{t('rail.state')}</th><th class="end">{t('rail.latency')}</th><th class="end">{t('rail.success')}</th>
-              <th class="end">{t('rail.float')}</th><th class="end">{t('rail.open')}</th><th><span class="hidden">{t('actions')}</span></th>
+              <td class="name wrap"><span class="mono">{placeName(p)}</span><div class="soft small">{t(p.rail ? 'rail.name' : 'places.system')}, {p.kind}</div></td>
+              <td class="wide wrap state">
+                <Badge kind="rail" value={stateOf(p)} />
+                {#if r?.pause}<div class="soft small">{r.pause.by ? `${r.pause.by}: ` : ''}{r.pause.reason}</div>{/if}
+                {#if p.lastError}<div class="soft small">{p.lastError}{#if p.lastErrorAt}{' '}(<Time at={p.lastErrorAt} />){/if}</div>{/if}
+              </td>
+              <td class="end" data-label={t('places.backlog')}>
+                {p.partial ? '≥ ' : ''}{count(p.backlog)}
+                {#if r?.inDoubt}<div class="bad small">{t('rail.inDoubt', { n: r.inDoubt })}</div>{/if}
+                {#if p.oldestWaiting}
+                  <div class="small"><a href={to('/payments/' + part(p.oldestWaiting.transactionId))}>{t('places.oldest')}: <Time at={p.oldestWaiting.acceptedAt} /></a></div>
+                {/if}
+              </td>
+              <td class="end whole" data-label={t('rail.latency')}>{#if p.calls}{count(p.p50Millis)} / {count(p.p99Millis)} ms{/if}</td>
+              <td class="end whole" data-label={t('rail.success')}>{#if r && r.done + r.rejected}{successRate(r)}{/if}</td>
+              <td class="end whole" data-label={t('rail.float')}>{#if r?.balance}
+                {money(r.balance.available.amount, r.balance.available.currency)}
+                <div class="soft small">{#if r.balance.low}<strong class="bad">{t('rail.low')}</strong>{/if} <Time at={r.balance.at} /></div>
+              {/if}</td>
+              <td class="end push">{#if r}<ActButton act={pauseOrResume(r)} done={refresh}>{t(r.pause ? 'rail.resume' : 'rail.pause')}</ActButton>{/if}</td>
             </tr>
-          </thead>
-          <tbody>
-            {#each page.items as r (r.tenantId + '/' + r.id)}
-              <tr>
-                <td class="wide wrap"><span class="mono">{r.id}</span> <span class="soft small">{r.tenantId}, {r.kind}</span></td>
-                <td class="wide wrap">
-                  <Badge kind="rail" value={r.state} />
-                  {#if r.pause}<span class="soft small">{r.pause.by ? `${r.pause.by}: ` : ''}{r.pause.reason}</span>{/if}
-                </td>
-                <td class="end"><span class="fold">{t('rail.latency')}</span>{latency(r)}</td>
-                <td class="end"><span class="fold">{t('rail.success')}</span>{successRate(r)}</td>
-                <td class="end">
-                  <span class="fold">{t('rail.float')}</span>
-                  {#if r.balance}
-                    {amount(r.balance.available.amount, r.balance.available.currency)} {r.balance.available.currency}
-                    {#if r.balance.low}<strong class="bad">{t('rail.low')}</strong>{/if}
-                    <span class="soft small"><Time at={Date.parse(r.balance.at)} /></span>
-                  {:else}–{/if}
-                </td>
-                <td class="end">
-                  <span class="fold">{t('rail.open')}</span>{count(r.open)}
-                  {#if r.inDoubt}<strong class="bad">{t('rail.inDoubt', { n: r.inDoubt })}</strong>{/if}
-                </td>
-                <td class="end push">
-                  <button type="button" onclick={() => ask(pauseOrResume(r), list.again)}>{t(r.pause ? 'rail.resume' : 'rail.pause')}</button>
-                </td>
-              </tr>
-            {/each}
-          </tbody>
-        </table>
-      {:else}<Empty title={t('rails.none')}>{t('rails.none.more')}</Empty>{/if}
+          {/each}
+        </tbody>
+      </table>
+      {#if movable.length}
+        <div class="row move small">
+          <Menu label={t('places.move')}>
+            {#each movable as p (placeName(p))}<ActButton act={confirmMove(p)} done={refresh}>{placeName(p)}</ActButton>{/each}
+          </Menu>
+        </div>
+      {/if}
     {/snippet}
   </Answer>
 </section>
 <Submissions />
 
 <style>
-  .fold { display: none; margin-right: .35rem; color: var(--soft); font-size: var(--s); }
-  @media (max-width: 44rem) { .fold { display: inline; } }
+  .name { min-width: 11rem; }
+  .state { max-width: 22rem; }
+  .move { padding: .6rem 1rem; border-top: 1px solid var(--line); }
 </style>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { may } from '../api/access.svelte';
   import * as payhub from '../api/payhub';
   import Diagram from '../flow/Diagram.svelte';
   import type { Model, Sign } from '../flow/viewer';
@@ -40,7 +41,7 @@
           {#each versions.data?.items ?? [] as v (v.processDefinitionKey)}<a href={to('/processes/' + v.processDefinitionKey)} aria-current={v.processDefinitionKey === id ? 'page' : undefined}>{t('process.version')} {v.version}</a>{/each}
           <span>{t('process.deployed')} <Time at={d.deployedAt} /></span></p>
         </div><div class="row">
-          {#if d.active}<button type="button" onclick={() => { migrating = true; }}>{t('migrate.all')}</button>{/if}
+          {#if d.active && may('POST /v2/process-instances/migration')}<button type="button" onclick={() => { migrating = true; }}>{t('migrate.all')}</button>{/if}
           <a class="button" href={payhub.modelAddress(id)} download="{d.processDefinitionId}.bpmn">{t('process.download')}</a>
         </div>
       </header>

@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { ask } from '../act/ask.svelte';
   import { changeStatement } from '../act/statements';
   import * as payhub from '../api/payhub';
   import * as api from '../api/reconciliations';
   import type { List } from '../api/types';
   import { amount, count, money, place } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import ActionRows from '../parts/ActionRows.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
@@ -37,7 +37,7 @@
             <a class="button" href={api.report(id)} download="reconciliation.csv">{t('run.report')}</a>
             {#if !r.dryRun && r.result.carried !== undefined}<a class="button" href={to(`/days/${part(r.tenantId)}/${r.date}`)}>{t('run.close')}</a>{/if}
             {#if r.result.statement && !r.dryRun && !r.withdrawn && !pending}
-              <button type="button" onclick={() => ask(changeStatement(r, 'withdraw'), () => { run.again(); actions.again(); })}>{t('statement.withdraw')}</button>
+              <ActButton act={changeStatement(r, 'withdraw')} done={() => { run.again(); actions.again(); }}>{t('statement.withdraw')}</ActButton>
             {/if}
           </div>
         {/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { once } from '../act/once';
+  import { may } from '../api/access.svelte';
   import * as finance from '../api/finance';
   import { type Problem, problemOf } from '../api/problem';
   import * as api from '../api/reconciliations';
@@ -59,7 +60,7 @@
 
 <h1 tabindex="-1">{t('reconciliations')}</h1>
 <div class="stack">
-  <section class="card">
+  <section class="card" hidden={!may('POST /api/v1/reconciliations')}>
     <form onsubmit={start}>
       <label><span>{t('run.tenant')}</span><input required list="tenants" bind:value={tenant} /></label>
       <datalist id="tenants">{#each tenants.data ?? [] as x (x.id)}<option value={x.id}></option>{/each}</datalist>

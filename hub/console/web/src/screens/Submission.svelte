@@ -1,11 +1,13 @@
 <script lang="ts">
   import { ask } from '../act/ask.svelte';
   import { decide, seal, upload } from '../act/submissions';
+  import { may } from '../api/access.svelte';
   import { type Problem, problemOf } from '../api/problem';
   import { base64 } from '../api/reconciliations';
   import { download, type Submission, submission } from '../api/submissions';
   import { count, money } from '../format';
   import { load } from '../load.svelte';
+  import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import More from '../parts/More.svelte';
@@ -39,9 +41,9 @@
         <p class="row"><Badge kind="submission" value={s.state} /><span class="soft wrap">{s.reason ?? ''}</span></p>
       </header>
       <div class="row">
-        {#if s.state === 'GATHERING'}<button type="button" onclick={() => ask(seal(s), found.again)}>{t('submission.seal')}</button>{/if}
-        {#if s.decisions.length}<button type="button" onclick={() => ask(decide(s), found.again)}>{t('act.decide')}</button>{/if}
-        {#if s.hasFile && s.total}
+        {#if s.state === 'GATHERING'}<ActButton act={seal(s)} done={found.again}>{t('submission.seal')}</ActButton>{/if}
+        {#if s.decisions.length}<ActButton act={decide(s)} done={found.again}>{t('act.decide')}</ActButton>{/if}
+        {#if s.hasFile && s.total && may(`POST /api/v1/rails/${part(tenant)}/${part(rail)}/responses`)}
           <button type="button" onclick={() => attempt(() => download(s))}>{t('submission.download')}</button>
           <label>{t('submission.upload')} <input type="file" onchange={({ currentTarget }) => attempt(() => choose(s, currentTarget))} /></label>
         {/if}

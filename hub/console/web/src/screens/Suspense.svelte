@@ -2,7 +2,7 @@
   // The queue of the money that is still in suspense.
   import { tenants } from '../api/finance';
   import * as payhub from '../api/payhub';
-  import { idOf, money, party } from '../format';
+  import { idOf, money, isPhone, party } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
@@ -38,7 +38,7 @@
               {@const request = requestFor(x.transactionId)}
               {@const arrival = x.details?.legs?.find(l => l.id === 'payer')}
               <tr>
-                <td class="wide wrap"><strong>{x.details?.summary?.payerName ?? ''}</strong> <span class="soft">{party(x.payer)}</span></td>
+                <td class="wide wrap"><strong>{x.details?.summary?.payerName ?? ''}</strong> <span class="soft" class:whole={isPhone(party(x.payer))}>{party(x.payer)}</span></td>
                 <td class="wide wrap">
                   <span class="mono">{x.details?.summary?.receipt ?? ''}</span>
                   <span class="soft small">{x.payeeTenantId}{arrival?.rail ? `/${arrival.rail}` : ''}</span>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { may } from '../api/access.svelte';
   import { exactly } from '../api/json';
   import { operator } from '../api/operator.svelte';
   import { Problem, problemOf } from '../api/problem';
@@ -57,6 +58,7 @@
 
 <Answer of={task}>
   {#snippet children(x)}
+    {@const isWorkable = x.state === 'CREATED' && may(`POST /v2/user-tasks/${id}/completion`)}
     <div class="stack">
       <header class="head">
         <div>
@@ -64,9 +66,9 @@
           <h1 tabindex="-1">{x.name || words(x.elementId)}</h1>
           <p class="row soft"><Badge kind="task" value={x.state} /><Time at={x.creationDate} /></p>
         </div>
-        {#if x.state === 'CREATED' && x.assignee}
+        {#if isWorkable && x.assignee}
           <button type="button" disabled={busy} onclick={() => send(() => tasks.unassign(id))}>{t('task.unassign')}</button>
-        {:else if x.state === 'CREATED'}
+        {:else if isWorkable}
           <form class="row" onsubmit={claim}>
             {#if !session.user}<input required bind:value={name} aria-label={t('task.name')} placeholder={t('task.name')} />{/if}
             <button class="main" disabled={busy}>{t('task.claim')}</button>
@@ -92,7 +94,7 @@
                 {:else}<label><span>{t('task.json')}</span><textarea class="mono" rows="4" bind:value={json}></textarea></label>{/if}
               </fieldset>
               {#if problem}<Trouble {problem} />{/if}
-              {#if x.state === 'CREATED'}
+              {#if isWorkable}
                 <p class="row"><button type="button" class="main" disabled={!mine || busy || (!!schema && !form)} onclick={complete}>{t('task.complete')}</button>{#if !mine}<span class="soft">{t('task.claim.first')}</span>{/if}</p>
               {/if}
             </section>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The endpoints come from the operations API, and the deliveries of the chosen one from the payment API.
+  // The endpoints of the user's tenants, and the deliveries of the chosen one.
   import { get } from '../api/call';
   import type { Result } from '../api/types';
   import { load } from '../load.svelte';

@@ -1,4 +1,5 @@
 // The pages that are loaded on demand. They share one file, which compresses better than a file for each.
+export { default as Account } from './Account.svelte';
 export { default as Accounts } from './Accounts.svelte';
 export { default as Action } from './Action.svelte';
 export { default as Batch } from './Batch.svelte';

@@ -1,12 +1,12 @@
 // French texts. The type makes the build fail if a key of the English catalogue is missing.
 import type { Texts } from './index.svelte';
-import { clerkFr } from './clerk';
-import { payrollFr } from './payroll';
-import { railsFr } from './rails';
-import { reasonsFr } from './reasons';
-import { statementsFr } from './statements';
-import { correctionsFr } from './corrections';
-import { workFr } from './work';
+import { clerkFr } from './fr/clerk';
+import { payrollFr } from './fr/payroll';
+import { railsFr } from './fr/rails';
+import { reasonsFr } from './fr/reasons';
+import { statementsFr } from './fr/statements';
+import { correctionsFr } from './fr/corrections';
+import { workFr } from './fr/work';
 
 export const fr: Texts = {
   ...clerkFr,
@@ -34,6 +34,8 @@ export const fr: Texts = {
   'copy.short': 'Copier',
   'loading': 'Chargement',
   'broken': 'Impossible d’afficher cette page',
+  'denied': 'Accès refusé',
+  'denied.title': 'Vos rôles ne donnent pas accès à cette page.',
   'missing': 'Introuvable',
   'missing.title': 'Cette page n’existe pas.',
   'pages': 'Pagination',
@@ -130,7 +132,7 @@ export const fr: Texts = {
   'batch.blocked': 'Des lignes précédentes attendent leur système ou un opérateur. Lignes qui ne peuvent pas encore démarrer : {rows}.',
   'batch.paid': 'Montant payé',
   'batch.money': '{paid} sur {total} {currency}',
-  'batch.correlation': 'ID de corrélation',
+  'batch.correlation': 'Clé d’idempotence',
   'batch.result': 'Télécharger les résultats',
   'batch.none': 'Aucun paiement à afficher.',
   'batch.subject': '{file} : {ongoing} paiements en attente',
@@ -158,7 +160,7 @@ export const fr: Texts = {
   'payment.from.to': 'de {payer} à {payee}',
   'payment.facts': 'Détails',
   'payment.id': 'ID de transaction',
-  'payment.correlation': 'ID de corrélation de l’appelant',
+  'payment.correlation': 'Clé d’idempotence de l’appelant',
   'payment.reference': 'Référence de l’appelant',
   'payment.quote': 'ID de cotation',
   'payment.instance': 'Numéro du flux',
@@ -194,7 +196,7 @@ export const fr: Texts = {
   'payment.IN_DOUBT.means': 'Le résultat n’est pas encore connu.',
 
   'refunds': 'Remboursements',
-  'refunds.total': 'Montant restitué au payeur : {amount}.',
+  'refunds.total': 'Montant remboursé au payeur : {amount}.',
   'refunds.left': 'Remboursable : {amount}',
   'refund.PENDING': 'Remboursement en cours',
   'refund.IN_DOUBT': 'Remboursement en suspens',
@@ -264,6 +266,8 @@ export const fr: Texts = {
   'leg.open': 'Non confirmée',
   'leg.held': 'Réservée',
   'leg.done': 'Passée',
+  'legs.back.payer': 'Retourné par le bénéficiaire',
+  'legs.back.payee': 'Payeur d’origine',
   'legs.role.payer': 'Payeur',
   'legs.role.payee': 'Bénéficiaire',
   'legs.role.fee': 'Frais',
@@ -335,13 +339,13 @@ export const fr: Texts = {
   'variables': 'Variables',
   'variables.then': 'Variables à cette étape',
   'variables.filter': 'Filtrer par nom',
-  'variables.instance': 'Portée du processus',
+  'variables.instance': 'Tout le flux',
   'variables.none': 'Aucune variable.',
   'variables.change': 'Modifier',
   'variables.change.one': 'Modifier {name}',
 
   'incidents': 'Incidents',
-  'incidents.about': 'Instances de processus bloquées jusqu’à l’intervention d’un opérateur.',
+  'incidents.about': 'Flux bloqués jusqu’à l’intervention d’un opérateur.',
   'incidents.none': 'Aucun incident ouvert.',
   'incidents.none.resolved': 'Aucun incident résolu.',
   'incidents.none.more': 'Un incident est créé lorsqu’un job a épuisé ses tentatives ou qu’une expression échoue.',
@@ -351,14 +355,14 @@ export const fr: Texts = {
   'incident.error': 'Erreur',
   'incident.since': 'Création',
 
-  'instance': 'Instance de processus',
+  'instance': 'Instance de flux',
   'instance.INCIDENT': 'Incident',
   'instance.ACTIVE': 'Active',
   'instance.COMPLETED': 'Terminée',
   'instance.TERMINATED': 'Annulée',
   'instance.process': '{name}, version {version}',
   'instance.parent': 'Instance parente',
-  'instance.called': 'Processus appelé : {name}',
+  'instance.called': 'Flux appelé : {name}',
 
   'inbox': 'File des exceptions',
   'inbox.about': 'Messages entrants sans paiement correspondant.',
@@ -374,7 +378,7 @@ export const fr: Texts = {
   'inbox.late': 'Tardif',
   'inbox.buffered': 'En attente',
   'inbox.correlated': 'Corrélé',
-  'inbox.started': 'Processus démarré',
+  'inbox.started': 'Flux démarré',
   'inbox.forwarded': 'Transféré',
   'inbox.duplicate': 'Doublon',
   'message': 'Message',
@@ -393,18 +397,18 @@ export const fr: Texts = {
   'queue.name': 'Nom du message attendu, s’il est différent',
   'queue.compensate': 'Régulariser',
   'queue.compensate.title': 'Passer une écriture de régularisation conforme au message',
-  'queue.refund': 'Restituer les fonds',
-  'queue.refund.title': 'Restituer les fonds à l’émetteur',
+  'queue.refund': 'Rembourser',
+  'queue.refund.title': 'Rembourser l’émetteur',
   'queue.dismiss': 'Classer sans suite',
   'queue.dismiss.title': 'Classer le message sans suite',
 
-  'processes': 'Processus',
+  'processes': 'Flux',
   'processes.business': 'Flux métier',
   'processes.internal': 'Flux internes',
   'processes.internal.about': 'Ils sont démarrés par payhub ou appelés par d’autres flux.',
   'processes.filter': 'Filtrer par nom',
-  'processes.none': 'Aucun processus correspondant.',
-  'process': 'Processus',
+  'processes.none': 'Aucun flux correspondant.',
+  'process': 'Flux',
   'process.name': 'Nom',
   'process.id': 'ID',
   'process.version': 'Version',
@@ -428,7 +432,7 @@ export const fr: Texts = {
   'deploy.done': 'Ressources déployées :',
   'migrate': 'Migrer',
   'migrate.all': 'Migrer les instances',
-  'migrate.title': 'Migrer vers une autre définition de processus',
+  'migrate.title': 'Migrer vers un autre flux ou une autre version',
   'migrate.subject.all': 'Toutes les instances en cours de {name}, version {version}',
   'migrate.target': 'Définition cible',
   'migrate.mapping': 'Correspondance des éléments',
@@ -834,6 +838,8 @@ export const fr: Texts = {
   'accounts.account': 'Compte',
   'accounts.holder': 'Titulaire',
   'accounts.balance': 'Solde',
+  'accounts.entries': 'Historique',
+  'accounts.entries.none': 'Aucun mouvement sur ce compte.',
   'accounts.available': 'Disponible',
   'accounts.alias': 'Alias',
   'accounts.alias.type': 'Type d’alias',

@@ -8,12 +8,14 @@
   import { count } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
+  import Menu from '../parts/Menu.svelte';
   import More from '../parts/More.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { filter, route, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
-  import { amountsOf, labelOf, pageOf, summaryOf } from './item';
+  import { amountsOf, labelOf, pageOf } from './item';
+  import ItemText from './ItemText.svelte';
 
   /** counts are those of all tenants. */
   let { counts = [], tenant, findings }: { counts?: Work[]; tenant: string; findings: Cluster['findings'] } = $props();
@@ -42,6 +44,12 @@
   }
 </script>
 
+{#snippet choice(item: WorkItem, offer: Offer)}
+  {@const page = pageOf(item)}
+  {#if page && needsItsPage(item, offer)}<a class="button" class:main={offer.main} href={page}>{labelOf(item, offer)}…</a>
+  {:else}<button type="button" class:main={offer.main} onclick={() => take(item, offer)}>{labelOf(item, offer)}</button>{/if}
+{/snippet}
+
 <section class="card" aria-label={t('needs')}>
   <header>
     <h2>{t('needs')}</h2>
@@ -61,17 +69,21 @@
             {@const page = pageOf(item)}
             <li>
               <div class="what wrap">
-                {#if page}<a href={page}>{summaryOf(item)}</a>{:else}{summaryOf(item)}{/if}
+                <ItemText {item} {page} />
+                {#if item.evidence}<div class="evidence"><ItemText item={item.evidence} /></div>{/if}
                 <p class="soft small">{[named('work', item.kind), item.tenantId].filter(Boolean).join(' · ')}{#if item.since}{' · '}<Time at={item.since} />{/if}</p>
                 {#each item.unchecked ?? [] as offer (offer.id)}<p class="wait small">{t('work.unchecked', { offer: labelOf(item, offer), error: offer.error })}</p>{/each}
               </div>
               <strong class="wrap">{amountsOf(item)}</strong>
               {#if item.offers.length}
+                {@const main = item.offers.find(o => o.main)}
+                {@const others = item.offers.filter(o => o !== main)}
                 <div class="row small">
-                  {#each item.offers as offer (offer.id)}
-                    {#if page && needsItsPage(item, offer)}<a class="button" href={page}>{labelOf(item, offer)}…</a>
-                    {:else}<button type="button" onclick={() => take(item, offer)}>{labelOf(item, offer)}</button>{/if}
-                  {/each}
+                  {#if main}{@render choice(item, main)}{/if}
+                  {#if item.offers.length === 1 && !main}{@render choice(item, others[0])}
+                  {:else if others.length}
+                    <Menu label={t(main ? 'work.others' : 'work.choose')}>{#each others as offer (offer.id)}{@render choice(item, offer)}{/each}</Menu>
+                  {/if}
                 </div>
               {/if}
             </li>
@@ -79,8 +91,8 @@
         </ul>
       {:else if list.problem}
         <p class="none soft">{t('work.unknown')}</p>
-      {:else if kind || after}
-        {#if !unreadable.length}<p class="none soft">{t('work.none')}</p>{/if}
+      {:else if kind || after || next}
+        {#if !unreadable.length && !next}<p class="none soft">{t('work.none')}</p>{/if}
       {:else if !unreadable.length && !findings.length}
         <p class="none row"><svg viewBox="0 0 16 16" aria-hidden="true"><path d="m3 8.5 3.2 3.2L13 5" /></svg> <strong>{t('needs.none')}</strong></p>
       {/if}
@@ -94,6 +106,7 @@
   li { display: flex; flex-wrap: wrap; gap: .35rem 1rem; padding: .6rem 1rem; }
   li + li { border-top: 1px solid var(--line); }
   .what { flex: 1 1 16rem; }
+  .evidence { margin-block: .3rem; padding-left: .7rem; border-left: 3px solid var(--line); }
   li .row { flex-basis: 100%; }
   li button, .button { white-space: normal; }
   .none { padding: .9rem 1rem; }
