@@ -2152,6 +2152,33 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/ledgers/{tenant}/accounts/{account}/set:
+    post:
+      operationId: setAccountAttributes
+      tags: [actions]
+      summary: "Set an account's attributes"
+      description: "They replace the present ones. Only the tenant's limits and hooks read them."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: account, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason, accountAttributes]
+              properties:
+                reason: {type: string}
+                accountAttributes: {type: object, additionalProperties: {type: string}}
+            example: {reason: identity verified, accountAttributes: {tier: "2"}}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/instances/cancel:
     post:
       operationId: cancelInstances
@@ -3009,7 +3036,7 @@ components:
     LedgerAccount:
       allOf:
         - {$ref: "#/components/schemas/AccountDetails"}
-        - {type: object, required: [account, status, balance, held, available], properties: {account: {type: string}, status: {type: string, enum: [OPEN, FROZEN, CLOSED]}, balance: {type: string}, held: {type: string}, available: {type: string}}}
+        - {type: object, required: [account, status, balance, held, available], properties: {account: {type: string}, status: {type: string, enum: [OPEN, FROZEN, CLOSED]}, balance: {type: string}, held: {type: string}, available: {type: string}, accountAttributes: {type: object, additionalProperties: {type: string}}}}
     Attachment:
       type: object
       required: [target]
@@ -3017,7 +3044,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
+    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, set-attributes, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
     Target:
       type: object
       additionalProperties: false
@@ -3040,6 +3067,7 @@ components:
         despite: {type: string, description: "refund: the earlier refund that no longer counts"}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {$ref: "#/components/schemas/SubmissionTarget"}
+        accountAttributes: {type: object, additionalProperties: {type: string}}
         day: {type: string, format: date}
         rail: {type: string}
     SubmissionTarget: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
@@ -3193,6 +3221,7 @@ components:
         despite: {type: string}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {$ref: "#/components/schemas/SubmissionTarget"}
+        accountAttributes: {type: object, additionalProperties: {type: string}}
         day: {type: string, format: date}
         rail: {type: string}
         done: {type: boolean}
@@ -4172,7 +4201,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, stops or waits"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}

@@ -30,9 +30,11 @@ type Dependencies struct {
 	Rails       places.Set
 	Submissions *submission.Service
 	Exceptions  ExceptionQueue
+	// Overdue is how long a flow may wait without a timer before it is listed. Zero lists none.
+	Overdue time.Duration
 	// Engine may be nil.
 	Engine *sdk.Client
-	// Batches may be nil. With it, Now is required.
+	// Batches may be nil. With it or with Overdue, Now is required.
 	Batches BatchEngine
 	Now     func() time.Time
 }

@@ -43,6 +43,7 @@ func sources(d Dependencies) []source {
 		statements(d),
 		receivables(d),
 		stops(d),
+		waits(d),
 	}
 }
 
