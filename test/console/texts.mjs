@@ -39,6 +39,10 @@ const cases = [
   ['incidents JOB_NO_RETRIES', '', { ...parties, amount: usd('18.20'), flow: 'loan-payout', step: 'post_to_ledger', report: 'account 7 is locked' }, '!retry'],
   ['suspense', '75.25', { variant: 'payee', payerName: 'Lerato Molefe', typed: 'gren-4' }, '!assign refund'],
   ['suspense', '0.50', { ...parties, amount: usd('240.00') }, ''],
+  ['suspense ESCROW', '60.00', parties, 'correct:payee refund'],
+  ...['MESSAGE', 'RESPONSE'].map(cause => [`waits ${cause}`, '60.00', parties, 'cancel']),
+  ['exceptions payment.start-failed', '60.00', parties, 'settle:dismiss'],
+  ['exceptions payment.collected-twice', '60.00', parties, 'refund settle:dismiss'],
   ['batches draft', '2074.25', { rows: 5, totalRows: 5, file: 'wages.csv' }, '!approve-batch reject-batch'],
   ['batches duplicate', '2074.25', { rows: 2, totalRows: 5, file: 'wages.csv' }, '!approve-new-rows approve-batch reject-batch'],
   ['failedRows', '385.50', { ...parties, rows: 1, totalRows: 5, code: 'PARTY_NOT_FOUND', file: 'wages.csv' }, '!retry-rows dismiss-rows'],
@@ -72,6 +76,13 @@ function linesOf(root) {
 }
 
 export function texts() {
+  test('the command line’s copy of the texts is the console’s', () => {
+    const read = path => readFileSync(file('../../hub/' + path), 'utf8');
+    const catalogue = ['en', 'corrections'].map(name => read(`console/web/src/texts/${name}.ts`)).join('\n');
+    const texts = [...catalogue.matchAll(/^ {2}'((?:does|moves|risk|warning|operation|legs\.role)\.[^']+|effect\.movements)': '(.*)',$/gm)];
+    assert.deepEqual(JSON.parse(read('internal/cli/actiontext/words.json')), Object.fromEntries(texts.map(([, key, text]) => [key, text])));
+  });
+
   test('the texts of every kind of item and action are those of texts.txt', async () => {
     const actions = JSON.parse(readFileSync(file('texts.actions.json'), 'utf8'));
     const route = async c => {

@@ -226,6 +226,7 @@ export const en = {
   'journal.STEP': 'Money task',
   'journal.REPORT': 'Result',
   'journal.SIGNAL': 'Signal',
+  'journal.WITHDRAWN': 'Task withdrawn',
   'journal.RESTORED': 'Restored from a backup',
   'journal.SETTLING': 'Settlement started',
   'journal.SETTLED': 'Settlement ended',
@@ -519,6 +520,7 @@ export const en = {
   'action.kind.fund': 'Account funding',
   'action.kind.block-account': 'Account block',
   'action.kind.unblock-account': 'Account unblock',
+  'action.kind.set-attributes': 'Change of an account’s attributes',
   'action.kind.settle': 'Exception resolution',
   'action.kind.engine': 'Engine command',
 

@@ -227,6 +227,7 @@ export const fr: Texts = {
   'journal.STEP': 'Tâche monétaire',
   'journal.REPORT': 'Résultat',
   'journal.SIGNAL': 'Signal',
+  'journal.WITHDRAWN': 'Tâche retirée',
   'journal.RESTORED': 'Restauré d’une sauvegarde',
   'journal.SETTLING': 'Dénouement lancé',
   'journal.SETTLED': 'Dénouement terminé',
@@ -520,6 +521,7 @@ export const fr: Texts = {
   'action.kind.fund': 'Approvisionnement de compte',
   'action.kind.block-account': 'Blocage de compte',
   'action.kind.unblock-account': 'Déblocage de compte',
+  'action.kind.set-attributes': 'Modification des attributs d’un compte',
   'action.kind.settle': 'Traitement d’une exception',
   'action.kind.engine': 'Commande du moteur',
 

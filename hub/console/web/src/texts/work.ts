@@ -90,6 +90,11 @@ export const workEn = {
   'item.files.key-expired': '',
   'item.files.unreachable': 'Payouts cannot be sent to {place}, because the connection or the login fails.',
   'item.statements': 'A statement for {date} is uploaded. It is used only once a second user has approved it.',
+  'item.waits.MESSAGE': 'A payment of {amount} has waited too long for a message, and no timer will end that wait.',
+  'item.waits.RESPONSE': 'A payment of {amount} has waited too long for its caller’s response, and no timer will end that wait.',
+  'item.suspense.ESCROW': '{amount} is still in an escrow account, although its payment’s flow has ended.',
+  'item.exceptions.payment.start-failed': 'A flow could not pass a payment’s money on, so it is still in the account that was credited.',
+  'item.exceptions.payment.collected-twice': 'The payer may have paid twice: a rail collected a payment late, after the payer was asked again.',
   'item.receivables': '{amount} had to be taken back from an account that could not pay it, and is still owed.',
 
   'item.parties': 'From {payer} to {payee}',
@@ -110,8 +115,11 @@ export const workEn = {
   'item.debit': 'Total with fees:',
   'work.others': 'Other actions',
   'work.choose': 'Choose an action',
+  'work.waits': 'Overdue waits',
   'work.failedRows': 'Unpaid rows of batches',
 
+  'offer.waits.cancel': 'Stop the flow',
+  'offer.suspense.correct:payee': 'Move to an account',
   'offer.failedRows.retry-rows': 'Correct and retry',
   'offer.failedRows.dismiss-rows': 'Leave unpaid',
   'offer.effect.dismiss-rows': 'No money moves. The rows leave this list, and can still be retried from the batch’s page.',

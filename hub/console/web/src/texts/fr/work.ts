@@ -91,6 +91,11 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'item.files.key-expired': 'Un fichier pour {place} ne peut pas être écrit, car une clé a expiré.',
   'item.files.unreachable': 'Des versements ne peuvent pas être envoyés à {place}, car la connexion ou l’authentification échoue.',
   'item.statements': 'Un relevé du {date} est importé. Il ne compte qu’une fois approuvé par un second utilisateur.',
+  'item.waits.MESSAGE': 'Un paiement de {amount} attend un message depuis trop longtemps, et aucun délai n’y mettra fin.',
+  'item.waits.RESPONSE': 'Un paiement de {amount} attend la réponse de son émetteur depuis trop longtemps, et aucun délai n’y mettra fin.',
+  'item.suspense.ESCROW': '{amount} restent sur un compte séquestre, alors que le flux du paiement est terminé.',
+  'item.exceptions.payment.start-failed': 'Un flux n’a pas pu transmettre les fonds d’un paiement, qui restent sur le compte crédité.',
+  'item.exceptions.payment.collected-twice': 'Le payeur a peut-être payé deux fois : un rail a encaissé en retard, après une nouvelle demande.',
   'item.receivables': '{amount} devaient être repris sur un compte qui n’a pas pu les payer, et restent dus.',
 
   'item.parties': 'De {payer} à {payee}',
@@ -111,8 +116,11 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'item.debit': 'Total avec les frais :',
   'work.others': 'Autres actions',
   'work.choose': 'Choisir une action',
+  'work.waits': 'Attentes trop longues',
   'work.failedRows': 'Lignes de lots impayées',
 
+  'offer.waits.cancel': 'Arrêter le flux',
+  'offer.suspense.correct:payee': 'Déplacer vers un compte',
   'offer.failedRows.retry-rows': 'Corriger et relancer',
   'offer.failedRows.dismiss-rows': 'Laisser impayé',
   'offer.effect.dismiss-rows': 'Aucun mouvement de fonds. Les lignes quittent cette liste, et peuvent encore être relancées depuis la page du lot.',
