@@ -101,7 +101,6 @@ if (all) {
     await picture(join(all, `${name}-phone.png`), path, text, { ...how, width: 390 });
   }
 } else {
-  await picture(docs + 'console-overview.png', '/', 'Needs attention');
   await picture(docs + 'console-payment.png', `/payments/${paid[0]}`, 'Partially refunded', { height: 1130 });
   await picture(docs + 'console-payments.png', '/payments', '42.00', { dark: true, height: 900 });
   await picture(docs + 'console-day-close.png', `/days/greenbank/${date}`, 'Closing position', { height: 660 });
@@ -113,7 +112,7 @@ if (all) {
   await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'No account has this number', { height: 900 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
   const demo = await startDemo(newFolder());
-  await picture(docs + 'console-demo.png', '/', 'Book a break', { origin: demo.origin, height: 900 });
+  await picture(docs + 'console-demo.png', '/', 'Book a break', { origin: demo.origin, height: 972 });
   await demo.stop();
 }
 await close();

@@ -46,8 +46,7 @@ async function start() {
   };
   hub = await import('./hub.mjs?' + new URLSearchParams({ security: JSON.stringify(security) }));
   await hub.call('POST', '/v1/webhooks', { url: issuer + '/shop', types: ['payment.committed'] }, as('payment-client'));
-  const party = id => ({ type: 'MSISDN', id });
-  const order = { from: party('27710101999'), to: { ...party('27713803912'), institution: 'bluebank' }, amount: '12.34', currency: 'USD' };
+  const order = { from: { type: 'MSISDN', id: '27710101999' }, to: { type: 'ACCOUNT_ID', id: 'green-shop', institution: 'greenbank' }, amount: '12.34', currency: 'USD' };
   payment = (await hub.call('POST', '/v1/payments', order, as('payment-client'))).id;
   await hub.eventually('it is paid', async () => (await hub.call('GET', `/api/v1/transfers/${payment}`, undefined, as('operator'))).state === 'COMMITTED');
   await hub.call('POST', `/api/v1/transfers/${payment}/refund`, { reason: 'goods returned' }, as('operator'));
@@ -68,7 +67,8 @@ async function tour(user) {
     await visit(page, '/nowhere');
     await page.getByRole('heading', { name: 'Not found' }).waitFor();
     await visit(page, path);
-    await page.waitForFunction(() => !/^(Not found|undefined)$/.test(document.querySelector('main h1')?.innerText) && !document.querySelector('main :is(.outline, [aria-busy=true])'));
+    await page.waitForFunction(() => !/^(Not found|undefined)$/.test(document.querySelector('main h1')?.innerText) && !document.querySelector('main :is(.outline, [aria-busy=true])'))
+      .catch(e => { throw new Error(`${path}: ${e.message}`); });
     await hub.eventually('its requests have ended', () => !pending.size);
     await page.evaluate(() => new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))));
     for (const label of await page.getByRole('main').getByRole('button').allInnerTexts()) buttons.add(label);
@@ -95,7 +95,7 @@ export function secured() {
       const { page, done, paths, changes } = await tour('operator');
       assert.ok(paths.includes('/accounts') && paths.includes('/cluster'));
       assert.deepEqual(changes, ['Reject', 'Refund', 'Correct', 'Upload', 'Reconcile', 'Pause', 'Fund']);
-      assert.match(await deliveryOf(page), /27713803912/);
+      assert.match(await deliveryOf(page), /27710101999/);
       assert.deepEqual(await offences(page), []);
       await visit(page, '/pay');
       await page.getByText('Your roles do not include this page.').waitFor();
@@ -111,7 +111,7 @@ export function secured() {
     test('a viewer of one tenant gets no button, and no personal data', async () => {
       const { page, done, paths, changes } = await tour('viewer');
       assert.deepEqual([paths.includes('/accounts'), paths.includes('/cluster'), changes], [false, false, []]);
-      assert.doesNotMatch(await deliveryOf(page), /2771|Blue|Green/);
+      assert.doesNotMatch(await deliveryOf(page), /27710101999|green-shop|Green/);
       await fits(page, 'viewer');
       await done();
     });

@@ -29,7 +29,7 @@ export function totals() {
       const { total, points } = (await call('GET', '/api/v1/overview?period=7d')).volumes;
       const { committed } = total.currencies.find(c => c.currency === 'USD');
       const text = (await s.page.getByRole('table', { name: 'Volume' }).innerText()).replaceAll(',', '');
-      return text.includes(`${committed.amount} (${committed.count})`) && await s.page.getByRole('img', { name: /failed$/ }).locator('g').count() === Math.min(10, points.length); // all are new
+      return text.includes(`${committed.amount} (${committed.count})`) && await s.page.getByRole('img', { name: /failed$/ }).locator('g').count() === Math.min(4, points.length); // all are new
     });
     await eventually('all charts have axes', async () => await s.page.locator('figure:has(> .y):has(> .x)').count() === 4);
     await s.done();

@@ -57,7 +57,7 @@ const operationOf = (p: Planned): string => p.operation?.split(':').find(word =>
 /** The names under which the catalogue may have an action, the most specific first. */
 function namesOf(p: Planned): string[] {
   if (p.kind === 'decide') {
-    const hasOperation = !!p.typedEffect?.attempts?.length && !!operationOf(p);
+    const hasOperation = !!p.typedEffect?.movements?.length && !!operationOf(p); // A flow without legs has its own rules.
     if (hasOperation) return [`decide.${p.decision}.${operationOf(p)}`, `decide.${p.decision}`];
     return p.decision === 'retry' && !p.operation ? ['decide.retry'] : [];
   }

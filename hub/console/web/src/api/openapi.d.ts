@@ -1881,6 +1881,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/ledgers/{tenant}/accounts/{account}/set": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Set an account's attributes
+         * @description They replace the present ones. Only the tenant's limits and hooks read them.
+         */
+        post: operations["setAccountAttributes"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/instances/cancel": {
         parameters: {
             query?: never;
@@ -2644,6 +2664,9 @@ export interface components {
             balance: string;
             held: string;
             available: string;
+            accountAttributes?: {
+                [key: string]: string;
+            };
         };
         Attachment: {
             /** @description a correlation key or a process instance key */
@@ -2652,7 +2675,7 @@ export interface components {
             name?: string;
         };
         /** @enum {string} */
-        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "resume-ledger" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key";
+        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "set-attributes" | "resume-ledger" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key";
         Target: {
             account?: string;
             /** @description assign: the account's holder at the time of the request */
@@ -2676,6 +2699,9 @@ export interface components {
             despite?: string;
             statement?: components["schemas"]["StatementTarget"];
             submission?: components["schemas"]["SubmissionTarget"];
+            accountAttributes?: {
+                [key: string]: string;
+            };
             /** Format: date */
             day?: string;
             rail?: string;
@@ -2863,6 +2889,9 @@ export interface components {
             despite?: string;
             statement?: components["schemas"]["StatementTarget"];
             submission?: components["schemas"]["SubmissionTarget"];
+            accountAttributes?: {
+                [key: string]: string;
+            };
             /** Format: date */
             day?: string;
             rail?: string;
@@ -3920,7 +3949,7 @@ export interface components {
             volumes: components["schemas"]["Volumes"];
         };
         Work: {
-            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables or stops */
+            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, stops or waits */
             kind: string;
             count: number;
             oldestAt?: components["schemas"]["Time"];
@@ -8467,6 +8496,48 @@ export interface operations {
                  */
                 "application/json": {
                     reason: string;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    setAccountAttributes: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                tenant: string;
+                account: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "identity verified",
+                 *       "accountAttributes": {
+                 *         "tier": "2"
+                 *       }
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                    accountAttributes: {
+                        [key: string]: string;
+                    };
                 };
             };
         };

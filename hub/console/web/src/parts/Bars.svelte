@@ -13,7 +13,7 @@
     first?: number;
   } = $props();
   const sum = (values: number[]) => values.reduce((a, b) => a + b, 0);
-  const fewestBars = 10;
+  const fewestBars = 4;
   // The range fits the data: the empty bars before the first value are left out.
   const bars = $derived(all.slice(Math.max(0, Math.min(first ?? all.findIndex(b => sum(b.values)), all.length - fewestBars))));
   const top = $derived(scale?.top ?? 2 * Math.ceil(Math.max(1, ...bars.map(b => sum(b.values))) / 2));

@@ -76,6 +76,7 @@
   select { width: auto; }
   strong { font-weight: 600; }
   .event { width: 45%; }
+  .event a { text-decoration: underline; }
   summary { cursor: pointer; }
   pre { white-space: pre-wrap; }
 </style>

@@ -160,7 +160,7 @@ export const fr: Texts = {
   'payment.from.to': 'de {payer} à {payee}',
   'payment.facts': 'Détails',
   'payment.id': 'ID de transaction',
-  'payment.correlation': 'Clé d’idempotence de l’appelant',
+  'payment.correlation': 'Clé d’idempotence',
   'payment.reference': 'Référence de l’appelant',
   'payment.quote': 'ID de cotation',
   'payment.instance': 'Numéro du flux',

@@ -42,7 +42,7 @@ export const workEn = {
   'item.exceptions.orphaned.short': 'A message matches no payment.',
   'item.exceptions.late': 'A message about {amount} arrived when its payment no longer waited for it.',
   'item.exceptions.late.short': 'A message arrived when its payment no longer waited for it.',
-  'item.exceptions.payment.contradicted': 'A payment that an operator recorded as paid was never made. What is left of its money must go back.',
+  'item.exceptions.payment.contradicted': 'An operator recorded a payment as paid, but its provider or account system denies that. What is left of its money must go back.',
   'item.exceptions.payment.succeeded-late': 'A rail has made a payment that its sender had cancelled.',
   'item.exceptions.batch.row-paid-twice': 'A row of a batch may have been paid twice.',
   'item.exceptions.rail.credited-twice': 'Two payments have credited the same receipt.',

@@ -43,7 +43,7 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'item.exceptions.orphaned.short': 'Un message ne correspond à aucun paiement.',
   'item.exceptions.late': 'Un message portant sur {amount} est arrivé alors que son paiement ne l’attendait plus.',
   'item.exceptions.late.short': 'Un message est arrivé alors que son paiement ne l’attendait plus.',
-  'item.exceptions.payment.contradicted': 'Un paiement déclaré payé n’a jamais eu lieu. Ce qu’il en reste doit être restitué.',
+  'item.exceptions.payment.contradicted': 'Un paiement déclaré payé est démenti par le prestataire ou le système de comptes. Ce qu’il en reste doit être restitué.',
   'item.exceptions.payment.succeeded-late': 'Un rail a exécuté un paiement que son émetteur avait annulé.',
   'item.exceptions.batch.row-paid-twice': 'Une ligne d’un lot a peut-être été payée deux fois.',
   'item.exceptions.rail.credited-twice': 'Deux paiements ont crédité le même reçu.',
