@@ -1,4 +1,4 @@
-// Takes the screenshots of docs/guides/operate/console.md from a payhub dev with real payments: node pictures.mjs [FOLDER [REGEXP]], see run.
+// Takes the screenshots of docs/guides/operate/work.md from a payhub dev with real payments: node pictures.mjs [FOLDER [REGEXP]], see run.
 // With a folder, it takes one of every screen, or of those whose name matches, at the widths of a desktop and a phone.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -89,7 +89,7 @@ if (all) {
     decisions: ['/decisions', 'Evaluated'], decision: [`/decisions/${evaluation.decisionDefinitionKey}?evaluation=${evaluation.decisionEvaluationInstanceKey}`, 'Hit policy'],
     batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed rows'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
     reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '42.00'],
-    breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'],
+    breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'], account: ['/accounts/greenbank/green-1', 'View payment'],
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],
     workers: ['/workers', 'payhub.payment.deliver'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
     returned: [`/payments/${bounced}`, 'RT26001'], suspense: ['/suspense', 'Baraka'],
@@ -101,7 +101,6 @@ if (all) {
     await picture(join(all, `${name}-phone.png`), path, text, { ...how, width: 390 });
   }
 } else {
-  await picture(docs + 'console-overview.png', '/', 'Needs attention');
   await picture(docs + 'console-payment.png', `/payments/${paid[0]}`, 'Partially refunded', { height: 1130 });
   await picture(docs + 'console-payments.png', '/payments', '42.00', { dark: true, height: 900 });
   await picture(docs + 'console-day-close.png', `/days/greenbank/${date}`, 'Closing position', { height: 660 });
@@ -113,7 +112,7 @@ if (all) {
   await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'No account has this number', { height: 900 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
   const demo = await startDemo(newFolder());
-  await picture(docs + 'console-demo.png', '/', 'Book a break', { origin: demo.origin, height: 900 });
+  await picture(docs + 'console-demo.png', '/', 'Book a break', { origin: demo.origin, height: 972 });
   await demo.stop();
 }
 await close();
