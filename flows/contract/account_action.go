@@ -6,7 +6,7 @@ const (
 	ActionFund           ActionKind = "fund" // with ActionDetails.Amount and Reference
 	ActionBlockAccount   ActionKind = "block-account"
 	ActionUnblockAccount ActionKind = "unblock-account"
-	ActionSetAttributes  ActionKind = "set-attributes" // with ActionTarget.Attributes
+	ActionSetAttributes  ActionKind = "set-attributes" // with accountAttributes in ActionDetails.Variables
 )
 
 var accountActions = []ActionKind{

@@ -123,8 +123,6 @@ type ActionTarget struct {
 	Statement *StatementTarget `json:"statement,omitempty"` // accept-statement, withdraw-statement: of Tenant and Day
 
 	Submission *SubmissionTarget `json:"submission,omitempty"` // of Tenant and Rail
-
-	Attributes *map[string]string `json:"accountAttributes,omitempty"` // set-attributes: of Account; the pointer keeps the type comparable
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.

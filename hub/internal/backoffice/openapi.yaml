@@ -3067,7 +3067,6 @@ components:
         despite: {type: string, description: "refund: the earlier refund that no longer counts"}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {$ref: "#/components/schemas/SubmissionTarget"}
-        accountAttributes: {type: object, additionalProperties: {type: string}}
         day: {type: string, format: date}
         rail: {type: string}
     SubmissionTarget: {type: object, required: [effect], properties: {id: {type: string}, decision: {type: string}, version: {type: integer}, file: {type: string}, fileId: {type: string}, effect: {type: string}}}
@@ -3221,7 +3220,6 @@ components:
         despite: {type: string}
         statement: {$ref: "#/components/schemas/StatementTarget"}
         submission: {$ref: "#/components/schemas/SubmissionTarget"}
-        accountAttributes: {type: object, additionalProperties: {type: string}}
         day: {type: string, format: date}
         rail: {type: string}
         done: {type: boolean}

@@ -2,6 +2,7 @@ package places
 
 import (
 	"context"
+	"encoding/json"
 	"maps"
 	"regexp"
 	"slices"
@@ -31,7 +32,11 @@ func (k *Kinds) SetAttributes() action.Kind[Attributes] {
 		Plan:   k.planAttributes,
 		Effect: attributesEffect,
 		Run: k.onLedger(func(ctx context.Context, books *ledger.Ledger, a contract.OperatorAction, account ams.Account) (string, error) {
-			return "the attributes are set", books.SetAttributes(ctx, account, repost.Attributes(a))
+			attributes, err := repost.Attributes(a)
+			if err != nil {
+				return "", err
+			}
+			return "the attributes are set", books.SetAttributes(ctx, account, attributes)
 		}),
 	}
 }
@@ -56,14 +61,17 @@ func (k *Kinds) planAttributes(ctx context.Context, caller action.Caller, r Attr
 		}
 	}
 	if plan, err = k.planAccountChange(ctx, caller, r.AccountChange); err == nil {
-		plan.Targets[0].Attributes = &r.Attributes
+		plan.Details.Variables, err = json.Marshal(map[string]any{"accountAttributes": r.Attributes})
 	}
 	return plan, err
 }
 
 func attributesEffect(_ context.Context, a contract.OperatorAction) (action.Effect, error) {
 	var pairs []string
-	attributes := repost.Attributes(a)
+	attributes, err := repost.Attributes(a)
+	if err != nil {
+		return action.Effect{}, err
+	}
 	for _, name := range slices.Sorted(maps.Keys(attributes)) {
 		pairs = append(pairs, name+"="+attributes[name])
 	}

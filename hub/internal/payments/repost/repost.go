@@ -5,6 +5,7 @@ package repost
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -216,12 +217,12 @@ func (f *finder) findStandings(ctx context.Context) error {
 }
 
 // Attributes returns those that an action gives to its account. The map is never nil.
-func Attributes(a contract.OperatorAction) map[string]string {
-	attributes := map[string]string{}
-	if set := a.Targets[0].Attributes; set != nil {
-		maps.Copy(attributes, *set)
+func Attributes(a contract.OperatorAction) (map[string]string, error) {
+	stored := struct{ AccountAttributes map[string]string }{map[string]string{}}
+	if err := json.Unmarshal(a.Variables, &stored); err != nil {
+		return nil, fmt.Errorf("the attributes of action %s: %w", a.ID, err)
 	}
-	return attributes
+	return stored.AccountAttributes, nil
 }
 
 // findAttributes plans the last attributes of each account. Older ones might give it higher limits.
@@ -232,11 +233,14 @@ func (f *finder) findAttributes(ctx context.Context) error {
 	}
 	planned := map[ams.Account]bool{}
 	for _, a := range slices.Backward(actions) {
-		r := ledger.Record{Account: ams.Account(a.Action.Targets[0].Account), Attributes: Attributes(a.Action)}
+		r := ledger.Record{Account: ams.Account(a.Action.Targets[0].Account)}
 		if a.State != contract.ActionStateDone || planned[r.Account] {
 			continue
 		}
 		planned[r.Account] = true
+		if r.Attributes, err = Attributes(a.Action); err != nil {
+			return err
+		}
 		if err := f.add(ctx, r); err != nil {
 			return err
 		}
