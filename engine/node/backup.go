@@ -31,9 +31,7 @@ type BackupConfig struct {
 	ThinAfter time.Duration
 	// Incremental lets the periodic backups of a day share files, from data format 7 on.
 	Incremental bool
-	// IsDamaged reports whether the store has damage that an incremental backup must not share. It may be nil.
-	IsDamaged func() bool
-	// Archive may be nil.
+	// Archive may be nil. With a method IsDamaged() bool, it keeps an incremental backup from sharing the files of a damaged store.
 	Archive Archive
 	// Jobs runs the periodic backups and the node's other periodic jobs. It may be nil.
 	Jobs *periodic.Runner

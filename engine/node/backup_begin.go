@@ -64,7 +64,8 @@ func (b *Backups) describe(ctx context.Context, c backup.Cluster, dataFormat int
 	if !b.config.Incremental || !c.Periodic || dataFormat < incrementalFormat {
 		return backup.Begin(ctx, b.config.Store, c)
 	}
-	return backup.BeginInChain(ctx, b.config.Store, c, b.config.IsDamaged != nil && b.config.IsDamaged())
+	monitor, isMonitored := b.config.Archive.(interface{ IsDamaged() bool })
+	return backup.BeginInChain(ctx, b.config.Store, c, isMonitored && monitor.IsDamaged())
 }
 
 // mayHave refuses a number that is not above all before.

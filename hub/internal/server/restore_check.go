@@ -26,7 +26,7 @@ func monitorBackups(p process, c *enginenode.BackupConfig) {
 	}
 	monitor := &logarchive.Monitor{Log: p.log}
 	monitor.Store, monitor.HasArchive, monitor.Now = c.Store, p.Backup.ArchivesLog(), time.Now
-	c.Archive, c.IsDamaged = monitor, func() bool { return monitor.Health().Damage != "" }
+	c.Archive = monitor
 	p.cluster.monitor.Store(monitor)
 }
 

@@ -88,3 +88,6 @@ func (m *Monitor) needsReplacement(newestBackup time.Time) bool {
 	isReplaced := newestBackup.UnixMilli() >= m.firstFoundAt.UnixMilli() && newestBackup.UnixMilli() > m.health.BackupAt
 	return m.health.Damage != "" && !isReplaced && m.Now().Sub(newestBackup) >= m.backoff
 }
+
+// IsDamaged tells the engine that its next incremental backup must be a whole copy.
+func (m *Monitor) IsDamaged() bool { return m.Health().Damage != "" }
