@@ -55,6 +55,8 @@ func (e explanation) target() contract.ActionTarget {
 func (e explanation) names() []string {
 	decided, booking := "decide."+string(e.action.Decision), e.target().Booking
 	switch {
+	case e.action.Kind == contract.ActionDecide && len(e.Movements) == 0: // A flow without legs has its own rules.
+		return nil
 	case e.action.Kind == contract.ActionDecide:
 		return []string{decided + "." + e.operation(), decided}
 	case booking != nil && booking.Reverses == "":

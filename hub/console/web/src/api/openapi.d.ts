@@ -2699,9 +2699,6 @@ export interface components {
             despite?: string;
             statement?: components["schemas"]["StatementTarget"];
             submission?: components["schemas"]["SubmissionTarget"];
-            accountAttributes?: {
-                [key: string]: string;
-            };
             /** Format: date */
             day?: string;
             rail?: string;
@@ -2889,9 +2886,6 @@ export interface components {
             despite?: string;
             statement?: components["schemas"]["StatementTarget"];
             submission?: components["schemas"]["SubmissionTarget"];
-            accountAttributes?: {
-                [key: string]: string;
-            };
             /** Format: date */
             day?: string;
             rail?: string;

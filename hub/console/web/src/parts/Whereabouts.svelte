@@ -3,7 +3,7 @@
   import { correct, recover, undo, writeOff } from '../act/corrections';
   import * as payhub from '../api/payhub';
   import type { MoneyPart, Transfer } from '../api/types';
-  import { idOf, money } from '../format';
+  import { idOf, isReturnOfPayout, money } from '../format';
   import { load } from '../load.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
@@ -17,6 +17,12 @@
   const isOwn = (p: MoneyPart) => p.transactionId === x.transactionId;
   /** A part under the id that a request needs for its payment. */
   const target = (p: MoneyPart): MoneyPart => (isOwn(p) ? { ...p, transactionId: id } : p);
+  /** The payee of a payout's return is the customer who had paid. */
+  function hasComeBack(p: MoneyPart): boolean {
+    const isOfReturn = found.data?.linked.some(l => l.transactionId === p.transactionId && l.kind === 'return');
+    const isPayout = x.details?.legs?.some(l => l.id === 'payee' && l.rail);
+    return p.role === 'payee' && (isOwn(p) ? isReturnOfPayout(x) : !!isOfReturn && !!isPayout);
+  }
   const undoable = $derived.by(() => {
     const kind = x.details?.summary?.kind;
     if (!found.data) return false;
@@ -30,7 +36,7 @@
 {#snippet holding(p: MoneyPart, verb: 'whereabouts.has' | 'whereabouts.owes')}
   <span class="what wrap">
     {t(p.account ? verb : 'whereabouts.owed', { account: p.account ?? '', amount: money(p.amount.amount, p.amount.currency) })}
-    <span class="soft small">{named('legs.role', p.role)} · {p.tenantId}</span>
+    <span class="soft small">{hasComeBack(p) ? t('legs.back.payee') : named('legs.role', p.role)} · {p.tenantId}</span>
   </span>
 {/snippet}
 
