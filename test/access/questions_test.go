@@ -78,15 +78,7 @@ func TestOnlyItsOwnSideRespondsToAQuestionAndNoOneReadsTheResponse(t *testing.T)
 		}
 		read += h.want(http.StatusOK, h.as("operator", "POST /v2/variables/search", "{}")).body + buyer("GET /v1/events", "").body
 		h.stop()
-		var exported string
-		h.must(filepath.WalkDir(export, func(file string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.IsDir() {
-				return err
-			}
-			content, err := os.ReadFile(file)
-			exported += string(content)
-			return err
-		}))
+		exported := h.allFilesIn(export)
 		for name, text := range map[string]string{"the APIs": read, "the log": h.log.String(), "the stream": exported} {
 			if at := strings.Index(text, otp); at >= 0 {
 				t.Errorf("%s show the code: %s", name, text[max(0, at-300):at+len(otp)])
@@ -96,4 +88,16 @@ func TestOnlyItsOwnSideRespondsToAQuestionAndNoOneReadsTheResponse(t *testing.T)
 			t.Error("the response is not in the stream or in the variables, so this test proves nothing")
 		}
 	})
+}
+
+func (h *hub) allFilesIn(dir string) (text string) {
+	h.must(filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content, err := os.ReadFile(file)
+		text += string(content)
+		return err
+	}))
+	return text
 }

@@ -14,7 +14,9 @@ func TestAConsentThatOnlyAFlowClaimsPaysNothing(t *testing.T) {
 	inAMinute := func() string { return `,"expiresAt":"` + time.Now().Add(time.Minute).Format(time.RFC3339) + `"` }
 	withHub(t, "on a timeout", setup{tenant: settings}, func(h *hub) {
 		green, blue := v1Clients(h)
-		request := func() string { return blue.payment("POST /payments", v1Order(greenParty, blueParty, "10", inAMinute())).ID }
+		request := func() string {
+			return blue.payment("POST /payments", v1Order(greenParty, blueParty, "10", inAMinute())).ID
+		}
 		green.payment("POST /payments/"+request()+"/confirm", "{}", `"state":"COMMITTED"`)
 		consent := h.Ask(http.MethodPost, "/channel/transactionRequest/"+request()+"/consent", `{"accept":true}`, asJSON, asGreenbank)
 		expectResponse(h.t, "the consent", consent, 200, "")

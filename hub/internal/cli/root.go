@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,7 +40,8 @@ type app struct {
 	httpAddress string
 	files       clientFiles
 	tokens      oauth2.TokenSource // of the environment, once they were needed
-	tenantCheck sync.Once          // so that --watch does not repeat it
+	// hasCheckedTenant keeps --watch from repeating the check.
+	hasCheckedTenant bool
 }
 
 // execute runs one command line and gives the exit code: 0 done, 1 failed, 2 wrong usage, 3 not

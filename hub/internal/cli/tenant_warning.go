@@ -21,10 +21,10 @@ func mayBeOfUnknownTenant(err error) bool {
 
 // warnOfUnknownTenant explains an empty result by a mistyped tenant. The hub lists only the tenants that the user may read.
 func (a *app) warnOfUnknownTenant(c *cobra.Command) {
-	a.tenantCheck.Do(func() { a.checkTenantFlags(c) })
-}
-
-func (a *app) checkTenantFlags(c *cobra.Command) {
+	if a.hasCheckedTenant {
+		return
+	}
+	a.hasCheckedTenant = true
 	for _, flag := range []string{"tenant", "any-tenant"} {
 		name, _ := c.Flags().GetString(flag) // It is empty if the command has no such flag.
 		if name == "" || !c.Flags().Changed(flag) {

@@ -2,6 +2,7 @@ package lineage
 
 import (
 	"cmp"
+
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"

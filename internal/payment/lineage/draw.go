@@ -71,7 +71,8 @@ func drawOf(original *payment.Payment, record Record) Draw {
 	if p != nil && p.Terms.RefundOf != "" && p.Terms.RefundOf != id {
 		followed, drawsHere := p.Terms.DrawOn(id)
 		if drawsHere {
-			d.Refund, d.Waived = followed, d.Waived
+			followed.Waived = d.Waived
+			d.Refund = followed
 		} else { // The caller's key has refunded another payment, or a reversal has found its money elsewhere.
 			p, record.Abandoned = nil, true
 		}
