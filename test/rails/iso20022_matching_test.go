@@ -3,6 +3,8 @@ package rails
 import (
 	"math/rand/v2"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -85,6 +87,21 @@ func TestSeveralSumsPayASubmission(t *testing.T) {
 		p.deliver(halves)
 		p.expectStates(isReserved, isReserved, isReserved)
 		p.deliverAndMatch(halves, true)
+		p.expectBooks("green-1 400.00")
+	})
+}
+
+func TestApprovedSumsPayASubmissionWhoseRailHasNotReadThem(t *testing.T) {
+	withISOPayroll(t, "portal", func(p isoPayroll) {
+		halves := isoStatement("900.00", "300.00", isoSum("300", "B1", p.id)+isoSum("300", "B2", p.id))
+		file := filepath.Join(t.TempDir(), "statement.xml")
+		if err := os.WriteFile(file, []byte(halves), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		p.Command("reconcile", "--tenant", "greenbank", "--date", time.Now().UTC().Format(time.DateOnly), "--rail", "acme", "--statement", file)
+		p.takeOffer("book:suggested")
+		time.Sleep(5 * time.Second)
+		p.expectStates(isCommitted, isCommitted, isCommitted)
 		p.expectBooks("green-1 400.00")
 	})
 }

@@ -26,11 +26,16 @@ type Match struct {
 func (q *Queue) MatchDebit(ctx context.Context, m Match) error {
 	h := &handling{isFile: true}
 	if rowmatch.IsSubmission(m.To) {
-		h.settlements = []settlement{{m.To, debitedSums{queue: q, approved: true}.paid}}
-		if err := q.settle(ctx, h); !errors.Is(err, ErrNotFound) {
+		// The rail may not have read the statement, as with MT940 or CSV.
+		_, err := q.recordSums(ctx, m.To, []bookedSum{{Reference: matchedSum + m.ID, Amount: m.Amount.Neg()}}, h)
+		if errors.Is(err, ErrNotFound) { // A restore has lost it, so each member needs a decision.
+			return nil
+		}
+		if err != nil {
 			return err
 		}
-		return nil
+		h.settlements = []settlement{{m.To, debitedSums{queue: q, approved: true}.paid}}
+		return q.settle(ctx, h)
 	}
 	debit, err := q.handleMemberMovement(ctx, rail.Movement{Reference: m.To, Amount: m.Amount}, h)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -41,9 +42,13 @@ type bookedSum struct {
 // maxSums bounds the register of a submission.
 const maxSums = rowmatch.MaxSums
 
+// matchedSum begins the reference of a sum that operators have matched. The provider's reference for it is not known.
+const matchedSum = "match "
+
 // repeats reports whether two files have the same sum. One of them may lack its reference.
 func (b bookedSum) repeats(other bookedSum) bool {
-	mayShareReference := b.Reference == other.Reference || b.Reference == "" || other.Reference == ""
+	isOneMatched := strings.HasPrefix(b.Reference, matchedSum) != strings.HasPrefix(other.Reference, matchedSum)
+	mayShareReference := b.Reference == other.Reference || b.Reference == "" || other.Reference == "" || isOneMatched
 	return mayShareReference && b.Amount == other.Amount && b.IsCredit == other.IsCredit
 }
 
@@ -58,19 +63,35 @@ func (s *state) sums() (all []bookedSum) {
 
 // handleSums records and applies the sums that a response has for one submission.
 func (q *Queue) handleSums(ctx context.Context, id string, sums []bookedSum, h *handling) error {
-	receipt := rail.Response{Submission: id}
-	receipt.Result.State = rail.Pending
-	s, err := q.record(ctx, receipt, false, h)
-	if errors.Is(err, ErrNotFound) || err == nil && s.sealed == nil {
+	if len(sums) > maxSums {
+		h.complain("it has more than %d sums for the submission %s, and the further ones are not read", maxSums, id)
+		sums = sums[:maxSums]
+	}
+	s, err := q.recordSums(ctx, id, sums, h)
+	if errors.Is(err, ErrNotFound) {
 		h.complain("it debits or credits the submission %s, whose members the hub does not know", id)
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if len(sums) > maxSums {
-		h.complain("it has more than %d sums for the submission %s, and the further ones are not read", maxSums, id)
-		sums = sums[:maxSums]
+	if h.sums == nil {
+		h.sums = map[string][]bookedSum{}
+	}
+	h.sums[id] = append(h.sums[id], sums...)
+	return q.applySums(ctx, s, sums, h)
+}
+
+// recordSums adds the sums that a submission lacks. It returns ErrNotFound if the hub does not know the submission's members.
+func (q *Queue) recordSums(ctx context.Context, id string, sums []bookedSum, h *handling) (*state, error) {
+	receipt := rail.Response{Submission: id}
+	receipt.Result.State = rail.Pending
+	s, err := q.record(ctx, receipt, false, h)
+	if err != nil {
+		return nil, err
+	}
+	if s.sealed == nil {
+		return nil, ErrNotFound
 	}
 	for _, sum := range sums {
 		s, err = q.update(ctx, id, func(s *state) (*event, error) {
@@ -83,14 +104,10 @@ func (q *Queue) handleSums(ctx context.Context, id string, sums []bookedSum, h *
 			return &event{Kind: debited, booking: booking{Debit: &sum}, Reason: "its provider has debited " + sum.Amount.String()}, nil
 		})
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	if h.sums == nil {
-		h.sums = map[string][]bookedSum{}
-	}
-	h.sums[id] = append(h.sums[id], sums...)
-	return q.applySums(ctx, s, sums, h)
+	return s, nil
 }
 
 // readSum is a sum with what it stands for.
