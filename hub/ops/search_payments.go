@@ -178,7 +178,11 @@ func (l *nameLookups) add(where string, limit int, args ...any) {
 func (l *nameLookups) addEqual(own condition, limit int, names ...string) {
 	c := condition{slices.Clone(own.text), slices.Clone(own.args)}
 	c.among("name", names)
-	l.add(strings.Join(c.text, " AND ")+" ORDER BY instance_key DESC", limit, c.args...)
+	newestFirst := " ORDER BY instance_key DESC"
+	if len(own.text) > 0 { // To get the index's order, PostgreSQL would read all rows of the name, and only then compare their keys.
+		newestFirst = " ORDER BY instance_key + 0 DESC"
+	}
+	l.add(strings.Join(c.text, " AND ")+newestFirst, limit, c.args...)
 }
 
 func (l *nameLookups) sql() string { return strings.Join(l.queries, " UNION ALL ") }
