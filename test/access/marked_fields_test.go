@@ -21,7 +21,8 @@ var unmarked = map[string]any{
 	"amount": "1", "currency": "USD", "type": "MSISDN", "from.id": greenPhone, "to.id": bluePhone,
 	"from.institution": "greenbank", "to.institution": "bluebank", "tenantId": "greenbank",
 	"subId": nil, "bankCode": nil, "executeAt": nil, "expiresAt": nil, // these would change where or when the payment goes
-	"purpose": "SALA", "reference": "r-17", "reason": "test", "country": "CH",
+	"kind": nil, "program": nil, // These would change who pays.
+	"registeringInstitution": "registry", "purpose": "SALA", "reference": "r-17", "reason": "test", "country": "CH",
 	"payments.from.address": nil, // A batch has none.
 }
 
