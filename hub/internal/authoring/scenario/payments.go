@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -131,8 +132,8 @@ func (r *run) checkStarted(ctx context.Context, want *[]startedExpectation) (pro
 		}
 		problems = append(problems, s.differences((*want)[i], i+1)...)
 	}
-	for _, missing := range (*want)[min(len(all), len(*want)):] {
-		problems = append(problems, "the payment "+missing.Name+" was not started")
+	for i := len(all); i < len(*want); i++ {
+		problems = append(problems, "the payment "+cmp.Or((*want)[i].Name, strconv.Itoa(i+1))+" was not started")
 	}
 	return problems
 }
