@@ -181,11 +181,10 @@ func TestARefundAfterAnOperatorsReturnOffersToTakeThatBack(t *testing.T) {
 			p := newRefunded(t, nil)
 			p.reportReturn("RT-1", c.reported, "no incoming transfer has this id")
 			p.take("return")
-			credited := p.bookedReturns()
-			p.refund(c.refunded)
+			back := p.refund(c.refunded)
 			p.take("correct:position")
-			p.take("settle:dismiss")
-			p.expectEnd(c.balance, credited...)
+			p.take("return")
+			p.expectEnd(c.balance, back)
 		})
 	}
 }

@@ -243,7 +243,6 @@ func TestSuspenseIsAssignedOrReturnedOnce(t *testing.T) {
 			{mistyped, "assign", `,"account":"loan-77"`, "FAILED"},
 			{mistyped, "assign", `,"account":"loan-7"`, "DONE"},
 			{mistyped, "assign", `,"account":"wages"`, "FAILED"},
-			{mistyped, "refund", "", "FAILED"},
 			{foreign, "refund", "", "DONE"},
 			{foreign, "assign", `,"account":"loan-7"`, "FAILED"},
 		} {
@@ -253,6 +252,17 @@ func TestSuspenseIsAssignedOrReturnedOnce(t *testing.T) {
 		}
 		h.expectBooks("green-1 1000.00, loan-7 50.00")
 		if moved := provider.Transactions(); len(moved) != 4 || moved[3].Kind != "reversal" || moved[3].Account != moved[1].Receipt {
+			t.Errorf("M-PESA has %+v", moved)
+		}
+
+		// An assigned deposit can still go back to its payer, from the account that holds it.
+		for _, want := range []string{"DONE", "FAILED"} {
+			if got := act(mistyped, "refund", ""); got != want {
+				t.Errorf("the refund of the assigned deposit: %s, want %s", got, want)
+			}
+		}
+		h.expectBooks("green-1 1000.00, loan-7 40.00")
+		if moved := provider.Transactions(); len(moved) != 5 || moved[4].Account != moved[0].Receipt {
 			t.Errorf("M-PESA has %+v", moved)
 		}
 	})
