@@ -188,6 +188,14 @@ func (s *site) act(id, command string) {
 	s.until("users/approver", "payhub action approve "+action+" --reason test || true; payhub action show "+action, ": DONE")
 }
 
+// deployApproved deploys a flow that needs an approver.
+func (s *site) deployApproved(file, process string) {
+	s.t.Helper()
+	_, held := s.try("users/admin", "payhub deploy "+file)
+	s.until("users/approver", "payhub action approve "+uuid.FindString(fmt.Sprint(held))+" --reason test", "")
+	s.until("users/admin", "payhub deploy "+file, process)
+}
+
 func (s *site) openAccounts() {
 	s.t.Helper()
 	s.act("ada", "payhub account open ada --tenant greenbank --holder Ada --currency USD --alias MSISDN:27710100001")

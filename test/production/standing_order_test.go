@@ -1,7 +1,6 @@
 package production
 
 import (
-	"fmt"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -27,9 +26,7 @@ func TestAStandingOrderPaysEachDateOnceThroughAFailover(t *testing.T) {
 	row := s.until("users/admin", `payhub topology | awk '$3 == 1 && tolower($4) == "leader" { print $1, "leads" }'`, "leads")
 	leader, err := strconv.Atoi(strings.Fields(row)[0])
 	must(t, err)
-	_, held := s.try("users/admin", "payhub deploy order.bpmn")
-	s.until("users/approver", "payhub action approve "+uuid.FindString(fmt.Sprint(held))+" --reason test", "")
-	s.until("users/admin", "payhub deploy order.bpmn", "standing-order")
+	s.deployApproved("order.bpmn", "standing-order")
 	testkit.Eventually(t, "the first date is paid", func() bool { return len(s.committed()) > 0 })
 	s.kill(leader)
 	s.start()
