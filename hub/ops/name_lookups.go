@@ -22,6 +22,16 @@ func (d database) keysWithNames() string {
 	return "SELECT instance_key FROM (" + d.withNames() + ") AS named"
 }
 
+// namesOfKeys is a query for the rows of payment_names that have one of some keys, and meet a condition on the name. Its first parameter
+// is a JSON array of the keys. Given a plain list, PostgreSQL would read all rows of the name, and only then compare their keys.
+func (d database) namesOfKeys(named string) string {
+	if d.server {
+		return `SELECT name, instance_key FROM json_array_elements_text(?::json) AS wanted,
+			LATERAL (SELECT name, instance_key FROM payment_names WHERE instance_key = wanted::bigint AND ` + named + ` OFFSET 0) AS found`
+	}
+	return "SELECT name, instance_key FROM payment_names WHERE instance_key" + d.amongKeys() + " AND " + named
+}
+
 // amongResults is the condition that a column is in the result of a query, which runs first.
 func (d database) amongResults(query string) string {
 	if d.server {

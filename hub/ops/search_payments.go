@@ -175,14 +175,16 @@ func (l *nameLookups) add(where string, limit int, args ...any) {
 
 // addEqual looks for the newest payments with one of some names. own is the result of [ownPayments], without which a small tenant would
 // read all of another one's payments with that name.
-func (l *nameLookups) addEqual(own condition, limit int, names ...string) {
-	c := condition{slices.Clone(own.text), slices.Clone(own.args)}
-	c.among("name", names)
-	newestFirst := " ORDER BY instance_key DESC"
-	if len(own.text) > 0 { // To get the index's order, PostgreSQL would read all rows of the name, and only then compare their keys.
-		newestFirst = " ORDER BY instance_key + 0 DESC"
+func (l *nameLookups) addEqual(own fewPayments, limit int, names ...string) {
+	const newestFirst = " ORDER BY instance_key DESC"
+	var named condition
+	named.among("name", names)
+	if own.keys == "" {
+		l.add(named.text[0]+newestFirst, limit, named.args...)
+		return
 	}
-	l.add(strings.Join(c.text, " AND ")+newestFirst, limit, c.args...)
+	l.queries = append(l.queries, "SELECT * FROM ("+own.namesOfKeys(named.text[0])+newestFirst+" LIMIT ?) AS named")
+	l.args = slices.Concat(l.args, []any{own.keys}, named.args, []any{limit})
 }
 
 func (l *nameLookups) sql() string { return strings.Join(l.queries, " UNION ALL ") }

@@ -141,9 +141,21 @@ func (c *condition) ofOwnInstances(ctx context.Context, s *Store) error {
 	return err
 }
 
-// ownPayments returns the condition that a row belongs to a payment of the context's tenants. It is empty unless they have few.
-func ownPayments(ctx context.Context, s *Store) (own condition, err error) {
-	var c paymentCondition
-	c.ofFewPayments(ctx)
-	return c.plan(ctx, s)
+// fewPayments has the keys of some payments, as a JSON array.
+type fewPayments struct {
+	database
+	keys string
+}
+
+// ownPayments returns the payments of the context's tenants. The result is empty unless they have few.
+func ownPayments(ctx context.Context, s *Store) (fewPayments, error) {
+	tenants, _ := tenantsOf(ctx)
+	if len(tenants) == 0 {
+		return fewPayments{}, nil
+	}
+	keys, areFew, err := prefixLookup(maxSelective, tenants, "tenant", "payee_tenant").keys(ctx, s)
+	if err != nil || !areFew {
+		return fewPayments{}, err
+	}
+	return fewPayments{s.database, keys}, nil
 }
