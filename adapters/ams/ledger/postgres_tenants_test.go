@@ -39,7 +39,7 @@ func releasedBooks(t *testing.T, address string) {
 	defer db.Close()
 	_, err = db.ExecContext(t.Context(),
 		`ALTER TABLE ledger_identity DROP COLUMN owner, DROP COLUMN exclusive; DROP FUNCTION post_after_marks;
-		DELETE FROM goose_db_version WHERE version_id > 4`)
+		DROP TABLE account_attributes, operation_spans; DELETE FROM goose_db_version WHERE version_id > 4`)
 	must(t, err)
 }
 
