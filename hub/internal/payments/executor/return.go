@@ -82,7 +82,8 @@ func surplusOutcome(p *payment.Payment) rail.Result {
 func isConfirmed(o *payment.Operation) bool { return o.State == payment.Done && !o.ByOperator }
 
 // RejectionOfReturned turns the rejection of a member whose money has come back into the return that gives its payer the fees back too.
-// It reports false for any other result.
+// It reports false for any other result. A rejection that contradicts an operator's decision must reach an operator, because a restore
+// may have lost a further attempt.
 func RejectionOfReturned(p *payment.Payment, o *payment.Operation, result rail.Result) (rail.Result, bool) {
 	hasFees := len(p.Legs) > 2
 	if result.State != rail.Rejected || !payment.IsMember(o) || !hasFees {
@@ -91,7 +92,7 @@ func RejectionOfReturned(p *payment.Payment, o *payment.Operation, result rail.R
 	returned := rail.Return{
 		ID: o.Reference + payment.RejectionSuffix, Amount: p.Leg(o.Leg).Amount, Code: payment.CertainRejection, Reason: result.Reason,
 	}
-	isBack := o.State == payment.Done && payment.Returned(p) == returned.Amount
+	isBack := isConfirmed(o) && payment.Returned(p) == returned.Amount
 	if !isBack || payment.FindReturn(p, ReturnOf(o, returned)) != nil {
 		return result, false
 	}
