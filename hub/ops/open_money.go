@@ -76,6 +76,9 @@ type openMoney[T any] struct {
 }
 
 func (o openMoney[T]) of(ctx context.Context, t Transfer) ([]T, error) {
+	if t.Payment == nil { // Without legs it has no money, whatever its columns say.
+		return nil, nil
+	}
 	l, err := loadLineage(ctx, o.store, t.Payment)
 	if err != nil {
 		return nil, err
