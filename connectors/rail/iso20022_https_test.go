@@ -112,7 +112,7 @@ func TestTheStatementOfADayComesFromTheBanksFiles(t *testing.T) {
 		camt053(4, "ITBD=89 CLBD=93", camtEntry("4.00 CRDT BOOK B2", camtDetails(endToEnd(1), returnInfo))),
 		camt053(6, "OPBD=93 CLBD=93"), camt053(7, "OPBD=93 ITBD=82", paid))
 	for day, want := range map[int]string{
-		4: "100.00 EUR..93.00 EUR [{payment P B1  -10.50 EUR  } {charge   P -0.50 EUR  } {reversal P:return B2 P 4.00 EUR  }] <nil>",
+		4: "100.00 EUR..93.00 EUR [{payment P B1  -10.50 EUR  0  } {charge   P -0.50 EUR  0  } {reversal P:return B2 P 4.00 EUR  0  }] <nil>",
 		5: "0..0 [] <nil>", // skipped by the bank
 		6: "93.00 EUR..93.00 EUR [] <nil>",
 		7: "lacks a page",
