@@ -243,6 +243,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/ledgers/{tenant}/accounts/{account}/fund":    operations.Money,
 		"POST /api/v1/ledgers/{tenant}/accounts/{account}/block":   operations.Repair,
 		"POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock": operations.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/set":     operations.Repair,
 
 		"POST /api/v1/webhooks/{tenant}/{id}/disable": operations.Repair,
 		"POST /api/v1/api-keys/{tenant}/{key}/stop":   operations.Repair,
