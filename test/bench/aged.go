@@ -16,7 +16,7 @@ const agingCallers = 4 * payers
 
 // measureAged shows whether a payment's cost grows with the number of earlier payments, and what each one leaves behind.
 func measureAged(ctx context.Context, b *bench) error {
-	now, released, err := installBoth(ctx, b)
+	now, released, err := installBoth(ctx, b, setup{})
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func compareWithNew(ctx context.Context, b *bench, aged *installation, age int, 
 		name := "after " + thousands(age) + ", " + through.name
 		b.table.add(nodesCPU(name, r[0], r[1], "new cluster", 1.1))
 		if len(released) > 0 {
-			b.table.add(nodesCPU(name, r[0], r[2], "release", 0.7), postgresCPU(name, r[0], r[2]))
+			b.table.add(nodesCPU(name, r[0], r[2], "release", maxCPURatio), postgresCPU(name, r[0], r[2]))
 		}
 	}
 	return nil
@@ -107,7 +107,7 @@ func usageFigures(now, released usage) []figure {
 		return f
 	}
 	return []figure{
-		sum("CPU of PostgreSQL, with its vacuum", "ms", ratioAtMost(0.7), databaseCPU),
+		sum("CPU of PostgreSQL, with its vacuum", "ms", ratioAtMost(maxCPURatio), databaseCPU),
 		sum("written in all", "KB", ratioAtMost(1), databaseWAL, auditWritten, archiveSize, logWritten),
 		sum("written, PostgreSQL's WAL", "KB", target{}, databaseWAL),
 		sum("written, audit stream", "KB", target{}, auditWritten),

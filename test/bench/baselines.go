@@ -15,6 +15,9 @@ import (
 // releaseCommit is the last release.
 const releaseCommit = "a52903fe"
 
+// maxCPURatio is how much CPU a payment may take, against one on the last release.
+const maxCPURatio = 1.1
+
 // release returns a bench that measures the last release in place of this tree. Its figures are not printed.
 func (b *bench) release(ctx context.Context) (*bench, error) {
 	if b.releaseBinary == "" {

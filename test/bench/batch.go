@@ -67,12 +67,12 @@ func (b *bench) payBatch(ctx context.Context, s *payhub, c *payer, id string, ro
 	})
 }
 
-// batchOf returns a batch of payments of a cent, as JSON.
+// batchOf returns a batch of payments of a cent, as JSON. Each row counts as a caller of its own.
 func batchOf(id string, rows int, between parties) ([]byte, error) {
-	payer, payee := between(0)
 	party := func(phone string) []map[string]string { return []map[string]string{{"key": "msisdn", "value": phone}} }
 	all := make([]map[string]any, rows)
 	for i := range all {
+		payer, payee := between(i)
 		all[i] = map[string]any{
 			"requestId": fmt.Sprint(id, "-", i), "debitParty": party(payer), "creditParty": party(payee),
 			"amount": "0.01", "currency": "USD",

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -19,7 +20,7 @@ import (
 )
 
 const (
-	installedNodes = 3
+	installedNodes = 3 // unless the setup names another number
 	portsPerNode   = 5
 )
 
@@ -29,6 +30,7 @@ type installation struct {
 	bench    *bench
 	dir      string
 	database *ledgertest.Postgres
+	link     *slowLink // nil if the nodes connect to the database directly
 	made     float64 // payments of all rounds
 	setup    setup
 }
@@ -39,10 +41,15 @@ type setup struct {
 	flags, edit string
 	// serverSettings are SQL statements that take effect with a restart of PostgreSQL.
 	serverSettings []string
+	// size is the number of nodes, and of partitions.
+	size int
+	// databaseDelay is added to each round trip between a node and PostgreSQL.
+	databaseDelay time.Duration
 }
 
 // install starts and warms up a new installation in which each caller has an account at both banks. The caller ends it.
 func install(ctx context.Context, b *bench, with setup) (_ *installation, err error) {
+	with.size = cmp.Or(with.size, installedNodes)
 	s := &installation{bench: b, setup: with}
 	if s.dir, err = os.MkdirTemp(b.folder, "init-"); err != nil {
 		return nil, err
@@ -62,6 +69,9 @@ func install(ctx context.Context, b *bench, with setup) (_ *installation, err er
 func (s *installation) end() {
 	for _, node := range s.nodes {
 		node.stop(syscall.SIGKILL)
+	}
+	if s.link != nil {
+		s.link.close()
 	}
 	_ = s.database.Stop() // At worst, a temporary folder stays.
 	os.RemoveAll(s.dir)
@@ -99,15 +109,22 @@ func (s *installation) warmUp(ctx context.Context) error {
 }
 
 func (s *installation) writeFiles(ctx context.Context) error {
-	port, err := freePorts(installedNodes * portsPerNode)
+	port, err := freePorts(s.setup.size * portsPerNode)
 	if err != nil {
 		return err
 	}
-	const script = `"$HUB" init . --first-port %d --tenants %s --postgres '%s' %s >/dev/null
+	database := s.database.URL("")
+	if s.setup.databaseDelay > 0 {
+		if s.link, err = startSlowLink(database, s.setup.databaseDelay); err != nil {
+			return err
+		}
+		database = s.link.url
+	}
+	const script = `"$HUB" init . --nodes %d --first-port %d --tenants %s --postgres '%s' %s >/dev/null
 		sed -i -e '%s' node-*/payhub.yaml
 		ln -s "$HUB" payhub
 		cat schemas.sql`
-	schemas, err := s.shell(ctx, fmt.Sprintf(script, port, strings.Join(banks[:], ","), s.database.URL(""), s.setup.flags, s.setup.edit))
+	schemas, err := s.shell(ctx, fmt.Sprintf(script, s.setup.size, port, strings.Join(banks[:], ","), database, s.setup.flags, s.setup.edit))
 	if err != nil {
 		return err
 	}
@@ -120,7 +137,7 @@ func (s *installation) startNodes(ctx context.Context) error {
 		return err
 	}
 	env := []string{"PATH=" + s.dir + ":" + os.Getenv("PATH")}
-	for id := range installedNodes {
+	for id := range s.setup.size {
 		node := &payhub{bench: s.bench, access: access, data: filepath.Join(s.dir, fmt.Sprint("node-", id))}
 		node.process, err = s.bench.start(filepath.Join(s.dir, "start.sh"), filepath.Join(node.data, "log"), env,
 			strconv.Itoa(id), "--addresses-file", node.addressesFile())
@@ -129,7 +146,7 @@ func (s *installation) startNodes(ctx context.Context) error {
 		}
 		s.nodes = append(s.nodes, node)
 	}
-	return s.settle(ctx, installedNodes)
+	return s.settle(ctx, s.setup.size)
 }
 
 // credentials returns the administrator's certificate and the API key of the paying tenant.

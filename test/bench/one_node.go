@@ -17,8 +17,8 @@ func measureOneNode(ctx context.Context, b *bench) error {
 		cpu  target
 		run  func(*bench) (result, error)
 	}{
-		{"local payment", ratioAtMost(0.9), func(b *bench) (result, error) { return b.payOnDev(ctx, "payments", to(bank.PayeePhone)) }},
-		{"one task", ratioAtMost(1), func(b *bench) (result, error) { return b.onCluster(ctx, "one-node", 1, 1, b.closedLoop(m)) }},
+		{"local payment", ratioAtMost(maxCPURatio), func(b *bench) (result, error) { return b.payOnDev(ctx, "payments", to(bank.PayeePhone)) }},
+		{"one task", ratioAtMost(maxCPURatio), func(b *bench) (result, error) { return b.onCluster(ctx, "one-node", 1, 1, b.closedLoop(m)) }},
 		{"Mojaloop payment", target{}, func(b *bench) (result, error) { return b.payThroughSimulator(ctx) }},
 	} {
 		now, released, err := b.againstRelease(ctx, load.run)

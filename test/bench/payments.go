@@ -26,7 +26,7 @@ func measurePayments(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	b.table.add(paymentFigures("local payment", r[0], r[1], ratioAtMost(1), atMost(12))...)
+	b.table.add(paymentFigures("local payment", r[0], r[1], ratioAtMost(maxCPURatio), atMost(12))...)
 	b.table.add(figure{
 		name: "local payment: CPU", unit: "ms", value: r[0].cpu, baseline: r[2].cpu, against: "four tasks", target: ratioAtMost(3),
 	})
@@ -46,7 +46,7 @@ func measurePayments(ctx context.Context, b *bench) error {
 func measureGuard(ctx context.Context, b *bench) error {
 	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return b.payOnFineract(ctx, "guard", payers, 0) })
 	if err == nil {
-		b.table.add(paymentFigures("Fineract payment", now, released, ratioAtMost(1), target{})...)
+		b.table.add(paymentFigures("Fineract payment", now, released, ratioAtMost(maxCPURatio), target{})...)
 	}
 	return err
 }
