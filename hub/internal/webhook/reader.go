@@ -22,7 +22,7 @@ const (
 	refreshInterval = 10 * time.Minute
 
 	// A read costs several round trips, whatever its size. Sellers get smaller pages, because thousands may have a backlog at once.
-	tenantPage, sellerPage = 256, 64
+	tenantPage, sellerPage = 1024, 64
 )
 
 // reader is a sender's consumer of the feed.

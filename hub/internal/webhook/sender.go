@@ -45,8 +45,9 @@ type sender struct {
 	inFlight int
 	// slots has a caller for each request that may yet start. The last is used first, so that few connections serve a low rate.
 	slots []*callback.Caller
-	// reservedUntil is the end of another node's reservation.
+	// reservedUntil is the end of another node's reservation, and reservedAt is when this one last tried to reserve.
 	reservedUntil time.Time
+	reservedAt    time.Time
 	finished      []result // not stored yet
 	isGone        bool     // the receiver has ended the webhook with a 410
 	// hasBacklog is true if the queue may have deliveries that were never attempted. Further events then stay in the feed.
@@ -174,7 +175,7 @@ func (s *sender) fill(ctx context.Context, w webhook) (wait time.Duration, err e
 	if err != nil {
 		return 0, err
 	}
-	head, err := opsqueue.Reserve(ctx, s.queue, s.Now(), reservation)
+	head, err := s.reserve(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -208,6 +209,17 @@ func (s *sender) fill(ctx context.Context, w webhook) (wait time.Duration, err e
 		s.requests.Go(func() { s.results <- s.attempt(ctx, caller, w, viewer, d) })
 	}
 	return wait, nil
+}
+
+// reserve renews this node's reservation, and returns the head of the queue. A backlog is due and needs no cursor, so that round trip
+// is then made only as often as the reservation needs it.
+func (s *sender) reserve(ctx context.Context) (opsqueue.Head, error) {
+	now := s.Now()
+	if s.hasBacklog && now.Sub(s.reservedAt).Abs() < reservation/4 {
+		return opsqueue.Head{DueAt: now}, nil
+	}
+	s.reservedAt = now
+	return opsqueue.Reserve(ctx, s.queue, now, reservation)
 }
 
 // takeSlot returns a caller that has a connection to spare, so that no request spends its timeout in a queue.
