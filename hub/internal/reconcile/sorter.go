@@ -35,7 +35,7 @@ func compareRecords(a, b *sortedItem) int {
 
 const (
 	// sortBuffer is how many bytes of records a sorter keeps in memory, and recordOverhead is what each takes beside its content.
-	sortBuffer     = 4 << 20
+	sortBuffer     = 1 << 20
 	recordOverhead = 100
 )
 

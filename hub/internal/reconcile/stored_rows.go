@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/statement"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // loadHistory reads the stored statements and the bookings.
@@ -142,8 +143,8 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 
 func (r *intake) stageStored(rows []ops.StatementRow) error {
 	for _, row := range rows {
-		var l line
-		if err := json.Unmarshal(row.Record, &l); err != nil {
+		l, err := fastjson.Decode[line](row.Record)
+		if err != nil {
 			return fmt.Errorf("row %d of the statement of run %s: %w", row.Number, row.Run, err)
 		}
 		l.Run, l.Key, r.hasParts = row.Run, row.Key, r.hasParts || l.PartOf != ""

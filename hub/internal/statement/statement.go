@@ -55,7 +55,8 @@ type Row struct {
 	Parties
 	// Text is the description. It may hold personal data.
 	Text string `json:"text,omitempty"`
-	origin
+	// Without the tag, the fast JSON decoder rejects this struct, which has no exported field.
+	origin `json:"-"`
 }
 
 // Batch is what a row says about an entry for several payments.
