@@ -19,6 +19,7 @@ export function docs() {
     await s.page.getByRole('button', { name: 'Try it out' }).click();
     await s.page.getByRole('button', { name: 'Execute' }).click();
     await s.page.locator('.live-responses-table').getByText('"partitionsCount"').waitFor();
+    assert.deepEqual(await offences(s.page), []);
     assert.deepEqual([...origins], [origin]);
     await s.done();
   });

@@ -67,6 +67,8 @@ async function picture(file, path, text, how = {}) {
 if (all) {
   mkdirSync(all, { recursive: true });
   const notified = await pay({ amount: '15.00', reference: 'invoice-1051', payee: '27719999999', headers: { 'X-CallbackURL': await receiver() } });
+  const hook = await receiver();
+  await call('POST', '/v1/webhooks', { url: hook }, { 'Platform-TenantId': 'greenbank', 'Idempotency-Key': 'shop' });
   const started = await payout();
   await payhub('deploy', new URL('../../examples/manual-review', import.meta.url).pathname);
   await call('POST', '/v2/process-instances', {
@@ -77,7 +79,7 @@ if (all) {
   await call('POST', '/api/v1/breaks/assign', { ids: [mismatch], assignee: 'amina', reason: 'she is in touch with the provider' }, { 'X-Operator': 'ada' });
   const first = kind => eventually(`there are ${kind}`, async () => (await call('POST', `/v2/${kind}/search`, {})).items[0]);
   const [evaluation, task] = [await first('decision-instances'), await first('user-tasks')];
-  const { items: [{ action }] } = await call('GET', '/api/v1/actions');
+  const { action } = (await call('GET', '/api/v1/actions')).items.find(item => item.action.kind === 'refund');
   const instance = `/instances/${started.processInstanceKey}`;
   const pages = {
     overview: ['/', 'Needs attention', { route: c => c.route('**/v2/authentication/me', r => r.fulfill({ json: user })) }],
@@ -88,11 +90,12 @@ if (all) {
     processes: ['/processes', 'local-transfer'], deploy: ['/processes', 'local-transfer', { click: 'Deploy' }], process: [`/processes/${process_.processDefinitionKey}`, 'Active instances'],
     decisions: ['/decisions', 'Evaluated'], decision: [`/decisions/${evaluation.decisionDefinitionKey}?evaluation=${evaluation.decisionEvaluationInstanceKey}`, 'Hit policy'],
     batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed rows'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
-    reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '42.00'],
+    reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '15.00'],
     breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'], account: ['/accounts/greenbank/green-1', 'View payment'],
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],
     workers: ['/workers', 'payhub.payment.deliver'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
     returned: [`/payments/${bounced}`, 'RT26001'], suspense: ['/suspense', 'Baraka'],
+    pay: ['/pay', 'The same request with curl'], webhooks: ['/webhooks', hook], doctor: ['/doctor', /\w/],
     places: ['/places', 'greenbank/simrail'], docs: ['/../docs', 'Test numbers', { height: 900 }],
   };
   for (const [name, [path, text, how]] of Object.entries(pages)) {

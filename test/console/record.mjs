@@ -38,6 +38,8 @@ export function record() {
     }
     assert.equal(await button.count(), 0);
     await s.page.getByText('9.00 USD was refunded to the payer.').waitFor();
+    await s.page.getByRole('listitem').filter({ hasText: 'green-1 has 2.50 USD' }).getByText('Original payer').waitFor();
+    assert.match(await s.page.getByRole('table', { name: 'Actions' }).innerText(), /Refund\s+2\.50 USD/);
     const refunds = s.page.getByRole('table', { name: 'Refunds' });
     assert.match(await refunds.innerText(), /Paid\s+2\.50 USD[^]*Paid\s+6\.50 USD/);
     await refunds.getByRole('link').first().click();

@@ -197,6 +197,7 @@ function closing() {
     await visit(ada, `/submissions/greenbank/portal/${id}`);
     await ada.getByText(saved.suggestedFilename(), { exact: true }).waitFor();
     await ada.getByText(createHash('sha256').update(await readFile(await saved.path())).digest('hex')).waitFor();
+    await fits(ada, 'submission');
   });
 
   test('receivables', async () => {

@@ -30,6 +30,8 @@
   /* dmn-js has a light theme only. */
   .shown { position: relative; color-scheme: light; background: #fff; color: #171b22; padding: 1rem; border-radius: 0 0 var(--round) var(--round); }
   .logic :global(.tjs-table tr.matched td) { background: #e4f4ea; font-weight: 600; }
+  /* A wide table would lie under the watermark. */
+  .logic :global(.tjs-table-container) { margin-bottom: 2.5rem; }
   .logic :global(.view-drd) { display: none; }
   .logic :global(.tjs-table th) { white-space: normal; color: inherit; }
   /* The watermark's dialog has inline styles, which the content security policy blocks. */

@@ -17,11 +17,13 @@
   const isOwn = (p: MoneyPart) => p.transactionId === x.transactionId;
   /** A part under the id that a request needs for its payment. */
   const target = (p: MoneyPart): MoneyPart => (isOwn(p) ? { ...p, transactionId: id } : p);
-  /** The payee of a payout's return is the customer who had paid. */
+  /** The payee of a refund, or of a payout's return, is the customer who had paid. */
   function hasComeBack(p: MoneyPart): boolean {
-    const isOfReturn = found.data?.linked.some(l => l.transactionId === p.transactionId && l.kind === 'return');
-    const isPayout = x.details?.legs?.some(l => l.id === 'payee' && l.rail);
-    return p.role === 'payee' && (isOwn(p) ? isReturnOfPayout(x) : !!isOfReturn && !!isPayout);
+    if (p.role !== 'payee') return false;
+    if (isOwn(p)) return isReturnOfPayout(x);
+    const kind = found.data?.linked.find(l => l.transactionId === p.transactionId)?.kind;
+    const isPayout = !!x.details?.legs?.some(l => l.id === 'payee' && l.rail);
+    return kind === 'refund' || (kind === 'return' && isPayout);
   }
   const undoable = $derived.by(() => {
     const kind = x.details?.summary?.kind;

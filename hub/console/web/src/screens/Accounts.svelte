@@ -35,7 +35,7 @@
                 <td class="mono wrap"><a href={to(`/accounts/${part(tenant)}/${part(a.account)}`)}>{a.account}</a></td>
                 <td><Badge kind="standing" value={a.status} /></td>
                 <td class="wide wrap">{a.displayName}<div class="soft small">{(a.aliases ?? []).map(x => x.partyIdentifier).join(', ')}</div></td>
-                {#each [a.balance, a.held, a.available] as sum, i (i)}<td class="end sum">{amount(sum, a.currency)} <span class="soft">{a.currency}</span></td>{/each}
+                {#each [[a.balance, t('accounts.balance')], [a.held, t('leg.held')], [a.available, t('accounts.available')]] as const as [sum, label] (label)}<td class="end sum" data-label={label}>{amount(sum, a.currency)} <span class="soft">{a.currency}</span></td>{/each}
                 <td class="end wide sum">{#if a.status !== 'CLOSED'}
                   <ActButton class="small" act={changeAccount(tenant, a, 'fund')} done={list.again}>{t('accounts.fund')}</ActButton>
                   <ActButton class="small" act={changeAccount(tenant, a, toggle)} done={list.again}>{t(`accounts.${toggle}`)}</ActButton>

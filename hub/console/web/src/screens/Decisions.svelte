@@ -20,7 +20,7 @@
         <table class="folds" {@attach rows} aria-label={t('decisions')}>
           <thead><tr><th>{t('process.name')}</th><th>{t('process.id')}</th><th class="end">{t('process.version')}</th></tr></thead>
           <tbody>{#each items as d (d.decisionDefinitionKey)}
-            <tr class="leads"><td class="wide"><a data-lead href={to('/decisions/' + d.decisionDefinitionKey)}>{d.name || d.decisionDefinitionId}</a></td><td class="mono soft wrap">{d.decisionDefinitionId}</td><td class="end">{d.version}</td></tr>
+            <tr class="leads"><td class="wide"><a data-lead href={to('/decisions/' + d.decisionDefinitionKey)}>{d.name || d.decisionDefinitionId}</a></td><td class="mono soft wrap">{d.decisionDefinitionId}</td><td class="end" data-label={t('process.version')}>{d.version}</td></tr>
           {/each}</tbody>
         </table>
       {:else}<Empty title={t('decisions.none')}><code>payhub deploy FILE.dmn</code></Empty>{/if}

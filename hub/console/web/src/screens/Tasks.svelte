@@ -37,8 +37,8 @@
                 <td class="name"><a data-lead class="cut" href={to('/tasks/' + part(task.userTaskKey))}>{task.name || words(task.elementId)}</a><span class="soft small cut">{task.processName || task.processDefinitionId}</span></td>
                 <TaskPayment instance={task.processInstanceKey} />
                 <td class="wrap">{#if task.assignee}{task.assignee}{:else if candidates}<span class="soft">{t('task.offered', { candidates })}</span>{/if}</td>
-                <td class="end">{task.priority}</td>
-                <td class="end">{#if task.dueDate}<Time at={task.dueDate} />{/if}</td>
+                <td class="end" data-label={t('task.priority')}>{task.priority}</td>
+                <td class="end" data-label={task.dueDate && t('task.due')}>{#if task.dueDate}<Time at={task.dueDate} />{/if}</td>
                 <td class="end soft push"><Time at={task.creationDate} /></td>
               </tr>
             {/each}

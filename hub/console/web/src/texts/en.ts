@@ -278,6 +278,8 @@ export const en = {
   'operation.hold': 'Hold',
   'operation.credit': 'Credit',
   'operation.book': 'Debit',
+  'operation.debit': 'Debit',
+  'operation.open': 'Funding',
   'operation.release': 'Release',
   'operation.reverse': 'Reversal',
   'operation.payout': 'Payout',

@@ -279,6 +279,8 @@ export const fr: Texts = {
   'operation.hold': 'Réservation',
   'operation.credit': 'Crédit',
   'operation.book': 'Débit',
+  'operation.debit': 'Débit',
+  'operation.open': 'Approvisionnement',
   'operation.release': 'Levée de réservation',
   'operation.reverse': 'Contre-passation',
   'operation.payout': 'Versement',
