@@ -53,9 +53,7 @@ func FailedForNow(p *Payment) bool {
 
 // IsReportedAsPaid reports whether a callback has proved that a rail has moved money for a payment, in any amount.
 func IsReportedAsPaid(p *Payment) bool {
-	return slices.ContainsFunc(p.Operations, func(o *Operation) bool {
-		return o.Notice != nil && (o.Notice.Finding == FoundDone || o.Notice.Finding == FoundOverdue)
-	})
+	return slices.ContainsFunc(p.Operations, (*Operation).isReportedAsPaid)
 }
 
 // MayRepeat reports whether the flow of a failed collection may still collect its money by a repeat.

@@ -26,7 +26,6 @@ func railCallbacks(h *Host, peers []inbox.Peer) (*places.Callbacks, error) {
 	}
 	rails, err := h.rails()
 	return &places.Callbacks{
-		Cancel: h.Client.Cancel,
 		Engine: h.Client, WithLegs: journal.WithLegs, APIs: api.TransferAPIs(), Rails: rails, Addresses: addresses, Now: time.Now, Log: h.log,
 	}, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/overturned"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/internal/payment"
@@ -34,11 +35,15 @@ func newReturns(h *Host, box *inbox.Inbox) returns.Service {
 	}
 }
 
-// bookWaitingReturns books the returns that wait behind a flow, because the node that stored the report has not booked them.
+// bookWaitingReturns books the returns that wait behind a flow, because the node that stored the report has not booked them. It also
+// ends the overturned flows that such a node has left.
 func bookWaitingReturns(h *Host, service returns.Service, callbacks places.Callbacks) {
 	h.startJob(periodic.WaitingReturns, func(ctx context.Context, _ time.Time) (failure error) {
 		err := h.archive.EachWithRunningFlow(ctx, func(p *payment.Payment, instance int64) {
 			failure = cmp.Or(failure, callbacks.Requery(ctx, instance, p))
+			if payment.IsOverturned(p) {
+				failure = cmp.Or(failure, overturned.EndFlow(ctx, h.Client, instance))
+			}
 			if payment.UnbookedReturn(p) != nil {
 				failure = cmp.Or(failure, service.BookBesideFlow(ctx, p))
 			}

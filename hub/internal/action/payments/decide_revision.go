@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/overturned"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -55,6 +56,9 @@ func (k *Kinds) revisionEffect(a contract.OperatorAction, p *payment.Payment) (a
 	if a.Decision == contract.DecideRejected {
 		follows = "its postings are then reversed"
 	}
+	if !p.Flow.Ended {
+		follows = "its flow is stopped, and " + follows
+	}
 	e.Warn(contract.EffectWarning{Code: "revision"}, "; callers have been told that it is %s, and %s", a.From, follows)
 	return e, nil
 }
@@ -63,7 +67,7 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.
 	name := payment.SignalDecision + a.ID
 	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision)
 	if slices.ContainsFunc(view.Journal, func(e sdk.JournalEntry) bool { return e.Name == name }) { // An earlier delivery appended it.
-		return recorded, nil
+		return recorded, overturned.EndFlow(ctx, k.Engine, view.Key)
 	}
 	o, err := revised(journal.WithLegs(view), a.Decision, a.Operation)
 	if err != nil || !a.Approval {
@@ -74,5 +78,8 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.
 		Decision: &payment.Decision{Decision: a.Decision, Reference: a.Reference, Reason: a.Reason, By: a.By},
 	}
 	_, _, err = k.Extensions.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Variables: signal, Unique: true, Signal: true})
-	return recorded, err
+	if err != nil {
+		return recorded, err
+	}
+	return recorded, overturned.EndFlow(ctx, k.Engine, view.Key)
 }

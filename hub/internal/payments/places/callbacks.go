@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/overturned"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 )
@@ -48,6 +49,7 @@ const (
 type Engine interface {
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
+	Cancel(ctx context.Context, processInstanceKey int64) error
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }
 
@@ -60,7 +62,6 @@ type Archive interface {
 // Callbacks turns a callback into a signal, which makes the executor query the rail. Only a rail.CallbackReader sees the body.
 type Callbacks struct {
 	Engine Engine
-	Cancel func(ctx context.Context, instance int64) error
 	// WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
 	WithLegs func(sdk.InstanceView) *payment.Payment
 	// Receive stores a message in the inbox, which looks for its payment under the idempotency namespaces in APIs.
@@ -225,7 +226,10 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 	if err := appendSignal(ctx, c.Engine, owner, o, notice); err != nil {
 		return err
 	}
-	return c.endRepeats(ctx, owner, p, proven)
+	if p.Flow.Ended || p.History.Final == "" { // The settlement or a task reads the signal.
+		return nil
+	}
+	return overturned.EndFlow(ctx, c.Engine, owner)
 }
 
 const channelRail = "rail"

@@ -3,9 +3,6 @@ package places
 import (
 	"context"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/internal/payment"
@@ -36,16 +33,4 @@ func (s Set) RejectionsStand(ctx context.Context, owner int64, p *payment.Paymen
 		}
 	}
 	return true, nil
-}
-
-// endRepeats ends the flow of a collection that has succeeded late, while that waits to repeat it. The settlement then credits the money
-// now, and not when the flow's timer is due.
-func (c Callbacks) endRepeats(ctx context.Context, owner int64, p *payment.Payment, proven rail.Result) error {
-	if !payment.MayRepeat(p) || proven.State != rail.Done && proven.State != rail.Mismatch {
-		return nil
-	}
-	if err := c.Cancel(ctx, owner); status.Code(err) != codes.NotFound { // It may have ended by itself.
-		return err
-	}
-	return nil
 }
