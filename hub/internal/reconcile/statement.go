@@ -402,7 +402,9 @@ func sharePlace(a, b *ops.StoredStatement) bool {
 // replaces reports whether a statement is a further version of an older one. Only for a list does that go without saying.
 func replaces(c, old *ops.StoredStatement, declared bool) bool {
 	wasList := old.List || old.StoredAt == 0 && old.Summary.Format == c.Summary.Format && len(old.Summary.Balances) == 0
-	corrects := c.List && wasList || declared && hasAccountsOf(c, old)
+	// A table without rows shows no currency, and can only be about an account without a name.
+	isEmptyVersion := len(c.Accounts) == 0 && len(namesOfAccounts(old.Accounts)) == 0
+	corrects := c.List && wasList || declared && (isEmptyVersion || hasAccountsOf(c, old))
 	sameTime := old.Date == c.Date
 	if c.Summary.Window != "" && old.Summary.Window != "" {
 		sameTime = old.Summary.Window == c.Summary.Window
