@@ -170,9 +170,9 @@ func (w *world) reverseWrongBookings() {
 	w.wrongBookings = nil
 }
 
-// reconsider works on the blindly dismissed items whose money is not true, with the offers that they had.
+// reconsider works on the blindly dismissed items whose money is not true, or whose row is a bank's copy, with the offers that they had.
 func (w *world) reconsider() bool {
-	wrong := filter(w.dismissed, func(it *workItem) bool { return !w.isTrue(w.moneyAt(it)) })
+	wrong := filter(w.dismissed, func(it *workItem) bool { return !w.isTrue(w.moneyAt(it)) || w.isAboutCopy(it) })
 	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows)
 }
 

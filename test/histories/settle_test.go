@@ -116,6 +116,7 @@ func (w *world) finishPayments() {
 		}
 		return !isBusy
 	})
+	w.awaitRejectedFlows()
 }
 
 // payWages pays each wage that its payee does not have: by a retry of a failed or returned row, or else by a new file.

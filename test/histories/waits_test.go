@@ -47,6 +47,23 @@ func (w *world) awaitSlowDeposits() {
 	}
 }
 
+// awaitRejectedFlows lets the days pass for which a flow waits after a rejected step, because its settlement starts only at its end.
+func (w *world) awaitRejectedFlows() {
+	isUnsettled := func(p *payment) bool {
+		if p.final() || p.State == inDoubt {
+			return false
+		}
+		var record struct{ Journal []struct{ Kind string } }
+		w.hub.read(operator, "/api/v1/transfers/"+p.transfer()+"/record", &record)
+		return slices.ContainsFunc(record.Journal, func(e struct{ Kind string }) bool { return e.Kind == "ERROR" })
+	}
+	if w.isSettling && w.settings.options["waits"] == "after" && slices.ContainsFunc(w.payments, isUnsettled) {
+		w.endWaits()
+		w.isReconciled = false
+		w.observe()
+	}
+}
+
 // endWaits lets the flows end that have outlasted their money, because the retention of a payment begins only then.
 func (w *world) endWaits() {
 	if w.settings.options["waits"] == "after" {

@@ -175,6 +175,9 @@ func (w *world) emptyList() {
 	if slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.isMute && o.paid == nil }) {
 		clear(w.uploaded) // The same holds for a payout that only an operator calls paid.
 	}
+	if slices.ContainsFunc(w.payments, w.isInvented) {
+		clear(w.uploaded) // It also holds for a return that only an operator has reported.
+	}
 	for w.takeTurn(atOnce, "doubts") { // A row whose payment is in doubt cannot be booked.
 		w.finishPayments()
 	}
