@@ -41,7 +41,9 @@ func (w *world) choicesFor(it *workItem, m *money) []choice {
 // inventionChoices undo the returns that never happened, whichever item names them.
 func (w *world) inventionChoices(it *workItem) (all []choice) {
 	for _, o := range it.Offers {
-		if p := w.paymentNamed(strings.TrimPrefix(o.ID, "undo:")); p != nil && w.hasInventedMoney(p) {
+		verb, target, _ := strings.Cut(o.ID, ":")
+		id, _, _ := strings.Cut(target, "/")
+		if p := w.paymentNamed(id); (verb == "undo" || verb == "take-back") && p != nil && w.hasInventedMoney(p) {
 			all = append(all, choice{offer: o.ID, prepare: func() { w.owners[p.ID].allowUndo(p) }})
 		}
 	}

@@ -136,7 +136,11 @@ func undoMovesOfReturn(booking *lineage.Lineage) (all []Candidate) {
 		return nil
 	}
 	for _, holder := range booking.Holders() {
-		if holder.Payment.Terms.PassesOn() {
+		switch {
+		case !holder.Payment.Terms.PassesOn():
+		case holder.Credit.Account == booking.Payment.Leg(payment.PayeeLeg).Account: // It is back, but by no undo of the first move.
+			all = append(all, takeBack(subject{}, holder, "Take the money of a recorded return back, because it never came"))
+		default:
 			all = append(all, undo(holder.ID(), "Bring the money of a recorded return back, so that the return can be undone"))
 		}
 	}
