@@ -81,6 +81,7 @@ func (w *world) doubtChoices(it *workItem, _ *money) []choice {
 	p, reference := w.paymentNamed(it.About.TransactionID), w.operationInDoubt(it)
 	decide := func(decision string) choice { return choice{offer: "decide:" + decision, about: reference} }
 	isAtLoans := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve && l.Side == "debit" })
+	hasLoan := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve || isLoan(l.Account) })
 	switch {
 	case p == nil || reference == "":
 		return []choice{{offer: "decide:retry", about: it.Cause}}
@@ -88,7 +89,7 @@ func (w *world) doubtChoices(it *workItem, _ *money) []choice {
 		return []choice{decide(rejected)}
 	case it.Cause == "POSSIBLE_DUPLICATE", w.isExecuted(reference), it.offer("decide:rejected") == nil:
 		return []choice{decide(done)}
-	case strings.HasSuffix(reference, ":reverse"), strings.HasSuffix(reference, ":hold") && isAtLoans: // The hub cannot take that back.
+	case strings.HasSuffix(reference, ":reverse") && hasLoan, strings.HasSuffix(reference, ":hold") && isAtLoans: // The hub cannot undo that.
 		byHand := decide(done)
 		byHand.prepare = func() { w.debitByHand(p) }
 		return []choice{byHand}
