@@ -56,7 +56,7 @@ var groups = []group{
 	{"aged", "those three nodes after 20,000 payments and after -aged, against a new cluster and the last release; sizes", measureAged},
 	{"statements", "SQL statements for a payment of those three nodes under 32 callers", measureStatements},
 	{"six-nodes", "what each of six nodes from payhub init does for a payment, against each of three, at the same rate", measureSixNodes},
-	{"webhook", "events/s to one webhook with a backlog, with PostgreSQL 2 ms away: against the last release, and on six nodes", measureWebhook},
+	{"webhook", "events/s to one webhook with a backlog and PostgreSQL 2 ms away, against the last release, and on six nodes", measureWebhook},
 	{"slow-rail", "rows/s of a payroll to a rail that takes 200 ms, and single payments beside it, against the last release", measureSlowRail},
 	{"one-node", "a local payment, a Mojaloop payment and a one-task instance, against the last release", measureOneNode},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},

@@ -22,7 +22,8 @@ func measureSlowRail(ctx context.Context, b *bench) error {
 	rail := &slowRail{}
 	adapter := httptest.NewServer(rail)
 	defer adapter.Close()
-	edit := withTenantSettings(fmt.Sprintf("rails: [{id: bank, kind: http, url: %q}]", adapter.URL), `routes: [{prefix: "2547", rails: [bank]}]`)
+	rails := fmt.Sprintf("rails: [{id: bank, kind: http, url: %q}]", adapter.URL)
+	edit := withTenantSettings(rails, `routes: [{prefix: "2547", rails: [bank]}]`)
 	now, released, err := installBoth(ctx, b, setup{edit: edit})
 	if err != nil {
 		return err

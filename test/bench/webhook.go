@@ -42,7 +42,9 @@ func measureWebhook(ctx context.Context, b *bench) error {
 	if r, err = three.compareWith(ctx, b, 2*installedNodes); err != nil {
 		return err
 	}
-	b.table.add(figure{name: "webhook on six nodes: events", unit: "/s", value: r[1].perSecond, baseline: r[0].perSecond, against: "three nodes"})
+	b.table.add(figure{
+		name: "webhook on six nodes: events", unit: "/s", value: r[1].perSecond, baseline: r[0].perSecond, against: "three nodes",
+	})
 	return nil
 }
 
