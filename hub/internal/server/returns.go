@@ -42,7 +42,7 @@ func bookWaitingReturns(h *Host, service returns.Service, callbacks places.Callb
 		err := h.archive.EachWithRunningFlow(ctx, func(p *payment.Payment, instance int64) {
 			failure = cmp.Or(failure, callbacks.Requery(ctx, instance, p))
 			if payment.IsOverturned(p) {
-				failure = cmp.Or(failure, overturned.EndFlow(ctx, h.Client, instance))
+				failure = cmp.Or(failure, overturned.EndFlow(ctx, h.Client, callbacks.WithLegs, instance))
 			}
 			if payment.UnbookedReturn(p) != nil {
 				failure = cmp.Or(failure, service.BookBesideFlow(ctx, p))

@@ -67,7 +67,7 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.
 	name := payment.SignalDecision + a.ID
 	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision)
 	if slices.ContainsFunc(view.Journal, func(e sdk.JournalEntry) bool { return e.Name == name }) { // An earlier delivery appended it.
-		return recorded, overturned.EndFlow(ctx, k.Engine, view.Key)
+		return recorded, overturned.EndFlow(ctx, k.Engine, journal.WithLegs, view.Key)
 	}
 	o, err := revised(journal.WithLegs(view), a.Decision, a.Operation)
 	if err != nil || !a.Approval {
@@ -81,5 +81,5 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.
 	if err != nil {
 		return recorded, err
 	}
-	return recorded, overturned.EndFlow(ctx, k.Engine, view.Key)
+	return recorded, overturned.EndFlow(ctx, k.Engine, journal.WithLegs, view.Key)
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Engine is the part of [sdk.Client] that EndFlow needs.
@@ -19,12 +18,13 @@ type Engine interface {
 }
 
 // EndFlow cancels the instance of a payment if that is [payment.IsOverturned] now, which starts its settlement. It is idempotent.
-func EndFlow(ctx context.Context, engine Engine, instance int64) error {
+// withLegs returns the payment of an instance, or nil.
+func EndFlow(ctx context.Context, engine Engine, withLegs func(sdk.InstanceView) *payment.Payment, instance int64) error {
 	view, err := engine.LookupInstance(ctx, instance)
 	if err != nil {
 		return err
 	}
-	if p := journal.WithLegs(view); p == nil || !payment.IsOverturned(p) {
+	if p := withLegs(view); p == nil || !payment.IsOverturned(p) {
 		return nil
 	}
 	if err := engine.Cancel(ctx, instance); status.Code(err) != codes.NotFound { // It may have ended by itself.

@@ -229,7 +229,7 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 	if p.Flow.Ended || p.History.Final == "" { // The settlement or a task reads the signal.
 		return nil
 	}
-	return overturned.EndFlow(ctx, c.Engine, owner)
+	return overturned.EndFlow(ctx, c.Engine, c.WithLegs, owner)
 }
 
 const channelRail = "rail"
