@@ -28,8 +28,14 @@ func (o *Operation) isContradicted() bool {
 }
 
 // isReportedAsPaid reports whether a callback has proved that the rail has moved money, in any amount.
-func (o *Operation) isReportedAsPaid() bool { return o.hasNotice(FoundDone) || o.hasNotice(FoundOverdue) }
+func (o *Operation) isReportedAsPaid() bool {
+	return o.hasNotice(FoundDone) || o.hasNotice(FoundOverdue)
+}
 
-func (o *Operation) hasNotice(finding Finding) bool { return o.Notice != nil && o.Notice.Finding == finding }
+func (o *Operation) hasNotice(finding Finding) bool {
+	return o.Notice != nil && o.Notice.Finding == finding
+}
 
-func (o *Operation) isDecided(d contract.Decision) bool { return o.Decision != nil && o.Decision.Decision == d }
+func (o *Operation) isDecided(d contract.Decision) bool {
+	return o.Decision != nil && o.Decision.Decision == d
+}

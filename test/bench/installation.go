@@ -31,7 +31,7 @@ type installation struct {
 	dir      string
 	database *ledgertest.Postgres
 	link     *slowLink // nil if the nodes connect to the database directly
-	made     float64 // payments of all rounds
+	made     float64   // payments of all rounds
 	setup    setup
 }
 
