@@ -11,7 +11,7 @@ import (
 )
 
 // addRequests stores requests to pay of one payer. Each has started one millisecond after the last.
-func (d *desk) addRequests(count int64) {
+func addRequests(t *testing.T, store *ops.Store, count int64) {
 	c := ops.NewChanges(1, 30)
 	c.Progress = ops.Progress{Position: 31, Timestamp: 100_000}
 	for n := range count {
@@ -25,8 +25,8 @@ func (d *desk) addRequests(count int64) {
 			"amount":        json.RawMessage(`{"amount":"1.00","currency":"USD"}`),
 		}}
 	}
-	if err := d.store.Apply(d.t.Context(), c); err != nil {
-		d.t.Fatal(err)
+	if err := store.Apply(t.Context(), c); err != nil {
+		t.Fatal(err)
 	}
 }
 
@@ -38,7 +38,7 @@ func TestAnExportIsWholeOrRejectedBeforeItsFirstByte(t *testing.T) {
 		ofPayer       = `{"payerId":["255700"]}`
 	)
 	d := newDesk(t)
-	d.addRequests(beyondOnePage)
+	addRequests(t, d.store, beyondOnePage)
 
 	got := d.call("GET", "/api/v1/transfers.csv?requests=true", "")
 	if rows := strings.Count(got.text, "request-"); got.status != http.StatusOK || rows != beyondOnePage {
