@@ -119,10 +119,23 @@ func Left(l *Leg, draws []Refund) money.Amount {
 
 // IsHolding reports whether a leg has put money into an account from which a correction can take it.
 func IsHolding(p *Payment, l *Leg) bool {
+	l = Credited(p, l)
 	if l.Side != Credit || l.OnRail() || l.InJournal() || l.Role == RoleExchange {
 		return false
 	}
 	return !wentBack(p) || l.ID != PayeeLeg
+}
+
+// Credited returns a leg with the account that has its money. The undoing of a reversal cancels a debt of which nothing is paid, so that
+// money has never left the debtor's account. Any other leg, and nil, is returned as it is.
+func Credited(p *Payment, l *Leg) *Leg {
+	cancelsDebt := l != nil && l.Side == Credit && l.Debtor != "" && p.Terms.Unbooks()
+	if !cancelsDebt {
+		return l
+	}
+	kept := l.DebtorLeg()
+	kept.ID, kept.Side, kept.Role, kept.Amount = l.ID, Credit, RolePayee, l.Amount
+	return &kept
 }
 
 // wentBack reports whether a payment has undone an assignment or a correction. Its money then belongs to the payment that this had drawn
@@ -174,7 +187,7 @@ func AccountLeg(at Place, role Role, account string) Leg {
 // CorrectionTerms returns the terms of the payment that makes a planned assignment, correction or recovery. other is the party that
 // is credited, or that a recovery debits.
 func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
-	drawn := p.Leg(cmp.Or(r.Leg, PayeeLeg))
+	drawn := Credited(p, p.Leg(cmp.Or(r.Leg, PayeeLeg)))
 	from, to, kind := AccountLeg(drawn.Place, drawn.Role, drawn.Account), other, KindCorrection
 	controls := Controls{Origin: OriginOf(p, drawn)}
 	if r.Leg == "" { // The reservation of an assignment has the form of a refund.

@@ -301,6 +301,9 @@ func RefundTerms(p *Payment, r Refund) Terms {
 	if payee.Role == RoleSuspense || payee.Role == RoleFee {
 		from.Role = payee.Role
 	}
+	if payer.Role == RoleSuspense && !r.ToSuspense { // No earlier payment gets this money back, so it is an item of its own.
+		to.Role = RoleSuspense
+	}
 	t.Legs = []Leg{from, to}
 	for i, l := range p.Legs {
 		if l.ID != PayerLeg && l.ID != PayeeLeg && r.Parts[l.ID] > 0 {

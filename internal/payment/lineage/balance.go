@@ -19,7 +19,7 @@ type Balance struct {
 
 // Leg returns the balance of one of the payment's legs.
 func (l *Lineage) Leg(id string) Balance {
-	leg := l.Payment.Leg(id)
+	leg := payment.Credited(l.Payment, l.Payment.Leg(id))
 	var debited []payment.Refund
 	for _, d := range l.Draws {
 		if d.Counts() && d.hasDebited(leg) {

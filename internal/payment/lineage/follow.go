@@ -44,7 +44,12 @@ func (s *search) follow(l *Lineage, planned payment.Refund, beyond money.Amount)
 		own := min(planned.Parts[leg.ID], l.Leg(leg.ID).Free.Minor)
 		moved := planned.Parts[leg.ID] - own
 		planned.Parts[leg.ID], planned.FollowedParts[leg.ID] = own, moved
-		missing = append(missing, money.Amount{Minor: s.takePassedOn(l, leg, moved), Currency: leg.Amount.Currency})
+		lacking := money.Amount{Minor: s.takePassedOn(l, leg, moved), Currency: leg.Amount.Currency}
+		if lacking.Currency == beyond.Currency { // The money that has come back can pay for it too.
+			beyond.Minor += lacking.Minor
+			continue
+		}
+		missing = append(missing, lacking)
 	}
 	for _, back := range l.CameBack() {
 		if beyond.IsPositive() && back.Payment.Leg(payment.PayeeLeg).Amount.Currency == beyond.Currency {

@@ -44,7 +44,7 @@ func (l *Lineage) credits() (all []Holder) {
 	var add func(at *Lineage, origin string)
 	add = func(at *Lineage, origin string) {
 		for i := range at.Payment.Legs {
-			leg := &at.Payment.Legs[i]
+			leg := payment.Credited(at.Payment, &at.Payment.Legs[i])
 			if leg.Side != payment.Credit || !at.stands() {
 				continue
 			}

@@ -155,3 +155,40 @@ func TestASupplementThatHasComeBackIsNotUndone(t *testing.T) {
 		expect(t, fmt.Sprint("the rejection after a return of ", returned), w.giveBack(returned).at(0).CheckUncharged(usd(90)) != nil, isRejected)
 	}
 }
+
+func TestACancelledDebtLeavesItsMoneyWithTheDebtor(t *testing.T) {
+	w := pay("acme", "ann").giveBack(100)
+	owed := payment.JournalLeg("green", payment.RoleReceivable, "")
+	owed.ID, owed.Side, owed.Amount, owed.Debtor = payment.PayerLeg, payment.Debit, usd(100), "ann"
+	w[1].Legs[0] = owed
+	w = w.unbook(1)
+	h, _ := w.at(0).Find("0")
+	if h.Lineage == nil {
+		t.Fatal("nobody holds the deposit")
+	}
+	expect(t, "the holder", h.Credit.Account, "ann")
+	expect(t, "the account after a correction", w.correct(2, "bob", 40).books()["ann"], 60)
+	expect(t, "the account after a refund", w.refund(h, 30).books()["ann"], 70)
+}
+
+func TestAReversalTakesWhatHasComeBackInPlaceOfWhatNeverCame(t *testing.T) {
+	w := pay("acme", "ann").giveBack(50).unbook(1).correct(0, "position", 50)
+	if w = w.giveBack(50); w == nil {
+		t.Fatal("the reversal stays open")
+	}
+	expect(t, "the account", w.books()["ann"], 0)
+}
+
+func TestARefundThatIsPaidLateTakesNoMoreFromASplitThanItHasGot(t *testing.T) {
+	half := Request{Kind: Refund, Amount: usd(50)}
+	w := pay("acme", "ann", legOf("split", payment.Credit, "split", 31)).draw(0, half, payment.Leg{})
+	w[1].Operations = []*payment.Operation{{Kind: payment.Payout, Leg: payment.PayeeLeg, State: payment.Rejected}}
+	w[1].Failure = &payment.Rejection{}
+	expect(t, "the split after both refunds", w.draw(0, half, payment.Leg{}).books()["split"], 0)
+}
+
+func TestMoneyThatGoesBackIntoSuspenseIsAnItem(t *testing.T) {
+	whole := Request{Kind: Refund, Amount: usd(100)}
+	w := pay("ann", "suspense").draw(0, whole, payment.Leg{}).draw(1, whole, payment.Leg{})
+	expect(t, "the number of items", len(InSuspense(w[2])), 1)
+}

@@ -52,6 +52,7 @@ func reject(code contract.Code, format string, args ...any) *payment.Rejection {
 
 // Plan returns the reservation of a request, or why it does not fit. An earlier reservation with the request's id does not count.
 func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejection) {
+	rejected := l.rejectedRefunds(r.ID)
 	l = l.Without(r.ID)
 	wanted := payment.Refund{
 		TransactionID: r.ID, TransferID: cmp.Or(r.TransferID, r.ID), Tenant: l.Payment.Leg(payment.PayeeLeg).Tenant,
@@ -65,7 +66,7 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 		if r.Holder != "" {
 			return l.planFromHolder(r, wanted, policy)
 		}
-		return l.planRefund(wanted, policy)
+		return l.planRefund(wanted, policy, rejected...)
 	case r.Kind == Supplement:
 		return l.planSupplement(r, wanted)
 	case r.Kind == Assignment && r.Leg == payment.PayeeLeg && payment.Refundable(l.Payment) == nil:
@@ -149,10 +150,27 @@ func (l *Lineage) Unrefundable(policy Policy) *payment.Rejection {
 	return nil
 }
 
-func (l *Lineage) planRefund(wanted payment.Refund, policy Policy) (payment.Refund, *payment.Rejection) {
+// rejectedRefunds lists the refunds that do not count against a request with an id, and that their rail may pay all the same.
+func (l *Lineage) rejectedRefunds(id string) (all []payment.Refund) {
+	for _, d := range l.Select(Draw.goesOverRail) {
+		isSetAside := !d.Counts() || d.TransactionID == id
+		if isSetAside && d.Kind == Refund && d.Status.State == contract.Aborted {
+			all = append(all, d.Refund)
+		}
+	}
+	return all
+}
+
+func (l *Lineage) planRefund(wanted payment.Refund, policy Policy, mayBePaid ...payment.Refund) (payment.Refund, *payment.Rejection) {
 	planned, rejection := payment.PlanRefund(l.Payment, wanted, l.reserved())
 	if rejection != nil {
 		return planned, rejection
+	}
+	// If both fit, the roundings of the two must not take more from a split than it has got.
+	if len(mayBePaid) > 0 {
+		if beside, rejection := payment.PlanRefund(l.Payment, wanted, append(l.reserved(), mayBePaid...)); rejection == nil {
+			planned = beside
+		}
 	}
 	if planned.ToSuspense { // Any other refund may still fail at its payee, and a reversed posting cannot be restored.
 		planned.Postings = l.postings(planned, policy)

@@ -94,6 +94,12 @@ func (l *Lineage) wantedBy(request ReversalRequest) payment.Refund {
 	return wanted
 }
 
+// DoubtOfReversal returns why a reversal that nobody has confirmed may be one of the payment's own refunds, or "".
+func (l *Lineage) DoubtOfReversal(r payment.Return) string {
+	booking, _ := l.matchOwnRefund(r) // A pending refund is no doubt: the reversal waits for its outcome.
+	return booking.Problem
+}
+
 // matchOwnRefund finds the refund that a provider reports as a reversal. Booking that again would debit the payee twice.
 func (l *Lineage) matchOwnRefund(r payment.Return) (booking payment.Booking, err error) {
 	for _, own := range l.Draws {

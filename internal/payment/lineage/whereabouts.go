@@ -79,7 +79,7 @@ func (w *Whereabouts) link(p *payment.Payment, original string, amount money.Amo
 
 func (w *Whereabouts) addParts(l *Lineage) {
 	for i := range l.Payment.Legs {
-		leg := &l.Payment.Legs[i]
+		leg := payment.Credited(l.Payment, &l.Payment.Legs[i])
 		if !l.stands() || !leg.IsReceivable() && !l.holds(leg) {
 			continue
 		}

@@ -96,6 +96,7 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 	if d.leg = d.Payment.Leg(r.Leg); r.Leg == "" {
 		d.leg = defaultLeg(d.Payment)
 	}
+	d.leg = payment.Credited(d.Payment, d.leg)
 	if d.leg == nil && r.Leg == "" {
 		return d, action.Conflict(hintWhereabouts, "the payment has no receivable of its own, but a linked payment may have one")
 	}

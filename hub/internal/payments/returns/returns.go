@@ -7,6 +7,7 @@ package returns
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -92,7 +93,12 @@ func (s Service) judge(ctx context.Context, p *payment.Payment, r payment.Return
 	if err != nil {
 		return payment.Booking{}, err
 	}
-	return payment.JudgeReturn(l.Supplemented(p), r), nil
+	booking := payment.JudgeReturn(l.Supplemented(p), r)
+	// One confirmation overrides every doubt, so the operator must see them all.
+	if doubt := l.DoubtOfReversal(r); booking.State == payment.ReturnOpen && doubt != "" {
+		booking.Problem = strings.TrimSuffix(booking.Problem, ". "+payment.ConfirmAdvice) + ". Also, " + doubt
+	}
+	return booking, nil
 }
 
 // findCredit returns the booking of a returned payout whose money another payment has credited, such as a statement's row. Its state is
