@@ -204,6 +204,9 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 	if !stored {
 		return booked.checkWithdrawn(b), nil
 	}
+	if link := booked.links[b.Row]; b.Kind == contract.BookMatch && link.Kind == b.Kind && link.Reference == b.Reference {
+		return "the row is matched to that payment already, which has not moved this money", nil
+	}
 	if b.Kind != contract.BookCredit && b.Kind != contract.BookReturn {
 		return "", nil
 	}

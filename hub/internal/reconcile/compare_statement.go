@@ -35,7 +35,7 @@ func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 		if l.Discrepancy != nil || r.hasDetail(g, l) {
 			continue
 		}
-		l.booked = r.bookings.amounts[l.ID]
+		l.booked, l.isMatched = r.bookings.amounts[l.ID], r.bookings.links[l.ID].Kind == contract.BookMatch
 		l.Amount.Minor -= l.booked
 		l.inBalance, l.includesFee = len(r.statementOf(l).Summary.Balances) > 0, r.statementOf(l).FeesIncluded
 		if p != nil && !r.limits.mayAccompany(l, p) {
@@ -247,6 +247,8 @@ func (r *rules) openDifference(l line, p *payment) string {
 	switch {
 	case p != nil && p.HasLegs:
 		open -= p.Transferred.Minor
+	case p == nil && l.isMatched: // Its payment has left that rail, so the match has explained nothing.
+		bookings++
 	case bookings == 0: // All of the row is open, and its id says that.
 		return ""
 	}

@@ -253,7 +253,19 @@ func (c Credit) lacksRow(ctx context.Context, t *ops.PaymentRecord, p payment, b
 		}
 	}
 	rows, err := storedLines(ctx, c.service.store, names...)
-	return err == nil && !slices.ContainsFunc(rows, func(l line) bool { return l.moves() && p.matches(l) }), err
+	isItsRow := func(l line) bool {
+		return l.moves() && (p.matches(l) || !p.opposes(l) && hasConfirmedReceipt(t, l.Receipt))
+	}
+	return err == nil && !slices.ContainsFunc(rows, isItsRow), err
+}
+
+// hasConfirmedReceipt reports whether the rail itself has given a payment a receipt. A row with that is its own, whatever its amount.
+func hasConfirmedReceipt(t *ops.PaymentRecord, receipt string) bool {
+	if t.Payment == nil || receipt == "" {
+		return false
+	}
+	o := model.Returnable(t.Payment)
+	return o != nil && !o.ByOperator && o.ProviderReference == receipt
 }
 
 // storedLines returns the rows that are stored under some keys.

@@ -87,7 +87,8 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 
 // staleBooking returns the break whose booking the payment has made wrong since, so that the journal has that money twice; or "".
 func (r *rules) staleBooking(g *group, p *payment, left remainder) string {
-	if r.isWrittenOff(p) && p.Transit.NeverCame != 0 {
+	hasMovement := p.Transit.NeverCame != 0 || p.State == contract.Committed && p.moved().Minor != 0
+	if r.isWrittenOff(p) && hasMovement && r.bookings.amounts[p.Key] != -p.moved().Minor {
 		return r.bookings.breaks[p.Key]
 	}
 	for _, l := range g.lines {

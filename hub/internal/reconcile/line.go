@@ -44,6 +44,8 @@ type line struct {
 	InCreditText bool `json:",omitempty"`
 	// booked is the part of its amount that bookings account for, and that Amount lacks.
 	booked int64
+	// isMatched reports that an operator has matched it to its payment.
+	isMatched bool
 	// inBalance reports that its statement has balances, which the row has changed if it moves.
 	inBalance bool
 	// includesFee reports that its amount is known to be all that it has moved.

@@ -3,9 +3,11 @@ package reconcile
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/dayclose"
 	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/ops"
 	model "github.com/payhub/payhub/internal/payment"
@@ -26,7 +28,11 @@ type neverCame struct {
 // loadNeverCame reads the tenant's corrections at a position, its returns without a row, and its undone returns.
 func (r *run) loadNeverCame(ctx context.Context) error {
 	r.neverCame = neverCame{amounts: map[string]int64{}, rowless: map[string]int64{}, originals: map[string]string{}}
-	for _, rail := range r.rails {
+	rails, err := r.railsEverUsed(ctx)
+	if err != nil {
+		return err
+	}
+	for _, rail := range rails {
 		named, err := r.payments.AllNamed(ctx, model.JournalLeg(r.tenant, model.RolePosition, rail).Account)
 		if err != nil {
 			return err
@@ -42,6 +48,19 @@ func (r *run) loadNeverCame(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// railsEverUsed includes the rails that are no longer configured, because their statements are still compared.
+func (r *run) railsEverUsed(ctx context.Context) ([]string, error) {
+	statements, err := r.history.List(ctx, r.tenant)
+	rails := slices.Clone(r.rails)
+	for i := range statements {
+		rail, isRail := strings.CutPrefix(dayclose.RailOf(&statements[i]), ops.PlaceRailPrefix)
+		if isRail && !slices.Contains(rails, rail) {
+			rails = append(rails, rail)
+		}
+	}
+	return rails, err
 }
 
 func (r *run) addAdjustment(ctx context.Context, p *model.Payment) error {

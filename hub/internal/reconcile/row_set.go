@@ -117,8 +117,8 @@ func (x pairing) linked(l, original line) bool {
 	if p == nil {
 		return marked && original.Receipt != "" && !isFiller(original.Key)
 	}
-	// The only two rows of a committed payment cancel too, which gives the break of a return.
-	return marked || p.matches(l) && (p.State == contract.Aborted || x.rows == 2)
+	// The only two rows of a committed payment cancel too, which gives the break of a return. So does a row that an operator has matched.
+	return marked || p.matches(l) && (p.State == contract.Aborted || x.rows == 2 || l.isMatched || original.isMatched)
 }
 
 // isFiller reports whether a reference only fills its field, as 000000 does.
