@@ -100,6 +100,9 @@ func (r Retry) holdNext(ctx context.Context, engine fullEngine, earlier retries,
 		_, isChosen := slices.BinarySearchFunc(chosen, risk.Row, byRowNumber)
 		return !isChosen
 	})
+	if err := r.addEarlierRisks(ctx, engine, original, chosen, order.Retry); err != nil {
+		return false, err
+	}
 	var selected []contract.BatchRow
 	for _, row := range chosen {
 		if row.routed { // The retry takes today's route, because that rail may be gone.
@@ -127,6 +130,35 @@ func (r Retry) holdNext(ctx context.Context, engine fullEngine, earlier retries,
 		return false, nil
 	}
 	return created, err
+}
+
+// addEarlierRisks adds the attempts before the last one that have become unconfirmed since. A row would wait for those until it expires.
+func (r Retry) addEarlierRisks(
+	ctx context.Context, engine Engine, original contract.BatchOrder, rows []FailedRow, retry *contract.BatchRetry,
+) error {
+	if len(r.Rows) == 0 && !r.Order.Draft { // One such row must not stop the others.
+		return nil
+	}
+	for _, row := range rows {
+		for _, id := range EarlierAttempts(r.Tenant, original, row.Row) {
+			found, err := obstacle(ctx, engine, r.Tenant, retry, []string{id})
+			switch {
+			case err != nil:
+				return err
+			case found != outcomeUnconfirmed:
+			case !r.Order.Draft:
+				return needsApprover(row.Row, found)
+			default:
+				retry.Risks = slices.DeleteFunc(retry.Risks, func(risk contract.BatchRisk) bool { return risk.Attempt == id })
+				retry.Risks = append(retry.Risks, contract.BatchRisk{Row: row.Row, Attempt: id, Outcome: string(found)})
+			}
+		}
+	}
+	return nil
+}
+
+func needsApprover(row int, risk outcome) error {
+	return fmt.Errorf("row %d needs an operator's retry with an approver, because %s: %w", row, risks[risk], ErrNotRetryable)
 }
 
 func (r Retry) orderAfter(original contract.BatchOrder, id string) contract.BatchOrder {
@@ -157,8 +189,7 @@ func (r Retry) choose(failed []FailedRow) (rows []FailedRow, corrections map[int
 		case failed[i].RetriedBy != "":
 			return nil, nil, fmt.Errorf("the batch %s retries row %d: %w", failed[i].RetriedBy, c.Row, ErrNotRetryable)
 		case risks[outcome(failed[i].Outcome)] != "" && !r.Order.Draft:
-			return nil, nil, fmt.Errorf("row %d needs an operator's retry with an approver, because %s: %w",
-				c.Row, risks[outcome(failed[i].Outcome)], ErrNotRetryable)
+			return nil, nil, needsApprover(c.Row, outcome(failed[i].Outcome))
 		}
 		corrections[c.Row] = c
 	}
