@@ -88,12 +88,15 @@ func provesOutcomes(ctx context.Context, on *Configured) bool {
 var errNoResponse = errors.New("the rail has not responded to the query that the callback needs")
 
 // requeryRejected queries an operation whose rejection was pushed, if a later callback has no outcome. The executor uses that rejection
-// in place of a query, so it would never see a late success. Nor does it run while a flow waits to repeat a collection.
+// in place of a query, so it would never see a late success. Nor does it run while the flow of a final payment waits, so an outcome
+// that the rail may still overturn is queried here too.
 func (c Callbacks) requeryRejected(
 	ctx context.Context, owner int64, p *payment.Payment, o *payment.Operation, proven rail.Result,
 ) (rail.Result, error) {
 	wasPushed := o.Notice != nil && o.Notice.Finding == payment.FoundRejected
-	if proven.State != rail.Unknown || !wasPushed && !payment.MayRepeat(p) {
+	needsQuery := wasPushed || payment.MayRepeat(p)
+	waitsForFlow := p.History.Final != "" && !p.Flow.Ended && (o.State == payment.Rejected || o.ByOperator)
+	if proven.State != rail.Unknown || !needsQuery && !waitsForFlow {
 		return proven, nil
 	}
 	at := p.PlaceOf(o)
@@ -101,10 +104,13 @@ func (c Callbacks) requeryRejected(
 	if on == nil || provesOutcomes(ctx, on) {
 		return proven, nil
 	}
+	if _, quotes := on.Rail.(rail.Quoter); quotes && !needsQuery { // Its query needs the executor's memos.
+		return proven, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, callbackTimeout/2) // the rest is for storing the result
 	defer cancel()
 	queried := on.Query(ctx, executor.RailOperation(owner, p, o))
-	if queried.State == rail.Unknown {
+	if queried.State == rail.Unknown && needsQuery { // Otherwise the settlement queries it, once the flow has ended.
 		return queried, errNoResponse
 	}
 	return queried, nil
