@@ -106,19 +106,19 @@ func remedies(m subject, c ops.BreakCase) []Candidate {
 			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}
 		}
 	}
-	return slices.Concat(undoAdjustments(m.Lineage), undoReturns(m.Lineage), settleDifference(m, c))
+	return slices.Concat(undoAdjustments(m.Lineage, lessens(b)), undoReturns(m.Lineage), settleDifference(m, c))
 }
 
 func remediesWithoutRow(m subject) []Candidate {
 	all := neverMoved(m)
 	// A collection gets no revision, which could not end if the payee has spent the money. Its reversal opens a receivable.
 	if m.Payment.Leg(payment.PayerLeg).OnRail() {
-		return append(all, undoAdjustments(m.Lineage)...)
+		return slices.Concat(relinkToHolder(m), all, undoAdjustments(m.Lineage, everyAdjustment))
 	}
 	all = append(all, revise(m, contract.DecideRejected, "", "Record that it failed after all"))
-	all = append(all, undoAdjustments(m.Lineage)...)
+	all = append(all, undoAdjustments(m.Lineage, everyAdjustment)...)
 	for _, booking := range m.Booked() { // The return of a rejected payout has no row, and yet its money is the payer's.
-		all = append(all, undoAdjustments(booking)...)
+		all = append(all, undoAdjustments(booking, everyAdjustment)...)
 	}
 	return all
 }

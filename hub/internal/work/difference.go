@@ -28,13 +28,28 @@ func settleDifference(m subject, c ops.BreakCase) []Candidate {
 			post(id+":owed", "Have the customer owe the difference", Body{"break": c.ID, "owed": true}, correctRoute, m.instance),
 		}
 	case o.Kind == payment.Collect:
-		return []Candidate{post(id, "Credit the customer the difference", Body{"break": c.ID}, correctRoute, m.instance)}
+		return []Candidate{ // Its account may be closed, or several may hold the money.
+			post(id, "Credit the customer the difference", Body{"break": c.ID}, correctRoute, m.instance),
+			post(id+":account", "Credit the difference to another account", Body{"break": c.ID, "to": "account"}, correctRoute, m.instance),
+		}
 	case surplus.Minor > m.Supplemented(m.Payment).Leg(o.Leg).Amount.Minor-payment.Returned(m.Payment).Minor:
 		return nil
 	}
 	body := Body{"returnId": payment.ShortfallID(o, surplus), "amount": surplus.Decimal()}
 	return []Candidate{post(id, "Give the payer back what the rail has not paid", body, returnRoute, m.instance)}
 }
+
+// lessens returns a filter of the undos that bring the books closer to a break's row. It takes what a payment has credited to the rail's
+// position. Only the size of a row with another amount is known, so any other break accepts all.
+func lessens(b ops.Break) func(toPosition int64) bool {
+	surplus, err := money.ParseSigned(b.Item.Amount, b.Item.Currency)
+	if err != nil || b.Kind != ops.BreakDifferentAmount || b.Item.Direction == "" {
+		return everyAdjustment
+	}
+	return func(toPosition int64) bool { return (toPosition > 0) == surplus.IsPositive() }
+}
+
+func everyAdjustment(int64) bool { return true }
 
 func oneHolderHas(m subject, amount money.Amount) bool {
 	holder, _ := m.Find(m.ID()) // Several holders give none.

@@ -40,6 +40,7 @@ const (
 	contradicted   = "payment.contradicted"
 	creditedTwice  = "rail.credited-twice"
 	collectedTwice = "payment.collected-twice"
+	succeededLate  = "payment.succeeded-late"
 )
 
 // ownExceptions are by the name of the message, whose key is the id of its payment.
@@ -47,15 +48,15 @@ var ownExceptions = map[string]ownException{
 	contradicted: {
 		"An operator marked a payment as paid, its place denies that, and what is left of it must go back.", isContradictionSettled,
 	},
-	"payment.succeeded-late": {"A rail has executed a payment that its caller had cancelled.", isReturned},
-	collectedTwice:           {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
-	"payment.start-failed":   {"A flow could not pass a payment's money on, so the money is still in the account that was credited.", nil},
-	"batch.row-paid-twice":   {"A row of a batch may have been paid twice.", isReturned},
-	creditedTwice:            {"Two payments have credited the same receipt.", isReturned},
-	"rail.other-outcome":     {"A rail reports that a payment failed after it had succeeded.", isReturned},
-	"rail.other-amount":      {"A rail reports another amount than the payment's.", isReturned},
-	"rail.not-configured":    {"A rail that is no longer configured has reported on a payment.", nil},
-	openReturn:               {"A rail reports a return that could not be booked.", nil}, // Booking it dismisses it.
+	succeededLate:          {"A rail has executed a payment that was cancelled, or whose money has gone elsewhere.", isReturned},
+	collectedTwice:         {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
+	"payment.start-failed": {"A flow could not pass a payment's money on, so the money is still in the account that was credited.", nil},
+	"batch.row-paid-twice": {"A row of a batch may have been paid twice.", isReturned},
+	creditedTwice:          {"Two payments have credited the same receipt.", isReturned},
+	"rail.other-outcome":   {"A rail reports that a payment failed after it had succeeded.", isReturned},
+	"rail.other-amount":    {"A rail reports another amount than the payment's.", isReturned},
+	"rail.not-configured":  {"A rail that is no longer configured has reported on a payment.", nil},
+	openReturn:             {"A rail reports a return that could not be booked.", nil}, // Booking it dismisses it.
 }
 
 func exceptionItem(m ops.Inbound) Item {
@@ -83,6 +84,8 @@ func exceptionItem(m ops.Inbound) Item {
 			first, err := beforeReturn(s)
 			return append(first, bookUnnamedReturn(m, s)...), err
 		}
+	case succeededLate:
+		item.further = coverStart
 	case contradicted, creditedTwice:
 		item.further = func(s subject) ([]Candidate, error) { return append(relinkToHolder(s), neverMoved(s)...), nil }
 	}

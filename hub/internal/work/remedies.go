@@ -1,6 +1,7 @@
 package work
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -98,7 +99,10 @@ func fromOtherHolders(m subject) (all []Candidate) {
 
 // relinkToHolder moves a reversal of a second credit to the payment that has the same money. All of that credit can then be taken back.
 func relinkToHolder(m subject) []Candidate {
-	holder := payment.HolderOf(m.Payment)
+	var holder string
+	for _, c := range m.Payment.Claims { // An operator may have decided by mistake that the two are different money.
+		holder = cmp.Or(holder, c.Holder)
+	}
 	for _, r := range m.Payment.Returns {
 		_, isRemedy := submission.RejectedPayout(r.ID)
 		if holder != "" && r.State == payment.ReturnBooked && r.ID != "" && !isRemedy {
@@ -113,11 +117,12 @@ func undo(id, label string) Candidate {
 	return post("undo:"+id, label, Body{"to": "source"}, correctRoute, id)
 }
 
-// undoAdjustments takes back what operators have changed of a payment's money at its rail.
-func undoAdjustments(l *lineage.Lineage) (all []Candidate) {
+// undoAdjustments takes back what operators have changed of a payment's money at its rail. helps selects those changes by what they
+// have credited to the rail's position.
+func undoAdjustments(l *lineage.Lineage, helps func(toPosition int64) bool) (all []Candidate) {
 	for _, move := range l.Moves()[1:] {
 		switch toPosition := lineage.ToPosition(move.Payment); {
-		case !move.Leg(payment.PayeeLeg).Free.IsPositive():
+		case !move.Leg(payment.PayeeLeg).Free.IsPositive(), !helps(toPosition):
 		case slices.Contains(l.Next(lineage.Supplement), move):
 			all = append(all, undoSettlements(move, payment.IsWriteOff)...)
 			all = append(all, undo(move.ID(), "Undo the settlement of the difference"))
@@ -199,7 +204,8 @@ func undoObstacles(m subject) ([]Candidate, error) {
 	case !payer.OnRail():
 		return undoTakeBacks(m.Lineage), nil
 	}
-	all := undoAdjustments(m.Lineage)
+	lacksMoney := slices.ContainsFunc(m.Payment.Returns, func(r payment.Return) bool { return isShort(m.Lineage, r) })
+	all := undoAdjustments(m.Lineage, func(toPosition int64) bool { return lacksMoney && toPosition > 0 })
 	for _, r := range m.Payment.Returns {
 		if r.State != payment.ReturnOpen || m.Payment.Operation(r.Operation) == nil {
 			continue
@@ -215,6 +221,16 @@ func undoObstacles(m subject) ([]Candidate, error) {
 	return all, nil
 }
 
+// isShort reports whether a reversal stays open even if an operator confirms it.
+func isShort(l *lineage.Lineage, r payment.Return) bool {
+	if r.State != payment.ReturnOpen {
+		return false
+	}
+	r.Confirmed = true
+	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r, Follows: true}, lineage.Policy{}) // It is not short while it waits.
+	return booking.State == payment.ReturnOpen
+}
+
 // undoTakeBacks gives the payer the return of one attempt again, once the rail of the other attempt has returned that too.
 func undoTakeBacks(l *lineage.Lineage) (all []Candidate) {
 	for _, booking := range l.Booked() {
@@ -225,4 +241,26 @@ func undoTakeBacks(l *lineage.Lineage) (all []Candidate) {
 		}
 	}
 	return all
+}
+
+// coverStart gives the payer of a started payment that has succeeded late the money which corrections have taken meanwhile.
+func coverStart(m subject) (all []Candidate, err error) {
+	draws := m.Payment.Terms.Draws()
+	if m.Payment.Terms.StartedBy() == "" || len(draws) == 0 {
+		return nil, nil
+	}
+	starter, err := m.find(m.Payment.Terms.StartedBy())
+	if starter == nil {
+		return nil, err
+	}
+	lacking := starter.Lacking(draws[0])
+	for _, holder := range starter.Holders() {
+		part := holder.Leg(holder.Credit.ID).Free
+		if part.Minor = min(part.Minor, lacking.Minor); part.IsPositive() && holder.Payment.Terms.PassesOn() {
+			c := undo(holder.ID(), "Give the payer back what it has passed on")
+			c.Body["amount"] = part.Decimal()
+			all = append(all, c)
+		}
+	}
+	return all, err
 }

@@ -30,7 +30,7 @@ type Correction struct {
 	Account string      `json:"account"`
 	// Owed is for money that its holder has spent: the destination is credited in full, and the holder gets a receivable.
 	Owed bool `json:"owed"`
-	// Break is a difference in amount that the correction settles with the customer. It stands in place of To, Leg and Amount.
+	// Break is a difference in amount that the correction settles with the customer. It stands in place of Leg and Amount.
 	Break string `json:"break"`
 }
 
@@ -48,6 +48,9 @@ func (k *Kinds) Correct() action.Kind[Correction] {
 		Run:    k.runCorrection,
 		Inputs: correctionInputs,
 		Outline: func(ctx context.Context, r Correction) (action.Plan, error) {
+			if r.Break != "" {
+				return k.outlineDifference(ctx, r)
+			}
 			d, err := k.toCorrect(ctx, r)
 			if err != nil {
 				return action.Plan{}, err
@@ -59,7 +62,7 @@ func (k *Kinds) Correct() action.Kind[Correction] {
 
 func payeeLeg(p *payment.Payment) *payment.Leg { return p.Leg(payment.PayeeLeg) }
 
-func (r Correction) namesAccount() bool { return r.Break == "" && (r.To == "" || r.To == ToAccount) }
+func (r Correction) namesAccount() bool { return r.To == ToAccount || r.To == "" && r.Break == "" }
 
 func correctionInputs(_ context.Context, r Correction) ([]string, error) {
 	if !r.namesAccount() || r.Account != "" {

@@ -70,6 +70,9 @@ func (k *Kinds) effectOnOperation(a contract.OperatorAction, p *payment.Payment,
 		e.Warn(contract.EffectWarning{Code: "cannot-be-queried"}, effectsWithoutQuery[a.Decision], o.Reference, p.PlaceOf(o))
 	case o == p.Contradiction() || p.DoubtfulClaim() != nil:
 		e.Warn(contract.EffectWarning{Code: "not-queried"}, "%s counts as %s", o.Reference, a.Decision)
+	case o.Disputed && a.Decision == contract.DecideDone && !p.PlaceOf(o).OnRail():
+		e.Warn(contract.EffectWarning{Code: "not-queried"},
+			"%s counts as done, although %s has no trace of it; check that staff have posted it by hand", o.Reference, p.PlaceOf(o))
 	case k.isCreditOnly(p.PlaceOf(o)):
 		e.Warn(contract.EffectWarning{Code: "cannot-be-queried"}, "%s counts as %s at %s, which cannot be queried; check its books first",
 			o.Reference, a.Decision, p.PlaceOf(o))

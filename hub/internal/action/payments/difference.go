@@ -62,8 +62,11 @@ func (k *Kinds) checkDifference(ctx context.Context, id string) error {
 
 // planDifference settles a break with the customer, by a correction between that account and the rail's position.
 func (k *Kinds) planDifference(ctx context.Context, r Correction) (plan action.Plan, err error) {
-	if r.To != "" || r.Leg != "" || r.Amount != "" {
+	if r.To != "" && r.To != ToAccount || r.Leg != "" || r.Amount != "" {
 		return plan, action.Invalid("break stands in place of to, leg and amount")
+	}
+	if r.To == ToAccount && r.Account == "" {
+		return plan, checkAccount(r.Account)
 	}
 	found, err := k.findDifference(ctx, r.Break)
 	if err != nil {
@@ -98,6 +101,21 @@ func (k *Kinds) planDifference(ctx context.Context, r Correction) (plan action.P
 		plan.Targets[0].Break = found.ID
 	}
 	return plan, err
+}
+
+// outlineDifference checks the credit of a difference whose account is not known yet.
+func (k *Kinds) outlineDifference(ctx context.Context, r Correction) (action.Plan, error) {
+	found, err := k.findDifference(ctx, r.Break)
+	if err != nil {
+		return action.Plan{}, err
+	}
+	r.Amount = found.surplus.Decimal()
+	d, err := k.findDrawn(ctx, r.LegOrder, func(p *payment.Payment) *payment.Leg { return p.Leg(payment.PayerLeg) })
+	if err != nil {
+		return action.Plan{}, err
+	}
+	d.moved = found.booked
+	return d.outline()
 }
 
 // planSupplement charges the payer of a payout, or credits the present holder of a deposit.

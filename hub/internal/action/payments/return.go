@@ -166,11 +166,25 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 		}
 	}
 	if len(debits) == 0 {
+		// A deposit that its account has rejected goes to suspense before its reversal is booked.
+		if suspense := k.suspenseAhead(p); suspense != "" {
+			payee = new(k.accountLeg(payee.Tenant, payment.RoleSuspense, suspense))
+		}
 		e.Move(action.PartyOf(payee), action.PartyOf(payer), r.Amount)
 		return nil
 	}
 	addDebits(e, p, debits)
 	return nil
+}
+
+// suspenseAhead returns the suspense account that is about to get the money of a deposit, or "".
+func (k *Kinds) suspenseAhead(p *payment.Payment) string {
+	isDiverted := p.Terms.Received != "" && cmp.Or(p.Failure, p.Draft.Rejection) != nil && !p.Status().State.Final()
+	if !isDiverted || k.Intake == nil {
+		return ""
+	}
+	payee := p.Leg(payment.PayeeLeg)
+	return k.Suspense(payee.Tenant, payee.Amount.Currency)
 }
 
 // AddReturn adds the movements and the risks of a return to an effect.

@@ -127,6 +127,10 @@ func (k *Kinds) undoEffect(ctx context.Context, a contract.OperatorAction) (acti
 	e := action.Describe("the return of %s is undone, and the payment %s reads as paid again. What an account cannot pay becomes a receivable",
 		payment.RailLeg(l.Payment).Amount, l.Payment.Terms.ReturnOf)
 	for _, leg := range l.Payment.Legs {
+		if isCancelled(l, &leg) {
+			e.Sentence += fmt.Sprintf("; a debt of %s is cancelled", leg.Amount)
+			continue
+		}
 		if account := leg.PartyAccount(); account != "" && !leg.OnRail() && (!leg.InJournal() || leg.Debtor != "") {
 			verb := map[payment.Side]string{payment.Credit: "gives", payment.Debit: "gets"}[leg.Side]
 			e.Sentence += fmt.Sprintf("; the account %s %s %s back", account, verb, leg.Amount)
@@ -139,6 +143,12 @@ func (k *Kinds) undoEffect(ctx context.Context, a contract.OperatorAction) (acti
 	return e, err
 }
 
+// isCancelled reports whether the undoing of a booking cancels the debt of a leg, and so credits no account.
+func isCancelled(booking *lineage.Lineage, leg *payment.Leg) bool {
+	draw, _ := booking.PlanUnbooking("") // The caller has checked that it can be undone.
+	return leg.IsReceivable() && draw.Leg == leg.ID
+}
+
 // addUnbooking adds the movements and the risks of undoing a booking to an effect.
 func (k *Kinds) addUnbooking(ctx context.Context, e *action.Effect, booking *lineage.Lineage) error {
 	p, atRail := booking.Payment, payment.RailLeg(booking.Payment)
@@ -147,6 +157,8 @@ func (k *Kinds) addUnbooking(ctx context.Context, e *action.Effect, booking *lin
 		case l.ID == atRail.ID, l.Role == payment.RoleExchange:
 		case l.Side == payment.Credit:
 			e.Move(action.PartyOf(&l), action.PartyOf(atRail), l.Amount)
+		case isCancelled(booking, &l):
+			e.Move(action.PartyOf(atRail), action.PartyOf(new(payment.JournalLeg(l.Tenant, payment.RoleReceivable, ""))), l.Amount)
 		default:
 			e.Move(action.PartyOf(atRail), action.PartyOf(&l), l.Amount)
 		}

@@ -60,7 +60,7 @@ export const reasonsEn = {
   'exception.rail.other-outcome': 'The provider reports another outcome than the payment’s.',
   'exception.rail.not-configured': 'A rail that is no longer set up has reported on a payment.',
   'exception.rail.return': 'The provider reports a return that could not be booked.',
-  'exception.payment.succeeded-late': 'The provider has made a payment that was cancelled. Ask its sender whether the money must go back.',
+  'exception.payment.succeeded-late': 'The provider has made a payment that was given up. Ask its sender whether the money must go back.',
   'exception.payment.contradicted': 'An operator marked a payment as paid, and the provider or the account system denies that.',
   'exception.batch.row-paid-twice': 'A row of a batch may have been paid twice.',
 };

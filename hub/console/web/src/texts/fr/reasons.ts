@@ -62,7 +62,7 @@ export const reasonsFr: Record<keyof typeof reasonsEn, string> = {
   'exception.rail.other-outcome': 'Le fournisseur déclare un autre résultat que celui du paiement.',
   'exception.rail.not-configured': 'Un rail qui n’est plus configuré a envoyé un message sur un paiement.',
   'exception.rail.return': 'Le fournisseur signale un retour qui n’a pas pu être comptabilisé.',
-  'exception.payment.succeeded-late': 'Le fournisseur a exécuté un paiement annulé. Demandez à son émetteur si l’argent doit revenir.',
+  'exception.payment.succeeded-late': 'Le fournisseur a exécuté un paiement abandonné. Demandez à son émetteur si l’argent doit revenir.',
   'exception.payment.contradicted': 'Un opérateur a déclaré un paiement payé, ce que le fournisseur ou le système de comptes dément.',
   'exception.batch.row-paid-twice': 'Une ligne d’un lot a peut-être été payée deux fois.',
 };
