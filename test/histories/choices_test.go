@@ -132,7 +132,7 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	case row != nil:
 		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(row, p, m))
 	case p != nil && p.Kind == "return" && !w.isTrue(m):
-		all = append(all, w.undoChoices(it, m)...)
+		all = slices.Concat(all, w.undoChoices(it, m), w.takeBackChoices(it, p, m))
 	case p != nil && len(p.Returns) > 0 && w.surplus(m) < 0 && p.Legs[0].Rail == "":
 		all = slices.Concat(all, w.undoChoices(it, m), w.takeBackChoices(it, p, m))
 	case p != nil:
@@ -161,7 +161,13 @@ func (w *world) rowChoices(row *movement, compared *payment, m *money) (all []ch
 	}
 	if row.undoes != nil {
 		if original := w.bookingOf(row.undoes); original != nil {
-			all = append(all, choice{offer: "book:return", inputs: object{"transactionId": original.transfer(), "reference": row.receipt}})
+			inputs := object{"transactionId": original.transfer(), "reference": row.receipt}
+			all = append(all, choice{offer: "book:return", inputs: inputs, about: fmt.Sprint(slices.ContainsFunc(w.paymentsOf(m), w.isInvented))})
+		}
+		for _, p := range w.paymentsOf(m) { // An operator has recorded that money under an id of its own.
+			if amount, _ := row.shown(); p.hasInventedID() && w.isTrue(m) && !w.hasOwnMovement(p) && p.Amount == abs(amount) {
+				all = append(all, match(p))
+			}
 		}
 		return all
 	}
@@ -183,10 +189,10 @@ func (w *world) rowChoices(row *movement, compared *payment, m *money) (all []ch
 
 // takeBackChoices undo a payment whose money its rail has not moved.
 func (w *world) takeBackChoices(it *workItem, p *payment, m *money) (all []choice) {
-	if w.isTrue(m) || w.hasOwnMovement(p) || p.State != committed || p.Kind == "return" {
+	if w.isTrue(m) || w.hasOwnMovement(p) || p.State != committed || p.Kind == "return" && (!p.hasInventedID() || w.surplus(m) < 0) {
 		return nil
 	}
-	offers := []string{"decide:rejected", "reverse", "correct:position", "correct:owed"}
+	offers := []string{relink, "decide:rejected", "reverse", "correct:position", "correct:owed"}
 	for _, o := range it.Offers {
 		if strings.HasPrefix(o.ID, "take-back:") {
 			offers = append(offers, o.ID)
@@ -204,14 +210,32 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		verb, id, _ := strings.Cut(o.ID, ":")
 		switch p := w.paymentNamed(id); {
 		case p == nil:
-		case p.Kind == "return" && (w.hasOwnMovement(p) || w.isTrue(m)):
+		case p.Kind == "return" && (w.hasOwnMovement(p) || w.isTrue(m) || w.booksUnpaidMoney(p)):
+		case p.has("credit", rolePosition) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
 		case verb == "undo":
-			all = append(all, choice{offer: o.ID, prepare: func() { m.allowUndo(p) }, record: func() { m.noteUndo(p) }})
+			all = append(all, m.undoChoice(p))
 		case verb == "correct" && it.offer("undo:"+id) == nil:
 			all = append(all, choice{offer: o.ID, inputs: object{"account": heir}, prepare: func() { m.mayCredit[heir] = true }})
 		}
 	}
 	return all
+}
+
+func (m *money) undoChoice(p *payment) choice {
+	return choice{offer: "undo:" + p.transfer(), prepare: func() { m.allowUndo(p) }, record: func() { m.noteUndo(p) }}
+}
+
+// booksUnpaidMoney reports whether a return gives a payer back what the rail has never paid. It is right without a row.
+func (w *world) booksUnpaidMoney(booking *payment) bool {
+	r, isBooked := w.returnBookedBy(booking)
+	hasNoRow := strings.HasPrefix(r.ProviderReference, bounce) || strings.HasSuffix(r.ProviderReference, ":rejection")
+	if !isBooked || !hasNoRow || !booking.has("credit", "payee") || booking.Legs[1].Rail != "" {
+		return false
+	}
+	payout := w.paymentNamed(booking.Links.Original)
+	return payout != nil && !slices.ContainsFunc(w.rail.movements, func(m *movement) bool {
+		return m.undoes == nil && w.standsFor(payout, m) && abs(m.amount) >= abs(m.reported)
+	})
 }
 
 // suspenseChoices give the money to those whom it was meant for.
@@ -243,6 +267,9 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if p := w.paymentNamed(it.About.TransactionID); p != nil && m != nil {
 		all = w.takeBackChoices(it, p, m)
 	}
+	if it.Cause == "payment.succeeded-late" && m != nil { // The payer of a started payment gets back what it has passed on.
+		all = append(all, w.undoChoices(it, m)...)
+	}
 	if o := it.offer(relink); o != nil && w.isReturnOf(o.Body["returnId"].(string), m) {
 		all = append(all, choice{offer: relink})
 	}
@@ -267,6 +294,9 @@ func (w *world) lacksReturn(id string, m *money) bool {
 		return false // It recalls a second copy, which is no customer's money.
 	}
 	row := w.rail.byReceipt(id)
+	if row == nil && strings.HasPrefix(id, inventedID) {
+		return false
+	}
 	if row == nil {
 		return !w.isTrue(m) || hasScheme(w) && w.isUnrecorded(w.paymentNamed(id), w.scheme.refunds[id])
 	}

@@ -52,6 +52,8 @@ type core struct {
 	entries   []entry
 	holds     map[string]entry  // the open ones, by reference
 	rejected  map[string]string // codes by reference
+	// stalled has the requests that it has not executed during an outage.
+	stalled []entry
 	// withdrawn is the cash that each customer has taken out, of which the hub knows nothing.
 	withdrawn map[string]cents
 	// hidesFunds lets a planted bug show each account as empty.
@@ -184,6 +186,7 @@ func (c *core) write(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if c.stalls {
+		c.stalled = append(c.stalled, e)
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}

@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"slices"
 	"strings"
 )
 
@@ -55,14 +56,14 @@ func (w *world) misbook(it *item, s step) {
 	it.money.excess += max(abs(m.amount)-abs(m.reported), 0)
 }
 
-// differenceChoices settle another amount with the customer, who owes what its account lacks. An exchanged payout whose row is larger
-// has no rate for the difference, so that is written off.
+// differenceChoices settle another amount with the customer, who owes what its account lacks. A larger row is written off if its payout
+// was exchanged, and so has no rate for the difference, or if it has refunded money in suspense, and so has no customer.
 func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
 	row := first(w.rail.movements, func(row *movement) bool { return row.reported != 0 && p != nil && w.standsFor(p, row) })
 	if row == nil || w.isTrue(m) {
 		return nil
 	}
-	if row.inEuros && row.amount < row.reported {
+	if (row.inEuros || p.Legs[0].Account == suspense) && row.amount < row.reported {
 		return []choice{{offer: "book:write-off", record: func() { m.noteWriteOff(it.difference) }}}
 	}
 	allow := func() { m.reversed = m.reversed || row.amount < row.reported }
@@ -70,7 +71,11 @@ func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
 	var all []choice
 	for _, o := range it.Offers {
 		if strings.HasPrefix(o.ID, settleDifference) || strings.HasPrefix(o.ID, "take-back:") && row.amount != 0 {
-			all = append(all, choice{offer: o.ID, about: about, prepare: allow})
+			c := choice{offer: o.ID, about: about, prepare: allow}
+			if slices.Contains(o.Inputs, "account") {
+				c.inputs = object{"account": w.accountFor(m, m.payee)}
+			}
+			all = append(all, c)
 		}
 	}
 	return all

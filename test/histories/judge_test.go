@@ -114,6 +114,13 @@ func (w *world) isNamed(m *money) bool {
 	if m.orders == 0 && w.received(m) > 0 { // A cancelled order was paid, and a refund can only lessen that.
 		causes = filter(causes, func(p *payment) bool { return p.Kind != "refund" })
 	}
+	isWholeExcess := func(p *payment) bool { // Two rails have paid it, so no other payment is a cause.
+		paid := filter(w.rail.operations, func(o *operation) bool { return w.transferOf(o) == p.transfer() && o.paid != nil })
+		return len(paid) > 1 && w.received(m)-p.Amount <= m.amount*cents(m.orders)+m.excess
+	}
+	if slices.ContainsFunc(named, isWholeExcess) {
+		return true
+	}
 	return slices.ContainsFunc(w.expired, isContradicted) || len(named) > 0 && len(named) >= min(2, len(causes))
 }
 
@@ -255,7 +262,8 @@ func (w *world) forgiven(m *money) cents {
 			owed += p.Amount
 		}
 		isUndoing := func(other *payment) bool { return other.Kind == "return" && other.Links.Original == p.ID }
-		if p.Kind == "return" && p.has("debit", roleReceivable) && slices.ContainsFunc(w.payments, isUndoing) {
+		isMoved := slices.ContainsFunc(w.payments, isUndoing) || w.undoesReturnOfStart(p)
+		if p.Kind == "return" && p.has("debit", roleReceivable) && isMoved {
 			owed += p.Amount
 		}
 	}

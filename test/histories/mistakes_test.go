@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // With the option operator=errs, the operator makes mistakes that no other action describes.
@@ -166,14 +167,64 @@ func (w *world) recordCreditedReturn(row *movement) (problem string) {
 func (w *world) reverseWrongBookings() {
 	for _, id := range slices.Backward(w.wrongBookings) {
 		w.hub.act("/breaks/reverse", object{"ids": []string{id}})
+		time.Sleep(1500 * time.Millisecond) // The next one may build on it, and the store is up to a second behind.
 	}
 	w.wrongBookings = nil
 }
 
 // reconsider works on the blindly dismissed items whose money is not true, or whose row is a bank's copy, with the offers that they had.
 func (w *world) reconsider() bool {
+	if w.postByHand() {
+		return true
+	}
 	wrong := filter(w.dismissed, func(it *workItem) bool { return !w.isTrue(w.moneyAt(it)) || w.isAboutCopy(it) })
+	for _, it := range filter(wrong, func(it *workItem) bool { return w.rowAt(it) == nil }) {
+		for _, p := range filter(w.paymentsOf(w.moneyAt(it)), w.isInvented) {
+			it.offerUndo(p)
+		}
+	}
 	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows)
+}
+
+// postByHand has staff make the postings that an operator has called done, although their account system had no trace of them.
+func (w *world) postByHand() (posted bool) {
+	c := w.cores[green]
+	c.with(func() {
+		for _, e := range c.stalled {
+			p := w.paymentNamed(uuidPattern.FindString(e.Reference))
+			isMissed := func(it *workItem) bool { return p != nil && it.About.TransactionID == p.transfer() }
+			if _, isPosted := c.find(e.Reference); !isPosted && slices.ContainsFunc(w.missingPostings, isMissed) {
+				posted = c.execute(e) == "" || posted
+			}
+		}
+	})
+	w.isReconciled = w.isReconciled && !posted
+	return posted
+}
+
+// offerUndo stands for the command that undoes a payment. A dismissed item gets no new offers from the hub.
+func (it *workItem) offerUndo(p *payment) {
+	o := &workOffer{ID: "undo:" + p.transfer(), Path: "/api/v1/transfers/" + p.transfer() + "/correct", Body: object{"to": "source"}}
+	it.Offers = append([]*workOffer{o}, filter(it.Offers, func(other *workOffer) bool { return other.ID != o.ID })...)
+}
+
+// undoObstacle undoes the payment that the hub names last when it rejects the undo of a dismissed item.
+func (w *world) undoObstacle(it *workItem, o *workOffer, refusal string) bool {
+	ids := uuidPattern.FindAllString(refusal, -1)
+	if len(ids) == 0 || !strings.HasPrefix(o.ID, "undo:") || !slices.Contains(w.dismissed, it) {
+		return false
+	}
+	p := w.paymentNamed(ids[len(ids)-1])
+	if p == nil || o.ID == "undo:"+p.transfer() {
+		return false
+	}
+	it.offerUndo(p)
+	return w.take(it, w.owners[p.ID].undoChoice(p))
+}
+
+// hasInventedID reports whether a payment has booked a return under an id that an operator has made up.
+func (p *payment) hasInventedID() bool {
+	return slices.ContainsFunc(p.Legs, func(l leg) bool { return strings.HasPrefix(l.ProviderReference, inventedID) })
 }
 
 // creditedToStranger is what operators have credited to Bob of a returned payout. It has paid no debt, wherever it has gone since.

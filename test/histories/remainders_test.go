@@ -174,7 +174,7 @@ func (w *world) compareRefundable(p *payment, refundable cents, own whereabouts)
 // holderOf returns the payment on which an operator's refund of p draws. That is another one if p has passed all of its money on.
 func (w *world) holderOf(p *payment, own whereabouts) *payment {
 	isCustomers := func(h *holding) bool { return h.isPayees() || h.Role == "payee" }
-	held := filter(own.Held, isCustomers)
+	held := filter(own.Held, func(h *holding) bool { return isCustomers(h) && !w.followsRefund(h.TransactionID, p) })
 	if len(partsOf(p.transfer(), held)) > 0 {
 		return p
 	}
@@ -185,6 +185,12 @@ func (w *world) holderOf(p *payment, own whereabouts) *payment {
 		return w.holderOf(original, w.whereaboutsOf(original.transfer()))
 	}
 	return p
+}
+
+// followsRefund reports whether a payment has money that a refund has taken from p, or from a payment that has followed p.
+func (w *world) followsRefund(id string, p *payment) bool {
+	later := w.paymentNamed(id)
+	return later != nil && later.ID != p.ID && (later.Kind == "refund" || w.followsRefund(later.Links.Original, p))
 }
 
 // compareAssignable requires that money in suspense can be assigned, unless a reversal or a payment that is under way may need it.

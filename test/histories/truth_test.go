@@ -105,9 +105,12 @@ func (w *world) funds(account string) (available cents) {
 }
 
 // left is the part of a payment that no refund, return, assignment or correction has taken.
-func (w *world) left(p *payment) cents {
+func (w *world) left(p *payment) cents { return w.leftAfter(w.payments, p) }
+
+// leftAfter counts only the draws among some of the oldest payments.
+func (w *world) leftAfter(payments []*payment, p *payment) cents {
 	left := p.Amount
-	for _, drawn := range w.payments {
+	for i, drawn := range payments {
 		isDraw := drawn.Links.Original == p.ID || drawn.Links.Original == p.transfer()
 		if !isDraw || drawn.State != committed || drawn.Kind == "recovery" {
 			continue
@@ -118,9 +121,15 @@ func (w *world) left(p *payment) cents {
 			continue
 		}
 		addsDifference := drawn.Kind == "correction" && role == rolePosition && !p.has("credit", rolePosition)
-		if !takesShare && !addsDifference && !w.fromHolder[drawn.ID] {
-			left -= w.left(drawn)
+		isFromHolder := w.fromHolder[drawn.ID] || drawn.Kind == "refund" && drawn.Legs[0].Account != p.Legs[1].Account
+		if takesShare || addsDifference || isFromHolder {
+			continue
 		}
+		taken := w.leftAfter(payments, drawn)
+		if drawn.Kind == "return" { // It has taken the rest from later holders.
+			taken = min(taken, max(w.leftAfter(payments[:i], p), 0))
+		}
+		left -= taken
 	}
 	return left
 }

@@ -151,7 +151,9 @@ func (w *world) judgeSequels(p *payment) {
 		isItsReturn := func(r paymentReturn) bool { // A return that was undone and booked again names only its last booking.
 			rebooking := w.paymentNamed(r.Payment)
 			isRebooked := rebooking != nil && (rebooking.has("debit", rolePosition) || rebooking.has("credit", rolePosition))
-			return r.Payment == later.ID || isRebooked && w.isUnbooked(later)
+			hasItsID := func(l leg) bool { return l.ProviderReference == r.ProviderReference }
+			isOpenAgain := r.State == "open" && slices.ContainsFunc(later.Legs, hasItsID)
+			return r.Payment == later.ID || (isRebooked || isOpenAgain) && w.isUnbooked(later)
 		}
 		if !slices.ContainsFunc(p.Returns, isItsReturn) {
 			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
@@ -186,7 +188,10 @@ func (w *world) judgeCounts(b *batch) {
 	w.readResult(b)
 	for _, row := range b.rows {
 		states[w.paymentOf(row).State]++
-		if m := w.movementOf(row); m != nil && w.rail.left(m) == 0 && !row.money.isUnlinked() {
+		isKept := func(o *operation) bool { // Two rails may have paid it.
+			return w.transferOf(o) == w.paymentOf(row).transfer() && o.paid != nil && w.rail.left(o.paid) > 0
+		}
+		if w.movementOf(row) != nil && !slices.ContainsFunc(w.rail.operations, isKept) && !row.money.isUnlinked() {
 			returned++
 			if row.status == committed && row.reason != "RETURNED" {
 				w.fail(views, "a result file hides a returned row", row.money, "%s has the reason %q", row.name, row.reason)

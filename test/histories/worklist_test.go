@@ -73,6 +73,8 @@ type working struct {
 	// wrongBookings and dismissed are the breaks and items that were closed without a look at the books.
 	wrongBookings []string
 	dismissed     []*workItem
+	// missingPostings are the breaks that have shown a posting which an account system lacks.
+	missingPostings []*workItem
 	// hasRival is true while a second operator sends the same requests.
 	hasRival bool
 	// postponed has the second halves of steps that the hub was not ready for.
@@ -123,6 +125,8 @@ func (w *world) readItem(it *workItem) {
 		if text := fmt.Sprintln(p.ID, p.Failure.Message); !strings.Contains(w.read[it.ID], text) { // Its cause may change.
 			w.read[it.ID] += text
 		}
+	case it.Cause == "missing-in-books":
+		w.missingPostings = append(w.missingPostings, it)
 	case it.Kind == "breaks" && p != nil && p.State == aborted:
 		w.read[it.ID] = p.ID
 	case it.Kind == "incidents":
@@ -275,7 +279,11 @@ func (w *world) take(it *workItem, c choice) bool {
 	w.hub.trace("  the operator takes %s of %s (%s)", c.offer, it.ID, it.Cause)
 	action, refusal := w.requestOffer(it, o, body)
 	if w.refusals[it.ID] = refusal + action.problem(); refusal != "" {
-		return false
+		if !w.undoObstacle(it, o, refusal) {
+			return false
+		}
+		w.take(it, c)
+		return true
 	}
 	if c.record != nil && action.problem() == "" {
 		c.record()
