@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -77,6 +78,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	}
 
 	f = factsOf(p, f.Labels)
+	t.owners[key] = ownerMark + cmp.Or(f.Tenant, f.PayeeTenant) // They are in the terms, which never change.
 	status, endedAt := p.Status(), int64(0)
 	if status.State.Final() {
 		endedAt = p.History.CompletedAt()

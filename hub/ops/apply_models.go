@@ -58,9 +58,10 @@ func (t *transaction) models(c *ModelChanges) {
 		e := &c.Evaluations[i]
 		trace, _ := json.Marshal(e.Trace) // strings and numbers always marshal
 		t.exec(`INSERT INTO decision_instances (evaluation_key, id, decision_key, decision_id, decision_name, decision_version, decision_type,
-			definition_key, instance_key, element_key, evaluated_at, failure, result, trace) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
+			definition_key, instance_key, element_key, evaluated_at, failure, result, trace, owner)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, `+ownerOfPart("?")+`) ON CONFLICT DO NOTHING`,
 			e.EvaluationKey, e.ID, e.DecisionKey, e.DecisionID, e.DecisionName, e.DecisionVersion, e.DecisionType,
-			e.DefinitionKey, e.InstanceKey, e.ElementKey, e.EvaluatedAt, e.Failure, e.Result, string(trace))
+			e.DefinitionKey, e.InstanceKey, e.ElementKey, e.EvaluatedAt, e.Failure, e.Result, string(trace), e.InstanceKey)
 	}
 	for _, d := range c.Deletions {
 		for _, table := range []string{"definitions", "decision_requirements", "decisions", "resources"} {

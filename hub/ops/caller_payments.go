@@ -63,10 +63,30 @@ type listPart func(context.Context, *Store) (condition, error)
 // parts separates the kinds, because each index begins with the kind. The row of a refund's request has no parties.
 func (f CallerFilter) parts() []listPart {
 	if len(f.Customers) == 0 {
-		return []listPart{f.ofKind(kindTransfer).plan, f.ofKind(kindRequest).plan}
+		return []listPart{f.allOfKind(kindTransfer), f.allOfKind(kindRequest)}
 	}
 	// In this order, a row that gets its names meanwhile is in the second part.
-	return []listPart{f.unnamedOfCustomers, f.namedOfCustomers, f.ofKind(kindRequest).plan}
+	return []listPart{f.unnamedOfCustomers, f.namedOfCustomers, f.allOfKind(kindRequest)}
+}
+
+// allOfKind walks the tenant's two sides, and sorts the payments of which it has only a further leg. If those are many, it reads in
+// list order.
+func (f CallerFilter) allOfKind(kind string) listPart {
+	return func(ctx context.Context, s *Store) (condition, error) {
+		filter := f.ofKind(kind)
+		keys, areFew, err := nameLookup(legTenantName+f.Tenant).keys(ctx, s)
+		if err != nil {
+			return condition{}, err
+		}
+		if areFew {
+			var further indexRange
+			further.where("instance_key"+s.amongKeys(), keys)
+			w := walkOf("started_at", []string{f.Tenant}, "tenant", "payee_tenant")
+			w.ranges = slices.Insert(w.ranges, 0, further)
+			filter.lookups[len(filter.lookups)-1].walk = w // It is that of withLegAt.
+		}
+		return filter.plan(ctx, s, "")
+	}
 }
 
 func (f CallerFilter) ofKind(kind string) *paymentCondition {
@@ -78,6 +98,7 @@ func (f CallerFilter) ofKind(kind string) *paymentCondition {
 	} else if f.State != "" {
 		filter.equal("state", string(f.State))
 	}
+	filter.hasOwnIndex = f.State != ""
 	for _, name := range f.Names {
 		if name != "" {
 			filter.named(name)
@@ -103,7 +124,7 @@ func (f CallerFilter) unnamedOfCustomers(ctx context.Context, s *Store) (conditi
 	filter.where("(1 = 0"+strings.Repeat(" OR facts LIKE ? ESCAPE '!'", len(f.Customers))+")", args...)
 	unnamed := lookup{query: "SELECT instance_key FROM payments WHERE " + lacksCustomerNames + " ORDER BY started_at"}
 	filter.lookups = slices.Insert(filter.lookups, 0, unnamed)
-	return filter.plan(ctx, s)
+	return filter.plan(ctx, s, "")
 }
 
 // namedOfCustomers reads the customers' own payments, unless those are both many and frequent enough to fill a page in list order.
@@ -114,7 +135,7 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	if err != nil {
 		return condition{}, err
 	}
-	own := lookup{s.keysWithNames(), []any{nameList(names)}}
+	own := lookup{query: s.keysWithNames(), args: []any{nameList(names)}}
 	keys, isSelective, err := own.keys(ctx, s)
 	if err != nil || isSelective {
 		filter.where("instance_key"+s.amongKeys(), keys)
@@ -133,7 +154,7 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	} else {
 		filter.where("instance_key"+s.amongResults(own.query), own.args...)
 	}
-	return filter.plan(ctx, s)
+	return filter.plan(ctx, s, "")
 }
 
 // withLegAt requires a tenant to be on either side, or to have another leg.
@@ -142,5 +163,5 @@ func (c *paymentCondition) withLegAt(tenant string) {
 	l := prefixLookup(maxSelective, []string{tenant}, "tenant", "payee_tenant")
 	l.query, l.args = l.query+" UNION ALL "+further, append(l.args, legTenantName+tenant)
 	c.where("(tenant = ? OR payee_tenant = ? OR EXISTS ("+further+" AND instance_key = payments.instance_key LIMIT 1))", l.args...)
-	c.lookups = append(c.lookups, l)
+	c.lookups = append(c.lookups, lookup{query: l.query, args: l.args}) // The walk of the two sides lacks the further legs.
 }

@@ -128,7 +128,7 @@ var decisionInstanceFields = fields{
 
 // DecisionInstances lists the evaluated decisions that match, without their traces.
 func (f Finder) DecisionInstances(ctx context.Context, t Terms, p Page) (List[DecisionInstance], error) {
-	t, err := ofFewInstances(ctx, f.store, t)
+	t, err := ownedEvaluations.narrow(ctx, f.store, t, p.Sort == "evaluationDate" && t.areOnlyOn("evaluationDate", "state"))
 	if err != nil {
 		return List[DecisionInstance]{}, err
 	}

@@ -105,7 +105,12 @@ func instancesOfBatchOperations(ctx context.Context, q *query, _ condition, term
 }
 
 // Instances lists the process instances that terms want, without their steps.
-func (f Finder) Instances(ctx context.Context, t Terms, p Page) (List[Instance], error) {
+func (f Finder) Instances(ctx context.Context, t Terms, p Page) (_ List[Instance], err error) {
+	if p.Sort == "startDate" && t.areOnlyOn("startDate") {
+		if t, err = ownedInstances.narrow(ctx, f.store, t, true); err != nil {
+			return List[Instance]{}, err
+		}
+	}
 	return find(ctx, f.store, instanceList, instanceFields, t, p)
 }
 

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -75,7 +76,9 @@ func (s *Store) Instances(ctx context.Context, f InstanceFilter, p Page) (List[I
 		c.where("ended_at > 0")
 	}
 	if f.Key == 0 && f.ParentKey == 0 && f.BusinessID == "" {
-		if err := c.ofOwnInstances(ctx, s); err != nil {
+		hasOwnIndex := f.ProcessID != "" || f.Ended != (Period{}) || cmp.Or(f.State, "COMPLETED") != "COMPLETED"
+		isByStart := cmp.Or(p.Sort, instanceList.first) == instanceList.first
+		if err := c.ofOwnInstances(ctx, s, isByStart && !hasOwnIndex); err != nil {
 			return List[Instance]{}, err
 		}
 	}

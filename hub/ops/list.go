@@ -76,7 +76,9 @@ type listing[T any] struct {
 	// sorts are what a list may be sorted by, by JSON name. first is the one that counts when none is asked for.
 	sorts map[string]order
 	first string
-	scan  func(row, *T) error
+	// then has, for some sorts, the column that follows in their index. It breaks ties before the key does.
+	then map[string]order
+	scan func(row, *T) error
 }
 
 // order is a column to sort by; text says that it holds text, not a number.
@@ -100,6 +102,8 @@ func (l listing[T]) order(p Page) (order, error) {
 type condition struct {
 	text []string
 	args []any
+	// walk, if it has ranges, is how a list finds these rows.
+	walk walk
 }
 
 // where demands something; the values are arguments, never part of the text.
@@ -163,11 +167,15 @@ type sortKey struct {
 
 // list reads one page: tables and columns are ours, the condition's values are the caller's and travel as arguments.
 func list[T any](ctx context.Context, s *Store, l listing[T], c condition, p Page) (List[T], error) {
-	by, err := l.order(p)
+	first, err := l.order(p)
 	if err != nil {
 		return List[T]{Items: []T{}}, err
 	}
-	return listBy(ctx, s, l, c, p, []sortKey{{by, !p.Ascending}})
+	by := []sortKey{{first, !p.Ascending}}
+	if then, hasThen := l.then[p.Sort]; hasThen {
+		by = append(by, sortKey{then, !p.Ascending})
+	}
+	return listBy(ctx, s, l, c, p, by)
 }
 
 // listBy is list in the order of several columns. The listing's key breaks ties, in the direction of the last column.
@@ -177,30 +185,31 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 		return page, fmt.Errorf("%w: the offset %d exceeds %d: use a cursor, or narrow the filter", ErrFilter, p.Offset, mostCounted)
 	}
 	if p.Total {
-		if page.Total, page.MoreThanTotal, err = s.count(ctx, l.table, c); err != nil {
+		if page.Total, page.MoreThanTotal, err = s.countList(ctx, l.table, l.key, c, by); err != nil {
 			return page, err
 		}
 	}
 	by = append(slices.Clone(by), sortKey{order{column: l.key}, by[len(by)-1].descending})
-	var columns, orders []string
+	var columns []string
 	for i := range by {
 		if p.Before != "" { // read away from the cursor, and turned round at the end
 			by[i].descending = !by[i].descending
 		}
-		direction := " ASC"
-		if by[i].descending {
-			direction = " DESC"
-		}
 		// PostgreSQL would name an expression after a column in it, and ORDER BY could then mean either.
-		columns, orders = append(columns, fmt.Sprintf("%s AS sort_%d", by[i].column, i)), append(orders, by[i].column+direction)
+		columns = append(columns, fmt.Sprintf("%s AS sort_%d", by[i].column, i))
 	}
 	if cursor := cmp.Or(p.Before, p.After); cursor != "" {
 		if err := c.after(cursor, by); err != nil {
 			return page, err
 		}
 	}
+	if c.walk.serves(by) {
+		keys, args := c.walk.keys(l.table, l.key, c, by, p.Offset+p.limit()+1)
+		c = condition{}
+		c.where(l.key+s.amongResults(keys), args...)
+	}
 	text := "SELECT " + l.columns + ", " + strings.Join(columns, ", ") + " FROM " + l.table + c.sql() +
-		" ORDER BY " + strings.Join(orders, ", ") + limitClause(p.limit()+1) + " OFFSET ?"
+		orderClause(by) + limitClause(p.limit()+1) + " OFFSET ?"
 	var cursors []string
 	err = s.each(ctx, text, append(c.args, p.Offset), func(r row) error {
 		var item T
@@ -237,6 +246,27 @@ func finishPage[T any](l *List[T], p Page, cursors []string) {
 	if more {
 		l.Next = l.Last
 	}
+}
+
+func orderClause(by []sortKey) string {
+	var orders []string
+	for _, k := range by {
+		direction := " ASC"
+		if k.descending {
+			direction = " DESC"
+		}
+		orders = append(orders, k.column+direction)
+	}
+	return " ORDER BY " + strings.Join(orders, ", ")
+}
+
+// countList is [Store.count] for the rows of a list, which may have a walk.
+func (s *Store) countList(ctx context.Context, table, key string, c condition, by []sortKey) (n int64, more bool, err error) {
+	if c.walk.serves(by) {
+		keys, args := c.walk.keys(table, key, c, by[:1], mostCounted+1)
+		table, c = "(SELECT DISTINCT walked_key FROM ("+keys+") AS repeated) AS walked", condition{args: args}
+	}
+	return s.count(ctx, table, c)
 }
 
 // count counts rows, up to mostCounted.

@@ -81,7 +81,7 @@ func (p PaymentRecords) visit(ctx context.Context, tenant, sort string, c condit
 // eachPage visits all rows of a list in ascending order. No query is open during a visit.
 func eachPage[T any](ctx context.Context, s *Store, l listing[T], c condition, sort string, visit func(*T) error) error {
 	for page := (Page{Limit: mostRows, Sort: sort, Ascending: true}); ; {
-		found, err := list(ctx, s, l, condition{slices.Clone(c.text), slices.Clone(c.args)}, page)
+		found, err := list(ctx, s, l, condition{text: slices.Clone(c.text), args: slices.Clone(c.args)}, page)
 		if err != nil {
 			return err
 		}

@@ -29,6 +29,7 @@ func find[T any](ctx context.Context, s *Store, l listing[T], f fields, t Terms,
 	}
 	q := &query{store: s, table: l.table, key: l.key, fields: f, mask: t.Mask}
 	c, err := q.where(ctx, t)
+	c.walk = t.walk
 	switch {
 	case err != nil:
 		return List[T]{}, err
@@ -64,7 +65,7 @@ func (f field) sortKey(descending bool) sortKey {
 
 // and returns the conjunction of two conditions, and changes neither.
 func (c condition) and(other condition) condition {
-	return condition{slices.Concat(c.text, other.text), slices.Concat(c.args, other.args)}
+	return condition{text: slices.Concat(c.text, other.text), args: slices.Concat(c.args, other.args)}
 }
 
 // where translates terms that fields.check has accepted.

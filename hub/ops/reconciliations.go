@@ -135,7 +135,7 @@ func (t *transaction) saveRun(lease Lease, until time.Time, run Reconciliation, 
 func (r Reconciliations) Forget(ctx context.Context, before time.Time) error {
 	const old = " FROM reconciliations WHERE created_at < ? AND state <> 'RUNNING'"
 	args := []any{before.UnixMilli()}
-	if n, _, err := r.store.count(ctx, "reconciliations", condition{[]string{"created_at < ?"}, args}); n == 0 {
+	if n, _, err := r.store.count(ctx, "reconciliations", condition{text: []string{"created_at < ?"}, args: args}); n == 0 {
 		return err
 	}
 	return r.store.update(ctx, func(t *transaction) {

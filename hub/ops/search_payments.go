@@ -72,7 +72,7 @@ func searchAmount(ctx context.Context, s *Store, amount contract.Amount) (all []
 		filter.where("kind = ? AND amount_sorted = ?", kind, sortedAmount(amount.Value))
 		filter.indexed(amount.Currency, "currency")
 		filter.ofFewPayments(ctx)
-		c, err := filter.plan(ctx, s)
+		c, err := filter.plan(ctx, s, "amount")
 		if err != nil {
 			return nil, err
 		}

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -14,10 +15,12 @@ const maxSelective = 2000
 //
 // SQLite has no statistics per value, so it cannot choose between the two plans of a list. A rare value, such as a receipt number, is best
 // looked up and the few rows sorted. A frequent one, such as a merchant or a currency, is best tested while reading in list order, which
-// fills a page after few rows.
+// fills a page after few rows. A tenant or a currency has an index in list order, so a [walk] suits it at any frequency.
 type paymentCondition struct {
 	condition
 	lookups []lookup
+	// hasOwnIndex is true if an index that is no lookup, such as that of the states, yields the rows in list order. A walk might read more.
+	hasOwnIndex bool
 }
 
 // lookup is a query for the keys of the payments that may match one filter. It asks for the order of its index. For a frequent value,
@@ -25,12 +28,18 @@ type paymentCondition struct {
 type lookup struct {
 	query string
 	args  []any
+	// walk has the same payments in list order, if an index does.
+	walk walk
 }
 
 // named requires that a payment can be found by a name.
 func (c *paymentCondition) named(name string) {
 	c.where("EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = ? AND n.instance_key = payments.instance_key LIMIT 1)", name)
-	c.lookups = append(c.lookups, lookup{"SELECT instance_key FROM payment_names WHERE name = ? ORDER BY instance_key", []any{name}})
+	c.lookups = append(c.lookups, nameLookup(name))
+}
+
+func nameLookup(name string) lookup {
+	return lookup{query: "SELECT instance_key FROM payment_names WHERE name = ? ORDER BY instance_key", args: []any{name}}
 }
 
 // indexed requires a value, if one is given, in one of some columns that have a prefix index.
@@ -56,7 +65,7 @@ func prefixLookup(most int, values []string, columns ...string) (l lookup) {
 	prefixes := strings.Repeat("substr(?, 1, 64), ", len(values)) + "NULL"
 	var queries []string
 	for _, column := range columns {
-		prefix := "substr(" + column + ", 1, 64)"
+		prefix := prefixOf(column)
 		query := "SELECT instance_key FROM payments WHERE " + prefix + " IN (" + prefixes + ") ORDER BY " + prefix + limitClause(most+1)
 		queries = append(queries, "SELECT instance_key FROM ("+query+") AS prefixed")
 		for _, value := range values {
@@ -64,12 +73,23 @@ func prefixLookup(most int, values []string, columns ...string) (l lookup) {
 		}
 	}
 	l.query = strings.Join(queries, " UNION ALL ")
+	if len(values) <= mostWalkedTenants {
+		l.walk = walkOf("started_at", values, columns...)
+	}
 	return l
 }
 
-// plan returns the condition, led by the first of its lookups that is selective. It has the keys themselves, because PostgreSQL may turn
-// a subquery into a join that reads all payments.
-func (c *paymentCondition) plan(ctx context.Context, s *Store) (condition, error) {
+// plan returns the condition for a list in the order of a sort. It is led by the first of its lookups that is selective, and otherwise
+// has the first of their walks. It has the keys themselves, because PostgreSQL may turn a subquery into a join that reads all payments.
+func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (condition, error) {
+	if !c.hasOwnIndex && cmp.Or(sort, transferList.first) == transferList.first {
+		if i := slices.IndexFunc(c.lookups, func(l lookup) bool { return len(l.walk.ranges) > 0 }); i >= 0 {
+			c.walk = c.lookups[i].walk
+			if len(c.lookups) == 1 { // No other filter can be more selective.
+				return c.condition, nil
+			}
+		}
+	}
 	for _, l := range c.lookups {
 		keys, isSelective, err := l.keys(ctx, s)
 		if err != nil {
@@ -77,6 +97,7 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store) (condition, error
 		}
 		if isSelective {
 			c.where("instance_key"+s.amongKeys(), keys)
+			c.walk = walk{}
 			break
 		}
 	}
@@ -91,19 +112,6 @@ func (l lookup) keys(ctx context.Context, s *Store) (list string, isSelective bo
 		return r.Scan(&keys[len(keys)-1])
 	})
 	return "[" + strings.Join(keys, ",") + "]", len(keys) <= maxSelective, err
-}
-
-// ofFewInstances names the instances that a user may see, if the user's tenants have few. A list of the parts of instances would otherwise
-// test the rows of all other tenants. The tenant views still decide what is shown.
-func ofFewInstances(ctx context.Context, s *Store, t Terms) (Terms, error) {
-	if t.equal("processInstanceKey") != nil {
-		return t, nil
-	}
-	keys, areFew, err := ownInstances(ctx, s, 5*maxSelective)
-	if areFew {
-		t.All = append(slices.Clip(t.All), Term{"processInstanceKey", In, keys})
-	}
-	return t, err
 }
 
 // ownInstances returns the keys of all instances that the context's tenants may see, unless they are more than some number.
@@ -131,12 +139,19 @@ func ownInstances(ctx context.Context, s *Store, most int) (keys []any, areFew b
 	return keys, err == nil && len(keys) <= most, err
 }
 
-// ofOwnInstances is [ofFewInstances] for a list of the instances themselves.
-func (c *condition) ofOwnInstances(ctx context.Context, s *Store) error {
+// ofOwnInstances is [ownedTable.narrow] for a list of instances that has no terms.
+func (c *condition) ofOwnInstances(ctx context.Context, s *Store, mayWalk bool) (err error) {
+	if mayWalk {
+		var isShort bool
+		if c.walk, isShort, err = ownedInstances.walk(ctx, s); err != nil || isShort {
+			return err
+		}
+	}
 	keys, areFew, err := ownInstances(ctx, s, maxSelective)
 	if areFew {
 		list, _ := json.Marshal(append([]any{}, keys...)) // Numbers always have a JSON form.
 		c.where("key"+s.amongKeys(), string(list))
+		c.walk = walk{}
 	}
 	return err
 }

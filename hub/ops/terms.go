@@ -19,6 +19,8 @@ type Terms struct {
 	// Mask shows values as the caller sees them; nil shows them as they are. Filters and sorts use the shown values, so that they
 	// reveal nothing that a response hides.
 	Mask Masker
+
+	walk walk
 }
 
 // Order is a field to sort by.

@@ -29,8 +29,9 @@ type transaction struct {
 	// merged has the rows of execRow that are not in the batch yet.
 	merged []*mergedRows
 
-	events []PaymentEvent // for writeEvents
-	packed map[int64]bool // the instances whose histories are packed
+	events []PaymentEvent   // for writeEvents
+	packed map[int64]bool   // the instances whose histories are packed
+	owners map[int64]string // the column owner for the instances of payments with legs
 }
 
 // A writer finds its rows by their keys. A plan that was cached while a table was small would scan it until the next ANALYZE.
@@ -47,7 +48,7 @@ func (s *Store) begin(ctx context.Context) (t *transaction, err error) {
 			}
 			s.statements, s.texts = map[string]*sql.Stmt{}, map[string]string{}
 		}
-		t = &transaction{ctx: ctx, store: s, conn: s.writer, texts: s.texts, packed: map[int64]bool{}}
+		t = &transaction{ctx: ctx, store: s, conn: s.writer, texts: s.texts, packed: map[int64]bool{}, owners: map[int64]string{}}
 		start := "BEGIN IMMEDIATE"
 		if s.server {
 			start, t.batch = beginOnServer, &pgx.Batch{}

@@ -50,8 +50,10 @@ var transferList = listing[Transfer]{
 	table: "payments", key: "instance_key",
 	sorts: map[string]order{
 		"startedAt": {column: "started_at"}, "endedAt": {column: "ended_at"}, "changedAt": {column: "changed_at"}, "amount": {"amount_sorted", true},
-		"state": {"state", true}, "transactionId": {"transaction_id", true}, "payer": {"payer", true}, "payee": {"payee", true}, "currency": {"currency", true},
+		"state": {"state", true}, "transactionId": {"transaction_id", true}, "payer": {"payer", true}, "payee": {"payee", true},
+		"currency": {prefixOf("currency"), true},
 	},
+	then:  map[string]order{"state": {column: "started_at"}, "currency": {column: "started_at"}},
 	first: "startedAt",
 	scan: func(r row, t *Transfer) error {
 		f, err := scanTransfer(r, t)
@@ -95,7 +97,7 @@ func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[T
 		filter.sharesFailure(ctx)
 	}
 	filter.ofFewPayments(ctx)
-	c, err := filter.plan(ctx, s)
+	c, err := filter.plan(ctx, s, p.Sort)
 	if err != nil {
 		return List[Transfer]{}, err
 	}
@@ -124,6 +126,7 @@ func (f *TransferFilter) condition() (c paymentCondition, err error) {
 	}
 	c.where("kind = ?", kind)
 	c.among("state", f.States)
+	c.hasOwnIndex = len(f.States) > 0 || f.Error != ""
 	for _, name := range []struct{ column, value string }{
 		{"transaction_id", f.TransactionID}, {"client_ref", f.ClientRef}, {"correlation_id", f.CorrelationID}, {"batch_id", f.BatchID}, {"", f.Reference},
 	} {

@@ -2,21 +2,34 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// mostUpkeepSteps ends a run well before its deadline. The next one continues.
-const mostUpkeepSteps = 5_000
+// mostUpkeepSteps ends each backfill well before the deadline of a run. The next run continues.
+const mostUpkeepSteps = 2_000
 
 // upkeep is the periodic job that does not depend on the retention.
 func (s *Store) upkeep(ctx context.Context, _ time.Time) error {
 	if err := forgetTenantRates(ctx, s); err != nil {
 		return err
 	}
+	var err error
+	// The owners of evaluations and tasks are those of their instances, which therefore come first.
+	for _, step := range []upkeepStep{backfillNames, ownedInstances.backfill(), ownedEvaluations.backfill(), ownedTasks.backfill()} {
+		err = errors.Join(err, step.repeat(ctx, s))
+	}
+	return err
+}
+
+// upkeepStep works on at most retentionStep rows, and counts them.
+type upkeepStep func(context.Context, *Store) (int, error)
+
+func (step upkeepStep) repeat(ctx context.Context, s *Store) error {
 	for range mostUpkeepSteps {
-		if n, err := backfillNames(ctx, s); err != nil || n < retentionStep {
+		if n, err := step(ctx, s); err != nil || n < retentionStep {
 			return err
 		}
 		if !retry.Sleep(ctx, retentionPause) {

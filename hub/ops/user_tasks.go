@@ -46,13 +46,14 @@ func (t *transaction) userTasks(c *TaskChanges) {
 	for _, key := range slices.Sorted(maps.Keys(c.Attributes)) {
 		u := c.Attributes[key]
 		t.exec("DELETE FROM user_task_candidates WHERE instance_key = ? AND task_key = ?", u.InstanceKey, key)
-		t.exec(`INSERT INTO user_tasks (`+userTaskList.columns+`) VALUES (?, ?, ?, ?, ?, ?, ?, 'CREATED', ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+		t.exec(`INSERT INTO user_tasks (`+userTaskList.columns+`, owner)
+			VALUES (?, ?, ?, ?, ?, ?, ?, 'CREATED', ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, `+ownerOfPart("?")+`)
 			ON CONFLICT (key) DO UPDATE SET definition_key = excluded.definition_key, process_id = excluded.process_id, version = excluded.version,
 			element_id = excluded.element_id, assignee = excluded.assignee, candidate_groups = excluded.candidate_groups,
 			candidate_users = excluded.candidate_users, priority = excluded.priority, due_at = excluded.due_at,
 			follow_up_at = excluded.follow_up_at, ended_at = excluded.ended_at`,
 			key, u.InstanceKey, u.ElementKey, u.DefinitionKey, u.ProcessID, u.Version, u.ElementID, u.Assignee, tagsText(u.CandidateGroups),
-			tagsText(u.CandidateUsers), u.Priority, u.DueAt, u.FollowUpAt, u.FormKey, u.ExternalForm, u.Headers, u.CreatedAt, u.EndedAt)
+			tagsText(u.CandidateUsers), u.Priority, u.DueAt, u.FollowUpAt, u.FormKey, u.ExternalForm, u.Headers, u.CreatedAt, u.EndedAt, u.InstanceKey)
 		t.candidates(u, "group", u.CandidateGroups)
 		t.candidates(u, "user", u.CandidateUsers)
 	}
@@ -110,13 +111,15 @@ var userTaskFields = fields{
 
 // UserTasks lists the user tasks that match the terms.
 func (f Finder) UserTasks(ctx context.Context, t Terms, p Page) (_ List[UserTask], err error) {
+	areOpen := slices.ContainsFunc(t.All, excludesEndedTasks)
 	if p.Sort == "completionDate" { // Only ended tasks are many.
-		if t, err = ofFewInstances(ctx, f.store, t); err != nil {
+		mayWalk := !areOpen && !p.Ascending && t.areOnlyOn("completionDate", "state")
+		if t, err = ownedTasks.narrow(ctx, f.store, t, mayWalk); err != nil {
 			return List[UserTask]{}, err
 		}
 	}
 	tasks := userTaskList
-	if slices.ContainsFunc(t.All, excludesEndedTasks) { // A cached plan uses the index user_tasks_open only if the query has its condition.
+	if areOpen { // A cached plan uses the index user_tasks_open only if the query has its condition.
 		tasks.table = "(SELECT * FROM user_tasks WHERE state NOT IN ('COMPLETED', 'CANCELED')) AS user_tasks"
 	}
 	return find(ctx, f.store, tasks, userTaskFields, t, p)

@@ -34,6 +34,7 @@ var readQueries = map[string][]string{
 	"/api/v1/transfers": {
 		"sort=endedAt", "sort=amount", "sort=changedAt", "state=IN_DOUBT", "party=" + greenPhone, "party=green-shop", "batchId={batch}",
 		"anyTenant=redbank", "error=INSUFFICIENT_FUNDS", "currency=KES", "amount=2.50", "requests=true",
+		"sort=state", "sort=currency",
 	},
 	"/api/v1/search": {"q=" + greenPhone, "q=27710009999", "q=0710101999", "q={payment}", "q=2.50+USD", "q=green-shop"},
 }
@@ -54,6 +55,7 @@ func newSharedRows(t *testing.T) *sharedRows {
 	for name, limits := range map[string]auth.Assignment{
 		"green": {Tenants: []string{"greenbank"}},
 		"blue":  {Tenants: []string{"bluebank"}},
+		"red":   {Tenants: []string{"redbank"}},
 		"busy":  {Tenants: []string{"greenbank"}, Accounts: []string{"MSISDN/" + greenPhone}},
 		"small": {Tenants: []string{"greenbank"}, Accounts: []string{"ACCOUNT_ID/green-shop"}},
 	} {
@@ -153,6 +155,7 @@ func (s *sharedRows) resolve(request string) string {
 	return resolved
 }
 
+// get sends a GET, or a POST if a search's body follows the path.
 func (s *sharedRows) get(h *hub, caller, request string) response {
 	tenant := "greenbank"
 	for _, other := range []string{"blue", "red"} {
@@ -162,6 +165,9 @@ func (s *sharedRows) get(h *hub, caller, request string) response {
 	}
 	if key, hasKey := s.keys[caller]; hasKey {
 		return h.send(http.DefaultClient, h.HTTP, "GET "+request, "", "Authorization", key, "Platform-TenantId", tenant)
+	}
+	if path, search, isSearch := strings.Cut(request, " "); isSearch {
+		return h.as(caller, "POST "+path, search)
 	}
 	return h.as(caller, "GET "+request, "", "Platform-TenantId", tenant)
 }
@@ -215,6 +221,7 @@ func TestReadsAgreeOnBothDatabasesAndDoNotGrowWithHistory(t *testing.T) {
 		t.Errorf("the small seller lists %s", small)
 	}
 	s.checkGrowth(h, server, proxy, onServer)
+	s.checkGrowthAfterTenant(h, server, proxy)
 }
 
 // copyPayment adds the copies from one number to another of a payment, each 100 ms older than the last and with ids of its own.
@@ -234,11 +241,64 @@ const copyPayment = `
 	DROP TABLE copies;
 	ANALYZE`
 
-// knownCeiling is a read that the sizing guide names: the instances of a tenant that receives many payments, and runs few.
-const knownCeiling = "blue-operator: /api/v1/instances?"
-
 // checkGrowth compares the rows that each successful read takes among 2,000 and 20,000 payments.
 func (s *sharedRows) checkGrowth(h *hub, server *ledgertest.Postgres, proxy *pgcount.Proxy, responses map[string]string) {
+	reads := slices.Sorted(maps.Keys(responses))
+	reads = slices.DeleteFunc(reads, func(read string) bool { return !strings.HasPrefix(responses[read], "200") })
+	s.compareRows(h, proxy, reads, 2000, func(from, to int) {
+		h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, from, to, s.values["transactionId"])))
+	})
+}
+
+// keepOldestForRed makes the copies above a number redbank's payments in KES, and deletes the others.
+const keepOldestForRed = `
+	CREATE TEMPORARY TABLE copies AS SELECT instance_key + 2000000000 - 100 * n AS key, n > %d AS is_kept
+		FROM payments, generate_series(1, 20000) AS n WHERE transaction_id = '%s';
+	UPDATE payments SET tenant = 'redbank', payee_tenant = 'redbank', currency = 'KES'
+		WHERE instance_key IN (SELECT key FROM copies WHERE is_kept);
+	UPDATE instances SET owner = '=redbank' WHERE key IN (SELECT key FROM copies WHERE is_kept);
+	DELETE FROM copies WHERE is_kept;
+	DELETE FROM payments WHERE instance_key IN (SELECT key FROM copies);
+	DELETE FROM payment_names WHERE instance_key IN (SELECT key FROM copies);
+	DELETE FROM instances WHERE key IN (SELECT key FROM copies);
+	DELETE FROM histories WHERE instance_key IN (SELECT key FROM copies);
+	DROP TABLE copies`
+
+// addParts gives an evaluation and an ended task to each instance of greenbank, and to a hundredth of redbank's.
+const addParts = `
+	CREATE TEMPORARY TABLE ended AS SELECT key, definition_key, ended_at, owner FROM instances
+		WHERE ended_at > 0 AND (owner = '=greenbank' OR owner = '=redbank' AND key / 100 % 100 = 0);
+	INSERT INTO decision_instances OVERRIDING SYSTEM VALUE
+		SELECT key, key, key, 8, 'fee', '', 1, '', definition_key, key, 0, ended_at, '', '1', '{}', owner FROM ended ON CONFLICT DO NOTHING;
+	INSERT INTO user_tasks
+		SELECT key, key, 0, definition_key, 'pay', 1, 'review', 'COMPLETED', '', '', '', 0, 0, 0, 0, '', '{}', ended_at, ended_at, owner
+		FROM ended ON CONFLICT DO NOTHING;
+	DROP TABLE ended;
+	ANALYZE`
+
+// checkGrowthAfterTenant compares the reads of a tenant and a currency with 11,000 old payments, after 900 and 9,000 newer ones of others.
+func (s *sharedRows) checkGrowthAfterTenant(h *hub, server *ledgertest.Postgres, proxy *pgcount.Proxy) {
+	const newer = 900
+	reads := []string{
+		"operator: /api/v1/transfers?anyTenant=redbank",
+		"operator: /api/v1/transfers?currency=KES",
+		"red key: /v1/payments",
+		"red-operator: /api/v1/transfers",
+		"red-operator: /api/v1/instances",
+		`red-operator: /v2/process-instances/search {"sort":[{"field":"startDate","order":"DESC"}]}`,
+		`red-operator: /v2/decision-instances/search {"sort":[{"field":"evaluationDate","order":"DESC"}]}`,
+		`red-operator: /v2/user-tasks/search {"sort":[{"field":"completionDate","order":"DESC"}],` +
+			`"filter":{"state":{"$in":["COMPLETED","CANCELED"]}}}`,
+	}
+	payment := s.values["transactionId"]
+	h.must(server.Exec(s.t.Context(), fmt.Sprintf(keepOldestForRed, 10*newer, payment)))
+	s.compareRows(h, proxy, reads, newer, func(from, to int) {
+		h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, from, to, payment)+";"+addParts))
+	})
+}
+
+// compareRows counts the rows of each read after some copies, and after ten times as many.
+func (s *sharedRows) compareRows(h *hub, proxy *pgcount.Proxy, reads []string, copies int, addCopies func(from, to int)) {
 	// The node's own polls count too, and PostgreSQL may change its plan for a small table.
 	const noise = 200
 	recent := "?from=" + url.QueryEscape(time.Now().Add(-3*time.Minute).UTC().Format(time.RFC3339))
@@ -253,20 +313,18 @@ func (s *sharedRows) checkGrowth(h *hub, server *ledgertest.Postgres, proxy *pgc
 		}
 		return proxy.Take()
 	}
-	h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, 1, 2000, s.values["transactionId"])))
+	addCopies(1, copies)
 	before := map[string]int{}
-	for read, response := range responses {
-		if strings.HasPrefix(response, "200") {
-			before[read] = measure(read).Rows
-		}
+	for _, read := range reads {
+		before[read] = measure(read).Rows
 	}
-	h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, 2001, 20_000, s.values["transactionId"])))
-	for _, read := range slices.Sorted(maps.Keys(before)) {
+	addCopies(copies+1, 10*copies)
+	for _, read := range reads {
 		after := measure(read)
 		if after.Rows > 2*before[read]+noise {
 			after = measure(read) // A periodic job may have run meanwhile.
 		}
-		if after.Rows > 2*before[read]+noise && !strings.HasPrefix(read, knownCeiling) {
+		if after.Rows > 2*before[read]+noise {
 			s.t.Errorf("%s reads %d rows, and then %d. Its heaviest statement is %s", read, before[read], after.Rows, brief(after.Heaviest))
 		}
 	}

@@ -51,7 +51,7 @@ var (
 		Deletes: "payments, instances and events past operations.retention",
 	})
 	StoreUpkeep = declare(Job{
-		Name: "operations-store-upkeep", Interval: 10 * time.Minute, Deadline: time.Hour,
+		Name: "operations-store-upkeep", Interval: time.Minute, Deadline: time.Hour,
 		Deletes: "the tenants' counts by minute after two hours",
 	})
 	WebhookRetention = declare(Job{
