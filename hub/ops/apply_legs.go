@@ -38,10 +38,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 		return
 	}
 	f := readFacts([]byte(before.facts))
-	var named []string
-	if before.kind != "" {
-		named = f.names()
-	}
+	named := before.nameRows(&f)
 	if before.kind == kindTransfer {
 		sums.add(&f, before.state, -1)
 		counted.tenantVolume(&f, before, -1)
@@ -93,8 +90,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
 		before.startedAt, change.ChangedAt, endedAt, stored, p.Terms.CreatedBy, failureSource(p, status), state, change.ChangedAt)
 	noteSchedule(t, key, f.Payment)
-	completeNames(t, key, before)
-	t.replaceNames(key, named, f.names())
+	t.replaceNames(key, named, f.nameRows(before.startedAt))
 	if columns := moneyColumnsOf(p); columns != (moneyColumns{}) || columns != moneyBefore {
 		columns.write(t, key, change.ChangedAt)
 	}
@@ -141,13 +137,13 @@ func (c counts) ended(startedAt, endedAt int64, amount contract.Amount, state st
 }
 
 // replaceNames changes what a payment can be found by.
-func (t *transaction) replaceNames(key int64, old, names []string) {
-	for _, name := range old {
-		if !slices.Contains(names, name) {
+func (t *transaction) replaceNames(key int64, old, rows nameRows) {
+	for _, name := range old.all {
+		if !slices.Contains(rows.all, name) {
 			t.exec("DELETE FROM payment_names WHERE name = ? AND instance_key = ?", indexable(name, 1), key)
 		}
 	}
-	t.addNames(key, slices.DeleteFunc(names, func(name string) bool { return slices.Contains(old, name) }))
+	t.addNames(key, old, rows)
 }
 
 // noteSettlement remembers the payment of a settlement instance that an entry announces. The instance's own records follow.

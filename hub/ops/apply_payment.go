@@ -16,7 +16,7 @@ type storedPayment struct {
 	facts              string
 	failures           int64
 	startedAt, endedAt int64
-	// lacksNames is true if an earlier release has written the row, whose names may then lack customers.
+	// lacksNames is true if an earlier release has written the row, whose names may then lack customers or their times.
 	lacksNames bool
 }
 
@@ -145,6 +145,11 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		}
 	}
 	f, endedAt := readFacts(text), max(before.endedAt, change.EndedAt)
+	var old facts
+	if before.kind != "" {
+		old = readFacts([]byte(before.facts))
+	}
+	named := before.nameRows(&old)
 	if kind == kindRequest && original.CreatedAt != 0 {
 		moveStart(t, key, before, original.CreatedAt)
 		endedAt = min(endedAt, cmp.Or(original.CompletedAt, endedAt))
@@ -153,9 +158,8 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 	t.exec(putPayment, key, kind, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant, partyText(f.Payer), partyText(f.Payee),
 		f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency, f.Labels.BatchID, state, reason, code,
 		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text), "", "", "", change.ChangedAt)
-	t.names(key, before, f.names())
+	t.addNames(key, named, f.nameRows(before.startedAt))
 	if before.kind == kindTransfer {
-		old := readFacts([]byte(before.facts))
 		counted.tenantVolume(&old, before, -1)
 	}
 	after := storedPayment{kind: kind, state: state, code: code, facts: string(text), startedAt: before.startedAt, endedAt: endedAt}
@@ -188,31 +192,35 @@ func (t *transaction) fail(err error) {
 	}
 }
 
-// names adds what the payment can be found by since this change.
-func (t *transaction) names(key int64, before *storedPayment, names []string) {
-	completeNames(t, key, before)
-	if before.kind != "" {
-		old := readFacts([]byte(before.facts))
-		known := old.names()
-		names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(known, name) })
+// addNames writes the rows that are new or different since a change.
+func (t *transaction) addNames(key int64, old, rows nameRows) {
+	const (
+		plain  = "INSERT INTO payment_names (name, instance_key) VALUES "
+		listed = "INSERT INTO payment_names (name, instance_key, listed_at) VALUES "
+		update = " ON CONFLICT (name, instance_key) DO UPDATE SET listed_at = excluded.listed_at"
+	)
+	var plainArgs, listedArgs []any
+	for _, name := range rows.all {
+		switch isListed := slices.Contains(rows.listed, name); {
+		case !isListed && !slices.Contains(old.all, name):
+			plainArgs = append(plainArgs, indexable(name, 1), key)
+		case isListed && (old.listedAt != rows.listedAt || !slices.Contains(old.listed, name)):
+			listedArgs = append(listedArgs, indexable(name, 1), key, rows.listedAt)
+		}
 	}
-	t.addNames(key, names)
+	insertRows(t, plain, "(?, ?)", " ON CONFLICT DO NOTHING", 0, plainArgs)
+	insertRows(t, listed, "(?, ?, ?)", update, 2, listedArgs)
 }
 
-func (t *transaction) addNames(key int64, names []string) {
-	if len(names) == 0 {
-		return
-	}
-	const insert, ignore = "INSERT INTO payment_names (name, instance_key) VALUES (?, ?)", " ON CONFLICT DO NOTHING"
+// insertRows is [transaction.execRow] for several rows, which a file gets in one statement too.
+func insertRows(t *transaction, insert, values, conflict string, keyColumns int, args []any) {
+	columns := strings.Count(values, "?")
 	if t.store.server {
-		for _, name := range names {
-			t.execRow(insert+ignore, 0, indexable(name, 1), key)
+		text := insert + values + conflict
+		for row := range slices.Chunk(args, columns) {
+			t.execRow(text, keyColumns, row...)
 		}
-		return
+	} else if len(args) > 0 {
+		t.exec(insert+values+strings.Repeat(", "+values, len(args)/columns-1)+conflict, args...)
 	}
-	args := make([]any, 0, 2*len(names))
-	for _, name := range names {
-		args = append(args, indexable(name, 1), key)
-	}
-	t.exec(insert+strings.Repeat(", (?, ?)", len(names)-1)+ignore, args...)
 }

@@ -127,7 +127,8 @@ func (f CallerFilter) unnamedOfCustomers(ctx context.Context, s *Store) (conditi
 	return filter.plan(ctx, s, "")
 }
 
-// namedOfCustomers reads the customers' own payments, unless those are both many and frequent enough to fill a page in list order.
+// namedOfCustomers walks the payments of a few customers. With many customers or a further filter, it reads all their payments, unless
+// those are both many and frequent enough to fill a page in list order.
 func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition, error) {
 	const sample, frequent = 5_000, 5
 	filter := f.ofKind(kindTransfer)
@@ -135,15 +136,21 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	if err != nil {
 		return condition{}, err
 	}
+	var named condition
+	named.among("name", names)
+	isOwn := "EXISTS (SELECT 1 FROM payment_names AS n" + named.sql() + " AND n.instance_key = payments.instance_key" + eachRow + ")"
+	hasFilter := filter.hasOwnIndex || len(filter.lookups) > 1
+	if !hasFilter && len(names) > 0 && len(names) <= mostWalked {
+		filter.where(isOwn, named.args...)
+		filter.walk = walkOfCustomers(names, f.Started)
+		return filter.condition, nil
+	}
 	own := lookup{query: s.keysWithNames(), args: []any{nameList(names)}}
 	keys, isSelective, err := own.keys(ctx, s)
 	if err != nil || isSelective {
 		filter.where("instance_key"+s.amongKeys(), keys)
 		return filter.condition, err
 	}
-	var named condition
-	named.among("name", names)
-	isOwn := "EXISTS (SELECT 1 FROM payment_names AS n" + named.sql() + " AND n.instance_key = payments.instance_key" + eachRow + ")"
 	newest := "SELECT instance_key FROM payments WHERE kind = '" + kindTransfer + "' ORDER BY started_at DESC" + limitClause(sample)
 	n, err := s.countUpTo(ctx, "SELECT 1 AS one FROM ("+newest+") AS payments WHERE "+isOwn, named.args, frequent)
 	if err != nil {

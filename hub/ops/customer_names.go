@@ -3,11 +3,12 @@ package ops
 import (
 	"context"
 	"slices"
+	"strings"
 )
 
-// Each party and account of a payment is among its names, so that a key with limited accounts finds its payments by an index. The
-// column named_at is the changed_at for which that holds. An earlier release writes a row without it, and a periodic job then adds the
-// names.
+// Each party and account of a payment is among its names, with the payment's start in listed_at. A list of a customer's payments walks
+// the index of those. The column named_at is the changed_at for which that holds. An earlier release writes a row without it, and a
+// periodic job then completes the names.
 
 // customerName begins the name of a customer that is no name of the payment otherwise, and that a search must not match. No id has a
 // control character.
@@ -39,10 +40,44 @@ func (f *facts) withCustomers(names []string) []string {
 	return names
 }
 
-// customerNames returns those of a payment's names that stand for its customers.
-func (f *facts) customerNames() []string {
-	wanted := namesOfCustomers(f.customers())
-	return slices.DeleteFunc(f.names(), func(name string) bool { return !slices.Contains(wanted, name) })
+// nameRows are a payment's rows in payment_names.
+type nameRows struct {
+	all []string
+	// listed are those among all that have listedAt.
+	listed   []string
+	listedAt int64
+}
+
+// nameRows returns the rows that a payment with a start should have.
+func (f *facts) nameRows(startedAt int64) nameRows {
+	rows, customers := nameRows{all: f.names(), listedAt: startedAt}, f.customers()
+	for _, name := range rows.all {
+		if slices.Contains(customers, strings.TrimPrefix(name, customerName)) {
+			rows.listed = append(rows.listed, name)
+		}
+	}
+	return rows
+}
+
+// nameRows returns the rows that a stored payment with some facts is known to have.
+func (p *storedPayment) nameRows(f *facts) (rows nameRows) {
+	if p.kind != "" {
+		rows = f.nameRows(p.startedAt)
+	}
+	if p.lacksNames {
+		rows.listed = nil
+	}
+	return rows
+}
+
+// walkOfCustomers has a range of the payments within a period for each of some names. It lacks the rows that [lacksCustomerNames] selects.
+func walkOfCustomers(names []string, started Period) walk {
+	w := walkOf("started_at", names, "name")
+	for i := range w.ranges {
+		w.ranges[i].index = "(SELECT name, instance_key, listed_at AS started_at FROM payment_names WHERE listed_at IS NOT NULL)"
+		w.ranges[i].within("started_at", started)
+	}
+	return w
 }
 
 // namesOfCustomers returns the names that the payments of some customers may have. A key's phone numbers have no plus sign.
@@ -51,14 +86,6 @@ func namesOfCustomers(ids []string) (names []string) {
 		names = append(names, id, "+"+id, customerName+id, customerName+"+"+id)
 	}
 	return names
-}
-
-// completeNames adds the customers of a row that an earlier release has written. A change adds only the names that are new with it.
-func completeNames(t *transaction, key int64, before *storedPayment) {
-	if before.lacksNames {
-		f := readFacts([]byte(before.facts))
-		t.addNames(key, f.customerNames())
-	}
 }
 
 // backfillNames completes the names of some rows, the newest first, and counts those rows.
@@ -70,7 +97,8 @@ func backfillNames(ctx context.Context, s *Store) (int, error) {
 			return
 		}
 		for key, p := range t.storedPayments(keys) {
-			completeNames(t, key, p)
+			f := readFacts([]byte(p.facts))
+			t.addNames(key, p.nameRows(&f), f.nameRows(p.startedAt))
 		}
 		t.exec("UPDATE payments SET named_at = changed_at WHERE instance_key"+s.amongKeys(), t.encode(keys))
 	})

@@ -126,7 +126,7 @@ func deleteKeyed(t *transaction, tables []keyedTable, keys []int64) {
 func replaceEntities(t *transaction, images map[int64]image) {
 	keys := slices.Collect(maps.Keys(images))
 	counted, sums := map[int32]counts{}, map[int32]batchTallies{}
-	tally := func(key int64, p *storedPayment, sign int64) (names []string) {
+	tally := func(key int64, p *storedPayment, sign int64) nameRows {
 		f, partition := readFacts([]byte(p.facts)), partitionOf(key)
 		if counted[partition] == nil {
 			counted[partition], sums[partition] = counts{}, batchTallies{}
@@ -137,10 +137,10 @@ func replaceEntities(t *transaction, images map[int64]image) {
 			c.tenantVolume(&f, p, sign)
 			sums[partition].add(&f, p.state, sign)
 		}
-		return f.names()
+		return f.nameRows(p.startedAt)
 	}
 	for key, p := range t.storedPayments(keys) {
-		t.replaceNames(key, tally(key, p, -1), nil)
+		t.replaceNames(key, tally(key, p, -1), nameRows{})
 	}
 	deleteKeyed(t, entityTables, keys)
 	for _, rows := range images {
@@ -148,7 +148,7 @@ func replaceEntities(t *transaction, images map[int64]image) {
 	}
 	t.flush()
 	for key, p := range t.storedPayments(keys) {
-		t.addNames(key, tally(key, p, 1))
+		t.addNames(key, nameRows{}, tally(key, p, 1))
 	}
 	for partition := range counted {
 		t.count(partition, counted[partition])

@@ -20,7 +20,7 @@ func TestConcurrentQueriesForNamesGetTheirOwnResultsOnPostgreSQL(t *testing.T) {
 	const callers = 600
 	err = store.update(t.Context(), func(tx *transaction) {
 		for n := 0; n < callers; n += 3 {
-			tx.addNames(int64(n), []string{fmt.Sprint(`"id\`, n)})
+			tx.addNames(int64(n), nameRows{}, nameRows{all: []string{fmt.Sprint(`"id\`, n)}})
 		}
 	})
 	if err != nil {

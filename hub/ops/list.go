@@ -198,15 +198,18 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 		// PostgreSQL would name an expression after a column in it, and ORDER BY could then mean either.
 		columns = append(columns, fmt.Sprintf("%s AS sort_%d", by[i].column, i))
 	}
+	var position condition
 	if cursor := cmp.Or(p.Before, p.After); cursor != "" {
-		if err := c.after(cursor, by); err != nil {
+		if err := position.after(cursor, by); err != nil {
 			return page, err
 		}
 	}
 	if c.walk.serves(by) {
-		keys, args := c.walk.keys(l.table, l.key, c, by, p.Offset+p.limit()+1)
+		keys, args := c.walk.keys(l.table, l.key, c, position, by, p.Offset+p.limit()+1)
 		c = condition{}
 		c.where(l.key+s.amongResults(keys), args...)
+	} else {
+		c = c.and(position)
 	}
 	text := "SELECT " + l.columns + ", " + strings.Join(columns, ", ") + " FROM " + l.table + c.sql() +
 		orderClause(by) + limitClause(p.limit()+1) + " OFFSET ?"
@@ -263,7 +266,7 @@ func orderClause(by []sortKey) string {
 // countList is [Store.count] for the rows of a list, which may have a walk.
 func (s *Store) countList(ctx context.Context, table, key string, c condition, by []sortKey) (n int64, more bool, err error) {
 	if c.walk.serves(by) {
-		keys, args := c.walk.keys(table, key, c, by[:1], mostCounted+1)
+		keys, args := c.walk.keys(table, key, c, condition{}, by[:1], mostCounted+1)
 		table, c = "(SELECT DISTINCT walked_key FROM ("+keys+") AS repeated) AS walked", condition{args: args}
 	}
 	return s.count(ctx, table, c)

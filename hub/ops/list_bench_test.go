@@ -21,8 +21,11 @@ func manyPayments(tb testing.TB, n int) *Store {
 			iif(i % 10 = 0, 'MSISDN:merchant', 'MSISDN:' || (27800000000 + i % 100000)), '', '', amount, printf('%0*d', ?, amount),
 			iif(rare, 'KES', 'USD'), '', iif(aborted, 'ABORTED', 'COMMITTED'), iif(aborted, 'the balance is too low', ''),
 			iif(aborted, 'INSUFFICIENT_FUNDS', ''), 0, 100 * i, 100 * i + 20, 100 * i + 20, printf('{"note":"%1500s"}', '') FROM drawn;
-		INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments UNION ALL SELECT substr(payer, 8), instance_key FROM payments
-			UNION ALL SELECT substr(payee, 8), instance_key FROM payments UNION ALL SELECT amount, instance_key FROM payments ORDER BY 1, 2;
+		INSERT INTO payment_names SELECT transaction_id, instance_key, NULL FROM payments
+			UNION ALL SELECT substr(payer, 8), instance_key, started_at FROM payments
+			UNION ALL SELECT substr(payee, 8), instance_key, started_at FROM payments
+			UNION ALL SELECT amount, instance_key, NULL FROM payments ORDER BY 1, 2;
+		UPDATE payments SET named_at = changed_at;
 		INSERT INTO instances (key, process_id, version, definition_key, parent_key, state, started_at, ended_at)
 			SELECT instance_key, 'pay', 1, 7, 0, 1, started_at, ended_at FROM payments`, n, amountDigits)
 	if err != nil {

@@ -81,7 +81,7 @@ func (o ownedTable) backfill() upkeepStep {
 // walk returns the ranges of the context's tenants. isShort is false without any, and if many rows have no owner, as after an upgrade.
 func (o ownedTable) walk(ctx context.Context, s *Store) (w walk, isShort bool, err error) {
 	tenants, _ := tenantsOf(ctx)
-	if len(tenants) == 0 || len(tenants) > mostWalkedTenants {
+	if len(tenants) == 0 || len(tenants) > mostWalked {
 		return w, false, nil
 	}
 	var owners []string

@@ -87,11 +87,11 @@ func TestCostsOnPostgreSQL(t *testing.T) {
 	t.Run("retention", func(t *testing.T) { checkSharedRetention(t, pgcount.Start(t, schema())) })
 }
 
-// paymentsOf counts a customer's payments, page by page.
-func paymentsOf(t *testing.T, s *Store, customer string, pageSize int) (n int) {
+// paymentsOf counts some customers' payments, page by page.
+func paymentsOf(t *testing.T, s *Store, pageSize int, customers ...string) (n int) {
 	t.Helper()
 	for page := (Page{Limit: pageSize}); ; {
-		found, err := CallerPayments(t.Context(), s, CallerFilter{Tenant: "green", Customers: []string{customer}}, page)
+		found, err := CallerPayments(t.Context(), s, CallerFilter{Tenant: "green", Customers: customers}, page)
 		mustSucceed(t, err)
 		if n, page.After = n+len(found.Items), found.Next; found.Next == "" {
 			return n
@@ -105,9 +105,12 @@ func checkCustomers(t *testing.T, s *Store) {
 	expect := func(when string, unnamed int) {
 		t.Helper()
 		for customer, want := range map[string]int{"271": 5, "273": 5, "274": 2, "9": 7, "275": 0} {
-			if got := paymentsOf(t, s, customer, 2); got != want {
+			if got := paymentsOf(t, s, 2, customer); got != want {
 				t.Errorf("%s: %s has %d payments, want %d", when, customer, got, want)
 			}
+		}
+		if got := paymentsOf(t, s, 2, "271", "273", "274"); got != 7 {
+			t.Errorf("%s: three customers have %d payments", when, got)
 		}
 		if got := countOf(t, s, "payments WHERE "+lacksCustomerNames); got != unnamed {
 			t.Errorf("%s: %d rows lack names, want %d", when, got, unnamed)
@@ -116,6 +119,7 @@ func checkCustomers(t *testing.T, s *Store) {
 	expect("as written", 0)
 	execute(t, s, "UPDATE payments SET named_at = 0 WHERE instance_key <= 4")
 	execute(t, s, "DELETE FROM payment_names WHERE name LIKE '%273' AND instance_key <= 3")
+	execute(t, s, "UPDATE payment_names SET listed_at = NULL WHERE instance_key <= 4")
 	expect("from an earlier release", 4)
 	applyTo(t, s, func(c *Changes) { c.Payments[1] = &PaymentChange{ChangedAt: 3000, Failures: 1} })
 	expect("after a change", 3)
@@ -125,14 +129,22 @@ func checkCustomers(t *testing.T, s *Store) {
 
 func checkLargeSeller(t *testing.T, s *Store) {
 	addPayments(t, s, 1, maxSelective+1, 1000, "271", "273")
-	if n := paymentsOf(t, s, "273", mostRows); n != maxSelective+1 {
-		t.Errorf("a busy seller has %d payments", n)
+	sellers := [][]string{{"273"}, {"273"}} // The second has too many accounts for a walk.
+	for key := range int64(mostWalked) {
+		sellers[1] = append(sellers[1], fmt.Sprint(300+key))
+		addPayments(t, s, 5000+key, 1, 1000, fmt.Sprint(300+key), "273")
 	}
+	expect := func(when string) {
+		for _, accounts := range sellers {
+			if n := paymentsOf(t, s, mostRows, accounts...); n != maxSelective+1+mostWalked {
+				t.Errorf("%s, a seller with %d accounts has %d payments", when, len(accounts), n)
+			}
+		}
+	}
+	expect("while busy")
 	execute(t, s, `INSERT INTO payments SELECT copy.* FROM payments p, generate_series(10000, 15000) n,
 		jsonb_populate_record(p, jsonb_build_object('instance_key', n, 'started_at', n)) AS copy WHERE p.instance_key = 1`)
-	if n := paymentsOf(t, s, "273", mostRows); n != maxSelective+1 {
-		t.Errorf("a seller without recent payments has %d", n)
-	}
+	expect("without recent payments")
 }
 
 func checkTenantRates(t *testing.T, s *Store) {

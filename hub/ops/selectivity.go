@@ -30,12 +30,22 @@ type lookup struct {
 	args  []any
 	// walk has the same payments in list order, if an index does.
 	walk walk
+	// precedesWalk is true if the walk also reads an earlier release's rows, so that a few keys are faster.
+	precedesWalk bool
 }
 
 // named requires that a payment can be found by a name.
 func (c *paymentCondition) named(name string) {
 	c.where("EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = ? AND n.instance_key = payments.instance_key LIMIT 1)", name)
 	c.lookups = append(c.lookups, nameLookup(name))
+}
+
+// namesParty is [paymentCondition.named] for the id of a party, in a list of a period.
+func (c *paymentCondition) namesParty(id string, started Period) {
+	c.named(id)
+	l := &c.lookups[len(c.lookups)-1]
+	l.walk, l.precedesWalk = walkOfCustomers([]string{id}, started), true
+	l.walk.ranges = append(l.walk.ranges, indexRange{condition: condition{text: []string{lacksCustomerNames}}})
 }
 
 func nameLookup(name string) lookup {
@@ -73,7 +83,7 @@ func prefixLookup(most int, values []string, columns ...string) (l lookup) {
 		}
 	}
 	l.query = strings.Join(queries, " UNION ALL ")
-	if len(values) <= mostWalkedTenants {
+	if len(values) <= mostWalked {
 		l.walk = walkOf("started_at", values, columns...)
 	}
 	return l
@@ -85,7 +95,7 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (con
 	if !c.hasOwnIndex && cmp.Or(sort, transferList.first) == transferList.first {
 		if i := slices.IndexFunc(c.lookups, func(l lookup) bool { return len(l.walk.ranges) > 0 }); i >= 0 {
 			c.walk = c.lookups[i].walk
-			if len(c.lookups) == 1 { // No other filter can be more selective.
+			if len(c.lookups) == 1 && !c.lookups[0].precedesWalk { // No other filter can be more selective.
 				return c.condition, nil
 			}
 		}

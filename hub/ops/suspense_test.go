@@ -38,7 +38,7 @@ func TestOpenSuspenseOutlivesTheRetention(t *testing.T) {
 		facts, err := json.Marshal(legFacts{Payment: p})
 		const update = "UPDATE payments SET facts = ?, reason = ?, tenant = 'green' WHERE instance_key = ?"
 		err = errors.Join(err, errorOf(s.write.ExecContext(t.Context(), update, string(facts), p.Status().Reason, i+2)),
-			errorOf(s.write.ExecContext(t.Context(), "INSERT INTO payment_names VALUES (?, ?)", p.Terms.RefundOf, i+2)))
+			errorOf(s.write.ExecContext(t.Context(), "INSERT INTO payment_names (name, instance_key) VALUES (?, ?)", p.Terms.RefundOf, i+2)))
 		if err != nil {
 			t.Fatal(err)
 		}

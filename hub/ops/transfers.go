@@ -173,13 +173,13 @@ func (f *TransferFilter) parties(c *paymentCondition) {
 		if side.id == "" {
 			continue
 		}
-		c.named(side.id)
+		c.namesParty(side.id, f.Started)
 		text, args := partyIs(side.column, f.PartyType, side.id)
 		c.where(text, args...)
 		either = ""
 	}
 	if f.PartyID != "" {
-		c.named(f.PartyID)
+		c.namesParty(f.PartyID, f.Started)
 	}
 	if f.PartyID == "" && either == "" {
 		return

@@ -109,6 +109,27 @@ func checkWalks(t *testing.T, s *Store) {
 		}
 	}
 	checkBackfillPassesOpenRows(t, s)
+	checkPartyWalk(t, s)
+}
+
+func checkPartyWalk(t *testing.T, s *Store) {
+	addPayments(t, s, 1001, maxSelective, 100, "275", "273")
+	addPayments(t, s, 5001, 9, 3000, "275", "273")
+	execute(t, s, "UPDATE payments SET named_at = 0 WHERE instance_key IN (5002, 5007)")
+	execute(t, s, "UPDATE payment_names SET listed_at = NULL WHERE instance_key IN (5002, 5007)")
+	mustSucceed(t, s.update(t.Context(), func(t *transaction) {
+		row := t.storedPayments([]int64{5003})[5003]
+		f := readFacts([]byte(row.facts))
+		named := row.nameRows(&f)
+		moveStart(t, 5003, row, 2500)
+		t.addNames(5003, named, f.nameRows(row.startedAt))
+	}))
+	filter := TransferFilter{PartyID: "275", Started: Period{From: 2000}}
+	plain, err := filter.condition()
+	mustSucceed(t, err)
+	comparePages(t, "a party", "startedAt",
+		func(p Page) (List[Transfer], error) { return s.Transfers(t.Context(), filter, p) },
+		func(p Page) (List[Transfer], error) { return list(t.Context(), s, transferList, plain.condition, p) })
 }
 
 func checkBackfillPassesOpenRows(t *testing.T, s *Store) {

@@ -53,11 +53,12 @@ func newSharedRows(t *testing.T) *sharedRows {
 	s := &sharedRows{t: t, idp: newProvider(t), dir: t.TempDir(), keys: map[string]string{}}
 	var keys []guard.Key
 	for name, limits := range map[string]auth.Assignment{
-		"green": {Tenants: []string{"greenbank"}},
-		"blue":  {Tenants: []string{"bluebank"}},
-		"red":   {Tenants: []string{"redbank"}},
-		"busy":  {Tenants: []string{"greenbank"}, Accounts: []string{"MSISDN/" + greenPhone}},
-		"small": {Tenants: []string{"greenbank"}, Accounts: []string{"ACCOUNT_ID/green-shop"}},
+		"green":    {Tenants: []string{"greenbank"}},
+		"blue":     {Tenants: []string{"bluebank"}},
+		"red":      {Tenants: []string{"redbank"}},
+		"red-shop": {Tenants: []string{"redbank"}, Accounts: []string{"ACCOUNT_ID/red-shop"}},
+		"busy":     {Tenants: []string{"greenbank"}, Accounts: []string{"MSISDN/" + greenPhone}},
+		"small":    {Tenants: []string{"greenbank"}, Accounts: []string{"ACCOUNT_ID/green-shop"}},
 	} {
 		limits.Role = auth.PaymentClient
 		secret, key, err := guard.NewKey(name, limits, time.Now().Add(time.Hour))
@@ -232,8 +233,8 @@ const copyPayment = `
 	INSERT INTO payments SELECT copy.* FROM copies c JOIN payments p ON instance_key = original, jsonb_populate_record(p, jsonb_build_object(
 		'instance_key', key, 'transaction_id', id, 'correlation_id', 'c' || id, 'started_at', started_at - age, 'ended_at', ended_at - age,
 		'changed_at', changed_at - age, 'named_at', changed_at - age)) AS copy;
-	INSERT INTO payment_names SELECT CASE name WHEN transaction_id THEN id WHEN correlation_id THEN 'c' || id ELSE name END, key
-		FROM copies JOIN payment_names ON instance_key = original;
+	INSERT INTO payment_names SELECT CASE name WHEN transaction_id THEN id WHEN correlation_id THEN 'c' || id ELSE name END, key,
+		listed_at - age FROM copies JOIN payment_names ON instance_key = original;
 	INSERT INTO instances SELECT copy.* FROM copies c JOIN instances i ON i.key = original, jsonb_populate_record(i, jsonb_build_object(
 		'key', c.key, 'business_id', '', 'started_at', started_at - age, 'ended_at', ended_at - age)) AS copy;
 	INSERT INTO histories SELECT copy.* FROM copies JOIN histories h ON instance_key = original, jsonb_populate_record(h, jsonb_build_object(
@@ -250,12 +251,13 @@ func (s *sharedRows) checkGrowth(h *hub, server *ledgertest.Postgres, proxy *pgc
 	})
 }
 
-// keepOldestForRed makes the copies above a number redbank's payments in KES, and deletes the others.
+// keepOldestForRed makes the copies above a number redbank's payments in KES to red-shop, and deletes the others.
 const keepOldestForRed = `
 	CREATE TEMPORARY TABLE copies AS SELECT instance_key + 2000000000 - 100 * n AS key, n > %d AS is_kept
 		FROM payments, generate_series(1, 20000) AS n WHERE transaction_id = '%s';
-	UPDATE payments SET tenant = 'redbank', payee_tenant = 'redbank', currency = 'KES'
+	UPDATE payments SET tenant = 'redbank', payee_tenant = 'redbank', currency = 'KES', payee = 'ACCOUNT_ID:red-shop'
 		WHERE instance_key IN (SELECT key FROM copies WHERE is_kept);
+	INSERT INTO payment_names SELECT 'red-shop', key, started_at FROM copies JOIN payments ON instance_key = key WHERE is_kept;
 	UPDATE instances SET owner = '=redbank' WHERE key IN (SELECT key FROM copies WHERE is_kept);
 	DELETE FROM copies WHERE is_kept;
 	DELETE FROM payments WHERE instance_key IN (SELECT key FROM copies);
@@ -276,13 +278,15 @@ const addParts = `
 	DROP TABLE ended;
 	ANALYZE`
 
-// checkGrowthAfterTenant compares the reads of a tenant and a currency with 11,000 old payments, after 900 and 9,000 newer ones of others.
+// checkGrowthAfterTenant compares the reads of a tenant, a party and a currency with 11,000 old payments, after 900 and 9,000 newer ones.
 func (s *sharedRows) checkGrowthAfterTenant(h *hub, server *ledgertest.Postgres, proxy *pgcount.Proxy) {
 	const newer = 900
 	reads := []string{
 		"operator: /api/v1/transfers?anyTenant=redbank",
 		"operator: /api/v1/transfers?currency=KES",
+		"operator: /api/v1/transfers?party=red-shop",
 		"red key: /v1/payments",
+		"red-shop key: /v1/payments",
 		"red-operator: /api/v1/transfers",
 		"red-operator: /api/v1/instances",
 		`red-operator: /v2/process-instances/search {"sort":[{"field":"startDate","order":"DESC"}]}`,

@@ -7,6 +7,10 @@ CREATE INDEX instances_owner ON instances (substr(owner, 1, 64), started_at);
 CREATE INDEX decision_instances_owner ON decision_instances (substr(owner, 1, 64), evaluated_at);
 CREATE INDEX user_tasks_owner ON user_tasks (substr(owner, 1, 64), ended_at);
 
+-- The start of the payment, if the name is that of a customer; see customer_names.go.
+ALTER TABLE payment_names ADD COLUMN listed_at INTEGER;
+CREATE INDEX payment_names_listed ON payment_names (substr(name, 1, 64), listed_at, instance_key) WHERE listed_at IS NOT NULL;
+
 -- These replace the indexes of the prefixes alone; see walks.go.
 DROP INDEX payments_tenant;
 DROP INDEX payments_payee_tenant;
@@ -32,6 +36,8 @@ DROP INDEX payments_tenant_started;
 CREATE INDEX payments_tenant ON payments (substr(tenant, 1, 64));
 CREATE INDEX payments_payee_tenant ON payments (substr(payee_tenant, 1, 64));
 CREATE INDEX payments_currency ON payments (substr(currency, 1, 64));
+DROP INDEX payment_names_listed;
+ALTER TABLE payment_names DROP COLUMN listed_at;
 DROP INDEX user_tasks_owner;
 DROP INDEX decision_instances_owner;
 DROP INDEX instances_owner;
