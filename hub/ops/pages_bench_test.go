@@ -31,11 +31,11 @@ INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments
 	UNION ALL SELECT 'QK' || instance_key, instance_key FROM payments UNION ALL SELECT '1', instance_key FROM payments
 	UNION ALL SELECT 't-' || instance_key - 1, instance_key FROM payments WHERE instance_key % 500 = 11;
 INSERT INTO instances (key, process_id, version, definition_key, parent_key, state, started_at, ended_at, parent_element_key,
-	business_id, tags) SELECT instance_key, 'pay', 1, 7, 0, 1, started_at, ended_at, 0, '', '' FROM payments;
+	business_id, tags, owner) SELECT instance_key, 'pay', 1, 7, 0, 1, started_at, ended_at, 0, '', '', '=' || tenant FROM payments;
 INSERT INTO decision_instances OVERRIDING SYSTEM VALUE
-	SELECT key, key, key, 8, 'fee', '', 1, '', 7, key, 0, started_at, '', '', '' FROM instances;
+	SELECT key, key, key, 8, 'fee', '', 1, '', 7, key, 0, started_at, '', '', '', owner FROM instances;
 INSERT INTO user_tasks SELECT key, key, 0, 7, 'pay', 1, 'review', CASE WHEN key > 1999900 THEN 'CREATED' ELSE 'COMPLETED' END,
-	'', '', '', 0, 0, 0, 0, '', '', started_at, ended_at FROM instances WHERE key % 5 = 2;
+	'', '', '', 0, 0, 0, 0, '', '', started_at, ended_at, owner FROM instances WHERE key % 5 = 2;
 INSERT INTO tenant_volumes SELECT minute, 1, tenant, 'blue', 'USD', state, part, n
 	FROM (SELECT ended_at / 300000 * 5 AS minute, tenant, state, count(*) AS n FROM payments GROUP BY 1, 2, 3) AS sums,
 	generate_series(1, 2) AS part;
