@@ -104,8 +104,8 @@ func (t *transaction) instances(c *Changes) {
 		change := c.Instances[key]
 		if i := change.New; i != nil {
 			t.execRow(`INSERT INTO instances
-				(key, process_id, version, definition_key, parent_key, parent_element_key, business_id, tags, state, started_at, ended_at, owner)
-				VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`, 0,
+				(key, process_id, version, definition_key, parent_key, parent_element_key, business_id, tags, state, started_at, ended_at,
+				owner) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`, 0,
 				key, indexable(i.ProcessID, 1), i.Version, i.DefinitionKey, i.ParentKey, i.ParentElementKey, indexable(i.BusinessID, 1),
 				tagsText(i.Tags), int64(change.State), i.StartedAt, change.EndedAt, ownerOfNew(t, i, key))
 		} else if change.State != Active {

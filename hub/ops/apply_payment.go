@@ -145,10 +145,7 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		}
 	}
 	f, endedAt := readFacts(text), max(before.endedAt, change.EndedAt)
-	var old facts
-	if before.kind != "" {
-		old = readFacts([]byte(before.facts))
-	}
+	old := readFacts([]byte(before.facts))
 	named := before.nameRows(&old)
 	if kind == kindRequest && original.CreatedAt != 0 {
 		moveStart(t, key, before, original.CreatedAt)

@@ -44,7 +44,8 @@ func addReceived(t *testing.T, d database, key int, receipt, amount, currency st
 	err = errors.Join(err, errorOf(d.write.ExecContext(t.Context(), d.sql(insert),
 		key, fmt.Sprint("t-", key), amount, sortedAmount(amount), currency, key, string(known))))
 	for _, name := range []string{receipt, plainAmount(amount), "254708374149"} {
-		err = errors.Join(err, errorOf(d.write.ExecContext(t.Context(), d.sql("INSERT INTO payment_names (name, instance_key) VALUES (?, ?)"), name, key)))
+		const insertName = "INSERT INTO payment_names (name, instance_key) VALUES (?, ?)"
+		err = errors.Join(err, errorOf(d.write.ExecContext(t.Context(), d.sql(insertName), name, key)))
 	}
 	if err != nil {
 		t.Fatal(err)

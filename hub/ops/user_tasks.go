@@ -53,7 +53,8 @@ func (t *transaction) userTasks(c *TaskChanges) {
 			candidate_users = excluded.candidate_users, priority = excluded.priority, due_at = excluded.due_at,
 			follow_up_at = excluded.follow_up_at, ended_at = excluded.ended_at`,
 			key, u.InstanceKey, u.ElementKey, u.DefinitionKey, u.ProcessID, u.Version, u.ElementID, u.Assignee, tagsText(u.CandidateGroups),
-			tagsText(u.CandidateUsers), u.Priority, u.DueAt, u.FollowUpAt, u.FormKey, u.ExternalForm, u.Headers, u.CreatedAt, u.EndedAt, u.InstanceKey)
+			tagsText(u.CandidateUsers), u.Priority, u.DueAt, u.FollowUpAt, u.FormKey, u.ExternalForm, u.Headers, u.CreatedAt, u.EndedAt,
+			u.InstanceKey)
 		t.candidates(u, "group", u.CandidateGroups)
 		t.candidates(u, "user", u.CandidateUsers)
 	}

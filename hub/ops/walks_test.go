@@ -35,7 +35,8 @@ func TestSQLiteReadsSortedPaymentsInIndexOrder(t *testing.T) {
 		}
 		var plan string
 		query := "EXPLAIN QUERY PLAN SELECT facts FROM payments WHERE kind = ?" + orderClause(by) + ", instance_key LIMIT 51"
-		mustSucceed(t, s.one(t.Context(), query, []any{kindTransfer}, func(r row) error { return r.Scan(new(int), new(int), new(int), &plan) }))
+		scan := func(r row) error { return r.Scan(new(int), new(int), new(int), &plan) }
+		mustSucceed(t, s.one(t.Context(), query, []any{kindTransfer}, scan))
 		if !strings.Contains(plan, index) {
 			t.Errorf("the plan for %s is %s", sort, plan)
 		}
