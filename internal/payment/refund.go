@@ -210,6 +210,17 @@ func PlanReversal(p *Payment, r Refund, others []Refund, reported money.Amount) 
 	return planned, beyond
 }
 
+// ExpectedReversal sets the parts of a reversal that cannot be planned yet, as if it followed some earlier draws and nothing stood against
+// it. A payment in suspense has only one part.
+func ExpectedReversal(p *Payment, r Refund, earlier []Refund) Refund {
+	r.Parts = map[string]int64{PayerLeg: r.Amount.Minor, PayeeLeg: r.Amount.Minor}
+	paid, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
+	if _, suspended := inSuspense(p); err == nil && !suspended && paid.Currency == r.Amount.Currency {
+		r.Parts = p.refundParts(r, WithoutCorrections(earlier), paid)
+	}
+	return r
+}
+
 func sumOf(refunds []Refund) Refund {
 	sum := Refund{Parts: map[string]int64{}}
 	for _, r := range refunds {

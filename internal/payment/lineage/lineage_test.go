@@ -192,3 +192,9 @@ func TestMoneyThatGoesBackIntoSuspenseIsAnItem(t *testing.T) {
 	w := pay("ann", "suspense").draw(0, whole, payment.Leg{}).draw(1, whole, payment.Leg{})
 	expect(t, "the number of items", len(InSuspense(w[2])), 1)
 }
+
+func TestOnlyAReversalBeyondWhatHasComeBlamesACorrection(t *testing.T) {
+	w := pay("acme", "ann").correct(0, "position", 50).draw(0, Request{Kind: Refund, Amount: usd(10)}, payment.Leg{})
+	expect(t, "the rejection of a reversal of 50", w.giveBack(50) == nil, false)
+	expect(t, "the rejection of a reversal of 51", w.giveBack(51) == nil, true)
+}

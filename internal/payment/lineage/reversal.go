@@ -64,7 +64,7 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 	switch {
 	case s.busy != "":
 		return wanted, payment.Booking{}, fmt.Errorf("its money is being moved by the payment %s", s.busy)
-	case s.isShort && s.atPosition != "":
+	case s.isShort && s.atPosition != "" && l.exceedsMoved(r):
 		const problem = "the correction %s says that this money never came. Undo that, and report the reversal again"
 		return wanted, payment.OpenReturn(problem, s.atPosition), nil
 	case s.isShort && !r.Confirmed:
@@ -78,6 +78,17 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 		}
 	}
 	return planned, payment.Booking{}, nil
+}
+
+// ExpectedReversal returns what a reversal that must wait will take from the payment's own accounts, if no open draw moves money.
+func (l *Lineage) ExpectedReversal(request ReversalRequest) payment.Refund {
+	return payment.ExpectedReversal(l.Payment, l.wantedBy(request), l.with(Draw.isCommitted).reserved())
+}
+
+// exceedsMoved reports whether the rail takes back more than the books say that it has brought. Otherwise no correction to its position
+// is in the way, and refunds have taken what is missing.
+func (l *Lineage) exceedsMoved(r payment.Return) bool {
+	return payment.Returned(l.Payment).Minor+r.Amount.Minor > l.Payment.Leg(payment.PayerLeg).Amount.Minor-l.AtPosition()
 }
 
 func (l *Lineage) wantedBy(request ReversalRequest) payment.Refund {

@@ -72,7 +72,8 @@ func (k *Kinds) planReturn(ctx context.Context, _ action.Caller, r ReturnReport)
 	return plan, nil
 }
 
-// Returnable returns a payment with its latest returns, and a copy whose amount at the rail includes its supplements.
+// Returnable returns a payment with its latest returns, and a copy whose amount at the rail includes its supplements. That copy lacks the
+// returns whose money was taken back.
 func (k *Kinds) Returnable(ctx context.Context, t ops.Transfer) (latest ops.Transfer, supplemented *payment.Payment, _ error) {
 	if t.Payment == nil || payment.Returnable(t.Payment) == nil {
 		return t, t.Payment, nil
@@ -82,7 +83,7 @@ func (k *Kinds) Returnable(ctx context.Context, t ops.Transfer) (latest ops.Tran
 		return t, nil, err
 	}
 	t.Payment = f.Payment
-	return t, f.Supplemented(f.Payment), nil
+	return t, payment.WithReturns(f.Supplemented(f.Payment), f.TakenBack()), nil
 }
 
 // ReturnedOperation returns the operation that the return with an id undoes. An open return names its own, since two rails may have paid.
@@ -160,16 +161,17 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 		if known := payment.FindReturn(p, r); known != nil && known.State == payment.ReturnBooked { // A repeat shows its booking.
 			request.ID = known.TransactionID
 		}
-		// If it cannot be booked now, the payee is shown. Its booking then debits no later holder.
-		if planned, booking, busy := f.PlanReversal(request, f.policy); booking.State == "" && busy == nil {
-			debits = f.Debits(planned)
+		planned, booking, busy := f.PlanReversal(request, f.policy)
+		if booking.State != "" || busy != nil { // Only the payment's own accounts are shown, so its booking debits no later holder.
+			planned = f.ExpectedReversal(request)
+		}
+		debits = f.Debits(planned)
+		if suspense := k.suspenseAhead(p); suspense != "" {
+			debits = []payment.Leg{k.accountLeg(payee.Tenant, payment.RoleSuspense, suspense)}
+			debits[0].Amount = r.Amount
 		}
 	}
 	if len(debits) == 0 {
-		// A deposit that its account has rejected goes to suspense before its reversal is booked.
-		if suspense := k.suspenseAhead(p); suspense != "" {
-			payee = new(k.accountLeg(payee.Tenant, payment.RoleSuspense, suspense))
-		}
 		e.Move(action.PartyOf(payee), action.PartyOf(payer), r.Amount)
 		return nil
 	}
@@ -177,7 +179,7 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 	return nil
 }
 
-// suspenseAhead returns the suspense account that is about to get the money of a deposit, or "".
+// suspenseAhead returns the suspense account that is about to get the money of a rejected deposit, or "".
 func (k *Kinds) suspenseAhead(p *payment.Payment) string {
 	isDiverted := p.Terms.Received != "" && cmp.Or(p.Failure, p.Draft.Rejection) != nil && !p.Status().State.Final()
 	if !isDiverted || k.Intake == nil {
