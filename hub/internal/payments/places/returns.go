@@ -48,14 +48,17 @@ func (c Callbacks) reportReturn(ctx context.Context, p *payment.Payment, o *paym
 	return err
 }
 
-// Requery repeats the query that a callback about a COMMITTED payment has left open, for a payment whose flow has no task to do that.
+// Requery repeats the query that a callback or a decision has left open, for a COMMITTED payment whose flow has no task to do that.
 func (c Callbacks) Requery(ctx context.Context, owner int64, p *payment.Payment) error {
 	o := payment.Returnable(p)
 	if o == nil || !o.Unverified {
 		return nil
 	}
-	if queried := c.queryDone(ctx, owner, p, o); queried.State == rail.Returned {
+	switch queried := c.queryDone(ctx, owner, p, o); {
+	case queried.State == rail.Returned:
 		return c.reportReturn(ctx, p, o, queried)
+	case queried.State == rail.Rejected && o.ByOperator:
+		return c.signal(ctx, owner, p, o, queried)
 	}
 	return nil
 }
@@ -67,7 +70,7 @@ func (c Callbacks) queryDone(ctx context.Context, owner int64, p *payment.Paymen
 	if on == nil || on.Gate.Down() {
 		return rail.Result{}
 	}
-	if provesOutcomes(ctx, on) {
+	if provesOutcomes(ctx, on, o) {
 		return rail.Result{State: rail.Done}
 	}
 	if _, quotes := on.Rail.(rail.Quoter); quotes { // its query needs the executor's memos
@@ -78,11 +81,11 @@ func (c Callbacks) queryDone(ctx context.Context, owner int64, p *payment.Paymen
 	return on.Query(ctx, executor.RailOperation(owner, p, o))
 }
 
-// provesOutcomes reports whether a rail's outcomes come with its callbacks, so that a query would add nothing.
-func provesOutcomes(ctx context.Context, on *Configured) bool {
+// provesOutcomes reports whether the outcomes of an operation come with its rail's callbacks, so that a query would add nothing.
+func provesOutcomes(ctx context.Context, on *Configured, o *payment.Operation) bool {
 	_, reads := on.Rail.(rail.CallbackReader)
 	can, _ := on.Capabilities(ctx) // without them, a query is tried
-	return reads || can.NoQuery || can.Submissions != nil
+	return reads || can.NoQuery || can.Submissions != nil && o.Kind == payment.Payout
 }
 
 var errNoResponse = errors.New("the rail has not responded to the query that the callback needs")
@@ -101,7 +104,7 @@ func (c Callbacks) requeryRejected(
 	}
 	at := p.PlaceOf(o)
 	on := c.Rails.Find(at.Tenant, at.Rail)
-	if on == nil || provesOutcomes(ctx, on) {
+	if on == nil || provesOutcomes(ctx, on, o) {
 		return proven, nil
 	}
 	if _, quotes := on.Rail.(rail.Quoter); quotes && !needsQuery { // Its query needs the executor's memos.
