@@ -48,9 +48,23 @@ func markRow(ctx context.Context, engine rowFinder, journals journalAppender, p 
 	return err
 }
 
-// repetition tells the marks of a payment apart that is reopened more than once, because the time of the last one counts.
+// repetition tells the marks of a payment apart that is reopened more than once, or whose returns are taken from it, because the time
+// of the last one counts.
 func repetition(row sdk.InstanceView) string {
-	if p := journal.WithLegs(row); p != nil && p.History.Reopened > 1 {
+	p := journal.WithLegs(row)
+	if p == nil {
+		return ""
+	}
+	taken := 0
+	for _, r := range p.Returns {
+		if taken += len(r.Undone); r.MovedTo != "" {
+			taken++
+		}
+	}
+	switch {
+	case taken > 0:
+		return "." + strconv.Itoa(p.History.Reopened) + "." + strconv.Itoa(taken)
+	case p.History.Reopened > 1:
 		return "." + strconv.Itoa(p.History.Reopened)
 	}
 	return ""
