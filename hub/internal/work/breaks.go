@@ -55,7 +55,10 @@ func breakItem(c ops.BreakCase) Item {
 		stale := Body{"ids": []string{b.Item.StaleBooking}}
 		item.propose(post("reverse-booking", "Reverse the earlier booking", stale, "/api/v1/breaks/reverse"))
 	} else if b.InstanceKey != 0 && b.Source == "statement" {
-		item.further = func(m subject) ([]Candidate, error) { return remedies(m, c), nil }
+		item.further = func(m subject) ([]Candidate, error) {
+			m, err := m.standingBooking()
+			return remedies(m, c), err
+		}
 	}
 	if b.Item != nil && b.Kind == ops.BreakMissingInHub {
 		body := Body{"ids": ids, "as": contract.BookMatch, "suggested": true}

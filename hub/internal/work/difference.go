@@ -21,7 +21,7 @@ func settleDifference(m subject, c ops.BreakCase) []Candidate {
 	case err != nil, surplus.Currency != m.Moved().Currency, !hasOtherAmount && !lacksPayout:
 		return nil
 	case !surplus.IsPositive() && o.Kind == payment.Collect && !oneHolderHas(m, surplus.Neg()):
-		return fromEachHolder(m, surplus.Neg())
+		return fromEachHolder(m, o, surplus.Neg())
 	case !surplus.IsPositive():
 		return []Candidate{
 			post(id, "Charge the customer the difference", Body{"break": c.ID}, correctRoute, m.instance),
@@ -56,14 +56,21 @@ func oneHolderHas(m subject, amount money.Amount) bool {
 	return holder.Lineage != nil && holder.Leg(holder.Credit.ID).Free.Minor >= amount.Minor
 }
 
-// fromEachHolder takes as much of a difference as one holder has. The next run opens a break for the rest.
-func fromEachHolder(m subject, difference money.Amount) (all []Candidate) {
+// fromEachHolder takes as much of a difference as one holder has. The next run opens a break for the rest. If a flow or a refund
+// has passed too much on, a reversal takes it all, and opens a receivable for what is gone.
+func fromEachHolder(m subject, o *payment.Operation, difference money.Amount) (all []Candidate) {
+	var free int64
 	for _, holder := range m.Holders() {
 		part := holder.Leg(holder.Credit.ID).Free
+		free += part.Minor
 		part.Minor = min(part.Minor, difference.Minor)
 		c := takeBack(m, holder, "Take the difference back from one of the accounts that hold the money")
 		c.Body["amount"] = part.Decimal()
 		all = append(all, c)
 	}
-	return all
+	if free >= difference.Minor {
+		return all
+	}
+	body := Body{"returnId": payment.ShortfallID(o, difference), "amount": difference.Decimal()}
+	return []Candidate{post("settle-difference", "Reverse what the rail has not brought", body, returnRoute, m.instance)}
 }

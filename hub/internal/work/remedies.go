@@ -45,6 +45,27 @@ func findSubject(ctx context.Context, store *ops.Store, id string) (*subject, er
 	return &subject{Lineage: l, instance: decimal(t.InstanceKey), find: find}, err
 }
 
+// standingBooking returns the payment that books a return now, if the subject's booking of it was undone. The row is still compared with
+// the first one. Any other subject is returned as it is.
+func (m subject) standingBooking() (subject, error) {
+	if m.Payment.Terms.ReturnOf == "" {
+		return m, nil
+	}
+	original, err := m.find(m.Payment.Terms.ReturnOf)
+	if original == nil {
+		return m, err
+	}
+	for _, r := range original.Payment.Returns {
+		if r.State != payment.ReturnBooked || !slices.Contains(r.Undone, m.ID()) {
+			continue
+		}
+		if standing, err := m.find(r.TransactionID); standing != nil || err != nil {
+			return *cmp.Or(standing, &m), err
+		}
+	}
+	return m, err
+}
+
 func revise(m subject, d contract.Decision, receipt, label string) Candidate {
 	c := decide(m.instance, d, label)
 	c.Body["revise"], c.Body["reference"] = true, receipt
@@ -135,19 +156,18 @@ func undoAdjustments(l *lineage.Lineage, helps func(toPosition int64) bool) (all
 	return all
 }
 
-// undoMovesOfReturn brings the credit of a return back from other accounts, because the return cannot be undone before that.
+// undoMovesOfReturn brings the credit of a return back from other accounts, because the return cannot be undone before that. Once
+// some of it is spent or refunded, the rest can only be taken back where it is.
 func undoMovesOfReturn(booking *lineage.Lineage) (all []Candidate) {
-	if strings.HasPrefix(booking.Payment.Terms.CreatedBy, payment.CreatedByRail("")) {
+	isRails := strings.HasPrefix(booking.Payment.Terms.CreatedBy, payment.CreatedByRail(""))
+	if isRails || len(booking.Takers(payment.PayeeLeg)) == 0 {
 		return nil
 	}
-	for _, holder := range booking.Holders() {
-		switch {
-		case !holder.Payment.Terms.PassesOn():
-		case holder.Credit.Account == booking.Payment.Leg(payment.PayeeLeg).Account: // It is back, but by no undo of the first move.
-			all = append(all, takeBack(subject{}, holder, "Take the money of a recorded return back, because it never came"))
-		default:
+	for _, holder := range slices.Backward(booking.Holders()) { // The booking's own account comes last.
+		if holder.Credit.Account != booking.Payment.Leg(payment.PayeeLeg).Account {
 			all = append(all, undo(holder.ID(), "Bring the money of a recorded return back, so that the return can be undone"))
 		}
+		all = append(all, takeBack(subject{}, holder, "Take the money of a recorded return back, because it never came"))
 	}
 	return all
 }

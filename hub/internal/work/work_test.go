@@ -120,7 +120,7 @@ func (f filled) fill(payments, open int) {
 		CASE what WHEN 'suspense' THEN replace('%[4]s', 'ORIGINAL', 't-' || i)
 			WHEN 'exit' THEN replace(replace('%[5]s', 'EXIT', 't-' || i), 'ORIGINAL', 't-' || (i - 1)) ELSE '{}' END FROM drawn`,
 		payments, payments-open, start.UnixMilli(), original, exit)
-	f.exec(`INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments
+	f.exec(`INSERT INTO payment_names (name, instance_key) SELECT transaction_id, instance_key FROM payments
 		UNION ALL SELECT 't-' || (instance_key - 1), instance_key FROM payments WHERE instance_key %% 500 = 11 AND instance_key <= %d`,
 		payments-open)
 }
