@@ -3,6 +3,7 @@ package histories
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -142,10 +143,21 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	case w.isTrue(m):
 		all = append(all, choice{offer: dismiss, when: afterAWhile})
 	case m == nil || it.difference == nil:
+	case row == nil && p != nil && w.isOnlyRefunded(p): // An approver lets the payer keep what it has got of money that never came.
+		record := func() {
+			m.noteWriteOff(it.difference)
+			m.givenUp += p.Refunded.Amount
+		}
+		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: record})
 	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.creditedAsNew), len(m.rowsWrittenOff) > 0:
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: func() { m.noteWriteOff(it.difference) }})
 	}
 	return all
+}
+
+// isOnlyRefunded reports whether the rail has moved no money for a payment, and all that is not taken back of it was refunded.
+func (w *world) isOnlyRefunded(p *payment) bool {
+	return p.Refunded.Amount > 0 && !w.hasOwnMovement(p) && w.left(p) <= 0
 }
 
 // rowChoices give a row the payment that its money needs. compared is the one that the hub has compared it with, and may be nil.
@@ -211,7 +223,7 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		switch p := w.paymentNamed(id); {
 		case p == nil:
 		case p.Kind == "return" && (w.hasOwnMovement(p) || w.isTrue(m) || w.booksUnpaidMoney(p)):
-		case p.has("credit", rolePosition) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
+		case w.takesBack(p) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
 		case verb == "undo":
 			all = append(all, m.undoChoice(p))
 		case verb == "correct" && it.offer("undo:"+id) == nil:
@@ -219,6 +231,14 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		}
 	}
 	return all
+}
+
+// takesBack reports whether a payment gives money to a rail's position, or settles the debt of a correction that has.
+func (w *world) takesBack(p *payment) bool {
+	if original := w.paymentNamed(p.Links.Original); p.Kind == "recovery" && original != nil {
+		p = original
+	}
+	return p.Kind == "correction" && p.has("credit", rolePosition)
 }
 
 func (m *money) undoChoice(p *payment) choice {
@@ -282,10 +302,18 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if o := it.offer("return"); o != nil && m != nil && w.lacksReturn(o.Body["returnId"].(string), m) {
 		all = slices.Concat(all, w.undoChoices(it, m), []choice{{offer: "return", when: afterRows}})
 	}
-	if w.isTrue(m) {
+	if w.isTrue(m) || w.isOpenInvention(it) {
 		all = append(all, choice{offer: dismiss, when: afterRows})
 	}
 	return all
+}
+
+var inventedReference = regexp.MustCompile(`"providerReference":"(` + inventedID + `\w+)"`)
+
+// isOpenInvention reports whether an item is about a return that never happened, and that the hub has not booked. It holds up the money.
+func (w *world) isOpenInvention(it *workItem) bool {
+	found := inventedReference.FindStringSubmatch(w.read[it.ID])
+	return it.Cause == "rail.return" && found != nil && w.rail.byReceipt(found[1]) == nil
 }
 
 // lacksReturn reports whether the hub has yet to record the return with an id. One that the rail lacks is an operator's own.

@@ -32,9 +32,7 @@ var correctionActions = []action{
 		onItem: func(w *world, it *item, s step) {
 			r := w.receivableOf(it.money)
 			account, amount := cmp.Or(s.options["from"], r.Account, "shop"), part(r.Owed.Amount, s)
-			if account != r.Account {
-				it.money.charged[account] += amount
-			}
+			it.money.noteCharge(r, account, amount)
 			w.adopt(w.newItem(s.options["as"], "recovery", it.money), func() { w.recoverDebt(r, account, amount) })
 		},
 	},
@@ -133,6 +131,7 @@ func (w *world) refundHolder(it *item, s step) {
 		return
 	}
 	body := object{"holder": from.TransactionID}
+	refund.holder = from.TransactionID
 	if s.options["amount"] != "" {
 		body["amount"] = usd(part(from.Amount.Amount, s))
 	}
@@ -198,6 +197,17 @@ func (w *world) recoverDebt(r *receivable, account string, amount cents) {
 func (w *world) writeOffDebt(r *receivable, amount cents) {
 	if w.hub.act("/transfers/"+r.TransactionID+"/write-off", object{"leg": r.Leg, "amount": amount}) == "" {
 		w.owners[r.TransactionID].noteDebtWrittenOff(r, amount)
+	}
+}
+
+// noteCharge records what an approver has charged to another account than the debtor's, which so keeps it. r may be nil.
+func (m *money) noteCharge(r *receivable, account string, amount cents) {
+	if r != nil && r.Account == account {
+		return
+	}
+	m.charged[account] += amount
+	if r != nil && r.Account == m.payer {
+		m.givenUp += amount
 	}
 }
 

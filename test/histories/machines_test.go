@@ -310,6 +310,9 @@ func (w *world) restoreBackup() {
 // rename gives the rail another id. The operator first books its statements, which the new id does not cover.
 func (w *world) rename(step) {
 	w.reverseWrongBookings()
+	if !w.isTrue(nil) {
+		w.awaitNewStatements()
+	}
 	w.reconcile()
 	for w.takeTurn(atOnce, "doubts", "breaks") {
 		w.finishPayments()

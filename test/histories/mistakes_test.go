@@ -68,6 +68,9 @@ func (w *world) returnBookedBy(booking *payment) (_ paymentReturn, isBooked bool
 // isInvented reports whether a payment books an invented return that the rail has not made since.
 func (w *world) isInvented(booking *payment) bool {
 	r, isBooked := w.returnBookedBy(booking)
+	if strings.HasPrefix(r.ProviderReference, letterID) { // The switch has brought that money, or will, under an id of its own.
+		return isBooked && !w.isTrue(w.owners[booking.ID])
+	}
 	return isBooked && strings.HasPrefix(r.ProviderReference, inventedID) && w.rail.byReceipt(r.ProviderReference) == nil
 }
 
@@ -129,7 +132,7 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 	case verb == "write-off":
 		m.noteDebtWrittenOff(w.receivableAt(open), shown.Movements[0].Amount.Amount)
 	case verb == "recover" && rest == "":
-		m.charged[shown.Movements[0].From.Account] += shown.Movements[0].Amount.Amount
+		m.noteCharge(w.receivableAt(open), shown.Movements[0].From.Account, shown.Movements[0].Amount.Amount)
 	case verb == "reverse":
 		m.reversed = true
 	case o.ID == "book:credit":
@@ -173,8 +176,9 @@ func (w *world) reverseWrongBookings() {
 }
 
 // reconsider works on the blindly dismissed items whose money is not true, or whose row is a bank's copy, with the offers that they had.
-func (w *world) reconsider() bool {
-	if w.postByHand() {
+func (w *world) reconsider(latest urgency) bool {
+	if w.postByHand() || w.moveReturns() {
+		w.isReconciled = false
 		return true
 	}
 	wrong := filter(w.dismissed, func(it *workItem) bool { return !w.isTrue(w.moneyAt(it)) || w.isAboutCopy(it) })
@@ -183,7 +187,22 @@ func (w *world) reconsider() bool {
 			it.offerUndo(p)
 		}
 	}
-	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows)
+	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows) || w.workOn(wrong, latest)
+}
+
+// findMissingPostings reconciles before anything else if a COMMITTED payment lacks a posting, because its money cannot move without that.
+func (w *world) findMissingPostings() {
+	isMissing := func(e entry) bool {
+		p := w.paymentNamed(uuidPattern.FindString(e.Reference))
+		return p != nil && p.State == committed && !w.isExecuted(e.Reference)
+	}
+	var stalled []entry
+	w.cores[green].with(func() { stalled = slices.Clone(w.cores[green].stalled) })
+	if slices.ContainsFunc(stalled, isMissing) {
+		w.reconcile()
+		w.workItems()
+		w.postByHand()
+	}
 }
 
 // postByHand has staff make the postings that an operator has called done, although their account system had no trace of them.
@@ -198,7 +217,6 @@ func (w *world) postByHand() (posted bool) {
 			}
 		}
 	})
-	w.isReconciled = w.isReconciled && !posted
 	return posted
 }
 

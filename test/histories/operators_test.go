@@ -124,6 +124,9 @@ func (w *world) draftRetry(row *item, s step) {
 func (w *world) refundAnyway(earlier *item, s step) {
 	p := w.paymentOf(earlier)
 	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(p.Amount), "despite": p.ID, "reason": "a history"}
+	if earlier.holder != "" {
+		body["holder"] = earlier.holder
+	}
 	if got := w.hub.post(operator, "/api/v1"+path+"?dryRun=true", body); !got.ok() {
 		w.fail(owed, "an approver cannot repeat a rejected refund", earlier.money, "%s: %s", p.ID, got)
 		return

@@ -60,10 +60,38 @@ func (w *world) misbookReturn(it *item, s step) {
 		body := back.returnRequest()
 		body["relink"] = true
 		move := func() string { return w.hub.act("/transfers/"+it.id+"/return", body) }
-		if refusal := move(); strings.Contains(refusal, "because its booking") { // The wrong booking is still under way.
+		refusal := move()
+		if strings.Contains(refusal, "because its booking") { // The wrong booking is still under way.
 			w.postponed = append(w.postponed, move)
 		}
+		if refusal != "" {
+			w.unmoved = append(w.unmoved, unmovedReturn{wrong, it, back.receipt, move})
+		}
 	}
+}
+
+// unmovedReturn is a return on the wrong payment that the right one could not take when the operator noticed that.
+type unmovedReturn struct {
+	wrong, right *item
+	id           string
+	move         func() (problem string)
+}
+
+// moveReturns tries those again, because their exceptions may have been dismissed.
+func (w *world) moveReturns() bool {
+	return slices.ContainsFunc(w.unmoved, func(u unmovedReturn) bool {
+		isBooked := func(r paymentReturn) bool { return r.State == "booked" && r.ProviderReference == u.id }
+		if !slices.ContainsFunc(w.paymentOf(u.wrong).Returns, isBooked) {
+			return false
+		}
+		for _, r := range w.paymentOf(u.right).Returns { // A return that the rail lacks has taken its place.
+			if booking := w.paymentNamed(r.Payment); r.State == "booked" && booking != nil && w.rail.byReceipt(r.ProviderReference) == nil {
+				u.right.money.allowUndo(booking)
+				return w.hub.act("/transfers/"+booking.transfer()+"/correct", object{"to": "source"}) == ""
+			}
+		}
+		return u.move() == ""
+	})
 }
 
 // isReturnOf reports whether the rail has a return with an id for a money, or has none with that id.

@@ -98,11 +98,14 @@ func (w *world) refundOverScheme(payout *item, s step) {
 	w.scheme.refunds[it.id] = &named
 }
 
+// letterID begins the reference of pinkbank's letter about a refund.
+const letterID = "LETTER-"
+
 // reportRefund has an operator report a refund as its payout's return, under the transfer's id or the reference of pinkbank's letter.
 func (w *world) reportRefund(refund *item, s step) {
 	body := object{"returnId": refund.id, "amount": part(w.schemeMovementOf(refund.id).amount, s)}
 	if s.options["id"] == "other" {
-		body["returnId"] = fmt.Sprint("LETTER-", len(w.played)) // Each is new, so none confirms an open one.
+		body["returnId"] = fmt.Sprint(letterID, len(w.played)) // Each is new, so none confirms an open one.
 	}
 	w.hub.act("/transfers/"+w.scheme.refunds[refund.id].id+"/return", body)
 }

@@ -42,6 +42,7 @@ func (w *world) settle() {
 		w.finishPayments()
 	}
 	w.reverseWrongBookings()
+	w.findMissingPostings()
 	if len(w.workItems()) > 0 { // The operator is about to empty suspense and the receivables.
 		w.judgeRemainders()
 	}

@@ -79,6 +79,7 @@ type working struct {
 	hasRival bool
 	// postponed has the second halves of steps that the hub was not ready for.
 	postponed []func() string
+	unmoved   []unmovedReturn
 	// isSettling is true after the last step.
 	isSettling bool
 	// isReconciled is false once money may have moved since the last reconciliation.
@@ -187,7 +188,7 @@ func (w *world) emptyList() {
 	}
 	w.judgeSuspense()
 	pauses := []time.Duration{30 * time.Second, 30 * time.Second, 2 * time.Minute} // The last one outlasts the audit after a restore.
-	for waited, mayPassDays, mayAwaitPlaces := 0, true, true; ; {
+	for waited, mayPassDays, mayAwaitPlaces, mayAskAgain := 0, true, true, true; ; {
 		if !w.isReconciled && waited == 0 {
 			w.reconcile()
 		}
@@ -197,10 +198,15 @@ func (w *world) emptyList() {
 			w.isReconciled = false
 		}
 		switch {
-		case w.workOn(items, atOnce), w.workOn(items, afterRows), w.reconsider():
+		case w.workOn(items, atOnce), w.workOn(items, afterRows), w.reconsider(afterRows):
 			waited = 0
 		case time.Since(w.unmatchedAt) < unmatchedTime:
 			time.Sleep(time.Until(w.unmatchedAt.Add(unmatchedTime)))
+		case mayAskAgain && w.isReconciled && !w.isTrue(nil):
+			w.awaitNewStatements()
+			waited, mayAskAgain, w.isReconciled = 0, false, false
+		case len(items) == 0 && w.isReconciled && w.reconsider(afterAWhile):
+			waited = 0
 		case len(items) == 0 && w.isReconciled && (waited > 0 || w.inSuspense() == 0):
 			return
 		case len(items) == 0 && w.isReconciled:
@@ -226,6 +232,12 @@ func (w *world) emptyList() {
 		}
 		w.finishPayments()
 	}
+}
+
+// awaitNewStatements makes the next reconciliation replace them. Only one that is newer than a payment shows that its row is missing.
+func (w *world) awaitNewStatements() {
+	time.Sleep(2 * time.Minute)
+	clear(w.uploaded)
 }
 
 // reconcile compares every day with its statement.

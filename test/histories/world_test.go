@@ -109,6 +109,8 @@ type item struct {
 	deposit *movement
 	// invented is set for the booking of a return that an operator has made up.
 	invented *movement
+	// holder is the payment whose money a refund has taken, if an operator has named one.
+	holder string
 	// typed is the account that the payer of a deposit has named.
 	typed string
 	batch *batch
