@@ -59,7 +59,7 @@ func findRepeat(ctx context.Context, engine fullEngine, key sdk.OnceKey, now tim
 	if err != nil || p == nil || isAborted(p) {
 		return row, other, err
 	}
-	if p.Contradiction() != nil { // Its rail says that it has not paid.
+	if p.Contradiction() != nil || outcomeOf(p) == outcomeReturned { // Its rail says that it has not paid, or has given it all back.
 		return row, other, nil
 	}
 	hasNeverFailed := first.state == contract.Committed && p.History.Reopened == 0
