@@ -285,7 +285,9 @@ func rows(t *testing.T, driver, address string) (all []string) {
 			}
 			var fields []string
 			for i, column := range columns {
-				if column != "written_at" {
+				// The upkeep adds an owner at a time of its own. It only selects an index range, and TestWalks checks it.
+				isHint := column == "owner" && slices.Contains([]string{"instances", "decision_instances", "user_tasks"}, table)
+				if column != "written_at" && !isHint {
 					fields = append(fields, fmt.Sprintf("%s=%v", column, values[i]))
 				}
 			}
