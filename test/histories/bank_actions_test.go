@@ -73,6 +73,11 @@ func (p *provider) copiesOf(submission string) []*bankRow {
 	return filter(p.bank.rows, func(r *bankRow) bool { return r.isCopy && r.amount < 0 && r.submissionID() == submission })
 }
 
+// isRecall reports whether the return with an id recalls a second copy, which is no customer's money.
+func (w *world) isRecall(id string) bool {
+	return slices.ContainsFunc(w.rail.bank.rows, func(r *bankRow) bool { return r.isCopy && r.reference == id })
+}
+
 // isAboutCopy reports whether an item is the break of a second debit, or of its recall.
 func (w *world) isAboutCopy(it *workItem) bool {
 	return w.copyAt(it) != nil && w.twinAt(it) == nil

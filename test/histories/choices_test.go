@@ -318,8 +318,8 @@ func (w *world) isOpenInvention(it *workItem) bool {
 
 // lacksReturn reports whether the hub has yet to record the return with an id. One that the rail lacks is an operator's own.
 func (w *world) lacksReturn(id string, m *money) bool {
-	if slices.ContainsFunc(w.rail.bank.rows, func(r *bankRow) bool { return r.isCopy && r.reference == id }) {
-		return false // It recalls a second copy, which is no customer's money.
+	if w.isRecall(id) {
+		return false
 	}
 	row := w.rail.byReceipt(id)
 	if row == nil && strings.HasPrefix(id, inventedID) {

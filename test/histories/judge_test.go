@@ -262,7 +262,7 @@ func (w *world) forgiven(m *money) cents {
 			owed += p.Amount
 		}
 		isUndoing := func(other *payment) bool { return other.Kind == "return" && other.Links.Original == p.ID }
-		isMoved := slices.ContainsFunc(w.payments, isUndoing) || w.undoesReturnOfStart(p)
+		isMoved := slices.ContainsFunc(w.payments, isUndoing) || w.undoesOthersReturn(p)
 		if p.Kind == "return" && p.has("debit", roleReceivable) && isMoved {
 			owed += p.Amount
 		}
@@ -272,6 +272,16 @@ func (w *world) forgiven(m *money) cents {
 		settled += amount
 	}
 	return min(owed, settled)
+}
+
+// undoesOthersReturn reports whether a payment undoes the return of a started payout or of a refund. Their payer is not that of the money.
+func (w *world) undoesOthersReturn(p *payment) bool {
+	booking := w.paymentNamed(p.Links.Original)
+	if booking == nil || booking.Kind != "return" {
+		return false
+	}
+	payout := w.paymentNamed(booking.Links.Original)
+	return payout != nil && (payout.Links.StartedBy != "" || payout.Kind == "refund")
 }
 
 // hasLoser reports whether more was taken back from an account than it got. A refund leaves the payee's fee where it is.

@@ -2,6 +2,7 @@ package histories
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -141,6 +142,9 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 		if row := w.rowAt(open); row != nil && row.undoes != nil {
 			w.postponed = append(w.postponed, func() string { return w.recordCreditedReturn(row) })
 		}
+	case o.ID == "return" && w.isRecall(o.Body["returnId"].(string)):
+		booking := uuidPattern.FindString(fmt.Sprint(a.Result.Items))
+		w.postponed = append(w.postponed, func() string { return w.takeRecallBack(booking) })
 	case verb == "book" && rest != "return":
 		w.wrongBookings = append(w.wrongBookings, open.About.BreakID)
 	case o.ID == dismiss:
@@ -164,6 +168,16 @@ func (w *world) recordCreditedReturn(row *movement) (problem string) {
 		problem += w.hub.act("/transfers/"+h.TransactionID+"/correct", body)
 	}
 	return problem + w.hub.act("/transfers/"+payout.transfer()+"/return", row.returnRequest())
+}
+
+// takeRecallBack repairs the booking of a bank's recall as a return. The bank has reported that, so it cannot be undone.
+func (w *world) takeRecallBack(booking string) (problem string) {
+	for _, h := range w.whereaboutsOf(booking).Held {
+		w.owners[booking].mayDebit[h.Account] = true
+		body := object{"to": rolePosition, "leg": h.Leg, "owed": h.Role == "payee" && w.funds(h.Account) < h.Amount.Amount}
+		problem += w.hub.act("/transfers/"+h.TransactionID+"/correct", body)
+	}
+	return problem
 }
 
 // reverseWrongBookings takes back the bookings that the operator has made blindly, last first. Their breaks then open again.

@@ -174,12 +174,12 @@ func (w *world) compareRefundable(p *payment, refundable cents, own whereabouts)
 // holderOf returns the payment on which an operator's refund of p draws. That is another one if p has passed all of its money on.
 func (w *world) holderOf(p *payment, own whereabouts) *payment {
 	isCustomers := func(h *holding) bool { return h.isPayees() || h.Role == "payee" }
-	held := filter(own.Held, func(h *holding) bool { return isCustomers(h) && !w.followsRefund(h.TransactionID, p) })
+	held := filter(own.Held, func(h *holding) bool { return isCustomers(h) && !w.isOtherMoney(h.TransactionID, p) })
 	if len(partsOf(p.transfer(), held)) > 0 {
 		return p
 	}
-	if h := first(held, func(h *holding) bool { return !w.takesShare[h.TransactionID] }); h != nil {
-		return cmp.Or(w.paymentNamed(h.TransactionID), p)
+	if len(held) > 0 {
+		return cmp.Or(w.paymentNamed(held[0].TransactionID), p)
 	}
 	if original := w.paymentNamed(p.Links.Original); original != nil && p.Kind != "refund" {
 		return w.holderOf(original, w.whereaboutsOf(original.transfer()))
@@ -187,10 +187,13 @@ func (w *world) holderOf(p *payment, own whereabouts) *payment {
 	return p
 }
 
-// followsRefund reports whether a payment has money that a refund has taken from p, or from a payment that has followed p.
-func (w *world) followsRefund(id string, p *payment) bool {
+// isOtherMoney reports whether a later payment than p has got its money from a refund, a fee or a split.
+func (w *world) isOtherMoney(id string, p *payment) bool {
 	later := w.paymentNamed(id)
-	return later != nil && later.ID != p.ID && (later.Kind == "refund" || w.followsRefund(later.Links.Original, p))
+	if later == nil || later.ID == p.ID {
+		return false
+	}
+	return later.Kind == "refund" || w.takesShare[later.ID] || w.isOtherMoney(later.Links.Original, p)
 }
 
 // compareAssignable requires that money in suspense can be assigned, unless a reversal or a payment that is under way may need it.

@@ -76,16 +76,6 @@ func (w *world) passedOn(m *money, holder string) (sum cents) {
 	return sum
 }
 
-// undoesReturnOfStart reports whether a payment undoes the return of a started payout, whose payer is not that of the money.
-func (w *world) undoesReturnOfStart(p *payment) bool {
-	booking := w.paymentNamed(p.Links.Original)
-	if booking == nil || booking.Kind != "return" {
-		return false
-	}
-	payout := w.paymentNamed(booking.Links.Original)
-	return payout != nil && payout.Links.StartedBy != ""
-}
-
 // judgeStarts checks that a flow has started one payment at most, within what it has reserved.
 func (w *world) judgeStarts() {
 	seen := map[string]bool{}
