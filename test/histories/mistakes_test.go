@@ -183,8 +183,13 @@ func (w *world) takeRecallBack(booking string) (problem string) {
 // reverseWrongBookings takes back the bookings that the operator has made blindly, last first. Their breaks then open again.
 func (w *world) reverseWrongBookings() {
 	for _, id := range slices.Backward(w.wrongBookings) {
-		w.hub.act("/breaks/reverse", object{"ids": []string{id}})
-		time.Sleep(1500 * time.Millisecond) // The next one may build on it, and the store is up to a second behind.
+		if w.hub.act("/breaks/reverse", object{"ids": []string{id}}) != "" {
+			continue
+		}
+		within(5*time.Second, func() bool { // The store must have it, because it may have built on the next one.
+			var shown struct{ Reversed bool }
+			return w.hub.get(operator, "/api/v1/breaks/"+id).into(&shown) && shown.Reversed
+		})
 	}
 	w.wrongBookings = nil
 }
