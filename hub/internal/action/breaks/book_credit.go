@@ -1,6 +1,7 @@
 package breaks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -71,6 +72,10 @@ func (k *Kinds) likePayout(ctx context.Context, credit contract.ActionTarget, am
 		Tenant: credit.Tenant, States: mayBePaid, Currency: string(amount.Currency),
 		Started: ops.Period{From: k.Now().Add(-returnWindow).UnixMilli()},
 	}
+	onStatements, err := k.otherAmounts(ctx, credit.Tenant)
+	if err != nil {
+		return "", err
+	}
 	ofAccount := ofAmount
 	ofAmount.Amount, ofAccount.Reference = amount.Decimal(), credit.Account
 	for _, filter := range []ops.TransferFilter{ofAmount, ofAccount} {
@@ -79,7 +84,12 @@ func (k *Kinds) likePayout(ctx context.Context, credit contract.ActionTarget, am
 			return "", err
 		}
 		for _, t := range found.Items {
-			if t.Payment != nil && mayReturn(credit, amount, t.Payment) {
+			if t.Payment == nil || !isPayoutOf(credit.Account, t.Payment) {
+				continue
+			}
+			// A rail may return a part, and the hub may have less than the rail has paid.
+			paid := max(t.Payment.Leg(payment.PayeeLeg).Amount.Minor, onStatements[t.TransactionID])
+			if amount.Minor <= paid-payment.Returned(t.Payment).Minor {
 				return t.TransactionID, nil
 			}
 		}
@@ -87,16 +97,25 @@ func (k *Kinds) likePayout(ctx context.Context, credit contract.ActionTarget, am
 	return "", nil
 }
 
-func mayReturn(credit contract.ActionTarget, amount money.Amount, p *payment.Payment) bool {
-	i := slices.IndexFunc(p.Operations, func(o *payment.Operation) bool { return o.Kind == payment.Payout && o.State != payment.Void })
-	if i < 0 || p.Terms.ReturnOf != "" || p.Inferred != nil {
-		return false
+// otherAmounts returns the minor units that statements have of the latest payments with another amount, by their ids.
+func (k *Kinds) otherAmounts(ctx context.Context, tenant string) (map[string]int64, error) {
+	filter := ops.BreakFilter{Tenant: tenant, Kind: string(ops.BreakDifferentAmount)}
+	found, err := ops.NewBreakCases(k.Store).List(ctx, filter, ops.Page{Limit: maxLikePayouts})
+	amounts := map[string]int64{}
+	for _, c := range found.Items {
+		row, _ := money.Parse(c.Break.FoundAmount, cmp.Or(c.Break.FoundCurrency, c.Break.Currency)) // An unreadable one counts as zero.
+		amounts[c.Break.TransactionID] = max(amounts[c.Break.TransactionID], row.Minor)
 	}
-	if left := p.Leg(p.Operations[i].Leg).Amount.Minor - payment.Returned(p).Minor; amount.Minor > left { // A rail may return a part.
+	return amounts, err
+}
+
+func isPayoutOf(account string, p *payment.Payment) bool {
+	mayBePaid := func(o *payment.Operation) bool { return o.Kind == payment.Payout && o.State != payment.Void }
+	if !slices.ContainsFunc(p.Operations, mayBePaid) || p.Terms.ReturnOf != "" || p.Inferred != nil {
 		return false
 	}
 	payer := p.Leg(payment.PayerLeg)
-	return credit.Account == payer.PartyAccount() || credit.Account == payer.Party.ID
+	return account == payer.PartyAccount() || account == payer.Party.ID
 }
 
 // credit reports a row as its rail would have. The receipt is the payment's idempotency key, so a late notification credits nothing.
