@@ -14,7 +14,7 @@ func OwedOfExchange(p *Payment, credits []*Payment) money.Amount {
 	var unchanged int64
 	for _, credit := range credits {
 		back := credit.Leg(PayerLeg).Amount
-		if !undoesExchange(credit.Terms) && !IsVoid(credit) && back.Currency == bought.Currency {
+		if !UndoesExchange(credit.Terms) && !IsVoid(credit) && back.Currency == bought.Currency {
 			unchanged += back.Minor
 		}
 	}

@@ -106,7 +106,7 @@ func Refundable(p *Payment) *Rejection {
 		return refundRejection(contract.CodeNotReversible, "the money is back in suspense: assign or refund the payment that brought it there")
 	}
 	isFurtherDebit := func(l *Leg) bool { return l.ID != PayerLeg && l.ID != boughtLeg }
-	if slices.ContainsFunc(p.side(Debit), isFurtherDebit) && !undoesExchange(p.Terms) {
+	if slices.ContainsFunc(p.side(Debit), isFurtherDebit) && !UndoesExchange(p.Terms) {
 		return refundRejection(contract.CodeNotReversible, "the payment is a refund from several accounts: make a new payment instead")
 	}
 	return nil
@@ -127,7 +127,7 @@ func inSuspense(p *Payment) (money.Amount, bool) {
 	if payee == nil || payee.Role != RoleSuspense {
 		return money.Amount{}, false
 	}
-	return payee.Amount, payee.Amount.Currency == p.Leg(PayerLeg).Amount.Currency || undoesExchange(p.Terms)
+	return payee.Amount, payee.Amount.Currency == p.Leg(PayerLeg).Amount.Currency || UndoesExchange(p.Terms)
 }
 
 // PlanRefund sets the parts of a refund. others are the payment's refunds that may have moved money, or may still move it.

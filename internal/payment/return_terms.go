@@ -101,8 +101,8 @@ func exchangeOf(p *Payment) (sold, bought *Leg, exchanged bool) {
 	return sold, bought, sold != nil && bought != nil
 }
 
-// undoesExchange reports whether a payment is a returned payout that is changed back into its payer's currency.
-func undoesExchange(t Terms) bool { return t.ReturnOf != "" && findLeg(t.Legs, returnSoldLeg) != nil }
+// UndoesExchange reports whether a payment is a returned payout that is changed back into its payer's currency.
+func UndoesExchange(t Terms) bool { return t.ReturnOf != "" && findLeg(t.Legs, returnSoldLeg) != nil }
 
 func returnInstruction(p *Payment, r Return, at Place) Instruction {
 	description := "Return"

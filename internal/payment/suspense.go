@@ -49,7 +49,7 @@ func rejectedCollection(p *Payment) bool {
 // takesAll reports whether a leg takes all the payment's money with it to suspense. A returned payout is changed back first, because
 // its payer is owed the currency that it has paid.
 func takesAll(p *Payment, l *Leg) bool {
-	return p.Terms.Ruleset().WholeSuspense && l.ID == PayeeLeg && p.Leg(PayerLeg).OnRail() && !undoesExchange(p.Terms)
+	return p.Terms.Ruleset().WholeSuspense && l.ID == PayeeLeg && p.Leg(PayerLeg).OnRail() && !UndoesExchange(p.Terms)
 }
 
 // SuspenseAmount is what the suspense account gets if a leg goes there.

@@ -109,7 +109,18 @@ func remedies(m subject, c ops.BreakCase) []Candidate {
 			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}
 		}
 	}
-	return slices.Concat(undoAdjustments(m.Lineage, lessens(b)), undoReturns(m.Lineage), settleDifference(m, c))
+	settlements, helps := settleDifference(m, c), lessens(b)
+	// A return with a row of its own changes nothing of this one. It may only leave too little for a settlement.
+	isCause := func(booking *payment.Payment) bool {
+		if !payment.HasNoRow(booking.Terms) {
+			return len(settlements) == 0
+		}
+		if payment.RailLeg(booking).Side == payment.Credit {
+			return helps(+1)
+		}
+		return helps(-1)
+	}
+	return slices.Concat(undoAdjustments(m.Lineage, helps), undoSomeReturns(m.Lineage, isCause), settlements)
 }
 
 func remediesWithoutRow(m subject) []Candidate {

@@ -73,7 +73,7 @@ func revise(m subject, d contract.Decision, receipt, label string) Candidate {
 }
 
 // neverMoved takes back money that no rail has delivered. A correction takes the payee's credit. A reversal also takes fees and splits,
-// follows the money, and opens a receivable for what is gone, but only if none of it has gone back to the rail yet.
+// follows the money, and opens a receivable for what is gone.
 func neverMoved(m subject) []Candidate {
 	id, p := m.instance, m.Payment
 	all := []Candidate{post("correct:position", "Take the money back, because it never came", Body{"to": "position"}, correctRoute, id)}
@@ -88,10 +88,20 @@ func neverMoved(m subject) []Candidate {
 	if payment.Returned(p).IsPositive() || m.AtPosition() > 0 {
 		body := Body{"to": "position", "owed": true}
 		all = append(all, post("correct:owed", "Take the rest back, with a receivable for what is spent", body, correctRoute, id))
-		return append(all, fromOtherHolders(m)...)
+		return slices.Concat(all, reverseRest(m, o), fromOtherHolders(m))
 	}
 	body := Body{"returnId": submission.RejectionOf(o.Reference)}
 	return append(all, post("reverse", "Reverse all of it, because the money never moved", body, returnRoute, id))
+}
+
+// reverseRest does in one action what would take a correction for each holder of a deposit, and a write-off for what was refunded.
+func reverseRest(m subject, o *payment.Operation) []Candidate {
+	rest := m.Unreturned()
+	if o.Kind != payment.Collect || !rest.IsPositive() || oneHolderHas(m, rest) {
+		return nil
+	}
+	body := Body{"returnId": payment.ShortfallID(o, rest), "amount": rest.Decimal()}
+	return []Candidate{post("reverse", "Reverse the rest, because the money never moved", body, returnRoute, m.instance)}
 }
 
 // takeBack gives a holder's money to the rail's position.
@@ -173,14 +183,19 @@ func undoMovesOfReturn(booking *lineage.Lineage) (all []Candidate) {
 }
 
 // undoReturns takes back the returns that only operators have recorded. For the booking of a return, it takes back that or its undoing.
-func undoReturns(l *lineage.Lineage) (all []Candidate) {
+func undoReturns(l *lineage.Lineage) []Candidate {
+	return undoSomeReturns(l, func(*payment.Payment) bool { return true })
+}
+
+func undoSomeReturns(l *lineage.Lineage, selects func(booking *payment.Payment) bool) (all []Candidate) {
 	bookings := slices.Concat(l.Booked(), l.Next(lineage.Reversal))
 	if l.Payment.Terms.ReturnOf != "" {
 		bookings = []*lineage.Lineage{l}
 	}
 	for _, booking := range bookings {
-		if r, isBooked := payment.BookedAs(l.Payment, booking.ID()); booking == l || isBooked && !r.IsByRail() {
-			all = append(all, undoSettlements(booking, payment.IsWriteOff)...)
+		r, isBooked := payment.BookedAs(l.Payment, booking.ID())
+		if booking == l || isBooked && !r.IsByRail() && selects(booking.Payment) {
+			all = append(all, beforeUnbooking(booking)...)
 			all = append(all, undoMovesOfReturn(booking)...)
 			all = append(all, undo(booking.ID(), "Undo the return that an operator has recorded"))
 		}
@@ -195,8 +210,17 @@ func undoReturns(l *lineage.Lineage) (all []Candidate) {
 func undoSettlements(l *lineage.Lineage, selects func(*payment.Payment) bool) (all []Candidate) {
 	for _, settlement := range l.SettledForDebtor() {
 		if selects(settlement) {
-			all = append(all, undo(settlement.Terms.TransactionID, "First undo the write-off or the recovery of the debt"))
+			all = append(all, undo(settlement.Terms.TransactionID, firstUndoSettlement))
 		}
+	}
+	return all
+}
+
+const firstUndoSettlement = "First undo the write-off or the recovery of the debt"
+
+func beforeUnbooking(booking *lineage.Lineage) (all []Candidate) {
+	for _, id := range booking.SettlementsToUndo() {
+		all = append(all, undo(id, firstUndoSettlement))
 	}
 	return all
 }
@@ -235,7 +259,7 @@ func undoObstacles(m subject) ([]Candidate, error) {
 			return nil, err
 		}
 		if wrong != nil {
-			all = append(all, undoSettlements(wrong.Lineage, payment.IsWriteOff)...)
+			all = append(all, beforeUnbooking(wrong.Lineage)...)
 		}
 	}
 	return all, nil
@@ -246,7 +270,7 @@ func isShort(l *lineage.Lineage, r payment.Return) bool {
 	if r.State != payment.ReturnOpen {
 		return false
 	}
-	r.Confirmed = true
+	r.Confirmed, r.Shown = true, ""                                                                      // The approver of the confirmation sees the present holders.
 	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r, Follows: true}, lineage.Policy{}) // It is not short while it waits.
 	return booking.State == payment.ReturnOpen
 }

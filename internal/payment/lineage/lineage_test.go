@@ -198,3 +198,21 @@ func TestOnlyAReversalBeyondWhatHasComeBlamesACorrection(t *testing.T) {
 	expect(t, "the rejection of a reversal of 50", w.giveBack(50) == nil, false)
 	expect(t, "the rejection of a reversal of 51", w.giveBack(51) == nil, true)
 }
+
+func TestAReversalOfTheRestEmptiesEveryLeg(t *testing.T) {
+	w := pay("acme", "ann", legOf("split", payment.Credit, "split", 30)).correct(0, "position", 40)
+	w = w.giveBack(w.at(0).Unreturned().Minor)
+	expect(t, "the number of holders", len(w.at(0).Holders()), 0)
+	expect(t, "the receivable", w.books()[receivable], 0)
+}
+
+func TestAReversalIsUndoneOnceTheWriteOffOfItsShortfallIs(t *testing.T) {
+	loss := payment.JournalLeg("green", payment.RoleWriteOff, "")
+	w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(100)}, payment.Leg{}).giveBack(40)
+	w = w.draw(2, Request{Kind: Recovery, Leg: payment.PayerLeg, Amount: usd(30)}, loss)
+	expect(t, "what must be undone first", strings.Join(w.at(2).SettlementsToUndo(), " "), "3")
+	expect(t, "the rejection of the undo", w.unbook(2) == nil, true)
+	w = w.draw(3, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(30)}, loss).unbook(2)
+	expect(t, "the receivables in the books", w.books()[receivable], 0)
+	expect(t, "the open receivables", len(w.at(0).Whereabouts().Owed), 0)
+}

@@ -57,10 +57,50 @@ func (l *Lineage) PlanUnbooking(id string) (draw payment.Refund, problem string)
 			draw = payment.HoldingOf(booking, owed, owed.Amount.Minor).Draw(booking.Terms.Owner(), id)
 		}
 	}
-	if first := l.Takers(draw.Leg); len(first) > 0 {
+	first := l.Takers(draw.Leg)
+	if drawn := booking.Leg(draw.Leg); drawn.IsReceivable() && len(first) > 0 {
+		draw.Followed, first = l.reopened(drawn, id)
+	}
+	if len(first) > 0 {
 		return draw, "other payments have drawn on its booking " + l.ID() + ": undo those first (" + strings.Join(first, ", ") + ")"
 	}
 	return draw, ""
+}
+
+// reopened returns the receivables that a receivable has become again, because its recoveries and write-offs were undone. standing has
+// the ids of those that are not. The draws of the payment with an id do not count.
+func (l *Lineage) reopened(owed *payment.Leg, id string) (debts []payment.Holding, standing []string) {
+	for _, settlement := range l.Without(id).drawsOn(owed) {
+		if !settlement.isCommitted() || settlement.Lineage.Leg(payment.PayeeLeg).Held.IsPositive() {
+			standing = append(standing, settlement.TransferID)
+			continue
+		}
+		for _, undoing := range settlement.Lineage.Next(Correction) {
+			again := undoing.Payment.Leg(payment.PayerLeg)
+			if open := undoing.Without(id).Leg(again.ID).Free; open.IsPositive() {
+				debts = append(debts, payment.HoldingOf(undoing.Payment, again, open.Minor))
+			}
+			later, laterStanding := undoing.reopened(again, id)
+			debts, standing = append(debts, later...), append(standing, laterStanding...)
+		}
+	}
+	return debts, standing
+}
+
+// SettlementsToUndo lists the ids of the recoveries and write-offs that stand against undoing the booking of a return.
+func (l *Lineage) SettlementsToUndo() (ids []string) {
+	for _, settlement := range l.SettledForDebtor() {
+		if payment.IsWriteOff(settlement) {
+			ids = append(ids, settlement.Terms.TransactionID)
+		}
+	}
+	for _, owed := range payment.Receivables(l.Payment) {
+		if owed.Debtor == "" {
+			_, standing := l.reopened(owed, "")
+			ids = append(ids, standing...)
+		}
+	}
+	return ids
 }
 
 // PlanUndo is [Lineage.PlanUnbooking] for an operator's undo of the booking of one of a payment's returns.
@@ -70,6 +110,7 @@ func (l *Lineage) PlanUndo(id string, original *payment.Payment) (draw payment.R
 	switch {
 	case !isBooked:
 		return draw, "its booking " + l.ID() + " is not finished, or is undone already"
+	case payment.UndoesExchange(l.Payment.Terms): // No correction can give its money back, in the rail's currency, if it never came.
 	case r.IsByRail(), slices.ContainsFunc(original.Returns, hasItsReceipt):
 		return draw, "the rail has reported it. If it is another payment's, report it there with relink"
 	}

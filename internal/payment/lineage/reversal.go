@@ -27,7 +27,7 @@ type ReversalRequest struct {
 func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.Refund, payment.Booking, error) {
 	s := &search{id: request.ID, policy: policy}
 	l = s.view(l)
-	r, wanted := request.Report, l.wantedBy(request)
+	r, wanted := l.confirmedByStatement(request.Report), l.wantedBy(request)
 	if booking, err := l.matchOwnRefund(r); booking.State != "" || err != nil {
 		return wanted, booking, err
 	}
@@ -59,12 +59,15 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 		return wanted, open, nil
 	}
 	planned, beyond := payment.PlanReversal(l.Payment, wanted, others, r.Amount)
+	if l.AtPosition() > 0 && r.Amount.Minor == l.Unreturned().Minor {
+		planned, beyond = l.takingAll(planned, beyond)
+	}
 	planned = s.follow(l, planned, beyond)
 	planned.Postings = l.postings(planned, policy)
 	switch {
 	case s.busy != "":
 		return wanted, payment.Booking{}, fmt.Errorf("its money is being moved by the payment %s", s.busy)
-	case s.isShort && s.atPosition != "" && l.exceedsMoved(r):
+	case s.isShort && s.atPosition != "" && r.Amount.Minor > l.Unreturned().Minor:
 		const problem = "the correction %s says that this money never came. Undo that, and report the reversal again"
 		return wanted, payment.OpenReturn(problem, s.atPosition), nil
 	case s.isShort && !r.Confirmed:
@@ -80,15 +83,45 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 	return planned, payment.Booking{}, nil
 }
 
+// confirmedByStatement confirms the reversal of what a statement lacks. It has had an approver, and it is no refund's row.
+func (l *Lineage) confirmedByStatement(r payment.Return) payment.Return {
+	if o := l.Payment.Operation(r.Operation); o != nil && r.ID == payment.ShortfallID(o, r.Amount) {
+		r.Confirmed = true
+	}
+	return r
+}
+
 // ExpectedReversal returns what a reversal that must wait will take from the payment's own accounts, if no open draw moves money.
 func (l *Lineage) ExpectedReversal(request ReversalRequest) payment.Refund {
 	return payment.ExpectedReversal(l.Payment, l.wantedBy(request), l.with(Draw.isCommitted).reserved())
 }
 
-// exceedsMoved reports whether the rail takes back more than the books say that it has brought. Otherwise no correction to its position
-// is in the way, and refunds have taken what is missing.
-func (l *Lineage) exceedsMoved(r payment.Return) bool {
-	return payment.Returned(l.Payment).Minor+r.Amount.Minor > l.Payment.Leg(payment.PayerLeg).Amount.Minor-l.AtPosition()
+// Unreturned returns what the books say that a deposit's rail has brought, and has not taken back.
+func (l *Lineage) Unreturned() money.Amount {
+	left := l.Payment.Leg(payment.PayerLeg).Amount
+	left.Minor -= l.AtPosition() + payment.Returned(l.Payment).Minor
+	return left
+}
+
+// takingAll widens a reversal to all that refunds have left of each credit. Corrections to the position take from single legs, so the
+// rest is not in the payment's proportions any more. beyond may become negative, until the search misses what is at the position.
+func (l *Lineage) takingAll(planned payment.Refund, beyond money.Amount) (payment.Refund, money.Amount) {
+	isExchanged := func(leg payment.Leg) bool { return leg.Amount.Currency != beyond.Currency }
+	if slices.ContainsFunc(l.Payment.Legs, isExchanged) {
+		return planned, beyond
+	}
+	for _, leg := range l.Payment.Legs {
+		if leg.Side != payment.Credit {
+			continue
+		}
+		rest := leg.Amount.Minor
+		for _, refund := range payment.WithoutCorrections(l.reserved()) {
+			rest -= refund.Parts[leg.ID] + refund.FollowedParts[leg.ID]
+		}
+		beyond.Minor -= max(rest, 0) - planned.Parts[leg.ID]
+		planned.Parts[leg.ID] = max(rest, 0)
+	}
+	return planned, beyond
 }
 
 func (l *Lineage) wantedBy(request ReversalRequest) payment.Refund {
@@ -107,7 +140,7 @@ func (l *Lineage) wantedBy(request ReversalRequest) payment.Refund {
 
 // DoubtOfReversal returns why a reversal that nobody has confirmed may be one of the payment's own refunds, or "".
 func (l *Lineage) DoubtOfReversal(r payment.Return) string {
-	booking, _ := l.matchOwnRefund(r) // A pending refund is no doubt: the reversal waits for its outcome.
+	booking, _ := l.matchOwnRefund(l.confirmedByStatement(r)) // A pending refund is no doubt: the reversal waits for its outcome.
 	return booking.Problem
 }
 

@@ -139,6 +139,9 @@ func (k *Kinds) undoEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if slices.ContainsFunc(wrong.Returned.Returns, func(r payment.Return) bool { return r.State == payment.ReturnOpen }) {
 		e.Warn(contract.EffectWarning{Code: "open-return"}, "; the payment has an open return too, so book that if it is the true one")
 	}
+	if r, _ := payment.BookedAs(wrong.Returned, l.ID()); r.IsByRail() {
+		e.Warn(contract.EffectWarning{Code: "reported-by-rail"}, "; the rail itself has reported the return, so its exception opens again")
+	}
 	err = k.addUnbooking(ctx, &e, l)
 	return e, err
 }

@@ -118,9 +118,19 @@ func (w WrongBooking) reserveOnce(
 		if own := w.find(draw.TransactionID); own != nil && !own.freed {
 			return nil
 		}
-		return w.put(ctx, entryReserved, draw)
+		return w.putFollowing(ctx, draw)
 	})
 	return draw, problem, err
+}
+
+// Release ends the reservations of an undoing that will not start.
+func (w WrongBooking) Release(ctx context.Context, draw payment.Refund) error {
+	for _, further := range draw.Further() {
+		if err := w.related[further.Of.ID].Free(ctx, draw.TransactionID); err != nil {
+			return err
+		}
+	}
+	return w.Free(ctx, draw.TransactionID)
 }
 
 // ToUndo returns the booking of a return that an operator wants to undo.

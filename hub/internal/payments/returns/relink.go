@@ -38,7 +38,7 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 		return booking, nil
 	}
 	if booking.State != "" {
-		return booking, wrong.Free(ctx, draw.TransactionID)
+		return booking, wrong.Release(ctx, draw)
 	}
 	// Of two payments that want the return, the one that starts this gets it.
 	err = intake.Return(ctx, s.Engine, key, payment.Relinked(terms, tenant, wrong.Relink))

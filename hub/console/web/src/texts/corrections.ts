@@ -87,6 +87,7 @@ export const correctionsEn = {
   'warning.not-refundable': 'The payment cannot be refunded',
   'warning.paid-again': 'A retry has paid the same row again',
   'warning.paid-by-another': 'The debtor also gets what another account has paid for it',
+  'warning.reported-by-rail': 'The rail itself has reported the return',
   'warning.reported-there': 'The rail itself has reported the return for the other payment',
   'warning.revision': 'The payment had ended, and its caller was told the opposite outcome',
   'warning.account-rejects': 'An account rejects the posting',

@@ -88,6 +88,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.not-refundable': 'Le paiement ne peut pas être remboursé',
   'warning.paid-again': 'Une relance a payé de nouveau la même ligne',
   'warning.paid-by-another': 'Le débiteur reçoit aussi ce qu’un autre compte a payé pour lui',
+  'warning.reported-by-rail': 'Le rail a lui-même signalé le retour',
   'warning.reported-there': 'Le rail a lui-même signalé le retour pour l’autre paiement',
   'warning.revision': 'Le paiement était terminé, et son émetteur a reçu le résultat inverse',
   'warning.account-rejects': 'Un compte rejette l’écriture',
