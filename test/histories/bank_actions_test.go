@@ -130,7 +130,7 @@ func (w *world) shareAt(it *workItem) *movement {
 	if len(sum.replaces) == 1 && sum.replaces[0].amount == sum.amount && it.About.TransactionID == "" { // A restore has lost its members.
 		return sum.replaces[0]
 	}
-	return first(sum.replaces, func(m *movement) bool { return w.transferOf(m.operation) == it.About.TransactionID })
+	return first(sum.replaces, func(m *movement) bool { return w.transferOf(m.operation) == it.difference.Break.TransactionID })
 }
 
 // keptCopies is what the bank has debited a second time, and has not recalled.

@@ -186,7 +186,10 @@ func (w *world) refund(original *item, s step) {
 	}
 	it := w.newItem(s.options["as"], "refund", m)
 	if back := w.rail.returnsOf(w.movementOf(original)); len(back) == 1 && back[0].amount == -back[0].undoes.amount {
-		it.followsReversal = len(w.paymentOf(original).Returns) > 0
+		it.followsReversal = slices.ContainsFunc(w.paymentOf(original).Returns, func(r paymentReturn) bool {
+			row := w.rail.byReceipt(r.ProviderReference) // An operator may have booked another one there by mistake.
+			return row == back[0] || row == nil && !strings.HasPrefix(r.ProviderReference, inventedID)
+		})
 	}
 	switch {
 	case by == "operator":

@@ -143,21 +143,10 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	case w.isTrue(m):
 		all = append(all, choice{offer: dismiss, when: afterAWhile})
 	case m == nil || it.difference == nil:
-	case row == nil && p != nil && w.isOnlyRefunded(p): // An approver lets the payer keep what it has got of money that never came.
-		record := func() {
-			m.noteWriteOff(it.difference)
-			m.givenUp += p.Refunded.Amount
-		}
-		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: record})
 	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.creditedAsNew), len(m.rowsWrittenOff) > 0:
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: func() { m.noteWriteOff(it.difference) }})
 	}
 	return all
-}
-
-// isOnlyRefunded reports whether the rail has moved no money for a payment, and all that is not taken back of it was refunded.
-func (w *world) isOnlyRefunded(p *payment) bool {
-	return p.Refunded.Amount > 0 && !w.hasOwnMovement(p) && w.left(p) <= 0
 }
 
 // rowChoices give a row the payment that its money needs. compared is the one that the hub has compared it with, and may be nil.
@@ -290,8 +279,10 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if it.Cause == "payment.succeeded-late" && m != nil { // The payer of a started payment gets back what it has passed on.
 		all = append(all, w.undoChoices(it, m)...)
 	}
-	if o := it.offer(relink); o != nil && w.isReturnOf(o.Body["returnId"].(string), m) {
-		all = append(all, choice{offer: relink})
+	if o := it.offer(relink); o != nil {
+		if id := o.Body["returnId"].(string); w.isReturnOf(id, m) && !w.isRecall(id) {
+			all = append(all, choice{offer: relink})
+		}
 	}
 	for _, o := range it.Offers { // The debt of a wrong booking must be open again before its return can move here.
 		id, isUndo := strings.CutPrefix(o.ID, "undo:")

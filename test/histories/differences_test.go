@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -86,6 +87,28 @@ func (w *world) refundedInExcess(m *money) (sum cents) {
 	for _, row := range w.rail.movements {
 		if w.moneyOf(row) == m && row.wallet == m.payer && row.reported < 0 {
 			sum += max(row.reported-row.amount, 0)
+		}
+	}
+	return sum
+}
+
+var shortfallID = regexp.MustCompile(`:[0-9.]+:rejection$`)
+
+// refundedOfNothing is what a payer keeps of the refunds of money that never came. An approver has booked that as a receivable.
+func (w *world) refundedOfNothing(m *money) (sum cents) {
+	for _, p := range w.paymentsOf(m) {
+		r, isBooked := w.returnBookedBy(p)
+		if isBooked && shortfallID.MatchString(r.ProviderReference) {
+			sum += min(w.paymentNamed(p.Links.Original).Refunded.Amount, p.receivables())
+		}
+	}
+	return sum
+}
+
+func (p *payment) receivables() (sum cents) {
+	for _, l := range p.Legs {
+		if l.Side == "debit" && l.Role == roleReceivable {
+			sum += l.Amount
 		}
 	}
 	return sum

@@ -166,7 +166,7 @@ func (w *world) judgeMoney(m *money) {
 		wrong("", owed, "the accounts have less than the rail has moved")
 	case w.received(m) > m.amount*cents(m.orders)+m.excess:
 		wrong(m.doubleExcuse, once, "a debt is paid more often than it was ordered")
-	case balances[m.payer] > m.givenUp+w.refundedInExcess(m):
+	case balances[m.payer] > m.givenUp+w.refundedInExcess(m)+w.refundedOfNothing(m):
 		wrong(m.excuse, once, "the payer has got back more than it paid")
 	case balances[suspense] != 0:
 		wrong("", owed, "money cannot leave suspense")

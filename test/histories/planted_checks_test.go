@@ -256,6 +256,15 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	testFaults(t, kept("rows-with-other-amounts"), fault{paidTwice, settled(moves("p2", "ann", suspense, 1)), judgesMoney("p2")})
 	testFaults(t, kept("returned-wage-that-is-credited-to-a-stranger"),
 		fault{paidTwice, settled(moves("b1.1", "ann", "bob", 1)), judgesMoney("b1.1")})
+	const keepsTooMuch = "the payer has got back more than it paid"
+	testFaults(t, kept("debt-of-a-payer-that-another-pays"),
+		fault{keepsTooMuch, settled(moves("p1", "bob", "ann", 28_01)), judgesMoney("p1")})
+	testFaults(t, kept("refunded-collection-that-never-came"),
+		fault{keepsTooMuch + ", and no item has named the payments", settled(moves("c1", "shop", "wes", 1)), judgesMoney("c1")})
+	testFaults(t, kept("written-off-undo-of-a-starts-return"), // The payout's fee of 2.00 has reached no payee.
+		fault{paidTwice, settled(moves("s1", "ann", "shop", 2_01)), judgesMoney("s1")})
+	forgetsItems := settled(func(w *world) { clear(w.read) })
+	testFaults(t, kept("former-rail-pays-a-failed-over-payout"), fault{"no item has named the payments", forgetsItems, judgesMoney("p1")})
 	namesSecond := shows("p1", func(p *payment) { p.Legs[1].Rail = secondRail })
 	testFaults(t, kept("second-of-two-rails-returns"),
 		fault{"a payout names the rail that has returned it", settled(namesSecond), judgesPayment("p1", (*world).judgeRail)})

@@ -90,8 +90,25 @@ func (w *world) moveReturns() bool {
 				return w.hub.act("/transfers/"+booking.transfer()+"/correct", object{"to": "source"}) == ""
 			}
 		}
-		return u.move() == ""
+		refusal := u.move()
+		return refusal == "" || w.undoFirst(refusal) && u.move() == ""
 	})
+}
+
+// undoFirst undoes the last payment that a rejection names as its obstacle. It reports whether there is one, and it is undone.
+func (w *world) undoFirst(refusal string) bool {
+	_, obstacles, _ := strings.Cut(refusal, "undo those first")
+	ids := uuidPattern.FindAllString(obstacles, -1)
+	if len(ids) == 0 || w.paymentNamed(ids[len(ids)-1]) == nil {
+		return false
+	}
+	p := w.paymentNamed(ids[len(ids)-1])
+	w.owners[p.ID].allowUndo(p)
+	if w.hub.act("/transfers/"+p.transfer()+"/correct", object{"to": "source"}) != "" {
+		return false
+	}
+	w.owners[p.ID].noteUndo(p)
+	return true
 }
 
 // isReturnOf reports whether the rail has a return with an id for a money, or has none with that id.
