@@ -316,6 +316,9 @@ func (w *world) lacksReturn(id string, m *money) bool {
 	if row == nil && strings.HasPrefix(id, inventedID) {
 		return false
 	}
+	if strings.HasPrefix(id, letterID) { // It is about a refund, which the switch may have brought under an id of its own.
+		return w.surplus(m) < 0
+	}
 	if row == nil {
 		return !w.isTrue(m) || hasScheme(w) && w.isUnrecorded(w.paymentNamed(id), w.scheme.refunds[id])
 	}

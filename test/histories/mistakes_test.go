@@ -152,6 +152,17 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 	}
 }
 
+// dismissInventions dismisses the open returns of a money that never happened, and reports whether it has any.
+func (w *world) dismissInventions(m *money) (dismissed bool) {
+	for _, it := range w.workItems() {
+		if w.moneyAt(it) == m && w.isOpenInvention(it) {
+			dismissed = w.take(it, choice{offer: dismiss}) || dismissed
+		}
+	}
+	w.observe()
+	return dismissed
+}
+
 // recordCreditedReturn repairs the credit of a return's row to Bob. No item shows that mistake, so the payer has to complain.
 func (w *world) recordCreditedReturn(row *movement) (problem string) {
 	m, credit, payout := w.moneyOf(row), w.bookingOf(row), w.bookingOf(row.undoes)

@@ -127,7 +127,11 @@ func (w *world) refundAnyway(earlier *item, s step) {
 	if earlier.holder != "" {
 		body["holder"] = earlier.holder
 	}
-	if got := w.hub.post(operator, "/api/v1"+path+"?dryRun=true", body); !got.ok() {
+	got := w.hub.post(operator, "/api/v1"+path+"?dryRun=true", body)
+	if strings.Contains(got.body, "dismiss its exception") && w.dismissInventions(earlier.money) {
+		got = w.hub.post(operator, "/api/v1"+path+"?dryRun=true", body)
+	}
+	if !got.ok() {
 		w.fail(owed, "an approver cannot repeat a rejected refund", earlier.money, "%s: %s", p.ID, got)
 		return
 	}
