@@ -109,7 +109,7 @@ func (t Terms) PassesOn() bool { return t.Kind == KindAssignment || t.Kind == Ki
 func Left(l *Leg, draws []Refund) money.Amount {
 	left := l.Amount
 	for _, r := range draws {
-		if l.Side == Credit || r.Leg == l.ID { // A refund credits the debtor, and so pays nothing of a receivable.
+		if l.Side == Credit || r.Leg == l.ID || r.Cancels { // A refund credits the debtor, and so pays nothing of a receivable.
 			left.Minor -= r.Parts[l.ID]
 		}
 	}
@@ -126,10 +126,10 @@ func IsHolding(p *Payment, l *Leg) bool {
 	return !wentBack(p) || l.ID != PayeeLeg
 }
 
-// Credited returns a leg with the account that has its money. The undoing of a reversal cancels a debt of which nothing is paid, so that
-// money has never left the debtor's account. Any other leg, and nil, is returned as it is.
+// Credited returns a leg with the account that has its money. An undoing may cancel a debt that is not paid, so that money has never left
+// the debtor's account. Any other leg, and nil, is returned as it is.
 func Credited(p *Payment, l *Leg) *Leg {
-	cancelsDebt := l != nil && l.Side == Credit && l.Debtor != "" && p.Terms.Unbooks()
+	cancelsDebt := l != nil && l.Side == Credit && l.Debtor != "" && (p.Terms.Unbooks() || p.Terms.CancelsDebt())
 	if !cancelsDebt {
 		return l
 	}
@@ -137,6 +137,9 @@ func Credited(p *Payment, l *Leg) *Leg {
 	kept.ID, kept.Side, kept.Role, kept.Amount = l.ID, Credit, RolePayee, l.Amount
 	return &kept
 }
+
+// CancelsDebt reports whether a payment undoes a correction by cancelling its receivable.
+func (t Terms) CancelsDebt() bool { return t.Refund != nil && t.Refund.Cancels }
 
 // wentBack reports whether a payment has undone an assignment or a correction. Its money then belongs to the payment that this had drawn
 // on.
@@ -195,6 +198,10 @@ func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	}
 	if r.Undoes && r.ToSuspense { // A credit with the role suspense would be an item of its own.
 		to.Role = RolePayee
+	}
+	if r.Cancels {
+		to = JournalLeg(drawn.Tenant, RoleReceivable, "")
+		to.Diversion = p.Leg(PayerLeg).Diversion
 	}
 	if drawn.OnRail() { // The rail has moved more than the payment has booked, in the same direction.
 		controls.Origin = p.PlaceOf(Returnable(p)).Rail

@@ -35,9 +35,9 @@ type Correction struct {
 	Source *refund.Book
 	// Assigns is true if it takes money out of suspense as an assignment.
 	Assigns bool
-	// Due and Moved are as in [lineage.Request]. Moved makes it a supplement.
-	Due   bool
-	Moved money.Amount
+	// Due, MayCancel and Moved are as in [lineage.Request]. Moved makes it a supplement.
+	Due, MayCancel bool
+	Moved          money.Amount
 	// ByHand is true if staff have posted the debit, and Owed is true if it is to be a receivable.
 	ByHand, Owed bool
 	// By names the actor, if that is not the caller. An automatic collection has the actor of the payment that is owed.
@@ -47,7 +47,7 @@ type Correction struct {
 // Request returns what a correction asks of a payment's lineage.
 func (c Correction) Request(original *payment.Payment) lineage.Request {
 	r := lineage.Request{Kind: lineage.Correction, Leg: c.Leg, Amount: c.Amount, To: c.Other.Account, Owed: c.Owed, Due: c.Due}
-	r.ID = journal.TransactionID(original.Terms.Owner(), "correct", c.Key)
+	r.ID, r.MayCancel = journal.TransactionID(original.Terms.Owner(), "correct", c.Key), c.MayCancel
 	if c.Moved.Currency != "" {
 		r.Kind, r.Moved = lineage.Supplement, c.Moved
 	}

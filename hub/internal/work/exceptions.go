@@ -81,7 +81,7 @@ func exceptionItem(m ops.Inbound) Item {
 	switch m.Name {
 	case openReturn:
 		item.further = func(s subject) ([]Candidate, error) {
-			first, err := beforeReturn(s)
+			first, err := beforeReturn(s, reportOf(m).ID)
 			return append(first, bookUnnamedReturn(m, s)...), err
 		}
 	case succeededLate:
@@ -126,13 +126,20 @@ func bookUnnamedReturn(m ops.Inbound, s subject) []Candidate {
 	return nil
 }
 
+// returnReport has the variables of an open return's message.
+type returnReport struct {
+	ID string `json:"providerReference"`
+	returns.SchemeRefund
+}
+
+func reportOf(m ops.Inbound) (r returnReport) {
+	_ = json.Unmarshal(m.Message.Variables, &r) // Without them, it can only be dismissed.
+	return r
+}
+
 // returnCandidates returns the requests that put an open return right. Only booking it also dismisses its exception.
 func returnCandidates(m ops.Inbound) (candidates []Candidate) {
-	var about struct {
-		ID string `json:"providerReference"`
-		returns.SchemeRefund
-	}
-	_ = json.Unmarshal(m.Message.Variables, &about) // Without them, it can only be dismissed.
+	about := reportOf(m)
 	if about.ID != "" && m.Facts.Amount.Value != "" {
 		body := Body{"returnId": about.ID, "amount": m.Facts.Amount.Value}
 		payout := cmp.Or(about.Payout, paymentOf(m))

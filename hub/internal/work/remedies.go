@@ -225,9 +225,9 @@ func beforeUnbooking(booking *lineage.Lineage) (all []Candidate) {
 	return all
 }
 
-// beforeReturn undoes what stands in the way of an open return, or of moving it here.
-func beforeReturn(m subject) ([]Candidate, error) {
-	all, err := undoObstacles(m)
+// beforeReturn undoes what stands in the way of the open return with an id, or of moving it here.
+func beforeReturn(m subject, id string) ([]Candidate, error) {
+	all, err := undoObstacles(m, id)
 	for _, r := range m.Payment.Returns {
 		renamed := r
 		if renamed.ID += "/" + r.Amount.Decimal(); r.State != payment.ReturnOpen || payment.FindReturn(m.Payment, renamed) != nil {
@@ -241,14 +241,17 @@ func beforeReturn(m subject) ([]Candidate, error) {
 	return append(all, undoReturns(m.Lineage)...), err
 }
 
-func undoObstacles(m subject) ([]Candidate, error) {
+func undoObstacles(m subject, id string) ([]Candidate, error) {
 	switch payer := m.Payment.Leg(payment.PayerLeg); {
 	case payer.Debtor != "":
 		return undoSettlements(m.Lineage, payment.SettlesForDebtor), nil
 	case !payer.OnRail():
 		return undoTakeBacks(m.Lineage), nil
 	}
-	lacksMoney := slices.ContainsFunc(m.Payment.Returns, func(r payment.Return) bool { return isShort(m.Lineage, r) })
+	lacksMoney := slices.ContainsFunc(m.Payment.Returns, func(r payment.Return) bool {
+		hasRow := !strings.HasSuffix(r.ID, payment.RejectionSuffix) // Any other says what the corrections to the position say.
+		return (r.ID == id || r.ID == "") && hasRow && isShort(m.Lineage, r)
+	})
 	all := undoAdjustments(m.Lineage, func(toPosition int64) bool { return lacksMoney && toPosition > 0 })
 	for _, r := range m.Payment.Returns {
 		if r.State != payment.ReturnOpen || m.Payment.Operation(r.Operation) == nil {

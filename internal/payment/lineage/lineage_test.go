@@ -216,3 +216,16 @@ func TestAReversalIsUndoneOnceTheWriteOffOfItsShortfallIs(t *testing.T) {
 	expect(t, "the receivables in the books", w.books()[receivable], 0)
 	expect(t, "the open receivables", len(w.at(0).Whereabouts().Owed), 0)
 }
+
+func TestAnUndoCancelsADebtThatIsOpen(t *testing.T) {
+	w := pay("acme", "ann").draw(0, Request{Kind: Correction, Leg: payment.PayeeLeg, Amount: usd(100), Owed: true}, account("bob"))
+	w = w.draw(1, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(60), MayCancel: true}, account("ann"))
+	expect(t, "the role of the credit", w[2].Leg(payment.PayeeLeg).Role, payment.RoleReceivable)
+	expect(t, "the debt", w.at(1).Leg(payment.PayerLeg).Held, usd(40))
+	for _, next := range append(w.steps(), step{after: w}) {
+		if err := next.after.judge(next.kind); err != nil {
+			t.Errorf("after %s: %v", next.name, err)
+		}
+	}
+	expect(t, "the debt after a further undo", w.correct(2, "bob", 60).at(1).Leg(payment.PayerLeg).Held, usd(40))
+}

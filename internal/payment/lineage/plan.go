@@ -24,6 +24,8 @@ type Request struct {
 	// To is the account that a correction credits. Owed makes its debit a receivable.
 	To   string
 	Owed bool
+	// MayCancel allows [payment.Refund.Cancels].
+	MayCancel bool
 	// Due makes a correction one that cannot fail.
 	Due bool
 	// Moved is what [Lineage.Moved] was when the amount of a supplement was found.
@@ -76,10 +78,23 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
 	source := l.Payment.Leg(payment.PayerLeg)
 	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand
-	if l.Payment.Terms.PassesOn() && wasHeld && !r.Owed && r.To == source.Account {
+	isBack := wasHeld && !r.Owed && r.To == source.Account
+	if isBack && l.Payment.Terms.PassesOn() && !l.Payment.Terms.CancelsDebt() { // A cancelled debt does not open again.
 		wanted.Undoes, wanted.ToSuspense = true, source.Role == payment.RoleSuspense
 	}
-	return l.planLeg(wanted, policy)
+	planned, rejection := l.planLeg(wanted, policy)
+	if rejection == nil && l.cancelsDebt(r) {
+		planned.Cancels, planned.Parts[payment.PayerLeg] = true, r.Amount.Minor
+	}
+	return planned, rejection
+}
+
+// cancelsDebt reports whether a request undoes a correction whose debt is still open. A credit would give the debtor money that it has
+// never paid, and the hub collects nothing from a loan.
+func (l *Lineage) cancelsDebt(r Request) bool {
+	p, owed := l.Payment, l.Payment.Leg(payment.PayerLeg)
+	undoesOwed := p.Terms.Kind == payment.KindCorrection && owed.Debtor != "" && r.To == owed.Debtor && r.Leg == payment.PayeeLeg
+	return r.MayCancel && undoesOwed && !r.Owed && l.Leg(owed.ID).Free.Minor >= r.Amount.Minor
 }
 
 // Most returns the largest amount for which [Lineage.Plan] accepts a request. It is zero if there is none.

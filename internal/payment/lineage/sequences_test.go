@@ -54,6 +54,8 @@ func (w world) steps() (all []step) {
 		for i, p := range w {
 			switch debit := p.Leg(payment.PayerLeg); {
 			case debit.Debtor != "":
+				cancel := Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(minor), MayCancel: true}
+				add(Undo, w.draw(i, cancel, account(debit.Debtor)), i, minor)
 				add(Recovery, w.draw(i, Request{Kind: Recovery, Leg: debit.ID, Amount: usd(minor)}, debit.DebtorLeg()), i, minor)
 			case p.Terms.PassesOn():
 				add(Undo, w.draw(i, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(minor)}, *debit), i, minor)

@@ -186,7 +186,7 @@ func sourceOf(p *payment.Payment) (payment.Leg, error) {
 	case !p.Terms.PassesOn() && p.Terms.Kind != payment.KindRecovery:
 		return source, action.Conflict("refund it, or correct it to an account",
 			"only an assignment, a correction, a recovery, or a return that an operator has recorded can be undone")
-	case p.Terms.Refund != nil && p.Terms.Refund.Owed: // The debtor gets the money, and its debt is collected from that.
+	case p.Terms.Refund != nil && p.Terms.Refund.Owed: // The debtor gets the money, or its debt is cancelled.
 		source = source.DebtorLeg()
 		source.Role = payment.RolePayee
 	case source.IsReceivable():

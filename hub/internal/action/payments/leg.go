@@ -128,7 +128,7 @@ func (d drawn) plan(reason string, other payment.Leg) action.Plan {
 
 // outline returns the plan of a draw whose other side is not known yet.
 func (d drawn) outline() (action.Plan, error) {
-	_, err := d.check()
+	_, err := d.check(intake.Correction{})
 	return d.plan("", payment.Leg{}), err
 }
 
@@ -147,6 +147,9 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 	}
 	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other}
 	c.ByHand, c.Owed = d.debit == decideByHand, d.debit == decideOwed
+	if c.MayCancel, err = k.Extensions.WritesFormat(ctx, intake.UndoFormat); err != nil {
+		return d, c, err
+	}
 	if t.Break != "" && d.leg.OnRail() {
 		var found difference
 		found, err = k.findDifference(ctx, t.Break)
@@ -172,8 +175,10 @@ func checkAccount(account string) error {
 	return nil
 }
 
-func (d drawn) check() (payment.Refund, error) {
-	return d.funds.plan(intake.Correction{Leg: d.leg.ID, Amount: d.amount, Moved: d.moved}.Request(d.Payment))
+// check plans the draw, with what c knows of its other side. It gets no id, so an earlier run of its action counts against it.
+func (d drawn) check(c intake.Correction) (payment.Refund, error) {
+	c.Key, c.Leg, c.Amount, c.Moved = "", d.leg.ID, d.amount, d.moved
+	return d.funds.plan(c.Request(d.Payment))
 }
 
 // drawEffect is the Effect of every kind that draws on a leg. It shows each account before and after.
@@ -182,7 +187,7 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if err != nil {
 		return action.Effect{}, err
 	}
-	planned, err := d.check()
+	planned, err := d.check(c)
 	if err != nil {
 		return action.Effect{}, err
 	}
@@ -190,6 +195,9 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 		return action.Effect{}, err
 	}
 	from, to := d.sides(&c.Other)
+	if planned.Cancels {
+		to = new(payment.JournalLeg(to.Tenant, payment.RoleReceivable, ""))
+	}
 	var debit side
 	switch {
 	case c.ByHand:
@@ -214,6 +222,10 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	}
 	if d.leg.Role == payment.RoleReceivable && !d.leg.IsReceivable() {
 		e = action.Describe("%s is owed as a receivable again, and goes back to %s, as a separate payment", d.amount, credit.words)
+	}
+	if planned.Cancels {
+		e = action.Describe("%s goes from %s, and cancels the debt of the account %s, as a separate payment",
+			d.amount, debit.words, c.Other.Account)
 	}
 	e.Move(debit.party, credit.party, d.amount)
 	if c.ByHand {

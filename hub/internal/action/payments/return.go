@@ -139,7 +139,8 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 		}
 	}
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
-	if known.State == payment.ReturnOpen || known.IsUndone() {
+	isNewShortfall := known.State == "" && report.ID == payment.ShortfallID(o, amount) // No rail has reported it, so it need not be kept.
+	if known.State == payment.ReturnOpen || known.IsUndone() || isNewShortfall {
 		report.Confirmed = true
 		e.Obstacle = payment.JudgeReturn(supplemented, report).Problem
 	}
