@@ -233,9 +233,9 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 	return t, nil
 }
 
+// wasRoutedTo includes a rail that the payment has left, because that may have debited it and credited it back.
 func wasRoutedTo(p *payment.Payment, rail string) bool {
-	o := payment.Returnable(p)
-	return o != nil && p.PlaceOf(o).Rail == rail
+	return slices.ContainsFunc(p.Operations, func(o *payment.Operation) bool { return p.PlaceOf(o).Rail == rail })
 }
 
 // planReturn returns the operation that a row undoes, and the id of that return.
