@@ -229,3 +229,10 @@ func TestAnUndoCancelsADebtThatIsOpen(t *testing.T) {
 	}
 	expect(t, "the debt after a further undo", w.correct(2, "bob", 60).at(1).Leg(payment.PayerLeg).Held, usd(40))
 }
+
+func TestAReturnedRefundIsNotRepeatedOnceTheRailHasReversedItsMoney(t *testing.T) {
+	w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(50)}, payment.Leg{}).giveBack(80)
+	back := payment.Return{ID: "X", Operation: payment.Returnable(w[1]).Reference, Amount: usd(50)}
+	w = w.with(payment.ReturnedPayoutTerms(w[1], back, w.nextID(), true))
+	expect(t, "what can be refunded", w.at(3).Most(Request{Kind: Refund}, Policy{Overpaid: w.at(0).Shortfall()}), usd(20))
+}

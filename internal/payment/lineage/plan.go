@@ -44,6 +44,8 @@ type Policy struct {
 	RailIsGone bool
 	// Unbooked is what the rail has reported as reversed, in minor units, without a booking. The payer has that money already.
 	Unbooked int64
+	// Overpaid is set for the return of a refund. It is the [Lineage.Shortfall] of the refunded payment, which its payer has already.
+	Overpaid int64
 	// IsLoan reports whether a leg is at a loan. It may be nil if the plan will not be reserved.
 	IsLoan func(*payment.Leg) bool
 }
@@ -130,6 +132,10 @@ func (l *Lineage) checkRefund(r Request, policy Policy) *payment.Rejection {
 	mayBeSeveral := policy.PartialRefunds || payment.LeavesInParts(l.Payment) || r.Holder != ""
 	if earlier := l.Refunds(); len(earlier) > 0 && !mayBeSeveral {
 		return reject(contract.CodeLimitExceeded, "a payment is refunded once, and it has the refund %s", earlier[0].TransactionID)
+	}
+	repeats := append(payment.WithoutCorrections(l.reserved()), payment.Refund{Amount: money.Amount{Minor: r.Amount.Minor + policy.Overpaid}})
+	if policy.Overpaid > 0 && payment.Exceeds(l.Payment, repeats) {
+		return reject(contract.CodeLimitExceeded, "the rail has reversed the refunded payment, so its payer has that money already")
 	}
 	if r.Fees && policy.KeeperOfFees != "" {
 		return reject(contract.CodeNotReversible,

@@ -103,6 +103,21 @@ func (l *Lineage) Unreturned() money.Amount {
 	return left
 }
 
+// Shortfall returns the minor units that the standing reversals of a deposit have taken back, and that no account had any more.
+func (l *Lineage) Shortfall() (minor int64) {
+	for _, reversal := range l.Next(Reversal) {
+		if _, isBooked := payment.BookedAs(l.Payment, reversal.ID()); !isBooked {
+			continue
+		}
+		for _, owed := range payment.Receivables(reversal.Payment) {
+			if owed.Debtor == "" {
+				minor += owed.Amount.Minor
+			}
+		}
+	}
+	return minor
+}
+
 // takingAll widens a reversal to all that refunds have left of each credit. Corrections to the position take from single legs, so the
 // rest is not in the payment's proportions any more. beyond may become negative, until the search misses what is at the position.
 func (l *Lineage) takingAll(planned payment.Refund, beyond money.Amount) (payment.Refund, money.Amount) {

@@ -59,7 +59,18 @@ func (b *Book) Read(ctx context.Context) (*lineage.Lineage, lineage.Policy, erro
 
 func (b *Book) policy(ctx context.Context) (policy lineage.Policy, err error) {
 	policy.IsLoan = amscall.IsLoan
-	policy.Unbooked, err = b.unbookedReversals(ctx)
+	first, err := sourceOf(ctx, b)
+	if err != nil {
+		return policy, err
+	}
+	if first != b && payment.Returned(first.Original).IsPositive() {
+		refunded, err := first.Lineage(ctx)
+		if err != nil {
+			return policy, err
+		}
+		policy.Overpaid = refunded.Shortfall()
+	}
+	policy.Unbooked, err = b.unbookedReversals(ctx, first.Original)
 	tenants := b.service.tenants
 	if tenants == nil { // Such a service makes no refunds.
 		return policy, err

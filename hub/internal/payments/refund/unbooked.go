@@ -34,14 +34,9 @@ func ExceptionOf(p *payment.Payment, r payment.Return, problem string) contract.
 	}
 }
 
-// unbookedReversals returns the minor units that the rail may have taken back of a book's money without a booking. An open reversal
+// unbookedReversals returns the minor units that the rail may have taken back of a payment without a booking. An open reversal
 // counts until an operator dismisses its exception.
-func (b *Book) unbookedReversals(ctx context.Context) (minor int64, err error) {
-	first, err := sourceOf(ctx, b)
-	if err != nil {
-		return 0, err
-	}
-	p := first.Original
+func (b *Book) unbookedReversals(ctx context.Context, p *payment.Payment) (minor int64, err error) {
 	for _, r := range p.Returns {
 		counts, err := awaitsBooking(ctx, b.service.engine, p, r)
 		if err != nil {
