@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -60,10 +61,17 @@ func (l *Ledger) once(ctx context.Context, op operation, decide decide) ams.Outc
 	}
 	return enqueue(ctx, l, false, op.reads, func(b *batch) (ams.Outcome[ams.Receipt], error) {
 		var none ams.Outcome[ams.Receipt]
+		opensAccount := op.operation == operationOpen && strings.HasPrefix(string(op.reference), string(openingReference("")))
 		op := op // a second run must not inherit the verdict of the first
 		known, err := b.find(op.reference)
 		if err != nil {
 			return none, err
+		}
+		if known != nil && opensAccount && known.code != "" { // Earlier releases recorded a rejected opening.
+			op.reference = "re" + op.reference
+			if known, err = b.find(op.reference); err != nil {
+				return none, err
+			}
 		}
 		if known != nil {
 			b.found = true
@@ -72,6 +80,9 @@ func (l *Ledger) once(ctx context.Context, op operation, decide decide) ams.Outc
 		does, rejection, err := decide(b)
 		if err != nil {
 			return none, err
+		}
+		if rejection != nil && opensAccount { // Its reference is the account's name, which must stay free.
+			return refused(*rejection), nil
 		}
 		if rejection != nil {
 			op.code, op.reason = rejection.Code, rejection.Reason

@@ -88,6 +88,10 @@ func (l *Ledger) Lacks(ctx context.Context, r Record) (bool, error) {
 		}
 		return a.standing != r.Standing, nil
 	}
+	if r.Opening != nil { // Its reference may be that of an earlier, rejected opening.
+		a, err := l.readAccount(ctx, r.Opening.Account)
+		return a == nil, err
+	}
 	var stored ams.Rejection
 	err := l.reads.QueryRowContext(ctx, `SELECT code, reason FROM operations WHERE reference = ?`, r.Key()).Scan(&stored.Code, &stored.Reason)
 	if errors.Is(err, sql.ErrNoRows) {
