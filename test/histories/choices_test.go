@@ -143,10 +143,21 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	case w.isTrue(m):
 		all = append(all, choice{offer: dismiss, when: afterAWhile})
 	case m == nil || it.difference == nil:
+	case row == nil && p != nil && w.isOnlyRefunded(p): // An approver lets the payer keep what it has got of money that never came.
+		record := func() {
+			m.noteWriteOff(it.difference)
+			m.givenUp += p.Refunded.Amount
+		}
+		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: record})
 	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.creditedAsNew), len(m.rowsWrittenOff) > 0:
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: func() { m.noteWriteOff(it.difference) }})
 	}
 	return all
+}
+
+// isOnlyRefunded reports whether the rail has moved no money for a payment, and all that is not taken back of it was refunded.
+func (w *world) isOnlyRefunded(p *payment) bool {
+	return p.Refunded.Amount > 0 && !w.hasOwnMovement(p) && w.left(p) <= 0
 }
 
 // rowChoices give a row the payment that its money needs. compared is the one that the hub has compared it with, and may be nil.
@@ -198,11 +209,24 @@ func (w *world) takeBackChoices(it *workItem, p *payment, m *money) (all []choic
 		if strings.HasPrefix(o.ID, "take-back:") {
 			offers = append(offers, o.ID)
 		}
+		id, isUndo := strings.CutPrefix(o.ID, "undo:")
+		if first := w.paymentNamed(id); isUndo && first != nil && p.Kind != "return" && w.settlesReversalOf(first, p) {
+			c := m.undoChoice(first)
+			c.when = afterRows
+			all = append(all, c)
+		}
 	}
 	for _, offer := range offers {
 		all = append(all, choice{offer: offer, when: afterRows, prepare: func() { m.reversed = true }})
 	}
 	return all
+}
+
+// settlesReversalOf reports whether a payment settles the debt of a reversal that the rail has made, and that is booked on p.
+func (w *world) settlesReversalOf(settlement, p *payment) bool {
+	return settlement.Kind == "recovery" && slices.ContainsFunc(p.Returns, func(r paymentReturn) bool {
+		return r.State == "booked" && r.Payment == settlement.Links.Original && w.rail.byReceipt(r.ProviderReference) != nil
+	})
 }
 
 // undoChoices take back the corrections and write-offs that an item names. Money whose account is closed goes to its heir.

@@ -261,6 +261,7 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 		fault{keepsTooMuch, settled(moves("p1", "bob", "ann", 28_01)), judgesMoney("p1")})
 	testFaults(t, kept("refunded-collection-that-never-came"),
 		fault{keepsTooMuch + ", and no item has named the payments", settled(moves("c1", "shop", "wes", 1)), judgesMoney("c1")})
+	testFaults(t, kept("refund-of-an-invented-return"), fault{keepsTooMuch, settled(moves("d1", "shop", "zoe", 1)), judgesMoney("d1")})
 	testFaults(t, kept("written-off-undo-of-a-starts-return"), // The payout's fee of 2.00 has reached no payee.
 		fault{paidTwice, settled(moves("s1", "ann", "shop", 2_01)), judgesMoney("s1")})
 	forgetsItems := settled(func(w *world) { clear(w.read) })

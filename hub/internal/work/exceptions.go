@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // exceptions are the messages in the exception queue, without those of breaks.
@@ -32,7 +33,7 @@ func exceptions(d Dependencies) source {
 type ownException struct {
 	summary string
 	// isSettled reports whether the message's cause has gone from its payment. It may be nil.
-	isSettled func(*payment.Payment) bool
+	isSettled func(*lineage.Lineage) bool
 }
 
 const (
@@ -52,7 +53,7 @@ var ownExceptions = map[string]ownException{
 	collectedTwice:         {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
 	"payment.start-failed": {"A flow could not pass a payment's money on, so the money is still in the account that was credited.", nil},
 	"batch.row-paid-twice": {"A row of a batch may have been paid twice.", isReturned},
-	creditedTwice:          {"Two payments have credited the same receipt.", isReturned},
+	creditedTwice:          {"Two payments have credited the same receipt.", isTakenBack},
 	"rail.other-outcome":   {"A rail reports that a payment failed after it had succeeded.", isReturned},
 	"rail.other-amount":    {"A rail reports another amount than the payment's.", isReturned},
 	"rail.not-configured":  {"A rail that is no longer configured has reported on a payment.", nil},

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // ExceptionQueue executes a decision about a message once for each ActionID. Its error is [sdk.ErrNotFound] if the message has gone.
@@ -47,8 +48,7 @@ func dismissIfSettled(ctx context.Context, d Dependencies, m ops.Inbound) error 
 	if s == nil || err != nil {
 		return err
 	}
-	isTakenBack := m.Name == creditedTwice && s.AtPosition() == s.Payment.Leg(payment.PayerLeg).Amount.Minor
-	if isSettled(s.Payment) || isTakenBack {
+	if isSettled(s.Lineage) {
 		_, _, err = d.Exceptions.Decide(ctx, m.Key, contract.InboxDecision{
 			Action: contract.InboxDismiss, By: "payhub", Note: "its payment has been settled", ActionID: "settled-" + m.Key,
 		})
@@ -60,7 +60,8 @@ func dismissIfSettled(ctx context.Context, d Dependencies, m ops.Inbound) error 
 }
 
 // isReturned reports whether all that a payment has moved on its rail is booked as returned, so that nothing is left to get back.
-func isReturned(p *payment.Payment) bool {
+func isReturned(l *lineage.Lineage) bool {
+	p := l.Payment
 	o := payment.Returnable(p)
 	if o == nil || p.Status().State != contract.Committed {
 		return false
@@ -71,13 +72,20 @@ func isReturned(p *payment.Payment) bool {
 	return payment.ReturnedInFull(p)
 }
 
+// isTakenBack reports whether the books say that a second credit has brought nothing. A reversal with a row does not say that, because
+// the first credit of that money still stands.
+func isTakenBack(l *lineage.Lineage) bool {
+	return payment.Returnable(l.Payment) != nil && !l.Moved().IsPositive()
+}
+
 // isContradictionSettled reports whether the place has confirmed the operation after all, or its money has gone back. An operator's
 // decision alone ends the doubt, but leaves a posting in the books that the place denies.
-func isContradictionSettled(p *payment.Payment) bool {
+func isContradictionSettled(l *lineage.Lineage) bool {
+	p := l.Payment
 	if p.Remainder.Contradicted == "" || p.Contradiction() != nil {
 		return false
 	}
 	o := p.Operation(p.Remainder.Contradicted)
 	isConfirmed := o != nil && o.State == payment.Done && !o.ByOperator
-	return isConfirmed || isReturned(p)
+	return isConfirmed || isReturned(l)
 }

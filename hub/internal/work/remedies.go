@@ -138,7 +138,13 @@ func relinkToHolder(m subject) []Candidate {
 		_, isRemedy := submission.RejectedPayout(r.ID)
 		if holder != "" && r.State == payment.ReturnBooked && r.ID != "" && !isRemedy {
 			body := Body{"returnId": r.ID, "amount": r.Amount.Decimal(), "relink": true}
-			return []Candidate{post("return:relink", "First move its reversal to the payment that has the money", body, returnRoute, holder)}
+			var first []Candidate
+			for _, booking := range m.Next(lineage.Reversal) {
+				if booking.ID() == r.TransactionID {
+					first = beforeUnbooking(booking)
+				}
+			}
+			return append(first, post("return:relink", "First move its reversal to the payment that has the money", body, returnRoute, holder))
 		}
 	}
 	return nil
@@ -229,16 +235,21 @@ func beforeUnbooking(booking *lineage.Lineage) (all []Candidate) {
 func beforeReturn(m subject, id string) ([]Candidate, error) {
 	all, err := undoObstacles(m, id)
 	for _, r := range m.Payment.Returns {
-		renamed := r
-		if renamed.ID += "/" + r.Amount.Decimal(); r.State != payment.ReturnOpen || payment.FindReturn(m.Payment, renamed) != nil {
+		if r.State != payment.ReturnOpen || payment.FindReturn(m.Payment, renamed(r)) != nil {
 			continue
 		}
 		if payment.HasTakenID(m.Payment, r) {
-			body := Body{"returnId": renamed.ID, "amount": r.Amount.Decimal()}
+			body := Body{"returnId": renamed(r).ID, "amount": r.Amount.Decimal()}
 			all = append(all, post("return:renamed", "Book the return under an id of its own", body, returnRoute, m.instance))
 		}
 	}
 	return append(all, undoReturns(m.Lineage)...), err
+}
+
+// renamed returns a report under an id of its own, for when an undone booking with another amount has taken its id.
+func renamed(r payment.Return) payment.Return {
+	r.ID += "/" + r.Amount.Decimal()
+	return r
 }
 
 func undoObstacles(m subject, id string) ([]Candidate, error) {

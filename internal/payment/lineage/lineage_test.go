@@ -236,3 +236,13 @@ func TestAReturnedRefundIsNotRepeatedOnceTheRailHasReversedItsMoney(t *testing.T
 	w = w.with(payment.ReturnedPayoutTerms(w[1], back, w.nextID(), true))
 	expect(t, "what can be refunded", w.at(3).Most(Request{Kind: Refund}, Policy{Overpaid: w.at(0).Shortfall()}), usd(20))
 }
+
+func TestAWholeReversalAfterARefundTakesTheFeeAndOverdrawsNobody(t *testing.T) {
+	fee := legOf("fee", payment.Credit, "fee", 10)
+	fee.Bearer = payment.PayeeBears
+	w := pay("acme", "ann", fee).draw(0, Request{Kind: Refund, Amount: usd(40)}, payment.Leg{}).giveBack(100)
+	expect(t, "the payee's account", w.books()["ann"], 0)
+	expect(t, "the fee account", w.books()["fee"], 0)
+	linked := w.unbook(2).at(0).Whereabouts().Linked
+	expect(t, "the amount of the undo", linked[len(linked)-1].Amount, usd(100))
+}

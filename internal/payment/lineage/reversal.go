@@ -59,7 +59,7 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 		return wanted, open, nil
 	}
 	planned, beyond := payment.PlanReversal(l.Payment, wanted, others, r.Amount)
-	if l.AtPosition() > 0 && r.Amount.Minor == l.Unreturned().Minor {
+	if r.Amount.Minor == l.Unreturned().Minor {
 		planned, beyond = l.takingAll(planned, beyond)
 	}
 	planned = s.follow(l, planned, beyond)
@@ -118,8 +118,8 @@ func (l *Lineage) Shortfall() (minor int64) {
 	return minor
 }
 
-// takingAll widens a reversal to all that refunds have left of each credit. Corrections to the position take from single legs, so the
-// rest is not in the payment's proportions any more. beyond may become negative, until the search misses what is at the position.
+// takingAll widens a reversal to all that refunds have left of each credit. Refunds leave the fees, and corrections take from single
+// legs, so the rest is not in the payment's proportions. beyond may become negative, until the search misses what is at the position.
 func (l *Lineage) takingAll(planned payment.Refund, beyond money.Amount) (payment.Refund, money.Amount) {
 	isExchanged := func(leg payment.Leg) bool { return leg.Amount.Currency != beyond.Currency }
 	if slices.ContainsFunc(l.Payment.Legs, isExchanged) {

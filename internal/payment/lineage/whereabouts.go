@@ -54,7 +54,7 @@ func (w *Whereabouts) follow(l *Lineage) {
 		case d.Lineage == nil:
 		case d.Kind == Start:
 			w.link(d.Lineage.Payment, l.ID(), d.Amount)
-		case w.link(d.Lineage.Payment, d.Lineage.Payment.Terms.RefundOf, d.Lineage.Payment.Terms.Refund.Amount):
+		case w.link(d.Lineage.Payment, d.Lineage.Payment.Terms.RefundOf, d.amountMoved()):
 			w.follow(d.Lineage)
 		}
 	}
@@ -63,6 +63,15 @@ func (w *Whereabouts) follow(l *Lineage) {
 			w.follow(booking)
 		}
 	}
+}
+
+// amountMoved returns the amount of a draw's payment. The undoing of a return reserves one leg of its booking, and moves all of it.
+func (d Draw) amountMoved() money.Amount {
+	p := d.Lineage.Payment
+	if p.Terms.Unbooks() {
+		return payment.RailLeg(p).Amount
+	}
+	return p.Terms.Refund.Amount
 }
 
 // link lists a payment, and reports whether it is new. A reversal may have drawn on several payments.

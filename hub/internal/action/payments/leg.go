@@ -278,6 +278,9 @@ func (d drawn) checkCreditOf(e *action.Effect, account string) error {
 		e.Warn(contract.EffectWarning{Code: "not-collected"}, "; the new receivable names no debtor and is not collected, "+
 			"but the hub uses this money for whatever else the account owes")
 	case d.Payment.Leg(payment.PayerLeg).Debtor:
+		if owed := d.Leg(payment.PayerLeg).Held; owed.IsPositive() {
+			e.Sentence += "; that account still owes " + owed.String() + " of this payment, which stays a receivable"
+		}
 		return checkDebtor(e, d.Lineage)
 	}
 	return nil

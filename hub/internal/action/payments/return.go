@@ -139,8 +139,9 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 		}
 	}
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
-	isNewShortfall := known.State == "" && report.ID == payment.ShortfallID(o, amount) // No rail has reported it, so it need not be kept.
-	if known.State == payment.ReturnOpen || known.IsUndone() || isNewShortfall {
+	// Any other new report that does not fit is kept as an open return, because it holds up the money that its rail has taken back.
+	mustFit := report.ID == payment.ShortfallID(o, amount) || payment.HasTakenID(t.Payment, report)
+	if known.State == payment.ReturnOpen || known.IsUndone() || known.State == "" && mustFit {
 		report.Confirmed = true
 		e.Obstacle = payment.JudgeReturn(supplemented, report).Problem
 	}
@@ -163,6 +164,9 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 			request.ID = known.TransactionID
 		}
 		planned, booking, busy := f.PlanReversal(request, f.policy)
+		if booking.State == payment.ReturnOpen {
+			e.Sentence += "; it will first wait in the exception queue (" + booking.Problem + ")"
+		}
 		if booking.State != "" || busy != nil { // Only the payment's own accounts are shown, so its booking debits no later holder.
 			planned = f.ExpectedReversal(request)
 		}
