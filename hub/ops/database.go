@@ -173,8 +173,10 @@ func (d database) migrate(ctx context.Context) error {
 		return err
 	}
 	up := func(ctx context.Context) error {
-		_, err := provider.Up(ctx)
-		return err
+		if _, err := provider.Up(ctx); err != nil || !d.server {
+			return err
+		}
+		return d.indexNewStore(ctx)
 	}
 	if !d.server {
 		return up(ctx)

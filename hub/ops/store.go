@@ -59,6 +59,8 @@ type Store struct {
 	migrating singleflight.Group
 	life      context.Context // ends when the store is closed
 	migrated  atomic.Bool
+	// lacksIndexes is true until a node has found or built those of serverIndexes.
+	lacksIndexes atomic.Bool
 
 	stop    context.CancelFunc // ends what runs beside
 	running sync.WaitGroup
@@ -108,6 +110,10 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 		s.running.Go(func() { jobs.Run(s.life, periodic.StoreRetention, s.retention()) })
 	}
 	if jobs := s.options.jobs; jobs != nil {
+		if s.server {
+			s.lacksIndexes.Store(true)
+			s.running.Go(s.completeIndexes)
+		}
 		s.running.Go(func() { jobs.Run(s.life, periodic.StoreUpkeep, s.upkeep) })
 	}
 	return s, nil

@@ -13,7 +13,8 @@ const mostUpkeepSteps = 2_000
 
 // upkeep is the periodic job that does not depend on the retention.
 func (s *Store) upkeep(ctx context.Context, _ time.Time) error {
-	if err := forgetTenantRates(ctx, s); err != nil {
+	// Without its index, each step of a backfill would read a whole table.
+	if err := forgetTenantRates(ctx, s); err != nil || s.lacksIndexes.Load() {
 		return err
 	}
 	var err error
