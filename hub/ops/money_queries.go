@@ -35,7 +35,9 @@ func (q moneyQueries) Debts(ctx context.Context) (all []opsmoney.Debt, _ error) 
 	if err := backfillMoney(ctx, q.store); err != nil {
 		return nil, err
 	}
-	err := q.store.each(forAllTenants(ctx), "SELECT debts FROM payments WHERE debts <> '' ORDER BY started_at", nil, func(r row) error {
+	// Every node polls this. For <> '', PostgreSQL would read all payments until it has statistics of the column.
+	const query = "SELECT debts FROM payments WHERE debts LIKE '[%' ORDER BY started_at"
+	err := q.store.each(forAllTenants(ctx), query, nil, func(r row) error {
 		var text []byte
 		if err := r.Scan(&text); err != nil {
 			return err

@@ -1,7 +1,7 @@
 -- A node runs these statements in order, after the migrations; see indexes.go. A changed index needs a new name.
 
 -- Open money comes first, because payments read it.
-CREATE INDEX payments_debts ON payments (started_at) WHERE debts <> '';
+CREATE INDEX payments_debts ON payments (started_at) WHERE debts LIKE '[%';
 CREATE INDEX payments_money_backfill ON payments (started_at) WHERE money_at <> changed_at
     AND (reason LIKE '%is in the suspense account%' OR reason LIKE '%is owed as a receivable%');
 CREATE INDEX payments_suspended ON payments (started_at) WHERE suspended > 0;

@@ -5,7 +5,7 @@ ALTER TABLE payments ADD COLUMN cleared INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE payments ADD COLUMN cleared_of TEXT NOT NULL DEFAULT '';
 ALTER TABLE payments ADD COLUMN money_at INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE payments ADD COLUMN debts TEXT NOT NULL DEFAULT '';
-CREATE INDEX payments_debts ON payments (started_at) WHERE debts <> '';
+CREATE INDEX payments_debts ON payments (started_at) WHERE debts LIKE '[%';
 CREATE INDEX payments_suspended ON payments (started_at) WHERE suspended > 0;
 CREATE INDEX payments_owed ON payments (started_at) WHERE owed > 0;
 CREATE INDEX payments_money_backfill ON payments (started_at) WHERE money_at <> changed_at
