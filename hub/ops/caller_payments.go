@@ -94,11 +94,10 @@ func (f CallerFilter) ofKind(kind string) *paymentCondition {
 	filter.where("kind = ?", kind)
 	filter.where("state <> ?", string(contract.RequestAccepted))
 	if states, differ := requestStatesOf[f.State]; differ && kind == kindRequest {
-		filter.among("state", states)
+		filter.inStates(kind, states...)
 	} else if f.State != "" {
-		filter.equal("state", string(f.State))
+		filter.inStates(kind, string(f.State))
 	}
-	filter.hasOwnIndex = f.State != ""
 	for _, name := range f.Names {
 		if name != "" {
 			filter.named(name)
@@ -139,7 +138,7 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	var named condition
 	named.among("name", names)
 	isOwn := "EXISTS (SELECT 1 FROM payment_names AS n" + named.sql() + " AND n.instance_key = payments.instance_key" + eachRow + ")"
-	hasFilter := filter.hasOwnIndex || len(filter.lookups) > 1
+	hasFilter := len(filter.rareStates) > 0 || len(filter.lookups) > 1
 	if !hasFilter && len(names) > 0 && len(names) <= mostWalked {
 		filter.where(isOwn, named.args...)
 		filter.walk = walkOfCustomers(names, f.Started)
@@ -170,5 +169,6 @@ func (c *paymentCondition) withLegAt(tenant string) {
 	l := prefixLookup(maxSelective, []string{tenant}, "tenant", "payee_tenant")
 	l.query, l.args = l.query+" UNION ALL "+further, append(l.args, legTenantName+tenant)
 	c.where("(tenant = ? OR payee_tenant = ? OR EXISTS ("+further+" AND instance_key = payments.instance_key LIMIT 1))", l.args...)
-	c.lookups = append(c.lookups, lookup{query: l.query, args: l.args}) // The walk of the two sides lacks the further legs.
+	l.walk = walk{} // That of the two sides lacks the further legs.
+	c.lookups = append(c.lookups, l)
 }

@@ -110,6 +110,17 @@ var decisionInstanceList = listing[DecisionInstance]{
 	columns: `id, evaluation_key, decision_key, decision_id, decision_name, decision_version, decision_type, definition_key, instance_key, element_key,
 	evaluated_at, failure, result`,
 	table: "decision_instances", key: "key", sorts: map[string]order{"decisionEvaluationKey": {column: "evaluation_key"}}, first: "decisionEvaluationKey",
+	groupings: []grouping{
+		{
+			column: "decision_key", sqlType: "BIGINT", orders: []string{"decisionEvaluationKey", "evaluationDate"},
+			fields:  []string{"decisionDefinitionKey", "decisionDefinitionId", "decisionDefinitionName", "decisionDefinitionVersion"},
+			indexed: "decision_key <> 0", rest: []part{{where: "decision_key = 0"}}, // The decision of a failed evaluation may not exist.
+		},
+		{
+			column: sortedText("failure"), sqlType: "TEXT", fields: []string{"evaluationFailure"},
+			indexed: "failure <> ''", rest: []part{{where: "failure = ''"}},
+		},
+	},
 	scan: func(r row, d *DecisionInstance) error {
 		return r.Scan(&d.ID, &d.EvaluationKey, &d.DecisionKey, &d.DecisionID, &d.DecisionName, &d.DecisionVersion, &d.DecisionType,
 			&d.DefinitionKey, &d.InstanceKey, &d.ElementKey, &d.EvaluatedAt, &d.Failure, &d.Result)
@@ -123,7 +134,11 @@ var decisionInstanceFields = fields{
 	"decisionDefinitionType": {column: "decision_type", is: texts}, "processDefinitionKey": {column: "definition_key"},
 	"processInstanceKey": {column: "instance_key"}, "elementInstanceKey": {column: "element_key"}, "evaluationDate": {column: "evaluated_at"},
 	"evaluationFailure": {column: "failure", is: texts, masked: "evaluationFailure"}, "tenantId": tenant,
-	"state": {column: "CASE WHEN failure = '' THEN 0 ELSE 1 END", is: texts, states: []state{{"EVALUATED", "failure = ''"}, {"FAILED", "failure <> ''"}}},
+	"state": {
+		column: "CASE WHEN failure = '' THEN 0 ELSE 1 END", is: texts,
+		states: []state{{"EVALUATED", "failure = ''"}, {"FAILED", "failure <> ''"}},
+		parts:  []part{{where: "failure = ''", sortedBy: "key"}, {where: "failure <> ''", sortedBy: "key"}},
+	},
 }
 
 // DecisionInstances lists the evaluated decisions that match, without their traces.

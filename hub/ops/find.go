@@ -24,17 +24,31 @@ func ofDefinition(column string) string {
 // instanceColumns are the fields that need no history.
 var instanceColumns = fields{
 	"processInstanceKey": {column: "key"}, "processDefinitionId": {column: "process_id", is: texts}, "processDefinitionVersion": {column: "version"},
-	"processDefinitionKey": {column: "definition_key"}, "parentProcessInstanceKey": {column: "parent_key"},
-	"parentElementInstanceKey": {column: "parent_element_key"}, "businessId": {column: "business_id", is: texts, masked: "businessId"},
-	"startDate": {column: "started_at"}, "endDate": {column: "ended_at", optional: true},
-	"state":       {column: "state", is: texts, states: []state{{"ACTIVE", "state = 0"}, {"COMPLETED", "state = 1"}, {"TERMINATED", "state = 2"}}},
-	"hasIncident": {column: "key IN (SELECT instance_key FROM incidents WHERE resolved_at = 0)", is: flags}, "tenantId": tenant,
+	"processDefinitionKey": {column: "definition_key"}, "businessId": {column: "business_id", is: texts, masked: "businessId"},
+	"startDate": {column: "started_at"}, "endDate": {column: "ended_at", optional: true, parts: partsByEnd}, "tenantId": tenant,
+	"state": {
+		column: "state", is: texts, states: []state{{"ACTIVE", "state = 0"}, {"COMPLETED", "state = 1"}, {"TERMINATED", "state = 2"}},
+		parts: []part{activeInstances, {where: "state = 1"}, {where: "state = 2"}},
+	},
+	"hasIncident": flagOfOpenWork("key IN (SELECT instance_key FROM incidents WHERE resolved_at = 0)"),
 
+	"parentProcessInstanceKey":    keyOfParent("parent_key"),
+	"parentElementInstanceKey":    keyOfParent("parent_element_key"),
 	"processDefinitionName":       {column: "coalesce(" + ofDefinition("nullif(name, '')") + ", process_id)", is: texts},
 	"processDefinitionVersionTag": {column: "coalesce(" + ofDefinition("version_tag") + ", '')", is: texts},
-	"hasRetriesLeft":              {column: "key IN (SELECT instance_key FROM jobs WHERE error <> '' AND retries > 0)", is: flags},
+	"hasRetriesLeft":              flagOfOpenWork("key IN (SELECT instance_key FROM jobs WHERE error <> '' AND retries > 0)"),
 	"errorMessage":                {column: "error", is: texts, masked: "errorMessage", list: openIncidents},
 	"incidentErrorHashCode":       {column: "error", masked: "errorMessage", list: openIncidents, derive: javaHashCode},
+}
+
+func flagOfOpenWork(isSet string) field {
+	parts := []part{{where: isSet, sortedBy: "key", isOpenWork: true}, {where: "NOT (" + isSet + ")", sortedBy: "key"}}
+	return field{column: isSet, is: flags, parts: parts}
+}
+
+// keyOfParent is a column whose index has only the called instances.
+func keyOfParent(column string) field {
+	return field{column: column, parts: []part{{where: column + " > 0"}, {where: column + " = 0"}}}
 }
 
 var openIncidents = &sublist{"instance_key", "incidents", "resolved_at = 0"}
@@ -105,13 +119,8 @@ func instancesOfBatchOperations(ctx context.Context, q *query, _ condition, term
 }
 
 // Instances lists the process instances that terms want, without their steps.
-func (f Finder) Instances(ctx context.Context, t Terms, p Page) (_ List[Instance], err error) {
-	if p.Sort == "startDate" && t.areOnlyOn("startDate") {
-		if t, err = ownedInstances.narrow(ctx, f.store, t, true); err != nil {
-			return List[Instance]{}, err
-		}
-	}
-	return find(ctx, f.store, instanceList, instanceFields, t, p)
+func (f Finder) Instances(ctx context.Context, t Terms, p Page) (List[Instance], error) {
+	return findInstances(ctx, f.store, instanceFields, t, p)
 }
 
 var jobFields = fields{

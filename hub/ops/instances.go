@@ -1,11 +1,11 @@
 package ops
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // InstanceFilter says which instances are wanted; empty fields want all.
@@ -46,43 +46,69 @@ var instanceList = listing[Instance]{
 // Instances lists process instances without their steps. They are sorted by startedAt, endedAt, processInstanceKey,
 // processDefinitionId, processDefinitionVersion, processDefinitionKey or state.
 func (s *Store) Instances(ctx context.Context, f InstanceFilter, p Page) (List[Instance], error) {
-	var c condition
+	if _, err := instanceList.order(p); err != nil {
+		return List[Instance]{}, err
+	}
+	if p.Sort == "" || p.Sort == instanceList.first {
+		p.Sort = "startDate"
+	}
+	terms := []Term{
+		{"processInstanceKey", Equal, []any{f.Key}},
+		{"parentProcessInstanceKey", Equal, []any{f.ParentKey}},
+		{"processDefinitionId", Equal, []any{f.ProcessID}},
+		{"processDefinitionKey", Equal, []any{f.DefinitionKey}},
+		{"processDefinitionVersion", Equal, []any{int64(f.Version)}},
+		{"businessId", Equal, []any{f.BusinessID}},
+		{"startDate", GreaterOrEqual, []any{f.Started.From}},
+		{"startDate", Less, []any{f.Started.To}},
+	}
+	if f.Ended != (Period{}) {
+		terms = append(terms, Term{"endDate", GreaterOrEqual, []any{max(f.Ended.From, 1)}}, Term{"endDate", Less, []any{f.Ended.To}})
+	}
 	switch f.State {
-	case "":
-	case "ACTIVE":
-		c.where("state = 0")
+	case "", "ACTIVE", "COMPLETED", "TERMINATED":
+		terms = append(terms, Term{"state", Equal, []any{f.State}})
 	case "INCIDENT":
-		c.where("key IN (SELECT instance_key FROM incidents WHERE resolved_at = 0)")
-	case "COMPLETED":
-		c.where("state = 1")
-	case "TERMINATED":
-		c.where("state = 2")
+		terms = append(terms, Term{"hasIncident", Equal, []any{true}})
 	default:
 		return List[Instance]{}, fmt.Errorf("%w: an instance's state is ACTIVE, INCIDENT, COMPLETED or TERMINATED, not %q", ErrFilter, f.State)
 	}
-	c.key("key", f.Key)
-	c.equal("process_id", f.ProcessID)
-	c.key("definition_key", f.DefinitionKey)
-	c.key("version", int64(f.Version))
-	if f.ParentKey != 0 {
-		c.where("parent_key > 0 AND parent_key = ?", f.ParentKey) // as the index says it
+	terms = slices.DeleteFunc(terms, func(t Term) bool { return t.Values[0] == "" || t.Values[0] == int64(0) })
+	return findInstances(ctx, s, listedInstanceFields, Terms{All: terms}, p)
+}
+
+// listedInstanceFields has endedAt, which sorts the active instances first. endDate sorts them last.
+var listedInstanceFields = instanceColumns.with(fields{"endedAt": {column: "ended_at", parts: partsByEnd}})
+
+// versionFields are equal for all instances of a version of a flow.
+var versionFields = []string{"processDefinitionKey", "processDefinitionVersion", "processDefinitionName", "processDefinitionVersionTag"}
+
+var (
+	activeInstances = part{where: "state = 0", isOpenWork: true}
+	partsByEnd      = []part{{where: "ended_at > 0", sortedBy: "ended_at"}, {where: "state = 0 AND ended_at = 0", isOpenWork: true}}
+
+	instanceGroupings = []grouping{
+		{
+			column: "definition_key", sqlType: "BIGINT", fields: append([]string{"processDefinitionId"}, versionFields...),
+			orders: []string{"processInstanceKey", "startDate"}, indexed: "state <> 0", rest: []part{activeInstances},
+		},
+		{
+			column: "business_id", sqlType: "TEXT", fields: []string{"businessId"},
+			indexed: "business_id <> ''", rest: []part{{where: "business_id = ''"}},
+		},
 	}
-	if f.BusinessID != "" {
-		c.where("business_id <> '' AND business_id = ?", f.BusinessID)
+)
+
+func findInstances(ctx context.Context, s *Store, f fields, t Terms, p Page) (List[Instance], error) {
+	l, isByStart := instanceList, p.Sort == "startDate"
+	if !isByStart || slices.ContainsFunc(versionFields, t.mentions) { // Otherwise, instances_process serves a filter by the flow.
+		l.groupings = instanceGroupings
 	}
-	c.within("started_at", f.Started)
-	c.within("ended_at", f.Ended)
-	if f.Ended != (Period{}) {
-		c.where("ended_at > 0")
+	t, err := ownedInstances.narrow(ctx, s, t, isByStart && t.areOnlyOn("startDate"))
+	if err != nil {
+		return List[Instance]{}, err
 	}
-	if f.Key == 0 && f.ParentKey == 0 && f.BusinessID == "" {
-		hasOwnIndex := f.ProcessID != "" || f.Ended != (Period{}) || cmp.Or(f.State, "COMPLETED") != "COMPLETED"
-		isByStart := cmp.Or(p.Sort, instanceList.first) == instanceList.first
-		if err := c.ofOwnInstances(ctx, s, isByStart && !hasOwnIndex); err != nil {
-			return List[Instance]{}, err
-		}
-	}
-	return list(ctx, s, instanceList, c, p)
+	return find(ctx, s, l, f, t, p)
 }
 
 // Instance gives one process instance with its steps, or ErrNotFound.

@@ -78,7 +78,9 @@ type listing[T any] struct {
 	first string
 	// then has, for some sorts, the column that follows in their index. It breaks ties before the key does.
 	then map[string]order
-	scan func(row, *T) error
+	// groupings serve the filters and sorts of [find].
+	groupings []grouping
+	scan      func(row, *T) error
 }
 
 // order is a column to sort by; text says that it holds text, not a number.
@@ -104,6 +106,8 @@ type condition struct {
 	args []any
 	// walk, if it has ranges, is how a list finds these rows.
 	walk walk
+	// parts, if there are any, are how it finds them instead. They suit one order.
+	parts []part
 }
 
 // where demands something; the values are arguments, never part of the text.
@@ -204,13 +208,7 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 			return page, err
 		}
 	}
-	if c.walk.serves(by) {
-		keys, args := c.walk.keys(l.table, l.key, c, position, by, p.Offset+p.limit()+1)
-		c = condition{}
-		c.where(l.key+s.amongResults(keys), args...)
-	} else {
-		c = c.and(position)
-	}
+	c = s.candidates(l.table, l.key, c, position, by, p.Offset+p.limit()+1)
 	text := "SELECT " + l.columns + ", " + strings.Join(columns, ", ") + " FROM " + l.table + c.sql() +
 		orderClause(by) + limitClause(p.limit()+1) + " OFFSET ?"
 	var cursors []string
@@ -228,6 +226,21 @@ func listBy[T any](ctx context.Context, s *Store, l listing[T], c condition, p P
 	})
 	finishPage(&page, p, cursors)
 	return page, err
+}
+
+// candidates selects some rows that meet a condition, among which are the first n from a position on.
+func (s *Store) candidates(table, key string, c, position condition, by []sortKey, n int) condition {
+	var keys string
+	var args []any
+	switch {
+	case len(c.parts) > 0:
+		keys, args = s.keysOfParts(table, key, c.parts, c.and(position), by, n)
+	case c.walk.serves(by):
+		keys, args = c.walk.keys(table, key, c, position, by, n)
+	default:
+		return c.and(position)
+	}
+	return condition{text: []string{key + s.amongResults(keys)}, args: args}
 }
 
 // finishPage cuts off the row that only tells that there are more, and sets the cursors. It is no method, because each package that
@@ -263,9 +276,12 @@ func orderClause(by []sortKey) string {
 	return " ORDER BY " + strings.Join(orders, ", ")
 }
 
-// countList is [Store.count] for the rows of a list, which may have a walk.
+// countList is [Store.count] for the rows of a list, which may have parts or a walk.
 func (s *Store) countList(ctx context.Context, table, key string, c condition, by []sortKey) (n int64, more bool, err error) {
-	if c.walk.serves(by) {
+	if len(c.parts) > 0 && c.parts[0].isFiltered {
+		keys, args := s.keysOfParts(table, key, c.parts, c, nil, mostCounted+1)
+		table, c = "("+keys+") AS parts", condition{args: args}
+	} else if c.walk.serves(by) {
 		keys, args := c.walk.keys(table, key, c, condition{}, by[:1], mostCounted+1)
 		table, c = "(SELECT DISTINCT walked_key FROM ("+keys+") AS repeated) AS walked", condition{args: args}
 	}

@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"encoding/json"
 	"math"
 	"slices"
 	"strings"
@@ -17,11 +18,13 @@ const ownerMark = "="
 
 // ownedTable has the column owner, and an index of its prefix and a time.
 type ownedTable struct {
-	name, time string
+	name, time, instanceKey string
 	// ended selects the rows that the exporter no longer writes.
 	ended string
 	// owner computes the column for a row t. It is empty while the owner may change, and if there are several.
 	owner string
+	// mostInstances bounds the instances of a tenant whose rows a list looks up by their keys.
+	mostInstances int
 }
 
 // ownerOfInstance follows the view of instances in tenantViews.
@@ -36,9 +39,11 @@ func ownerOfPart(key string) string {
 }
 
 var (
-	ownedInstances   = ownedTable{"instances", "started_at", "ended_at > 0", strings.ReplaceAll(ownerOfInstance, "@", "")}
-	ownedEvaluations = ownedTable{"decision_instances", "evaluated_at", "1 = 1", ownerOfPart("t.instance_key")}
-	ownedTasks       = ownedTable{"user_tasks", "ended_at", "ended_at > 0", ownerOfPart("t.instance_key")}
+	ownedInstances   = ownedTable{"instances", "started_at", "key", "ended_at > 0", strings.ReplaceAll(ownerOfInstance, "@", ""), maxSelective}
+	ownedEvaluations = ownedTable{
+		"decision_instances", "evaluated_at", "instance_key", "1 = 1", ownerOfPart("t.instance_key"), 5 * maxSelective,
+	}
+	ownedTasks = ownedTable{"user_tasks", "ended_at", "instance_key", "ended_at > 0", ownerOfPart("t.instance_key"), 5 * maxSelective}
 )
 
 // ownerOfNew returns the column for a new instance. Another tenant may see a called one through its caller.
@@ -78,46 +83,58 @@ func (o ownedTable) backfill() upkeepStep {
 	}
 }
 
-// walk returns the ranges of the context's tenants. isShort is false without any, and if many rows have no owner, as after an upgrade.
-func (o ownedTable) walk(ctx context.Context, s *Store) (w walk, isShort bool, err error) {
+// narrow spares a list the rows of other tenants, by a walk or by the keys of few rows. mayWalk reports that the list is sorted by the
+// table's time, and that no other index serves its terms.
+func (o ownedTable) narrow(ctx context.Context, s *Store, t Terms, mayWalk bool) (Terms, error) {
 	tenants, _ := tenantsOf(ctx)
-	if len(tenants) == 0 || len(tenants) > mostWalked {
-		return w, false, nil
+	if len(tenants) == 0 || slices.ContainsFunc(t.All, namesKeys) {
+		return t, nil
+	}
+	unowned, err := s.countUpTo(forAllTenants(ctx), "SELECT 1 AS one"+o.withoutOwner("1 = 1"), nil, maxSelective)
+	if err != nil {
+		return t, err
 	}
 	var owners []string
 	for _, tenant := range tenants {
 		owners = append(owners, ownerMark+tenant)
 	}
-	n, err := s.countUpTo(forAllTenants(ctx), "SELECT 1 AS one"+o.withoutOwner("1 = 1"), nil, maxSelective)
-	return walkOf(o.time, append(owners, ""), "owner"), n < maxSelective, err
-}
-
-// narrow spares a list the rows of other tenants, by a walk or by the keys of few instances. mayWalk reports that the list is sorted by
-// the table's time, and that no other index serves its terms.
-func (o ownedTable) narrow(ctx context.Context, s *Store, t Terms, mayWalk bool) (_ Terms, err error) {
-	if slices.ContainsFunc(t.All, namesKeys) {
-		return t, nil
+	owners = append(owners, "")
+	if mayWalk && len(tenants) <= mostWalked {
+		t.scope.walk = walkOf(o.time, owners, "owner")
 	}
-	if mayWalk {
-		var isShort bool
-		if t.walk, isShort, err = o.walk(ctx, s); err != nil || isShort {
+	if unowned < maxSelective { // After an upgrade, the upkeep has yet to catch up.
+		if len(t.scope.walk.ranges) > 0 {
+			return t, nil
+		}
+		if keys, areFew, err := prefixedKeys(o.name, "key", "owner", owners, maxSelective).keys(ctx, s); err != nil || areFew {
+			t.scope.where("key"+s.amongKeys(), keys)
 			return t, err
 		}
 	}
-	keys, areFew, err := ownInstances(ctx, s, 5*maxSelective)
+	keys, areFew, err := ownInstances(ctx, s, o.mostInstances)
 	if areFew {
-		t.All, t.walk = append(slices.Clip(t.All), Term{"processInstanceKey", In, keys}), walk{}
+		list, _ := json.Marshal(append([]any{}, keys...)) // Numbers always have a JSON form.
+		t.scope = condition{text: []string{o.instanceKey + s.amongKeys()}, args: []any{string(list)}}
 	}
 	return t, err
 }
 
-// namesKeys reports whether a term leaves only the rows of some instances or evaluations.
-func namesKeys(t Term) bool {
-	isOnKey := t.Field == "processInstanceKey" || t.Field == "decisionEvaluationKey"
-	return isOnKey && (t.Operator == Equal || t.Operator == In)
+// keyFields have an index, and few rows for each value.
+var keyFields = []string{
+	"processInstanceKey", "parentProcessInstanceKey", "parentElementInstanceKey", "businessId", "elementInstanceKey", "userTaskKey",
+	"decisionEvaluationKey", "decisionEvaluationInstanceKey",
 }
 
-// areOnlyOn reports whether every term is on one of some fields.
+// namesKeys reports whether a term leaves only the rows with some keys.
+func namesKeys(t Term) bool {
+	return slices.Contains(keyFields, t.Field) && (t.Operator == Equal || t.Operator == In)
+}
+
+// areOnlyOn reports whether every term is on one of some fields, or is on the state and holds for the usual end.
 func (t Terms) areOnlyOn(fields ...string) bool {
-	return len(t.Any) == 0 && !slices.ContainsFunc(t.All, func(t Term) bool { return !slices.Contains(fields, t.Field) })
+	isOther := func(t Term) bool {
+		isUsual := t.Field == "state" && t.check(texts) == nil && (t.holds("COMPLETED") || t.holds("EVALUATED"))
+		return !isUsual && !slices.Contains(fields, t.Field)
+	}
+	return len(t.Any) == 0 && !slices.ContainsFunc(t.All, isOther)
 }

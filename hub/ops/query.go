@@ -28,8 +28,12 @@ func find[T any](ctx context.Context, s *Store, l listing[T], f fields, t Terms,
 		return List[T]{}, err
 	}
 	q := &query{store: s, table: l.table, key: l.key, fields: f, mask: t.Mask}
+	t, err := q.split(ctx, l.groupings, t, orders)
+	if err != nil {
+		return List[T]{}, err
+	}
 	c, err := q.where(ctx, t)
-	c.walk = t.walk
+	c.walk, c.parts = t.scope.walk, t.scope.parts
 	switch {
 	case err != nil:
 		return List[T]{}, err
@@ -72,7 +76,8 @@ func (c condition) and(other condition) condition {
 func (q *query) where(ctx context.Context, t Terms) (condition, error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*askTime) // each computed term is a query of its own
 	defer cancel()
-	all, err := q.group(ctx, condition{}, t.All)
+	all, err := q.group(ctx, t.scope, t.All)
+	all = all.and(t.scope)
 	if err != nil || len(t.Any) == 0 {
 		return all, err
 	}

@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"math"
 	"slices"
 	"strconv"
@@ -127,7 +128,11 @@ func listComputed[T any](ctx context.Context, q *query, l listing[T], c conditio
 		of = append(of, q.fields[o.Field])
 		text += ", " + q.fields[o.Field].sortKey(o.Descending).column
 	}
-	rows, err := q.shownRows(ctx, text+" FROM "+l.table+c.sql(), c.args, of)
+	read, err := q.candidatesOfComputed(c, p, orders[0].Descending)
+	if err != nil {
+		return List[T]{}, err
+	}
+	rows, err := q.shownRows(ctx, text+" FROM "+l.table+read.sql(), read.args, of)
 	if err != nil {
 		return List[T]{}, err
 	}
@@ -139,8 +144,9 @@ func listComputed[T any](ctx context.Context, q *query, l listing[T], c conditio
 	for _, r := range part.Items {
 		keys = append(keys, r.key)
 	}
-	items, wanted := map[any]T{}, q.among(keys)
-	err = q.store.each(ctx, "SELECT "+l.columns+", "+l.key+" FROM "+l.table+wanted.sql(), wanted.args, func(r row) error {
+	items, query := map[any]T{}, "SELECT "+l.columns+", "+l.key+" FROM "+l.table+" WHERE "+l.key+q.store.amongKeys()
+	wanted, _ := json.Marshal(append([]int64{}, keys...)) // Numbers always have a JSON form.
+	err = q.store.each(ctx, query, []any{string(wanted)}, func(r row) error {
 		var item T
 		at := place{row: r, values: make([]any, 1)}
 		err := l.scan(&at, &item)
@@ -148,12 +154,35 @@ func listComputed[T any](ctx context.Context, q *query, l listing[T], c conditio
 		return err
 	})
 	page := List[T]{Items: []T{}, Next: part.Next, Total: part.Total, First: part.First, Last: part.Last}
+	if err == nil && p.Total && len(c.parts) > 0 {
+		page.Total, page.MoreThanTotal, err = q.store.countList(ctx, l.table, l.key, c, nil)
+	}
 	for _, key := range keys {
 		if item, exists := items[key]; exists {
 			page.Items = append(page.Items, item)
 		}
 	}
 	return page, err
+}
+
+// candidatesOfComputed selects the rows that a page may have, if the list has parts. All rows of a group show one value, so the page has
+// the first rows of a group, or those that follow the cursor's key.
+func (q *query) candidatesOfComputed(c condition, p Page, descending bool) (condition, error) {
+	if len(c.parts) == 0 {
+		return c, nil
+	}
+	by, n := []sortKey{{order{column: q.key}, descending != (p.Before != "")}}, max(0, p.Offset)+p.limit()+1
+	keys, args := q.store.keysOfParts(q.table, q.key, c.parts, c, by, n)
+	if cursor := cmp.Or(p.Before, p.After); cursor != "" {
+		values, err := readCursor(cursor, []sortKey{{order: order{text: true}}, {}})
+		if err != nil {
+			return c, err
+		}
+		follows, key := following(by, values[1:])
+		later, more := q.store.keysOfParts(q.table, q.key, c.parts, c.and(condition{text: []string{follows}, args: key}), by, n)
+		keys, args = keys+" UNION ALL "+later, append(args, more...)
+	}
+	return condition{text: []string{q.key + q.store.amongResults(keys)}, args: args}, nil
 }
 
 // sortedPage returns a page of items that are in memory. of gives a field of an item, and the fields in identity break ties.

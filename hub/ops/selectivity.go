@@ -1,11 +1,11 @@
 package ops
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
 	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // maxSelective is how many payments an index may yield for a filter to be evaluated through it.
@@ -19,8 +19,10 @@ const maxSelective = 2000
 type paymentCondition struct {
 	condition
 	lookups []lookup
-	// hasOwnIndex is true if an index that is no lookup, such as that of the states, yields the rows in list order. A walk might read more.
+	// hasOwnIndex is true if an index that is no lookup, such as that of the errors, yields the rows in list order. A walk might read more.
 	hasOwnIndex bool
+	// rareStates are the states that are required, unless most payments end in one of them.
+	rareStates []string
 }
 
 // lookup is a query for the keys of the payments that may match one filter. It asks for the order of its index. For a frequent value,
@@ -32,6 +34,8 @@ type lookup struct {
 	walk walk
 	// precedesWalk is true if the walk also reads an earlier release's rows, so that a few keys are faster.
 	precedesWalk bool
+	// isOfTenants is true if the walk has the sides of some tenants. Their failed payments have indexes of their own.
+	isOfTenants bool
 }
 
 // named requires that a payment can be found by a name.
@@ -69,36 +73,126 @@ func (c *paymentCondition) ofFewPayments(ctx context.Context) {
 	}
 }
 
-// prefixLookup yields all keys if they are at most some number, and otherwise more than that number.
-func prefixLookup(most int, values []string, columns ...string) (l lookup) {
-	// With one value alone, PostgreSQL would drop the order.
-	prefixes := strings.Repeat("substr(?, 1, 64), ", len(values)) + "NULL"
-	var queries []string
-	for _, column := range columns {
-		prefix := prefixOf(column)
-		query := "SELECT instance_key FROM payments WHERE " + prefix + " IN (" + prefixes + ") ORDER BY " + prefix + limitClause(most+1)
-		queries = append(queries, "SELECT instance_key FROM ("+query+") AS prefixed")
-		for _, value := range values {
-			l.args = append(l.args, value)
+// atInstitution requires an institution on one side. Most are the tenant of that side, so the column's own index has only the others.
+func (c *paymentCondition) atInstitution(fsp, column, tenantColumn string) {
+	if fsp == "" {
+		return
+	}
+	c.equal(column, fsp)
+	isForeign := column + " <> " + tenantColumn
+	l := prefixedKeys("payments", "instance_key", tenantColumn, []string{fsp}, maxSelective)
+	l.add(prefixedKeys("(SELECT * FROM payments WHERE "+isForeign+") AS payments", "instance_key", column, []string{fsp}, maxSelective))
+	l.walk = walkOf("started_at", []string{fsp}, column, tenantColumn)
+	l.walk.ranges[0].where(isForeign)
+	c.lookups = append(c.lookups, l)
+}
+
+// ofPartyType adds the lookup of the payments of a kind that have a party of a type. The indexes of the sorts by a party begin with that.
+func (c *paymentCondition) ofPartyType(kind, partyType string) {
+	var l lookup
+	for _, p := range partsOfPayments {
+		for _, column := range []string{sortedText("payer"), sortedText("payee")} {
+			isOfType, args := partyIs(column, partyType, "")
+			query := "SELECT instance_key FROM payments WHERE kind = ? AND " + p.where + " AND " + isOfType + " ORDER BY " + column
+			l.add(lookup{query: "SELECT * FROM (" + query + limitClause(maxSelective+1) + ") AS typed", args: append([]any{kind}, args...)})
 		}
 	}
-	l.query = strings.Join(queries, " UNION ALL ")
-	if len(values) <= mostWalked {
-		l.walk = walkOf("started_at", values, columns...)
+	c.lookups = append(c.lookups, l)
+}
+
+// add extends a lookup by the keys of another one.
+func (l *lookup) add(other lookup) {
+	if l.query != "" {
+		l.query += " UNION ALL "
+	}
+	l.query, l.args = l.query+other.query, append(l.args, other.args...)
+}
+
+// prefixedKeys yields the keys of all rows with one of some values if they are at most some number, and otherwise more than that number.
+func prefixedKeys(table, key, column string, values []string, most int) (l lookup) {
+	// With one value alone, PostgreSQL would drop the order.
+	prefix, prefixes := prefixOf(column), strings.Repeat("substr(?, 1, 64), ", len(values))+"NULL"
+	query := "SELECT " + key + " FROM " + table + " WHERE " + prefix + " IN (" + prefixes + ") ORDER BY " + prefix + limitClause(most+1)
+	l.query = "SELECT " + key + " FROM (" + query + ") AS prefixed"
+	for _, value := range values {
+		l.args = append(l.args, value)
 	}
 	return l
 }
 
-// plan returns the condition for a list in the order of a sort. It is led by the first of its lookups that is selective, and otherwise
-// has the first of their walks. It has the keys themselves, because PostgreSQL may turn a subquery into a join that reads all payments.
-func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (condition, error) {
-	if !c.hasOwnIndex && cmp.Or(sort, transferList.first) == transferList.first {
-		if i := slices.IndexFunc(c.lookups, func(l lookup) bool { return len(l.walk.ranges) > 0 }); i >= 0 {
-			c.walk = c.lookups[i].walk
-			if len(c.lookups) == 1 && !c.lookups[0].precedesWalk { // No other filter can be more selective.
-				return c.condition, nil
+// prefixLookup is [prefixedKeys] for the payments with a value in one of some columns.
+func prefixLookup(most int, values []string, columns ...string) (l lookup) {
+	for _, column := range columns {
+		l.add(prefixedKeys("payments", "instance_key", column, values, most))
+	}
+	if len(values) <= mostWalked {
+		l.walk = walkOf("started_at", values, columns...)
+	}
+	l.isOfTenants = strings.HasSuffix(columns[0], "tenant")
+	return l
+}
+
+// inStates requires one of some states, if any is given.
+func (c *paymentCondition) inStates(kind string, states ...string) {
+	usual := string(contract.Committed)
+	if kind == kindRequest {
+		usual = string(contract.RequestAccepted)
+	}
+	if !slices.Contains(states, usual) {
+		c.rareStates = states
+	}
+	c.among("state", states)
+}
+
+// unindexedState is the state in a form for which a planner cannot choose payments_state, which has the payments of all tenants.
+const unindexedState = "state || ''"
+
+// chooseWalk sets the first of the lookups' walks that suits the states. Of the rare ones, payments accumulate only in those of a failure.
+func (c *paymentCondition) chooseWalk(d database) {
+	const aborted, rejected = string(contract.Aborted), string(contract.RequestRejected)
+	open := slices.DeleteFunc(slices.Clone(c.rareStates), func(state string) bool { return state == aborted || state == rejected })
+	wantsFailed := len(open) < len(c.rareStates)
+	i := slices.IndexFunc(c.lookups, func(l lookup) bool {
+		return len(l.walk.ranges) > 0 && (len(c.rareStates) == 0 || wantsFailed && l.isOfTenants)
+	})
+	if c.hasOwnIndex || i < 0 {
+		return
+	}
+	c.walk = c.lookups[i].walk
+	if wantsFailed || !d.server { // SQLite takes every state for rare.
+		for i, text := range c.text {
+			if list, isOnState := strings.CutPrefix(text, "state IN "); isOnState {
+				c.text[i] = unindexedState + " IN " + list
 			}
 		}
+	}
+	if !wantsFailed {
+		return
+	}
+	for i := range c.walk.ranges {
+		c.walk.ranges[i].where(unindexedState + " IN ('" + aborted + "', '" + rejected + "')")
+	}
+	for _, state := range open {
+		var r indexRange
+		r.equal("state", state)
+		c.walk.ranges = slices.Insert(c.walk.ranges, 0, r)
+	}
+}
+
+// partsOfPayments serve the sorts whose indexes have only the payments that have ended.
+var partsOfPayments = []part{{where: "ended_at > 0"}, {where: "ended_at = 0"}}
+
+// plan returns the condition for a list in the order of a sort. It is led by the first of its lookups that is selective, and otherwise
+// has a walk or parts. It has the keys themselves, because PostgreSQL may turn a subquery into a join that reads all payments.
+func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (condition, error) {
+	switch sort {
+	case "", transferList.first:
+		c.chooseWalk(s.database)
+		if len(c.walk.ranges) > 0 && len(c.lookups) == 1 && !c.lookups[0].precedesWalk { // No other filter can be more selective.
+			return c.condition, nil
+		}
+	case "transactionId", "payer", "payee":
+		c.parts = partsOfPayments
 	}
 	for _, l := range c.lookups {
 		keys, isSelective, err := l.keys(ctx, s)
@@ -107,7 +201,7 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (con
 		}
 		if isSelective {
 			c.where("instance_key"+s.amongKeys(), keys)
-			c.walk = walk{}
+			c.walk, c.parts = walk{}, nil
 			break
 		}
 	}
@@ -147,23 +241,6 @@ func ownInstances(ctx context.Context, s *Store, most int) (keys []any, areFew b
 		return err
 	})
 	return keys, err == nil && len(keys) <= most, err
-}
-
-// ofOwnInstances is [ownedTable.narrow] for a list of instances that has no terms.
-func (c *condition) ofOwnInstances(ctx context.Context, s *Store, mayWalk bool) (err error) {
-	if mayWalk {
-		var isShort bool
-		if c.walk, isShort, err = ownedInstances.walk(ctx, s); err != nil || isShort {
-			return err
-		}
-	}
-	keys, areFew, err := ownInstances(ctx, s, maxSelective)
-	if areFew {
-		list, _ := json.Marshal(append([]any{}, keys...)) // Numbers always have a JSON form.
-		c.where("key"+s.amongKeys(), string(list))
-		c.walk = walk{}
-	}
-	return err
 }
 
 // fewPayments has the keys of some payments, as a JSON array.

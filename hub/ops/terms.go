@@ -20,7 +20,8 @@ type Terms struct {
 	// reveal nothing that a response hides.
 	Mask Masker
 
-	walk walk
+	// scope has all items that match, and says how to find them.
+	scope condition
 }
 
 // Order is a field to sort by.
@@ -80,6 +81,8 @@ type field struct {
 	none string
 	// optional sorts the items without a value last in both directions. It is for numbers.
 	optional bool
+	// parts serve a sort by the field, if no single index does.
+	parts []part
 	// list is set for a field with several values, whose column is in another table.
 	list *sublist
 	// masked is the field's name in responses, if it holds data that a Masker may hide.
@@ -232,7 +235,11 @@ func (t Term) sql(f field) (text string, args []any) {
 		}
 		return f.column + comparisons[t.Operator] + "?", t.Values
 	}
-	return "(" + f.column + comparisons[t.Operator] + "? AND " + f.column + " <> " + none + ")", t.Values
+	hasValue := f.column + " <> " + none
+	if number, _ := t.Values[0].(int64); number > 0 && t.Operator != Less && t.Operator != LessOrEqual {
+		hasValue = f.column + " > " + none // The partial indexes of numbers have this form.
+	}
+	return "(" + f.column + comparisons[t.Operator] + "? AND " + hasValue + ")", t.Values
 }
 
 // positive returns the opposite of a negative term. On a field with several values, a negative term holds if no value matches that.

@@ -50,8 +50,8 @@ var transferList = listing[Transfer]{
 	table: "payments", key: "instance_key",
 	sorts: map[string]order{
 		"startedAt": {column: "started_at"}, "endedAt": {column: "ended_at"}, "changedAt": {column: "changed_at"}, "amount": {"amount_sorted", true},
-		"state": {"state", true}, "transactionId": {"transaction_id", true}, "payer": {"payer", true}, "payee": {"payee", true},
-		"currency": {prefixOf("currency"), true},
+		"state": {"state", true}, "transactionId": {sortedText("transaction_id"), true}, "payer": {sortedText("payer"), true},
+		"payee": {sortedText("payee"), true}, "currency": {prefixOf("currency"), true},
 	},
 	then:  map[string]order{"state": {column: "started_at"}, "currency": {column: "started_at"}},
 	first: "startedAt",
@@ -125,8 +125,8 @@ func (f *TransferFilter) condition() (c paymentCondition, err error) {
 		}
 	}
 	c.where("kind = ?", kind)
-	c.among("state", f.States)
-	c.hasOwnIndex = len(f.States) > 0 || f.Error != ""
+	c.inStates(kind, f.States...)
+	c.hasOwnIndex = f.Error != ""
 	for _, name := range []struct{ column, value string }{
 		{"transaction_id", f.TransactionID}, {"client_ref", f.ClientRef}, {"correlation_id", f.CorrelationID}, {"batch_id", f.BatchID}, {"", f.Reference},
 	} {
@@ -139,8 +139,11 @@ func (f *TransferFilter) condition() (c paymentCondition, err error) {
 		}
 	}
 	f.parties(&c)
-	c.equal("payer_fsp", f.PayerFSP)
-	c.equal("payee_fsp", f.PayeeFSP)
+	if f.PartyType != "" {
+		c.ofPartyType(kind, f.PartyType)
+	}
+	c.atInstitution(f.PayerFSP, "payer_fsp", "tenant")
+	c.atInstitution(f.PayeeFSP, "payee_fsp", "payee_tenant")
 	if f.Amount != "" {
 		amount := sortedAmount(f.Amount)
 		if amount == "" {

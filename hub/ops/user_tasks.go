@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 )
 
@@ -73,6 +74,16 @@ var userTaskList = listing[UserTask]{
 	columns: "key, instance_key, element_key, definition_key, process_id, version, element_id, state, assignee, candidate_groups, candidate_users, " +
 		"priority, due_at, follow_up_at, form_key, external_form, headers, created_at, ended_at",
 	table: "user_tasks", key: "key", sorts: map[string]order{"userTaskKey": {column: "key"}}, first: "userTaskKey",
+	groupings: []grouping{
+		{
+			column: sortedText("assignee"), sqlType: "TEXT", indexed: "1 = 1",
+			fields: []string{"assignee"}, orders: []string{"userTaskKey", "completionDate"},
+		},
+		{
+			column: sortedText(elementOf("definition_key", "element_id")), sqlType: "TEXT", indexed: "1 = 1",
+			fields: []string{"name", "elementId", "processDefinitionId", "processDefinitionKey"}, orders: []string{"userTaskKey"},
+		},
+	},
 	scan: func(r row, u *UserTask) error {
 		var groups, users string
 		err := r.Scan(&u.Key, &u.InstanceKey, &u.ElementKey, &u.DefinitionKey, &u.ProcessID, &u.Version, &u.ElementID, &u.State, &u.Assignee,
@@ -94,11 +105,19 @@ func candidates(kind string) *sublist {
 
 func taskName(o *outline, id string) any { return o.names[id] }
 
+// optionalTime is a column with an index, which has the rows without a value between the others.
+func optionalTime(column string) field {
+	f := field{column: column, optional: true}
+	for _, sign := range []string{" < 0", " > 0", " = 0"} {
+		f.parts = append(f.parts, part{where: column + sign, sortedBy: column})
+	}
+	return f
+}
+
 var userTaskFields = fields{
 	"userTaskKey": {column: "key"}, "state": {column: "state", is: texts}, "assignee": {column: "assignee", is: texts, masked: "assignee"},
 	"priority": {column: "priority", none: "-1"}, "creationDate": {column: "created_at"},
-	"completionDate": {column: "ended_at", optional: true},
-	"dueDate":        {column: "due_at", optional: true}, "followUpDate": {column: "follow_up_at", optional: true},
+	"completionDate": optionalTime("ended_at"), "dueDate": optionalTime("due_at"), "followUpDate": optionalTime("follow_up_at"),
 	"elementId": {column: "element_id", is: texts}, "elementInstanceKey": {column: "element_key"},
 	"processInstanceKey":  {column: "instance_key"},
 	"processDefinitionId": {column: "process_id", is: texts}, "processDefinitionKey": {column: "definition_key"}, "tenantId": tenant,
@@ -112,18 +131,25 @@ var userTaskFields = fields{
 
 // UserTasks lists the user tasks that match the terms.
 func (f Finder) UserTasks(ctx context.Context, t Terms, p Page) (_ List[UserTask], err error) {
-	areOpen := slices.ContainsFunc(t.All, excludesEndedTasks)
-	if p.Sort == "completionDate" { // Only ended tasks are many.
-		mayWalk := !areOpen && !p.Ascending && t.areOnlyOn("completionDate", "state")
-		if t, err = ownedTasks.narrow(ctx, f.store, t, mayWalk); err != nil {
-			return List[UserTask]{}, err
-		}
+	if slices.ContainsFunc(t.All, excludesEndedTasks) {
+		return find(ctx, f.store, openTasks(t, p), userTaskFields, t, p)
+	}
+	mayWalk := p.Sort == "completionDate" && !p.Ascending && t.areOnlyOn("completionDate", "state")
+	if t, err = ownedTasks.narrow(ctx, f.store, t, mayWalk); err != nil {
+		return List[UserTask]{}, err
+	}
+	return find(ctx, f.store, userTaskList, userTaskFields, t, p)
+}
+
+// openTasks lists the index user_tasks_open, which a cached plan uses only if the query has its condition.
+func openTasks(t Terms, p Page) listing[UserTask] {
+	query := "SELECT * FROM user_tasks WHERE state NOT IN ('COMPLETED', 'CANCELED')"
+	if p.Sort != "creationDate" && !slices.ContainsFunc(t.All, namesKeys) {
+		query += limitClause(math.MaxInt32) // Without it, a planner might search the index of the order, which has all tasks.
 	}
 	tasks := userTaskList
-	if areOpen { // A cached plan uses the index user_tasks_open only if the query has its condition.
-		tasks.table = "(SELECT * FROM user_tasks WHERE state NOT IN ('COMPLETED', 'CANCELED')) AS user_tasks"
-	}
-	return find(ctx, f.store, tasks, userTaskFields, t, p)
+	tasks.table, tasks.groupings = "("+query+") AS user_tasks", nil
+	return tasks
 }
 
 func excludesEndedTasks(t Term) bool {

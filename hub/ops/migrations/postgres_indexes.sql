@@ -20,3 +20,38 @@ CREATE INDEX instances_owner ON instances (substr(owner, 1, 64), started_at, key
 CREATE INDEX decision_instances_owner ON decision_instances (substr(owner, 1, 64), evaluated_at, key);
 CREATE INDEX user_tasks_owner ON user_tasks (substr(owner, 1, 64), ended_at, key);
 CREATE INDEX payments_ended ON payments (kind, ended_at, instance_key);
+
+-- A payment that succeeds at its own tenants has no entry in these; see selectivity.go.
+CREATE INDEX payments_tenant_failed ON payments (substr(tenant, 1, 64), kind, started_at, instance_key)
+    WHERE state || '' IN ('ABORTED', 'REJECTED');
+CREATE INDEX payments_payee_tenant_failed ON payments (substr(payee_tenant, 1, 64), kind, started_at, instance_key)
+    WHERE state || '' IN ('ABORTED', 'REJECTED');
+CREATE INDEX payments_payer_fsp ON payments (substr(payer_fsp, 1, 64), kind, started_at, instance_key) WHERE payer_fsp <> tenant;
+CREATE INDEX payments_payee_fsp ON payments (substr(payee_fsp, 1, 64), kind, started_at, instance_key) WHERE payee_fsp <> payee_tenant;
+
+-- The parts of lists; see parts.go. A payment and its instance get their entries once, when they end.
+CREATE INDEX payments_transaction ON payments (kind, substr(transaction_id, 1, 512), instance_key) WHERE ended_at > 0;
+CREATE INDEX payments_payer ON payments (kind, substr(payer, 1, 512), instance_key) WHERE ended_at > 0;
+CREATE INDEX payments_payee ON payments (kind, substr(payee, 1, 512), instance_key) WHERE ended_at > 0;
+CREATE INDEX instances_definition ON instances (definition_key, key) WHERE state <> 0;
+CREATE INDEX instances_definition_started ON instances (definition_key, started_at, key) WHERE state <> 0;
+CREATE INDEX instances_terminated_key ON instances (key) WHERE state = 2;
+CREATE INDEX instances_parent_element ON instances (parent_element_key, key) WHERE parent_element_key > 0;
+
+CREATE INDEX decision_instances_decision_key ON decision_instances (decision_key, key);
+CREATE INDEX decision_instances_decision_evaluation ON decision_instances (decision_key, evaluation_key, key);
+CREATE INDEX decision_instances_type ON decision_instances (decision_type, key);
+CREATE INDEX decision_instances_definition ON decision_instances (definition_key, key);
+CREATE INDEX decision_instances_instance_key ON decision_instances (instance_key, key);
+CREATE INDEX decision_instances_element ON decision_instances (element_key, key);
+CREATE INDEX decision_instances_failed ON decision_instances (key) WHERE failure <> '';
+CREATE INDEX decision_instances_failure ON decision_instances (substr(failure, 1, 512), key) WHERE failure <> '';
+
+CREATE INDEX user_tasks_origin ON user_tasks (substr((definition_key || ' ' || element_id), 1, 512), key);
+CREATE INDEX user_tasks_assignee ON user_tasks (substr(assignee, 1, 512), key);
+CREATE INDEX user_tasks_assignee_ended ON user_tasks (substr(assignee, 1, 512), ended_at, key);
+CREATE INDEX user_tasks_priority ON user_tasks (priority, key);
+CREATE INDEX user_tasks_due ON user_tasks (due_at, key);
+CREATE INDEX user_tasks_follow_up ON user_tasks (follow_up_at, key);
+CREATE INDEX user_tasks_created ON user_tasks (created_at, key);
+CREATE INDEX user_tasks_element ON user_tasks (element_key, key);
