@@ -246,19 +246,20 @@ const copyPayment = `
 func (s *sharedRows) checkGrowth(h *hub, server *ledgertest.Postgres, proxy *pgcount.Proxy, responses map[string]string) {
 	reads := slices.Sorted(maps.Keys(responses))
 	reads = slices.DeleteFunc(reads, func(read string) bool { return !strings.HasPrefix(responses[read], "200") })
-	s.compareRows(h, proxy, reads, 2000, func(from, to int) {
-		h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, from, to, s.values["transactionId"])))
+	s.compareRows(h, proxy, append(reads, s.listReads(h)...), 2000, func(from, to int) {
+		h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, from, to, s.values["transactionId"])+";"+addParts))
 	})
 }
 
-// keepOldestForRed makes the copies above a number redbank's payments in KES to red-shop, and deletes the others.
+// keepOldestForRed makes the copies above a number redbank's payments in KES to red-shop, of an old version, and deletes the others.
 const keepOldestForRed = `
 	CREATE TEMPORARY TABLE copies AS SELECT instance_key + 2000000000 - 100 * n AS key, n > %d AS is_kept
 		FROM payments, generate_series(1, 20000) AS n WHERE transaction_id = '%s';
 	UPDATE payments SET tenant = 'redbank', payee_tenant = 'redbank', currency = 'KES', payee = 'ACCOUNT_ID:red-shop'
 		WHERE instance_key IN (SELECT key FROM copies WHERE is_kept);
 	INSERT INTO payment_names SELECT 'red-shop', key, started_at FROM copies JOIN payments ON instance_key = key WHERE is_kept;
-	UPDATE instances SET owner = '=redbank' WHERE key IN (SELECT key FROM copies WHERE is_kept);
+	UPDATE instances SET owner = '=redbank', definition_key = 7 WHERE key IN (SELECT key FROM copies WHERE is_kept);
+	TRUNCATE decision_instances, user_tasks;
 	DELETE FROM copies WHERE is_kept;
 	DELETE FROM payments WHERE instance_key IN (SELECT key FROM copies);
 	DELETE FROM payment_names WHERE instance_key IN (SELECT key FROM copies);
@@ -278,6 +279,10 @@ const addParts = `
 	DROP TABLE ended;
 	ANALYZE`
 
+// abortSome aborts a third of greenbank's copies.
+const abortSome = `UPDATE payments SET state = 'ABORTED'
+	WHERE tenant = 'greenbank' AND correlation_id = 'c' || transaction_id AND instance_key % 3 = 0`
+
 // checkGrowthAfterTenant compares the reads of a tenant, a party and a currency with 11,000 old payments, after 900 and 9,000 newer ones.
 func (s *sharedRows) checkGrowthAfterTenant(h *hub, server *ledgertest.Postgres, proxy *pgcount.Proxy) {
 	const newer = 900
@@ -285,7 +290,13 @@ func (s *sharedRows) checkGrowthAfterTenant(h *hub, server *ledgertest.Postgres,
 		"operator: /api/v1/transfers?anyTenant=redbank",
 		"operator: /api/v1/transfers?currency=KES",
 		"operator: /api/v1/transfers?party=red-shop",
+		"operator: /api/v1/instances?processDefinitionKey=7",
 		"red key: /v1/payments",
+		"red key: /v1/payments?state=COMMITTED",
+		"red key: /v1/payments?state=ABORTED",
+		"red-shop key: /v1/payments?state=COMMITTED",
+		"red-operator: /api/v1/transfers?state=COMMITTED",
+		"red-operator: /api/v1/transfers?state=ABORTED,IN_DOUBT",
 		"red-shop key: /v1/payments",
 		"red-operator: /api/v1/transfers",
 		"red-operator: /api/v1/instances",
@@ -297,7 +308,7 @@ func (s *sharedRows) checkGrowthAfterTenant(h *hub, server *ledgertest.Postgres,
 	payment := s.values["transactionId"]
 	h.must(server.Exec(s.t.Context(), fmt.Sprintf(keepOldestForRed, 10*newer, payment)))
 	s.compareRows(h, proxy, reads, newer, func(from, to int) {
-		h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, from, to, payment)+";"+addParts))
+		h.must(server.Exec(s.t.Context(), fmt.Sprintf(copyPayment, from, to, payment)+";"+abortSome+";"+addParts))
 	})
 }
 
@@ -312,10 +323,13 @@ func (s *sharedRows) compareRows(h *hub, proxy *pgcount.Proxy, reads []string, c
 			request += recent
 		}
 		proxy.Take()
-		if got := s.get(h, caller, request); got.status != http.StatusOK {
+		got := s.get(h, caller, request)
+		if got.status != http.StatusOK {
 			s.t.Errorf("%s: %d %s", read, got.status, got.body)
 		}
-		return proxy.Take()
+		counts := proxy.Take()
+		counts.Rows -= totalOf(got.body)
+		return counts
 	}
 	addCopies(1, copies)
 	before := map[string]int{}
