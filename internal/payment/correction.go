@@ -242,6 +242,12 @@ func CheckCorrected(p *Payment, r Refund, others []Refund) *Rejection {
 // checkCorrected rejects a refund that needs money which corrections have taken from a leg.
 func checkCorrected(p *Payment, r Refund, others []Refund, paid money.Amount) *Rejection {
 	whole := p.refundParts(Refund{Amount: paid, Fees: r.Fees, ByRail: r.ByRail}, nil, paid)
+	earlier := sumOf(WithoutCorrections(others))
+	for _, fee := range p.side(Credit) {
+		if fee.Bearer == PayeeBears { // The payee no longer refunds the part of its fee that has gone back.
+			whole[PayeeLeg] -= earlier.Parts[fee.ID]
+		}
+	}
 	for _, l := range p.side(Credit) {
 		isCorrected := slices.ContainsFunc(others, func(other Refund) bool { return other.Leg == l.ID })
 		if !isCorrected || r.Parts[l.ID] == 0 {

@@ -284,7 +284,8 @@ func isShort(l *lineage.Lineage, r payment.Return) bool {
 	if r.State != payment.ReturnOpen {
 		return false
 	}
-	r.Confirmed, r.Shown = true, ""                                                                      // The approver of the confirmation sees the present holders.
+	// The approver of the confirmation sees the present holders.
+	r.Confirmed, r.Shown = true, ""
 	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r, Follows: true}, lineage.Policy{}) // It is not short while it waits.
 	return booking.State == payment.ReturnOpen
 }

@@ -246,3 +246,10 @@ func TestAWholeReversalAfterARefundTakesTheFeeAndOverdrawsNobody(t *testing.T) {
 	linked := w.unbook(2).at(0).Whereabouts().Linked
 	expect(t, "the amount of the undo", linked[len(linked)-1].Amount, usd(100))
 }
+
+func TestAFeeThatAReversalHasTakenIsNotRefundedAgain(t *testing.T) {
+	fee := legOf("fee", payment.Credit, "fee", 20)
+	fee.Bearer = payment.PayeeBears
+	l := pay("acme", "ann", fee).giveBack(25).correct(0, "position", 50).at(0)
+	expect(t, "what can be refunded", l.Most(Request{Kind: Refund}, partial), l.Unreturned())
+}
