@@ -186,7 +186,14 @@ func (w *world) takeRecallBack(booking string) (problem string) {
 	for _, h := range w.whereaboutsOf(booking).Held {
 		w.owners[booking].mayDebit[h.Account] = true
 		body := object{"to": rolePosition, "leg": h.Leg, "owed": h.Role == "payee" && w.funds(h.Account) < h.Amount.Amount}
-		problem += w.hub.act("/transfers/"+h.TransactionID+"/correct", body)
+		correct := func() string { return w.hub.act("/transfers/"+h.TransactionID+"/correct", body) }
+		refusal := correct()
+		if present := w.rail.id; strings.Contains(refusal, "add the rail again") {
+			w.restart(func() { w.rail.id = firstRail })
+			refusal = correct()
+			w.restart(func() { w.rail.id = present })
+		}
+		problem += refusal
 	}
 	return problem
 }
