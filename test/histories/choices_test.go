@@ -140,6 +140,9 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 		all = append(all, w.takeBackChoices(it, p, m)...)
 	}
 	switch {
+	case w.isTrue(m) && row != nil && row.undoes != nil && w.bookingOf(row.undoes) == nil: // A late notification may credit its deposit.
+		remember := func() { w.dismissed = append(w.dismissed, it) }
+		all = append(all, choice{offer: dismiss, when: afterAWhile, record: remember})
 	case w.isTrue(m):
 		all = append(all, choice{offer: dismiss, when: afterAWhile})
 	case m == nil || it.difference == nil:

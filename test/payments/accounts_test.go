@@ -39,7 +39,7 @@ func TestOperatorManagesLedgerAccounts(t *testing.T) {
 		run(openAda, 0, "DONE")
 		run(strings.Replace(openAda, "Ada", "Eve", 1), 1, "different details already exists")
 		run(strings.Replace(openAda, "ada-1", "eve-1", 1), 1, "belongs to the account ada-1")
-		run("account open eve-1 --tenant bluebank --holder Eve --currency USD --reason corrected", 0, "DONE")
+		run("account open eve-1 --tenant bluebank --holder Eve --currency USD --alias MSISDN:27710100002 --reason corrected", 0, "DONE")
 		run(strings.Replace(openAda, "bluebank", "nobank", 1), 1, "no built-in ledger")
 		run(fundAda+"--amount 100.00 --reference d-1 --by ann", 0, "DONE")
 		run(fundAda+"--amount 100 --reference d-1 --by bob", 0, "DONE")

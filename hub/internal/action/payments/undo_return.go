@@ -87,7 +87,8 @@ func (k *Kinds) planRedo(ctx context.Context, undoing *payment.Payment, reason s
 		return action.Plan{}, err
 	}
 	for _, r := range original.Original.Returns {
-		if r.IsUndone() && r.MovedTo == t.TransactionID {
+		isOpenAgain := r.State == payment.ReturnOpen && slices.Contains(r.Undone, t.Relink.Booking) // Its exception may be dismissed.
+		if isOpenAgain || r.IsUndone() && r.MovedTo == t.TransactionID {
 			report := ReturnReport{Reason: reason, Payment: t.ReturnOf, ReturnID: r.ID, Amount: r.Amount.Decimal()}
 			plan, err := k.planReturn(ctx, action.Caller{}, report)
 			plan.Details.Decision = decideRedoReturn
