@@ -40,6 +40,9 @@ var risks = map[outcome]string{
 // freesRow reports whether the payee has none of the payment's money, and will get none.
 func (o outcome) freesRow() bool { return o == outcomeVoid || o == outcomeReturned }
 
+// paysPayee reports whether the payee has some of the payment's money, or is about to get it.
+func (o outcome) paysPayee() bool { return o == outcomeStanding || o == outcomeReturnedInPart }
+
 func outcomeOf(p *payment.Payment) outcome {
 	switch {
 	case p == nil:

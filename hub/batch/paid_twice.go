@@ -107,7 +107,7 @@ func findEarlierAttempt(ctx context.Context, engine Engine, retry *payment.Payme
 		if err != nil {
 			return repeats{}, err
 		}
-		if outcomeOf(earlier) == outcomeStanding {
+		if outcomeOf(earlier).paysPayee() {
 			return repeats{batch: earlier.Terms.BatchID}, nil
 		}
 	}
