@@ -28,9 +28,14 @@ func (s Service) passToHolder(ctx context.Context, p *payment.Payment, r payment
 		return open, nil
 	}
 	r.Operation = o.Reference
+	matched := payment.Booking{State: payment.ReturnMatched, TransactionID: id}
+	if known := payment.FindReturn(holder, r); known != nil && !known.IsByRail() { // The rail confirms what an operator has recorded there.
+		_, err = s.Report(ctx, holder, r, "")
+		return matched, err
+	}
 	r.Booking = payment.OpenReturn("the rail has reported it for the duplicate %s. If that is this payment's money, "+
 		"report the return here with the same id and amount", p.Terms.TransactionID)
-	return payment.Booking{State: payment.ReturnMatched, TransactionID: id}, s.noteOpen(ctx, holder, r)
+	return matched, s.noteOpen(ctx, holder, r)
 }
 
 // noteOpen adds an open return to a payment, unless that has the report.
