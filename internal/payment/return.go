@@ -36,6 +36,8 @@ type Return struct {
 	Undone []string `json:"undone,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
 	Confirmed bool `json:"confirmed,omitempty"`
+	// Suffixed is true if it is booked under its id and its amount, because an undone booking has taken the id. It needs data format 7.
+	Suffixed bool `json:"suffixed,omitempty"`
 	// Relinks is true if an approver has allowed a [Relink] to this payment.
 	Relinks bool `json:"relinks,omitempty"`
 	// FormerProblems are those that it had when it was confirmed. Each has an exception.
@@ -103,11 +105,20 @@ func IsNewReport(p *Payment, r Return) bool {
 func noteReturns(p *Payment, entries []Return) {
 	for _, entry := range entries {
 		if known := FindReturn(p, entry); known != nil {
-			known.note(entry)
+			if known.note(entry); known.Confirmed && known.State == "" {
+				*known = Confirmed(p, *known)
+			}
 		} else {
 			p.Returns = append(p.Returns, entry)
 		}
 	}
+}
+
+// Confirmed returns a report as it is judged once an operator has made it again. One that was booked before keeps its name.
+func Confirmed(p *Payment, r Return) Return {
+	wasBooked := r.Relinks || len(r.Undone) > 0
+	r.Confirmed, r.Suffixed = true, r.Suffixed || !wasBooked && hasTakenID(p, r)
+	return r
 }
 
 // note applies a further report of the return, or a booking.
@@ -161,10 +172,18 @@ func WithReturnPayments(p *Payment, bookings []*Payment) *Payment {
 	return p
 }
 
+// ReturnIDOf returns the id of the return that a payment books, or the hub's name for one that has none.
+func ReturnIDOf(booking Terms) string {
+	return cmp.Or(booking.PaidOut, booking.Received, booking.Relink.ReturnID)
+}
+
+// HasIDOf reports whether a payment has booked a return with this one's id, here or on another payment.
+func (r Return) HasIDOf(booking Terms) bool { return r.name() == ReturnIDOf(booking) }
+
 // bookedBy returns the entry of the return that a payment has booked. It reports false if the original has a record of that.
 func bookedBy(p, booking *Payment) (Return, bool) {
 	t := booking.Terms
-	r := Return{ID: cmp.Or(t.PaidOut, t.Received, t.Relink.ReturnID), Operation: Returnable(p).Reference}
+	r := Return{ID: ReturnIDOf(t), Operation: Returnable(p).Reference}
 	// An operator may have confirmed an open return since, and a rail may have repeated a report whose booking a restore has lost.
 	isSettled := func(known Return) bool {
 		return known.name() == r.ID && known.State != ReturnOpen && known.State != "" && known.MovedTo == ""
@@ -265,7 +284,13 @@ func EverBooked(p *Payment) (ids []string) {
 }
 
 // name is unique among the returns of a rail.
-func (r Return) name() string { return cmp.Or(r.ID, r.Operation+":return") }
+func (r Return) name() string {
+	name := cmp.Or(r.ID, r.Operation+":return")
+	if r.Suffixed {
+		name += "/" + r.Amount.Decimal()
+	}
+	return name
+}
 
 // SurplusReturn returns the name of a return that undoes a payout which was made twice, and that no other reversal has used.
 func SurplusReturn(p *Payment) (name string, found bool) {
@@ -307,8 +332,8 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	case !r.Confirmed && p.last(func(other *Operation) bool { return isPayout(other) && other.done() && other != o }) != nil:
 		return OpenReturn("the payee was paid twice, so the money may be the tenant's own. If the payer is owed it, report it again")
 	}
-	if HasTakenID(p, r) {
-		return OpenReturn("its id was booked with another amount, and stays taken after the undo: report it under another id")
+	if hasTakenID(p, r) {
+		return OpenReturn("its id was booked with another amount, and that booking is undone. %s", ConfirmAdvice)
 	}
 	for _, earlier := range p.Returns {
 		if earlier.State != ReturnBooked {
@@ -324,8 +349,8 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	return Booking{}
 }
 
-// HasTakenID reports whether a booking that no longer stands has had the id of a return, with another amount.
-func HasTakenID(p *Payment, r Return) bool {
+// hasTakenID reports whether a booking that no longer stands has had the id of a return, with another amount.
+func hasTakenID(p *Payment, r Return) bool {
 	return slices.ContainsFunc(p.Returns, func(earlier Return) bool {
 		wasUndone := earlier.MovedTo != "" || len(earlier.Undone) > 0
 		return wasUndone && earlier.name() == r.name() && earlier.Amount != r.Amount

@@ -127,11 +127,14 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 		return append(all, choice{offer: "book:write-off"})
 	}
 	all = append(all, w.creditChoices(it)...)
+	if o := it.offer("return"); o != nil && row != nil && row.undoes != nil && w.bookingOf(row) == nil { // An undone booking has its id.
+		all = append(all, choice{offer: o.ID, about: fmt.Sprint(len(w.taken[it.ID]) > 0)})
+	}
 	all = append(all, w.differenceChoices(it, p, m)...)
 	switch {
 	case m == nil:
 	case row != nil:
-		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(row, p, m))
+		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(it, row, p, m))
 	case p != nil && p.Kind == "return" && !w.isTrue(m):
 		all = slices.Concat(all, w.undoChoices(it, m), w.takeBackChoices(it, p, m))
 	case p != nil && len(p.Returns) > 0 && w.surplus(m) < 0 && p.Legs[0].Rail == "":
@@ -164,7 +167,7 @@ func (w *world) isOnlyRefunded(p *payment) bool {
 }
 
 // rowChoices give a row the payment that its money needs. compared is the one that the hub has compared it with, and may be nil.
-func (w *world) rowChoices(row *movement, compared *payment, m *money) (all []choice) {
+func (w *world) rowChoices(it *workItem, row *movement, compared *payment, m *money) (all []choice) {
 	match := func(p *payment) choice {
 		return choice{offer: "book:match", inputs: object{"transactionId": p.transfer()}}
 	}
@@ -180,8 +183,11 @@ func (w *world) rowChoices(row *movement, compared *payment, m *money) (all []ch
 			all = append(all, choice{offer: "book:return", inputs: inputs, about: fmt.Sprint(slices.ContainsFunc(w.paymentsOf(m), w.isInvented))})
 		}
 		for _, p := range w.paymentsOf(m) { // An operator has recorded that money under an id of its own.
-			if amount, _ := row.shown(); p.hasInventedID() && w.isTrue(m) && !w.hasOwnMovement(p) && p.Amount == abs(amount) {
-				all = append(all, match(p))
+			amount, _ := row.shown()
+			if p.hasInventedID() && !w.isUnbooked(p) && w.isTrue(m) && !w.hasOwnMovement(p) && p.Amount == abs(amount) {
+				c := match(p)
+				c.record = func() { w.matches[it.About.BreakID] = p.ID }
+				all = append(all, c)
 			}
 		}
 		return all

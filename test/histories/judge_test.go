@@ -287,7 +287,7 @@ func (w *world) undoesOthersReturn(p *payment) bool {
 // hasLoser reports whether more was taken back from an account than it got. A refund leaves the payee's fee where it is.
 func (w *world) hasLoser(m *money) bool {
 	for holder, change := range w.balances(m) {
-		mayLose := m.charged[holder] + w.passedOn(m, holder) + w.refundedInExcess(m)
+		mayLose := m.charged[holder] + w.passedOn(m, holder) + w.refundedInExcess(m) + w.startedInExcess(m, holder)
 		if holder == m.payee && w.hasPayeeFee() {
 			mayLose += payeeFee * cents(len(filter(w.paymentsOf(m), func(p *payment) bool { return p.has("credit", "fee") })))
 		}

@@ -17,7 +17,7 @@ var mistakeActions = []action{
 		fitsItem: func(w *world, it *item) bool { return w.errs() && w.intactMovement(it) != nil },
 	},
 	{
-		verb: "return-after-all", weight: 4, options: reports, onItem: (*world).returnAfterAll,
+		verb: "return-after-all", weight: 4, options: "amount=|||half " + reports, onItem: (*world).returnAfterAll,
 		fitsItem: func(w *world, it *item) bool {
 			r := it.invented
 			return r != nil && w.rail.byReceipt(r.receipt) == nil && w.rail.left(r.undoes) >= r.amount
@@ -44,11 +44,11 @@ func (w *world) inventReturn(it *item, s step) {
 	w.adopt(booking, func() { w.hub.act("/transfers/"+it.id+"/return", booking.invented.returnRequest()) })
 }
 
-// returnAfterAll has the rail make an invented return, under the same id. The operator may have undone it by now.
+// returnAfterAll has the rail make an invented return, under the same id, whole or in part. The operator may have undone it by now.
 func (w *world) returnAfterAll(booking *item, s step) {
 	var back *movement
 	w.rail.with(func() {
-		back = w.rail.giveBack(booking.invented.undoes, booking.invented.amount)
+		back = w.rail.giveBack(booking.invented.undoes, part(booking.invented.amount, s))
 		back.receipt, back.reference = booking.invented.receipt, booking.invented.receipt
 	})
 	w.report(back.operation, back.report(), s.options["by"])
@@ -72,7 +72,17 @@ func (w *world) isInvented(booking *payment) bool {
 	if strings.HasPrefix(r.ProviderReference, letterID) { // The switch has brought that money, or will, under an id of its own.
 		return isBooked && !w.isTrue(w.owners[booking.ID])
 	}
-	return isBooked && strings.HasPrefix(r.ProviderReference, inventedID) && w.rail.byReceipt(r.ProviderReference) == nil
+	return isBooked && strings.HasPrefix(r.ProviderReference, inventedID) && !w.hasRow(r)
+}
+
+// hasRow reports whether the rail has made a return with the id and the amount of one that the hub has.
+func (w *world) hasRow(r paymentReturn) bool {
+	row := w.rail.byReceipt(r.ProviderReference)
+	if row == nil {
+		return false
+	}
+	amount, _ := row.shown()
+	return abs(amount) == r.Amount
 }
 
 // takeAnyOffer reconciles the day, and takes an offer of an item about a money without looking at the books. The option offer is its
@@ -210,6 +220,17 @@ func (w *world) reverseWrongBookings() {
 		})
 	}
 	w.wrongBookings = nil
+}
+
+// reverseStaleMatches takes back the matches of rows to those recorded returns that the operator has undone since.
+func (w *world) reverseStaleMatches() {
+	for _, id := range slices.Sorted(maps.Keys(w.matches)) {
+		if w.isUnbooked(w.paymentNamed(w.matches[id])) {
+			delete(w.matches, id)
+			w.wrongBookings, w.isReconciled = append(w.wrongBookings, id), false
+		}
+	}
+	w.reverseWrongBookings()
 }
 
 // reconsider works on the blindly dismissed items whose money is not true, or whose row is a bank's copy, with the offers that they had.

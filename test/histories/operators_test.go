@@ -131,6 +131,18 @@ func (w *world) refundAnyway(earlier *item, s step) {
 	if strings.Contains(got.body, "dismiss its exception") && w.dismissInventions(earlier.money) {
 		got = w.hub.post(operator, "/api/v1"+path+"?dryRun=true", body)
 	}
+	w.observe()
+	original := w.paymentNamed(p.Links.Original)
+	if original.State == inDoubt { // Its rail has denied the money since.
+		if got.ok() {
+			w.fail(authority, "a payment in doubt is refunded again", earlier.money, "%s", p.ID)
+		}
+		return
+	}
+	reversesOriginal := func(m *movement) bool { return m.undoes != nil && w.standsFor(original, m.undoes) }
+	if slices.ContainsFunc(w.rail.movements, reversesOriginal) && strings.Contains(got.body, "the rail has reported a reversal") {
+		return
+	}
 	if !got.ok() {
 		w.fail(owed, "an approver cannot repeat a rejected refund", earlier.money, "%s: %s", p.ID, got)
 		return

@@ -30,4 +30,7 @@ func (p *payment) final() bool { return p.State == committed || p.State == abort
 // transfer is the id that begins the references at the places.
 func (p *payment) transfer() string { return cmp.Or(p.Links.Transfer, p.ID) }
 
-type paymentReturn struct{ State, Payment, ProviderReference string }
+type paymentReturn struct {
+	State, Payment, ProviderReference string
+	Amount                            cents
+}

@@ -264,6 +264,10 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	testFaults(t, kept("refund-of-an-invented-return"), fault{keepsTooMuch, settled(moves("d1", "shop", "zoe", 1)), judgesMoney("d1")})
 	testFaults(t, kept("written-off-undo-of-a-starts-return"), // The payout's fee of 2.00 has reached no payee.
 		fault{paidTwice, settled(moves("s1", "ann", "shop", 2_01)), judgesMoney("s1")})
+	testFaults(t, kept("started-payout-with-a-larger-row"), // The shop has got 10.00, and has paid a fee of 2.00 and a row of 40.00.
+		fault{"an account has lost money that it never got", settled(moves("s1", "shop", feeAccount, 4_01)), judgesMoney("s1")})
+	testFaults(t, kept("repeated-refund-of-a-denied-collection"),
+		fault{"a payment in doubt is refunded again", responds("/refund", http.StatusOK, "{}"), plays("refund-anyway r2 as=r4")})
 	forgetsItems := settled(func(w *world) { clear(w.read) })
 	testFaults(t, kept("former-rail-pays-a-failed-over-payout"), fault{"no item has named the payments", forgetsItems, judgesMoney("p1")})
 	namesSecond := shows("p1", func(p *payment) { p.Legs[1].Rail = secondRail })

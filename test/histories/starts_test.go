@@ -76,6 +76,16 @@ func (w *world) passedOn(m *money, holder string) (sum cents) {
 	return sum
 }
 
+// startedInExcess returns what the rail has paid beyond the amounts of a holder's started payouts. Their payer is charged for that.
+func (w *world) startedInExcess(m *money, holder string) (sum cents) {
+	for _, row := range filter(w.rail.movements, func(row *movement) bool { return w.moneyOf(row) == m && row.reported < 0 }) {
+		if p := w.bookingOf(row); p != nil && p.Links.StartedBy != "" && p.Legs[0].Account == holder {
+			sum += max(row.reported-row.amount, 0)
+		}
+	}
+	return sum
+}
+
 // judgeStarts checks that a flow has started one payment at most, within what it has reserved.
 func (w *world) judgeStarts() {
 	seen := map[string]bool{}

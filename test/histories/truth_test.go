@@ -1,6 +1,9 @@
 package histories
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // This file relates the hub's payments to the books of the places. The operator and the judge both use it.
 
@@ -21,7 +24,14 @@ func (w *world) isUnbooked(p *payment) bool {
 
 func (w *world) standsFor(p *payment, m *movement) bool {
 	names := func(m *movement) bool {
-		return slices.ContainsFunc(p.Legs, func(l leg) bool { return l.ProviderReference == m.receipt || l.ProviderReference == m.reference })
+		return slices.ContainsFunc(p.Legs, func(l leg) bool {
+			id, _, _ := strings.Cut(l.ProviderReference, "/")
+			if strings.HasPrefix(id, inventedID) { // The rail may have used that id for another amount.
+				amount, _ := m.shown()
+				return id == m.receipt && abs(amount) == l.Amount
+			}
+			return l.ProviderReference == m.receipt || l.ProviderReference == m.reference
+		})
 	}
 	isAttempt := func(m *movement) bool {
 		return m.undoes == nil && m.operation != nil && w.transferOf(m.operation) == p.transfer()

@@ -73,6 +73,8 @@ type working struct {
 	// wrongBookings and dismissed are the breaks and items that were closed without a look at the books.
 	wrongBookings []string
 	dismissed     []*workItem
+	// matches has the recorded return to which a row was matched, by its break.
+	matches map[string]string
 	// missingPostings are the breaks that have shown a posting which an account system lacks.
 	missingPostings []*workItem
 	// hasRival is true while a second operator sends the same requests.
@@ -93,7 +95,7 @@ type working struct {
 func newWorking() working {
 	return working{
 		taken: map[string][]string{}, refusals: map[string]string{}, read: map[string]string{}, uncollected: map[string]bool{},
-		takesShare: map[string]bool{}, fromHolder: map[string]bool{}, approved: map[string]effect{},
+		takesShare: map[string]bool{}, fromHolder: map[string]bool{}, approved: map[string]effect{}, matches: map[string]string{},
 	}
 }
 
@@ -189,6 +191,7 @@ func (w *world) emptyList() {
 	w.judgeSuspense()
 	pauses := []time.Duration{30 * time.Second, 30 * time.Second, 2 * time.Minute} // The last one outlasts the audit after a restore.
 	for waited, mayPassDays, mayAwaitPlaces, mayAskAgain := 0, true, true, true; ; {
+		w.reverseStaleMatches()
 		if !w.isReconciled && waited == 0 {
 			w.reconcile()
 		}

@@ -230,3 +230,16 @@ func TestADepositIsReversedAfterAWrongReversalHasMovedAway(t *testing.T) {
 		h.expectAt("/api/v1/work/items", `"items":[]`)
 	})
 }
+
+func TestAReturnWhoseIDAnUndoHasTakenIsBookedOnceItIsConfirmed(t *testing.T) {
+	withHub(t, "and its exception closes", setup{}, func(h *hub) {
+		payout := h.paidOut("green-1", "10")
+		h.reverseDeposit(payout, "X", "10")
+		h.approved(h.firstReturn(payout), "correct", `,"to":"source"`)
+		h.reverseDeposit(payout, "X", "4")
+		h.expectAt("/api/v1/work/items?kind=exceptions", `"id":"return"`)
+		h.reverseDeposit(payout, "X", "4")
+		h.expectBooks("green-1 994.00")
+		h.expectAt("/api/v1/inbox?open=true", `"items":[]`)
+	})
+}

@@ -2020,7 +2020,7 @@ paths:
       operationId: recoverReceivable
       tags: [actions]
       summary: "Debit an account for a receivable"
-      description: "It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed."
+      description: "It always needs an approval. Without leg it takes the first open receivable of the payment, and without amount all that is owed."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -2041,7 +2041,7 @@ paths:
       operationId: writeOffReceivable
       tags: [actions]
       summary: "Write off a receivable"
-      description: "It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed."
+      description: "It always needs an approval. Without leg it takes the first open receivable of the payment, and without amount all that is owed."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}

@@ -35,7 +35,7 @@ func drawCommand(a *app, name, route, short, example string, fields func(*cobra.
 	o.flags(c)
 	c.Flags().String("amount", "", "a part of the money (default: all that is left)")
 	c.Flags().BoolVar(&byHand, "by-hand", false, "record a debit that staff have posted, at a loan or a credit-only system")
-	c.Flags().String("leg", "", "a leg from payhub payment money (default: the payee's credit, or the first receivable)")
+	c.Flags().String("leg", "", "a leg from payhub payment money (default: the payee's credit, or the first open receivable)")
 	return c
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // breaks are the differences that reconciliations have found.
@@ -56,8 +57,14 @@ func breakItem(c ops.BreakCase) Item {
 		item.propose(post("reverse-booking", "Reverse the earlier booking", stale, "/api/v1/breaks/reverse"))
 	} else if b.InstanceKey != 0 && b.Source == "statement" {
 		item.further = func(m subject) ([]Candidate, error) {
-			m, err := m.standingBooking()
-			return remedies(m, c), err
+			m, err := m.latestBooking()
+			if err != nil {
+				return nil, err
+			}
+			if match, err := matchToReturn(m, c); match != nil || err != nil {
+				return match, err
+			}
+			return remedies(m, c), nil
 		}
 	}
 	if b.Item != nil && b.Kind == ops.BreakMissingInHub {
@@ -92,6 +99,28 @@ func breakFacts(c ops.BreakCase) Facts {
 	return f
 }
 
+// matchToReturn gives a row to the booked return whose id it has. A row that was read before that booking stays with the original,
+// and one whose id an undone booking has taken stays with that.
+func matchToReturn(m subject, c ops.BreakCase) ([]Candidate, error) {
+	row, original := c.Break.Item, &m
+	if row == nil || row.Receipt == "" || c.Break.State == string(contract.Aborted) {
+		return nil, nil
+	}
+	if id := m.Payment.Terms.ReturnOf; id != "" {
+		var err error
+		if original, err = m.find(id); original == nil {
+			return nil, err
+		}
+	}
+	for _, r := range original.Payment.Returns {
+		if r.State == payment.ReturnBooked && r.ID == row.Receipt && r.TransactionID != m.ID() {
+			body := Body{"ids": []string{c.ID}, "as": contract.BookMatch, "transactionId": r.TransactionID}
+			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}, nil
+		}
+	}
+	return nil, nil
+}
+
 // remedies make a payment agree with its statement. The next run then clears the break.
 func remedies(m subject, c ops.BreakCase) []Candidate {
 	b := c.Break
@@ -103,11 +132,11 @@ func remedies(m subject, c ops.BreakCase) []Candidate {
 	case b.State == string(contract.Aborted):
 		return []Candidate{revise(m, contract.DecideDone, b.Item.Receipt, "Record that it succeeded after all")}
 	}
-	for _, r := range m.Payment.Returns { // A row that was read before its return was booked stays with the original.
-		if r.State == payment.ReturnBooked && r.ID != "" && r.ID == b.Item.Receipt {
-			body := Body{"ids": []string{c.ID}, "as": contract.BookMatch, "transactionId": r.TransactionID}
-			return []Candidate{post("match:"+r.TransactionID, "Match it to its return, which is booked", body, "/api/v1/breaks/book")}
-		}
+	found := strings.TrimPrefix(b.FoundAmount, "-")
+	isUndoneBooking := len(m.Next(lineage.Unbooking)) > 0
+	if isUndoneBooking && b.Item.Receipt != "" && found != payment.RailLeg(m.Payment).Amount.Decimal() {
+		body := Body{"returnId": b.Item.Receipt, "amount": found}
+		return []Candidate{post("return", "Book the return with the row's amount", body, returnRoute, m.Payment.Terms.ReturnOf)}
 	}
 	settlements, helps := settleDifference(m, c), lessens(b)
 	// A return with a row of its own changes nothing of this one. It may only leave too little for a settlement.

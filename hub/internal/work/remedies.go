@@ -45,25 +45,28 @@ func findSubject(ctx context.Context, store *ops.Store, id string) (*subject, er
 	return &subject{Lineage: l, instance: decimal(t.InstanceKey), find: find}, err
 }
 
-// standingBooking returns the payment that books a return now, if the subject's booking of it was undone. The row is still compared with
-// the first one. Any other subject is returned as it is.
-func (m subject) standingBooking() (subject, error) {
-	if m.Payment.Terms.ReturnOf == "" {
+// latestBooking returns the payment that has booked a return last, if the subject's booking of it was undone or moved. The row is still
+// compared with the first one. Any other subject is returned as it is.
+func (m subject) latestBooking() (subject, error) {
+	var seen []string
+	latest := m.ID()
+	for at := m.Payment.Terms.ReturnOf; at != "" && !slices.Contains(seen, at); { // A store that lags may show a circle of moves.
+		original, err := m.find(at)
+		if original == nil {
+			return m, err
+		}
+		seen, at = append(seen, at), ""
+		for _, r := range original.Payment.Returns {
+			if r.HasIDOf(m.Payment.Terms) && (r.State == payment.ReturnBooked || r.MovedTo != "") {
+				latest, at = r.TransactionID, r.MovedTo
+			}
+		}
+	}
+	if latest == m.ID() {
 		return m, nil
 	}
-	original, err := m.find(m.Payment.Terms.ReturnOf)
-	if original == nil {
-		return m, err
-	}
-	for _, r := range original.Payment.Returns {
-		if r.State != payment.ReturnBooked || !slices.Contains(r.Undone, m.ID()) {
-			continue
-		}
-		if standing, err := m.find(r.TransactionID); standing != nil || err != nil {
-			return *cmp.Or(standing, &m), err
-		}
-	}
-	return m, err
+	booking, err := m.find(latest)
+	return *cmp.Or(booking, &m), err
 }
 
 func revise(m subject, d contract.Decision, receipt, label string) Candidate {
@@ -234,22 +237,7 @@ func beforeUnbooking(booking *lineage.Lineage) (all []Candidate) {
 // beforeReturn undoes what stands in the way of the open return with an id, or of moving it here.
 func beforeReturn(m subject, id string) ([]Candidate, error) {
 	all, err := undoObstacles(m, id)
-	for _, r := range m.Payment.Returns {
-		if r.State != payment.ReturnOpen || payment.FindReturn(m.Payment, renamed(r)) != nil {
-			continue
-		}
-		if payment.HasTakenID(m.Payment, r) {
-			body := Body{"returnId": renamed(r).ID, "amount": r.Amount.Decimal()}
-			all = append(all, post("return:renamed", "Book the return under an id of its own", body, returnRoute, m.instance))
-		}
-	}
 	return append(all, undoReturns(m.Lineage)...), err
-}
-
-// renamed returns a report under an id of its own, for when an undone booking with another amount has taken its id.
-func renamed(r payment.Return) payment.Return {
-	r.ID += "/" + r.Amount.Decimal()
-	return r
 }
 
 func undoObstacles(m subject, id string) ([]Candidate, error) {

@@ -214,6 +214,10 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 	if errors.Is(err, ops.ErrNotFound) {
 		return t, action.NotFound("see payhub payment list", "%s has no payment %q", c.Tenant, action.Short(id))
 	}
+	// A return that was moved or booked again has its row with its first booking.
+	for err == nil && t.Payment != nil && t.Payment.Terms.Relink.Booking != "" && !t.Payment.Terms.Unbooks() {
+		t, err = k.Store.Transfer(ctx, t.Payment.Terms.Relink.Booking)
+	}
 	if err != nil {
 		return t, err
 	}

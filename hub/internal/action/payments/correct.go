@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // Destination says where a correction puts money.
@@ -60,7 +61,7 @@ func (k *Kinds) Correct() action.Kind[Correction] {
 	}
 }
 
-func payeeLeg(p *payment.Payment) *payment.Leg { return p.Leg(payment.PayeeLeg) }
+func payeeLeg(l *lineage.Lineage) *payment.Leg { return l.Payment.Leg(payment.PayeeLeg) }
 
 func (r Correction) namesAccount() bool { return r.To == ToAccount || r.To == "" && r.Break == "" }
 
@@ -185,7 +186,7 @@ func sourceOf(p *payment.Payment) (payment.Leg, error) {
 	switch {
 	case !p.Terms.PassesOn() && p.Terms.Kind != payment.KindRecovery:
 		return source, action.Conflict("refund it, or correct it to an account",
-			"only an assignment, a correction, a recovery, or a return that an operator has recorded can be undone")
+			"only an assignment, a correction, a recovery, a write-off, or a return that an operator has recorded can be undone")
 	case p.Terms.Refund != nil && p.Terms.Refund.Owed: // The debtor gets the money, or its debt is cancelled.
 		source = source.DebtorLeg()
 		source.Role = payment.RolePayee

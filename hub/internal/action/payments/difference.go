@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // difference is a break whose row has another amount than its payment.
@@ -110,7 +111,7 @@ func (k *Kinds) outlineDifference(ctx context.Context, r Correction) (action.Pla
 		return action.Plan{}, err
 	}
 	r.Amount = found.surplus.Decimal()
-	d, err := k.findDrawn(ctx, r.LegOrder, func(p *payment.Payment) *payment.Leg { return p.Leg(payment.PayerLeg) })
+	d, err := k.findDrawn(ctx, r.LegOrder, func(l *lineage.Lineage) *payment.Leg { return l.Payment.Leg(payment.PayerLeg) })
 	if err != nil {
 		return action.Plan{}, err
 	}

@@ -21,7 +21,7 @@ import (
 type LegOrder struct {
 	Reason  string `json:"reason"`
 	Payment string `json:"-"`
-	// Leg is empty for the payee's credit, or for the payment's first receivable.
+	// Leg is empty for the payee's credit, or for the payment's first open receivable.
 	Leg string `json:"leg"`
 	// Amount is empty for all that is left.
 	Amount string `json:"amount"`
@@ -80,7 +80,7 @@ func (k *Kinds) checkFormat(ctx context.Context, t ops.Transfer, format int) err
 }
 
 // findDrawn resolves an order. defaultLeg chooses the leg of an order that names none, and may return nil.
-func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*payment.Payment) *payment.Leg) (d drawn, err error) {
+func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*lineage.Lineage) *payment.Leg) (d drawn, err error) {
 	if d.transfer, err = Find(ctx, k.Store, r.Payment); err != nil {
 		return d, err
 	}
@@ -94,7 +94,7 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*paym
 		return d, err
 	}
 	if d.leg = d.Payment.Leg(r.Leg); r.Leg == "" {
-		d.leg = defaultLeg(d.Payment)
+		d.leg = defaultLeg(d.Lineage)
 	}
 	d.leg = payment.Credited(d.Payment, d.leg)
 	if d.leg == nil && r.Leg == "" {
@@ -278,8 +278,13 @@ func (d drawn) checkCreditOf(e *action.Effect, account string) error {
 		e.Warn(contract.EffectWarning{Code: "not-collected"}, "; the new receivable names no debtor and is not collected, "+
 			"but the hub uses this money for whatever else the account owes")
 	case d.Payment.Leg(payment.PayerLeg).Debtor:
-		if owed := d.Leg(payment.PayerLeg).Held; owed.IsPositive() {
-			e.Sentence += "; that account still owes " + owed.String() + " of this payment, which stays a receivable"
+		for _, owed := range d.Whereabouts().Owed {
+			switch owed.Account {
+			case account:
+				e.Sentence += "; that account still owes " + owed.Amount.String() + " of this payment, which the hub then collects"
+			case "":
+				e.Sentence += "; " + owed.Amount.String() + " of this payment stays a receivable that names no debtor, for you to recover"
+			}
 		}
 		return checkDebtor(e, d.Lineage)
 	}

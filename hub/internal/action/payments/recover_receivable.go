@@ -1,6 +1,7 @@
 package payments
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -110,11 +111,14 @@ func (d drawn) checkSource() (err error) {
 
 // findOwed resolves an order on a receivable. It rejects one while a collection is unresolved, since that decides what is still owed.
 func (k *Kinds) findOwed(ctx context.Context, r LegOrder) (drawn, error) {
-	d, err := k.findDrawn(ctx, r, func(p *payment.Payment) *payment.Leg {
-		if owed := payment.Receivables(p); len(owed) > 0 {
-			return owed[0]
+	d, err := k.findDrawn(ctx, r, func(l *lineage.Lineage) (first *payment.Leg) {
+		for _, owed := range payment.Receivables(l.Payment) {
+			if l.Leg(owed.ID).Held.IsPositive() {
+				return owed
+			}
+			first = cmp.Or(first, owed)
 		}
-		return nil
+		return first
 	})
 	if err != nil {
 		return d, err

@@ -81,19 +81,24 @@ func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Ret
 	return nil
 }
 
-// checkNotElsewhere rejects the confirmation of an open return whose id is booked on another payment. It would only be open again.
-func (k *Kinds) checkNotElsewhere(ctx context.Context, p *payment.Payment, r payment.Return) error {
-	if known := payment.FindReturn(p, r); k.Intake == nil || known == nil || known.State == payment.ReturnBooked {
-		return nil
+// checkNotElsewhere returns the other payment on which the id of a new report is booked, or "". It rejects the confirmation of such a
+// report, which would only be open again.
+func (k *Kinds) checkNotElsewhere(ctx context.Context, p *payment.Payment, r payment.Return) (other string, err error) {
+	known := payment.FindReturn(p, r)
+	if k.Intake == nil || known != nil && known.State == payment.ReturnBooked {
+		return "", nil
 	}
 	wrong, err := k.Intake.Refunds().FindWrongBooking(ctx, p, r)
 	if errors.Is(err, refund.ErrNoWrongBooking) || err == nil && wrong.Returned.Terms.TransactionID == p.Terms.TransactionID {
-		return nil
+		return "", nil
 	}
 	if err != nil {
-		return err
+		return "", err
 	}
-	return action.Conflict("if that was a mistake, add relink", "the return is booked on the payment %s", wrong.Returned.Terms.TransactionID)
+	if other = wrong.Returned.Terms.TransactionID; known == nil {
+		return other, nil
+	}
+	return "", action.Conflict("if that was a mistake, add relink", "the return is booked on the payment %s", other)
 }
 
 // checkNotReported rejects a return whose id is the receipt of a return that the rail has reported for another payout.

@@ -122,10 +122,15 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	}
 	report := payment.Return{ID: a.Reference, Operation: o.Reference, Amount: amount}
 	known := cmp.Or(payment.FindReturn(t.Payment, report), &report)
-	if report.Undone = known.Undone; a.Decision == decideRelink {
+	if report.Undone, report.Suffixed = known.Undone, known.Suffixed; a.Decision == decideRelink {
 		return k.relinkEffect(ctx, t, report)
 	}
-	if err := k.checkNotElsewhere(ctx, t.Payment, report); err != nil {
+	isConfirmation := known.State == payment.ReturnOpen || known.IsUndone()
+	if isConfirmation {
+		report = payment.Confirmed(t.Payment, report)
+	}
+	elsewhere, err := k.checkNotElsewhere(ctx, t.Payment, report)
+	if err != nil {
 		return action.Effect{}, err
 	}
 	if err := k.checkNotReported(ctx, t.Payment, report); err != nil {
@@ -140,13 +145,25 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	}
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
 	// Any other new report that does not fit is kept as an open return, because it holds up the money that its rail has taken back.
-	mustFit := report.ID == payment.ShortfallID(o, amount) || payment.HasTakenID(t.Payment, report)
-	if known.State == payment.ReturnOpen || known.IsUndone() || known.State == "" && mustFit {
+	switch {
+	case isConfirmation, known.State == "" && report.ID == payment.ShortfallID(o, amount):
 		report.Confirmed = true
 		e.Obstacle = payment.JudgeReturn(supplemented, report).Problem
+	case elsewhere != "":
+		noteWait(&e, "the return is booked on the payment "+elsewhere+": if that was a mistake, add relink")
+	case known.State == "":
+		noteWait(&e, payment.JudgeReturn(supplemented, report).Problem)
 	}
 	err = k.AddReturn(ctx, &e, t.Payment, report)
 	return e, err
+}
+
+// noteWait tells why a return will not be booked at once. Only the first problem is known to hold.
+func noteWait(e *action.Effect, problem string) {
+	const waits = "; it will first wait in the exception queue"
+	if problem != "" && !strings.Contains(e.Sentence, waits) {
+		e.Sentence += waits + " (" + problem + ")"
+	}
 }
 
 // addMovements adds what a return moves to an effect. A reversal debits the accounts that have the money now.
@@ -165,7 +182,7 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 		}
 		planned, booking, busy := f.PlanReversal(request, f.policy)
 		if booking.State == payment.ReturnOpen {
-			e.Sentence += "; it will first wait in the exception queue (" + booking.Problem + ")"
+			noteWait(e, booking.Problem)
 		}
 		if booking.State != "" || busy != nil { // Only the payment's own accounts are shown, so its booking debits no later holder.
 			planned = f.ExpectedReversal(request)
@@ -181,6 +198,7 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 		return nil
 	}
 	addDebits(e, p, debits)
+	e.Sentence += "; what an account cannot pay becomes a receivable"
 	return nil
 }
 

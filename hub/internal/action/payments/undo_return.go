@@ -156,15 +156,17 @@ func isCancelled(booking *lineage.Lineage, leg *payment.Leg) bool {
 // addUnbooking adds the movements and the risks of undoing a booking to an effect.
 func (k *Kinds) addUnbooking(ctx context.Context, e *action.Effect, booking *lineage.Lineage) error {
 	p, atRail := booking.Payment, payment.RailLeg(booking.Payment)
+	position := action.PartyOf(atRail)
+	position.Role, position.Holder = string(payment.RolePosition), "" // Nothing is sent to the rail.
 	for _, l := range p.Legs {
 		switch {
 		case l.ID == atRail.ID, l.Role == payment.RoleExchange:
 		case l.Side == payment.Credit:
-			e.Move(action.PartyOf(&l), action.PartyOf(atRail), l.Amount)
+			e.Move(action.PartyOf(&l), position, l.Amount)
 		case isCancelled(booking, &l):
-			e.Move(action.PartyOf(atRail), action.PartyOf(new(payment.JournalLeg(l.Tenant, payment.RoleReceivable, ""))), l.Amount)
+			e.Move(position, action.PartyOf(new(payment.JournalLeg(l.Tenant, payment.RoleReceivable, ""))), l.Amount)
 		default:
-			e.Move(action.PartyOf(atRail), action.PartyOf(&l), l.Amount)
+			e.Move(position, action.PartyOf(&l), l.Amount)
 		}
 	}
 	if err := checkDebtor(e, booking); err != nil {

@@ -59,6 +59,8 @@ func (e explanation) names() []string {
 		return nil
 	case e.action.Kind == contract.ActionDecide:
 		return []string{decided + "." + e.operation(), decided}
+	case e.action.Kind == contract.ActionReturn && e.action.Decision != "": // Only the hub's sentence names the payment that it moves from.
+		return nil
 	case booking != nil && booking.Reverses == "":
 		return []string{"book." + string(booking.Kind)}
 	}

@@ -1,7 +1,6 @@
 package refund
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -144,7 +143,7 @@ func (s *Service) ToUndo(ctx context.Context, booking *payment.Payment) (WrongBo
 	if err != nil {
 		return WrongBooking{}, fmt.Errorf("find the payment %s, on which the return is booked: %w", t.ReturnOf, err)
 	}
-	relink := payment.Relink{ReturnID: cmp.Or(t.PaidOut, t.Received, t.Relink.ReturnID), Booking: t.TransactionID, Alone: true}
+	relink := payment.Relink{ReturnID: payment.ReturnIDOf(t), Booking: t.TransactionID, Alone: true}
 	return WrongBooking{Book: book, Returned: returned.Original, Relink: relink}, nil
 }
 

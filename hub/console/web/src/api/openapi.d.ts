@@ -1758,7 +1758,7 @@ export interface paths {
         put?: never;
         /**
          * Debit an account for a receivable
-         * @description It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed.
+         * @description It always needs an approval. Without leg it takes the first open receivable of the payment, and without amount all that is owed.
          */
         post: operations["recoverReceivable"];
         delete?: never;
@@ -1778,7 +1778,7 @@ export interface paths {
         put?: never;
         /**
          * Write off a receivable
-         * @description It always needs an approval. Without leg it takes the first receivable of the payment, and without amount all that is owed.
+         * @description It always needs an approval. Without leg it takes the first open receivable of the payment, and without amount all that is owed.
          */
         post: operations["writeOffReceivable"];
         delete?: never;
