@@ -249,7 +249,7 @@ func checkCorrected(p *Payment, r Refund, others []Refund, paid money.Amount) *R
 		}
 	}
 	for _, l := range p.side(Credit) {
-		isCorrected := slices.ContainsFunc(others, func(other Refund) bool { return other.Leg == l.ID })
+		isCorrected := slices.ContainsFunc(others, func(other Refund) bool { return other.Corrects(l.ID) })
 		if !isCorrected || r.Parts[l.ID] == 0 {
 			continue
 		}
@@ -267,6 +267,9 @@ func checkCorrected(p *Payment, r Refund, others []Refund, paid money.Amount) *R
 	}
 	return nil
 }
+
+// Corrects reports whether a draw takes from a credit outside the payment's proportions. A reversal may take from several that way.
+func (r Refund) Corrects(leg string) bool { return r.Leg == leg || r.Leg != "" && r.Parts[leg] > 0 }
 
 // WithoutCorrections returns the refunds and reversals among some draws.
 func WithoutCorrections(draws []Refund) []Refund {

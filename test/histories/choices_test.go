@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -178,7 +179,10 @@ func (w *world) rowChoices(it *workItem, row *movement, compared *payment, m *mo
 		return []choice{match(booked)}
 	}
 	if row.undoes != nil {
-		if original := w.bookingOf(row.undoes); original != nil {
+		isLargeEnough := func(p *payment) bool { // The row of a deposit may be credited again, with the rail's own amount.
+			return p.State == committed && w.standsFor(p, row.undoes) && p.Amount >= abs(row.amount)
+		}
+		if original := cmp.Or(first(w.payments, isLargeEnough), w.bookingOf(row.undoes)); original != nil {
 			inputs := object{"transactionId": original.transfer(), "reference": row.receipt}
 			all = append(all, choice{offer: "book:return", inputs: inputs, about: fmt.Sprint(slices.ContainsFunc(w.paymentsOf(m), w.isInvented))})
 		}

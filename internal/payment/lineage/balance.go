@@ -63,9 +63,9 @@ func (l *Lineage) Refunded() (sum money.Amount) {
 	return sum
 }
 
-// Corrected returns the minor units that draws on the payee's leg alone have taken from it.
+// Corrected returns the minor units that corrections, and reversals that have followed their money here, have taken from the payee.
 func (l *Lineage) Corrected() int64 {
-	free := l.with(func(d Draw) bool { return d.Leg == payment.PayeeLeg }).Leg(payment.PayeeLeg).Free
+	free := l.with(func(d Draw) bool { return d.Corrects(payment.PayeeLeg) }).Leg(payment.PayeeLeg).Free
 	return l.Payment.Leg(payment.PayeeLeg).Amount.Minor - free.Minor
 }
 

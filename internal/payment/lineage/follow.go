@@ -37,7 +37,7 @@ func (s *search) follow(l *Lineage, planned payment.Refund, beyond money.Amount)
 	planned.FollowedParts = map[string]int64{}
 	for i := range l.Payment.Legs {
 		leg := &l.Payment.Legs[i]
-		isCorrected := slices.ContainsFunc(l.reserved(), func(r payment.Refund) bool { return r.Leg == leg.ID })
+		isCorrected := slices.ContainsFunc(l.reserved(), func(r payment.Refund) bool { return r.Corrects(leg.ID) })
 		if leg.Side != payment.Credit || !isCorrected {
 			continue
 		}

@@ -253,3 +253,15 @@ func TestAFeeThatAReversalHasTakenIsNotRefundedAgain(t *testing.T) {
 	l := pay("acme", "ann", fee).giveBack(25).correct(0, "position", 50).at(0)
 	expect(t, "what can be refunded", l.Most(Request{Kind: Refund}, partial), l.Unreturned())
 }
+
+func TestAnAssignmentTakesOnlyWhatIsInSuspenseBesideAFee(t *testing.T) {
+	fee := legOf("fee", payment.Credit, "fee", 10)
+	fee.Bearer = payment.PayeeBears
+	isRejected := func(w world, minor int64) bool {
+		return w.draw(3, Request{Kind: Assignment, Leg: payment.PayeeLeg, Amount: usd(minor)}, account("bob")) == nil
+	}
+	w := pay("acme", "ann", fee).correct(0, "suspense", 90).giveBack(50).unbook(2)
+	expect(t, "the rejection of what is in suspense", isRejected(w, 45), false)
+	expect(t, "the rejection of that and the fee", isRejected(w, 50), true)
+	expect(t, "the rejection after a whole reversal", isRejected(w.giveBack(100), 45), true)
+}

@@ -73,7 +73,7 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 		return l.planRefund(wanted, policy, rejected...)
 	case r.Kind == Supplement:
 		return l.planSupplement(r, wanted)
-	case r.Kind == Assignment && r.Leg == payment.PayeeLeg && payment.Refundable(l.Payment) == nil:
+	case r.Kind == Assignment && l.mayReserveAsRefund(r):
 		return l.planRefund(wanted, policy) // Every data format knows that form.
 	}
 	wanted.Leg, wanted.Owed, wanted.Due, wanted.ByFlow, wanted.Followed = r.Leg, r.Owed, r.Due, r.Kind == Start, r.From
@@ -89,6 +89,12 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 		planned.Cancels, planned.Parts[payment.PayerLeg] = true, r.Amount.Minor
 	}
 	return planned, rejection
+}
+
+// mayReserveAsRefund reports whether a refund of an assignment's amount would draw on its leg alone. A larger one takes fees and splits.
+func (l *Lineage) mayReserveAsRefund(r Request) bool {
+	isWithinLeg := r.Leg == payment.PayeeLeg && r.Amount.Minor <= l.Payment.Leg(r.Leg).Amount.Minor
+	return isWithinLeg && payment.Refundable(l.Payment) == nil
 }
 
 // cancelsDebt reports whether a request undoes a correction whose debt is still open. A credit would give the debtor money that it has
