@@ -148,7 +148,7 @@ func wentBack(p *Payment) bool {
 	if r == nil || !r.ToSuspense && !r.Undoes {
 		return false
 	}
-	meant := findLeg(p.Terms.Legs, PayeeLeg)
+	meant := p.Terms.Ordered(PayeeLeg)
 	return meant != nil && meant.Account == p.Leg(PayeeLeg).Account
 }
 

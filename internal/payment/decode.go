@@ -20,7 +20,7 @@ var (
 func decodeTerms(text []byte) (Terms, error) {
 	t, err := recentTerms.decode(text)
 	t.Fence = 0
-	t.Legs = slices.Clone(t.Legs)
+	t.Legs, t.OrderedLegs = slices.Clone(t.Legs), slices.Clone(t.OrderedLegs)
 	t.Instruction = t.Instruction.clone()
 	t.Screenings = slices.Clone(t.Screenings)
 	t.RateBands = slices.Clone(t.RateBands)

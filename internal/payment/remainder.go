@@ -70,7 +70,7 @@ func HasUnconfirmedSuccess(p *Payment) bool {
 // IsUndeliveredReturn reports whether a payment is a returned payout that went to suspense instead of its payer's account. A refund
 // would pay the payee again, while the payout still reads as returned.
 func IsUndeliveredReturn(p *Payment) bool {
-	meant := findLeg(p.Terms.Legs, PayeeLeg)
+	meant := p.Terms.Ordered(PayeeLeg)
 	if !p.Terms.Ruleset().Remainder || p.Terms.ReturnOf == "" || meant == nil {
 		return false
 	}

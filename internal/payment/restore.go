@@ -308,3 +308,22 @@ func (p *Payment) discover(reference string, now int64) *Operation {
 	p.supersedePayouts(o)
 	return o
 }
+
+// Ordered returns a leg as the terms have named it, before any diversion to suspense or to the receivables; nil if they have not.
+func (t Terms) Ordered(id string) *Leg {
+	return cmp.Or(findLeg(t.OrderedLegs, id), findLeg(t.Legs, id))
+}
+
+// RecreationTerms returns the terms with which a lost payment starts again. They have its present legs, because the settlement starts
+// before the recorded state arrives, and must not complete the payment without its fees and splits.
+func RecreationTerms(p *Payment) Terms {
+	t := p.Terms
+	t.Legs, t.OrderedLegs = p.Legs, nil
+	for _, id := range []string{PayerLeg, PayeeLeg} {
+		ordered, present := p.Terms.Ordered(id), p.Leg(id)
+		if ordered != nil && present != nil && (ordered.Role != present.Role || ordered.Account != present.Account) {
+			t.OrderedLegs = append(t.OrderedLegs, *ordered)
+		}
+	}
+	return t
+}

@@ -28,6 +28,8 @@ type Controls struct {
 	AssignedReceipt contract.ProviderReceipt `json:"assignedReceipt,omitzero"`
 	// Origin is set in a draw on money that came from a rail or another place. It is the [Counterparty] of that money's first credit.
 	Origin string `json:"origin,omitempty"`
+	// OrderedLegs are the first Legs of a payment that a recovery has recreated with other ones. See [Terms.Ordered].
+	OrderedLegs []Leg `json:"orderedLegs,omitempty"`
 	// PaidAt is the provider's time of the money in [Terms.Received], in ms since the epoch; 0 if its report had none.
 	PaidAt int64 `json:"paidAt,omitempty"`
 	// Start is set for a payment that a flow has started. It needs data format 6.

@@ -19,7 +19,7 @@ func (p *Payment) isLateFromEscrow() bool {
 
 // Uncovered returns the minor units that such a payment has reserved, and has not taken from the account.
 func Uncovered(p *Payment) (minor int64) {
-	meant := findLeg(p.Terms.Legs, PayerLeg)
+	meant := p.Terms.Ordered(PayerLeg)
 	fromSuspense := p.ExcessAccepted && meant != nil && meant.Role == RoleSuspense
 	if !fromSuspense && !p.isLateFromEscrow() {
 		return 0

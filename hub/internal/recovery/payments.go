@@ -260,9 +260,7 @@ func (r *run) recreate(ctx context.Context, t ops.Transfer) (sdk.Instance, error
 
 // recreation is the start of such a payment.
 func recreation(t ops.Transfer, variables map[string]any) sdk.Once {
-	terms := t.Payment.Terms
-	// The settlement starts before the signal arrives, and must not complete the payment without its fees and splits.
-	terms.Legs = t.Payment.Legs
+	terms := payment.RecreationTerms(t.Payment)
 	terms.OriginalTimes = t.Payment.History.Original
 	if terms.PayerRail != "" || terms.PayeeRail != "" {
 		// The store does not keep the old token, so the executor polls for operations that had it.

@@ -205,7 +205,8 @@ func (d Draw) net(original *payment.Payment, isBack func(Draw) bool) payment.Ref
 
 // hasOtherPayer reports whether a tenant's flow has named the payer of a refund, in place of the account that was credited.
 func hasOtherPayer(p *payment.Payment) bool {
-	return p.Terms.Refund != nil && len(p.Terms.Legs) > 0 && p.Terms.Legs[0].Account == ""
+	payer := p.Terms.Ordered(payment.PayerLeg)
+	return p.Terms.Refund != nil && payer != nil && payer.Account == ""
 }
 
 // hasDebited reports whether the draw's part of a leg has left that account.
