@@ -36,7 +36,7 @@ type Refund struct {
 	Undoes bool `json:"undoes,omitempty"`
 	// Owed is true for a correction that does not debit the account, which has spent the money. The account owes it as a receivable.
 	Owed bool `json:"owed,omitempty"`
-	// Cancels is true for the undo of such a correction that credits no account, and ends as much of the debt. It needs data format 7.
+	// Cancels is true for an undo that also ends the debts among its Parts, and credits no account for them. It needs data format 7.
 	Cancels bool `json:"cancels,omitempty"`
 	// Due is true for a correction that gives a payer the fee of a rejected payout. It cannot fail, and needs data format 7.
 	Due bool `json:"due,omitempty"`

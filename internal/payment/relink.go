@@ -35,17 +35,6 @@ func RailLeg(booking *Payment) *Leg {
 	return booking.Leg(PayeeLeg)
 }
 
-// UnbookingDraw returns what the payment with an id reserves of a wrong booking: the credit of a returned payout, or else the part of a
-// reversal that no account has paid or owes. Nothing else may have drawn on that leg. It reports false if there are several such parts.
-func UnbookingDraw(booking *Payment, id string) (Refund, bool) {
-	drawn := booking.Leg(PayeeLeg)
-	shortfalls := slices.DeleteFunc(Receivables(booking), func(l *Leg) bool { return l.Debtor != "" })
-	if len(shortfalls) > 0 {
-		drawn = shortfalls[0]
-	}
-	return HoldingOf(booking, drawn, drawn.Amount.Minor).Draw(booking.Terms.Owner(), id), len(shortfalls) <= 1
-}
-
 // UnbookingTerms returns the terms of the payment that reverses each leg of a wrong booking.
 func UnbookingTerms(booking *Payment, reserved Refund, relink Relink) Terms {
 	was := booking.Terms
@@ -55,7 +44,7 @@ func UnbookingTerms(booking *Payment, reserved Refund, relink Relink) Terms {
 	}
 	for _, l := range booking.Legs {
 		var cancelled Diversion
-		if l.ID == reserved.Leg && l.IsReceivable() { // Its debtor gets no credit, and is named as in a recovery.
+		if reserved.Parts[l.ID] > 0 && l.IsReceivable() { // Its debtor gets no credit, and is named as in a recovery.
 			cancelled, l.Diversion = l.Diversion, Diversion{}
 		}
 		undone := l.reversed(l.ID, Refund{Parts: map[string]int64{l.ID: l.Amount.Minor}})

@@ -36,8 +36,6 @@ type Return struct {
 	Undone []string `json:"undone,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
 	Confirmed bool `json:"confirmed,omitempty"`
-	// Suffixed is true if it is booked under its id and its amount, because an undone booking has taken the id. It needs data format 7.
-	Suffixed bool `json:"suffixed,omitempty"`
 	// Relinks is true if an approver has allowed a [Relink] to this payment.
 	Relinks bool `json:"relinks,omitempty"`
 	// FormerProblems are those that it had when it was confirmed. Each has an exception.
@@ -105,20 +103,11 @@ func IsNewReport(p *Payment, r Return) bool {
 func noteReturns(p *Payment, entries []Return) {
 	for _, entry := range entries {
 		if known := FindReturn(p, entry); known != nil {
-			if known.note(entry); known.Confirmed && known.State == "" {
-				*known = Confirmed(p, *known)
-			}
+			known.note(entry)
 		} else {
 			p.Returns = append(p.Returns, entry)
 		}
 	}
-}
-
-// Confirmed returns a report as it is judged once an operator has made it again. One that was booked before keeps its name.
-func Confirmed(p *Payment, r Return) Return {
-	wasBooked := r.Relinks || len(r.Undone) > 0
-	r.Confirmed, r.Suffixed = true, r.Suffixed || !wasBooked && hasTakenID(p, r)
-	return r
 }
 
 // note applies a further report of the return, or a booking.
@@ -284,13 +273,7 @@ func EverBooked(p *Payment) (ids []string) {
 }
 
 // name is unique among the returns of a rail.
-func (r Return) name() string {
-	name := cmp.Or(r.ID, r.Operation+":return")
-	if r.Suffixed {
-		name += "/" + r.Amount.Decimal()
-	}
-	return name
-}
+func (r Return) name() string { return cmp.Or(r.ID, r.Operation+":return") }
 
 // SurplusReturn returns the name of a return that undoes a payout which was made twice, and that no other reversal has used.
 func SurplusReturn(p *Payment) (name string, found bool) {
@@ -318,7 +301,7 @@ func JudgeReturn(p *Payment, r Return) Booking {
 		return OpenReturn("the payment has moved no money by the operation %s", r.Operation)
 	}
 	moved := p.Leg(o.Leg).Amount
-	switch {
+	switch r = WithUndoneBookings(p, r); {
 	case !r.Amount.IsPositive() || r.Amount.Currency != moved.Currency:
 		return OpenReturn("the report has no amount in %s", moved.Currency)
 	case r.Amount == moved && surplusReversal(p, r) != nil:
@@ -326,14 +309,11 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	case IsRejection(r) && r.By == "" && ReturnedInFull(p): // The rail has credited the payout back before it gave the reason.
 		return Booking{State: ReturnMatched}
 	case len(r.Undone) > 0 && !r.Confirmed:
-		return OpenReturn("an operator has undone its booking %s, and the rail now reports it. %s", r.Undone[len(r.Undone)-1], ConfirmAdvice)
+		return OpenReturn("an operator has undone its booking %s, and it is reported again. %s", r.Undone[len(r.Undone)-1], ConfirmAdvice)
 	case r.Amount.Minor > moved.Minor-Returned(p).Minor:
 		return OpenReturn("with the payment's other returns, %s exceeds the %s that has moved", r.Amount, moved)
 	case !r.Confirmed && p.last(func(other *Operation) bool { return isPayout(other) && other.done() && other != o }) != nil:
 		return OpenReturn("the payee was paid twice, so the money may be the tenant's own. If the payer is owed it, report it again")
-	}
-	if hasTakenID(p, r) {
-		return OpenReturn("its id was booked with another amount, and that booking is undone. %s", ConfirmAdvice)
 	}
 	for _, earlier := range p.Returns {
 		if earlier.State != ReturnBooked {
@@ -349,12 +329,19 @@ func JudgeReturn(p *Payment, r Return) Booking {
 	return Booking{}
 }
 
-// hasTakenID reports whether a booking that no longer stands has had the id of a return, with another amount.
-func hasTakenID(p *Payment, r Return) bool {
-	return slices.ContainsFunc(p.Returns, func(earlier Return) bool {
-		wasUndone := earlier.MovedTo != "" || len(earlier.Undone) > 0
-		return wasUndone && earlier.name() == r.name() && earlier.Amount != r.Amount
-	})
+// WithUndoneBookings returns a report whose Undone also has the ended bookings of its id with other amounts. An id has one first
+// booking, which keeps the statement's row, so the report is booked as their sequel.
+func WithUndoneBookings(p *Payment, r Return) Return {
+	for _, other := range p.Returns {
+		if other.name() != r.name() || other.Amount == r.Amount {
+			continue
+		}
+		r.Undone = slices.Concat(other.Undone, r.Undone)
+		if other.MovedTo != "" && !other.IsUndone() {
+			r.Undone = append(r.Undone, other.TransactionID)
+		}
+	}
+	return r
 }
 
 // mayBeSame reports whether two reports may be about one return. Only two ids that the rail itself has given prove that they are not.

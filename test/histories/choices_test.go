@@ -302,6 +302,9 @@ func (w *world) suspenseChoices(it *workItem, m *money) []choice {
 		if strings.HasPrefix(o.ID, "recover:") {
 			all = append(all, choice{offer: o.ID})
 		}
+		if strings.HasPrefix(o.ID, "refund:") { // The rail keeps quiet about the first one.
+			all = append(all, choice{offer: o.ID, when: afterAWhile})
+		}
 	}
 	if it.offer("assign") == nil {
 		all = append(all, w.undoChoices(it, m)...)

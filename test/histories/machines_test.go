@@ -310,8 +310,9 @@ func (w *world) restoreBackup() {
 // rename gives the rail another id. The operator first books its statements, which the new id does not cover.
 func (w *world) rename(step) {
 	w.reverseWrongBookings()
-	if !w.isTrue(nil) {
+	if !w.isTrue(nil) || slices.ContainsFunc(w.payments, w.isInvented) {
 		w.awaitNewStatements()
+		w.uploaded[w.rail.id+today()] = "none" // A quiet day needs its statement too, because none will follow.
 	}
 	w.reconcile()
 	for w.takeTurn(atOnce, "doubts", "breaks") {

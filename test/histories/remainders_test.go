@@ -166,9 +166,21 @@ func (w *world) compareRefundable(p *payment, refundable cents, own whereabouts)
 		return
 	}
 	holder := w.holderOf(p, own)
-	if left := w.left(holder); left != holder.Amount && refundable > max(left, 0) {
+	if left := w.left(holder); left != holder.Amount && refundable > w.withSplit(holder, max(left, 0)) {
 		w.fail(views, "more is shown as refundable than is left", m, "%s of %s, with %s left", refundable, p.ID, left)
 	}
+}
+
+// withSplit adds the split's share to what a correction holds of a payment's money, because a refund takes that too.
+func (w *world) withSplit(holder *payment, held cents) cents {
+	first := holder
+	for (first.Kind == "correction" || first.Kind == "assignment") && w.paymentNamed(first.Links.Original) != nil {
+		first = w.paymentNamed(first.Links.Original)
+	}
+	if first == holder || !first.has("credit", "split") || held == 0 {
+		return held
+	}
+	return held*first.Amount/(first.Amount-splitAmount) + 1
 }
 
 // holderOf returns the payment on which an operator's refund of p draws. That is another one if p has passed all of its money on.

@@ -25,10 +25,9 @@ func (w *world) isUnbooked(p *payment) bool {
 func (w *world) standsFor(p *payment, m *movement) bool {
 	names := func(m *movement) bool {
 		return slices.ContainsFunc(p.Legs, func(l leg) bool {
-			id, _, _ := strings.Cut(l.ProviderReference, "/")
-			if strings.HasPrefix(id, inventedID) { // The rail may have used that id for another amount.
+			if strings.HasPrefix(l.ProviderReference, inventedID) { // The rail may have used that id for another amount.
 				amount, _ := m.shown()
-				return id == m.receipt && abs(amount) == l.Amount
+				return l.ProviderReference == m.receipt && abs(amount) == l.Amount
 			}
 			return l.ProviderReference == m.receipt || l.ProviderReference == m.reference
 		})

@@ -100,7 +100,7 @@ func breakFacts(c ops.BreakCase) Facts {
 }
 
 // matchToReturn gives a row to the booked return whose id it has. A row that was read before that booking stays with the original,
-// and one whose id an undone booking has taken stays with that.
+// and one that an operator has matched to another return stays with that.
 func matchToReturn(m subject, c ops.BreakCase) ([]Candidate, error) {
 	row, original := c.Break.Item, &m
 	if row == nil || row.Receipt == "" || c.Break.State == string(contract.Aborted) {

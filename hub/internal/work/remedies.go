@@ -57,7 +57,11 @@ func (m subject) latestBooking() (subject, error) {
 		}
 		seen, at = append(seen, at), ""
 		for _, r := range original.Payment.Returns {
-			if r.HasIDOf(m.Payment.Terms) && (r.State == payment.ReturnBooked || r.MovedTo != "") {
+			if r.HasIDOf(m.Payment.Terms) && r.State == payment.ReturnBooked {
+				latest, at = r.TransactionID, ""
+				break
+			}
+			if r.HasIDOf(m.Payment.Terms) && r.MovedTo != "" {
 				latest, at = r.TransactionID, r.MovedTo
 			}
 		}

@@ -2,6 +2,7 @@ package work
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -56,7 +57,7 @@ func suspenseItem(t ops.Transfer) Item {
 		isAssignable = isAssignable || s.Assignable
 	}
 	item.further = func(m subject) ([]Candidate, error) {
-		return append(correctOtherLegs(m), payShortfalls(m.Lineage)...), nil
+		return slices.Concat(correctOtherLegs(m), payShortfalls(m.Lineage), repeatRefunds(m)), nil
 	}
 	if left := lineage.LeftInEscrow(t.Payment); len(left) > 0 && !isAssignable {
 		return escrowItem(item, left)
@@ -86,9 +87,22 @@ func correctOtherLegs(m subject) (all []Candidate) {
 	return all
 }
 
+// repeatRefunds frees the money of each refund that only an operator has rejected, because its rail may never say more.
+func repeatRefunds(m subject) (all []Candidate) {
+	for _, d := range m.Select(func(d lineage.Draw) bool { return d.Kind == lineage.Refund && d.Stage == lineage.Unconfirmed }) {
+		const label = "Repeat the refund whose rejection the rail has not confirmed"
+		body := Body{"despite": d.TransactionID, "amount": payment.Wire(d.Amount)}
+		all = append(all, post("refund:"+d.TransactionID, label, body, "/api/v1/transfers/{id}/refund", m.instance))
+	}
+	return all
+}
+
 // payShortfalls uses the money for what its own reversals could take from no account. If that was settled otherwise, it must first be
 // undone, which moves the receivable to the undoing payment.
 func payShortfalls(l *lineage.Lineage) (all []Candidate) {
+	if !l.Leg(payment.PayeeLeg).Free.IsPositive() {
+		return nil
+	}
 	for _, reversal := range l.Next(lineage.Reversal) {
 		for _, later := range reversal.Walk(lineage.Recovery, lineage.Correction) {
 			all = append(all, payShortfallOf(later.Payment, l.ID())...)

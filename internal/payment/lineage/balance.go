@@ -2,6 +2,7 @@ package lineage
 
 import (
 	"cmp"
+	"maps"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -32,8 +33,18 @@ func (l *Lineage) Leg(id string) Balance {
 // reserved returns what the draws have taken, or may still take.
 func (l *Lineage) reserved() []payment.Refund {
 	var all []payment.Refund
+	var released int64
 	for _, d := range l.Select(Draw.Counts) {
-		all = append(all, d.net(l.Payment, Draw.isFinal))
+		r := d.net(l.Payment, Draw.isFinal)
+		// What a reversal has lacked because of an unconfirmed refund can pay that debt. The rail may never say more, and if it pays
+		// the refund after all, that waits for an operator anyway.
+		if d.Kind == Refund && d.Stage == Unconfirmed && r.Parts[payment.PayeeLeg] > 0 {
+			part := min(l.Shortfall()-released, r.Parts[payment.PayeeLeg])
+			r.Parts = maps.Clone(r.Parts)
+			r.Parts[payment.PayeeLeg] -= part
+			released += part
+		}
+		all = append(all, r)
 	}
 	return all
 }

@@ -137,6 +137,8 @@ func TestTheRailsReportOutranksAnUndo(t *testing.T) {
 		expect(t, "its booking", payment.JudgeReturn(p, p.Returns[0]).State, payment.ReturnOpen)
 	}
 	byRail.Amount, byRail.Confirmed = usd(60), true
+	expect(t, "the confirmed booking of another amount", payment.JudgeReturn(w.unbook(1).at(0).Payment, byRail).State, "")
+	byRail.Confirmed = false
 	expect(t, "the booking of another amount", payment.JudgeReturn(w.unbook(1).at(0).Payment, byRail).State, payment.ReturnOpen)
 }
 
@@ -264,4 +266,39 @@ func TestAnAssignmentTakesOnlyWhatIsInSuspenseBesideAFee(t *testing.T) {
 	expect(t, "the rejection of what is in suspense", isRejected(w, 45), false)
 	expect(t, "the rejection of that and the fee", isRejected(w, 50), true)
 	expect(t, "the rejection after a whole reversal", isRejected(w.giveBack(100), 45), true)
+}
+
+func TestAnUndoCancelsEveryDebtThatIsOpen(t *testing.T) {
+	w := pay("acme", "ann").correct(0, "bob", 40).giveBack(100)
+	for i, l := range w[2].Legs {
+		if l.Side == payment.Debit {
+			owed := payment.JournalLeg("green", payment.RoleReceivable, "")
+			owed.ID, owed.Side, owed.Amount, owed.Debtor = l.ID, l.Side, l.Amount, l.Account
+			w[2].Legs[i] = owed
+		}
+	}
+	loss := payment.JournalLeg("green", payment.RoleWriteOff, "")
+	w = w.draw(2, Request{Kind: Recovery, Leg: payment.PayerLeg, Amount: usd(60)}, loss)
+	w = w.draw(3, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(60)}, loss).unbook(2)
+	expect(t, "the open receivables", len(w.at(0).Whereabouts().Owed), 0)
+	expect(t, "the holders", len(w.at(0).Holders()), 2)
+	expect(t, "the books", fmt.Sprint(w.books()["ann"], w.books()["bob"]), "60 40")
+}
+
+func TestTheMoneyOfAnUnconfirmedRefundCanPayTheShortfallThatItHasCaused(t *testing.T) {
+	w := pay("acme", "suspense").draw(0, Request{Kind: Refund, Amount: usd(30)}, payment.Leg{})
+	w[1].Operations = []*payment.Operation{{Kind: payment.Payout, Leg: payment.PayeeLeg, State: payment.Rejected, Unverified: true}}
+	w[1].Failure = &payment.Rejection{}
+	l := w.giveBack(80).at(0)
+	expect(t, "the balance", l.Leg(payment.PayeeLeg), Balance{Held: usd(30), Free: usd(10)})
+	expect(t, "what can be refunded", l.Most(Request{Kind: Refund}, partial), usd(0))
+}
+
+func TestAReturnedPayoutInSuspenseStaysUnrefundableAfterARecovery(t *testing.T) {
+	w := pay("ann", "acme").giveBack(100)
+	w[1].Legs[1] = legOf(payment.PayeeLeg, payment.Credit, "suspense", 100)
+	for range 3 {
+		expect(t, "what can be refunded", w.at(1).Most(Request{Kind: Refund}, partial), usd(0))
+		w[1].Terms = payment.RecreationTerms(w[1])
+	}
 }

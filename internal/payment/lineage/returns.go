@@ -37,34 +37,51 @@ func (l *Lineage) TakenBack() (entries []payment.Return) {
 	return entries
 }
 
-// PlanUnbooking returns what the payment with an id reserves to undo the booking of a return, or what stands against that.
-func (l *Lineage) PlanUnbooking(id string) (draw payment.Refund, problem string) {
+// PlanUnbooking returns what the payment with an id reserves to undo the booking of a return, or what stands against that. mayCancel
+// allows [payment.Refund.Cancels], without which only one debt can be cancelled.
+//
+// A debt of which nothing is paid is cancelled. A credit would give its debtor money that it has never paid, and the hub collects nothing
+// from a loan.
+func (l *Lineage) PlanUnbooking(id string, mayCancel bool) (draw payment.Refund, problem string) {
 	booking := l.Payment
-	draw, isSingle := payment.UnbookingDraw(booking, id)
-	switch state := booking.Status().State; {
-	case state != contract.Committed:
+	if state := booking.Status().State; state != contract.Committed {
 		return draw, fmt.Sprintf("its booking %s is %s", l.ID(), state)
-	case !isSingle:
-		return draw, "its booking " + l.ID() + " has several receivables without a debtor: recover them or write them off"
 	}
 	if own := l.Select(func(d Draw) bool { return d.Counts() && d.TransactionID == id }); len(own) > 0 {
 		return own[0].Refund, ""
 	}
-	// A debt of which nothing is paid is cancelled. A credit would give its debtor money that it has never paid, and the hub collects
-	// nothing from a loan.
-	for _, owed := range payment.Receivables(booking) {
-		if !booking.Leg(draw.Leg).IsReceivable() && l.Leg(owed.ID).Free == owed.Amount {
-			draw = payment.HoldingOf(booking, owed, owed.Amount.Minor).Draw(booking.Terms.Owner(), id)
+	drawOn := func(leg *payment.Leg) payment.Refund {
+		return payment.HoldingOf(booking, leg, leg.Amount.Minor).Draw(booking.Terms.Owner(), id)
+	}
+	var first []string
+	for _, owed := range shortfallsFirst(payment.Receivables(booking)) {
+		debts, standing := l.reopened(owed, id)
+		switch isShortfall := owed.Debtor == ""; {
+		case len(standing) > 0 && isShortfall:
+			first = append(first, standing...)
+		case len(standing) > 0:
+		case draw.Leg == "":
+			draw = drawOn(owed)
+			draw.Followed = debts
+		case mayCancel:
+			draw.Cancels, draw.Parts[owed.ID], draw.Followed = true, owed.Amount.Minor, append(draw.Followed, debts...)
+		case isShortfall:
+			return draw, "its booking " + l.ID() + " has several receivables without a debtor: finish the upgrade first"
 		}
 	}
-	first := l.Takers(draw.Leg)
-	if drawn := booking.Leg(draw.Leg); drawn.IsReceivable() && len(first) > 0 {
-		draw.Followed, first = l.reopened(drawn, id)
+	if draw.Leg == "" {
+		draw, first = drawOn(booking.Leg(payment.PayeeLeg)), append(first, l.Takers(payment.PayeeLeg)...)
 	}
 	if len(first) > 0 {
 		return draw, "other payments have drawn on its booking " + l.ID() + ": undo those first (" + strings.Join(first, ", ") + ")"
 	}
 	return draw, ""
+}
+
+// shortfallsFirst orders receivables by their debtors. One without a debtor can only be cancelled.
+func shortfallsFirst(owed []*payment.Leg) []*payment.Leg {
+	slices.SortStableFunc(owed, func(a, b *payment.Leg) int { return strings.Compare(a.Debtor, b.Debtor) })
+	return owed
 }
 
 // reopened returns the receivables that a receivable has become again, because its recoveries and write-offs were undone. standing has
@@ -114,5 +131,5 @@ func (l *Lineage) PlanUndo(id string, original *payment.Payment) (draw payment.R
 	case r.IsByRail(), slices.ContainsFunc(original.Returns, hasItsReceipt):
 		return draw, "the rail has reported it. If it is another payment's, report it there with relink"
 	}
-	return l.PlanUnbooking(id)
+	return l.PlanUnbooking(id, true)
 }

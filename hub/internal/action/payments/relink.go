@@ -35,7 +35,10 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	if err != nil {
 		return action.Effect{}, err
 	}
-	_, problem, err := wrong.Plan(ctx, p, r)
+	if wrong.MayCancel, err = k.Extensions.WritesFormat(ctx, intake.UndoFormat); err != nil {
+		return action.Effect{}, err
+	}
+	draw, problem, err := wrong.Plan(ctx, p, r)
 	if err != nil {
 		return action.Effect{}, err
 	}
@@ -50,7 +53,7 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 		"What an account cannot pay becomes a receivable", r.Amount, other)
 	booked, err := wrong.Lineage(ctx)
 	if err == nil && !wrong.Relink.Alone {
-		err = k.addUnbooking(ctx, &e, booked)
+		err = k.addUnbooking(ctx, &e, booked, draw)
 	}
 	if err != nil {
 		return e, err

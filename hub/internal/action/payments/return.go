@@ -122,12 +122,8 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	}
 	report := payment.Return{ID: a.Reference, Operation: o.Reference, Amount: amount}
 	known := cmp.Or(payment.FindReturn(t.Payment, report), &report)
-	if report.Undone, report.Suffixed = known.Undone, known.Suffixed; a.Decision == decideRelink {
+	if report.Undone = known.Undone; a.Decision == decideRelink {
 		return k.relinkEffect(ctx, t, report)
-	}
-	isConfirmation := known.State == payment.ReturnOpen || known.IsUndone()
-	if isConfirmation {
-		report = payment.Confirmed(t.Payment, report)
 	}
 	elsewhere, err := k.checkNotElsewhere(ctx, t.Payment, report)
 	if err != nil {
@@ -146,7 +142,7 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
 	// Any other new report that does not fit is kept as an open return, because it holds up the money that its rail has taken back.
 	switch {
-	case isConfirmation, known.State == "" && report.ID == payment.ShortfallID(o, amount):
+	case known.State == payment.ReturnOpen, known.IsUndone(), known.State == "" && report.ID == payment.ShortfallID(o, amount):
 		report.Confirmed = true
 		e.Obstacle = payment.JudgeReturn(supplemented, report).Problem
 	case elsewhere != "":
@@ -176,7 +172,7 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 		if err != nil {
 			return err
 		}
-		request := lineage.ReversalRequest{Report: r, Follows: true}
+		request := lineage.ReversalRequest{Report: r, Follows: true, AwaitsUnsent: f.book == nil || f.book.AwaitsUnsent()}
 		if known := payment.FindReturn(p, r); known != nil && known.State == payment.ReturnBooked { // A repeat shows its booking.
 			request.ID = known.TransactionID
 		}

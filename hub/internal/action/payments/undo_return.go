@@ -127,8 +127,9 @@ func (k *Kinds) undoEffect(ctx context.Context, a contract.OperatorAction) (acti
 	}
 	e := action.Describe("the return of %s is undone, and the payment %s reads as paid again. What an account cannot pay becomes a receivable",
 		payment.RailLeg(l.Payment).Amount, l.Payment.Terms.ReturnOf)
+	draw, _ := l.PlanUndo(wrong.UnbookingID(), wrong.Returned) // toUndo has found no problem.
 	for _, leg := range l.Payment.Legs {
-		if isCancelled(l, &leg) {
+		if isCancelled(draw, &leg) {
 			e.Sentence += fmt.Sprintf("; a debt of %s is cancelled", leg.Amount)
 			continue
 		}
@@ -143,18 +144,17 @@ func (k *Kinds) undoEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if r, _ := payment.BookedAs(wrong.Returned, l.ID()); r.IsByRail() {
 		e.Warn(contract.EffectWarning{Code: "reported-by-rail"}, "; the rail itself has reported the return, so its exception opens again")
 	}
-	err = k.addUnbooking(ctx, &e, l)
+	err = k.addUnbooking(ctx, &e, l, draw)
 	return e, err
 }
 
 // isCancelled reports whether the undoing of a booking cancels the debt of a leg, and so credits no account.
-func isCancelled(booking *lineage.Lineage, leg *payment.Leg) bool {
-	draw, _ := booking.PlanUnbooking("") // The caller has checked that it can be undone.
-	return leg.IsReceivable() && draw.Leg == leg.ID
+func isCancelled(undoing payment.Refund, leg *payment.Leg) bool {
+	return leg.IsReceivable() && undoing.Parts[leg.ID] > 0
 }
 
 // addUnbooking adds the movements and the risks of undoing a booking to an effect.
-func (k *Kinds) addUnbooking(ctx context.Context, e *action.Effect, booking *lineage.Lineage) error {
+func (k *Kinds) addUnbooking(ctx context.Context, e *action.Effect, booking *lineage.Lineage, undoing payment.Refund) error {
 	p, atRail := booking.Payment, payment.RailLeg(booking.Payment)
 	position := action.PartyOf(atRail)
 	position.Role, position.Holder = string(payment.RolePosition), "" // Nothing is sent to the rail.
@@ -163,7 +163,7 @@ func (k *Kinds) addUnbooking(ctx context.Context, e *action.Effect, booking *lin
 		case l.ID == atRail.ID, l.Role == payment.RoleExchange:
 		case l.Side == payment.Credit:
 			e.Move(action.PartyOf(&l), position, l.Amount)
-		case isCancelled(booking, &l):
+		case isCancelled(undoing, &l):
 			e.Move(position, action.PartyOf(new(payment.JournalLeg(l.Tenant, payment.RoleReceivable, ""))), l.Amount)
 		default:
 			e.Move(position, action.PartyOf(&l), l.Amount)

@@ -37,6 +37,8 @@ type WrongBooking struct {
 	*Book
 	Returned *payment.Payment
 	Relink   payment.Relink
+	// MayCancel allows [payment.Refund.Cancels]. The caller sets it if the cluster writes data format 7.
+	MayCancel bool
 }
 
 // RebookingID returns the id of the payment that books the return anew.
@@ -76,29 +78,30 @@ func (s *Service) FindWrongBooking(ctx context.Context, p *payment.Payment, r pa
 		return WrongBooking{}, fmt.Errorf("find the payment %s, on which the return is booked: %w", terms.ReturnOf, err)
 	}
 	relink := payment.Relink{ReturnID: r.ID, Booking: terms.TransactionID, To: p.Terms.TransactionID}
-	relink.Alone = slices.ContainsFunc(returned.Original.Returns, func(r payment.Return) bool {
-		return slices.Contains(r.Undone, relink.Booking)
-	})
+	hasUndoneIt := func(r payment.Return) bool { return slices.Contains(r.Undone, relink.Booking) }
+	relink.Alone = hasUndoneIt(r) || slices.ContainsFunc(returned.Original.Returns, hasUndoneIt)
 	return WrongBooking{Book: wrong, Returned: returned.Original, Relink: relink}, nil
 }
 
-// Plan returns the reservation of the payment that undoes the booking, or why the return cannot move to p.
+// Plan returns the reservation of the payment that undoes the booking, or why the return cannot move to p. One that is undone needs none.
 func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Return) (draw payment.Refund, problem string, err error) {
 	id := w.Relink.Booking
 	atRail, isReversal := payment.RailLeg(w.Original), p.Operation(r.Operation).Kind == payment.Collect
 	switch {
 	case !slices.Contains(payment.EverBooked(w.Returned), id): // It would be recorded after the move, and read as returned again.
 		return draw, "its booking " + id + " is not finished", nil
-	case atRail.Amount != r.Amount:
-		return draw, fmt.Sprintf("its booking %s has the amount %s", id, atRail.Amount), nil
 	case isReversal != (atRail.Side == payment.Credit):
 		return draw, "its booking " + id + " has moved money in the other direction", nil
+	case w.Relink.Alone: // Its money has gone back already.
+		return draw, "", nil
+	case atRail.Amount != r.Amount:
+		return draw, fmt.Sprintf("its booking %s has the amount %s", id, atRail.Amount), nil
 	}
 	l, err := w.Lineage(ctx)
 	if err != nil {
 		return draw, "", err
 	}
-	draw, problem = l.PlanUnbooking(w.UnbookingID())
+	draw, problem = l.PlanUnbooking(w.UnbookingID(), w.MayCancel)
 	return draw, problem, nil
 }
 
@@ -111,7 +114,7 @@ func (w WrongBooking) reserveOnce(
 	ctx context.Context, plan func() (payment.Refund, string, error),
 ) (draw payment.Refund, problem string, err error) {
 	err = w.update(ctx, func() error {
-		if draw, problem, err = plan(); problem != "" || err != nil {
+		if draw, problem, err = plan(); problem != "" || draw.TransactionID == "" || err != nil {
 			return err
 		}
 		if own := w.find(draw.TransactionID); own != nil && !own.freed {

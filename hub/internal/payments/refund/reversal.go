@@ -29,8 +29,7 @@ func (s *Service) ReserveReversal(
 		return reserved, booking, err
 	}
 	reserved.From = original
-	// A refund that waits for its rail may be unable to read an expired original.
-	request := lineage.ReversalRequest{ID: id, Report: r, Follows: follows, AwaitsUnsent: !b.expired}
+	request := lineage.ReversalRequest{ID: id, Report: r, Follows: follows, AwaitsUnsent: b.AwaitsUnsent()}
 	err = b.update(ctx, func() error {
 		if own := b.find(id); own != nil && !own.freed {
 			reserved.Refund = own.Refund
@@ -51,3 +50,6 @@ func (s *Service) ReserveReversal(
 	}
 	return s.reserveFromReturnedRefund(ctx, b, r, id, booking)
 }
+
+// AwaitsUnsent is as in [lineage.ReversalRequest]. A refund that waits for its rail may be unable to read an expired original.
+func (b *Book) AwaitsUnsent() bool { return !b.expired }

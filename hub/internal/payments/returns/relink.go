@@ -21,7 +21,11 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 	if err != nil {
 		return payment.Booking{}, err
 	}
-	if !r.Relinks && !wrong.Relink.Alone { // It has moved to another payment since its undo, and no approver has allowed a further move.
+	if wrong.MayCancel, err = s.Engine.WritesFormat(ctx, intake.UndoFormat); err != nil {
+		return payment.Booking{}, err
+	}
+	// Without an approver's leave to move it, only a booking that is undone can have a sequel, which older nodes do not know.
+	if wrong.Relink.Alone && !wrong.MayCancel || !wrong.Relink.Alone && !r.Relinks {
 		return bookedElsewhere(wrong.Relink.Booking), nil
 	}
 	draw, problem, err := wrong.Reserve(ctx, p, r)

@@ -153,7 +153,7 @@ func bookedAs(holder, p *payment.Payment, r payment.Return) payment.Booking {
 
 // start starts the payment of a return, once for each of the provider's return ids.
 func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
-	if r.Relinks || len(r.Undone) > 0 {
+	if r = payment.WithUndoneBookings(p, r); r.Relinks || len(r.Undone) > 0 {
 		return s.relink(ctx, p, r)
 	}
 	key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: journal.APICollection, Key: refund.BookingID(p, r)}
