@@ -83,6 +83,7 @@ func (w *world) doubtChoices(it *workItem, _ *money) []choice {
 	p, reference := w.paymentNamed(it.About.TransactionID), w.operationInDoubt(it)
 	decide := func(decision string) choice { return choice{offer: "decide:" + decision, about: reference} }
 	isAtLoans := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve && l.Side == "debit" })
+	isAtLoans = isAtLoans && !strings.Contains(reference, ":return") // The legs of fees and splits are at the tenant's own system.
 	hasLoan := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve || isLoan(l.Account) })
 	switch {
 	case p == nil || reference == "":

@@ -187,7 +187,8 @@ func undoMovesOfReturn(booking *lineage.Lineage) (all []Candidate) {
 		return nil
 	}
 	for _, holder := range slices.Backward(booking.Holders()) { // The booking's own account comes last.
-		if holder.Credit.Account != booking.Payment.Leg(payment.PayeeLeg).Account {
+		wasOwed := holder.Payment.Leg(payment.PayerLeg).IsReceivable() // Its undo credits the debtor, and leaves the booking drawn on.
+		if holder.Credit.Account != booking.Payment.Leg(payment.PayeeLeg).Account && !wasOwed {
 			all = append(all, undo(holder.ID(), "Bring the money of a recorded return back, so that the return can be undone"))
 		}
 		all = append(all, takeBack(subject{}, holder, "Take the money of a recorded return back, because it never came"))

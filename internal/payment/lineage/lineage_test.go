@@ -296,7 +296,7 @@ func TestTheMoneyOfAnUnconfirmedRefundCanPayTheShortfallThatItHasCaused(t *testi
 
 func TestAReturnedPayoutInSuspenseStaysUnrefundableAfterARecovery(t *testing.T) {
 	w := pay("ann", "acme").giveBack(100)
-	w[1].Legs[1] = legOf(payment.PayeeLeg, payment.Credit, "suspense", 100)
+	w[1].Terms.Rules, w[1].Legs[1] = payment.ThirdRules, legOf(payment.PayeeLeg, payment.Credit, "suspense", 100)
 	for range 3 {
 		expect(t, "what can be refunded", w.at(1).Most(Request{Kind: Refund}, partial), usd(0))
 		w[1].Terms = payment.RecreationTerms(w[1])

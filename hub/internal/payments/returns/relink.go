@@ -24,8 +24,11 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 	if wrong.MayCancel, err = s.Engine.WritesFormat(ctx, intake.UndoFormat); err != nil {
 		return payment.Booking{}, err
 	}
-	// Without an approver's leave to move it, only a booking that is undone can have a sequel, which older nodes do not know.
-	if wrong.Relink.Alone && !wrong.MayCancel || !wrong.Relink.Alone && !r.Relinks {
+	mayFollow := r.Relinks
+	if wrong.Relink.Alone { // An undone booking needs no approver's move, but older nodes do not know its sequel.
+		mayFollow = wrong.MayCancel
+	}
+	if !mayFollow {
 		return bookedElsewhere(wrong.Relink.Booking), nil
 	}
 	draw, problem, err := wrong.Reserve(ctx, p, r)
