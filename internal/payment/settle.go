@@ -46,10 +46,19 @@ func isUnreportedRefund(p *Payment) bool {
 }
 
 // Closed reports whether the settlement would have nothing to do if the flow ended now.
-func (p *Payment) Closed() bool {
+func (p *Payment) Closed() bool { return p.isClosed(false) }
+
+// IsPosted is [Payment.Closed], apart from the collection of a receivable, which changes none of the payment's postings.
+func (p *Payment) IsPosted() bool { return p.isClosed(true) }
+
+func (p *Payment) isClosed(mayCollect bool) bool {
+	if p.Unreadable != "" || p.Restore != nil || p.awaitsClaim() {
+		return false
+	}
 	ended := *p
 	ended.Flow.Ended = true
-	return p.Unreadable == "" && p.Restore == nil && !p.awaitsClaim() && ended.planSettle().Empty()
+	next := ended.planSettle()
+	return next.Empty() || mayCollect && next.Collect
 }
 
 // surplus returns the operation that undoes an attempt which succeeded late, after its leg had got a further attempt or was dropped.

@@ -85,7 +85,8 @@ func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
 // refundedInExcess is what the rail has paid a money's payer beyond the refunds that it has reported.
 func (w *world) refundedInExcess(m *money) (sum cents) {
 	for _, row := range w.rail.movements {
-		if w.moneyOf(row) == m && row.wallet == m.payer && row.reported < 0 {
+		isToPayer := row.wallet == m.payer || row.wallet == "" // The refund of a credited row names only its receipt.
+		if w.moneyOf(row) == m && isToPayer && row.reported < 0 {
 			sum += max(row.reported-row.amount, 0)
 		}
 	}

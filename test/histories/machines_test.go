@@ -310,7 +310,7 @@ func (w *world) restoreBackup() {
 // rename gives the rail another id. The operator first books its statements, which the new id does not cover.
 func (w *world) rename(step) {
 	w.reverseWrongBookings()
-	if !w.isTrue(nil) || slices.ContainsFunc(w.payments, w.isInvented) {
+	if w.needsStatements() {
 		w.awaitNewStatements()
 		w.uploaded[w.rail.id+today()] = "none" // A quiet day needs its statement too, because none will follow.
 	}

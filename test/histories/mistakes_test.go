@@ -155,6 +155,9 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 	case o.ID == "return" && w.isRecall(o.Body["returnId"].(string)):
 		booking := uuidPattern.FindString(fmt.Sprint(a.Result.Items))
 		w.postponed = append(w.postponed, func() string { return w.takeRecallBack(booking) })
+	case o.ID == "return" && strings.HasPrefix(o.Body["returnId"].(string), letterID):
+		booking := uuidPattern.FindString(fmt.Sprint(a.Result.Items))
+		w.postponed = append(w.postponed, func() string { return w.undoSecondCredit(booking) })
 	case verb == "book" && rest != "return":
 		w.wrongBookings = append(w.wrongBookings, open.About.BreakID)
 	case o.ID == dismiss:
@@ -189,6 +192,20 @@ func (w *world) recordCreditedReturn(row *movement) (problem string) {
 		problem += w.hub.act("/transfers/"+h.TransactionID+"/correct", body)
 	}
 	return problem + w.hub.act("/transfers/"+payout.transfer()+"/return", row.returnRequest())
+}
+
+// undoSecondCredit repairs a confirmed return whose money the switch had brought already. The switch has no statement that shows that.
+func (w *world) undoSecondCredit(booking string) (problem string) {
+	p := w.paymentNamed(booking)
+	if p == nil || !w.isInvented(p) {
+		return ""
+	}
+	w.owners[p.ID].allowUndo(p)
+	undo := func() string { return w.hub.act("/transfers/"+p.transfer()+"/correct", object{"to": "source"}) }
+	for problem = undo(); w.undoFirst(problem); {
+		problem = undo()
+	}
+	return problem
 }
 
 // takeRecallBack repairs the booking of a bank's recall as a return. The bank has reported that, so it cannot be undone.

@@ -205,7 +205,7 @@ func (w *world) emptyList() {
 			waited = 0
 		case time.Since(w.unmatchedAt) < unmatchedTime:
 			time.Sleep(time.Until(w.unmatchedAt.Add(unmatchedTime)))
-		case mayAskAgain && w.isReconciled && !w.isTrue(nil):
+		case mayAskAgain && w.isReconciled && w.needsStatements():
 			w.awaitNewStatements()
 			waited, mayAskAgain, w.isReconciled = 0, false, false
 		case len(items) == 0 && w.isReconciled && w.reconsider(afterAWhile):
@@ -235,6 +235,11 @@ func (w *world) emptyList() {
 		}
 		w.finishPayments()
 	}
+}
+
+// needsStatements reports whether the books have a mistake that a statement can show. Two invented returns may cancel in the accounts.
+func (w *world) needsStatements() bool {
+	return !w.isTrue(nil) || slices.ContainsFunc(w.payments, w.isInvented)
 }
 
 // awaitNewStatements makes the next reconciliation replace them. Only one that is newer than a payment shows that its row is missing.

@@ -188,8 +188,13 @@ func undoMovesOfReturn(booking *lineage.Lineage) (all []Candidate) {
 	}
 	for _, holder := range slices.Backward(booking.Holders()) { // The booking's own account comes last.
 		wasOwed := holder.Payment.Leg(payment.PayerLeg).IsReceivable() // Its undo credits the debtor, and leaves the booking drawn on.
-		if holder.Credit.Account != booking.Payment.Leg(payment.PayeeLeg).Account && !wasOwed {
+		mayGoBack := holder.Credit.Account != booking.Payment.Leg(payment.PayeeLeg).Account && !wasOwed
+		if mayGoBack {
 			all = append(all, undo(holder.ID(), "Bring the money of a recorded return back, so that the return can be undone"))
+		}
+		if mayGoBack && payment.UndoesExchange(booking.Payment.Terms) { // No correction reaches a position in another currency.
+			const label = "Bring it back, with a receivable for what is spent"
+			all = append(all, post("undo:"+holder.ID()+"/owed", label, Body{"to": "source", "owed": true}, correctRoute, holder.ID()))
 		}
 		all = append(all, takeBack(subject{}, holder, "Take the money of a recorded return back, because it never came"))
 	}

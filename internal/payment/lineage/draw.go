@@ -163,12 +163,13 @@ func (d Draw) Undoings() []Draw {
 
 // wentBack reports whether an undoing credits the account that a payment has debited. One that has gone to suspense does not.
 func wentBack(undoing, undone *payment.Payment) bool {
-	wasTakenAgain := len(undoing.Remainder.Draws) > 0 // Data format 4 allowed the refund of an undoing.
+	// Data format 4 allowed the refund of an undoing. Any later draw recovers the debt of one that is owed.
+	wasTakenAgain := len(undoing.Remainder.Draws) > 0 && !undoing.Leg(payment.PayerLeg).IsReceivable()
 	return !wasTakenAgain && undoing.Leg(payment.PayeeLeg).Account == undone.Leg(payment.PayerLeg).Account
 }
 
 // isFinal reports whether a draw has moved its money for good. An operator's decision may still be overturned.
-func (d Draw) isFinal() bool { return d.isCommitted() && d.Lineage.Payment.Closed() }
+func (d Draw) isFinal() bool { return d.isCommitted() && d.Lineage.Payment.IsPosted() }
 
 func (d Draw) isCommitted() bool { return d.Stage == Committed }
 

@@ -24,7 +24,7 @@ type Request struct {
 	// To is the account that a correction credits. Owed makes its debit a receivable.
 	To   string
 	Owed bool
-	// MayCancel allows [payment.Refund.Cancels].
+	// MayCancel allows [payment.Refund.Cancels], and an undo that is owed. Both need data format 7.
 	MayCancel bool
 	// Due makes a correction one that cannot fail.
 	Due bool
@@ -80,7 +80,7 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
 	source := l.Payment.Leg(payment.PayerLeg)
 	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand
-	isBack := wasHeld && !r.Owed && r.To == source.Account
+	isBack := wasHeld && (!r.Owed || r.MayCancel) && r.To == source.Account
 	if isBack && l.Payment.Terms.PassesOn() && !l.Payment.Terms.CancelsDebt() { // A cancelled debt does not open again.
 		wanted.Undoes, wanted.ToSuspense = true, source.Role == payment.RoleSuspense
 	}

@@ -58,6 +58,10 @@ func (w world) steps() (all []step) {
 				add(Undo, w.draw(i, cancel, account(debit.Debtor)), i, minor)
 				add(Recovery, w.draw(i, Request{Kind: Recovery, Leg: debit.ID, Amount: usd(minor)}, debit.DebtorLeg()), i, minor)
 			case p.Terms.PassesOn():
+				if minor == 100 && p.Leg(payment.PayeeLeg).IsCustomers() {
+					owed := Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(minor), Owed: true, MayCancel: true}
+					add(Undo, w.draw(i, owed, *debit), i, "owed")
+				}
 				add(Undo, w.draw(i, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(minor)}, *debit), i, minor)
 			case p.Terms.PaidOut != "" && minor == 100:
 				add(Unbooking, w.unbook(i), i)

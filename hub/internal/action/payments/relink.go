@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // decideRelink marks a return that moves here from the payment on which it was booked by mistake.
@@ -70,7 +71,7 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	return e, err
 }
 
-// checkRoom rejects a relink that the payment's own returns would leave open.
+// checkRoom rejects a relink that the payment's own returns or corrections would leave open.
 func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Return) error {
 	l, err := k.Intake.Refunds().Lineage(ctx, p)
 	if err != nil {
@@ -80,6 +81,14 @@ func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Ret
 	if booking := payment.JudgeReturn(payment.WithReturns(l.Supplemented(p), l.TakenBack()), r); booking.State == payment.ReturnOpen {
 		const hint = "if this payment has the same return under another id, first correct that return's payment with --to position"
 		return action.Conflict(hint, "the return cannot be moved here: %s", booking.Problem)
+	}
+	if !p.Leg(payment.PayerLeg).OnRail() {
+		return nil
+	}
+	// A payment that is under way only delays the reversal.
+	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r, Follows: true}, lineage.Policy{})
+	if booking.State == payment.ReturnOpen {
+		return action.Conflict(hintWhereabouts, "the return cannot be moved here: %s", booking.Problem)
 	}
 	return nil
 }
