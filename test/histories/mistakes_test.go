@@ -250,13 +250,17 @@ func (w *world) reverseStaleMatches() {
 	w.reverseWrongBookings()
 }
 
-// reconsider works on the blindly dismissed items whose money is not true, or whose row is a bank's copy, with the offers that they had.
+// reconsider works on the blindly dismissed items whose money is not true, has an invented return, or whose row is a bank's copy.
+// It takes the offers that they had.
 func (w *world) reconsider(latest urgency) bool {
 	if w.postByHand() || w.moveReturns() {
 		w.isReconciled = false
 		return true
 	}
-	wrong := filter(w.dismissed, func(it *workItem) bool { return !w.isTrue(w.moneyAt(it)) || w.isAboutCopy(it) })
+	wrong := filter(w.dismissed, func(it *workItem) bool {
+		m := w.moneyAt(it)
+		return !w.isTrue(m) || w.isAboutCopy(it) || slices.ContainsFunc(w.paymentsOf(m), w.isInvented)
+	})
 	for _, it := range filter(wrong, func(it *workItem) bool { return w.rowAt(it) == nil }) {
 		for _, p := range filter(w.paymentsOf(w.moneyAt(it)), w.isInvented) {
 			it.offerUndo(p)

@@ -302,3 +302,17 @@ func TestAReturnedPayoutInSuspenseStaysUnrefundableAfterARecovery(t *testing.T) 
 		w[1].Terms = payment.RecreationTerms(w[1])
 	}
 }
+
+func TestAReturnedRefundIsUndoneOnceTheReversalThatTookItsMoneyIs(t *testing.T) {
+	w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(100)}, payment.Leg{})
+	back := payment.Return{ID: "X", Operation: payment.Returnable(w[1]).Reference, Amount: usd(100)}
+	w = w.with(payment.ReturnedPayoutTerms(w[1], back, w.nextID(), true)).giveBack(100)
+	_, problem := w.at(2).PlanUnbooking("next", true)
+	expect(t, "the obstacle", strings.HasSuffix(problem, "(3)"), true)
+	w = w.unbook(3)
+	draw, problem := w.at(2).PlanUnbooking(w.nextID(), true)
+	expect(t, "the obstacle after its undo", problem, "")
+	w = w.with(payment.UnbookingTerms(w[2], draw, payment.Relink{Booking: "2", Alone: true}))
+	expect(t, "the account", w.books()["ann"], 0)
+	expect(t, "the number of holders", len(w.at(0).Holders()), 0)
+}

@@ -70,7 +70,10 @@ func (l *Lineage) PlanUnbooking(id string, mayCancel bool) (draw payment.Refund,
 		}
 	}
 	if draw.Leg == "" {
-		draw, first = drawOn(booking.Leg(payment.PayeeLeg)), append(first, l.Takers(payment.PayeeLeg)...)
+		credit := booking.Leg(payment.PayeeLeg)
+		back, standing := l.unreversedFrom(credit, id)
+		draw, first = drawOn(credit), append(first, standing...)
+		draw.Followed = back
 	}
 	if len(first) > 0 {
 		return draw, "other payments have drawn on its booking " + l.ID() + ": undo those first (" + strings.Join(first, ", ") + ")"
@@ -82,6 +85,31 @@ func (l *Lineage) PlanUnbooking(id string, mayCancel bool) (draw payment.Refund,
 func shortfallsFirst(owed []*payment.Leg) []*payment.Leg {
 	slices.SortStableFunc(owed, func(a, b *payment.Leg) int { return strings.Compare(a.Debtor, b.Debtor) })
 	return owed
+}
+
+// unreversedFrom returns where the money of a credit is again that undone reversals have taken. standing has the ids of the other
+// payments that have taken some. The draws of the payment with an id do not count.
+func (l *Lineage) unreversedFrom(credit *payment.Leg, id string) (back []payment.Holding, standing []string) {
+	for _, taker := range l.Without(id).Takers(credit.ID) {
+		d := l.Select(func(d Draw) bool { return d.Counts() && d.TransferID == taker })[0]
+		if d.Kind != Reversal || d.Lineage == nil || len(d.Lineage.Next(Unbooking)) == 0 {
+			standing = append(standing, taker)
+			continue
+		}
+		undoing, part := d.Lineage.Next(Unbooking)[0].Without(id), d.Parts[credit.ID]
+		holders := slices.DeleteFunc(undoing.Holders(), func(h Holder) bool {
+			return h.ID() != undoing.ID() || h.Credit.Account != credit.Account || h.Leg(h.Credit.ID).Free.Minor < part
+		})
+		if len(holders) > 0 {
+			back = append(back, payment.HoldingOf(undoing.Payment, holders[0].Credit, part))
+			continue
+		}
+		standing = append(standing, undoing.ID())
+		for _, later := range undoing.Select(Draw.Counts) { // The last one is undone first.
+			standing = append(standing, later.TransferID)
+		}
+	}
+	return back, standing
 }
 
 // reopened returns the receivables that a receivable has become again, because its recoveries and write-offs were undone. standing has
