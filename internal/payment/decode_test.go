@@ -51,7 +51,7 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 	for kept, copied := range map[reflect.Type][]string{
 		reflect.TypeFor[Terms](): {
 			".Legs", ".Refund", ".Refund.Parts", ".Refund.Followed", ".Refund.FollowedParts", ".Refund.Postings",
-			".Key.BodyHash", ".Controls.Route", ".Controls.Evidence.Mentions",
+			".Key.BodyHash", ".Controls.Route", ".Controls.Evidence.Mentions", ".Controls.OrderedLegs",
 			".Controls.Start", ".Controls.Start.Draw.Parts", ".Controls.Start.Draw.Followed", ".Controls.Start.Draw.FollowedParts",
 			".Controls.Start.Draw.Postings",
 			".Controls.Details",
