@@ -31,8 +31,24 @@ func (s Service) ReportRefund(ctx context.Context, transfer *payment.Payment) er
 		return s.receiveWith(ctx, refund.ExceptionOf(transfer, r, problem), SchemeRefund{Transfer: r.ID, Payout: named})
 	}
 	r.Operation = payoutNamed(p, named).Reference
-	_, err = s.Report(ctx, p, r, r.ID)
-	return err
+	if _, err = s.Report(ctx, p, r, r.ID); err != nil {
+		return err
+	}
+	return s.bookEarlyReport(ctx, p, r)
+}
+
+// bookEarlyReport books a refund that an operator has reported before its transfer was COMMITTED. The journal takes the transfer's own
+// report for a repeat of that open one.
+func (s Service) bookEarlyReport(ctx context.Context, p *payment.Payment, r payment.Return) (err error) {
+	known := payment.FindReturn(p, r)
+	if known == nil || known.State != payment.ReturnOpen || known.By == "" {
+		return nil
+	}
+	r.FormerProblems = append(slices.Clip(known.FormerProblems), known.Problem)
+	if r.Booking, err = s.Book(ctx, p, r); err != nil || r.State != payment.ReturnBooked {
+		return err
+	}
+	return s.note(ctx, p, r)
 }
 
 // findPayout returns the payment that has sent a transfer from a place; nil if there is none.
