@@ -49,6 +49,13 @@ func (w *world) inventionChoices(it *workItem) (all []choice) {
 			all = append(all, choice{offer: o.ID, prepare: func() { w.owners[p.ID].allowUndo(p) }})
 		}
 	}
+	if len(w.taken[it.ID]) == maxActions-1 { // The money has come a long way, so it is taken back where it is.
+		movesIt := func(c choice) bool {
+			p := w.paymentNamed(strings.TrimPrefix(c.offer, "undo:"))
+			return p != nil && p.Kind != "return"
+		}
+		all = append(slices.DeleteFunc(slices.Clone(all), movesIt), filter(all, movesIt)...)
+	}
 	return all
 }
 

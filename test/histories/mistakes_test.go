@@ -337,6 +337,9 @@ func (w *world) creditedToStranger(m *money) (sum cents) {
 // hasInventedMoney reports whether a payment books an invented return, or has moved the credit of one to an account.
 func (w *world) hasInventedMoney(p *payment) bool {
 	original := w.paymentNamed(p.Links.Original)
+	if original != nil && p.Kind == "correction" && p.has("debit", rolePosition) && original.has("credit", rolePosition) {
+		original = w.paymentNamed(original.Links.Original) // It has undone a correction that took the money back.
+	}
 	hasMoved := (p.Kind == "correction" || p.Kind == "assignment") && !p.has("credit", rolePosition)
 	return w.isInvented(p) || hasMoved && original != nil && w.hasInventedMoney(original)
 }

@@ -119,6 +119,7 @@ func (w *world) traceJournals() {
 	if !*trace {
 		return
 	}
+	w.hub.trace("the breaks: %s", w.hub.get(operator, "/api/v1/breaks").body)
 	w.hub.trace("the open jobs: %s", w.hub.get(operator, "/api/v1/jobs").body)
 	for _, p := range w.payments {
 		w.hub.trace("the record of %s: %s", p.ID, w.hub.get(operator, "/api/v1/transfers/"+p.transfer()+"/record").body)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/ops"
 	model "github.com/payhub/payhub/internal/payment"
@@ -217,26 +218,40 @@ func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p paym
 	if lacksRow, err := c.lacksRow(ctx, t, p, booked); !lacksRow {
 		return "", err
 	}
-	if isUndoing, err := c.undoesDeniedPayout(ctx, p); isUndoing || err != nil {
+	if needsNone, err := c.isReturnWithoutRow(ctx, p); needsNone || err != nil {
+		return "", err
+	}
+	if isTakenBack, err := c.isTakenBack(ctx, t, p); isTakenBack || err != nil {
 		return "", err
 	}
 	return "the row may be the payment " + p.ID + ", which no statement has: match it to that, or book that payment's own break first", nil
 }
 
-// undoesDeniedPayout reports whether a payment is the return of a payout that its rail has never made, so that no row can be its own.
-// A bank may have debited the member of a submission all the same.
-func (c Credit) undoesDeniedPayout(ctx context.Context, p payment) (isUndoing bool, err error) {
+// isTakenBack reports whether corrections have given all of a payment's money to the rail's position, which has settled its break.
+func (c Credit) isTakenBack(ctx context.Context, t *ops.PaymentRecord, p payment) (bool, error) {
+	if !p.HasLegs {
+		return false, nil
+	}
+	l, err := opsmoney.Of(c.service.store).Lineage(ctx, t.Payment)
+	return err == nil && l.AtPosition() >= p.Transferred.Minor, err
+}
+
+// isReturnWithoutRow reports whether a payment books a return that is undone, or that of a payout which its rail has never made, so
+// that no row can be its own. A bank may have debited the member of a submission all the same.
+func (c Credit) isReturnWithoutRow(ctx context.Context, p payment) (needsNone bool, err error) {
 	if p.Transit.Returns == "" {
 		return false, nil
 	}
 	err = ops.NewPaymentRecords(c.service.store).Named(ctx, []string{p.Transit.Returns}, func(t *ops.PaymentRecord) error {
 		if t.TransactionID == p.Transit.Returns && t.Payment != nil {
 			denied := t.Payment.Operation(t.Payment.Remainder.Contradicted)
-			isUndoing = denied != nil && denied.ByOperator && !model.IsMember(denied)
+			isDenied := denied != nil && denied.ByOperator && !model.IsMember(denied)
+			isUndone := func(r model.Return) bool { return r.IsUndone() && slices.Contains(r.Undone, p.ID) }
+			needsNone = isDenied || slices.ContainsFunc(t.Payment.Returns, isUndone)
 		}
 		return nil
 	})
-	return isUndoing, err
+	return needsNone, err
 }
 
 func (c Credit) lacksRow(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (bool, error) {

@@ -234,12 +234,26 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 	if onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere) && !wasRoutedTo(t.Payment, id) {
 		return t, action.Invalid("the payment was not made on the rail %s", id)
 	}
+	isOwnAttempt := c.Break.TransactionID == t.TransactionID && t.Payment != nil && hasLeft(t.Payment, id)
+	if isOwnAttempt && body.As == contract.BookMatch {
+		return t, action.Invalid("the row is that payment's already, but of a rail that it has left, so a match would explain nothing")
+	}
 	return t, nil
 }
 
 // wasRoutedTo includes a rail that the payment has left, because that may have debited it and credited it back.
 func wasRoutedTo(p *payment.Payment, rail string) bool {
 	return slices.ContainsFunc(p.Operations, func(o *payment.Operation) bool { return p.PlaceOf(o).Rail == rail })
+}
+
+// hasLeft reports whether a payout has gone on from a rail to another one, which has its legs.
+func hasLeft(p *payment.Payment, rail string) bool {
+	for _, o := range slices.Backward(p.Operations) {
+		if o.Kind == payment.Payout {
+			return p.PlaceOf(o).Rail != rail && wasRoutedTo(p, rail)
+		}
+	}
+	return false
 }
 
 // planReturn returns the operation that a row undoes, and the id of that return.
