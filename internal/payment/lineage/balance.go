@@ -37,7 +37,7 @@ func (l *Lineage) reserved() []payment.Refund {
 	for _, d := range l.Select(Draw.Counts) {
 		r := d.net(l.Payment, Draw.isFinal)
 		// What a reversal has lacked because of an unconfirmed refund can pay that debt. The rail may never say more, and if it pays
-		// the refund after all, that waits for an operator anyway.
+		// the refund late, that waits for an operator.
 		if d.Kind == Refund && d.Stage == Unconfirmed && r.Parts[payment.PayeeLeg] > 0 {
 			part := min(l.Shortfall()-released, r.Parts[payment.PayeeLeg])
 			r.Parts = maps.Clone(r.Parts)
