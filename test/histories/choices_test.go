@@ -192,7 +192,9 @@ func (w *world) rowChoices(it *workItem, row *movement, compared *payment, m *mo
 		}
 		if original := cmp.Or(first(w.payments, isLargeEnough), w.bookingOf(row.undoes)); original != nil {
 			inputs := object{"transactionId": original.transfer(), "reference": row.receipt}
-			all = append(all, choice{offer: "book:return", inputs: inputs, about: fmt.Sprint(slices.ContainsFunc(w.paymentsOf(m), w.isInvented))})
+			undone := filter(original.Returns, func(r paymentReturn) bool { return r.State == "matched" }) // Each may have made room.
+			about := fmt.Sprint(slices.ContainsFunc(w.paymentsOf(m), w.isInvented), len(undone))
+			all = append(all, choice{offer: "book:return", inputs: inputs, about: about})
 		}
 		for _, p := range w.paymentsOf(m) { // An operator has recorded that money under an id of its own.
 			amount, _ := row.shown()
