@@ -126,10 +126,10 @@ func IsHolding(p *Payment, l *Leg) bool {
 	return !wentBack(p) || l.ID != PayeeLeg
 }
 
-// Credited returns a leg with the account that has its money. An undoing may cancel a debt that is not paid, so that money has never left
+// Credited returns a leg with the account that has its money. The undoing of a return may cancel a debt, so that money has never left
 // the debtor's account. Any other leg, and nil, is returned as it is.
 func Credited(p *Payment, l *Leg) *Leg {
-	cancelsDebt := l != nil && l.Side == Credit && l.Debtor != "" && (p.Terms.Unbooks() || p.Terms.CancelsDebt())
+	cancelsDebt := l != nil && l.Side == Credit && l.Debtor != "" && p.Terms.Unbooks()
 	if !cancelsDebt {
 		return l
 	}
@@ -137,9 +137,6 @@ func Credited(p *Payment, l *Leg) *Leg {
 	kept.ID, kept.Side, kept.Role, kept.Amount = l.ID, Credit, RolePayee, l.Amount
 	return &kept
 }
-
-// CancelsDebt reports whether a payment undoes a correction by cancelling its receivable.
-func (t Terms) CancelsDebt() bool { return t.Refund != nil && t.Refund.Cancels }
 
 // wentBack reports whether a payment has undone an assignment or a correction. Its money then belongs to the payment that this had drawn
 // on.

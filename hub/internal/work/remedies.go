@@ -187,8 +187,7 @@ func undoMovesOfReturn(booking *lineage.Lineage) (all []Candidate) {
 		return nil
 	}
 	for _, holder := range slices.Backward(booking.Holders()) { // The booking's own account comes last.
-		wasOwed := holder.Payment.Leg(payment.PayerLeg).IsReceivable() // Its undo credits the debtor, and leaves the booking drawn on.
-		mayGoBack := holder.Credit.Account != booking.Payment.Leg(payment.PayeeLeg).Account && !wasOwed
+		mayGoBack := holder.Credit.Account != booking.Payment.Leg(payment.PayeeLeg).Account
 		if mayGoBack {
 			all = append(all, undo(holder.ID(), "Bring the money of a recorded return back, so that the return can be undone"))
 		}

@@ -165,7 +165,17 @@ func (d Draw) Undoings() []Draw {
 func wentBack(undoing, undone *payment.Payment) bool {
 	// Data format 4 allowed the refund of an undoing. Any later draw recovers the debt of one that is owed.
 	wasTakenAgain := len(undoing.Remainder.Draws) > 0 && !undoing.Leg(payment.PayerLeg).IsReceivable()
-	return !wasTakenAgain && undoing.Leg(payment.PayeeLeg).Account == undone.Leg(payment.PayerLeg).Account
+	credited, source := undoing.Leg(payment.PayeeLeg).Account, undone.Leg(payment.PayerLeg)
+	return !wasTakenAgain && (credited == source.Account || credited == source.PartyAccount())
+}
+
+// isCancelled reports whether undos have cancelled the whole debt of a correction that was owed. Its account has then had no posting.
+func (d Draw) isCancelled() bool {
+	var cancelled int64
+	for _, undo := range d.Undoings() {
+		cancelled += undo.Parts[payment.PayerLeg]
+	}
+	return d.Owed && cancelled == d.Amount.Minor
 }
 
 // isFinal reports whether a draw has moved its money for good. An operator's decision may still be overturned.

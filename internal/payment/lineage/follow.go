@@ -102,7 +102,7 @@ func (s *search) take(l *Lineage, minor int64) (missing int64) {
 // takeLeg takes some minor units from the account of a credit, and then from those to which it was corrected.
 func (s *search) takeLeg(l *Lineage, leg *payment.Leg, minor int64) (missing int64) {
 	free := l.Leg(leg.ID).Free
-	hasHolder := l.holds(leg) || leg.Debtor != ""
+	hasHolder := l.holds(leg) || leg.Debtor != "" && !l.wentBack
 	if own := min(minor, free.Minor); own > 0 && hasHolder {
 		holding := payment.HoldingOf(l.Payment, leg, own)
 		if leg.Debtor != "" { // The money has paid that account's debt.

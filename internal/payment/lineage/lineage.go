@@ -87,20 +87,34 @@ func (x loader) loadReturns(l *Lineage) error {
 		return nil
 	}
 	for _, id := range payment.EverBooked(l.Payment) {
-		booking, err := x.source.Booking(l.Payment, id)
-		if err != nil {
+		if err := x.loadBooking(l, id); err != nil {
 			return err
 		}
-		if booking == nil {
-			continue
-		}
-		returned, err := x.load(booking)
-		if err != nil {
-			return err
-		}
-		l.Returns = append(l.Returns, returned)
 	}
 	return nil
+}
+
+// loadBooking adds a booking of a payout's return, after the earlier ones of that return. A payout does not name the booking of a
+// return that has moved away and back, but each move names the booking before it.
+func (x loader) loadBooking(l *Lineage, id string) error {
+	if id == "" || l.Return(id) != nil {
+		return nil
+	}
+	booking, err := x.source.Booking(l.Payment, id)
+	if booking == nil || err != nil {
+		return err
+	}
+	if err := x.loadBooking(l, booking.Terms.Relink.Booking); err != nil {
+		return err
+	}
+	if booking.Terms.ReturnOf != l.ID() {
+		return nil
+	}
+	returned, err := x.load(booking)
+	if err == nil {
+		l.Returns = append(l.Returns, returned)
+	}
+	return err
 }
 
 // ID returns the transaction id of the payment.

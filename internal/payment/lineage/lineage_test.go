@@ -229,7 +229,32 @@ func TestAnUndoCancelsADebtThatIsOpen(t *testing.T) {
 			t.Errorf("after %s: %v", next.name, err)
 		}
 	}
-	expect(t, "the debt after a further undo", w.correct(2, "bob", 60).at(1).Leg(payment.PayerLeg).Held, usd(40))
+	expect(t, "what the deposit has again", w.at(0).Leg(payment.PayeeLeg).Free, usd(60))
+	expect(t, "the rejection of a correction of the undo", w.correct(2, "bob", 60) == nil, true)
+}
+
+func TestAReturnIsUndoneOnceItsOwedCorrectionIs(t *testing.T) {
+	owed := pay("ann", "acme").giveBack(100)
+	owed = owed.draw(1, Request{Kind: Correction, Leg: payment.PayeeLeg, Amount: usd(100), Owed: true}, account("bob"))
+	partlyPaid := owed.draw(2, Request{Kind: Recovery, Leg: payment.PayerLeg, Amount: usd(30)}, account("ann"))
+	for debt, w := range map[int64]world{0: owed, 70: partlyPaid} {
+		w = w.draw(2, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(100), MayCancel: true}, account("ann")).unbook(1)
+		if w == nil {
+			t.Fatalf("with a debt of %d the return cannot be undone", debt)
+		}
+		expect(t, "the debt", w.at(2).Leg(payment.PayerLeg).Held, usd(debt))
+		expect(t, "the books", fmt.Sprint(w.books()["ann"], w.books()["bob"]), "-100 0")
+	}
+}
+
+func TestARepaymentIsReversedAfterItsDebtWasCancelled(t *testing.T) {
+	w := pay("acme", "ann")
+	w[0].Operations[1].ProviderReference = "posting"
+	w = w.draw(0, Request{Kind: Correction, Leg: payment.PayeeLeg, Amount: usd(100), Owed: true}, account("bob"))
+	w = w.draw(1, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(100), MayCancel: true}, account("ann"))
+	loans := Policy{IsLoan: func(l *payment.Leg) bool { return l.Account == "ann" }}
+	planned, _, _ := w.at(0).PlanReversal(ReversalRequest{Report: w.report(100), Follows: true}, loans)
+	expect(t, "the posting", planned.Postings[payment.PayeeLeg], w[0].Operations[1].Reference)
 }
 
 func TestAReturnedRefundIsNotRepeatedOnceTheRailHasReversedItsMoney(t *testing.T) {

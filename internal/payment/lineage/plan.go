@@ -24,7 +24,7 @@ type Request struct {
 	// To is the account that a correction credits. Owed makes its debit a receivable.
 	To   string
 	Owed bool
-	// MayCancel allows [payment.Refund.Cancels], and an undo that is owed. Both need data format 7.
+	// MayCancel allows [payment.Refund.Cancels], and an undo that is owed or that undoes what was. They need data format 7.
 	MayCancel bool
 	// Due makes a correction one that cannot fail.
 	Due bool
@@ -78,17 +78,27 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 	}
 	wanted.Leg, wanted.Owed, wanted.Due, wanted.ByFlow, wanted.Followed = r.Leg, r.Owed, r.Due, r.Kind == Start, r.From
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.
-	source := l.Payment.Leg(payment.PayerLeg)
-	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand
-	isBack := wasHeld && (!r.Owed || r.MayCancel) && r.To == source.Account
-	if isBack && l.Payment.Terms.PassesOn() && !l.Payment.Terms.CancelsDebt() { // A cancelled debt does not open again.
-		wanted.Undoes, wanted.ToSuspense = true, source.Role == payment.RoleSuspense
+	if l.goesBack(r) {
+		wanted.Undoes, wanted.ToSuspense = true, l.Payment.Leg(payment.PayerLeg).Role == payment.RoleSuspense
 	}
 	planned, rejection := l.planLeg(wanted, policy)
-	if rejection == nil && l.cancelsDebt(r) {
+	if rejection == nil && planned.Undoes && l.cancelsDebt(r) {
 		planned.Cancels, planned.Parts[payment.PayerLeg] = true, r.Amount.Minor
 	}
 	return planned, rejection
+}
+
+// goesBack reports whether a request gives the money of an assignment or a correction to the account that has paid it, or owes it.
+func (l *Lineage) goesBack(r Request) bool {
+	terms, source := l.Payment.Terms, l.Payment.Leg(payment.PayerLeg)
+	if !terms.PassesOn() || r.To != source.PartyAccount() {
+		return false
+	}
+	if source.Debtor != "" && terms.Refund.Owed {
+		return r.MayCancel && r.Leg == payment.PayeeLeg
+	}
+	wasHeld := !source.InJournal() || source.Role == payment.RoleByHand
+	return wasHeld && (!r.Owed || r.MayCancel)
 }
 
 // mayReserveAsRefund reports whether a refund of an assignment's amount would draw on its leg alone. A larger one takes fees and splits.
@@ -97,12 +107,11 @@ func (l *Lineage) mayReserveAsRefund(r Request) bool {
 	return isWithinLeg && payment.Refundable(l.Payment) == nil
 }
 
-// cancelsDebt reports whether a request undoes a correction whose debt is still open. A credit would give the debtor money that it has
+// cancelsDebt reports whether an undo finds the debt of its correction still open. A credit would give the debtor money that it has
 // never paid, and the hub collects nothing from a loan.
 func (l *Lineage) cancelsDebt(r Request) bool {
-	p, owed := l.Payment, l.Payment.Leg(payment.PayerLeg)
-	undoesOwed := p.Terms.Kind == payment.KindCorrection && owed.Debtor != "" && r.To == owed.Debtor && r.Leg == payment.PayeeLeg
-	return r.MayCancel && undoesOwed && !r.Owed && l.Leg(owed.ID).Free.Minor >= r.Amount.Minor
+	owed := l.Payment.Leg(payment.PayerLeg)
+	return owed.IsReceivable() && !r.Owed && l.Leg(owed.ID).Free.Minor >= r.Amount.Minor
 }
 
 // Most returns the largest amount for which [Lineage.Plan] accepts a request. It is zero if there is none.
@@ -269,6 +278,9 @@ func (l *Lineage) reversiblePosting(leg *payment.Leg, minor int64, policy Policy
 	for _, d := range l.drawsOn(leg) {
 		if d.Lineage == nil {
 			return ""
+		}
+		if d.isCancelled() {
+			continue
 		}
 		if latest.Lineage == nil || d.Lineage.Payment.History.AcceptedAt >= latest.Lineage.Payment.History.AcceptedAt {
 			latest = d
