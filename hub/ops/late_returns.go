@@ -43,16 +43,25 @@ func ReturnsOf(ctx context.Context, s *Store, ids ...string) (map[string][]*paym
 	if len(ids) == 0 {
 		return nil, nil
 	}
+	found := map[string][]*payment.Payment{}
+	err := s.eachSequel(ctx, ids, func(p *payment.Payment) {
+		if p.Terms.ReturnOf != "" {
+			found[p.Terms.ReturnOf] = append(found[p.Terms.ReturnOf], p)
+		}
+	})
+	return found, err
+}
+
+// eachSequel visits the payments with legs that name one of some other payments, oldest first.
+func (s *Store) eachSequel(ctx context.Context, ids []string, visit func(*payment.Payment)) error {
 	const isOthers = "(SELECT transaction_id FROM payments WHERE payments.instance_key = named.instance_key) <> name"
 	query := "SELECT facts FROM payments WHERE instance_key" + s.amongResults(s.keysWithNames()+" WHERE "+isOthers) + " ORDER BY started_at"
-	found := map[string][]*payment.Payment{}
-	err := s.each(ctx, query, []any{nameList(ids)}, func(r row) error {
+	return s.each(ctx, query, []any{nameList(ids)}, func(r row) error {
 		var known string
 		err := r.Scan(&known)
-		if p := readFacts([]byte(known)).Payment; p != nil && p.Terms.ReturnOf != "" {
-			found[p.Terms.ReturnOf] = append(found[p.Terms.ReturnOf], p)
+		if p := readFacts([]byte(known)).Payment; p != nil {
+			visit(p)
 		}
 		return err
 	})
-	return found, err
 }

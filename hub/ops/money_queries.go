@@ -30,6 +30,20 @@ func (q moneyQueries) Named(ctx context.Context, name string) (all []*payment.Pa
 	return all, err
 }
 
+// Corrected implements [opsmoney.Queries].
+func (q moneyQueries) Corrected(ctx context.Context, ids []string) (map[string]bool, error) {
+	found := map[string]bool{}
+	if len(ids) == 0 {
+		return found, nil
+	}
+	err := q.store.eachSequel(forAllTenants(ctx), ids, func(p *payment.Payment) {
+		if p.Terms.PassesOn() {
+			found[p.Terms.RefundOf] = true
+		}
+	})
+	return found, err
+}
+
 // Debts implements [opsmoney.Queries].
 func (q moneyQueries) Debts(ctx context.Context) (all []opsmoney.Debt, _ error) {
 	if err := backfillMoney(ctx, q.store); err != nil {

@@ -2,6 +2,7 @@ package backoffice
 
 import (
 	"context"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -14,6 +15,9 @@ import (
 // response with payments passes here, so that all screens show the same status.
 func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfer) error {
 	if err := ops.AddLateReturns(ctx, store, transfers...); err != nil {
+		return err
+	}
+	if err := noteTakenBack(ctx, store, transfers); err != nil {
 		return err
 	}
 	var committed []string
@@ -40,6 +44,47 @@ func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfe
 		noteRefunded(t, sum)
 	}
 	return nil
+}
+
+// noteTakenBack shows each payout as its payee has it. A return does not count as far as corrections say that its money never came.
+func noteTakenBack(ctx context.Context, store *ops.Store, transfers []*ops.Transfer) error {
+	var bookings []string
+	for _, t := range transfers {
+		bookings = append(bookings, bookingsOfPayout(t)...)
+	}
+	corrected, err := opsmoney.Of(store).Corrected(ctx, bookings)
+	if err != nil {
+		return err
+	}
+	for _, t := range transfers {
+		if !slices.ContainsFunc(bookingsOfPayout(t), func(id string) bool { return corrected[id] }) {
+			continue
+		}
+		l, err := opsmoney.Of(store).Lineage(ctx, t.Payment)
+		if err != nil {
+			return err
+		}
+		standing := l.Standing()
+		switch back := payment.Returned(standing); {
+		case back == payment.Returned(t.Payment):
+			continue
+		case back.IsPositive():
+			t.Details.Summary.Undone = ops.PartlyReturned
+		default:
+			t.Details.Summary.Undone = ""
+		}
+		if t.Reason == t.Payment.Status().Reason {
+			t.Reason = standing.Status().Reason
+		}
+	}
+	return nil
+}
+
+func bookingsOfPayout(t *ops.Transfer) []string {
+	if t.Payment == nil || t.Payment.Terms.PayeeRail == "" {
+		return nil
+	}
+	return payment.ReturnBookings(t.Payment)
 }
 
 func refundedOf(ctx context.Context, store *ops.Store, t ops.Transfer) (string, error) {

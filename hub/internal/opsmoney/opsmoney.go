@@ -15,6 +15,8 @@ type Queries interface {
 	Lineage(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error)
 	// Named lists the payments with legs that are found by a name, oldest first, however many they are.
 	Named(ctx context.Context, name string) ([]*payment.Payment, error)
+	// Corrected has those of some ids whose payments an assignment or a correction has drawn on.
+	Corrected(ctx context.Context, ids []string) (map[string]bool, error)
 	// Debts lists the receivables that the hub still collects, oldest first.
 	Debts(ctx context.Context) ([]Debt, error)
 	// Disputed has the ids of a tenant's payments to which a statement gives another state, while that break is open.
