@@ -145,6 +145,46 @@ func TestADismissedDifferenceDoesNotHideALaterCorrection(t *testing.T) {
 	})
 }
 
+func TestADifferenceIsNotBothSettledAndWrittenOff(t *testing.T) {
+	withHub(t, "in either order", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+		id := h.deposit("green-shop", "100")
+		var account floatAccount
+		account.post(id, "Deposit", 10_00)
+		reconcile := func() string {
+			return h.Reconcile("greenbank", account.statement(), "--rail", "acme").Breaks[0].Fingerprint
+		}
+		outdated := reconcile()
+		h.approved(id, "correct", `,"to":"position","amount":"40"`)
+		_, _, problem := h.Command("break", "book", outdated, "--as", "write-off", "--reason", "a test")
+		expectText(h.t, problem, "the books now have 60.00 USD at the rail, and not 100.00")
+
+		reconcile()
+		h.takeOffer("book:write-off")
+		h.approved(id, "correct", `,"to":"position","amount":"50"`)
+		reconcile()
+		h.takeOffer("reverse-booking")
+		h.expectAt("/api/v1/work/items", `"items":[]`)
+		h.expectBooks("green-1 1000.00, green-shop 10.00")
+	})
+}
+
+func TestAPayoutReadsAsPaidOnceItsReturnIsTakenBack(t *testing.T) {
+	withHub(t, "where its money has gone", setup{}, func(h *hub) {
+		id := h.paidOut("green-1", "10")
+		h.reverseDeposit(id, "BACK1", "10")
+		booking := h.firstReturn(id)
+		moved := h.approved(booking, "correct", `,"account":"green-shop","amount":"4"`)
+		h.approved(moved, "correct", `,"to":"position","amount":"1"`)
+		h.expectAt("/api/v1/transfers/"+id, `"PARTLY_RETURNED"`, "has returned 9.00 USD")
+		expectText(h.t, h.onPayment(moved, "correct?dryRun=true", `,"to":"source"`).Body, "3.00 USD goes", "are not undone")
+
+		h.approved(moved, "correct", `,"to":"position"`)
+		h.approved(booking, "correct", `,"to":"position"`)
+		h.expectReturned(id, false)
+	})
+}
+
 func TestTheFeeOfMoneyThatNeverCameHasAnOffer(t *testing.T) {
 	withHub(t, "after a correction", setup{tenant: ", hooks: {payee: {fees: {decision: tariff}}}"}, func(h *hub) {
 		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.

@@ -92,8 +92,8 @@ func (r *rules) staleBooking(g *group, p *payment, left remainder) string {
 		return r.bookings.breaks[p.Key]
 	}
 	for _, l := range g.lines {
-		isBookedInFull := l.Amount.Minor != 0 && r.bookings.amounts[l.ID] == l.Amount.Minor
-		if isBookedInFull && (left.isMissing || left.isInTransit) && p.isMovedBy(l) {
+		isBooked := r.bookings.amounts[l.ID] != 0
+		if isBooked && (left.isMissing || left.isInTransit) && p.isMovedBy(l) {
 			return r.bookings.breaks[l.ID]
 		}
 	}

@@ -191,8 +191,8 @@ func (k *Kinds) recheck(ctx context.Context, a contract.OperatorAction, t contra
 	if err != nil {
 		return "", err
 	}
-	if problem := whyNotBookable(c, t.Booking.Kind); problem != "" {
-		return problem, nil
+	if problem, err := k.checkBookable(ctx, c, t.Booking.Kind); problem != "" || err != nil {
+		return problem, err
 	}
 	if t.Booking.Kind == contract.BookReturn {
 		original, err := k.Store.Transfer(ctx, t.TransactionID)

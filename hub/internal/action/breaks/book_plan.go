@@ -91,7 +91,11 @@ func (k *Kinds) bookable(ctx context.Context, r *RowBooking) ([]ops.BreakCase, e
 		return nil, err
 	}
 	for _, c := range cases {
-		if problem := whyNotBookable(c, r.As); problem != "" {
+		problem, err := k.checkBookable(ctx, c, r.As)
+		if err != nil {
+			return nil, err
+		}
+		if problem != "" {
 			return nil, action.Conflict("see GET /api/v1/breaks/{id}", "break %s cannot be booked: %s", c.ID, problem)
 		}
 	}
@@ -135,6 +139,14 @@ func (k *Kinds) checkFormat(ctx context.Context) error {
 		return action.Conflict("finish the upgrade with payhub cluster raise-format", "bookings need data format 4")
 	}
 	return err
+}
+
+// checkBookable is [whyNotBookable] with what has happened to the break's payment since the run. Only an amount can be outdated.
+func (k *Kinds) checkBookable(ctx context.Context, c ops.BreakCase, kind contract.BookingKind) (problem string, err error) {
+	if problem := whyNotBookable(c, kind); problem != "" || kind.NamesPayment() {
+		return problem, nil
+	}
+	return k.Payments.WhyOutdated(ctx, c.Break)
 }
 
 // whyNotBookable returns "" if a break can get a booking of a kind.
