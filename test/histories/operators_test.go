@@ -123,7 +123,7 @@ func (w *world) draftRetry(row *item, s step) {
 // refundAnyway repeats a refund that an operator has rejected, and that its rail may still pay.
 func (w *world) refundAnyway(earlier *item, s step) {
 	p := w.paymentOf(earlier)
-	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(p.Amount), "despite": p.ID, "reason": "a history"}
+	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(p.Amount), "despite": p.transfer(), "reason": "a history"}
 	if earlier.holder != "" {
 		body["holder"] = earlier.holder
 	}

@@ -55,10 +55,29 @@ func (k *Kinds) WithLateReturns(ctx context.Context, p *payment.Payment) (*payme
 // plan returns the reservation that a draw would get now, or its rejection.
 func (f funds) plan(r lineage.Request) (payment.Refund, error) {
 	planned, rejection := f.Plan(r, f.policy)
-	if rejection != nil {
-		return planned, action.Conflict(hintWhereabouts, "%s", rejection.Reason)
+	if rejection == nil {
+		return planned, nil
 	}
-	return planned, nil
+	hint := hintWhereabouts
+	for _, d := range f.Without(r.ID).Draws {
+		if rejection.Code == contract.CodeLimitExceeded && d.Kind == lineage.Refund && d.Stage == lineage.Unconfirmed {
+			hint = "a refund keeps its money until its place confirms the rejection: wait, or refund with --despite " + d.TransactionID
+		}
+	}
+	return planned, action.Conflict(hint, "%s", rejection.Reason)
+}
+
+// refundID returns the id under which a refund was requested, given that or the id of its transfer. Any other is returned as it is.
+func (f funds) refundID(id string) string {
+	if f.Lineage == nil {
+		return id
+	}
+	for _, d := range f.Draws {
+		if d.TransferID == id {
+			return d.TransactionID
+		}
+	}
+	return id
 }
 
 // checkDebtor is for an action that gives a payment back to its debtor. It rejects that while some of the debt is written off. It only

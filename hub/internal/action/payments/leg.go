@@ -224,8 +224,11 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 		e = action.Describe("%s is owed as a receivable again, and goes back to %s, as a separate payment", d.amount, credit.words)
 	}
 	if planned.Cancels {
-		e = action.Describe("%s goes from %s, and cancels the debt of the account %s, as a separate payment",
+		e = action.Describe("%s goes from %s, and cancels as much of the debt of the account %s, as a separate payment",
 			d.amount, debit.words, c.Other.Account)
+	}
+	if takers := d.Takers(d.leg.ID); planned.Undoes && len(takers) > 0 {
+		e.Sentence += "; other payments have moved some of the money on, and are not undone (" + strings.Join(takers, ", ") + ")"
 	}
 	e.Move(debit.party, credit.party, d.amount)
 	if c.ByHand {

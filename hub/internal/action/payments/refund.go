@@ -58,6 +58,7 @@ func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) 
 			if err != nil {
 				return action.Plan{}, err
 			}
+			r.Despite = from.refundID(r.Despite)
 			if t = from.root; from.isElsewhere(t.TransactionID) {
 				return k.planFromHolder(ctx, from, r)
 			}

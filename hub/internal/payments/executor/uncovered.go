@@ -30,6 +30,7 @@ func (d *delivery) runUncovered(ctx context.Context, planned []*payment.Operatio
 	if d.payment.Leg(payment.PayerLeg).Escrow {
 		rejection.Reason = lacking.String() + " of the payment has left escrow"
 	}
+	rejection.Reason += ", and becomes a receivable"
 	rejected := result(planned[i], payment.FoundRejected, rejection)
 	return d.again(payment.Report{Results: []payment.Result{*rejected}, Debts: payment.Debts{Uncovered: lacking}}), nil
 }
