@@ -185,10 +185,12 @@ func (w *world) refund(original *item, s step) {
 		body["amount"] = usd(amount)
 	}
 	it := w.newItem(s.options["as"], "refund", m)
-	if back := w.rail.returnsOf(w.movementOf(original)); len(back) == 1 && back[0].amount == -back[0].undoes.amount {
+	back := w.rail.returnsOf(w.movementOf(original))
+	if len(back) == 1 && back[0].amount == -back[0].undoes.amount {
 		it.followsReversal = slices.ContainsFunc(w.paymentOf(original).Returns, func(r paymentReturn) bool {
 			row := w.rail.byReceipt(r.ProviderReference) // An operator may have booked another one there by mistake.
-			return row == back[0] || row == nil && !strings.HasPrefix(r.ProviderReference, inventedID)
+			isTrue := row == back[0] || row == nil && !strings.HasPrefix(r.ProviderReference, inventedID)
+			return isTrue && !w.isDismissed(r)
 		})
 	}
 	switch {

@@ -207,7 +207,17 @@ func (w *world) received(m *money) (sum cents) {
 			sum += e.change()
 		}
 	}
-	return sum - w.forgiven(m) - w.correctedFromReturns(m) + w.chargedForPayouts(m) - w.creditedToStranger(m)
+	return sum - w.forgiven(m) - w.correctedFromReturns(m) + w.chargedForPayouts(m) - w.creditedToStranger(m) - w.feesInSuspense(m)
+}
+
+// feesInSuspense is what payouts have put into suspense in place of the fee account. It was never meant for their payee.
+func (w *world) feesInSuspense(m *money) (sum cents) {
+	for _, p := range w.paymentsOf(m) {
+		if p.Kind == "payout" && p.State == committed {
+			sum += max(p.postings()[suspense], 0)
+		}
+	}
+	return sum
 }
 
 // chargedForPayouts is what corrections have left at the rail's position of a payout's money. It has not been passed on to anyone.

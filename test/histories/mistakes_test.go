@@ -176,6 +176,13 @@ func (w *world) dismissInventions(m *money) (dismissed bool) {
 	return dismissed
 }
 
+// isDismissed reports whether an approver has called an open return no return at all, which frees its money.
+func (w *world) isDismissed(r paymentReturn) bool {
+	return r.State == "open" && slices.ContainsFunc(w.dismissed, func(it *workItem) bool {
+		return it.Cause == "rail.return" && strings.Contains(w.read[it.ID], r.ProviderReference)
+	})
+}
+
 // recordCreditedReturn repairs the credit of a return's row to Bob. No item shows that mistake, so the payer has to complain.
 func (w *world) recordCreditedReturn(row *movement) (problem string) {
 	m, credit, payout := w.moneyOf(row), w.bookingOf(row), w.bookingOf(row.undoes)
@@ -259,7 +266,7 @@ func (w *world) reconsider(latest urgency) bool {
 	}
 	wrong := filter(w.dismissed, func(it *workItem) bool {
 		m := w.moneyAt(it)
-		return !w.isTrue(m) || w.isAboutCopy(it) || slices.ContainsFunc(w.paymentsOf(m), w.isInvented)
+		return !w.isTrue(m) || w.isAboutCopy(it) || w.isLeftUnmatched(it) || slices.ContainsFunc(w.paymentsOf(m), w.isInvented)
 	})
 	for _, it := range filter(wrong, func(it *workItem) bool { return w.rowAt(it) == nil }) {
 		for _, p := range filter(w.paymentsOf(w.moneyAt(it)), w.isInvented) {
@@ -267,6 +274,17 @@ func (w *world) reconsider(latest urgency) bool {
 		}
 	}
 	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows) || w.workOn(wrong, latest)
+}
+
+// isLeftUnmatched reports whether the close of a day lists the row of a dismissed break as open, although it has a payment by now.
+func (w *world) isLeftUnmatched(it *workItem) bool {
+	row := w.rowAt(it)
+	if it.Cause != "missing-in-hub" || row == nil || w.bookingOf(row) == nil {
+		return false
+	}
+	var shown struct{ OpenItems []struct{ Reference string } }
+	w.hub.get(operator, "/api/v1/day-closes/greenbank/"+row.day).into(&shown)
+	return slices.Contains(shown.OpenItems, struct{ Reference string }{it.difference.Break.Item.Key})
 }
 
 // findMissingPostings reconciles before anything else if a COMMITTED payment lacks a posting, because its money cannot move without that.

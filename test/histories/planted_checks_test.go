@@ -268,6 +268,14 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 		fault{"an account has lost money that it never got", settled(moves("s1", "shop", feeAccount, 4_01)), judgesMoney("s1")})
 	testFaults(t, kept("repeated-refund-of-a-denied-collection"),
 		fault{"a payment in doubt is refunded again", responds("/refund", http.StatusOK, "{}"), plays("refund-anyway r2 as=r4")})
+	testFaults(t, kept("repeated-refund-of-a-reversed-deposit"),
+		fault{"cannot repeat a rejected refund", responds("/refund", http.StatusConflict, "{}"), plays("refund-anyway r2 as=r4")})
+	testFaults(t, kept("larger-refund-of-a-credited-row"), // The shop has got 10.00, and the row of its refund has 100.00.
+		fault{"an account has lost money that it never got", settled(moves("r2", "shop", feeAccount, 1)), judgesMoney("d1")})
+	testFaults(t, kept("partly-moved-correction-with-a-split"), fault{
+		"more is shown as refundable than is left", rewrites("/record", `"refundable":"1[23]\.\d+`, `"refundable":"13.01`), (*world).compareRemainders,
+	})
+	testFaults(t, kept("payouts-fee-in-suspense"), fault{paidTwice, settled(moves("p1", "ann", suspense, 1)), judgesMoney("p1")})
 	forgetsItems := settled(func(w *world) { clear(w.read) })
 	testFaults(t, kept("former-rail-pays-a-failed-over-payout"), fault{"no item has named the payments", forgetsItems, judgesMoney("p1")})
 	namesSecond := shows("p1", func(p *payment) { p.Legs[1].Rail = secondRail })
@@ -287,6 +295,10 @@ func TestPlantedBugsTripTheChecksOfRepeats(t *testing.T) {
 		{"a retry skips a wage that no other row pays", rewrites("result.csv", committed, "SKIPPED"), plays("retry b1.1 as=b4")},
 		{"is shown a stranger as the payer", responds("/preview", http.StatusOK, `{"holder":"bob"}`), plays("resend b1 as=b5")},
 		{"cannot repeat a rejected refund", responds("/refund", http.StatusConflict, "{}"), plays("refund-anyway r3 as=r6")},
+		{
+			"cannot repeat a rejected refund", responds("/refund", http.StatusConflict, `{"detail": "the rail has reported a reversal"}`),
+			plays("refund-anyway r3 as=r8"),
+		},
 		{"is not shown its risk", hides("/api/v1", "effect"), plays("refund-anyway r3 as=r7")},
 		{"money is refunded that the rail has reversed", func(w *world) { w.item("r7").followsReversal = true }, (*world).judge},
 	}...)

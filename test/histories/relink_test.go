@@ -95,6 +95,27 @@ func (w *world) moveReturns() bool {
 	})
 }
 
+// moveReturnToTwin moves a rail's reversal from a second credit to the payment that has the row. If the two have other amounts, the hub
+// cannot know that they are the same money, and so has no offer.
+func (w *world) moveReturnToTwin(it *workItem) bool {
+	p := w.paymentNamed(it.About.TransactionID)
+	if it.Cause != "missing-in-statement" || p == nil {
+		return false
+	}
+	return slices.ContainsFunc(p.Returns, func(r paymentReturn) bool {
+		row := w.rail.byReceipt(r.ProviderReference)
+		if r.State != "booked" || row == nil || row.undoes == nil {
+			return false
+		}
+		twin := first(w.payments, func(other *payment) bool {
+			return other != p && other.State == committed && w.standsFor(other, row.undoes)
+		})
+		body := row.returnRequest()
+		body["relink"] = true
+		return twin != nil && w.hub.act("/transfers/"+twin.transfer()+"/return", body) == ""
+	})
+}
+
 // undoFirst undoes the last payment that a rejection names as its obstacle. It reports whether there is one, and it is undone.
 func (w *world) undoFirst(refusal string) bool {
 	_, obstacles, _ := strings.Cut(refusal, "undo those first")

@@ -230,11 +230,27 @@ func (w *world) emptyList() {
 		case mayAwaitPlaces && slices.ContainsFunc(items, func(it *workItem) bool { return it.Kind == "placesDown" }):
 			time.Sleep(5 * time.Minute) // An operation that has failed at a rail, and is not tried again, looks down for that long.
 			mayAwaitPlaces = false
-		case !w.workOn(items, afterAWhile):
+		case w.workOn(items, afterAWhile):
+		case w.workAtFormerRail(), slices.ContainsFunc(items, w.moveReturnToTwin):
+			waited, w.isReconciled = 0, false
+		default:
 			return
 		}
 		w.finishPayments()
 	}
+}
+
+// workAtFormerRail adds a renamed rail again for a while, because no correction reaches the position of one that is not configured.
+func (w *world) workAtFormerRail() (acted bool) {
+	present := w.rail.id
+	if present == firstRail || w.isTrue(nil) {
+		return false
+	}
+	w.restart(func() { w.rail.id = firstRail })
+	acted = w.takeTurn(atOnce, "breaks") || w.takeTurn(afterRows, "breaks")
+	w.finishPayments()
+	w.restart(func() { w.rail.id = present })
+	return acted
 }
 
 // needsStatements reports whether the books have a mistake that a statement can show. Two invented returns may cancel in the accounts.
@@ -288,6 +304,9 @@ func (w *world) take(it *workItem, c choice) bool {
 	maps.Copy(body, c.inputs)
 	request := fmt.Sprint(c.offer, body, c.about)
 	if slices.Contains(w.taken[it.ID], request) || len(w.taken[it.ID]) > maxActions {
+		return false
+	}
+	if len(w.taken[it.ID]) == maxActions && slices.Contains(w.dismissed, it) { // The list of work must offer the rest.
 		return false
 	}
 	if len(w.taken) > maxItems {
