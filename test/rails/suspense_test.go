@@ -105,6 +105,8 @@ func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
 		if !strings.Contains(got.Body, "the account is a suspense account") {
 			t.Errorf("the order to pay into it gets %s", got.Body)
 		}
+		const funding = "account fund waiting --tenant greenbank --currency USD --amount 1 --reference f --reason r --dry-run"
+		expectText(t, h.run(strings.Fields(funding)...), "suspense account")
 	})
 }
 

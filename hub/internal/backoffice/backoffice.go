@@ -157,6 +157,9 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.places = &placeactions.Kinds{
 		Directory: &d.Places.Directory, Rails: d.Places.Rails, Submissions: d.Places.Submissions, Ledgers: d.Places.Ledgers, Log: d.Log,
 	}
+	if d.Payments.Intake != nil {
+		k.places.Tenants = d.Payments.Intake.Tenants
+	}
 	if d.Store != nil && d.Payments.Reconciler != nil {
 		k.places.Store, k.places.CatchUp = d.Store, d.Payments.Reconciler.CatchUp
 	}

@@ -228,7 +228,8 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 			d.amount, debit.words, c.Other.Account)
 	}
 	if takers := d.Takers(d.leg.ID); planned.Undoes && len(takers) > 0 {
-		e.Sentence += "; other payments have moved some of the money on, and are not undone (" + strings.Join(takers, ", ") + ")"
+		e.Warn(contract.EffectWarning{Code: "partly-undone"},
+			"; other payments have moved some of the money on, and are not undone (%s)", strings.Join(takers, ", "))
 	}
 	e.Move(debit.party, credit.party, d.amount)
 	if c.ByHand {

@@ -3,6 +3,8 @@ package places
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
@@ -28,7 +30,7 @@ func (k *Kinds) Fund() action.Kind[Funding] {
 			Name: contract.ActionFund, Needs: auth.Money, Approval: action.UnderMakerChecker, Restore: action.Unaffected, Moves: action.Money,
 		},
 		Plan:   k.planFunding,
-		Effect: fundingEffect,
+		Effect: k.fundingEffect,
 		Run:    k.onLedger(fund),
 	}
 }
@@ -48,12 +50,24 @@ func (k *Kinds) planFunding(ctx context.Context, caller action.Caller, r Funding
 	return plan, err
 }
 
-func fundingEffect(_ context.Context, a contract.OperatorAction) (action.Effect, error) {
+// isReservedSuspense reports whether an account is one whose balance must equal its open items.
+func (k *Kinds) isReservedSuspense(tenantID, account string) bool {
+	if k.Tenants == nil {
+		return false
+	}
+	owner, _ := k.Tenants.Get(tenantID) // An unknown tenant has none.
+	return slices.Contains(slices.Collect(maps.Values(owner.Checks.ReservedSuspense)), account)
+}
+
+func (k *Kinds) fundingEffect(_ context.Context, a contract.OperatorAction) (action.Effect, error) {
 	amount, err := money.Parse(a.Amount.Value, a.Amount.Currency)
 	target := a.Targets[0]
 	e := action.Describe("%s is added to the account, unless the reference has funded it already", amount)
 	e.Move(contract.EffectParty{Role: "funding", Tenant: target.Tenant},
 		contract.EffectParty{Role: string(payment.RolePayee), Tenant: target.Tenant, Account: target.Account}, amount)
+	if k.isReservedSuspense(target.Tenant, target.Account) {
+		e.Warn(contract.EffectWarning{Code: "funds-suspense"}, "; that is a suspense account, whose balance will then differ from its items")
+	}
 	return e, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
 )
 
 // Kinds declares the actions of this package. On a node without tenants its fields are empty, and Submissions is nil.
@@ -19,6 +20,8 @@ type Kinds struct {
 	Submissions *submission.Service
 	// Ledgers are the built-in ledgers by tenant.
 	Ledgers map[string]*ledger.Ledger
+	// Tenants is nil in a program that does its own wiring.
+	Tenants *tenant.Directory
 	// Store and CatchUp, which waits until the store has all that the log has now, are nil on a node without the operations store.
 	Store   *ops.Store
 	CatchUp func(context.Context) error

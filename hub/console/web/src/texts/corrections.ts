@@ -100,6 +100,8 @@ export const correctionsEn = {
   'warning.may-be-return': 'This may be the return of a payout',
   'warning.no-receipt': 'Without a receipt, the money is credited twice if the rail also reports it',
   'warning.not-queried': 'The decision counts without a query',
+  'warning.partly-undone': 'Other payments have moved some of the money on, and are not undone',
+  'warning.funds-suspense': 'This is a suspense account, whose balance will then differ from its items',
   'warning.not-the-debtor': 'This is not the debtor’s account',
   'warning.open-breaks': 'Open breaks are affected',
   'warning.open-return': 'A return with this ID is open',

@@ -101,6 +101,8 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.may-be-return': 'Il peut s’agir du retour d’un versement',
   'warning.no-receipt': 'Sans reçu, les fonds sont crédités deux fois si le rail les signale aussi',
   'warning.not-queried': 'La décision compte sans interrogation',
+  'warning.partly-undone': 'D’autres paiements ont déplacé une partie de l’argent, et ne sont pas annulés',
+  'warning.funds-suspense': 'C’est un compte d’attente, dont le solde différera alors de ses éléments',
   'warning.not-the-debtor': 'Ce n’est pas le compte du débiteur',
   'warning.open-breaks': 'Des écarts ouverts sont concernés',
   'warning.open-return': 'Un retour portant cet identifiant est ouvert',
