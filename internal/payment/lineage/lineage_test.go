@@ -341,3 +341,12 @@ func TestAReturnedRefundIsUndoneOnceTheReversalThatTookItsMoneyIs(t *testing.T) 
 	expect(t, "the account", w.books()["ann"], 0)
 	expect(t, "the number of holders", len(w.at(0).Holders()), 0)
 }
+
+func TestNothingIsRefundedThatThePayerHasByAReversal(t *testing.T) {
+	w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(100)}, payment.Leg{}).giveBack(30).supplement("ann", 50)
+	h, _ := w.at(0).Find("3")
+	expect(t, "what can be refunded", w.at(0).Most(refundFrom(h, 0), partial), usd(20))
+
+	w = pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(30)}, payment.Leg{}).correct(0, "position", 70).giveBack(30)
+	expect(t, "what can be refunded after an undo", w.correct(2, "ann", 40).at(0).Most(Request{Kind: Refund}, partial), usd(10))
+}

@@ -152,6 +152,9 @@ func (l *Lineage) checkRefund(r Request, policy Policy) *payment.Rejection {
 	if policy.Overpaid > 0 && payment.Exceeds(l.Payment, repeats) {
 		return reject(contract.CodeLimitExceeded, "the rail has reversed the refunded payment, so its payer has that money already")
 	}
+	if l.Shortfall() > 0 && r.Amount.Minor > l.unrefunded() { // Money that has come since belongs to that receivable.
+		return reject(contract.CodeLimitExceeded, "with the rail's reversal, the payer would get back more than it has paid")
+	}
 	if r.Fees && policy.KeeperOfFees != "" {
 		return reject(contract.CodeNotReversible,
 			"tenant %s has charged a fee, and has not set fees.refundable: refund without returnFees", policy.KeeperOfFees)

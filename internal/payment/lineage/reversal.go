@@ -103,6 +103,18 @@ func (l *Lineage) Unreturned() money.Amount {
 	return left
 }
 
+// unrefunded returns the minor units of [Lineage.Unreturned] that no refund has taken to the payer, or may still take there.
+func (l *Lineage) unrefunded() int64 {
+	left := l.Unreturned().Minor
+	for _, d := range l.Select(func(d Draw) bool { return d.Counts() && d.Kind == Refund }) {
+		left -= d.Parts[payment.PayerLeg]
+		if d.Lineage != nil {
+			left += payment.Returned(d.Lineage.Payment).Minor
+		}
+	}
+	return left
+}
+
 // Shortfall returns the minor units that the standing reversals of a deposit have taken back, and that no account had any more.
 func (l *Lineage) Shortfall() (minor int64) {
 	for _, reversal := range l.Next(Reversal) {
