@@ -272,9 +272,9 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 		fault{"cannot repeat a rejected refund", responds("/refund", http.StatusConflict, "{}"), plays("refund-anyway r2 as=r4")})
 	testFaults(t, kept("larger-refund-of-a-credited-row"), // The shop has got 10.00, and the row of its refund has 100.00.
 		fault{"an account has lost money that it never got", settled(moves("r2", "shop", feeAccount, 1)), judgesMoney("d1")})
-	testFaults(t, kept("partly-moved-correction-with-a-split"), fault{
-		"more is shown as refundable than is left", rewrites("/record", `"refundable":"1[23]\.\d+`, `"refundable":"13.01`), (*world).compareRemainders,
-	})
+	addsACent := rewrites("/record", `"refundable":"1[23]\.\d+`, `"refundable":"13.01`)
+	testFaults(t, kept("partly-moved-correction-with-a-split"),
+		fault{"more is shown as refundable than is left", addsACent, (*world).compareRemainders})
 	testFaults(t, kept("payouts-fee-in-suspense"), fault{paidTwice, settled(moves("p1", "ann", suspense, 1)), judgesMoney("p1")})
 	forgetsItems := settled(func(w *world) { clear(w.read) })
 	testFaults(t, kept("former-rail-pays-a-failed-over-payout"), fault{"no item has named the payments", forgetsItems, judgesMoney("p1")})
