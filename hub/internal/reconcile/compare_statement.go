@@ -35,7 +35,8 @@ func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 		if l.Discrepancy != nil || r.hasDetail(g, l) {
 			continue
 		}
-		l.booked, l.isMatched = r.bookings.amounts[l.ID], r.bookings.links[l.ID].Kind == contract.BookMatch
+		isMatch := func(id string) bool { return r.bookings.links[id].Kind == contract.BookMatch }
+		l.booked, l.isMatched = r.bookings.amounts[l.ID], isMatch(l.ID) || isMatch(storedID(l.ID)) // The match of a sum holds for its shares.
 		l.Amount.Minor -= l.booked
 		l.inBalance, l.includesFee = len(r.statementOf(l).Summary.Balances) > 0, r.statementOf(l).FeesIncluded
 		if p != nil && !r.limits.mayAccompany(l, p) {

@@ -76,8 +76,7 @@ func (r *intake) findMembers(ctx context.Context, id string, before int64, visit
 			if !isMember || at.Tenant != r.tenant || seen[o.Reference] {
 				continue
 			}
-			share := rowmatch.Member{Reference: o.Reference, Amount: t.Payment.Leg(o.Leg).Amount, Standing: submission.StandingOf(t.Payment, o)}
-			found.shares, seen[o.Reference] = append(found.shares, share), true
+			found.shares, seen[o.Reference] = append(found.shares, submission.MemberOf(t.Payment, o)), true
 			found.alias.Place, found.alias.Started = ops.PlaceRailPrefix+at.Rail, min(cmp.Or(found.alias.Started, t.StartedAt), t.StartedAt)
 			visit(t, r.paymentOf(t))
 		}

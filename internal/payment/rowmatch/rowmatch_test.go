@@ -52,6 +52,8 @@ func TestASumCountsOnlyWithOneReading(t *testing.T) {
 	sum := func(minor int64, count int) Sum { return Sum{Amount: euros(minor), Count: count} }
 	approved := func(minor int64) Sum { return Sum{Amount: euros(minor), Approved: true} }
 	paid, twoRejected, large := membersOf(1, 2, 3), membersOf(-1, -2, 3), membersOf(slices.Repeat([]int64{7, 7, 7, -7}, 5000)...)
+	paidLate := membersOf(1, -1, 3)
+	paidLate[0].HasFailed = true
 	for _, c := range []struct {
 		members []Member
 		sums    []Sum
@@ -71,6 +73,8 @@ func TestASumCountsOnlyWithOneReading(t *testing.T) {
 		{twoRejected, []Sum{sum(3, 0)}, "?"},
 		{twoRejected, []Sum{sum(3, 1)}, "-"},
 		{twoRejected, []Sum{approved(3)}, "2"},
+		{paidLate, []Sum{{Amount: euros(2), InCreditText: true}}, "?"},
+		{paidLate, []Sum{approved(1)}, "1"},
 		{twoRejected, []Sum{{Amount: euros(1), InCreditText: true}}, "?"},
 		{large, []Sum{sum(-7*8000, 8000), sum(-7*12000, 12000), sum(7*5000, 5000), sum(7001, 0)}, "0 20000 ? -"},
 	} {

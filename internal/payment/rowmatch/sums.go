@@ -22,6 +22,8 @@ type Member struct {
 	Reference string
 	Amount    money.Amount
 	Standing  Standing
+	// HasFailed is true if its payment has ever been ABORTED. A bank may credit it back, and pay it later by a second debit.
+	HasFailed bool
 }
 
 // Sum is a row that names a submission.
@@ -63,7 +65,8 @@ const MaxSums = 40
 func Sums(sums []Sum, members []Member) []Reading {
 	readings := make([]Reading, len(sums))
 	debits := division{members: members, left: members}
-	credits := division{members: members, left: withStandings(members, Rejected, Rejected)}
+	hasStood := func(m Member) bool { return m.Standing != Rejected && !m.HasFailed }
+	credits := division{members: members, left: slices.DeleteFunc(slices.Clone(members), hasStood)}
 	for i, sum := range sums {
 		switch {
 		case len(members) == 0, sum.Amount.Currency != members[0].Amount.Currency:
@@ -189,7 +192,10 @@ func (d *division) readCredit(sum openSum) {
 		d.prove(sum, anywhere.first)
 		return
 	}
-	rejected := findSubsets(d.left, sum.size(), 0)
+	rejected := findSubsets(withStandings(d.left, Rejected, Rejected), sum.size(), 0)
+	if rejected.isImpossible() {
+		rejected = findSubsets(d.left, sum.size(), 0)
+	}
 	switch {
 	case !rejected.isUnique(), !sum.allows(len(rejected.first)):
 	case sum.Approved:

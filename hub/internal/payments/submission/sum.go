@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/rowmatch"
@@ -29,6 +30,12 @@ func StandingOf(p *payment.Payment, o *payment.Operation) rowmatch.Standing {
 		return rowmatch.Unclear
 	}
 	return rowmatch.Accepted
+}
+
+// MemberOf returns a payout as the matcher of sums needs it.
+func MemberOf(p *payment.Payment, o *payment.Operation) rowmatch.Member {
+	hasFailed := p.History.First == contract.Aborted
+	return rowmatch.Member{Reference: o.Reference, Amount: p.Leg(o.Leg).Amount, Standing: StandingOf(p, o), HasFailed: hasFailed}
 }
 
 // bookedSum is one entry that a provider has booked for members of a submission. Its amount is positive.
@@ -157,7 +164,7 @@ func (q *Queue) standings(ctx context.Context, s *state, h *handling) ([]rowmatc
 		case blamed[m.Reference]:
 			all[i].Standing = rowmatch.Rejected
 		case found.operation != nil && !s.isItsRefusal(payment.ReportOn(found.operation)):
-			all[i].Standing = StandingOf(found.payment, found.operation)
+			all[i] = MemberOf(found.payment, found.operation)
 		}
 		return err
 	})
