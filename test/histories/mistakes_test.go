@@ -309,7 +309,8 @@ func (w *world) postByHand() (posted bool) {
 		for _, e := range c.stalled {
 			p := w.paymentNamed(uuidPattern.FindString(e.Reference))
 			isMissed := func(it *workItem) bool { return p != nil && it.About.TransactionID == p.transfer() }
-			if _, isPosted := c.find(e.Reference); !isPosted && slices.ContainsFunc(w.missingPostings, isMissed) {
+			isRejected := p != nil && p.State == committed && e.Direction == "CREDIT" && p.postings()[e.Account] == 0
+			if _, isPosted := c.find(e.Reference); !isPosted && !isRejected && slices.ContainsFunc(w.missingPostings, isMissed) {
 				posted = c.execute(e) == "" || posted
 			}
 		}
