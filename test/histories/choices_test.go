@@ -258,7 +258,7 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		verb, id, _ := strings.Cut(o.ID, ":")
 		switch p := w.paymentNamed(id); {
 		case p == nil:
-		case p.Kind == "return" && (w.hasOwnMovement(p) || w.isTrue(m) || w.booksUnpaidMoney(p)):
+		case p.Kind == "return" && (w.hasOwnMovement(p) || w.isTrue(m) && !w.deniesArrival(p) || w.booksUnpaidMoney(p)):
 		case w.takesBack(p) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
 		case verb == "undo":
 			all = append(all, m.undoChoice(p))
@@ -279,6 +279,16 @@ func (w *world) takesBack(p *payment) bool {
 
 func (m *money) undoChoice(p *payment) choice {
 	return choice{offer: "undo:" + p.transfer(), prepare: func() { m.allowUndo(p) }, record: func() { m.noteUndo(p) }}
+}
+
+// deniesArrival reports whether a reversal says that money never came, although it has. A true reversal may have evened the accounts.
+func (w *world) deniesArrival(booking *payment) bool {
+	r, isBooked := w.returnBookedBy(booking)
+	original := w.paymentNamed(booking.Links.Original)
+	if !isBooked || original == nil || !strings.HasSuffix(r.ProviderReference, ":collect:rejection") {
+		return false
+	}
+	return slices.ContainsFunc(w.rail.movements, func(m *movement) bool { return m.amount == r.Amount && w.bookingOf(m) == original })
 }
 
 // booksUnpaidMoney reports whether a return gives a payer back what the rail has never paid. It is right without a row.
