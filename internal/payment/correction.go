@@ -134,7 +134,10 @@ func Credited(p *Payment, l *Leg) *Leg {
 		return l
 	}
 	kept := l.DebtorLeg()
-	kept.ID, kept.Side, kept.Role, kept.Amount = l.ID, Credit, RolePayee, l.Amount
+	kept.ID, kept.Side, kept.Amount = l.ID, Credit, l.Amount
+	if kept.Role == RolePayer {
+		kept.Role = RolePayee
+	}
 	return &kept
 }
 

@@ -61,6 +61,8 @@ type Diversion struct {
 	DivertedFrom string `json:"divertedFrom,omitempty"`
 	// Debtor is the account that owes a receivable, if one does. Its key is one that exports mask.
 	Debtor string `json:"debtorAccountNumber,omitempty"`
+	// IsOwedByFees is true if that account is the tenant's own one for fees, which the day's journal keeps apart from its customers'.
+	IsOwedByFees bool `json:"owedByFees,omitempty"`
 }
 
 // findLeg returns the leg with an id; nil if there is none.

@@ -46,7 +46,11 @@ func (l *Leg) PartyAccount() string {
 
 // DebtorLeg returns a leg at the account that owes a receivable.
 func (l *Leg) DebtorLeg() Leg {
-	return AccountLeg(Place{Tenant: l.Tenant, System: l.DivertedFrom}, RolePayer, l.Debtor)
+	role := RolePayer
+	if l.IsOwedByFees {
+		role = RoleFee
+	}
+	return AccountLeg(Place{Tenant: l.Tenant, System: l.DivertedFrom}, role, l.Debtor)
 }
 
 // Receivables lists the legs of a payment that are owed.
@@ -108,7 +112,7 @@ func applyReceivables(p *Payment, legs []string) {
 
 func (l *Leg) becomeReceivable() {
 	owed := JournalLeg(l.Tenant, RoleReceivable, "")
-	l.Debtor, l.DivertedFrom = l.Account, l.System
+	l.Debtor, l.DivertedFrom, l.IsOwedByFees = l.Account, l.System, l.Role == RoleFee
 	if l.Escrow { // What is left there belongs to other payments.
 		l.Debtor = ""
 	}
