@@ -273,7 +273,19 @@ func (w *world) reconsider(latest urgency) bool {
 			it.offerUndo(p)
 		}
 	}
+	for _, it := range filter(wrong, func(it *workItem) bool { return it.Cause == "different-state" }) {
+		for _, p := range filter(w.paymentsOf(w.moneyAt(it)), w.deniesMovement) {
+			it.offerUndo(p)
+		}
+	}
 	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows) || w.workOn(wrong, latest)
+}
+
+// deniesMovement reports whether an operator's return says that the rail has not moved money which it has.
+func (w *world) deniesMovement(booking *payment) bool {
+	r, _ := w.returnBookedBy(booking)
+	givesPayoutBack := shortfallID.MatchString(r.ProviderReference) && booking.Legs[0].Rail != ""
+	return w.deniesArrival(booking) || givesPayoutBack && !w.booksUnpaidMoney(booking)
 }
 
 // isLeftUnmatched reports whether the close of a day lists the row of a dismissed break as open, although it has a payment by now.
