@@ -196,6 +196,9 @@ func (w *world) rowChoices(it *workItem, row *movement, compared *payment, m *mo
 			about := fmt.Sprint(slices.ContainsFunc(w.paymentsOf(m), w.isInvented), len(undone))
 			all = append(all, choice{offer: "book:return", inputs: inputs, about: about})
 		}
+		if compared != nil && strings.HasPrefix(row.receipt, inventedID) && w.isUnbooked(compared) { // That booking must be made again.
+			return all
+		}
 		for _, p := range w.paymentsOf(m) { // An operator has recorded that money under an id of its own.
 			amount, _ := row.shown()
 			if p.hasInventedID() && !w.isUnbooked(p) && w.isTrue(m) && !w.hasOwnMovement(p) && p.Amount == abs(amount) {
