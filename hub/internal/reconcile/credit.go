@@ -227,13 +227,19 @@ func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p paym
 	return "the row may be the payment " + p.ID + ", which no statement has: match it to that, or book that payment's own break first", nil
 }
 
-// isTakenBack reports whether corrections have given all of a payment's money to the rail's position, which has settled its break.
+// isTakenBack reports whether operators have taken all of a payment's money back because it never came, which has settled its break.
 func (c Credit) isTakenBack(ctx context.Context, t *ops.PaymentRecord, p payment) (bool, error) {
 	if !p.HasLegs {
 		return false, nil
 	}
 	l, err := opsmoney.Of(c.service.store).Lineage(ctx, t.Payment)
-	return err == nil && l.AtPosition() >= p.Transferred.Minor, err
+	if err != nil {
+		return false, err
+	}
+	if model.Returnable(t.Payment) == nil { // It books a return, which only corrections take back.
+		return l.AtPosition() >= p.Transferred.Minor, nil
+	}
+	return !l.Moved().IsPositive(), nil
 }
 
 // isReturnWithoutRow reports whether a payment books a return that is undone, or that of a payout which its rail has never made, so
