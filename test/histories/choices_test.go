@@ -86,13 +86,15 @@ func (w *world) statementChoices(*workItem, *money) []choice {
 }
 
 // doubtChoices looks the operation in doubt up in the books of its place.
-func (w *world) doubtChoices(it *workItem, _ *money) []choice {
+func (w *world) doubtChoices(it *workItem, m *money) []choice {
 	p, reference := w.paymentNamed(it.About.TransactionID), w.operationInDoubt(it)
 	decide := func(decision string) choice { return choice{offer: "decide:" + decision, about: reference} }
 	isAtLoans := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve && l.Side == "debit" })
 	isAtLoans = isAtLoans && !strings.Contains(reference, ":return") // The legs of fees and splits are at the tenant's own system.
 	hasLoan := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve || isLoan(l.Account) })
 	switch {
+	case it.Cause == "BLOCKED" && m != nil && reference == "": // The account that refunds first gets back what was moved from it.
+		return append(w.undoChoices(it, m), choice{offer: "decide:retry", about: it.Cause})
 	case p == nil || reference == "":
 		return []choice{{offer: "decide:retry", about: it.Cause}}
 	case it.Cause == "POSSIBLE_DUPLICATE" && w.isCreditedByAnother(p):

@@ -2,6 +2,7 @@ package work
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -40,6 +41,9 @@ func doubtItem(t ops.Transfer) Item {
 		decide(item.key, contract.DecideRetry, "Query it again"),
 		decide(item.key, contract.DecideResend, "Send it once more"),
 	)
+	if t.Payment != nil && strings.HasPrefix(t.Payment.Blocked, payment.BlockedByExcess) {
+		item.further = coverRefund
+	}
 	if t.HasIncident {
 		item.propose(post("retry", "Retry its failed task", nil, "/api/v1/transfers/{id}/retry", item.key))
 		item.favour("retry")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
@@ -300,7 +301,7 @@ func undoTakeBacks(l *lineage.Lineage) (all []Candidate) {
 }
 
 // coverStart gives the payer of a started payment that has succeeded late the money which corrections have taken meanwhile.
-func coverStart(m subject) (all []Candidate, err error) {
+func coverStart(m subject) ([]Candidate, error) {
 	draws := m.Payment.Terms.Draws()
 	if m.Payment.Terms.StartedBy() == "" || len(draws) == 0 {
 		return nil, nil
@@ -309,14 +310,36 @@ func coverStart(m subject) (all []Candidate, err error) {
 	if starter == nil {
 		return nil, err
 	}
-	lacking := starter.Lacking(draws[0])
-	for _, holder := range starter.Holders() {
+	return bringBack(starter, starter.Lacking(draws[0]), "Give the payer back what it has passed on"), nil
+}
+
+// coverRefund does the same for a refund from a later holder, which would otherwise debit an account that has lost that money.
+func coverRefund(m subject) ([]Candidate, error) {
+	r := m.Payment.Terms.Refund
+	if r == nil || len(r.Followed) == 0 {
+		return nil, nil
+	}
+	original, err := m.find(m.Payment.Terms.RefundOf)
+	if original == nil {
+		return nil, err
+	}
+	holder, err := m.find(r.Followed[0].Of.ID)
+	if holder == nil {
+		return nil, err
+	}
+	return bringBack(holder, original.Lacking(*r), "First give the account that refunds the money which was moved from it"), nil
+}
+
+// bringBack undoes as much of the later moves of a payment's money as its account lacks.
+func bringBack(from *subject, lacking money.Amount, label string) (all []Candidate) {
+	for _, holder := range from.Holders() {
 		part := holder.Leg(holder.Credit.ID).Free
-		if part.Minor = min(part.Minor, lacking.Minor); part.IsPositive() && holder.Payment.Terms.PassesOn() {
-			c := undo(holder.ID(), "Give the payer back what it has passed on")
+		part.Minor = min(part.Minor, lacking.Minor)
+		if part.IsPositive() && holder.Lineage != from.Lineage && holder.Payment.Terms.PassesOn() {
+			c := undo(holder.ID(), label)
 			c.Body["amount"] = part.Decimal()
 			all = append(all, c)
 		}
 	}
-	return all, err
+	return all
 }
