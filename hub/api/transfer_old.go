@@ -81,8 +81,7 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 	if err != nil {
 		return t, err
 	}
-	t.TransferDetails = detailsOf(book.Original) // That has the late returns.
-	t.Refunds, err = refundStates(ctx, book)
+	t.TransferDetails, err = detailsWithSequels(ctx, book)
 	return t, err
 }
 

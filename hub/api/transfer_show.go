@@ -113,27 +113,29 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 		t.CompletedAt = new(s.EndedAt.UTC().Format(time.RFC3339Nano))
 	}
 	if p := s.WithLegs; p != nil {
-		t.Confirmation, t.Exchange, t.TransferDetails = confirmationOf(p), conversionOf(p), detailsOf(p)
-		t.Refunds, err = refundStates(ctx, a.intake().Refunds().Of(p, s.View))
+		t.Confirmation, t.Exchange = confirmationOf(p), conversionOf(p)
+		t.TransferDetails, err = detailsWithSequels(ctx, a.intake().Refunds().Of(p, s.View))
 	} else {
 		err = a.describeWithoutLegs(ctx, key, s, &t)
 	}
 	return seen{s, t}, err
 }
 
-func refundStates(ctx context.Context, book *refund.Book) (states []RefundState, _ error) {
+// detailsWithSequels adds what only the payment's lineage knows. After an error, it returns the rest.
+func detailsWithSequels(ctx context.Context, book *refund.Book) (*TransferDetails, error) {
 	l, err := book.Lineage(ctx)
 	if err != nil {
-		return nil, err
+		return detailsOf(book.Original), err
 	}
+	details := detailsOf(l.Shown())
 	for _, d := range l.Draws {
 		hasPassedCheck := d.IsRecorded && d.Amount.IsPositive()
 		if hasPassedCheck && d.Kind != lineage.Start {
 			state, _ := channelState(d.Status)
-			states = append(states, RefundState{d.TransactionID, payment.Wire(d.Amount), state})
+			details.Refunds = append(details.Refunds, RefundState{d.TransactionID, payment.Wire(d.Amount), state})
 		}
 	}
-	return states, nil
+	return details, nil
 }
 
 // Status is a payment as a callback tells it; sdk.ErrNotFound when there is none. It implements [callback.Payments].

@@ -65,6 +65,7 @@ func noteTakenBack(ctx context.Context, store *ops.Store, transfers []*ops.Trans
 			return err
 		}
 		standing := l.Standing()
+		t.Details.Returns = payment.ReturnLines(standing)
 		switch back := payment.Returned(standing); {
 		case back == payment.Returned(t.Payment):
 			continue

@@ -146,7 +146,8 @@ func (h payments) showAfter(r *rest.Request, p found, wait time.Duration) (rest.
 // Show is [public.Of] with what other payments have refunded or returned, or have taken out of suspense.
 func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error) {
 	shown, isOld := public.Of(p, viewer), a.Refunds.IsOld(p)
-	if !shown.InSuspense && !isOld && len(p.Remainder.Draws) == 0 {
+	hasSequels := len(p.Remainder.Draws) > 0 || payment.Returned(p).IsPositive()
+	if !shown.InSuspense && !isOld && !hasSequels {
 		return shown, nil
 	}
 	l, err := a.Refunds.Lineage(ctx, p)
@@ -161,6 +162,10 @@ func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer
 	}
 	shown.InSuspense = shown.InSuspense && l.Leg(payment.PayeeLeg).Held.IsPositive()
 	shown.Version += l.Changes()
+	if len(l.Returns) > 0 {
+		standing := public.Of(l.Shown(), viewer)
+		shown.Returns, shown.Returned = standing.Returns, standing.Returned
+	}
 	if refunded := l.Refunded(); refunded.IsPositive() {
 		shown.Refunded = payment.Wire(refunded)
 	}

@@ -75,10 +75,13 @@ func (l *Lineage) Supplemented(p *payment.Payment) *payment.Payment {
 	return &larger
 }
 
-// Standing returns a payout as its payee has it: with its supplements, and without those parts of its returns that corrections have
-// given back to the rail's position.
-func (l *Lineage) Standing() *payment.Payment {
-	p := payment.WithReturns(l.Supplemented(l.Payment), l.TakenBack())
+// Standing returns a payout as its payee has it: [Lineage.Shown], with its supplements.
+func (l *Lineage) Standing() *payment.Payment { return l.Supplemented(l.Shown()) }
+
+// Shown returns the payment for a view. It lacks those parts of a payout's returns that corrections have given back to the rail's
+// position, because that money never came.
+func (l *Lineage) Shown() *payment.Payment {
+	p := payment.WithReturns(l.Payment, l.TakenBack())
 	for i, r := range p.Returns {
 		if booking := l.Return(r.TransactionID); booking != nil && r.State == payment.ReturnBooked {
 			p.Returns[i].Amount.Minor -= booking.AtPosition()

@@ -49,7 +49,23 @@ func (k *Kinds) WithLateReturns(ctx context.Context, p *payment.Payment) (*payme
 	if k.Intake == nil || !k.Intake.Refunds().IsOld(p) {
 		return p, nil
 	}
-	return k.Intake.Refunds().WithLateReturns(ctx, p)
+	latest, err := k.Intake.Refunds().WithLateReturns(ctx, p)
+	if err != nil || latest == p {
+		return latest, err
+	}
+	return k.shown(ctx, latest)
+}
+
+// shown is [lineage.Lineage.Shown] for a payment with its latest returns. It reads only for a payout that has a booked one.
+func (k *Kinds) shown(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
+	if p.Terms.PayeeRail == "" || !payment.Returned(p).IsPositive() {
+		return p, nil
+	}
+	f, err := k.fundsOf(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	return f.Shown(), nil
 }
 
 // plan returns the reservation that a draw would get now, or its rejection.

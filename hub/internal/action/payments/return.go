@@ -221,7 +221,11 @@ func (k *Kinds) AddReturn(ctx context.Context, e *action.Effect, p *payment.Paym
 		e.Warn(contract.EffectWarning{Code: "unconfirmed-success"},
 			"; only an operator has decided that the money has moved, and if the rail moves it later, this return is a loss")
 	}
-	if booked := payment.Returned(p); booked.IsPositive() {
+	shown, err := k.shown(ctx, p)
+	if err != nil {
+		return err
+	}
+	if booked := payment.Returned(shown); booked.IsPositive() {
 		e.Warn(contract.EffectWarning{Code: "earlier-returns", Amount: payment.Wire(booked)}, "; returns of %s are booked already", booked)
 	}
 	for _, known := range p.Returns {
