@@ -75,7 +75,7 @@ type Debts struct {
 	CollectionEnded bool     `json:"collectionEnded,omitempty"`
 	// Stands stops the unwinding of a payment for which [CannotUnwind] holds.
 	Stands bool `json:"stands,omitempty"`
-	// Uncovered is the part of a late refund that its suspense account no longer has. It becomes a receivable.
+	// Uncovered is the part of a late refund that its account no longer has. It becomes a receivable.
 	Uncovered money.Amount `json:"uncovered,omitzero"`
 }
 

@@ -2,15 +2,15 @@ package payment
 
 import "github.com/payhub/payhub/flows/contract/money"
 
-// uncoveredLeg is the id of the receivable of a late refund whose suspense account still has a part of the money.
+// uncoveredLeg is the id of the receivable of a late refund whose account still has a part of the money.
 const uncoveredLeg = "uncovered"
 
-// MayBeUncovered reports whether a payment from suspense or escrow has succeeded late, and may exceed what was left of its original.
+// MayBeUncovered reports whether a refund, or a payment from escrow, has succeeded late and may exceed what was left of its original.
 // Its debit would take the money of other payments.
 func MayBeUncovered(p *Payment) bool {
-	fromSuspense := p.ExcessAccepted && IsLateRefund(p) && p.Leg(PayerLeg).Role == RoleSuspense
+	isExcess := p.ExcessAccepted && IsLateRefund(p)
 	fromEscrow := p.isLateFromEscrow() && p.MustComplete() && !p.covered()
-	return (fromSuspense || fromEscrow) && Uncovered(p) == 0
+	return (isExcess || fromEscrow) && !p.Leg(PayerLeg).IsReceivable() && Uncovered(p) == 0
 }
 
 func (p *Payment) isLateFromEscrow() bool {
@@ -19,13 +19,12 @@ func (p *Payment) isLateFromEscrow() bool {
 
 // Uncovered returns the minor units that such a payment has reserved, and has not taken from the account.
 func Uncovered(p *Payment) (minor int64) {
-	meant := p.Terms.Ordered(PayerLeg)
-	fromSuspense := p.ExcessAccepted && meant != nil && meant.Role == RoleSuspense
-	if !fromSuspense && !p.isLateFromEscrow() {
+	if !p.ExcessAccepted && !p.isLateFromEscrow() {
 		return 0
 	}
 	for _, l := range Receivables(p) {
-		if l.ID == PayerLeg || l.ID == uncoveredLeg {
+		isPayers := l.ID == PayerLeg || l.ID == uncoveredLeg
+		if isPayers && l.Debtor == "" {
 			minor += l.Amount.Minor
 		}
 	}

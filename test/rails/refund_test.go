@@ -10,7 +10,7 @@ import (
 )
 
 // refundAndRevoke has a rail reject the refund of a collection, and execute it after meanwhile has run.
-func refundAndRevoke(t *testing.T, meanwhile func(h *hub, refund func() string)) (h *hub, late string) {
+func refundAndRevoke(t *testing.T, meanwhile func(h *hub, paid string, refund func() string)) (h *hub, late string) {
 	h = start(t, setup{rail: ", pollEvery: 1s"})
 	h.adapter.respond(done, done)
 	paid := h.collect("acme", "green-shop", "25")
@@ -25,14 +25,14 @@ func refundAndRevoke(t *testing.T, meanwhile func(h *hub, refund func() string))
 	orders, _ := h.adapter.seen()
 
 	h.adapter.respond(done, done)
-	meanwhile(h, refund)
+	meanwhile(h, paid, refund)
 	h.callBack(orders[1].CallbackURL)
 	return h, late
 }
 
 func TestALateRefundThatFitsIsBooked(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h, late := refundAndRevoke(t, func(*hub, func() string) {})
+		h, late := refundAndRevoke(t, func(*hub, string, func() string) {})
 		h.await(late, "COMMITTED")
 		h.expectBooks("green-1 1000.00")
 	})
@@ -40,7 +40,7 @@ func TestALateRefundThatFitsIsBooked(t *testing.T) {
 
 func TestALateRefundAfterAnotherNeedsAnOperator(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h, late := refundAndRevoke(t, func(h *hub, refund func() string) { h.await(refund(), "COMMITTED") })
+		h, late := refundAndRevoke(t, func(h *hub, _ string, refund func() string) { h.await(refund(), "COMMITTED") })
 		time.Sleep(time.Minute)
 		got := h.Show(late)
 		if got.Code() != "IN_DOUBT" || !strings.Contains(got.ErrorInformation.ErrorDescription, "more than was paid") {
@@ -53,4 +53,24 @@ func TestALateRefundAfterAnotherNeedsAnOperator(t *testing.T) {
 		h.await(late, "COMMITTED")
 		h.expectBooks("green-1 1000.00, green-shop 5.00")
 	})
+}
+
+func TestALateRefundDoesNotDebitThePayeeForWhatWasCorrected(t *testing.T) {
+	for corrected, books := range map[string]string{"25": "green-1 1025.00", "10": "green-1 1010.00"} {
+		hubtest.Test(t, func(t *testing.T) {
+			var paid string
+			h, late := refundAndRevoke(t, func(h *hub, original string, _ func() string) {
+				paid = original
+				time.Sleep(time.Second) // The operations store lags.
+				h.approved(paid, "correct", `,"account":"green-1","amount":"`+corrected+`"`)
+			})
+			time.Sleep(time.Minute)
+			h.expectAt("/api/v1/work/items?kind=doubts", `"id":"undo:`)
+			h.run("transfer", "decide", late, "retry", "--reason", "the money stays where it is")
+			h.await(late, "COMMITTED")
+			h.expectBooks(books)
+			h.expectAt("/api/v1/receivables", `"amount":"`+corrected+`.00"`)
+			h.expectRejected(paid, "refund", `,"amount":{"amount":"`+corrected+`","currency":"USD"}`, "more than it has paid")
+		})
+	}
 }

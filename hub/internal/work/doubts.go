@@ -24,6 +24,8 @@ var doubtSummaries = map[string]string{
 	"POSTING_REJECTED":      "An account system rejects a posting that the payment needs.",
 }
 
+const lateRefundSummary = "A rail has paid a refund that it had rejected, and that money has gone elsewhere since."
+
 func doubtItem(t ops.Transfer) Item {
 	item := paymentItem(t)
 	item.addAmount(t.Amount, t.Currency)
@@ -42,7 +44,7 @@ func doubtItem(t ops.Transfer) Item {
 		decide(item.key, contract.DecideResend, "Send it once more"),
 	)
 	if t.Payment != nil && strings.HasPrefix(t.Payment.Blocked, payment.BlockedByExcess) {
-		item.further = coverRefund
+		item.Summary, item.further = lateRefundSummary, coverRefund
 	}
 	if t.HasIncident {
 		item.propose(post("retry", "Retry its failed task", nil, "/api/v1/transfers/{id}/retry", item.key))

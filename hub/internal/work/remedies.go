@@ -313,17 +313,14 @@ func coverStart(m subject) ([]Candidate, error) {
 	return bringBack(starter, starter.Lacking(draws[0]), "Give the payer back what it has passed on"), nil
 }
 
-// coverRefund does the same for a refund from a later holder, which would otherwise debit an account that has lost that money.
+// coverRefund does the same for a late refund, so that the tenant need not pay it.
 func coverRefund(m subject) ([]Candidate, error) {
 	r := m.Payment.Terms.Refund
-	if r == nil || len(r.Followed) == 0 {
-		return nil, nil
-	}
 	original, err := m.find(m.Payment.Terms.RefundOf)
-	if original == nil {
-		return nil, err
+	holder := original
+	if original != nil && len(r.Followed) > 0 {
+		holder, err = m.find(r.Followed[0].Of.ID)
 	}
-	holder, err := m.find(r.Followed[0].Of.ID)
 	if holder == nil {
 		return nil, err
 	}

@@ -90,6 +90,13 @@ func (l *Lineage) Changes() (count int32) {
 			}
 		}
 	}
+	for _, booking := range l.Returns { // These change what [Lineage.Shown] has of a payout's returns.
+		for _, move := range booking.Moves()[1:] {
+			if move.stands() && ToPosition(move.Payment) != 0 {
+				count++
+			}
+		}
+	}
 	return count
 }
 
@@ -165,7 +172,8 @@ func (l *Lineage) Exceeds(late payment.Refund) bool {
 	return payment.Exceeds(l.Payment, append(others.reserved(), late))
 }
 
-// Lacking returns the part of a late refund or start that other draws have taken from the credit which was to pay it.
+// Lacking returns the part of a late refund or start that other draws have taken from the credit which was to pay it. A payee pays
+// for all refunds from its own credit, so it lacks only what corrections have taken.
 func (l *Lineage) Lacking(late payment.Refund) money.Amount {
 	from, leg := l, cmp.Or(late.Leg, payment.PayeeLeg)
 	needed := late.Parts[leg]
@@ -177,5 +185,12 @@ func (l *Lineage) Lacking(late payment.Refund) money.Amount {
 		from, leg, needed = h.Lineage, holding.Leg, holding.Amount.Minor
 	}
 	free := from.Without(late.TransactionID).Leg(leg).Free
-	return money.Amount{Minor: max(needed-free.Minor, 0), Currency: free.Currency}
+	lacking := money.Amount{Minor: max(needed-free.Minor, 0), Currency: free.Currency}
+	credit := from.Payment.Leg(leg)
+	isPayeesOwn := from == l && !late.ByFlow && credit.Role != payment.RoleSuspense && !credit.Escrow
+	if isPayeesOwn {
+		uncorrected := l.with(func(d Draw) bool { return d.Kind == Correction }).Leg(leg).Free
+		lacking.Minor = min(lacking.Minor, credit.Amount.Minor-uncorrected.Minor)
+	}
+	return lacking
 }

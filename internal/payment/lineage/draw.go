@@ -181,6 +181,11 @@ func (d Draw) isCancelled() bool {
 // isFinal reports whether a draw has moved its money for good. An operator's decision may still be overturned.
 func (d Draw) isFinal() bool { return d.isCommitted() && d.Lineage.Payment.IsPosted() }
 
+// isUncovered reports whether the tenant has paid some of a late refund, because its account no longer had that money.
+func (d Draw) isUncovered() bool {
+	return d.Kind == Refund && d.Lineage != nil && payment.Uncovered(d.Lineage.Payment) > 0
+}
+
 func (d Draw) isCommitted() bool { return d.Stage == Committed }
 
 // net returns what a draw takes from its payment, less those of its undoings that satisfy a condition.

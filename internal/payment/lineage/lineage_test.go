@@ -122,6 +122,34 @@ func TestAPayoutStandsOnceItsReturnIsTakenBack(t *testing.T) {
 	}
 }
 
+func TestTakingAReturnBackRaisesThePayoutsVersion(t *testing.T) {
+	taken := pay("ann", "acme").giveBack(100).correct(1, "position", 100)
+	expect(t, "the number of changes", taken.at(0).Changes(), 1)
+	expect(t, "the number of changes after its undo", taken.correct(2, "ann", 100).at(0).Changes(), 2)
+}
+
+func TestWhatALateRefundLacks(t *testing.T) {
+	own := func(w world) Holder { return w.at(0).Holders()[len(w.at(0).Holders())-1] }
+	deposit, suspended := pay("acme", "ann"), pay("acme", "suspense")
+	moved := deposit.correct(0, "bob", 100)
+	for name, c := range map[string]struct {
+		before, after world
+		lacking       int64
+	}{
+		"nothing has happened":    {deposit, deposit, 0},
+		"the payee has refunded":  {deposit, deposit.refund(own(deposit), 100), 0},
+		"a part was corrected":    {deposit, deposit.correct(0, "bob", 30), 30},
+		"both":                    {deposit, deposit.correct(0, "bob", 30).refund(own(deposit), 70), 30},
+		"suspense has refunded":   {suspended, suspended.refund(own(suspended), 30), 30},
+		"a holder has refunded":   {moved, moved.refund(own(moved), 30), 30},
+		"a holder has passed on":  {moved, moved.correct(1, "suspense", 30), 30},
+		"a holder has given back": {moved, moved.correct(1, "ann", 100), 100},
+	} {
+		late, _ := c.before.at(0).Plan(refundFrom(own(c.before), 100), partial)
+		expect(t, name+": the lacking amount", c.after.at(0).Lacking(late), usd(c.lacking))
+	}
+}
+
 func TestTheRailsReportOutranksAnUndo(t *testing.T) {
 	w := pay("ann", "acme").giveBack(100)
 	booked := w.at(0).Payment

@@ -152,8 +152,9 @@ func (l *Lineage) checkRefund(r Request, policy Policy) *payment.Rejection {
 	if policy.Overpaid > 0 && payment.Exceeds(l.Payment, repeats) {
 		return reject(contract.CodeLimitExceeded, "the rail has reversed the refunded payment, so its payer has that money already")
 	}
-	if l.Shortfall() > 0 && r.Amount.Minor > l.unrefunded() { // Money that has come since belongs to that receivable.
-		return reject(contract.CodeLimitExceeded, "with the rail's reversal, the payer would get back more than it has paid")
+	hasOverpaid := l.Shortfall() > 0 || slices.ContainsFunc(l.Draws, Draw.isUncovered)
+	if hasOverpaid && r.Amount.Minor > l.unrefunded() { // Money that an account still holds belongs to that receivable.
+		return reject(contract.CodeLimitExceeded, "with the rail's reversal or a late refund, the payer would get back more than it has paid")
 	}
 	if r.Fees && policy.KeeperOfFees != "" {
 		return reject(contract.CodeNotReversible,

@@ -15,6 +15,8 @@ import (
 type Receivables interface {
 	// Allowed reports whether a debit may become a receivable.
 	Allowed(ctx context.Context) (bool, error)
+	// MayLeaveUncovered reports whether a part of a debit may become a receivable without a debtor.
+	MayLeaveUncovered(ctx context.Context, debit *payment.Leg) (bool, error)
 	// Collect takes what the debtor of a leg has available, and reports whether the leg needs no further call. It is idempotent.
 	Collect(ctx context.Context, p *payment.Payment, owed *payment.Leg, debtor ams.System) (ended bool, err error)
 	// Owes reports whether the account of a debit has a debt in collection. It must be cheap, because every payment calls it.
@@ -53,6 +55,9 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 		}
 	}
 	if len(legs) == 0 {
+		return nil
+	}
+	if lacking, err := d.uncovered(ctx); lacking.IsPositive() || err != nil { // The next attempt leaves that part out.
 		return nil
 	}
 	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the debit is tried again as before.

@@ -25,7 +25,7 @@ type Safeguards interface {
 	ClaimLateReceipt(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
 	// Recount counts a refund again that has succeeded late, and returns a reason if its original's refunds now exceed the amount paid.
 	Recount(ctx context.Context, refund payment.Terms) (excess string, err error)
-	// Lacking returns the part of such a refund that its original no longer has in suspense.
+	// Lacking returns the part of such a refund for which its account no longer has the money of the original.
 	Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error)
 	// WhyNotSend returns why a payment that [payment.DependsOnOthers] must no longer be sent, or "".
 	WhyNotSend(ctx context.Context, terms payment.Terms) (string, error)

@@ -76,7 +76,7 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (excess s
 	return payment.ExcessReason(transfer.RefundOf, ids), nil
 }
 
-// Lacking returns the part of a late payment that the other draws on its original have taken from suspense or escrow.
+// Lacking is [lineage.Lineage.Lacking] for a late payment.
 func (s *Service) Lacking(ctx context.Context, transfer payment.Terms) (money.Amount, error) {
 	b, err := s.originalOf(ctx, transfer)
 	if errors.Is(err, ErrNoLegs) { // Nothing tells what is left.

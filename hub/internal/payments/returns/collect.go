@@ -32,6 +32,14 @@ func (c Collector) Allowed(ctx context.Context) (bool, error) {
 	return c.Engine.WritesFormat(ctx, intake.CorrectionFormat)
 }
 
+// MayLeaveUncovered reports whether every node can read that a part of a debit is not made. For a customer's, that needs data format 7.
+func (c Collector) MayLeaveUncovered(ctx context.Context, debit *payment.Leg) (bool, error) {
+	if debit.Role == payment.RoleSuspense || debit.Escrow {
+		return c.Allowed(ctx)
+	}
+	return c.Engine.WritesFormat(ctx, intake.UndoFormat)
+}
+
 // progress says where the collection of a receivable stands.
 type progress int
 
