@@ -263,7 +263,8 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		verb, id, _ := strings.Cut(o.ID, ":")
 		switch p := w.paymentNamed(id); {
 		case p == nil:
-		case p.Kind == "return" && (w.hasOwnMovement(p) || w.isTrue(m) && !w.deniesArrival(p) || w.booksUnpaidMoney(p)):
+		case p.Kind == "return" && (w.hasOwnMovement(p) || w.rebooksRow(p)):
+		case p.Kind == "return" && (w.isTrue(m) && !w.deniesArrival(p) || w.booksUnpaidMoney(p)):
 		case w.takesBack(p) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
 		case verb == "undo":
 			all = append(all, m.undoChoice(p))

@@ -16,6 +16,7 @@ type effect struct {
 		}
 	}
 	Warnings []warning
+	Attempts []string
 }
 
 type warning struct{ Code, TransactionID string }

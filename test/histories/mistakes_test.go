@@ -85,6 +85,12 @@ func (w *world) hasRow(r paymentReturn) bool {
 	return abs(amount) == r.Amount
 }
 
+// rebooksRow reports whether a payment books an undone return again that the rail has made. Its legs do not name that row.
+func (w *world) rebooksRow(booking *payment) bool {
+	r, isBooked := w.returnBookedBy(booking)
+	return isBooked && strings.HasPrefix(r.ProviderReference, inventedID) && w.hasRow(r)
+}
+
 // takeAnyOffer reconciles the day, and takes an offer of an item about a money without looking at the books. The option offer is its
 // id, or its number among all of them. The new item is the payment that it makes, if any.
 func (w *world) takeAnyOffer(it *item, s step) {
@@ -137,6 +143,9 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 	switch verb, rest, _ := strings.Cut(o.ID, ":"); {
 	case verb == "decide":
 		m.excuse = "the approver was shown that the place may contradict the decision"
+		if rest == done && shown.warns("not-queried") {
+			w.vouchedFor = append(w.vouchedFor, shown.Attempts...)
+		}
 	case verb == "undo" && w.paymentNamed(rest) != nil:
 		m.allowUndo(w.paymentNamed(rest))
 		m.noteUndo(w.paymentNamed(rest))
@@ -322,7 +331,10 @@ func (w *world) postByHand() (posted bool) {
 			p := w.paymentNamed(uuidPattern.FindString(e.Reference))
 			isMissed := func(it *workItem) bool { return p != nil && it.About.TransactionID == p.transfer() }
 			isRejected := p != nil && p.State == committed && e.Direction == "CREDIT" && p.postings()[e.Account] == 0
-			if _, isPosted := c.find(e.Reference); !isPosted && !isRejected && slices.ContainsFunc(w.missingPostings, isMissed) {
+			// No statement has a hold, so its customer has to complain.
+			isStillHeld := strings.HasSuffix(e.Reference, ":release") && slices.Contains(w.vouchedFor, e.Reference)
+			isMissing := isStillHeld || !isRejected && slices.ContainsFunc(w.missingPostings, isMissed)
+			if _, isPosted := c.find(e.Reference); !isPosted && isMissing {
 				posted = c.execute(e) == "" || posted
 			}
 		}

@@ -278,6 +278,14 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	testFaults(t, kept("payouts-fee-in-suspense"), fault{paidTwice, settled(moves("p1", "ann", suspense, 1)), judgesMoney("p1")})
 	forgetsItems := settled(func(w *world) { clear(w.read) })
 	testFaults(t, kept("former-rail-pays-a-failed-over-payout"), fault{"no item has named the payments", forgetsItems, judgesMoney("p1")})
+	staysBooked := settled(rewrites("/v1/payments", `"matched"`, `"booked"`))
+	testFaults(t, kept("return-after-one-that-was-taken-back"), fault{"taken back reads as booked", staysBooked, (*world).judgeViews})
+	refundsUndismissed := func(w *world) {
+		w.dismissed = nil
+		plays("refund d1 amount=half as=r5")(w)
+	}
+	testFaults(t, kept("dismissed-reversal-frees-a-deposit"),
+		fault{"money is refunded that the rail has reversed", refundsUndismissed, (*world).judge})
 	namesSecond := shows("p1", func(p *payment) { p.Legs[1].Rail = secondRail })
 	testFaults(t, kept("second-of-two-rails-returns"),
 		fault{"a payout names the rail that has returned it", settled(namesSecond), judgesPayment("p1", (*world).judgeRail)})

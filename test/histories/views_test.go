@@ -42,6 +42,7 @@ func (w *world) judgeViews() {
 		if state := console[p.transfer()]; state != p.State && len(p.Legs) > 0 {
 			w.fail(views, "/api/v1 differs from the payment", m, "the %s %s is %s, and is shown as %q", p.Kind, p.ID, p.State, state)
 		}
+		w.judgeTakenBack(p)
 		w.judgeSequels(p)
 		w.judgeSequels(listed)
 	}
@@ -157,6 +158,25 @@ func (w *world) judgeSequels(p *payment) {
 		}
 		if !slices.ContainsFunc(p.Returns, isItsReturn) {
 			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
+		}
+	}
+}
+
+// judgeTakenBack requires that a payout does not read as returned with money that has gone back to the rail's position.
+func (w *world) judgeTakenBack(p *payment) {
+	for _, r := range p.Returns {
+		booking := w.paymentNamed(r.Payment)
+		if r.State != "booked" || booking == nil || !booking.has("credit", "payee") || booking.Legs[1].Rail != "" {
+			continue
+		}
+		var takenBack cents
+		for _, later := range w.sequelsOf(booking) {
+			if later.Kind == "correction" && later.has("credit", rolePosition) {
+				takenBack += w.left(later)
+			}
+		}
+		if r.Amount > booking.Amount-takenBack {
+			w.fail(views, "a return that was taken back reads as booked", w.owners[p.ID], "%s has %v", p.ID, p.Returns)
 		}
 	}
 }

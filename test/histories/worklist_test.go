@@ -77,6 +77,8 @@ type working struct {
 	matches map[string]string
 	// missingPostings are the breaks that have shown a posting which an account system lacks.
 	missingPostings []*workItem
+	// vouchedFor has the operations that an approver has called done, after a warning that their place has no trace of them.
+	vouchedFor []string
 	// hasRival is true while a second operator sends the same requests.
 	hasRival bool
 	// postponed has the second halves of steps that the hub was not ready for.
