@@ -1,7 +1,9 @@
 package submission
 
 import (
+	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -50,6 +52,27 @@ func WhyReturnWaits(o *payment.Operation, r payment.Return, entries []sdk.Journa
 		return "the rail has debited the payout under two references"
 	case len(notedReferences(entryUntraced, o, entries)) > 0:
 		return "a restore may have lost that the rail has executed the payout's submission twice"
+	case payment.IsMember(o) && slices.ContainsFunc(objections(o, entries), mayBeCreditedBack):
+		return "the rail had rejected the payout before it paid it, and may have credited that rejection back"
 	}
 	return ""
+}
+
+// objections returns the rejections and doubts of an operation that are in its payment's journal.
+func objections(o *payment.Operation, entries []sdk.JournalEntry) (notices []*payment.Result) {
+	for _, entry := range entries {
+		var s payment.Signal
+		if entry.Name != payment.SignalCallback || json.Unmarshal(entry.Variables, &s) != nil || s.Reference != o.Reference {
+			continue
+		}
+		if s.Notice != nil && (s.Notice.Finding == payment.FoundRejected || s.Notice.Finding == payment.FoundOverdue) {
+			notices = append(notices, s.Notice)
+		}
+	}
+	return notices
+}
+
+// mayBeCreditedBack is false for a halted member, which its provider has not debited.
+func mayBeCreditedBack(notice *payment.Result) bool {
+	return notice.Finding == payment.FoundRejected && !notice.Halted
 }

@@ -2,7 +2,6 @@ package submission
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 
@@ -209,8 +208,9 @@ func (r *review) reviewLateObjection(ctx context.Context) error {
 		r.result, r.outcome = rail.Result{}, ""
 		return nil
 	}
-	earlier := r.earlierObjections()
-	if len(p.Returns) > 0 || slices.Contains(earlier, executor.Notice(o, r.result).Reason) { // The latter is an old report again.
+	earlier, reason := objections(o, r.to.view.Journal), executor.Notice(o, r.result).Reason
+	isOldReport := slices.ContainsFunc(earlier, func(notice *payment.Result) bool { return notice.Reason == reason })
+	if len(p.Returns) > 0 || isOldReport {
 		return nil
 	}
 	s, err := r.submission(ctx)
@@ -223,18 +223,4 @@ func (r *review) reviewLateObjection(ctx context.Context) error {
 	}
 	r.result = rail.Result{State: rail.Returned, Return: returned}
 	return nil
-}
-
-// earlierObjections returns the reasons of the rejections and doubts in the payout's journal.
-func (r *review) earlierObjections() (reasons []string) {
-	for _, entry := range r.to.view.Journal {
-		var s payment.Signal
-		if entry.Name != payment.SignalCallback || json.Unmarshal(entry.Variables, &s) != nil || s.Reference != r.op.Reference {
-			continue
-		}
-		if s.Notice != nil && (s.Notice.Finding == payment.FoundRejected || s.Notice.Finding == payment.FoundOverdue) {
-			reasons = append(reasons, s.Notice.Reason)
-		}
-	}
-	return reasons
 }
