@@ -53,15 +53,15 @@ func (k *Kinds) WithLateReturns(ctx context.Context, p *payment.Payment) (*payme
 	if err != nil || latest == p {
 		return latest, err
 	}
-	return k.shown(ctx, latest)
+	return k.shown(ctx, p, latest)
 }
 
-// shown is [lineage.Lineage.Shown] for a payment with its latest returns. It reads only for a payout that has a booked one.
-func (k *Kinds) shown(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
-	if p.Terms.PayeeRail == "" || !payment.Returned(p).IsPositive() {
-		return p, nil
+// shown is [lineage.Lineage.Shown] for a recorded payment. It reads only if that, with its latest returns, is a returned payout.
+func (k *Kinds) shown(ctx context.Context, recorded, latest *payment.Payment) (*payment.Payment, error) {
+	if latest.Terms.PayeeRail == "" || !payment.Returned(latest).IsPositive() {
+		return latest, nil
 	}
-	f, err := k.fundsOf(ctx, p)
+	f, err := k.fundsOf(ctx, recorded)
 	if err != nil {
 		return nil, err
 	}

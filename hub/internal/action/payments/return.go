@@ -221,7 +221,7 @@ func (k *Kinds) AddReturn(ctx context.Context, e *action.Effect, p *payment.Paym
 		e.Warn(contract.EffectWarning{Code: "unconfirmed-success"},
 			"; only an operator has decided that the money has moved, and if the rail moves it later, this return is a loss")
 	}
-	shown, err := k.shown(ctx, p)
+	shown, err := k.shown(ctx, p, p)
 	if err != nil {
 		return err
 	}
