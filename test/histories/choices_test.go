@@ -166,6 +166,12 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 			m.givenUp += p.Refunded.Amount
 		}
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: record})
+	case row != nil && p != nil && slices.ContainsFunc(w.sequelsOf(p), w.isRefundedDenial): // No undo reaches that money.
+		record := func() {
+			m.noteWriteOff(it.difference)
+			m.givenUp += first(w.sequelsOf(p), w.isRefundedDenial).Refunded.Amount
+		}
+		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: record})
 	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.creditedAsNew), len(m.rowsWrittenOff) > 0:
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: func() { m.noteWriteOff(it.difference) }})
 	}
@@ -175,6 +181,11 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 // isOnlyRefunded reports whether the rail has moved no money for a payment, and all that is not taken back of it was refunded.
 func (w *world) isOnlyRefunded(p *payment) bool {
 	return p.Refunded.Amount > 0 && !w.hasOwnMovement(p) && w.left(p) <= 0
+}
+
+// isRefundedDenial reports whether a return says wrongly that a payout never moved, and refunds have paid out what was left of that.
+func (w *world) isRefundedDenial(booking *payment) bool {
+	return booking.Kind == "return" && w.deniesMovement(booking) && booking.Refunded.Amount > 0 && w.left(booking) <= 0
 }
 
 // rowChoices give a row the payment that its money needs. compared is the one that the hub has compared it with, and may be nil.

@@ -239,7 +239,8 @@ func (w *world) correctedFromReturns(m *money) (sum cents) {
 	for _, p := range w.paymentsOf(m) {
 		back := w.paymentNamed(p.Links.Original)
 		isOfReturnedPayout := isWallet(m.payee) && back != nil && back.Kind == "return"
-		if p.Kind == "correction" && isOfReturnedPayout {
+		isAssignedAway := p.Kind == "assignment" && p.postings()[m.payer]+p.postings()[heir] == 0
+		if isOfReturnedPayout && (p.Kind == "correction" || isAssignedAway) {
 			sum += max(w.takenFromSuspense(p), 0)
 		}
 	}

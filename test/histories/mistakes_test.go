@@ -287,6 +287,9 @@ func (w *world) reconsider(latest urgency) bool {
 			it.offerUndo(p)
 		}
 	}
+	for _, it := range filter(wrong, func(it *workItem) bool { return it.Cause == "missing-in-statement" }) {
+		w.offerTakeBacks(it)
+	}
 	return w.workOn(wrong, atOnce) || w.workOn(wrong, afterRows) || w.workOn(wrong, latest)
 }
 
@@ -346,6 +349,20 @@ func (w *world) postByHand() (posted bool) {
 func (it *workItem) offerUndo(p *payment) {
 	o := &workOffer{ID: "undo:" + p.transfer(), Path: "/api/v1/transfers/" + p.transfer() + "/correct", Body: object{"to": "source"}}
 	it.Offers = append([]*workOffer{o}, filter(it.Offers, func(other *workOffer) bool { return other.ID != o.ID })...)
+}
+
+// offerTakeBacks stands for the command that gives a deposit's money to the rail's position, from wherever it has gone since.
+func (w *world) offerTakeBacks(it *workItem) {
+	p := w.paymentNamed(it.About.TransactionID)
+	if p == nil || p.Kind == "return" || len(p.Legs) == 0 || p.Legs[0].Rail == "" {
+		return
+	}
+	for _, h := range w.whereaboutsOf(p.transfer()).Held {
+		if id := "take-back:" + h.TransactionID + "/" + h.Leg; it.offer(id) == nil {
+			body := object{"to": rolePosition, "leg": h.Leg, "owed": h.Role == "payee"}
+			it.Offers = append(it.Offers, &workOffer{ID: id, Path: "/api/v1/transfers/" + h.TransactionID + "/correct", Body: body})
+		}
+	}
 }
 
 // undoObstacle undoes the payment that the hub names last when it rejects the undo of a dismissed item.

@@ -242,6 +242,7 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	testFaults(t, kept("refund-of-a-cancelled-collection"),
 		fault{"no item has named the payments", settled(func(w *world) { clear(w.read) }), judgesMoney("c1")})
 	testFaults(t, kept("corrected-return-of-a-frozen-payer"), fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
+	testFaults(t, kept("returned-wage-that-is-assigned-away"), fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
 	testFaults(t, kept("undone-correction-of-a-returned-wage"),
 		fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
 	testFaults(t, kept("refund-of-a-started-payment-with-a-fee"),
@@ -261,6 +262,7 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 		fault{keepsTooMuch, settled(moves("p1", "bob", "ann", 28_01)), judgesMoney("p1")})
 	testFaults(t, kept("refunded-collection-that-never-came"),
 		fault{keepsTooMuch + ", and no item has named the payments", settled(moves("c1", "shop", "wes", 1)), judgesMoney("c1")})
+	testFaults(t, kept("refund-of-a-denied-refund"), fault{keepsTooMuch, settled(moves("d1", "shop", "zoe", 1)), judgesMoney("d1")})
 	testFaults(t, kept("refund-of-an-invented-return"), fault{keepsTooMuch, settled(moves("d1", "shop", "zoe", 1)), judgesMoney("d1")})
 	testFaults(t, kept("written-off-undo-of-a-starts-return"), // The payout's fee of 2.00 has reached no payee.
 		fault{paidTwice, settled(moves("s1", "ann", "shop", 2_01)), judgesMoney("s1")})
