@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
@@ -243,7 +242,7 @@ func (p *Payment) applySignal(e Entry) error {
 			o.Disputed, o.RetryAt = false, 0
 		}
 		acceptLegs(p)
-		p.ExcessAccepted = p.ExcessAccepted || strings.HasPrefix(p.Blocked, BlockedByExcess)
+		p.ExcessAccepted = p.ExcessAccepted || AwaitsExcessDecision(p)
 		return nil
 	}
 	if e.Name == SignalCancellation {

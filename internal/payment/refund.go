@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
+	"strings"
 	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -51,17 +52,22 @@ type Refund struct {
 }
 
 // BlockedByExcess begins the reason why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
-const BlockedByExcess = "the rail rejected this refund and executed it later. With the payment's other refunds, the payer has got back " +
-	"more than was paid. Recover or write off the excess, then decide retry to debit the account that refunds"
+const BlockedByExcess = "the rail rejected this refund and executed it later"
+
+const refundsPayment = ". It refunds the payment "
 
 // ExcessReason is [BlockedByExcess] with the payments that the operator has to compare.
 func ExcessReason(original string, others []string) string {
-	reason := BlockedByExcess + ". It refunds the payment " + original
+	reason := BlockedByExcess + ", after other payments had taken its money. Undo those that were mistakes, and then decide retry" +
+		refundsPayment + original
 	if len(others) == 0 {
 		return reason
 	}
 	return reason + ", on which these have drawn too: " + listOfIDs(others)
 }
+
+// AwaitsExcessDecision reports whether a late refund is blocked for an [ExcessReason].
+func AwaitsExcessDecision(p *Payment) bool { return strings.HasPrefix(p.Blocked, BlockedByExcess) }
 
 // IsLateRefund reports whether a refund that was ABORTED has paid its payee, and has yet to debit its payer.
 func IsLateRefund(p *Payment) bool {

@@ -113,7 +113,7 @@ func (p *Payment) doubt() (step, reason string) {
 		}
 		return string(o.Kind), reason
 	}
-	isTriedAgain := !strings.HasPrefix(p.Blocked, BlockedByExcess)
+	isTriedAgain := !AwaitsExcessDecision(p)
 	if o := p.stuck(); o != nil && isTriedAgain {
 		return string(o.Kind), p.describe(o) + " was rejected and is tried again: " + cmp.Or(o.Reason, string(o.Code))
 	}

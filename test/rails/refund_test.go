@@ -43,7 +43,7 @@ func TestALateRefundAfterAnotherNeedsAnOperator(t *testing.T) {
 		h, late := refundAndRevoke(t, func(h *hub, _ string, refund func() string) { h.await(refund(), "COMMITTED") })
 		time.Sleep(time.Minute)
 		got := h.Show(late)
-		if got.Code() != "IN_DOUBT" || !strings.Contains(got.ErrorInformation.ErrorDescription, "more than was paid") {
+		if got.Code() != "IN_DOUBT" || !strings.Contains(got.ErrorInformation.ErrorDescription, "other payments had taken its money") {
 			t.Fatalf("the late refund is %s %+v", got.TransferState, got.ErrorInformation)
 		}
 		h.await(h.collect("acme", "green-shop", "30"), "COMMITTED") // so that the shop can afford it
@@ -58,11 +58,11 @@ func TestALateRefundAfterAnotherNeedsAnOperator(t *testing.T) {
 func TestALateRefundDoesNotDebitThePayeeForWhatWasCorrected(t *testing.T) {
 	for corrected, books := range map[string]string{"25": "green-1 1025.00", "10": "green-1 1010.00"} {
 		hubtest.Test(t, func(t *testing.T) {
-			var paid string
+			var paid, correction string
 			h, late := refundAndRevoke(t, func(h *hub, original string, _ func() string) {
 				paid = original
 				time.Sleep(time.Second) // The operations store lags.
-				h.approved(paid, "correct", `,"account":"green-1","amount":"`+corrected+`"`)
+				correction = h.approved(paid, "correct", `,"account":"green-1","amount":"`+corrected+`"`)
 			})
 			time.Sleep(time.Minute)
 			h.expectAt("/api/v1/work/items?kind=doubts", `"id":"undo:`)
@@ -71,6 +71,13 @@ func TestALateRefundDoesNotDebitThePayeeForWhatWasCorrected(t *testing.T) {
 			h.expectBooks(books)
 			h.expectAt("/api/v1/receivables", `"amount":"`+corrected+`.00"`)
 			h.expectRejected(paid, "refund", `,"amount":{"amount":"`+corrected+`","currency":"USD"}`, "more than it has paid")
+
+			h.approved(late, "recover", `,"account":"green-1"`)
+			h.expectBooks("green-1 1000.00")
+			if held := h.whereabouts(paid).Held; len(held) > 0 {
+				t.Errorf("the recovered money is still held: %+v", held)
+			}
+			h.expectRejected(correction, "correct", `,"to":"source"`, "nothing is left")
 		})
 	}
 }

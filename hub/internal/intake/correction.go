@@ -31,7 +31,7 @@ type Correction struct {
 	Amount money.Amount
 	// Other is the party that a correction credits, or that a recovery debits.
 	Other payment.Leg
-	// Source is set for a recovery that takes what another payment has in suspense. Other is then that suspense account.
+	// Source is set for a recovery that takes what another payment has credited. Other is then that account.
 	Source *refund.Book
 	// Assigns is true if it takes money out of suspense as an assignment.
 	Assigns bool

@@ -66,8 +66,12 @@ func (r *run) loadSuspense(ctx context.Context) error {
 	}
 	for _, currency := range slices.Sorted(maps.Keys(all)) {
 		b := all[currency]
-		if !b.Unread && b.isUncertain() && b.Books != b.Open {
+		switch {
+		case b.Unread, b.Books == b.Open:
+		case b.isUncertain():
 			r.warn(fmt.Sprintf("the suspense account for %s differs from its open items, which payments in flight may explain", currency))
+		default: // The day's close keeps this, even if the break is dismissed.
+			r.warn(fmt.Sprintf("the suspense account has %s, and its open items have %s", b.Books.money(), b.Open.money()))
 		}
 		r.scratch.add("suspense account for "+string(currency), suspenseItem, "", true, b)
 	}

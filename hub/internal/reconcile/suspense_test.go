@@ -51,10 +51,12 @@ func TestASuspenseAccountIsComparedWithItsOpenItems(t *testing.T) {
 
 		// This assignment does not record that it is one, so no open item has the money of its refund.
 		m.settle(m.begin(assigned, m.leg("payer", "green/a", -15_00), m.leg("payee", "green/suspense", 15_00)))
-		expect(t, fmt.Sprint(found()), "[the suspense account has 15.00 USD that no open item accounts for]")
+		const warning = "the suspense account has 20.00 USD, and its open items have 5.00 USD"
+		expect(t, fmt.Sprint(found()), "["+warning+" the suspense account has 15.00 USD that no open item accounts for]")
 		m.decide(m.openBreaks()[0], nil)
+		expect(t, fmt.Sprint(found()), "["+warning+"]")
 		m.books["green"].post("", "suspense", -16_00, "0s")
-		expect(t, fmt.Sprint(found()), "[the suspense account lacks 1.00 USD of its open items]")
+		expect(t, found()[1], "the suspense account lacks 1.00 USD of its open items")
 		m.books["green"].post("", "suspense", 1_00, "0s")
 		expect(t, fmt.Sprint(found()), "[]")
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/payments/attempts"
 	"github.com/payhub/payhub/hub/internal/payments/payers"
 	"github.com/payhub/payhub/hub/internal/payments/places"
@@ -78,7 +79,15 @@ func findRail(h *Host, at payment.Place) (*places.Configured, error) {
 }
 
 func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, error) {
-	return s.host.refunds.Recount(ctx, refund)
+	excess, err := s.host.refunds.Recount(ctx, refund)
+	if excess == "" || err != nil {
+		return "", err
+	}
+	isRaised, err := s.host.Client.WritesFormat(ctx, intake.UndoFormat)
+	if !isRaised {
+		excess = payment.LegacyExcessReason(excess)
+	}
+	return excess, err
 }
 
 func (s safeguards) Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error) {

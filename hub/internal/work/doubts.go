@@ -2,7 +2,6 @@ package work
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -24,7 +23,7 @@ var doubtSummaries = map[string]string{
 	"POSTING_REJECTED":      "An account system rejects a posting that the payment needs.",
 }
 
-const lateRefundSummary = "A rail has paid a refund that it had rejected, and that money has gone elsewhere since."
+const lateRefundSummary = "A rail has paid a refund that it had rejected, after other payments had taken its money."
 
 func doubtItem(t ops.Transfer) Item {
 	item := paymentItem(t)
@@ -43,7 +42,7 @@ func doubtItem(t ops.Transfer) Item {
 		decide(item.key, contract.DecideRetry, "Query it again"),
 		decide(item.key, contract.DecideResend, "Send it once more"),
 	)
-	if t.Payment != nil && strings.HasPrefix(t.Payment.Blocked, payment.BlockedByExcess) {
+	if t.Payment != nil && payment.AwaitsExcessDecision(t.Payment) {
 		item.Summary, item.further = lateRefundSummary, coverRefund
 	}
 	if t.HasIncident {

@@ -154,3 +154,16 @@ func (l *Lineage) Debits(planned payment.Refund) (debits []payment.Leg) {
 	}
 	return debits
 }
+
+// HolderAt returns a payee's credit that has some of the payment's money in an account, including what has come back of its refunds.
+func (l *Lineage) HolderAt(tenant, account string) (Holder, bool) {
+	for _, from := range append([]*Lineage{l}, l.CameBack()...) {
+		for _, h := range from.Holders() {
+			isThere := h.Credit.ID == payment.PayeeLeg && h.Credit.Tenant == tenant && h.Credit.Account == account
+			if isThere && h.Leg(h.Credit.ID).Free.IsPositive() {
+				return h, true
+			}
+		}
+	}
+	return Holder{}, false
+}

@@ -30,7 +30,7 @@ type Request struct {
 	Due bool
 	// Moved is what [Lineage.Moved] was when the amount of a supplement was found.
 	Moved money.Amount
-	// From is the money in suspense that pays a recovery, if any does.
+	// From is the money of another payment that pays a recovery, if any does.
 	From []payment.Holding
 }
 

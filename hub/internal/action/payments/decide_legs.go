@@ -51,6 +51,12 @@ func (k *Kinds) effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasI
 	if o != nil {
 		e = k.effectOnOperation(a, p, o)
 	}
+	if o == nil && payment.AwaitsExcessDecision(p) {
+		payer := p.Leg(payment.PayerLeg)
+		e.Move(action.PartyOf(payer), action.PartyOf(p.Leg(payment.PayeeLeg)), payer.Amount)
+		e.Warn(contract.EffectWarning{Code: "late-refund"},
+			"; that books the refund: it debits the account, or opens a receivable for money that was moved from there")
+	}
 	if status := p.Status(); status.State == contract.InDoubt {
 		e.Sentence += ". It is in doubt: " + status.Reason
 	}

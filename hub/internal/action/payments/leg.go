@@ -39,7 +39,7 @@ type drawn struct {
 	amount money.Amount
 	// moved is set for a supplement, as in [lineage.Request].
 	moved money.Amount
-	// source is set for a recovery from suspense.
+	// source is set for a recovery that draws on another payment's money.
 	source funds
 	// debit is [decideByHand], [decideOwed], or empty if the hub posts the debit.
 	debit contract.Decision
@@ -155,10 +155,15 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 		found, err = k.findDifference(ctx, t.Break)
 		d.moved, c.Moved = found.booked, found.booked
 	}
-	if a.Reference != "" {
-		d.source, err = k.findSuspended(ctx, a.Reference, d.leg)
-		c.Source = d.source.book
+	if a.Reference == "" {
+		return d, c, err
 	}
+	source, err := Find(ctx, k.Store, a.Reference)
+	if err != nil {
+		return d, c, err
+	}
+	d.source, err = k.fundsOf(ctx, source.Payment)
+	c.Source = d.source.book
 	return d, c, err
 }
 

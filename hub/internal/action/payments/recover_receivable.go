@@ -3,10 +3,12 @@ package payments
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
@@ -61,7 +63,51 @@ func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (
 		return action.Plan{}, action.Conflict("give that money's payment as from", "the suspense account has the money of other payments")
 	}
 	role := k.Intake.RoleAt(d.leg.Tenant, r.Account, payment.RolePayer)
-	return d.plan(r.Reason, k.accountLeg(d.leg.Tenant, role, r.Account)), nil
+	debit := k.accountLeg(d.leg.Tenant, role, r.Account)
+	source, err := k.findOwnMoney(ctx, d, r.Account)
+	if source == nil {
+		return d.plan(r.Reason, debit), err
+	}
+	return d.planFrom(r, source, debit), nil
+}
+
+// findOwnMoney returns the payment by which an account holds the very money that a receivable without a debtor lacks, or nil. A recovery
+// from that account must draw on it, or a correction could take the same money again.
+func (k *Kinds) findOwnMoney(ctx context.Context, d drawn, account string) (*lineage.Lineage, error) {
+	var seen []string
+	for p := d.Payment; d.leg.Debtor == ""; {
+		id := cmp.Or(p.Terms.RefundOf, p.Terms.ReturnOf, p.Terms.StartedBy())
+		hadDebtor := p.Leg(payment.PayeeLeg).Debtor != "" // An undone recovery has opened the receivable, whose money was drawn already.
+		if id == "" || hadDebtor || slices.Contains(seen, id) {
+			break
+		}
+		earlier, err := k.Intake.Refunds().FindReceived(ctx, d.leg.Tenant, id)
+		if errors.Is(err, refund.ErrNoLegs) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		l, err := earlier.Lineage(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if h, holds := l.HolderAt(d.leg.Tenant, account); holds && h.Credit.Amount.Currency == d.amount.Currency {
+			return h.Lineage, nil
+		}
+		p, seen = l.Payment, append(seen, id)
+	}
+	return nil, nil
+}
+
+// planFrom plans a recovery that draws on the payee's credit of another payment.
+func (d drawn) planFrom(r Recovery, source *lineage.Lineage, debit payment.Leg) action.Plan {
+	if left := source.Leg(payment.PayeeLeg).Free; r.Amount == "" && left.IsPositive() { // Otherwise the effect says that nothing is left.
+		d.amount.Minor = min(d.amount.Minor, left.Minor)
+	}
+	plan := d.plan(r.Reason, debit)
+	plan.Details.Reference = source.ID()
+	return plan
 }
 
 func (k *Kinds) planRecoveryFromSuspense(ctx context.Context, r Recovery) (action.Plan, error) {
@@ -76,13 +122,7 @@ func (k *Kinds) planRecoveryFromSuspense(ctx context.Context, r Recovery) (actio
 	if err != nil {
 		return action.Plan{}, err
 	}
-	held := source.Payment.Leg(payment.PayeeLeg)
-	if left := source.Leg(held.ID).Free; r.Amount == "" && left.IsPositive() { // Otherwise the effect says that nothing is left.
-		d.amount.Minor = min(d.amount.Minor, left.Minor)
-	}
-	plan := d.plan(r.Reason, *held)
-	plan.Details.Reference = source.Payment.Terms.TransactionID
-	return plan, nil
+	return d.planFrom(r, source.Lineage, *source.Payment.Leg(payment.PayeeLeg)), nil
 }
 
 // findSuspended returns the money of a payment whose payee's credit is in suspense, and can pay a receivable.
@@ -101,7 +141,7 @@ func (k *Kinds) findSuspended(ctx context.Context, id string, owed *payment.Leg)
 	return k.fundsOf(ctx, t.Payment)
 }
 
-// checkSource rejects a recovery that needs more than its source has left in suspense.
+// checkSource rejects a recovery that needs more than its source has left.
 func (d drawn) checkSource() (err error) {
 	if d.source.Lineage != nil {
 		_, err = d.source.plan(lineage.Request{Kind: lineage.Recovery, Leg: payment.PayeeLeg, Amount: d.amount})

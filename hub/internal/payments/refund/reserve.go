@@ -210,7 +210,7 @@ func (b *Book) putFollowing(ctx context.Context, planned payment.Refund) error {
 	return b.put(ctx, entryReserved, planned)
 }
 
-// ReserveWith is [Book.Reserve] for a recovery that takes its money from what another payment has in suspense. It reserves both.
+// ReserveWith is [Book.Reserve] for a recovery that takes its money from what another payment has credited. It reserves both.
 func (b *Book) ReserveWith(ctx context.Context, wanted lineage.Request, source *Book) (payment.Refund, *payment.Rejection, error) {
 	part := lineage.Request{Kind: wanted.Kind, ID: wanted.ID, Leg: payment.PayeeLeg, Amount: wanted.Amount}
 	if r, rejection, err := source.Reserve(ctx, part); rejection != nil || err != nil {

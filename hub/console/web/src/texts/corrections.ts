@@ -46,7 +46,7 @@ export const correctionsEn = {
   'legs.role.funding': 'Deposit',
   'legs.role.transfer': 'The tenant’s own money',
 
-  'does.decide.retry': 'payhub queries or repeats the payment’s open operations now. You decide nothing.',
+  'does.decide.retry': 'payhub queries or repeats the payment’s open operations now. You decide no outcome.',
   'does.decide.done': 'The {operation} is recorded as successful, and the payment continues from there.',
   'does.decide.done.payout': 'The payout of {amount} is recorded as paid, and the payer is debited.',
   'does.decide.rejected': 'The {operation} is recorded as failed, and the payment continues from there.',
@@ -98,6 +98,8 @@ export const correctionsEn = {
   'warning.late-report': 'If the provider reports this money under another reference, it is credited twice',
   'warning.loss-accepted': 'Lost debits can be spent again, lost credits stay missing, and payouts whose holds are lost are sent',
   'warning.may-be-return': 'This may be the return of a payout',
+  'warning.late-refund':
+    'This books a refund that the rail has paid late. It debits the account, or opens a receivable for money that was moved from there',
   'warning.no-receipt': 'Without a receipt, the money is credited twice if the rail also reports it',
   'warning.not-queried': 'The decision counts without a query',
   'warning.partly-undone': 'Other payments have moved some of the money on, and are not undone',

@@ -47,7 +47,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'legs.role.funding': 'Dépôt',
   'legs.role.transfer': 'Fonds propres',
 
-  'does.decide.retry': 'payhub interroge ou répète maintenant les opérations en cours du paiement. Vous ne décidez rien.',
+  'does.decide.retry': 'payhub interroge ou répète maintenant les opérations en cours du paiement. Vous ne décidez d’aucun résultat.',
   'does.decide.done': 'L’opération « {operation} » est déclarée réussie, et le paiement continue.',
   'does.decide.done.payout': 'Le versement de {amount} est déclaré payé, et le payeur est débité.',
   'does.decide.rejected': 'L’opération « {operation} » est déclarée échouée, et le paiement continue.',
@@ -99,6 +99,8 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.late-report': 'Si le prestataire signale ces fonds sous une autre référence, ils sont crédités deux fois',
   'warning.loss-accepted': 'Les débits perdus peuvent être dépensés à nouveau, les crédits perdus restent absents, et les versements dont la réservation est perdue sont envoyés',
   'warning.may-be-return': 'Il peut s’agir du retour d’un versement',
+  'warning.late-refund':
+    'Cela comptabilise un remboursement payé tardivement par le rail. Le compte est débité, ou une créance est ouverte pour les fonds déplacés',
   'warning.no-receipt': 'Sans reçu, les fonds sont crédités deux fois si le rail les signale aussi',
   'warning.not-queried': 'La décision compte sans interrogation',
   'warning.partly-undone': 'D’autres paiements ont déplacé une partie de l’argent, et ne sont pas annulés',
