@@ -116,7 +116,7 @@ func (w *world) creditChoices(it *workItem) (all []choice) {
 		return all
 	}
 	if p.State == committed && len(p.Returns) == 0 && row.rejected[0].paid == nil {
-		return append(all, choice{offer: "book:return", inputs: object{"transactionId": p.transfer()}})
+		all = append(all, choice{offer: "book:return", inputs: object{"transactionId": p.transfer()}}) // Another rail may have paid it.
 	}
 	return append(all, choice{offer: "book:match", inputs: object{"transactionId": p.transfer()}})
 }

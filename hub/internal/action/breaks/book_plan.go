@@ -243,8 +243,11 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 	id, onRail := strings.CutPrefix(c.Break.Item.Place, ops.PlaceRailPrefix)
 	// A rail that is no longer configured has no statements of its own, and may be this one under its former id.
 	mayBeHere := func(l payment.Leg) bool { return l.Rail == id || l.Rail != "" && k.Rails.Find(c.Tenant, l.Rail) == nil }
-	if onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere) && !wasRoutedTo(t.Payment, id) {
+	switch isElsewhere := onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere); {
+	case isElsewhere && !wasRoutedTo(t.Payment, id):
 		return t, action.Invalid("the payment was not made on the rail %s", id)
+	case isElsewhere && body.As == contract.BookReturn && !hasPaidAt(t.Payment, id):
+		return t, action.Invalid("the rail %s has not paid the payment: if the row credits its attempt back, match it", id)
 	}
 	isOwnAttempt := c.Break.TransactionID == t.TransactionID && t.Payment != nil && hasLeft(t.Payment, id)
 	if isOwnAttempt && body.As == contract.BookMatch {
@@ -256,6 +259,10 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 // wasRoutedTo includes a rail that the payment has left, because that may have debited it and credited it back.
 func wasRoutedTo(p *payment.Payment, rail string) bool {
 	return slices.ContainsFunc(p.Operations, func(o *payment.Operation) bool { return p.PlaceOf(o).Rail == rail })
+}
+
+func hasPaidAt(p *payment.Payment, rail string) bool {
+	return slices.ContainsFunc(p.Operations, func(o *payment.Operation) bool { return p.PlaceOf(o).Rail == rail && o.State == payment.Done })
 }
 
 // hasLeft reports whether a payout has gone on from a rail to another one, which has its legs.
