@@ -346,7 +346,7 @@ func WithUndoneBookings(p *Payment, r Return) Return {
 
 // mayBeSame reports whether two reports may be about one return. Only two ids that the rail itself has given prove that they are not.
 func mayBeSame(a, b Return) bool {
-	namedByRail := func(r Return) bool { return r.ID != "" && r.By == "" }
+	namedByRail := func(r Return) bool { return r.ID != "" && r.IsByRail() }
 	return a.Amount == b.Amount && !(namedByRail(a) && namedByRail(b))
 }
 

@@ -41,7 +41,7 @@ func (w *world) withdrawInDebt(s step) {
 	w.pay(parseStep(fmt.Sprintf("%s from=%s", s, debtor)))
 	w.observe()
 	it := w.item(s.subject)
-	if !slices.ContainsFunc(w.entries(), func(e entry) bool { return w.ownerOf(e.Reference) == it.money }) {
+	if !slices.ContainsFunc(w.entries(), func(e entry) bool { return e.Account == debtor && w.ownerOf(e.Reference) == it.money }) {
 		return
 	}
 	w.observe()

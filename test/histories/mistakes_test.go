@@ -275,6 +275,10 @@ func (w *world) reconsider(latest urgency) bool {
 	}
 	wrong := filter(w.dismissed, func(it *workItem) bool {
 		m := w.moneyAt(it)
+		hidesRefund := func(p *payment) bool { return hasScheme(w) && w.isUnrecorded(p, w.scheme.refunds[p.ID]) }
+		if slices.ContainsFunc(w.paymentsOf(m), hidesRefund) {
+			return true
+		}
 		return !w.isTrue(m) || w.isAboutCopy(it) || w.isLeftUnmatched(it) || slices.ContainsFunc(w.paymentsOf(m), w.isInvented)
 	})
 	for _, it := range filter(wrong, func(it *workItem) bool { return w.rowAt(it) == nil }) {

@@ -150,6 +150,15 @@ func TestWhatALateRefundLacks(t *testing.T) {
 	}
 }
 
+func TestTwoIdsOfTheRailAreTwoReturns(t *testing.T) {
+	booked := pay("ann", "acme").giveBack(30).at(0).Payment
+	first := payment.Return{ID: "R1", Operation: booked.Returns[0].Operation, Amount: usd(30)}
+	second := payment.Return{ID: "R2", Operation: first.Operation, Amount: usd(30)}
+	expect(t, "beside an operator's id", payment.JudgeReturn(booked, second).State, payment.ReturnOpen)
+	confirmed := payment.WithReturns(booked, []payment.Return{first})
+	expect(t, "once the rail has given that id too", payment.JudgeReturn(confirmed, second).State, "")
+}
+
 func TestTheRailsReportOutranksAnUndo(t *testing.T) {
 	w := pay("ann", "acme").giveBack(100)
 	booked := w.at(0).Payment
