@@ -276,6 +276,7 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		case p == nil:
 		case p.Kind == "return" && (w.hasOwnMovement(p) || w.rebooksRow(p)):
 		case p.Kind == "return" && (w.isTrue(m) && !w.deniesArrival(p) || w.booksUnpaidMoney(p)):
+		case it.Kind == "exceptions" && w.assignsTrueReturn(p):
 		case w.takesBack(p) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
 		case verb == "undo":
 			all = append(all, m.undoChoice(p))
@@ -284,6 +285,12 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		}
 	}
 	return all
+}
+
+// assignsTrueReturn reports whether a payment has taken the money of a return out of suspense that the rail has made.
+func (w *world) assignsTrueReturn(p *payment) bool {
+	booking := w.paymentNamed(p.Links.Original)
+	return p.Kind == "assignment" && booking != nil && booking.Kind == "return" && w.hasOwnMovement(booking)
 }
 
 // takesBack reports whether a payment gives money to a rail's position, or settles the debt of a correction that has.
