@@ -106,8 +106,8 @@ func TestAReturnInOtherCircumstances(t *testing.T) {
 			h.run("transfer", "return", id, "--return-id", returnID, "--amount", "4", "--reason", "it is on the statement")
 		}
 		report("A")
-		h.reportReturn(returned("A", "4"))
 		h.reportReturn(returned("B", "4"))
+		h.reportReturn(returned("A", "4"))
 		h.expectReturns(id, "[{booked} {open}]")
 		report("B")
 		h.expectReturns(id, "[{booked} {booked}]")
