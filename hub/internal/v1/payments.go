@@ -146,7 +146,7 @@ func (h payments) showAfter(r *rest.Request, p found, wait time.Duration) (rest.
 // Show is [public.Of] with what other payments have refunded or returned, or have taken out of suspense.
 func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error) {
 	shown, isOld := public.Of(p, viewer), a.Refunds.IsOld(p)
-	hasSequels := len(p.Remainder.Draws) > 0 || payment.Returned(p).IsPositive()
+	hasSequels := len(p.Remainder.Draws) > 0 || len(p.Returns) > 0
 	if !shown.InSuspense && !isOld && !hasSequels {
 		return shown, nil
 	}

@@ -158,7 +158,7 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 	if a.Reference == "" {
 		return d, c, err
 	}
-	source, err := Find(ctx, k.Store, a.Reference)
+	source, err := Find(ops.WithTenants(ctx, []string{t.Tenant}), k.Store, a.Reference)
 	if err != nil {
 		return d, c, err
 	}

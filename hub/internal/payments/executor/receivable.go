@@ -2,6 +2,7 @@ package executor
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -57,8 +58,10 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 	if len(legs) == 0 {
 		return nil
 	}
-	if lacking, err := d.uncovered(ctx); lacking.IsPositive() || err != nil { // The next attempt leaves that part out.
-		return nil
+	if slices.Contains(legs, payment.PayerLeg) {
+		if lacking, err := d.uncovered(ctx); lacking.IsPositive() || err != nil { // The next attempt leaves that part out.
+			return nil
+		}
 	}
 	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the debit is tried again as before.
 		return nil
