@@ -30,7 +30,7 @@ type Return struct {
 	By string `json:"by,omitempty"`
 	// AlsoByRail is true if the rail has reported it as well as that operator.
 	AlsoByRail bool `json:"alsoByRail,omitempty"`
-	// Shown has the accounts whose debit an approver has seen, one on each line. Its key is one that exports mask.
+	// Shown has the accounts whose debit its action has shown, one on each line. Its key is one that exports mask.
 	Shown string `json:"shownAccountNumber,omitempty"`
 	// Undone has the ids of its bookings that operators have undone, oldest first. It needs data format 7.
 	Undone []string `json:"undone,omitempty"`

@@ -253,7 +253,7 @@ func (k *Kinds) ReportReturn(
 		By: auth.Origin(auth.WithOperator(ctx, a.By)), Relinks: a.Decision == decideRelink && a.Approval,
 	}
 	report.Confirmed = report.Relinks // Its approver has seen both payments.
-	if a.Approval && a.TypedEffect != nil {
+	if a.TypedEffect != nil {
 		for _, m := range a.TypedEffect.Movements {
 			report.Shown = strings.TrimSpace(report.Shown + "\n" + m.From.Account)
 		}
