@@ -149,7 +149,7 @@ func remedies(m subject, c ops.BreakCase) []Candidate {
 		}
 		return helps(-1)
 	}
-	return slices.Concat(undoAdjustments(m.Lineage, helps), undoSomeReturns(m.Lineage, isCause), settlements)
+	return slices.Concat(undoAdjustments(m.Lineage, helps), onlyExcess(m, b, undoSomeReturns(m.Lineage, isCause)), settlements)
 }
 
 func remediesWithoutRow(m subject) []Candidate {

@@ -1,6 +1,8 @@
 package work
 
 import (
+	"slices"
+
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -37,6 +39,22 @@ func settleDifference(m subject, c ops.BreakCase) []Candidate {
 	}
 	body := Body{"returnId": payment.ShortfallID(o, surplus), "amount": surplus.Decimal()}
 	return []Candidate{post(id, "Give the payer back what the rail has not paid", body, returnRoute, m.instance)}
+}
+
+// onlyExcess limits the offers that take the money of a recorded return back to what the return has beyond its row.
+func onlyExcess(booking subject, b ops.Break, offers []Candidate) []Candidate {
+	lacking, err := money.ParseSigned(b.Item.Amount, b.Item.Currency)
+	if err != nil || b.Kind != ops.BreakDifferentAmount || booking.Payment.Terms.ReturnOf == "" || lacking.Minor >= 0 {
+		return offers
+	}
+	for _, holder := range booking.Holders() {
+		i := slices.IndexFunc(offers, func(c Candidate) bool { return c.ID == takeBackID(holder) })
+		free := holder.Leg(holder.Credit.ID).Free
+		if i >= 0 && free.Currency == lacking.Currency && free.Minor > -lacking.Minor {
+			offers[i].Body["amount"] = lacking.Neg().Decimal()
+		}
+	}
+	return offers
 }
 
 // lessens returns a filter of the undos that bring the books closer to a break's row. It takes what a payment has credited to the rail's

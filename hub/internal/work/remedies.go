@@ -119,7 +119,11 @@ func takeBack(m subject, holder lineage.Holder, label string) Candidate {
 		id = m.instance
 	}
 	body := Body{"to": "position", "leg": holder.Credit.ID, "owed": holder.Credit.IsCustomers()}
-	return post("take-back:"+holder.ID()+"/"+holder.Credit.ID, label, body, correctRoute, id)
+	return post(takeBackID(holder), label, body, correctRoute, id)
+}
+
+func takeBackID(holder lineage.Holder) string {
+	return "take-back:" + holder.ID() + "/" + holder.Credit.ID
 }
 
 // fromOtherHolders takes money that never came back from a payment's fees and splits, and from those to whom it was passed on.
