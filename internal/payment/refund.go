@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
-	"strings"
 	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
