@@ -162,7 +162,7 @@ func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer
 	}
 	shown.InSuspense = shown.InSuspense && l.Leg(payment.PayeeLeg).Held.IsPositive()
 	shown.Version += l.Changes()
-	if len(l.Returns) > 0 {
+	if len(l.Returns) > 0 && shown.Returned.Value != "" { // An event from before the booking keeps its own returns.
 		standing := public.Of(l.Shown(), viewer)
 		shown.Returns, shown.Returned = standing.Returns, standing.Returned
 	}
