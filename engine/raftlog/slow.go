@@ -12,7 +12,7 @@ type latency struct {
 	sum   time.Duration
 	count int
 	last  time.Duration // mean of the window before
-	ended time.Time
+	ended time.Time     // the latest write
 }
 
 // latencyWindow is the time over which writes are averaged.
@@ -25,25 +25,27 @@ func (l *latency) end(now time.Time) {
 		l.roll(now)
 	}
 	l.sum, l.count = l.sum+now.Sub(l.begun), l.count+1
-	l.begun = time.Time{}
+	l.begun, l.ended = time.Time{}, now
 }
 
 func (l *latency) roll(now time.Time) {
-	l.last, l.ended = 0, now
-	if l.count > 0 {
+	l.last = 0
+	if l.isRecent(l.begun) {
 		l.last = l.sum / time.Duration(l.count)
 	}
 	l.since, l.sum, l.count = now, 0, 0
 }
 
+// isRecent reports whether the measured writes still say how the disk is. One slow write must not mark an idle node for ever.
+func (l *latency) isRecent(now time.Time) bool {
+	return l.count > 0 && now.Sub(l.ended) <= 2*latencyWindow
+}
+
 // mean is the latency of late.
 func (l *latency) mean(now time.Time) time.Duration {
-	mean := l.last
-	if now.Sub(l.ended) > 2*latencyWindow { // nothing was written for a while
-		mean = 0
-	}
-	if l.count > 0 {
-		mean = max(mean, l.sum/time.Duration(l.count))
+	var mean time.Duration
+	if l.isRecent(now) {
+		mean = max(l.last, l.sum/time.Duration(l.count))
 	}
 	if !l.begun.IsZero() {
 		mean = max(mean, now.Sub(l.begun)) // a write that does not end counts already
