@@ -147,7 +147,7 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	own := lookup{query: s.keysWithNames(), args: []any{nameList(names)}}
 	keys, isSelective, err := own.keys(ctx, s)
 	if err != nil || isSelective {
-		filter.where("instance_key"+s.amongKeys(), keys)
+		filter.leadByKeys(s.amongKeys(), keys)
 		return filter.condition, err
 	}
 	newest := "SELECT instance_key FROM payments WHERE kind = '" + kindTransfer + "' ORDER BY started_at DESC" + limitClause(sample)
@@ -158,7 +158,7 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	if n == frequent {
 		filter.where(isOwn, named.args...)
 	} else {
-		filter.where("instance_key"+s.amongResults(own.query), own.args...)
+		filter.leadByKeys(s.amongResults(own.query), own.args...)
 	}
 	return filter.plan(ctx, s, "")
 }

@@ -79,11 +79,11 @@ func (p PaymentRecords) OfHolder(ctx context.Context, text string) ([]Transfer, 
 	if len(name) < shortestName {
 		return nil, nil
 	}
-	var c condition
-	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name >= ? AND name < ? ORDER BY instance_key DESC LIMIT 1000)",
-		holderName+name, holderName+name+lastRune)
+	const newest = "SELECT instance_key FROM payment_names WHERE name >= ? AND name < ? ORDER BY instance_key DESC LIMIT 1000"
+	var c paymentCondition
 	c.where("kind = ?", kindTransfer)
-	found, err := list(ctx, p.store, transferList, c, Page{Limit: mostNamed})
+	c.leadByKeys(p.store.amongResults(newest), holderName+name, holderName+name+lastRune)
+	found, err := list(ctx, p.store, transferList, c.condition, Page{Limit: mostNamed})
 	visible := slices.DeleteFunc(found.Items, func(t Transfer) bool { return !t.isVisible(ctx) })
 	return visible[:min(len(visible), mostFound)], err
 }

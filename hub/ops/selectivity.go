@@ -179,6 +179,18 @@ func (c *paymentCondition) chooseWalk(d database) {
 	}
 }
 
+// leadByKeys requires the key to be among some, and has the rows read through the primary key. Until PostgreSQL has statistics, it takes
+// the kind for rare. It would then read the whole of an index that begins with the kind, once for each key.
+func (c *paymentCondition) leadByKeys(among string, args ...any) {
+	for i, text := range c.text {
+		if rest, isOnKind := strings.CutPrefix(text, "kind = "); isOnKind {
+			c.text[i] = "kind || '' = " + rest
+		}
+	}
+	c.where("instance_key"+among, args...)
+	c.walk, c.parts = walk{}, nil
+}
+
 // partsOfPayments serve the sorts whose indexes have only the payments that have ended.
 var partsOfPayments = []part{{where: "ended_at > 0"}, {where: "ended_at = 0"}}
 
@@ -200,8 +212,7 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (con
 			return c.condition, err
 		}
 		if isSelective {
-			c.where("instance_key"+s.amongKeys(), keys)
-			c.walk, c.parts = walk{}, nil
+			c.leadByKeys(s.amongKeys(), keys)
 			break
 		}
 	}
