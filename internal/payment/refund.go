@@ -324,10 +324,9 @@ func RefundTerms(p *Payment, r Refund) Terms {
 		to.Role = RoleSuspense
 	}
 	t.Legs = []Leg{from, to}
-	for i, l := range p.Legs {
+	for _, l := range p.Legs {
 		if l.ID != PayerLeg && l.ID != PayeeLeg && r.Parts[l.ID] > 0 {
-			// The original's id would collide with a leg that the refund's own hooks add.
-			t.Legs = append(t.Legs, l.reversed("return"+strconv.Itoa(i), r))
+			t.Legs = append(t.Legs, l.reversed(shareDebit(p, l.ID), r))
 		}
 	}
 	return withHolders(t, r.Followed)

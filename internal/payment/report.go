@@ -65,7 +65,7 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	applyScreening(p, r.Screening)
 	applySuspense(p, r.Suspense)
 	applyReceivables(p, r.Receivables)
-	applyUncovered(p, r.Uncovered)
+	applyUncovered(p, cmp.Or(r.UncoveredDebit, PayerLeg), r.Uncovered)
 	if r.Stands && CannotUnwind(p) {
 		p.stopUnwinding(now)
 	}

@@ -115,7 +115,7 @@ func AsDebited(started *Payment, reserved Refund) Refund {
 		return reserved
 	}
 	reserved.Amount = started.Leg(PayerLeg).Amount
-	if rest := started.Leg(uncoveredLeg); rest != nil && rest.IsReceivable() {
+	if rest := started.Leg(uncoveredLeg(PayerLeg)); rest != nil && rest.IsReceivable() {
 		reserved.Amount.Minor += rest.Amount.Minor
 	}
 	reserved.Parts = map[string]int64{reserved.Leg: reserved.Amount.Minor}

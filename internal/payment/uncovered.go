@@ -1,42 +1,74 @@
 package payment
 
-import "github.com/payhub/payhub/flows/contract/money"
+import (
+	"cmp"
+	"slices"
+	"strconv"
 
-// uncoveredLeg is the id of the receivable of a late refund whose account still has a part of the money.
-const uncoveredLeg = "uncovered"
+	"github.com/payhub/payhub/flows/contract/money"
+)
 
-// MayBeUncovered reports whether a refund, or a payment from escrow, has succeeded late and may exceed what was left of its original.
-// Its debit would take the money of other payments.
-func MayBeUncovered(p *Payment) bool {
+// uncoveredLeg returns the id of the receivable for a debit whose account still has a part of the money.
+func uncoveredLeg(debit string) string {
+	if debit == PayerLeg {
+		return "uncovered"
+	}
+	return debit + "-uncovered"
+}
+
+// DebitOf returns the id of the leg by which a draw's payment takes back a credit of its original.
+func (r Refund) DebitOf(original *Payment, credit string) string {
+	if credit == cmp.Or(r.Leg, PayeeLeg) {
+		return PayerLeg
+	}
+	return shareDebit(original, credit)
+}
+
+// shareDebit names a further leg of a refund. The original's id would collide with a leg that the refund's own hooks add.
+func shareDebit(original *Payment, credit string) string {
+	return "return" + strconv.Itoa(slices.IndexFunc(original.Legs, func(l Leg) bool { return l.ID == credit }))
+}
+
+// MayBeUncovered reports whether a debit belongs to a refund, or to a payment from escrow, that has succeeded late and may exceed what
+// was left of its original. The debit would take the money of other payments.
+func MayBeUncovered(p *Payment, debit string) bool {
 	isExcess := p.ExcessAccepted && IsLateRefund(p)
 	fromEscrow := p.isLateFromEscrow() && p.MustComplete() && !p.covered()
-	return (isExcess || fromEscrow) && !p.Leg(PayerLeg).IsReceivable() && Uncovered(p) == 0
+	return (isExcess || fromEscrow) && !p.Leg(debit).IsReceivable() && Uncovered(p, debit) == 0
 }
 
 func (p *Payment) isLateFromEscrow() bool {
 	return p.History.Reopened > 0 && p.Leg(PayerLeg).Escrow && len(p.Terms.Draws()) > 0
 }
 
-// Uncovered returns the minor units that such a payment has reserved, and has not taken from the account.
-func Uncovered(p *Payment) (minor int64) {
+// IsUncovered reports whether the tenant has paid some of such a payment, because an account no longer had that money.
+func IsUncovered(p *Payment) bool {
 	if !p.ExcessAccepted && !p.isLateFromEscrow() {
+		return false
+	}
+	return slices.ContainsFunc(Receivables(p), func(l *Leg) bool { return l.Debtor == "" })
+}
+
+// Uncovered returns the minor units that such a payment has reserved for a debit, and has not taken from the account.
+func Uncovered(p *Payment, debit string) (minor int64) {
+	if !IsUncovered(p) {
 		return 0
 	}
 	for _, l := range Receivables(p) {
-		isPayers := l.ID == PayerLeg || l.ID == uncoveredLeg
-		if isPayers && l.Debtor == "" {
+		isOfDebit := l.ID == debit || l.ID == uncoveredLeg(debit)
+		if isOfDebit && l.Debtor == "" {
 			minor += l.Amount.Minor
 		}
 	}
 	return minor
 }
 
-// applyUncovered turns a part of the payer's leg into a receivable without a debtor, once no attempt can still debit that leg.
-func applyUncovered(p *Payment, amount money.Amount) {
-	if !amount.IsPositive() || !MayBeUncovered(p) {
+// applyUncovered turns a part of a debit into a receivable without a debtor, once no attempt can still make that debit.
+func applyUncovered(p *Payment, debit string, amount money.Amount) {
+	l := p.Leg(debit)
+	if !amount.IsPositive() || l == nil || !MayBeUncovered(p, debit) {
 		return
 	}
-	l := p.Leg(PayerLeg)
 	if p.State(l) != LegIdle || !p.mayRepeat(l) {
 		return
 	}
@@ -47,6 +79,6 @@ func applyUncovered(p *Payment, amount money.Amount) {
 		return
 	}
 	l.Amount.Minor -= amount.Minor
-	owed.ID, owed.Side, owed.Amount = uncoveredLeg, Debit, amount
+	owed.ID, owed.Side, owed.Amount = uncoveredLeg(debit), Debit, amount
 	p.Legs = append(p.Legs, owed)
 }

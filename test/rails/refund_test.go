@@ -12,6 +12,11 @@ import (
 // refundAndRevoke has a rail reject the refund of a collection, and execute it after meanwhile has run.
 func refundAndRevoke(t *testing.T, meanwhile func(h *hub, paid string, refund func() string)) (h *hub, late string) {
 	h = start(t, setup{rail: ", pollEvery: 1s"})
+	return h, revokeRefund(h, "green-1 1000.00, green-shop 25.00", meanwhile)
+}
+
+// revokeRefund does that on a hub in which the collection leads to some books.
+func revokeRefund(h *hub, books string, meanwhile func(h *hub, paid string, refund func() string)) (late string) {
 	h.adapter.respond(done, done)
 	paid := h.collect("acme", "green-shop", "25")
 	h.await(paid, "COMMITTED")
@@ -21,13 +26,13 @@ func refundAndRevoke(t *testing.T, meanwhile func(h *hub, paid string, refund fu
 	h.adapter.respond(rejected, rejected)
 	late = refund()
 	h.await(late, "ABORTED")
-	h.expectBooks("green-1 1000.00, green-shop 25.00")
+	h.expectBooks(books)
 	orders, _ := h.adapter.seen()
 
 	h.adapter.respond(done, done)
 	meanwhile(h, paid, refund)
 	h.callBack(orders[1].CallbackURL)
-	return h, late
+	return late
 }
 
 func TestALateRefundThatFitsIsBooked(t *testing.T) {
@@ -61,7 +66,7 @@ func TestALateRefundDoesNotDebitThePayeeForWhatWasCorrected(t *testing.T) {
 			var paid, correction string
 			h, late := refundAndRevoke(t, func(h *hub, original string, _ func() string) {
 				paid = original
-				time.Sleep(time.Second) // The operations store lags.
+				h.expectAt("/api/v1/transfers/"+paid+"/money", `"account":"green-shop"`) // The operations store lags.
 				correction = h.approved(paid, "correct", `,"account":"green-1","amount":"`+corrected+`"`)
 			})
 			time.Sleep(time.Minute)
@@ -72,12 +77,39 @@ func TestALateRefundDoesNotDebitThePayeeForWhatWasCorrected(t *testing.T) {
 			h.expectAt("/api/v1/receivables", `"amount":"`+corrected+`.00"`)
 			h.expectRejected(paid, "refund", `,"amount":{"amount":"`+corrected+`","currency":"USD"}`, "more than it has paid")
 
-			h.approved(late, "recover", `,"account":"green-1"`)
+			recovery := h.approved(late, "recover", `,"account":"green-1"`)
 			h.expectBooks("green-1 1000.00")
 			if held := h.whereabouts(paid).Held; len(held) > 0 {
 				t.Errorf("the recovered money is still held: %+v", held)
 			}
 			h.expectRejected(correction, "correct", `,"to":"source"`, "nothing is left")
+
+			h.approved(recovery, "correct", `,"to":"source"`)
+			h.expectBooks(books)
+			if held := h.whereabouts(paid).Held; len(held) != 1 || held[0].Account != "green-1" {
+				t.Errorf("after the undo of the recovery, the money is held by %+v", held)
+			}
+		})
+	}
+}
+
+func TestALateRefundDoesNotDebitASplitForWhatWasCorrected(t *testing.T) {
+	for _, c := range []struct{ corrected, books string }{{"5", "green-1 1005.00"}, {"2", "green-1 1002.00"}} {
+		hubtest.Test(t, func(t *testing.T) {
+			h := start(t, setup{rail: ", pollEvery: 1s", tenant: ", flows: {rail-collection: own}"})
+			openCustomer(h, "greenbank", "partner", partner)
+			deploy(h, flowOf(t, "own", moneyTask("split", `{amount: 5, account: "partner", id: "share"}`), transferTask))
+			late := revokeRefund(h, "green-1 1000.00, green-shop 20.00, partner 5.00", func(h *hub, paid string, _ func() string) {
+				h.expectAt("/api/v1/transfers/"+paid+"/money", `"account":"partner"`)
+				h.approved(paid, "correct", `,"leg":"share","account":"green-1","amount":"`+c.corrected+`"`)
+			})
+			h.expectAt("/api/v1/work/items?kind=doubts", `"id":"undo:`)
+			h.run("transfer", "decide", late, "retry", "--reason", "the money stays where it is")
+			h.await(late, "COMMITTED")
+			h.expectBooks(c.books)
+			h.expectAt("/api/v1/receivables", `"amount":"`+c.corrected+`.00"`)
+			h.approved(late, "recover", `,"account":"green-1"`)
+			h.expectBooks("green-1 1000.00")
 		})
 	}
 }

@@ -90,8 +90,8 @@ func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, 
 	return excess, err
 }
 
-func (s safeguards) Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error) {
-	return s.host.refunds.Lacking(ctx, refund)
+func (s safeguards) Lacking(ctx context.Context, refund payment.Terms, debit string) (money.Amount, error) {
+	return s.host.refunds.Lacking(ctx, refund, debit)
 }
 
 func (s safeguards) WhyNotSend(ctx context.Context, t payment.Terms) (string, error) {

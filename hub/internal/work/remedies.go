@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
@@ -314,32 +314,29 @@ func coverStart(m subject) ([]Candidate, error) {
 	if starter == nil {
 		return nil, err
 	}
-	return bringBack(starter, starter.Lacking(draws[0]), "Give the payer back what it has passed on"), nil
+	return bringBack(starter.Lacking(draws[0]), "Give the payer back what it has passed on"), nil
 }
 
 // coverRefund does the same for a late refund, so that the tenant need not pay it.
 func coverRefund(m subject) ([]Candidate, error) {
-	r := m.Payment.Terms.Refund
 	original, err := m.find(m.Payment.Terms.RefundOf)
-	holder := original
-	if original != nil && len(r.Followed) > 0 {
-		holder, err = m.find(r.Followed[0].Of.ID)
-	}
-	if holder == nil {
+	if original == nil {
 		return nil, err
 	}
-	return bringBack(holder, original.Lacking(*r), "First give the account that refunds the money which was moved from it"), nil
+	return bringBack(original.Lacking(*m.Payment.Terms.Refund), "First give the account that refunds the money which was moved from it"), nil
 }
 
-// bringBack undoes as much of the later moves of a payment's money as its account lacks.
-func bringBack(from *subject, lacking money.Amount, label string) (all []Candidate) {
-	for _, holder := range from.Holders() {
-		part := holder.Leg(holder.Credit.ID).Free
-		part.Minor = min(part.Minor, lacking.Minor)
-		if part.IsPositive() && holder.Lineage != from.Lineage && holder.Payment.Terms.PassesOn() {
-			c := undo(holder.ID(), label)
-			c.Body["amount"] = part.Decimal()
-			all = append(all, c)
+// bringBack undoes as much of the later moves of a payment's money as its accounts lack.
+func bringBack(lacks map[string]lineage.Lack, label string) (all []Candidate) {
+	for _, debit := range slices.Sorted(maps.Keys(lacks)) {
+		for _, holder := range lacks[debit].MovedTo {
+			part := holder.Leg(holder.Credit.ID).Free
+			part.Minor = min(part.Minor, lacks[debit].Amount.Minor)
+			if part.IsPositive() {
+				c := undo(holder.ID(), label)
+				c.Body["amount"] = part.Decimal()
+				all = append(all, c)
+			}
 		}
 	}
 	return all

@@ -1,7 +1,6 @@
 package lineage
 
 import (
-	"cmp"
 	"maps"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -127,7 +126,7 @@ func standingLegs(p *payment.Payment, matches func(*payment.Leg) bool) (legs []*
 // Cleared returns the minor units of its original's suspense, escrow or receivable that a payment certainly settles, unless it is
 // undone. A store adds them up to skip the payments that have nothing open, so a draw on several payments counts for none.
 func Cleared(p *payment.Payment) int64 {
-	if payment.Uncovered(p) > 0 && p.Leg(payment.PayerLeg).Escrow {
+	if payment.IsUncovered(p) && p.Leg(payment.PayerLeg).Escrow {
 		return 0
 	}
 	if p.Terms.LeavesEscrow() && alone(p).stands() {
@@ -160,37 +159,4 @@ func (l *Lineage) SettledForDebtor() (settlements []*payment.Payment) {
 		}
 	}
 	return settlements
-}
-
-// Exceeds reports whether a refund that has succeeded late no longer fits beside the other draws.
-func (l *Lineage) Exceeds(late payment.Refund) bool {
-	if len(late.Followed) > 0 {
-		return l.Lacking(late).IsPositive()
-	}
-	// The money of a refund from a later holder counts already, with the correction that has taken it there.
-	others := l.Without(late.TransactionID).with(func(d Draw) bool { return !d.refundsFromHolder() })
-	return payment.Exceeds(l.Payment, append(others.reserved(), late))
-}
-
-// Lacking returns the part of a late refund or start that other draws have taken from the credit which was to pay it. A payee pays
-// for all refunds from its own credit, so it lacks only what corrections have taken.
-func (l *Lineage) Lacking(late payment.Refund) money.Amount {
-	from, leg := l, cmp.Or(late.Leg, payment.PayeeLeg)
-	needed := late.Parts[leg]
-	for _, holding := range late.Followed {
-		h, isHolder := l.holder(holding.Of.ID, holding.Leg)
-		if !isHolder {
-			return holding.Amount
-		}
-		from, leg, needed = h.Lineage, holding.Leg, holding.Amount.Minor
-	}
-	free := from.Without(late.TransactionID).Leg(leg).Free
-	lacking := money.Amount{Minor: max(needed-free.Minor, 0), Currency: free.Currency}
-	credit := from.Payment.Leg(leg)
-	isPayeesOwn := from == l && !late.ByFlow && credit.Role != payment.RoleSuspense && !credit.Escrow
-	if isPayeesOwn {
-		uncorrected := l.with(func(d Draw) bool { return d.Kind == Correction }).Leg(leg).Free
-		lacking.Minor = min(lacking.Minor, credit.Amount.Minor-uncorrected.Minor)
-	}
-	return lacking
 }

@@ -183,7 +183,7 @@ func (d Draw) isFinal() bool { return d.isCommitted() && d.Lineage.Payment.IsPos
 
 // isUncovered reports whether the tenant has paid some of a late refund, because its account no longer had that money.
 func (d Draw) isUncovered() bool {
-	return d.Kind == Refund && d.Lineage != nil && payment.Uncovered(d.Lineage.Payment) > 0
+	return d.Kind == Refund && d.Lineage != nil && payment.IsUncovered(d.Lineage.Payment)
 }
 
 func (d Draw) isCommitted() bool { return d.Stage == Committed }
@@ -198,11 +198,12 @@ func (d Draw) net(original *payment.Payment, isBack func(Draw) bool) payment.Ref
 	if d.Lineage == nil {
 		return r
 	}
+	r = d.covered(original)
 	p, leg := d.Lineage.Payment, cmp.Or(r.Leg, payment.PayeeLeg)
 	if d.Kind == Assignment { // It draws on one leg, although its reservation has the form of a refund.
 		r.Leg = leg
 	}
-	untaken := payment.Uncovered(p)
+	var untaken int64
 	for _, undo := range d.Undoings() {
 		if isBack(undo) {
 			untaken += undo.Lineage.Payment.Leg(payment.PayeeLeg).Amount.Minor

@@ -146,8 +146,26 @@ func TestWhatALateRefundLacks(t *testing.T) {
 		"a holder has given back": {moved, moved.correct(1, "ann", 100), 100},
 	} {
 		late, _ := c.before.at(0).Plan(refundFrom(own(c.before), 100), partial)
-		expect(t, name+": the lacking amount", c.after.at(0).Lacking(late), usd(c.lacking))
+		expect(t, name+": the lacking amount", c.after.at(0).Lacking(late)[payment.PayerLeg].Amount.Minor, c.lacking)
 	}
+}
+
+func TestALateRefundDoesNotDebitASplitForWhatWasCorrected(t *testing.T) {
+	deposit := pay("acme", "ann", legOf("share", payment.Credit, "split", 10))
+	late, _ := deposit.at(0).Plan(Request{Kind: Refund, ID: "request 2", TransferID: "2", Amount: usd(50)}, partial)
+	moved := deposit.draw(0, Request{Kind: Correction, Leg: "share", Amount: usd(8)}, account("bob"))
+	debit := late.DebitOf(deposit[0], "share")
+	lacks := moved.at(0).Lacking(late)
+	expect(t, "the number of debits that lack money", len(lacks), 1)
+	expect(t, "the lacking amount", lacks[debit].Amount, usd(3))
+	expect(t, "who has it", lacks[debit].MovedTo[0].Credit.Account, "bob")
+	expect(t, "that an operator is asked", moved.at(0).Exceeds(late), true)
+
+	paid := moved.with(payment.RefundTerms(deposit[0], late))
+	paid[2].ExcessAccepted = true
+	paid[2].Leg(debit).Role = payment.RoleReceivable
+	expect(t, "what the split keeps if the tenant pays its share", paid.at(0).Leg("share").Held, usd(2))
+	expect(t, "what the payee keeps", paid.at(0).Leg(payment.PayeeLeg).Held, usd(45))
 }
 
 func TestTwoIdsOfTheRailAreTwoReturns(t *testing.T) {

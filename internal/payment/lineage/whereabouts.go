@@ -43,24 +43,25 @@ type Link struct {
 // Whereabouts follows the money of the payment through everything that has drawn on it.
 func (l *Lineage) Whereabouts() Whereabouts {
 	w := Whereabouts{Held: []Part{}, Owed: []Part{}, Linked: []Link{}}
-	w.follow(l)
+	w.follow(l, l)
 	return w
 }
 
-func (w *Whereabouts) follow(l *Lineage) {
-	w.addParts(l)
+// follow adds a payment that has drawn on the money of an owner, and those that have drawn on it.
+func (w *Whereabouts) follow(owner, l *Lineage) {
+	w.addParts(owner, l)
 	for _, d := range l.Select(Draw.Counts) {
 		switch {
 		case d.Lineage == nil:
 		case d.Kind == Start:
 			w.link(d.Lineage.Payment, l.ID(), d.Amount)
 		case w.link(d.Lineage.Payment, d.Lineage.Payment.Terms.RefundOf, d.amountMoved()):
-			w.follow(d.Lineage)
+			w.follow(owner, d.Lineage)
 		}
 	}
 	for _, booking := range l.Returns {
 		if w.link(booking.Payment, l.ID(), booking.Payment.Leg(payment.PayerLeg).Amount) {
-			w.follow(booking)
+			w.follow(booking, booking)
 		}
 	}
 }
@@ -86,7 +87,7 @@ func (w *Whereabouts) link(p *payment.Payment, original string, amount money.Amo
 	return true
 }
 
-func (w *Whereabouts) addParts(l *Lineage) {
+func (w *Whereabouts) addParts(owner, l *Lineage) {
 	for i := range l.Payment.Legs {
 		leg := payment.Credited(l.Payment, &l.Payment.Legs[i])
 		if !l.stands() || !leg.IsReceivable() && !l.holds(leg) {
@@ -98,7 +99,7 @@ func (w *Whereabouts) addParts(l *Lineage) {
 		case leg.IsReceivable():
 			part.Account = leg.Debtor
 			w.Owed = append(w.Owed, part)
-		case undoesRecovery(l.Payment) && leg.Role != payment.RoleSuspense: // The money has gone back to an account that had only paid a debt.
+		case undoesRecovery(l.Payment) && leg.Role != payment.RoleSuspense && !owner.isHeldBy(l): // That account had only paid a debt.
 		default:
 			w.Held = append(w.Held, part)
 		}
@@ -112,4 +113,8 @@ func (l *Lineage) holds(leg *payment.Leg) bool {
 
 func undoesRecovery(p *payment.Payment) bool {
 	return p.Terms.Kind == payment.KindCorrection && p.Leg(payment.PayerLeg).IsReceivable() && !p.Terms.Refund.Owed
+}
+
+func (l *Lineage) isHeldBy(later *Lineage) bool {
+	return later != l && slices.ContainsFunc(l.Holders(), func(h Holder) bool { return h.Lineage == later })
 }

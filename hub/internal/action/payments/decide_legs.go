@@ -52,8 +52,11 @@ func (k *Kinds) effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasI
 		e = k.effectOnOperation(a, p, o)
 	}
 	if o == nil && payment.AwaitsExcessDecision(p) {
-		payer := p.Leg(payment.PayerLeg)
-		e.Move(action.PartyOf(payer), action.PartyOf(p.Leg(payment.PayeeLeg)), payer.Amount)
+		for _, l := range p.Legs {
+			if l.Side == payment.Debit && l.Role != payment.RoleExchange {
+				e.Move(action.PartyOf(&l), action.PartyOf(p.Leg(payment.PayeeLeg)), l.Amount)
+			}
+		}
 		e.Warn(contract.EffectWarning{Code: "late-refund"},
 			"; that books the refund: it debits the account, or opens a receivable for money that was moved from there")
 	}

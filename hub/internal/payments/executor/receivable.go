@@ -2,7 +2,6 @@ package executor
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -51,17 +50,16 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 		o := d.payment.Operation(result.Reference)
 		isDebit := o.Kind == payment.Hold || o.ReversesPosting()
 		isGivenUp := o.State == payment.Rejected && d.Now >= payment.BecomesReceivableAt(d.payment, o)
-		if isDebit && isGivenUp && payment.MayBecomeReceivable(d.payment, d.payment.Leg(o.Leg)) {
+		if !isDebit || !isGivenUp || !payment.MayBecomeReceivable(d.payment, d.payment.Leg(o.Leg)) {
+			continue
+		}
+		// The account must not owe what is uncovered. The next attempt leaves that part out.
+		if lacking, err := d.uncovered(ctx, o.Leg); err == nil && !lacking.IsPositive() {
 			legs = append(legs, o.Leg)
 		}
 	}
 	if len(legs) == 0 {
 		return nil
-	}
-	if slices.Contains(legs, payment.PayerLeg) {
-		if lacking, err := d.uncovered(ctx); lacking.IsPositive() || err != nil { // The next attempt leaves that part out.
-			return nil
-		}
 	}
 	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the debit is tried again as before.
 		return nil

@@ -50,7 +50,7 @@ func (d *delivery) announceUncoveredStart(ctx context.Context) error {
 	if !p.MustComplete() || p.Terms.StartedBy() == "" || p.Leg(payment.PayerLeg).Escrow || len(p.Terms.Draws()) == 0 {
 		return nil
 	}
-	lacking, err := d.safeguards.Lacking(ctx, p.Terms)
+	lacking, err := d.safeguards.Lacking(ctx, p.Terms, payment.PayerLeg)
 	if err != nil || !lacking.IsPositive() {
 		return err
 	}

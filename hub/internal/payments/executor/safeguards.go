@@ -25,8 +25,8 @@ type Safeguards interface {
 	ClaimLateReceipt(ctx context.Context, at payment.Place, collection, receipt string, amount money.Amount) (string, error)
 	// Recount counts a refund again that has succeeded late, and returns a reason if its original's refunds now exceed the amount paid.
 	Recount(ctx context.Context, refund payment.Terms) (excess string, err error)
-	// Lacking returns the part of such a refund for which its account no longer has the money of the original.
-	Lacking(ctx context.Context, refund payment.Terms) (money.Amount, error)
+	// Lacking returns the part of such a refund's debit for which the account no longer has the money of the original.
+	Lacking(ctx context.Context, refund payment.Terms, debit string) (money.Amount, error)
 	// WhyNotSend returns why a payment that [payment.DependsOnOthers] must no longer be sent, or "".
 	WhyNotSend(ctx context.Context, terms payment.Terms) (string, error)
 	// Lineage reads what has followed from a payment's money.
@@ -70,7 +70,7 @@ func (Alone) ClaimLateReceipt(_ context.Context, _ payment.Place, collection, _ 
 func (Alone) Recount(context.Context, payment.Terms) (string, error) { return "", nil }
 
 // Lacking implements [Safeguards].
-func (Alone) Lacking(context.Context, payment.Terms) (money.Amount, error) {
+func (Alone) Lacking(context.Context, payment.Terms, string) (money.Amount, error) {
 	return money.Amount{}, nil
 }
 

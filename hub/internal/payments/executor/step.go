@@ -61,10 +61,8 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return d.runCollection(ctx)
 	case len(plan.Suspense) > 0:
 		return d.runSuspense(plan.Suspense)
-	case len(plan.Operations) > 0 && payment.MayBeUncovered(p):
-		return d.runUncovered(ctx, plan.Operations)
 	case len(plan.Operations) > 0:
-		return d.runOperations(ctx, plan.Operations)
+		return d.runCovered(ctx, plan.Operations)
 	case d.hasUnbookedReturn():
 		return runReturn(ctx, d, *payment.UnbookedReturn(p))
 	}

@@ -2,7 +2,6 @@ package executor
 
 import (
 	"context"
-	"slices"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
@@ -10,36 +9,43 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// runUncovered rejects the hold of a late refund in its place's stead, if its account no longer has all of its money. A hold that an
-// earlier delivery may have sent is verified like any contested rejection, and the next attempt then opens the receivable.
-func (d *delivery) runUncovered(ctx context.Context, planned []*payment.Operation) (Verdict, error) {
-	i := slices.IndexFunc(planned, func(o *payment.Operation) bool {
-		return o.Kind == payment.Hold && o.Leg == payment.PayerLeg && o.State == payment.Open && o.ClaimedBy(d.Step)
-	})
-	if i < 0 {
-		return d.runOperations(ctx, planned)
+// runCovered runs some operations, unless one holds money for a late refund that its account no longer has. It rejects that hold in its
+// place's stead. One that an earlier delivery may have sent is verified like any contested rejection, and the next attempt then opens
+// the receivable.
+func (d *delivery) runCovered(ctx context.Context, planned []*payment.Operation) (Verdict, error) {
+	for _, o := range planned {
+		if o.Kind != payment.Hold || o.State != payment.Open || !o.ClaimedBy(d.Step) {
+			continue
+		}
+		lacking, err := d.uncovered(ctx, o.Leg)
+		if err != nil {
+			return d.wait(nil, recountBackoff, "what is left of the original payment cannot be counted"), nil
+		}
+		if lacking.IsPositive() {
+			return d.again(rejectUncovered(o, lacking)), nil
+		}
 	}
-	lacking, err := d.uncovered(ctx)
-	if err != nil {
-		return d.wait(nil, recountBackoff, "what is left of the original payment cannot be counted"), nil
-	}
-	if !lacking.IsPositive() {
-		return d.runOperations(ctx, planned)
-	}
-	reason := lacking.String() + " of the original payment has left the account, and becomes a receivable"
-	rejection := rail.Result{Code: contract.CodeInsufficientFunds, Reason: reason}
-	rejected := result(planned[i], payment.FoundRejected, rejection)
-	return d.again(payment.Report{Results: []payment.Result{*rejected}, Debts: payment.Debts{Uncovered: lacking}}), nil
+	return d.runOperations(ctx, planned)
 }
 
-// uncovered returns the part of the payer's debit that its account must neither pay nor owe, and that is no receivable yet.
-func (d *delivery) uncovered(ctx context.Context) (money.Amount, error) {
-	if d.Receivables == nil || !payment.MayBeUncovered(d.payment) {
+func rejectUncovered(hold *payment.Operation, lacking money.Amount) payment.Report {
+	reason := lacking.String() + " of the original payment has left the account, and becomes a receivable"
+	rejected := result(hold, payment.FoundRejected, rail.Result{Code: contract.CodeInsufficientFunds, Reason: reason})
+	report := payment.Report{Results: []payment.Result{*rejected}, Debts: payment.Debts{Uncovered: lacking}}
+	if hold.Leg != payment.PayerLeg {
+		report.UncoveredDebit = hold.Leg
+	}
+	return report
+}
+
+// uncovered returns the part of a debit that its account must neither pay nor owe, and that is no receivable yet.
+func (d *delivery) uncovered(ctx context.Context, debit string) (money.Amount, error) {
+	if d.Receivables == nil || !payment.MayBeUncovered(d.payment, debit) {
 		return money.Amount{}, nil
 	}
-	allowed, err := d.Receivables.MayLeaveUncovered(ctx, d.payment.Leg(payment.PayerLeg))
+	allowed, err := d.Receivables.MayLeaveUncovered(ctx, d.payment.Leg(debit))
 	if !allowed || err != nil {
 		return money.Amount{}, err
 	}
-	return d.safeguards.Lacking(ctx, d.payment.Terms)
+	return d.safeguards.Lacking(ctx, d.payment.Terms, debit)
 }

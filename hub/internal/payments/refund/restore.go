@@ -76,8 +76,8 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (excess s
 	return payment.ExcessReason(transfer.RefundOf, ids), nil
 }
 
-// Lacking is [lineage.Lineage.Lacking] for a late payment.
-func (s *Service) Lacking(ctx context.Context, transfer payment.Terms) (money.Amount, error) {
+// Lacking is [lineage.Lineage.Lacking] for one debit of a late payment.
+func (s *Service) Lacking(ctx context.Context, transfer payment.Terms, debit string) (money.Amount, error) {
 	b, err := s.originalOf(ctx, transfer)
 	if errors.Is(err, ErrNoLegs) { // Nothing tells what is left.
 		return money.Amount{}, nil
@@ -89,7 +89,7 @@ func (s *Service) Lacking(ctx context.Context, transfer payment.Terms) (money.Am
 	if err != nil {
 		return money.Amount{}, err
 	}
-	return l.Lacking(transfer.Draws()[0]), nil
+	return l.Lacking(transfer.Draws()[0])[debit].Amount, nil
 }
 
 func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {

@@ -32,9 +32,11 @@ func (c Collector) Allowed(ctx context.Context) (bool, error) {
 	return c.Engine.WritesFormat(ctx, intake.CorrectionFormat)
 }
 
-// MayLeaveUncovered reports whether every node can read that a part of a debit is not made. For a customer's, that needs data format 7.
+// MayLeaveUncovered reports whether every node can read that a part of a debit is not made. That needs data format 7, unless the
+// payer is a suspense or escrow account.
 func (c Collector) MayLeaveUncovered(ctx context.Context, debit *payment.Leg) (bool, error) {
-	if debit.Role == payment.RoleSuspense || debit.Escrow {
+	isPooled := debit.Role == payment.RoleSuspense || debit.Escrow
+	if isPooled && debit.ID == payment.PayerLeg {
 		return c.Allowed(ctx)
 	}
 	return c.Engine.WritesFormat(ctx, intake.UndoFormat)
