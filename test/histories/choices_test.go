@@ -275,7 +275,7 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		switch p := w.paymentNamed(id); {
 		case p == nil:
 		case p.Kind == "return" && (w.hasOwnMovement(p) || w.rebooksRow(p)):
-		case p.Kind == "return" && (w.isTrue(m) && !w.deniesArrival(p) || w.booksUnpaidMoney(p)):
+		case p.Kind == "return" && (w.isTrue(m) && !w.deniesMovement(p) || w.booksUnpaidMoney(p)):
 		case it.Kind == "exceptions" && w.assignsTrueReturn(p):
 		case w.takesBack(p) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
 		case verb == "undo":
@@ -339,6 +339,9 @@ func (w *world) suspenseChoices(it *workItem, m *money) []choice {
 	}
 	inputs := object{"account": w.accountFor(m, account)}
 	all := []choice{{offer: "assign", inputs: inputs, about: w.balances(m)[suspense].String()}}
+	if p := w.paymentNamed(it.About.TransactionID); p != nil && w.isInvented(p) { // The operator first tries to undo that return.
+		all[0].when = afterAWhile
+	}
 	for _, o := range it.Offers {
 		if strings.HasPrefix(o.ID, "correct:") {
 			all = append(all, choice{offer: o.ID, inputs: inputs})

@@ -151,15 +151,20 @@ func (w *world) judgeSequels(p *payment) {
 		}
 		isItsReturn := func(r paymentReturn) bool { // A return that was undone and booked again names only its last booking.
 			rebooking := w.paymentNamed(r.Payment)
-			isRebooked := rebooking != nil && (rebooking.has("debit", rolePosition) || rebooking.has("credit", rolePosition))
+			isRebooked := rebooking != nil && isRebooking(rebooking)
 			hasItsID := func(l leg) bool { return l.ProviderReference == r.ProviderReference }
-			isOpenAgain := r.State == "open" && slices.ContainsFunc(later.Legs, hasItsID)
+			hasBookedIt := slices.ContainsFunc(later.Legs, hasItsID) || isRebooking(later) && later.Amount == r.Amount // That has no id.
+			isOpenAgain := r.State == "open" && hasBookedIt
 			return r.Payment == later.ID || (isRebooked || isOpenAgain) && w.isUnbooked(later)
 		}
 		if !slices.ContainsFunc(p.Returns, isItsReturn) {
 			w.fail(views, "a payment hides its return", w.owners[p.ID], "%s lacks %s", p.ID, later.ID)
 		}
 	}
+}
+
+func isRebooking(booking *payment) bool {
+	return booking.has("debit", rolePosition) || booking.has("credit", rolePosition)
 }
 
 // judgeTakenBack requires that a payout does not read as returned with money that has gone back to the rail's position.
