@@ -84,10 +84,12 @@ func TestALateRefundDoesNotDebitThePayeeForWhatWasCorrected(t *testing.T) {
 			}
 			h.expectRejected(correction, "correct", `,"to":"source"`, "nothing is left")
 
-			h.approved(recovery, "correct", `,"to":"source"`)
+			undoing := h.approved(recovery, "correct", `,"to":"source"`)
 			h.expectBooks(books)
-			if held := h.whereabouts(paid).Held; len(held) != 1 || held[0].Account != "green-1" {
-				t.Errorf("after the undo of the recovery, the money is held by %+v", held)
+			for _, id := range []string{paid, undoing} {
+				if held := h.whereabouts(id).Held; len(held) != 1 || held[0].Account != "green-1" {
+					t.Errorf("after the undo of the recovery, the money of %s is held by %+v", id, held)
+				}
 			}
 		})
 	}

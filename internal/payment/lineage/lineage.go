@@ -26,6 +26,8 @@ type Lineage struct {
 	status  contract.Status
 	// wentBack is true if the payment has undone a draw, so that its money belongs to an earlier payment again.
 	wentBack bool
+	// refillsHolder is true if the payment has undone a recovery that took a holder's money.
+	refillsHolder bool
 }
 
 func alone(p *payment.Payment) *Lineage { return &Lineage{Payment: p, status: p.Status()} }
@@ -76,6 +78,7 @@ func (x loader) load(p *payment.Payment) (*Lineage, error) {
 				return nil, err
 			}
 			draw.Lineage.wentBack = draw.Kind == Undo && wentBack(draw.Lineage.Payment, p)
+			draw.Lineage.refillsHolder = p.Terms.Kind == payment.KindRecovery && len(p.Terms.Refund.Followed) > 0
 		}
 		l.Draws = append(l.Draws, draw)
 	}

@@ -43,25 +43,24 @@ type Link struct {
 // Whereabouts follows the money of the payment through everything that has drawn on it.
 func (l *Lineage) Whereabouts() Whereabouts {
 	w := Whereabouts{Held: []Part{}, Owed: []Part{}, Linked: []Link{}}
-	w.follow(l, l)
+	w.follow(l)
 	return w
 }
 
-// follow adds a payment that has drawn on the money of an owner, and those that have drawn on it.
-func (w *Whereabouts) follow(owner, l *Lineage) {
-	w.addParts(owner, l)
+func (w *Whereabouts) follow(l *Lineage) {
+	w.addParts(l)
 	for _, d := range l.Select(Draw.Counts) {
 		switch {
 		case d.Lineage == nil:
 		case d.Kind == Start:
 			w.link(d.Lineage.Payment, l.ID(), d.Amount)
 		case w.link(d.Lineage.Payment, d.Lineage.Payment.Terms.RefundOf, d.amountMoved()):
-			w.follow(owner, d.Lineage)
+			w.follow(d.Lineage)
 		}
 	}
 	for _, booking := range l.Returns {
 		if w.link(booking.Payment, l.ID(), booking.Payment.Leg(payment.PayerLeg).Amount) {
-			w.follow(booking, booking)
+			w.follow(booking)
 		}
 	}
 }
@@ -87,7 +86,7 @@ func (w *Whereabouts) link(p *payment.Payment, original string, amount money.Amo
 	return true
 }
 
-func (w *Whereabouts) addParts(owner, l *Lineage) {
+func (w *Whereabouts) addParts(l *Lineage) {
 	for i := range l.Payment.Legs {
 		leg := payment.Credited(l.Payment, &l.Payment.Legs[i])
 		if !l.stands() || !leg.IsReceivable() && !l.holds(leg) {
@@ -99,7 +98,7 @@ func (w *Whereabouts) addParts(owner, l *Lineage) {
 		case leg.IsReceivable():
 			part.Account = leg.Debtor
 			w.Owed = append(w.Owed, part)
-		case undoesRecovery(l.Payment) && leg.Role != payment.RoleSuspense && !owner.isHeldBy(l): // That account had only paid a debt.
+		case undoesRecovery(l.Payment) && leg.Role != payment.RoleSuspense && !l.refillsHolder: // That account had only paid a debt.
 		default:
 			w.Held = append(w.Held, part)
 		}
@@ -113,8 +112,4 @@ func (l *Lineage) holds(leg *payment.Leg) bool {
 
 func undoesRecovery(p *payment.Payment) bool {
 	return p.Terms.Kind == payment.KindCorrection && p.Leg(payment.PayerLeg).IsReceivable() && !p.Terms.Refund.Owed
-}
-
-func (l *Lineage) isHeldBy(later *Lineage) bool {
-	return later != l && slices.ContainsFunc(l.Holders(), func(h Holder) bool { return h.Lineage == later })
 }

@@ -27,6 +27,26 @@ func (k *Kinds) rootOf(ctx context.Context, t ops.Transfer) (ops.Transfer, error
 	return t, nil
 }
 
+// lineageFromRoot returns the lineage of a payment as the earlier ones have it, so that all of them show the same holders.
+func (k *Kinds) lineageFromRoot(ctx context.Context, t ops.Transfer) (*lineage.Lineage, error) {
+	root, err := k.rootOf(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	all, err := k.Intake.Refunds().Lineage(ctx, root.Payment)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range all.Walk(
+		lineage.Assignment, lineage.Correction, lineage.Undo, lineage.Recovery, lineage.Reversal, lineage.Unbooking, lineage.Supplement,
+	) {
+		if l.ID() == t.Payment.Terms.TransactionID {
+			return l, nil
+		}
+	}
+	return k.Intake.Refunds().Lineage(ctx, t.Payment) // The earlier ones do not count it, for example because it is void.
+}
+
 // holding is the money that an operator means by the id of a payment, wherever it is by now.
 type holding struct {
 	// root has first brought the money, and funds are its own.

@@ -50,7 +50,7 @@ func (k *Kinds) Whereabouts(ctx context.Context, t ops.Transfer) (lineage.Wherea
 	if err := k.checkHasLegs(t); err != nil {
 		return lineage.Whereabouts{}, err
 	}
-	l, err := k.Intake.Refunds().Lineage(ctx, t.Payment)
+	l, err := k.lineageFromRoot(ctx, t)
 	if err != nil {
 		return lineage.Whereabouts{}, err
 	}
