@@ -26,6 +26,8 @@ func (p *Payment) planSettle() Plan {
 	} else if len(operations) == 0 {
 		operations = admittedUnwinding(p)
 	}
+	// A debt must not wait for a silent place to confirm an operator's decision.
+	collects := len(operations) == 0 && awaitsCollection(p)
 	for _, o := range p.Operations {
 		if o.Unverified && !slices.Contains(operations, o) {
 			operations = append(operations, o)
@@ -37,7 +39,7 @@ func (p *Payment) planSettle() Plan {
 	if len(operations) == 0 && p.awaitsReviewOfStarts() && !awaitsCollection(p) {
 		return Plan{ReviewStarts: true}
 	}
-	return Plan{Operations: operations, Collect: len(operations) == 0 && awaitsCollection(p)}
+	return Plan{Operations: operations, Collect: collects}
 }
 
 // isUnreportedRefund keeps the journal of a scheme's refund open until its payout knows of it, so that no crash can lose that report.

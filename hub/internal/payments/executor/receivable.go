@@ -80,8 +80,8 @@ func (d *delivery) keepSpent(ctx context.Context, report *payment.Report) error 
 	return d.assume(payment.Report{Debts: payment.Debts{Stands: true}})
 }
 
-// runCollection collects the payment's receivables, and waits until they are paid or written off.
-func (d *delivery) runCollection(ctx context.Context) (Verdict, error) {
+// runCollection collects the payment's receivables, and waits until they are paid or written off. Meanwhile it makes some queries.
+func (d *delivery) runCollection(ctx context.Context, queries []*payment.Operation) (Verdict, error) {
 	pause := min(max(payment.Age(d.payment.History.ChangedAt, d.Now)/10, minCollectionPause), maxCollectionPause)
 	waitsFor := ""
 	for _, owed := range payment.Receivables(d.payment) {
@@ -94,6 +94,9 @@ func (d *delivery) runCollection(ctx context.Context) (Verdict, error) {
 		case !ended:
 			waitsFor = "waiting for funds to collect the receivable of leg " + owed.ID
 		}
+	}
+	if waitsFor != "" && len(queries) > 0 {
+		return d.runOperations(ctx, queries)
 	}
 	if waitsFor != "" {
 		return d.wait(nil, pause, waitsFor), nil

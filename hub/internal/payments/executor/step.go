@@ -58,7 +58,7 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	case plan.ReviewStarts:
 		return d.reviewStarts(ctx)
 	case plan.Collect:
-		return d.runCollection(ctx)
+		return d.runCollection(ctx, plan.Operations)
 	case len(plan.Suspense) > 0:
 		return d.runSuspense(plan.Suspense)
 	case len(plan.Operations) > 0:
