@@ -77,8 +77,8 @@ type Debts struct {
 	Stands bool `json:"stands,omitempty"`
 	// Uncovered is the part of a late refund that its account no longer has. It becomes a receivable.
 	Uncovered money.Amount `json:"uncovered,omitzero"`
-	// UncoveredDebit is the id of that account's leg. It is empty for the payer's, and any other needs data format 7.
-	UncoveredDebit string `json:"uncoveredDebit,omitempty"`
+	// UncoveredShares has the same for its further debits, by their ids. It needs data format 7.
+	UncoveredShares map[string]money.Amount `json:"uncoveredShares,omitempty"`
 }
 
 // Lookup is what the places have said about the legs of one version of the draft.

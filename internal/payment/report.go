@@ -3,6 +3,7 @@ package payment
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -65,7 +66,10 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	applyScreening(p, r.Screening)
 	applySuspense(p, r.Suspense)
 	applyReceivables(p, r.Receivables)
-	applyUncovered(p, cmp.Or(r.UncoveredDebit, PayerLeg), r.Uncovered)
+	applyUncovered(p, PayerLeg, r.Uncovered)
+	for _, debit := range slices.Sorted(maps.Keys(r.UncoveredShares)) {
+		applyUncovered(p, debit, r.UncoveredShares[debit])
+	}
 	if r.Stands && CannotUnwind(p) {
 		p.stopUnwinding(now)
 	}

@@ -92,7 +92,7 @@ func (k *Kinds) decisionEffect(ctx context.Context, a contract.OperatorAction) (
 		return k.revisionEffect(a, journal.WithLegs(view))
 	}
 	if p := journal.WithLegs(view); p != nil {
-		return k.effectOnLegs(a, p, k.hasIncident(ctx, view.Key))
+		return k.effectOnLegs(ctx, a, p, k.hasIncident(ctx, view.Key))
 	}
 	return effectWithoutLegs(a, view), nil
 }

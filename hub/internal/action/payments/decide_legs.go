@@ -9,7 +9,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
+	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -42,7 +44,7 @@ func decidedOperation(p *payment.Payment, decision contract.Decision, name contr
 	return o, nil
 }
 
-func (k *Kinds) effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasIncident bool) (action.Effect, error) {
+func (k *Kinds) effectOnLegs(ctx context.Context, a contract.OperatorAction, p *payment.Payment, hasIncident bool) (action.Effect, error) {
 	o, err := decidedOperation(p, a.Decision, a.Operation)
 	if err != nil {
 		return action.Effect{}, err
@@ -52,10 +54,8 @@ func (k *Kinds) effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasI
 		e = k.effectOnOperation(a, p, o)
 	}
 	if o == nil && payment.AwaitsExcessDecision(p) {
-		for _, l := range p.Legs {
-			if l.Side == payment.Debit && l.Role != payment.RoleExchange {
-				e.Move(action.PartyOf(&l), action.PartyOf(p.Leg(payment.PayeeLeg)), l.Amount)
-			}
+		if err := k.addLateDebits(ctx, &e, p); err != nil {
+			return e, err
 		}
 		e.Warn(contract.EffectWarning{Code: "late-refund"},
 			"; that books the refund: it debits the account, or opens a receivable for money that was moved from there")
@@ -67,6 +67,37 @@ func (k *Kinds) effectOnLegs(a contract.OperatorAction, p *payment.Payment, hasI
 		e.Sentence += "; a task that has an incident continues only after you retry the payment"
 	}
 	return e, nil
+}
+
+// addLateDebits adds what each account pays of a late refund, and what becomes a receivable in its place.
+func (k *Kinds) addLateDebits(ctx context.Context, e *action.Effect, p *payment.Payment) error {
+	payee := action.PartyOf(p.Leg(payment.PayeeLeg))
+	for _, l := range p.Legs {
+		if l.Side != payment.Debit || l.Role == payment.RoleExchange {
+			continue
+		}
+		owed, err := k.uncovered(ctx, p, &l)
+		if err != nil {
+			return err
+		}
+		if l.Amount.Minor -= owed.Minor; l.Amount.IsPositive() {
+			e.Move(action.PartyOf(&l), payee, l.Amount)
+		}
+		if owed.IsPositive() {
+			e.Move(action.PartyOf(new(payment.JournalLeg(l.Tenant, payment.RoleReceivable, ""))), payee, owed)
+		}
+	}
+	return nil
+}
+
+func (k *Kinds) uncovered(ctx context.Context, p *payment.Payment, debit *payment.Leg) (money.Amount, error) {
+	if k.Intake == nil || k.Client == nil {
+		return money.Amount{}, nil
+	}
+	if allowed, err := (returns.Collector{Engine: k.Client}).MayLeaveUncovered(ctx, debit); !allowed {
+		return money.Amount{}, err
+	}
+	return k.Intake.Refunds().Lacking(ctx, p.Terms, debit.ID)
 }
 
 func (k *Kinds) effectOnOperation(a contract.OperatorAction, p *payment.Payment, o *payment.Operation) action.Effect {

@@ -9,10 +9,11 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// runCovered runs some operations, unless one holds money for a late refund that its account no longer has. It rejects that hold in its
-// place's stead. One that an earlier delivery may have sent is verified like any contested rejection, and the next attempt then opens
-// the receivable.
+// runCovered runs some operations, unless they hold money for a late refund that its accounts no longer have. It rejects those holds in
+// their places' stead. One that an earlier delivery may have sent is verified like any contested rejection, and the next attempt then
+// opens the receivable.
 func (d *delivery) runCovered(ctx context.Context, planned []*payment.Operation) (Verdict, error) {
+	var report payment.Report
 	for _, o := range planned {
 		if o.Kind != payment.Hold || o.State != payment.Open || !o.ClaimedBy(d.Step) {
 			continue
@@ -22,20 +23,27 @@ func (d *delivery) runCovered(ctx context.Context, planned []*payment.Operation)
 			return d.wait(nil, recountBackoff, "what is left of the original payment cannot be counted"), nil
 		}
 		if lacking.IsPositive() {
-			return d.again(rejectUncovered(o, lacking)), nil
+			rejectUncovered(&report, o, lacking)
 		}
+	}
+	if len(report.Results) > 0 {
+		return d.again(report), nil
 	}
 	return d.runOperations(ctx, planned)
 }
 
-func rejectUncovered(hold *payment.Operation, lacking money.Amount) payment.Report {
+func rejectUncovered(report *payment.Report, hold *payment.Operation, lacking money.Amount) {
 	reason := lacking.String() + " of the original payment has left the account, and becomes a receivable"
 	rejected := result(hold, payment.FoundRejected, rail.Result{Code: contract.CodeInsufficientFunds, Reason: reason})
-	report := payment.Report{Results: []payment.Result{*rejected}, Debts: payment.Debts{Uncovered: lacking}}
-	if hold.Leg != payment.PayerLeg {
-		report.UncoveredDebit = hold.Leg
+	report.Results = append(report.Results, *rejected)
+	if hold.Leg == payment.PayerLeg {
+		report.Uncovered = lacking
+		return
 	}
-	return report
+	if report.UncoveredShares == nil {
+		report.UncoveredShares = map[string]money.Amount{}
+	}
+	report.UncoveredShares[hold.Leg] = lacking
 }
 
 // uncovered returns the part of a debit that its account must neither pay nor owe, and that is no receivable yet.
