@@ -133,6 +133,9 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 		return action.Effect{}, err
 	}
 	sentence := "the payer is credited %s that has come back from %s, as a separate payment"
+	if strings.HasSuffix(report.ID, payment.RejectionSuffix) {
+		sentence = "the payer is credited %s that %s has never paid, as a separate payment; if the rail pays it after all, that is a loss"
+	}
 	if o.Kind == payment.Collect {
 		sentence = "the payee is debited %s that %s has taken back, as a separate payment"
 		if len(t.Payment.Legs) > 2 || len(t.Payment.Remainder.Draws) > 0 {

@@ -105,7 +105,7 @@ export const correctionsEn = {
   'warning.funds-suspense': 'This is a suspense account, whose balance will then differ from its items',
   'warning.not-the-debtor': 'This is not the debtor’s account',
   'warning.open-breaks': 'Open breaks are affected',
-  'warning.open-return': 'A return with this ID is open',
+  'warning.open-return': 'The payment has an open return',
   'warning.other-system': 'Another system could debit or credit the wrong customers',
   'warning.overdrafts': 'Earlier overdrafts are collected as far as there are funds',
   'warning.pending': 'The provider may still execute or reject the operation',

@@ -106,7 +106,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.funds-suspense': 'C’est un compte d’attente, dont le solde différera alors de ses éléments',
   'warning.not-the-debtor': 'Ce n’est pas le compte du débiteur',
   'warning.open-breaks': 'Des écarts ouverts sont concernés',
-  'warning.open-return': 'Un retour portant cet identifiant est ouvert',
+  'warning.open-return': 'Le paiement a un retour ouvert',
   'warning.other-system': 'Un autre système pourrait débiter ou créditer les mauvais clients',
   'warning.overdrafts': 'Les découverts antérieurs sont recouvrés dans la limite des fonds',
   'warning.pending': 'Le prestataire peut encore exécuter ou rejeter l’opération',
