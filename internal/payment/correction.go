@@ -65,11 +65,11 @@ func (t Terms) Draws() []Refund {
 	return append([]Refund{first}, first.Further()...)
 }
 
-// Further returns the reservations that a draw needs beside its own: one in each payment from which it takes a holding.
+// Further returns the reservations that a draw needs beside its own: one in each other payment from which it takes a holding.
 func (r Refund) Further() (draws []Refund) {
 	for _, h := range r.Followed {
 		switch i := slices.IndexFunc(draws, func(other Refund) bool { return other.Of == h.Of }); {
-		case h.Of.ID == "":
+		case h.Of.ID == "", h.Of == r.Of:
 		case i < 0:
 			draw := h.Draw(r.Tenant, r.TransactionID)
 			draw.TransferID = r.TransferID

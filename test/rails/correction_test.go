@@ -423,3 +423,23 @@ func TestTwoCorrectionsThatAreRequestedAtOnceTakeTheMoneyOnce(t *testing.T) {
 		h.expectBooks("green-1 1000.00, green-shop 600.00")
 	})
 }
+
+func TestACancelledCorrectionThatCouldNotStartFreesItsMoney(t *testing.T) {
+	withHub(t, "while a hook is not deployed", setup{}, func(h *hub) {
+		paid := h.deposit("green-shop", "100")
+		h.reconfigure("hooks: {payee: {screening: {decision: screen}}}")
+		stuck := h.awaitsApprover(paid, "correct", `,"account":"green-1"`)
+		h.approveAction(stuck, "RUNNING")
+		var shown struct{ ProcessInstanceKey string }
+		h.Ask(http.MethodGet, "/api/v1/actions/"+stuck, "").JSON(h.t, &shown)
+		var cancellation struct{ Action struct{ ID string } }
+		h.Ask(http.MethodPost, "/api/v1/instances/"+shown.ProcessInstanceKey+"/cancel", `{"reason":"it hangs"}`, asJSON).JSON(h.t, &cancellation)
+		h.approveAction(cancellation.Action.ID, "DONE")
+		deploy(h, table(h.t, "screen", "payment.payeeName", `"nobody"`, "false", "true"))
+		h.expectRejected(paid, "correct", `,"account":"green-1"`, "nothing is left")
+
+		time.Sleep(11 * time.Minute) // Until then, a worker may still start its payment.
+		h.approved(paid, "correct", `,"account":"green-1"`)
+		h.expectBooks("green-1 1100.00")
+	})
+}

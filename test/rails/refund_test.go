@@ -2,6 +2,7 @@ package rails
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -91,6 +92,13 @@ func TestALateRefundDoesNotDebitThePayeeForWhatWasCorrected(t *testing.T) {
 					t.Errorf("after the undo of the recovery, the money of %s is held by %+v", id, held)
 				}
 			}
+
+			h.approved(undoing, "recover", `,"account":"green-1"`)
+			h.expectBooks("green-1 1000.00")
+			if now := h.whereabouts(paid); len(now.Held)+len(now.Owed) > 0 {
+				t.Errorf("after the second recovery, the money is %+v", now)
+			}
+			h.expectRejected(undoing, "correct", `,"account":"green-shop"`, "nothing is left")
 		})
 	}
 }
@@ -106,6 +114,11 @@ func TestALateRefundDoesNotDebitASplitForWhatWasCorrected(t *testing.T) {
 				h.approved(paid, "correct", `,"leg":"share","account":"green-1","amount":"`+c.corrected+`"`)
 			})
 			h.expectAt("/api/v1/work/items?kind=doubts", `"id":"undo:`)
+			preview := h.Ask(http.MethodPost, "/api/v1/transfers/"+late+"/decide?dryRun=true", `{"decision":"retry","reason":"r"}`, asJSON)
+			owed := regexp.MustCompile(`"role":"receivable".*?"amount":"([0-9.]+)"`).FindStringSubmatch(preview.Body)
+			if owed == nil || owed[1] != c.corrected+".00" {
+				t.Errorf("the preview of the retry is %s", preview.Body)
+			}
 			h.run("transfer", "decide", late, "retry", "--reason", "the money stays where it is")
 			h.await(late, "COMMITTED")
 			h.expectBooks(c.books)

@@ -214,6 +214,18 @@ func TestAReversalFollowsMoneyThatHasPaidADebt(t *testing.T) {
 		h.expectJournal(map[string]int{"rail:acme": 0, "receivables": 30, "suspense": 0, "customers": -30})
 		h.expectAt("/api/v1/suspense", `"items":[]`)
 	})
+	withHub(t, "and to the debt again", setup{}, func(h *hub) {
+		_, reversal := h.spentAndReversed("30")
+		paid := h.deposit("typo", "10")
+		undoing := h.approved(h.approved(reversal, "recover", `,"from":"`+paid+`"`), "correct", `,"to":"source"`)
+		h.approved(undoing, "recover", `,"from":"`+undoing+`","amount":"4"`)
+		h.expectAt("/api/v1/suspense", `"remaining":{"amount":"6.00"`)
+		h.onPayment(undoing, "assign", `,"account":"green-1","amount":"1"`)
+		h.expectAt("/api/v1/suspense", `"remaining":{"amount":"5.00"`)
+		h.approved(undoing, "recover", `,"from":"`+undoing+`"`)
+		h.expectAt("/api/v1/suspense", `"items":[]`)
+		h.expectJournal(map[string]int{"rail:acme": 10, "receivables": 21, "suspense": 0, "customers": -31})
+	})
 }
 
 func TestADepositIsReversedAfterAWrongReversalHasMovedAway(t *testing.T) {

@@ -165,7 +165,7 @@ func (s *Service) admit(ctx context.Context, d *draft) error {
 func (s *Service) store(ctx context.Context, a contract.OperatorAction, fingerprint []byte) error {
 	hash := sha256.Sum256(fingerprint)
 	once := sdk.Once{
-		OnceKey: keyOf(a.ID), BodyHash: hash[:], ProcessID: contract.OperatorActionFlow, Variables: contract.ActionRecord{Action: a},
+		OnceKey: KeyOf(a.ID), BodyHash: hash[:], ProcessID: contract.OperatorActionFlow, Variables: contract.ActionRecord{Action: a},
 	}
 	_, _, err := s.Engine.CreateOnce(ctx, once)
 	if flow, builtIn := flows.Find(contract.OperatorActionFlow); builtIn && IsGone(err) { // An engine without tenants has no built-in flows.

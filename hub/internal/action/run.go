@@ -86,7 +86,7 @@ func (s *Service) confirm(ctx context.Context, kind declared, a contract.Operato
 	if part := difference(*a.TypedEffect, now.ActionEffect); part != "" {
 		return "its " + part + " have changed since the request; check the effect, and request it again", nil
 	}
-	view, err := s.Engine.Lookup(ctx, keyOf(a.ID))
+	view, err := s.Engine.Lookup(ctx, KeyOf(a.ID))
 	if err != nil {
 		return "", err
 	}

@@ -70,11 +70,12 @@ func (s *Service) kind(name contract.ActionKind) (declared, error) {
 	return kind, nil
 }
 
-func keyOf(id string) sdk.OnceKey { return sdk.OnceKey{Tenant: "operations", API: Namespace, Key: id} }
+// KeyOf returns the key of an action's instance.
+func KeyOf(id string) sdk.OnceKey { return sdk.OnceKey{Tenant: "operations", API: Namespace, Key: id} }
 
 // Get reads an action from the engine, which never lags. Another tenant's action is not found.
 func (s *Service) Get(ctx context.Context, id string) (ops.Action, error) {
-	view, err := s.Engine.Lookup(ctx, keyOf(id))
+	view, err := s.Engine.Lookup(ctx, KeyOf(id))
 	if err != nil {
 		return ops.Action{}, err
 	}

@@ -221,8 +221,11 @@ func (l *Lineage) planRefund(wanted payment.Refund, policy Policy, mayBePaid ...
 func (l *Lineage) planLeg(wanted payment.Refund, policy Policy) (payment.Refund, *payment.Rejection) {
 	planned, rejection := payment.PlanCorrection(l.Payment, wanted, l.reserved())
 	leg := l.Payment.Leg(wanted.Leg)
-	if rejection != nil || leg.IsReceivable() {
+	if rejection != nil {
 		return planned, rejection
+	}
+	if leg.IsReceivable() {
+		return l.withOwnHoldings(planned)
 	}
 	if payment.IsSoldForPayout(l.Payment, leg) {
 		return planned, l.checkExchange(leg, planned.Amount)
@@ -232,6 +235,21 @@ func (l *Lineage) planLeg(wanted payment.Refund, policy Policy) (payment.Refund,
 		return planned, nil
 	}
 	return planned, l.CheckUnbooked(policy, planned)
+}
+
+// withOwnHoldings adds to a recovery what it takes from the credits of the receivable's own payment. A journal has one reservation for
+// each draw.
+func (l *Lineage) withOwnHoldings(planned payment.Refund) (payment.Refund, *payment.Rejection) {
+	for _, h := range planned.Followed {
+		if h.Of != planned.Of {
+			continue
+		}
+		if _, rejection := payment.PlanCorrection(l.Payment, h.Draw(planned.Tenant, planned.TransactionID), l.reserved()); rejection != nil {
+			return planned, rejection
+		}
+		planned.Parts[h.Leg] += h.Amount.Minor
+	}
+	return planned, nil
 }
 
 // CheckUnbooked rejects the payment's draws, together with any further ones, if they leave too little for the unbooked reversals.

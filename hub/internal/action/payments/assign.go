@@ -199,7 +199,7 @@ func (k *Kinds) assignmentEffect(ctx context.Context, a contract.OperatorAction)
 func (k *Kinds) startAssignment(
 	ctx context.Context, a contract.OperatorAction, t contract.ActionTarget,
 ) (id string, status contract.Status, err error) {
-	ctx = auth.WithOperator(ctx, a.By)
+	ctx = startedBy(ctx, a)
 	if a.Amount == nil {
 		return k.Refunds.Assign(ctx, t.Tenant, t.TransactionID, a.ID, t.Account)
 	}

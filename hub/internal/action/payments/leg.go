@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
@@ -305,7 +306,7 @@ func (k *Kinds) runDraw(ctx context.Context, a contract.OperatorAction, _ contra
 	if !a.Approval {
 		return action.Failed("the action has no approval"), nil
 	}
-	return awaitPayment(auth.WithOperator(ctx, a.By), func(ctx context.Context) (string, contract.Status, error) {
+	return awaitPayment(startedBy(ctx, a), func(ctx context.Context) (string, contract.Status, error) {
 		d, c, err := k.storedDraw(ctx, a)
 		switch {
 		case err != nil:
@@ -319,6 +320,11 @@ func (k *Kinds) runDraw(ctx context.Context, a contract.OperatorAction, _ contra
 		}
 		return id, status, err
 	})
+}
+
+// startedBy returns the context in which an action reserves a draw, and starts its payment.
+func startedBy(ctx context.Context, a contract.OperatorAction) context.Context {
+	return refund.WithStarter(auth.WithOperator(ctx, a.By), action.KeyOf(a.ID))
 }
 
 // awaitPayment starts a payment, or finds it, and waits for its end.

@@ -31,6 +31,8 @@ type Book struct {
 	Original *payment.Payment
 
 	service *Service
+	// starters are by the id of a draw that is being reserved.
+	starters map[string]*sdk.OnceKey
 	// variables are those of the payment's flow, until the payment leaves the engine.
 	variables []byte
 	// key, instance and length are those of the journal. instance is 0 while an expired payment has none.
@@ -51,8 +53,12 @@ type Book struct {
 	related map[string]*Book
 }
 
+// reservation is stored as an entry of the payment's journal.
 type reservation struct {
 	payment.Refund
+	// Starter is as in [WithStarter].
+	Starter *sdk.OnceKey `json:"starter,omitempty"`
+
 	freed bool
 	at    time.Time
 }
@@ -70,7 +76,7 @@ func (b *Book) read(view sdk.InstanceView) {
 			continue
 		}
 		r := reservation{freed: e.Name == entryFreed, at: e.At}
-		if err := json.Unmarshal(e.Variables, &r.Refund); err != nil {
+		if err := json.Unmarshal(e.Variables, &r); err != nil {
 			b.unreadable = fmt.Errorf("entry %d of the payment's journal: %w", e.Sequence, err)
 			continue
 		}
@@ -134,10 +140,10 @@ func (b *Book) put(ctx context.Context, name string, r payment.Refund) error {
 			return err
 		}
 	}
-	if err := b.append(ctx, name, r); err != nil {
+	entry := reservation{Refund: r, Starter: b.starters[r.TransactionID], freed: name == entryFreed, at: b.service.now()}
+	if err := b.append(ctx, name, entry); err != nil {
 		return err
 	}
-	entry := reservation{Refund: r, freed: name == entryFreed, at: b.service.now()}
 	if known := b.find(r.TransactionID); known != nil {
 		*known = entry
 	} else {

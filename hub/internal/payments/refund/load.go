@@ -110,8 +110,9 @@ func (s source) recordOf(b *Book, r reservation) (lineage.Record, error) {
 	}
 	old, err := s.archive.Payment(s.ctx, r.TransferID, func(p *payment.Payment) bool { return p.Terms.Owner() == r.Tenant })
 	if errors.Is(err, sdk.ErrNotFound) {
-		found.Abandoned = r.freed || b.neverStarted(r)
-		return found, nil
+		isLost, err := s.hasLostStarter(s.ctx, r)
+		found.Abandoned = r.freed || b.neverStarted(r) || isLost
+		return found, err
 	}
 	if err != nil {
 		return found, err

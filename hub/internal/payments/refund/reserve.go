@@ -96,6 +96,7 @@ func (b *Book) Reserve(ctx context.Context, wanted lineage.Request) (r payment.R
 	if rejection := payment.Refundable(b.Original); rejection != nil && wanted.Kind == lineage.Refund { // That needs no journal.
 		return r, cmp.Or(lineage.Unread(b.Original, nil).Unrefundable(lineage.Policy{}), rejection), nil
 	}
+	b.noteStarter(ctx, wanted.ID)
 	err = b.update(ctx, func() error {
 		r, rejection, err = b.reserve(ctx, wanted)
 		return err
@@ -210,13 +211,19 @@ func (b *Book) putFollowing(ctx context.Context, planned payment.Refund) error {
 	return b.put(ctx, entryReserved, planned)
 }
 
-// ReserveWith is [Book.Reserve] for a recovery that takes its money from what another payment has credited. It reserves both.
+// ReserveWith is [Book.Reserve] for a recovery that takes its money from what a payment has credited. It reserves both.
 func (b *Book) ReserveWith(ctx context.Context, wanted lineage.Request, source *Book) (payment.Refund, *payment.Rejection, error) {
 	part := lineage.Request{Kind: wanted.Kind, ID: wanted.ID, Leg: payment.PayeeLeg, Amount: wanted.Amount}
+	wanted.From = []payment.Holding{payment.HoldingOf(source.Original, source.Original.Leg(part.Leg), part.Amount.Minor)}
+	if payment.SourceOf(source.Original) == payment.SourceOf(b.Original) { // The undoing of a recovery has both the debt and the money.
+		if err := b.freeLegacyRecovery(ctx, wanted.ID); err != nil {
+			return payment.Refund{}, nil, err
+		}
+		return b.Reserve(ctx, wanted)
+	}
 	if r, rejection, err := source.Reserve(ctx, part); rejection != nil || err != nil {
 		return r, rejection, err
 	}
-	wanted.From = []payment.Holding{payment.HoldingOf(source.Original, source.Original.Leg(part.Leg), part.Amount.Minor)}
 	r, rejection, err := b.Reserve(ctx, wanted)
 	if rejection != nil {
 		err = source.Free(ctx, wanted.ID)
