@@ -221,14 +221,15 @@ func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p paym
 	if needsNone, err := c.isReturnWithoutRow(ctx, p); needsNone || err != nil {
 		return "", err
 	}
-	if isTakenBack, err := c.isTakenBack(ctx, t, p); isTakenBack || err != nil {
+	if isSettled, err := c.isSettled(ctx, t, p); isSettled || err != nil {
 		return "", err
 	}
 	return "the row may be the payment " + p.ID + ", which no statement has: match it to that, or book that payment's own break first", nil
 }
 
-// isTakenBack reports whether operators have taken all of a payment's money back because it never came, which has settled its break.
-func (c Credit) isTakenBack(ctx context.Context, t *ops.PaymentRecord, p payment) (bool, error) {
+// isSettled reports whether operators have made a payment agree with the statements. They have taken all of its money back because it
+// never came, or have settled the difference to a row of its own.
+func (c Credit) isSettled(ctx context.Context, t *ops.PaymentRecord, p payment) (bool, error) {
 	if !p.HasLegs {
 		return false, nil
 	}
@@ -239,7 +240,12 @@ func (c Credit) isTakenBack(ctx context.Context, t *ops.PaymentRecord, p payment
 	if model.Returnable(t.Payment) == nil { // It books a return, which only corrections take back.
 		return l.AtPosition() >= p.Transferred.Minor, nil
 	}
-	return !l.Moved().IsPositive(), nil
+	moved := l.Moved()
+	if !moved.IsPositive() {
+		return true, nil
+	}
+	rows, err := storedLines(ctx, c.service.store, namesOf(t, p.Key)...)
+	return slices.ContainsFunc(rows, func(row line) bool { return row.moves() && !p.opposes(row) && row.size().money() == moved }), err
 }
 
 // isReturnWithoutRow reports whether a payment books a return that is undone, or that of a payout which its rail has never made, so
