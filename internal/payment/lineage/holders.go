@@ -78,7 +78,8 @@ func (l *Lineage) Find(id string) (Holder, *payment.Rejection) {
 	var ids []string
 	isKnown := false
 	for _, h := range l.credits() {
-		isKnown = isKnown || h.isPayees() && h.ID() == id
+		isRecovery := h.Payment.Terms.Kind == payment.KindRecovery // It has paid a debt, and does not stand for the money that is left.
+		isKnown = isKnown || h.isPayees() && h.ID() == id && !isRecovery
 		if !h.isPayees() || !h.hasMoney() {
 			continue
 		}
