@@ -186,7 +186,7 @@ func (w *world) refund(original *item, s step) {
 	}
 	it := w.newItem(s.options["as"], "refund", m)
 	back := w.rail.returnsOf(w.movementOf(original))
-	if len(back) == 1 && back[0].amount == -back[0].undoes.amount {
+	if len(back) == 1 && back[0].amount == -back[0].undoes.amount && !w.isOverstated(back[0].undoes) {
 		it.followsReversal = slices.ContainsFunc(w.paymentOf(original).Returns, func(r paymentReturn) bool {
 			row := w.rail.byReceipt(r.ProviderReference) // An operator may have booked another one there by mistake.
 			isTrue := row == back[0] || row == nil && !strings.HasPrefix(r.ProviderReference, inventedID)

@@ -243,6 +243,9 @@ func (w *world) takeBackChoices(it *workItem, p *payment, m *money) (all []choic
 	if w.isTrue(m) || w.hasOwnMovement(p) || p.State != committed || p.Kind == "return" && (!p.hasInventedID() || w.surplus(m) < 0) {
 		return nil
 	}
+	if owed := w.owedOf(m); owed > 0 && owed == w.surplus(m) { // Closing its receivables makes the accounts true.
+		return nil
+	}
 	offers := []string{relink, "decide:rejected", "reverse", "correct:position", "correct:owed"}
 	for _, o := range it.Offers {
 		if strings.HasPrefix(o.ID, "take-back:") {
@@ -259,6 +262,16 @@ func (w *world) takeBackChoices(it *workItem, p *payment, m *money) (all []choic
 		all = append(all, choice{offer: offer, when: afterRows, prepare: func() { m.reversed = true }})
 	}
 	return all
+}
+
+// owedOf is the sum of a money's open receivables.
+func (w *world) owedOf(m *money) (sum cents) {
+	for _, r := range w.receivables {
+		if w.owners[r.TransactionID] == m {
+			sum += r.Owed.Amount
+		}
+	}
+	return sum
 }
 
 // settlesReversalOf reports whether a payment settles the debt of a reversal that the rail has made, and that is booked on p.
@@ -324,7 +337,11 @@ func (w *world) booksUnpaidMoney(booking *payment) bool {
 	}
 	payout := w.paymentNamed(booking.Links.Original)
 	return payout != nil && !slices.ContainsFunc(w.rail.movements, func(m *movement) bool {
-		return m.undoes == nil && w.standsFor(payout, m) && abs(m.amount) >= abs(m.reported)
+		unpaid := abs(m.reported) - abs(m.amount)
+		if m.inEuros {
+			unpaid *= eurosPerDollar
+		}
+		return m.undoes == nil && w.standsFor(payout, m) && unpaid < r.Amount
 	})
 }
 

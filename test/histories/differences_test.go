@@ -57,6 +57,12 @@ func (w *world) misbook(it *item, s step) {
 	it.money.excess += max(abs(m.amount)-abs(m.reported), 0)
 }
 
+// isOverstated reports whether the books still have more of a deposit than its rail has moved, because the rail has reported more. The
+// hub then takes a reversal of all that has moved for one of a part.
+func (w *world) isOverstated(deposit *movement) bool {
+	return deposit.reported > deposit.amount && w.surplus(w.moneyOf(deposit)) > 0
+}
+
 // differenceChoices settle another amount with the customer, who owes what its account lacks. A larger row is written off if its payout
 // was exchanged, and so has no rate for the difference, or if it has refunded money in suspense, and so has no customer.
 func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {

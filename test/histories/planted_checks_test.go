@@ -160,6 +160,7 @@ func TestPlantedBugsTripTheChecksOfTheViews(t *testing.T) {
 		{"a batch's counts differ from its payments", hides("/v1/batches", "committed"), all},
 		{"a batch's counts hide a returned row", hides("/v1/batches", "returned"), all},
 		{"a result file hides a returned row", rewrites("result.csv", "RETURNED", ""), all},
+		{"an approved action never ends", rewrites("/api/v1/actions?", `"state":"DONE"`, `"state":"RUNNING"`), (*world).judgeEnding},
 		{"a listed payment cannot be read", responds("/v1/payments/", http.StatusNotFound, "{}"), all},
 		{"an accepted order is not listed", shows("p4", func(p *payment) { p.ID = "other" }), all},
 		{"a payment hides its return", hides("/v1/payments/", "returns"), all},

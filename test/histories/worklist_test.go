@@ -352,6 +352,11 @@ func (w *world) requestOffer(it *workItem, o *workOffer, body object) (action op
 
 // judgeEnding requires that nothing waits for a person any longer.
 func (w *world) judgeEnding() {
+	for _, a := range list[operatorAction](w.hub, operator, "/api/v1/actions?") {
+		if a.State == "RUNNING" {
+			w.fail(ending, "an approved action never ends", nil, "%s: %s", a.Action.ID, a.Action.Effect)
+		}
+	}
 	for _, it := range w.workItems() {
 		var offers []string
 		for _, o := range it.Offers {
