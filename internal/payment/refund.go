@@ -342,14 +342,25 @@ func withHolders(t Terms, holdings []Holding) Terms {
 		}
 		t.Legs = append(t.Legs, l)
 	}
-	if len(holdings) > 0 && !t.Legs[0].Amount.IsPositive() { // The first payee has none of the money left.
-		first := len(t.Legs) - len(holdings)
-		first += max(slices.IndexFunc(t.Legs[first:], func(l Leg) bool { return l.Role != RoleFee && l.Role != RoleSplit }), 0)
+	if first := mainDebit(t.Legs, len(holdings)); first > 0 {
 		t.Legs[0] = t.Legs[first]
 		t.Legs[0].ID, t.Payer = PayerLeg, t.Legs[0].Party
 		t.Legs = slices.Delete(t.Legs, first, first+1)
 	}
 	return t
+}
+
+// mainDebit returns the index of the leg that is to be the payer's, or -1. If the first payee has none of the money left, that is one of
+// the last legs, which are those of some holders. Without holders, it is a split or a fee.
+func mainDebit(legs []Leg, holders int) int {
+	if legs[0].Amount.IsPositive() {
+		return 0
+	}
+	if holders == 0 {
+		return slices.IndexFunc(legs, func(l Leg) bool { return l.Side == Debit && l.Role != RoleExchange && l.Amount.IsPositive() })
+	}
+	first := len(legs) - holders
+	return first + max(slices.IndexFunc(legs[first:], func(l Leg) bool { return l.Role != RoleFee && l.Role != RoleSplit }), 0)
 }
 
 func (l Leg) reversed(id string, r Refund) Leg {

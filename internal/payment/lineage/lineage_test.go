@@ -168,6 +168,13 @@ func TestALateRefundDoesNotDebitASplitForWhatWasCorrected(t *testing.T) {
 	expect(t, "what the payee keeps", paid.at(0).Leg(payment.PayeeLeg).Held, usd(45))
 }
 
+func TestAReversalTakesOnlySharesIfThePayeesMoneyIsAtThePosition(t *testing.T) {
+	deposit := pay("acme", "ann", legOf("share", payment.Credit, "split", 10))
+	books := deposit.correct(0, "position", 90).giveBack(10).books()
+	expect(t, "what the split keeps", books["split"], 0)
+	expect(t, "what the payee keeps", books["ann"], 0)
+}
+
 func TestTwoIdsOfTheRailAreTwoReturns(t *testing.T) {
 	booked := pay("ann", "acme").giveBack(30).at(0).Payment
 	first := payment.Return{ID: "R1", Operation: booked.Returns[0].Operation, Amount: usd(30)}
