@@ -175,6 +175,13 @@ func TestAReversalTakesOnlySharesIfThePayeesMoneyIsAtThePosition(t *testing.T) {
 	expect(t, "what the payee keeps", books["ann"], 0)
 }
 
+func TestTheRestIsReversedBesideAShortfall(t *testing.T) {
+	deposit := pay("acme", "ann", legOf("share", payment.Credit, "split", 40))
+	w := deposit.correct(0, "position", 60).giveBack(30).giveBack(10)
+	expect(t, "what is left at the rail", w.at(0).Unreturned(), usd(0))
+	expect(t, "what the split can pay of the receivables", w.books()["split"], w.at(0).Shortfall())
+}
+
 func TestTwoIdsOfTheRailAreTwoReturns(t *testing.T) {
 	booked := pay("ann", "acme").giveBack(30).at(0).Payment
 	first := payment.Return{ID: "R1", Operation: booked.Returns[0].Operation, Amount: usd(30)}

@@ -59,7 +59,7 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 		return wanted, open, nil
 	}
 	planned, beyond := payment.PlanReversal(l.Payment, wanted, others, r.Amount)
-	if r.Amount.Minor == l.Unreturned().Minor {
+	if r.Amount.Minor == l.Unreturned().Minor && l.Shortfall() == 0 { // Otherwise the credits also have the money of that receivable.
 		planned, beyond = l.takingAll(planned, beyond)
 	}
 	planned = s.follow(l, planned, beyond)
