@@ -60,7 +60,7 @@ func (p *Payment) isClosed(mayCollect bool) bool {
 	ended := *p
 	ended.Flow.Ended = true
 	next := ended.planSettle()
-	return next.Empty() || mayCollect && next.Collect
+	return next.Empty() || mayCollect && next.Collect && len(next.Operations) == 0
 }
 
 // surplus returns the operation that undoes an attempt which succeeded late, after its leg had got a further attempt or was dropped.
