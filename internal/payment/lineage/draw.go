@@ -63,6 +63,8 @@ type Draw struct {
 	Lineage *Lineage
 	// IsRecorded is false if only the reservation was found.
 	IsRecorded bool
+	// takenBeside is the minor units of a reversal that have come from [Lineage.CameBack], and so leave the payment's own amount whole.
+	takenBeside int64
 }
 
 func drawOf(original *payment.Payment, record Record) Draw {
@@ -199,6 +201,7 @@ func (d Draw) net(original *payment.Payment, isBack func(Draw) bool) payment.Ref
 		return r
 	}
 	r = d.covered(original)
+	r.Amount.Minor -= d.takenBeside
 	p, leg := d.Lineage.Payment, cmp.Or(r.Leg, payment.PayeeLeg)
 	if d.Kind == Assignment { // It draws on one leg, although its reservation has the form of a refund.
 		r.Leg = leg

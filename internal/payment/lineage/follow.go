@@ -128,3 +128,22 @@ func (l *Lineage) CameBack() []*Lineage {
 	}
 	return append(all, l.Next(Supplement)...)
 }
+
+// takenBeside returns the minor units that a draw takes from [Lineage.CameBack], if it is a reversal.
+func (l *Lineage) takenBeside(d Draw) (minor int64) {
+	if d.Kind != Reversal || len(d.Followed) == 0 {
+		return 0
+	}
+	var holders []string
+	for _, back := range l.CameBack() {
+		for _, holder := range back.Walk(Assignment, Correction, Undo, Recovery) {
+			holders = append(holders, holder.ID())
+		}
+	}
+	for _, h := range d.Followed {
+		if slices.Contains(holders, h.Of.ID) && h.Amount.Currency == d.Amount.Currency {
+			minor += h.Amount.Minor
+		}
+	}
+	return minor
+}

@@ -82,6 +82,9 @@ func (x loader) load(p *payment.Payment) (*Lineage, error) {
 		}
 		l.Draws = append(l.Draws, draw)
 	}
+	for i, draw := range l.Draws {
+		l.Draws[i].takenBeside = l.takenBeside(draw)
+	}
 	return l, x.loadReturns(l)
 }
 
