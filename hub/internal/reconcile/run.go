@@ -196,6 +196,9 @@ func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 	}
 	for _, o := range memberships(t) {
 		r.submissions[o.Member.Submission] = true
+		if o.Member.Former != "" { // Its rows are the payment's too, so a run without them would clear their breaks.
+			r.submissions[o.Member.Former] = true
+		}
 	}
 	legs := []leg{p.Debit, p.Credit, {Tenant: t.HookFee.Tenant, Account: t.HookFee.Account}}
 	for _, l := range p.Legs {
