@@ -106,5 +106,5 @@ func (h *hub) finishSuspense(m mishaps) {
 	h.awaitGet("/api/v1/suspense", m.Cases["unknown"].Payment)
 	h.act("/api/v1/transfers/"+m.Cases["part-assigned"].Payment+"/assign", `,"account":"part-assigned"`)
 	h.expectBalance("greenbank", "part-assigned", "100.00")
-	h.expectBalance("greenbank", "suspense", "170.00")
+	h.expectBalance("greenbank", "suspense", "180.00")
 }

@@ -16,6 +16,7 @@ func TestMishapsOfTheReleaseHaveAnExit(t *testing.T) {
 		{"taken-back", (*hub).exitReturnTakenBack, "0.00"},
 		{"late-success", func(h *hub, m mishap) { h.retry(m.Payment) }, "0.00"},
 		{"debtor", func(h *hub, _ mishap) { h.exitDebtor() }, "0.00"},
+		{"cancelled", (*hub).exitCancelledRecovery, "0.00"},
 		{"corrected", (*hub).exitCorrected, "0.00"},
 		{"return-waits", (*hub).exitWaitingReturn, "0.00"},
 		{"two-rails", (*hub).exitTwoRails, "0.00"},
@@ -51,6 +52,11 @@ func (h *hub) exitDebtor() {
 	h.deposit("greenbank", "debtor-again", "debtor", "100.00")
 	withdrawal := h.create("debtor-withdraws", "/v1/payments", payoutOf100("debtor"), "id")
 	h.awaitGet("/v1/payments/"+withdrawal, `"state":"ABORTED"`)
+}
+
+func (h *hub) exitCancelledRecovery(m mishap) {
+	h.act("/api/v1/transfers/"+m.Correction+"/recover", `,"from":"`+m.Correction+`"`)
+	h.sequel("greenbank", m.Correction, "recovery", "COMMITTED")
 }
 
 func (h *hub) exitCorrected(m mishap) {

@@ -47,6 +47,7 @@ func writeMishaps(t *testing.T, binary string) {
 	leave("return-waits", h.leaveWaitingReturn)
 	leave("requested-twice", h.leaveTwoRequests)
 	leave("debtor", h.leaveReceivable)
+	leave("cancelled", h.leaveCancelledRecovery)
 	leave("wrong-reversal", h.leaveWrongReversal)
 	leave("wrong-return", h.leaveWrongReturn)
 	leave("taken-back", h.leaveReturnTakenBack)
@@ -61,7 +62,7 @@ func writeMishaps(t *testing.T, binary string) {
 	leave("split", h.leaveSplitInSuspense)
 	leave("swept", h.leaveSweep)
 	leave("flow-waits", h.leaveReversalBehindFlow)
-	h.expectBalance("greenbank", "suspense", "245.00")
+	h.expectBalance("greenbank", "suspense", "255.00")
 	h.stopArchived()
 
 	text, err := json.Marshal(m)
@@ -165,6 +166,24 @@ func (h *hub) leaveReceivable(name string) (m mishap) {
 	h.reverse("greenbank", name)
 	m.Sequel = h.sequel("greenbank", m.Payment, "return", "COMMITTED")
 	h.awaitGet("/api/v1/receivables", m.Sequel)
+	return m
+}
+
+// leaveCancelledRecovery leaves a debt of 100, and 10 in suspense that had paid a part of it. The 10 are reserved for a second recovery,
+// which could not start and was cancelled.
+func (h *hub) leaveCancelledRecovery(name string) mishap {
+	m := h.leaveReceivable(name)
+	unknown := h.deposit("greenbank", "again-"+name, "mistyped-"+name, "10.00")
+	h.act("/api/v1/transfers/"+m.Sequel+"/recover", `,"from":"`+unknown+`"`)
+	recovery := h.sequel("greenbank", m.Sequel, "recovery", "COMMITTED")
+	h.undo(recovery)
+	m.Correction = h.sequel("greenbank", recovery, "correction", "COMMITTED")
+
+	stuck := h.requestAction(name, "/api/v1/transfers/"+m.Correction+"/recover", `,"from":"`+m.Correction+`"`)
+	h.do("POST", "/api/v1/actions/"+stuck+"/approve", `{"reason":"checked"}`, "X-Operator", "bob")
+	h.awaitGet("/api/v1/jobs", "the leg is no receivable")
+	h.act("/api/v1/instances/"+h.awaitGet("/api/v1/actions/"+stuck, `"processInstanceKey":"(\d+)"`)+"/cancel", "")
+	h.awaitGet("/api/v1/actions/"+stuck, `"state":"FAILED"`)
 	return m
 }
 

@@ -166,6 +166,24 @@ func (a *Archive) Returns(ctx context.Context, id string) ([]*payment.Payment, e
 	return returns[id], nil
 }
 
+// FailedActions lists the operators' actions on a payment that have failed, or whose instance was cancelled.
+func (a *Archive) FailedActions(ctx context.Context, id string) (actions []ops.Action, _ error) {
+	if a == nil {
+		return nil, nil
+	}
+	filter := ops.ActionFilter{State: string(contract.ActionStateFailed), Target: id}
+	for page := (ops.Page{}); ; {
+		found, err := ops.NewJournal(a.store).Actions(ctx, filter, page)
+		if err != nil {
+			return nil, unavailable(err)
+		}
+		actions = append(actions, found.Items...)
+		if page.After = found.Next; page.After == "" {
+			return actions, nil
+		}
+	}
+}
+
 // Debts lists the receivables that the hub still collects, oldest first.
 func (a *Archive) Debts(ctx context.Context) ([]opsmoney.Debt, error) {
 	if a == nil {

@@ -110,7 +110,7 @@ func (s source) recordOf(b *Book, r reservation) (lineage.Record, error) {
 	}
 	old, err := s.archive.Payment(s.ctx, r.TransferID, func(p *payment.Payment) bool { return p.Terms.Owner() == r.Tenant })
 	if errors.Is(err, sdk.ErrNotFound) {
-		isLost, err := s.hasLostStarter(s.ctx, r)
+		isLost, err := s.hasLostStarter(s.ctx, b, r)
 		found.Abandoned = r.freed || b.neverStarted(r) || isLost
 		return found, err
 	}

@@ -216,9 +216,6 @@ func (b *Book) ReserveWith(ctx context.Context, wanted lineage.Request, source *
 	part := lineage.Request{Kind: wanted.Kind, ID: wanted.ID, Leg: payment.PayeeLeg, Amount: wanted.Amount}
 	wanted.From = []payment.Holding{payment.HoldingOf(source.Original, source.Original.Leg(part.Leg), part.Amount.Minor)}
 	if payment.SourceOf(source.Original) == payment.SourceOf(b.Original) { // The undoing of a recovery has both the debt and the money.
-		if err := b.freeLegacyRecovery(ctx, wanted.ID); err != nil {
-			return payment.Refund{}, nil, err
-		}
 		return b.Reserve(ctx, wanted)
 	}
 	if r, rejection, err := source.Reserve(ctx, part); rejection != nil || err != nil {

@@ -24,9 +24,12 @@ func (b *Book) noteStarter(ctx context.Context, id string) {
 
 // hasLostStarter reports whether nothing can start the payment of a reservation any more, which is stored nowhere. Only the operations
 // store can tell such a payment from one that has expired.
-func (s *Service) hasLostStarter(ctx context.Context, r reservation) (bool, error) {
-	if r.Starter == nil || !s.archive.Keeps(r.at) {
+func (s *Service) hasLostStarter(ctx context.Context, b *Book, r reservation) (bool, error) {
+	if !s.archive.Keeps(r.at) {
 		return false, nil
+	}
+	if r.Starter == nil {
+		return s.hasLostLegacyStarter(ctx, b, r)
 	}
 	view, err := s.engine.Lookup(ctx, *r.Starter)
 	if errors.Is(err, sdk.ErrNotFound) { // It has ended so long ago that it has expired.
