@@ -33,6 +33,25 @@ func ToPosition(p *payment.Payment) (minor int64) {
 	return minor
 }
 
+// Adjustments lists the later payments that change what the books have at the payment's rail: returns, their undoings, and corrections
+// to or from the position.
+func (l *Lineage) Adjustments() (all []*payment.Payment) {
+	later := slices.Clone(l.Returns)
+	for _, d := range l.Select(Draw.Counts) {
+		hasOwnRow := d.Kind == Refund || d.Kind == Start
+		if d.Lineage != nil && !hasOwnRow {
+			later = append(later, d.Lineage)
+		}
+	}
+	for _, next := range later {
+		if next.Payment.Terms.ReturnOf != "" || ToPosition(next.Payment) != 0 {
+			all = append(all, next.Payment)
+		}
+		all = append(all, next.Adjustments()...)
+	}
+	return all
+}
+
 // railLeg returns the leg by which the payment has moved money at a rail; nil if there is none.
 func (l *Lineage) railLeg() *payment.Leg {
 	if o := payment.Returnable(l.Payment); o != nil {

@@ -141,12 +141,12 @@ func (k *Kinds) checkFormat(ctx context.Context) error {
 	return err
 }
 
-// checkBookable is [whyNotBookable] with what has happened to the break's payment since the run. Only an amount can be outdated.
+// checkBookable is [whyNotBookable] with what has happened to the books since the run. A booking that names a payment checks that.
 func (k *Kinds) checkBookable(ctx context.Context, c ops.BreakCase, kind contract.BookingKind) (problem string, err error) {
 	if problem := whyNotBookable(c, kind); problem != "" || kind.NamesPayment() {
 		return problem, nil
 	}
-	return k.Payments.WhyOutdated(ctx, c.Break)
+	return k.Payments.WhyOutdated(ctx, c)
 }
 
 // whyNotBookable returns "" if a break can get a booking of a kind.

@@ -3,15 +3,12 @@ package payments
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
@@ -165,28 +162,4 @@ func (k *Kinds) checkUncharged(ctx context.Context, d drawn) error {
 		return action.Conflict(hintWhereabouts, "%s", rejection.Reason)
 	}
 	return nil
-}
-
-// WhyOutdated returns why a break no longer has the amount that the books have at its payment's rail, or "". A break stays open until
-// the next run, although its difference may be settled by now.
-func (k *Kinds) WhyOutdated(ctx context.Context, b ops.Break) (string, error) {
-	isAboutAmount := b.Kind == ops.BreakDifferentAmount || b.Kind == ops.BreakMissingInStatement
-	if !isAboutAmount || b.InstanceKey == 0 {
-		return "", nil
-	}
-	t, err := OfInstance(ctx, k.Store, b.InstanceKey)
-	if errors.Is(err, ops.ErrNotFound) {
-		return "", nil
-	}
-	if err != nil || t.Payment == nil || payment.Returnable(t.Payment) == nil {
-		return "", err
-	}
-	l, err := opsmoney.Of(k.Store).Lineage(ctx, t.Payment)
-	if err != nil {
-		return "", err
-	}
-	if moved := l.Moved(); string(moved.Currency) == b.Currency && moved.Decimal() != b.Amount {
-		return fmt.Sprintf("the books now have %s at the rail, and not %s: reconcile the day again", moved, b.Amount), nil
-	}
-	return "", nil
 }
