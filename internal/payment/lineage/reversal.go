@@ -91,9 +91,14 @@ func (l *Lineage) confirmedByStatement(r payment.Return) payment.Return {
 	return r
 }
 
-// ExpectedReversal returns what a reversal that must wait will take from the payment's own accounts, if no open draw moves money.
+// ExpectedReversal returns what a reversal that must wait will take, if no open draw moves money. If it would wait even then, that is
+// its part of the payment's own accounts.
 func (l *Lineage) ExpectedReversal(request ReversalRequest) payment.Refund {
-	return payment.ExpectedReversal(l.Payment, l.wantedBy(request), l.with(Draw.isCommitted).reserved())
+	settled := l.with(Draw.isCommitted)
+	if planned, booking, err := settled.PlanReversal(request, Policy{}); booking.State == "" && err == nil {
+		return planned
+	}
+	return payment.ExpectedReversal(l.Payment, l.wantedBy(request), settled.reserved())
 }
 
 // Unreturned returns what the books say that a deposit's rail has brought, and has not taken back.
