@@ -303,8 +303,9 @@ func (w *world) hasLoser(m *money) bool {
 			mayLose += payeeFee * cents(len(filter(w.paymentsOf(m), func(p *payment) bool { return p.has("credit", "fee") })))
 		}
 		for _, p := range w.paymentsOf(m) {
-			if p.Links.StartedBy != "" && p.Refunded.Amount > 0 && p.postings()[holder] == p.Amount-payeeFee {
-				mayLose += payeeFee // It is the payee of a started payment.
+			hasOwnPayee := p.Links.StartedBy != "" || p.Kind == "incoming" && holder != m.payee
+			if hasOwnPayee && p.Refunded.Amount > 0 && p.postings()[holder] == p.Amount-payeeFee {
+				mayLose += payeeFee // It is the payee of a started payment, or of a scheme's refund.
 			}
 		}
 		if holder != m.payer && holder != boughtEuros && change < -mayLose {

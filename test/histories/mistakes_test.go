@@ -174,10 +174,13 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 	}
 }
 
-// dismissInventions dismisses the open returns of a money that never happened, and reports whether it has any.
+// dismissInventions dismisses the open returns of a money that never happened or are another's, and reports whether it has any.
 func (w *world) dismissInventions(m *money) (dismissed bool) {
 	for _, it := range w.workItems() {
-		if w.moneyAt(it) == m && w.isOpenInvention(it) {
+		isMisplaced := func(u unmovedReturn) bool {
+			return u.wrong.money == m && it.Cause == "rail.return" && strings.Contains(w.read[it.ID], u.id)
+		}
+		if w.moneyAt(it) == m && (w.isOpenInvention(it) || slices.ContainsFunc(w.unmoved, isMisplaced)) {
 			dismissed = w.take(it, choice{offer: dismiss}) || dismissed
 		}
 	}

@@ -248,6 +248,8 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 		fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
 	testFaults(t, kept("refund-of-a-started-payment-with-a-fee"),
 		fault{"an account has lost money that it never got", moves("s7", "bob", feeAccount, 1), judgesMoney("s7")})
+	testFaults(t, kept("misdirected-scheme-refund-with-a-fee"),
+		fault{"an account has lost money that it never got", settled(moves("m8", "bob", feeAccount, 1)), judgesMoney("m8")})
 	testFaults(t, kept("return-credited-as-new-money-is-split")+"pay p6 from=shop to=wes amount=10\nrail-returns p6 by=push",
 		fault{"partner is credited with a stranger's money", moves("p6", "shop", partner, 1), (*world).judgeAuthority})
 	keepsFee := func(w *world) {

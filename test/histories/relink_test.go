@@ -91,7 +91,12 @@ func (w *world) moveReturns() bool {
 			}
 		}
 		refusal := u.move()
-		return refusal == "" || w.undoFirst(refusal) && u.move() == ""
+		for range len(uuidPattern.FindAllString(refusal, -1)) { // It may name several obstacles.
+			if w.undoFirst(refusal) {
+				refusal = u.move()
+			}
+		}
+		return refusal == ""
 	})
 }
 
