@@ -84,7 +84,7 @@ func printDay(w io.Writer, d *breaks.DayClose) {
 		fmt.Fprintln(w, "open item:", item.Place, item.Date, cmp.Or(item.Reference, "not itemised"), item.Amount, item.Currency)
 	}
 	for _, band := range d.Receivables {
-		fmt.Fprintf(w, "still owed after %s days: %s (receivables: %d)\n", band.Days, band.Owed, band.Count)
+		fmt.Fprintf(w, "owed now, after %s days: %s (receivables: %d)\n", band.Days, band.Owed, band.Count)
 	}
 	for _, warning := range d.Warnings {
 		fmt.Fprintln(w, "warning:", warning)
