@@ -224,3 +224,56 @@ func TestACreditedRowThatAnEarlierDayLosesIsABreakAtOnce(t *testing.T) {
 		h.expectBooks("green-1 1000.00")
 	})
 }
+
+func TestARailsReturnIsNotHiddenByOneThatWasTakenBack(t *testing.T) {
+	for name, report := range map[string]func(h *hub, id string){
+		"it is pushed": func(h *hub, id string) { pushReturn(h, "reference", id+":payout", "BACK1", "10") },
+		"a repeated query finds it": func(h *hub, _ string) {
+			h.reportReturn(lost)
+			h.adapter.respond(done, returned("BACK1", "10"))
+		},
+	} {
+		withHub(t, name, setup{}, func(h *hub) {
+			id := h.paidOut("green-1", "10")
+			h.reverseDeposit(id, "BACK1", "10")
+			expectText(h.t, h.onPayment(id, "return?dryRun=true", `,"returnId":"BACK1"`).Body, "no more money moves")
+			booking := h.firstReturn(id)
+			first := h.approved(booking, "correct", `,"to":"position","amount":"7"`)
+			second := h.approved(booking, "correct", `,"to":"position","amount":"3"`)
+			h.expectRejected(id, "return", `,"returnId":"BACK1"`, "10.00 USD of it never came")
+
+			report(h, id)
+			h.takeOffer("undo:" + first)
+			h.takeOffer("undo:" + second)
+			h.takeOffer("settle:dismiss")
+			h.expectBooks("green-1 1000.00")
+			h.expectAt("/api/v1/transfers/"+id, "has returned 10.00 USD")
+		})
+	}
+}
+
+func TestABreakThatALaterPaymentExplainsIsNotWrittenOff(t *testing.T) {
+	expectOutdated := func(h *hub, row string, cents int64, explain func()) {
+		var account floatAccount
+		account.post(row, "A row", cents)
+		found := h.Reconcile("greenbank", account.statement(), "--rail", "acme").Breaks
+		h.awaitOffer("book:write-off")
+		time.Sleep(time.Second)
+		explain()
+		_, _, problem := h.Command("break", "book", found[0].Fingerprint, "--as", "write-off", "--reason", "a test")
+		expectText(h.t, problem, "may explain it: reconcile the day again")
+	}
+	withHub(t, "a deposit that is reported late", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
+		expectOutdated(h, "RCP1", 60_00, func() {
+			h.accepted(h.report("RCP1", `"account":"green-shop"`, "60.00"))
+			h.find("RCP1")
+		})
+	})
+	withHub(t, "the undo of a return", setup{}, func(h *hub) {
+		time.Sleep(time.Hour)
+		id := h.paidOut("green-1", "10")
+		h.reverseDeposit(id, "BACK1", "10")
+		expectOutdated(h, id, -10_00, func() { h.approved(h.firstReturn(id), "correct", `,"to":"source"`) })
+	})
+}

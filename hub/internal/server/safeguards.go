@@ -130,6 +130,10 @@ func (s safeguards) ReportRefund(ctx context.Context, transfer *payment.Payment)
 	return newReturns(s.host, inbox.New(s.host.Client)).ReportRefund(ctx, transfer)
 }
 
+func (s safeguards) CheckDenied(ctx context.Context, p *payment.Payment, r payment.Return) error {
+	return newReturns(s.host, inbox.New(s.host.Client)).CheckDenied(ctx, p, r)
+}
+
 func (s safeguards) OpenException(ctx context.Context, p *payment.Payment, name, reason string) error {
 	t := p.Terms
 	variables, err := json.Marshal(map[string]string{"reason": reason})

@@ -259,7 +259,7 @@ func undoObstacles(m subject, id string) ([]Candidate, error) {
 	case payer.Debtor != "":
 		return undoSettlements(m.Lineage, payment.SettlesForDebtor), nil
 	case !payer.OnRail():
-		return undoTakeBacks(m.Lineage), nil
+		return append(undoTakeBacks(m.Lineage), undoDenials(m.Lineage, id)...), nil
 	}
 	lacksMoney := slices.ContainsFunc(m.Payment.Returns, func(r payment.Return) bool {
 		hasRow := !strings.HasSuffix(r.ID, payment.RejectionSuffix) // Any other says what the corrections to the position say.
@@ -299,6 +299,16 @@ func undoTakeBacks(l *lineage.Lineage) (all []Candidate) {
 			if move.Payment.Leg(payment.PayeeLeg).Role == payment.RoleWriteOff {
 				all = append(all, undo(move.ID(), "Give the payer its money again, because both attempts have come back"))
 			}
+		}
+	}
+	return all
+}
+
+// undoDenials gives the payer the money of the return with an id again, which corrections have taken to the rail's position.
+func undoDenials(l *lineage.Lineage, id string) (all []Candidate) {
+	for _, r := range l.Payment.Returns {
+		if r.ID == id && l.DenialOf(r) != "" {
+			all = append(all, undoAdjustments(l.Return(r.TransactionID), func(toPosition int64) bool { return toPosition > 0 })...)
 		}
 	}
 	return all

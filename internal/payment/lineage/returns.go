@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -35,6 +36,16 @@ func (l *Lineage) TakenBack() (entries []payment.Return) {
 		entries = append(entries, r)
 	}
 	return entries
+}
+
+// DenialOf returns why the booking of a payout's return does not give its payer the money, or "". Reporting it again moves nothing.
+func (l *Lineage) DenialOf(r payment.Return) string {
+	booking := l.Return(r.TransactionID)
+	if r.State != payment.ReturnBooked || booking == nil || booking.AtPosition() <= 0 {
+		return ""
+	}
+	back := money.Amount{Minor: booking.AtPosition(), Currency: r.Amount.Currency}
+	return fmt.Sprintf("the payment %s has booked it, and corrections say that %s of it never came. If it did, undo them", booking.ID(), back)
 }
 
 // PlanUnbooking returns what the payment with an id reserves to undo the booking of a return, or what stands against that. mayCancel

@@ -148,6 +148,15 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	case known.State == payment.ReturnOpen, known.IsUndone(), known.State == "" && report.ID == payment.ShortfallID(o, amount):
 		report.Confirmed = true
 		e.Obstacle = payment.JudgeReturn(supplemented, report).Problem
+	case known.State == payment.ReturnBooked:
+		f, err := k.fundsOf(ctx, t.Payment)
+		if err != nil {
+			return e, err
+		}
+		if problem := f.DenialOf(*known); problem != "" {
+			return e, action.Conflict(hintWhereabouts, "%s", problem)
+		}
+		e.Sentence = "no more money moves, because the payment " + known.TransactionID + " has booked this already: " + e.Sentence
 	case elsewhere != "":
 		noteWait(&e, "the return is booked on the payment "+elsewhere+": if that was a mistake, add relink")
 	case known.State == "":
@@ -183,7 +192,7 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 		if booking.State == payment.ReturnOpen {
 			noteWait(e, booking.Problem)
 		}
-		if booking.State != "" || busy != nil { // Only the payment's own accounts are shown, so its booking debits no later holder.
+		if booking.State != "" || busy != nil { // Its booking debits no later holder that is not shown.
 			planned = f.ExpectedReversal(request)
 		}
 		debits = f.Debits(planned)

@@ -131,6 +131,9 @@ func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Resu
 		if overturnsSuccess(o, news) && d.safeguards.Recovered(ctx, time.Time{}) != nil {
 			return nil
 		}
+		if news != nil && news.Return != nil && d.safeguards.CheckDenied(ctx, d.payment, *news.Return) != nil {
+			return nil
+		}
 		return news
 	case payment.IsMember(o):
 		return followMember(ctx, d, o)

@@ -37,6 +37,8 @@ type Safeguards interface {
 	Reopened(ctx context.Context, p *payment.Payment) error
 	// ReportRefund reports a COMMITTED incoming transfer as a return of the payout that it refunds.
 	ReportRefund(ctx context.Context, transfer *payment.Payment) error
+	// CheckDenied opens an exception if a rail confirms a return whose money corrections have taken back.
+	CheckDenied(ctx context.Context, p *payment.Payment, r payment.Return) error
 	// OpenException puts a message about a payment into the exception queue.
 	OpenException(ctx context.Context, p *payment.Payment, name, reason string) error
 }
@@ -89,6 +91,9 @@ func (Alone) OtherAttempts(context.Context, *payment.Payment) ([]*payment.Paymen
 
 // Reopened implements [Safeguards].
 func (Alone) Reopened(context.Context, *payment.Payment) error { return nil }
+
+// CheckDenied implements [Safeguards].
+func (Alone) CheckDenied(context.Context, *payment.Payment, payment.Return) error { return nil }
 
 // ReportRefund implements [Safeguards].
 func (Alone) ReportRefund(context.Context, *payment.Payment) error { return nil }

@@ -207,7 +207,7 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 	switch {
 	case confirmed && proven.State == rail.Unknown, proven.State == rail.Returned && !isNews:
 		return c.noteReturn(ctx, owner, p, o, proven)
-	case proven.State == rail.Returned && !p.Flow.Ended && p.History.Final == contract.Committed: // No task would read the notice.
+	case proven.State == rail.Returned && needsReport(p, *notice.Return):
 		if err := c.noteReturn(ctx, owner, p, o, proven); err != nil {
 			return err
 		}

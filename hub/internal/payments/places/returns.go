@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -34,6 +35,12 @@ func (c Callbacks) noteReturn(ctx context.Context, owner int64, p *payment.Payme
 	signal := payment.Signal{Reference: o.Reference, Requery: true}
 	_, _, err := c.Engine.AppendJournal(ctx, sdk.Append{Instance: owner, Name: payment.SignalCallback, Variables: signal, Signal: true})
 	return err
+}
+
+// needsReport reports whether a notice alone would leave its return unread. No task reads one while the flow of a COMMITTED payment
+// waits, and none judges a return that is booked already.
+func needsReport(p *payment.Payment, r payment.Return) bool {
+	return p.History.Final == contract.Committed && (!p.Flow.Ended || payment.FindReturn(p, r) != nil)
 }
 
 func (c Callbacks) reportReturn(ctx context.Context, p *payment.Payment, o *payment.Operation, proven rail.Result) error {

@@ -40,6 +40,22 @@ func (s Service) openException(ctx context.Context, p *payment.Payment, r paymen
 	return s.receiveWith(ctx, refund.ExceptionOf(p, r, problem), about)
 }
 
+// CheckDenied opens an exception if a rail confirms an operator's return whose money corrections have taken back.
+func (s Service) CheckDenied(ctx context.Context, p *payment.Payment, r payment.Return) error {
+	known := payment.FindReturn(p, r)
+	if known == nil || known.IsByRail() || !r.IsByRail() {
+		return nil
+	}
+	l, err := s.Refunds.Lineage(ctx, p)
+	if err != nil {
+		return err
+	}
+	if problem := l.DenialOf(*known); problem != "" {
+		return s.openException(ctx, p, r, problem)
+	}
+	return nil
+}
+
 // receiveWith adds to the variables of an exception, which keeps its id, and stores it.
 func (s Service) receiveWith(ctx context.Context, exception contract.Inbound, about SchemeRefund) error {
 	var variables map[string]string

@@ -20,6 +20,9 @@ var ErrNotExpired = errors.New("the engine lacks the payment, and it has not exp
 // Report stores the report of a return with its payment, whether or not that has left the engine. key makes the report of an operator
 // idempotent, and is empty for a rail's. The booking has no state yet if the payment's settlement will make it.
 func (s Service) Report(ctx context.Context, p *payment.Payment, r payment.Return, key string) (payment.Booking, error) {
+	if err := s.CheckDenied(ctx, p, r); err != nil { // It comes first, because a stored report is not taken again.
+		return payment.Booking{}, err
+	}
 	err := s.signal(ctx, p, r, key)
 	if errors.Is(err, sdk.ErrNotFound) {
 		return s.reportExpired(ctx, p, r)
