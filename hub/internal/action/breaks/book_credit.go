@@ -30,6 +30,9 @@ func (k *Kinds) addCredit(ctx context.Context, e *action.Effect, credit contract
 	from := placeOf(credit)
 	e.Move(from, contract.EffectParty{Role: string(payment.RolePayee), Tenant: credit.Tenant, Account: credit.Account}, amount)
 	on := k.Rails.Find(credit.Tenant, from.Rail)
+	if on == nil {
+		e.Obstacle = credit.Booking.Place + " is not one of the tenant's rails"
+	}
 	if rejection := k.rejectionOfAccount(ctx, on, credit, amount); rejection != "" {
 		follows := "so the money goes to suspense"
 		if k.Payments.Suspense(credit.Tenant, amount.Currency) == "" {
