@@ -312,7 +312,9 @@ func (w *world) rename(step) {
 	w.reverseWrongBookings()
 	if w.needsStatements() {
 		w.awaitNewStatements()
-		w.uploaded[w.rail.id+today()] = "none" // A quiet day needs its statement too, because none will follow.
+		for _, day := range w.days {
+			w.uploaded[w.rail.id+day] = "none" // A quiet day needs its statement too, because none will follow.
+		}
 	}
 	w.reconcile()
 	for w.takeTurn(atOnce, "doubts", "breaks") {
