@@ -40,8 +40,11 @@ func (w *world) choicesFor(it *workItem, m *money) []choice {
 	return nil
 }
 
-// inventionChoices undo the returns that never happened, whichever item names them.
+// inventionChoices undo the returns that never happened, whichever item of their money names them.
 func (w *world) inventionChoices(it *workItem) (all []choice) {
+	if w.isAboutCopy(it) { // That is a mishap of its own.
+		return nil
+	}
 	for _, o := range it.Offers {
 		verb, target, _ := strings.Cut(o.ID, ":")
 		id, _, _ := strings.Cut(target, "/")
@@ -383,6 +386,11 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if it.Cause == "payment.succeeded-late" && m != nil { // The payer of a started payment gets back what it has passed on.
 		all = append(all, w.undoChoices(it, m)...)
 	}
+	for _, p := range filter(w.paymentsOf(m), w.deniesMovement) { // A recall may hide the row that contradicts it.
+		if it.Cause == "rail.return" && !w.isTrue(m) {
+			all = append(all, m.undoChoice(p))
+		}
+	}
 	if o := it.offer(relink); o != nil {
 		if id := o.Body["returnId"].(string); w.isReturnOf(id, m) && !w.isRecall(id) {
 			all = append(all, choice{offer: relink})
@@ -455,7 +463,11 @@ func (w *world) receivableChoices(it *workItem, m *money) (all []choice) {
 		if amount := min(owes, held[account], w.funds(account)); amount > 0 {
 			allow := func() { m.mayDebit[account] = true }
 			inputs := object{"account": account, "amount": amount}
-			all = append(all, choice{offer: "recover", inputs: inputs, about: owes.String(), when: when, prepare: allow})
+			c := choice{offer: "recover", inputs: inputs, about: owes.String(), when: when, prepare: allow}
+			if r.Account != "" && r.Account != account { // It pays another's debt, so a reversal would still find its credit there.
+				c.when = afterAWhile
+			}
+			all = append(all, c)
 		}
 	}
 	return append(all, choice{offer: "write-off", inputs: object{"amount": owes}, when: when, record: func() { m.writtenOff += owes }})
