@@ -72,6 +72,9 @@ func (w *world) isInvented(booking *payment) bool {
 	if strings.HasPrefix(r.ProviderReference, letterID) { // The switch has brought that money, or will, under an id of its own.
 		return isBooked && !w.isTrue(w.owners[booking.ID])
 	}
+	if row := w.rail.byReceipt(r.ProviderReference); isBooked && row != nil && isAtOtherRail(booking, row) {
+		return true
+	}
 	return isBooked && strings.HasPrefix(r.ProviderReference, inventedID) && !w.hasRow(r)
 }
 

@@ -36,7 +36,16 @@ func (w *world) standsFor(p *payment, m *movement) bool {
 		return m.undoes == nil && m.operation != nil && w.transferOf(m.operation) == p.transfer()
 	}
 	namesAnAttempt := func(other *movement) bool { return isAttempt(other) && names(other) } // Two rails may have paid it.
+	if isAtOtherRail(p, m) {
+		return false
+	}
 	return names(m) || isAttempt(m) && !slices.ContainsFunc(w.rail.movements, namesAnAttempt)
+}
+
+// isAtOtherRail reports whether an operator has recorded a return at another rail than a row's.
+func isAtOtherRail(p *payment, row *movement) bool {
+	isElsewhere := func(l leg) bool { return l.Rail != "" && positionOf(l.Rail) != positionOf(row.rail) }
+	return p.Kind == "return" && strings.HasPrefix(p.CreatedBy, "operator:") && slices.ContainsFunc(p.Legs, isElsewhere)
 }
 
 // hasOwnMovement reports whether the rail has moved the money of a payment, and no other payment has booked that too.

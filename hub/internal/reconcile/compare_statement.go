@@ -146,6 +146,9 @@ func (r *rules) reportStrays(g *group, s *rowSet, v *verdict) {
 		}
 		if p := r.principal(g); p != nil {
 			detail = "the statement shows money for an attempt of " + p.ID + ", which the hub has booked at another rail"
+			if p.Transit.Returns != "" {
+				detail = "the row has the id of the return " + p.ID + ", which an operator has recorded on a payment of another rail"
+			}
 		}
 		if isSubmission(g.key) {
 			detail = "the row names a submission, but repeats another sum, or does not show which of its payouts it stands for"

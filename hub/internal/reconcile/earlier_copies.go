@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 
 	"github.com/payhub/payhub/hub/ops"
@@ -22,9 +23,15 @@ func (r *intake) joinEarlierCopies(ctx context.Context, lines []line, matches []
 		return nil
 	}
 	var keys, originals []string
+	namesakes := make([][]string, len(lines)) // An id led to one return until another rail's got it too.
 	for i, l := range lines {
 		if matches[i].Key != "" {
 			keys = append(keys, r.keyOf(l))
+		} else {
+			for _, name := range l.Names() {
+				namesakes[i] = slices.AppendSeq(namesakes[i], maps.Values(r.scratch.returnsNamed(name)))
+			}
+			keys = append(keys, namesakes[i]...)
 		}
 		if matches[i].Refund {
 			originals = append(originals, l.Names()...)
@@ -43,7 +50,10 @@ func (r *intake) joinEarlierCopies(ctx context.Context, lines []line, matches []
 	for i, l := range lines {
 		for _, name := range l.Names() {
 			key := stored[namedRow{name, l.Day, amount(l.Amount)}]
-			if key != "" && key != l.Key && r.scratch.resolve(name).Key == l.Key {
+			if key == "" || key == l.Key {
+				continue
+			}
+			if slices.Contains(namesakes[i], key) || r.scratch.resolve(name).Key == l.Key {
 				lines[i].Key = cmp.Or(r.scratch.resolve(key).Key, key)
 			}
 		}

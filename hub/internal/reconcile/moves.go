@@ -30,7 +30,7 @@ type move struct {
 type transit struct {
 	Place    string `json:",omitempty"`
 	Incoming bool   `json:",omitempty"`
-	// Left has the places of the other rails that a payout has tried.
+	// Left has the places of the other rails whose rows may name the payment, although they are not its own.
 	Left []string `json:",omitempty"`
 	// Payee is the account that a payout was sent to.
 	Payee string `json:",omitempty"`

@@ -3,7 +3,6 @@ package reconcile
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -92,7 +91,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 	if t.Payment != nil {
 		p.addLegs(t.Payment)
 		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
-		p.Transit.Left = slices.Sorted(maps.Keys(otherAttempts(t.Payment, p.Transit.Place)))
+		p.Transit.Left = r.otherRails(t.Payment, p.Transit.Place)
 		p.Transit.addPayout(t.Payment)
 		r.addWindow(&p, t)
 		if terms := t.Payment.Terms; terms.Evidence.Row && terms.PaidAt > 0 {

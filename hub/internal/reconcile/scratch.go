@@ -11,6 +11,7 @@ import (
 
 	_ "modernc.org/sqlite" // registers the driver
 
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment/rowmatch"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -131,6 +132,30 @@ func (s *scratch) resolve(names ...string) alias {
 		}
 	}
 	return alias{}
+}
+
+// maxNamesakes bounds what is read of a name, because any number of payments may have a caller's reference.
+const maxNamesakes = 16
+
+// returnsNamed has the keys of the returns with an id, by their places. Such an id is unique only at one rail.
+func (s *scratch) returnsNamed(id string) map[string]string {
+	keys := map[string]string{}
+	for _, data := range s.texts("SELECT data FROM aliases WHERE name = ? LIMIT ?", id, maxNamesakes) {
+		a, err := fastjson.Decode[alias]([]byte(data))
+		s.fail(err)
+		if a.Returns != "" {
+			keys[a.Place] = a.Key
+		}
+	}
+	return keys
+}
+
+// paymentOfBooking returns the key of the payment that a row is booked to, or "".
+func (s *scratch) paymentOfBooking(b ops.Booking) string {
+	if key := s.resolve(b.Reference).Key; key != "" {
+		return key
+	}
+	return s.returnsNamed(b.Reference)[b.Place]
 }
 
 // eachAlias visits the names of the payments in batches.

@@ -122,7 +122,7 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 		return errors.Join(err, r.stageStored(slices.DeleteFunc(rows, func(row ops.StatementRow) bool { return !other[row.Run] })))
 	}
 	for _, b := range r.bookings.links {
-		if r.scratch.resolve(b.Reference).Key == "" {
+		if r.scratch.paymentOfBooking(b) == "" {
 			continue
 		}
 		if err := load([]string{b.Key}); err != nil {
@@ -235,7 +235,7 @@ func (r *intake) distinctRows(g *group) []*sourced {
 func (r *intake) place(key string, s *sourced) {
 	l := s.line
 	if link, linked := r.bookings.links[l.ID]; linked && !isSubmission(link.Reference) {
-		payment := r.scratch.resolve(link.Reference).Key
+		payment := r.scratch.paymentOfBooking(link)
 		key, l.Elsewhere, l.Kind = cmp.Or(payment, key), payment == "", statement.Payment
 		l.InCreditText = false
 	}

@@ -49,7 +49,7 @@ func followingID(step, booking string) string {
 }
 
 // ErrNoWrongBooking means that no other payment has a booking of a return.
-var ErrNoWrongBooking = errors.New("no other payment has a return with this id")
+var ErrNoWrongBooking = errors.New("no other payment of this rail has a return with this id")
 
 // FindWrongBooking returns the booking from which a return must move to its payment p, or its own one that was undone. It returns the
 // same one after the move has begun.
