@@ -292,6 +292,7 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		case p == nil:
 		case p.Kind == "return" && (w.hasOwnMovement(p) || w.rebooksRow(p)):
 		case p.Kind == "return" && (w.isTrue(m) && !w.deniesMovement(p) || w.booksUnpaidMoney(p)):
+		case w.undoesInvention(p): // That would book a return again which never happened.
 		case it.Kind == "exceptions" && w.assignsTrueReturn(p):
 		case w.takesBack(p) && it.Cause == "missing-in-statement" && w.surplus(m) > 0: // It has taken back too little.
 		case verb == "undo":
@@ -301,6 +302,18 @@ func (w *world) undoChoices(it *workItem, m *money) (all []choice) {
 		}
 	}
 	return all
+}
+
+// undoesInvention reports whether a payment has undone the booking of a return that the rail has not made.
+func (w *world) undoesInvention(p *payment) bool {
+	booking := w.paymentNamed(p.Links.Original)
+	if p.Kind != "return" || booking == nil || booking.Kind != "return" {
+		return false
+	}
+	isUnmade := func(l leg) bool {
+		return strings.HasPrefix(l.ProviderReference, inventedID) && w.rail.byReceipt(l.ProviderReference) == nil
+	}
+	return slices.ContainsFunc(booking.Legs, isUnmade)
 }
 
 // assignsTrueReturn reports whether a payment has taken the money of a return out of suspense that the rail has made.
