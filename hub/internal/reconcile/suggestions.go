@@ -35,8 +35,8 @@ type strayRow struct {
 
 type openMember struct {
 	rowmatch.Expected
-	place, id string
-	instance  int64
+	place, id, submission string
+	instance              int64
 }
 
 func (u *unmatched) add(r *rules, g *group, v *verdict) {
@@ -61,7 +61,7 @@ func (u *unmatched) add(r *rules, g *group, v *verdict) {
 	}
 	expect := func(a money.Amount) {
 		e := rowmatch.Expected{Operation: p.Transit.Member.Operation, Amount: a}
-		u.members = append(u.members, openMember{e, p.Transit.Place, p.ID, p.Instance})
+		u.members = append(u.members, openMember{e, p.Transit.Place, p.ID, p.Transit.Member.Submission, p.Instance})
 	}
 	isDebited := slices.ContainsFunc(g.lines, func(l line) bool { return l.moves() && p.isMovedBy(l) })
 	isCredited := slices.ContainsFunc(g.lines, func(l line) bool { return l.moves() && p.matches(l) && p.opposes(l) && !l.InCreditText })
@@ -84,10 +84,17 @@ func (r *run) suggest(u *unmatched, into *figures) {
 			r.outcome.changedDays[row.day] = r.began.UnixMilli()
 		}
 	}
+	type sum struct {
+		submission string
+		isCredit   bool
+	}
+	// Suggestions are accepted together, so a member that a suggested sum may cover gets no further row.
+	hasSum := map[sum]bool{}
 	byPlace := map[string][]strayRow{}
 	for _, row := range u.rows {
 		if row.submission != "" {
 			list(row, row.submission, 0)
+			hasSum[sum{row.submission, row.Amount.IsPositive()}] = true
 		} else {
 			byPlace[row.place] = append(byPlace[row.place], row)
 		}
@@ -100,7 +107,7 @@ func (r *run) suggest(u *unmatched, into *figures) {
 		var expected []rowmatch.Expected
 		members := map[string]openMember{}
 		for _, m := range u.members {
-			if m.place == place {
+			if m.place == place && !hasSum[sum{m.submission, m.Amount.IsPositive()}] {
 				expected, members[m.Operation] = append(expected, m.Expected), m
 			}
 		}
