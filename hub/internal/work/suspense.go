@@ -97,14 +97,14 @@ func repeatRefunds(m subject) (all []Candidate) {
 	return all
 }
 
-// payShortfalls uses the money for what its own reversals could take from no account. If that was settled otherwise, it must first be
-// undone, which moves the receivable to the undoing payment.
+// payShortfalls uses the money for what its own reversals and late refunds could take from no account. If that was settled otherwise,
+// it must first be undone, which moves the receivable to the undoing payment.
 func payShortfalls(l *lineage.Lineage) (all []Candidate) {
 	if !l.Leg(payment.PayeeLeg).Free.IsPositive() {
 		return nil
 	}
-	for _, reversal := range l.Next(lineage.Reversal) {
-		for _, later := range reversal.Walk(lineage.Recovery, lineage.Correction) {
+	for _, draw := range l.Next(lineage.Reversal, lineage.Refund) {
+		for _, later := range draw.Walk(lineage.Recovery, lineage.Correction) {
 			all = append(all, payShortfallOf(later.Payment, l.ID())...)
 		}
 	}
@@ -116,7 +116,7 @@ func payShortfallOf(p *payment.Payment, source string) (all []Candidate) {
 	for _, owed := range payment.Receivables(p) {
 		if owed.Debtor == "" {
 			body := Body{"leg": owed.ID, "from": source}
-			all = append(all, post("recover:"+id, "Use it for the receivable of its reversal", body, recoverRoute, id))
+			all = append(all, post("recover:"+id, "Use it for the receivable of its reversal or refund", body, recoverRoute, id))
 		}
 	}
 	paysShortfall := p.Terms.Kind == payment.KindRecovery && p.Leg(payment.PayeeLeg).Debtor == ""
