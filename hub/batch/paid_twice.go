@@ -9,11 +9,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/paidtwice"
 	"github.com/payhub/payhub/internal/payment"
 )
-
-// messagePaidTwice is the name of a message that no flow waits for, so it goes to the exception queue.
-const messagePaidTwice = "batch.row-paid-twice"
 
 // PaidTwice returns an entry for the exception queue if a payment is a row that has succeeded after it failed, and a retry or a later
 // file has paid that row again or may do so. Otherwise it returns nil. It also keeps the other row from being sent, if that
@@ -37,12 +35,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 	}
 	reason := fmt.Sprintf("row %d of the batch %s has succeeded late, and the batch %s has that row too: if both are paid, recover one",
 		row.Number, row.Batch, other)
-	variables, err := json.Marshal(map[string]string{"reason": reason, "batchId": other})
-	return &contract.Inbound{
-		Tenant: p.Tenant, Channel: contract.ChannelOperator, Source: "batch " + other, Name: messagePaidTwice,
-		Key: key.Key, ID: derived(key.Key, other), Variables: variables, Raw: contract.RawMessage{Body: reason},
-		Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "paid twice"},
-	}, err
+	return paidtwice.Exception(key, other, reason)
 }
 
 // findRepeat returns the row of a payment that has succeeded late, and the rows of another batch that pay it.

@@ -4,15 +4,19 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/overturned"
+	"github.com/payhub/payhub/hub/internal/payments/paidtwice"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
@@ -30,9 +34,27 @@ func newReturns(h *Host, box *inbox.Inbox) returns.Service {
 			return batch.RecordChange(ctx, h.Client, endedPayment(p.Terms))
 		},
 		Reinstated: func(ctx context.Context, p *payment.Payment) error {
-			return rowChanged(ctx, h.Client, endedPayment(p.Terms))
+			if err := rowChanged(ctx, h.Client, endedPayment(p.Terms)); err != nil {
+				return err
+			}
+			return reportOldRetry(ctx, h, p)
 		},
 	}
+}
+
+// reportOldRetry opens an exception if a retry has paid the row of a payout whose batch may have left the engine.
+func reportOldRetry(ctx context.Context, h *Host, p *payment.Payment) error {
+	retry, err := h.archive.RetryOf(ctx, p)
+	if err != nil || retry == "" {
+		return err
+	}
+	row := sdk.OnceKey{Tenant: p.Terms.Tenant, API: journal.APITransfer, Key: p.Terms.TransactionID}
+	reason := fmt.Sprintf("a row of the batch %s counts as paid again, and the batch %s has paid it too: recover one", p.Terms.BatchID, retry)
+	exception, err := paidtwice.Exception(row, retry, reason)
+	if err == nil {
+		_, err = inbox.New(h.Client).Receive(ctx, *exception)
+	}
+	return err
 }
 
 // bookWaitingReturns books the returns that wait behind a flow, because the node that stored the report has not booked them. It also

@@ -178,11 +178,25 @@ func (k *Kinds) addUnbooking(ctx context.Context, e *action.Effect, booking *lin
 // warnOfRetry is for an action after which a returned payout counts as paid.
 func (k *Kinds) warnOfRetry(ctx context.Context, e *action.Effect, tenant, payout string) error {
 	retry, err := batch.RepeatOf(ctx, k.Client, tenant, payout, k.Intake.Now())
+	if retry == "" && err == nil {
+		retry, err = k.findOldRetry(ctx, tenant, payout)
+	}
 	if retry != "" {
 		e.Warn(contract.EffectWarning{Code: "paid-again", TransactionID: payout},
 			"; the batch %s has paid that payment again, so its payee has got the money twice", retry)
 	}
 	return err
+}
+
+func (k *Kinds) findOldRetry(ctx context.Context, tenant, payout string) (string, error) {
+	found, err := k.Intake.Refunds().FindReceived(ctx, tenant, payout)
+	if errors.Is(err, refund.ErrNoLegs) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	return k.Intake.Archive.RetryOf(ctx, found.Original)
 }
 
 // noteTakenBack tells the batch of a payout that a correction has taken the credit of its return, if a payment books one.
