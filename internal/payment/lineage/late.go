@@ -33,8 +33,10 @@ func (l *Lineage) Lacking(late payment.Refund) map[string]Lack {
 			continue
 		}
 		lack := l.lackOf(leg.ID, late.Parts[leg.ID], late)
-		// A customer pays for all refunds from its own credit, so it lacks only what corrections have taken.
-		if !late.ByFlow && leg.Role != payment.RoleSuspense && !leg.Escrow {
+		// A customer pays for all refunds from its own credit, so it lacks only what corrections have taken. The holder of a split
+		// has ordered no refund, so it never gives more than it has got.
+		paysForAll := leg.Role != payment.RoleSuspense && leg.Role != payment.RoleSplit && !leg.Escrow
+		if paysForAll && !late.ByFlow {
 			uncorrected := l.with(func(d Draw) bool { return d.Kind == Correction }).Leg(leg.ID).Free
 			lack.Amount.Minor = min(lack.Amount.Minor, leg.Amount.Minor-uncorrected.Minor)
 		}

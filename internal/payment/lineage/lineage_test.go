@@ -150,6 +150,14 @@ func TestWhatALateRefundLacks(t *testing.T) {
 	}
 }
 
+func TestALateRefundDoesNotDebitASplitTwice(t *testing.T) {
+	deposit := pay("acme", "ann", legOf("share", payment.Credit, "split", 10))
+	late, _ := deposit.at(0).Plan(Request{Kind: Refund, ID: "request 2", TransferID: "2", Amount: usd(50)}, partial)
+	lacks := deposit.refund(deposit.at(0).Holders()[0], 100).at(0).Lacking(late)
+	expect(t, "the number of debits that lack money", len(lacks), 1)
+	expect(t, "the lacking amount", lacks[late.DebitOf(deposit[0], "share")].Amount, usd(5))
+}
+
 func TestALateRefundDoesNotDebitASplitForWhatWasCorrected(t *testing.T) {
 	deposit := pay("acme", "ann", legOf("share", payment.Credit, "split", 10))
 	late, _ := deposit.at(0).Plan(Request{Kind: Refund, ID: "request 2", TransferID: "2", Amount: usd(50)}, partial)
