@@ -122,6 +122,7 @@ func (c *client) perform(r request) (response string) {
 		}
 		response = "200 " + lintWarning.ReplaceAllString(out, "")
 	default:
+		c.awaitReceipt(r)
 		response = c.send(r.method, r.path, r.body, r.headers...)
 	}
 	for variable, field := range r.captures {
@@ -130,6 +131,16 @@ func (c *client) perform(r request) (response string) {
 		}
 	}
 	return response
+}
+
+var receiptField = regexp.MustCompile(`"providerReference":"([^"]+)"`)
+
+// awaitReceipt waits until the operations store has the receipt of a rail's result. The hub would put an earlier result aside for a while.
+func (c *client) awaitReceipt(r request) {
+	receipt := receiptField.FindStringSubmatch(r.body)
+	if receipt != nil && strings.HasPrefix(r.path, "/rails/results/") {
+		c.awaitGet("/api/v1/search?q="+receipt[1], `"transactionId"`)
+	}
 }
 
 // exported returns the lines that a file exporter has written to a folder.
