@@ -17,8 +17,13 @@ const CertainRejection = "RJCT"
 func IsRejection(r Return) bool { return r.ID == r.Operation+RejectionSuffix }
 
 // ShortfallID returns the id under which an operator returns the part of a payout that its statement lacks.
-func ShortfallID(o *Operation, missing money.Amount) string {
-	return o.Reference + ":" + missing.Decimal() + RejectionSuffix
+func ShortfallID(o *Operation, missing money.Amount) string { return shortfallID(o.Reference, missing) }
+
+// IsShortfall reports whether a return has such an id.
+func IsShortfall(r Return) bool { return r.ID == shortfallID(r.Operation, r.Amount) }
+
+func shortfallID(operation string, missing money.Amount) string {
+	return operation + ":" + missing.Decimal() + RejectionSuffix
 }
 
 // HasNoRow reports whether a payment books a return of money that never moved.

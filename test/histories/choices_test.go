@@ -148,7 +148,7 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	switch {
 	case m == nil:
 	case row != nil:
-		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(it, row, p, m))
+		all = slices.Concat(all, w.undoChoices(it, m), w.rowChoices(it, row, p, m), w.denialChoices(it))
 	case p != nil && p.Kind == "return" && !w.isTrue(m):
 		all = slices.Concat(all, w.undoChoices(it, m), w.takeBackChoices(it, p, m))
 	case p != nil && len(p.Returns) > 0 && w.surplus(m) < 0 && p.Legs[0].Rail == "":
@@ -177,6 +177,19 @@ func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: record})
 	case row != nil && w.bookingOf(row) == nil && (m.excuse != "" || m.creditedAsNew), len(m.rowsWrittenOff) > 0:
 		all = append(all, choice{offer: "book:write-off", when: afterAWhile, record: func() { m.noteWriteOff(it.difference) }})
+	}
+	return all
+}
+
+// denialChoices take back what is left of a return that denies a row, once a refund stands against undoing it.
+func (w *world) denialChoices(it *workItem) (all []choice) {
+	for _, o := range it.Offers {
+		target, isTakeBack := strings.CutPrefix(o.ID, "take-back:")
+		id, _, _ := strings.Cut(target, "/")
+		booking := w.paymentNamed(id)
+		if isTakeBack && booking != nil && booking.Kind == "return" && w.deniesMovement(booking) {
+			all = append(all, choice{offer: o.ID, when: afterRows, prepare: func() { w.owners[booking.ID].allowUndo(booking) }})
+		}
 	}
 	return all
 }
@@ -418,7 +431,7 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if o := it.offer("return"); o != nil && m != nil && w.lacksReturn(o.Body["returnId"].(string), m) {
 		all = slices.Concat(all, w.undoChoices(it, m), []choice{{offer: "return", when: afterRows}})
 	}
-	if w.isTrue(m) || w.isOpenInvention(it) {
+	if w.isTrue(m) || w.isOpenInvention(it) || w.isMisplaced(it) {
 		all = append(all, choice{offer: dismiss, when: afterRows})
 	}
 	return all

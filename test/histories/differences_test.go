@@ -67,8 +67,11 @@ func (w *world) isOverstated(deposit *movement) bool {
 // was exchanged, and so has no rate for the difference, or if it has refunded money in suspense, and so has no customer.
 func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
 	row := first(w.rail.movements, func(row *movement) bool { return row.reported != 0 && p != nil && w.standsFor(p, row) })
-	if row == nil || w.isTrue(m) {
+	if row == nil {
 		return nil
+	}
+	if w.isTrue(m) { // Another mistake of the rail may hide this one in the accounts.
+		return w.hiddenDifferenceChoices(row, m)
 	}
 	if (row.inEuros || p.Legs[0].Account == suspense) && row.amount < row.reported {
 		return []choice{{offer: "book:write-off", record: func() { m.noteWriteOff(it.difference) }}}
@@ -86,6 +89,18 @@ func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
 		}
 	}
 	return all
+}
+
+// hiddenDifferenceChoices settle one of two wrong reports that cancel. The other one then shows.
+func (w *world) hiddenDifferenceChoices(row *movement, m *money) []choice {
+	cancels := func(other *movement) bool {
+		return other.reported != 0 && w.moneyOf(other) == m && other.amount-other.reported == row.reported-row.amount
+	}
+	if !slices.ContainsFunc(w.rail.movements, cancels) {
+		return nil
+	}
+	allow := func() { m.reversed = m.reversed || row.amount < row.reported }
+	return []choice{{offer: settleDifference, prepare: allow}, {offer: settleDifference + ":owed", prepare: allow}}
 }
 
 // refundedInExcess is what the rail has paid a money's payer beyond the refunds that it has reported.

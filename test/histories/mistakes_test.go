@@ -180,10 +180,7 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 // dismissInventions dismisses the open returns of a money that never happened or are another's, and reports whether it has any.
 func (w *world) dismissInventions(m *money) (dismissed bool) {
 	for _, it := range w.workItems() {
-		isMisplaced := func(u unmovedReturn) bool {
-			return u.wrong.money == m && it.Cause == "rail.return" && strings.Contains(w.read[it.ID], u.id)
-		}
-		if w.moneyAt(it) == m && (w.isOpenInvention(it) || slices.ContainsFunc(w.unmoved, isMisplaced)) {
+		if w.moneyAt(it) == m && (w.isOpenInvention(it) || w.isMisplaced(it)) {
 			dismissed = w.take(it, choice{offer: dismiss}) || dismissed
 		}
 	}
@@ -223,11 +220,7 @@ func (w *world) undoSecondCredit(booking string) (problem string) {
 		return ""
 	}
 	w.owners[p.ID].allowUndo(p)
-	undo := func() string { return w.hub.act("/transfers/"+p.transfer()+"/correct", object{"to": "source"}) }
-	for problem = undo(); w.undoFirst(problem); {
-		problem = undo()
-	}
-	return problem
+	return w.undoAfterObstacles(p)
 }
 
 // takeRecallBack repairs the booking of a bank's recall as a return. The bank has reported that, so it cannot be undone.
@@ -373,6 +366,21 @@ func (w *world) offerTakeBacks(it *workItem) {
 			it.Offers = append(it.Offers, &workOffer{ID: id, Path: "/api/v1/transfers/" + h.TransactionID + "/correct", Body: body})
 		}
 	}
+}
+
+// nameHolder repeats the settlement of a dismissed break with the id of one of the payments that a rejection lists as its holders.
+func (w *world) nameHolder(it *workItem, c choice, refusal string) bool {
+	_, holders, _ := strings.Cut(refusal, "so name one:")
+	o := it.offer(c.offer)
+	if !slices.Contains(w.dismissed, it) || !strings.HasPrefix(o.ID, settleDifference) || strings.Contains(o.ID, "/") {
+		return false
+	}
+	return slices.ContainsFunc(uuidPattern.FindAllString(holders, -1), func(id string) bool {
+		c.offer = o.ID + "/" + id
+		named := &workOffer{ID: c.offer, Path: "/api/v1/transfers/" + id + "/correct", Body: o.Body}
+		it.Offers = append(filter(it.Offers, func(other *workOffer) bool { return other.ID != named.ID }), named)
+		return w.take(it, c)
+	})
 }
 
 // undoObstacle undoes the payment that the hub names last when it rejects the undo of a dismissed item.

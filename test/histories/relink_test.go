@@ -1,6 +1,7 @@
 package histories
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -77,6 +78,13 @@ type unmovedReturn struct {
 	move         func() (problem string)
 }
 
+// isMisplaced reports whether an item is about such a return, and is open at the wrong payment.
+func (w *world) isMisplaced(it *workItem) bool {
+	return it.Cause == "rail.return" && slices.ContainsFunc(w.unmoved, func(u unmovedReturn) bool {
+		return u.wrong.money == w.moneyAt(it) && strings.Contains(w.read[it.ID], u.id)
+	})
+}
+
 // moveReturns tries those again, because their exceptions may have been dismissed.
 func (w *world) moveReturns() bool {
 	return slices.ContainsFunc(w.unmoved, func(u unmovedReturn) bool {
@@ -87,7 +95,7 @@ func (w *world) moveReturns() bool {
 		for _, r := range w.paymentOf(u.right).Returns { // A return that the rail lacks has taken its place.
 			if booking := w.paymentNamed(r.Payment); r.State == "booked" && booking != nil && w.rail.byReceipt(r.ProviderReference) == nil {
 				u.right.money.allowUndo(booking)
-				return w.hub.act("/transfers/"+booking.transfer()+"/correct", object{"to": "source"}) == ""
+				return w.undoAfterObstacles(booking) == ""
 			}
 		}
 		refusal := u.move()
@@ -121,10 +129,20 @@ func (w *world) moveReturnToTwin(it *workItem) bool {
 	})
 }
 
+// undoAfterObstacles undoes a payment, and first those that the hub names as obstacles.
+func (w *world) undoAfterObstacles(p *payment) (problem string) {
+	undo := func() string { return w.hub.act("/transfers/"+p.transfer()+"/correct", object{"to": "source"}) }
+	for problem = undo(); w.undoFirst(problem); {
+		problem = undo()
+	}
+	return problem
+}
+
+var namedObstacles = regexp.MustCompile(`(undo those first|first run payhub payment undo).*`)
+
 // undoFirst undoes the last payment that a rejection names as its obstacle. It reports whether there is one, and it is undone.
 func (w *world) undoFirst(refusal string) bool {
-	_, obstacles, _ := strings.Cut(refusal, "undo those first")
-	ids := uuidPattern.FindAllString(obstacles, -1)
+	ids := uuidPattern.FindAllString(namedObstacles.FindString(refusal), -1)
 	if len(ids) == 0 || w.paymentNamed(ids[len(ids)-1]) == nil {
 		return false
 	}

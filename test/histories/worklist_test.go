@@ -321,7 +321,7 @@ func (w *world) take(it *workItem, c choice) bool {
 	action, refusal := w.requestOffer(it, o, body)
 	if w.refusals[it.ID] = refusal + action.problem(); refusal != "" {
 		if !w.undoObstacle(it, o, refusal) {
-			return false
+			return w.nameHolder(it, c, refusal)
 		}
 		w.take(it, c)
 		return true

@@ -18,7 +18,7 @@ import (
 // change what the row of their original must have instead.
 type neverCame struct {
 	// amounts are the minor units that have gone to the position, by the key of the original. rowless has those of the returns of money that
-	// never moved.
+	// never moved, and of the payments that have taken such a return back.
 	amounts, rowless map[string]int64
 	// originals has the key of the original for each of the later payments, and ofDay for those of the run's day.
 	originals map[string]string
@@ -70,7 +70,7 @@ func (r *run) addAdjustment(ctx context.Context, p *model.Payment) error {
 		return err
 	}
 	sums, key := n.amounts, first.Terms.TransactionID
-	if p.Terms.ReturnOf != "" && model.HasNoRow(first.Terms) {
+	if model.HasNoRow(first.Terms) && (p.Terms.ReturnOf != "" || model.RailLeg(first).Side == model.Debit) {
 		// It counts as if it had met the position in place of the rail.
 		sums, key = n.rowless, first.Terms.ReturnOf
 		n.add(sums, key, &model.Payment{Terms: first.Terms, Legs: model.Relinked(first.Terms, r.tenant, model.Relink{}).Legs})
@@ -135,12 +135,13 @@ func (n neverCame) apply(p *payment) {
 		}
 		return p.Transferred.Minor + toPosition
 	}
-	minor, rowless := n.amounts[p.Key], n.rowless[p.Key]
+	minor := n.amounts[p.Key]
+	rowless, hasRowless := n.rowless[p.Key]
 	if minor == 0 && rowless != 0 && less(rowless) == 0 { // It keeps its amount, because a bank may have debited that and credited it back.
 		p.Transit.Void = true
 		return
 	}
-	if minor += rowless; minor != 0 {
+	if minor += rowless; minor != 0 || hasRowless {
 		p.Transferred.Minor = less(minor)
 		p.Transit.Void, p.Transit.NeverCame = p.Transferred.Minor == 0, minor
 	}

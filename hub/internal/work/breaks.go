@@ -149,7 +149,13 @@ func remedies(m subject, c ops.BreakCase) []Candidate {
 		}
 		return helps(-1)
 	}
-	return slices.Concat(undoAdjustments(m.Lineage, helps), onlyExcess(m, b, undoSomeReturns(m.Lineage, isCause)), settlements)
+	undos := undoAdjustments(m.Lineage, helps)
+	for _, booking := range m.Booked() {
+		if payment.HasNoRow(booking.Payment.Terms) {
+			undos = append(undos, undoAdjustments(booking, helps)...)
+		}
+	}
+	return slices.Concat(undos, onlyExcess(m, b, undoSomeReturns(m.Lineage, isCause)), settlements)
 }
 
 func remediesWithoutRow(m subject) []Candidate {

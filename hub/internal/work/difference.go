@@ -34,7 +34,9 @@ func settleDifference(m subject, c ops.BreakCase) []Candidate {
 			post(id, "Credit the customer the difference", Body{"break": c.ID}, correctRoute, m.instance),
 			post(id+":account", "Credit the difference to another account", Body{"break": c.ID, "to": "account"}, correctRoute, m.instance),
 		}
-	case surplus.Minor > m.Supplemented(m.Payment).Leg(o.Leg).Amount.Minor-payment.Returned(m.Payment).Minor:
+	}
+	payout := m.Returnable(m.Payment)
+	if surplus.Minor > payout.Leg(o.Leg).Amount.Minor-payment.Returned(payout).Minor {
 		return nil
 	}
 	body := Body{"returnId": payment.ShortfallID(o, surplus), "amount": surplus.Decimal()}

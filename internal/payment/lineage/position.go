@@ -76,7 +76,7 @@ func (l *Lineage) Moved() money.Amount {
 		return money.Amount{}
 	}
 	moved := money.Amount{Minor: leg.Amount.Minor + l.beyondAmount(), Currency: leg.Amount.Currency}
-	for _, r := range l.Payment.Returns {
+	for _, r := range l.Shown().Returns {
 		if r.State == payment.ReturnBooked && strings.HasSuffix(r.ID, payment.RejectionSuffix) {
 			moved.Minor -= r.Amount.Minor
 		}
@@ -92,6 +92,11 @@ func (l *Lineage) Supplemented(p *payment.Payment) *payment.Payment {
 		larger.Leg(leg.ID).Amount.Minor += max(l.beyondAmount(), 0)
 	}
 	return &larger
+}
+
+// Returnable returns the copy of p that limits an operator's return: [Lineage.Supplemented], without the returns that are taken back.
+func (l *Lineage) Returnable(p *payment.Payment) *payment.Payment {
+	return payment.WithReturns(l.Supplemented(p), l.TakenBack())
 }
 
 // Standing returns a payout as its payee has it: [Lineage.Shown], with its supplements.

@@ -81,11 +81,20 @@ func (k *Kinds) planDifference(ctx context.Context, r Correction) (plan action.P
 		return plan, err
 	}
 	instance, o := strconv.FormatInt(t.InstanceKey, 10), payment.Returnable(t.Payment)
-	if o == nil || r.Payment != instance && r.Payment != t.TransactionID {
+	isDeposit := o != nil && o.Kind == payment.Collect
+	fits := o != nil && (r.Payment == instance || r.Payment == t.TransactionID)
+	if fits {
+		r.Payment = instance
+	} else if isDeposit && !found.surplus.IsPositive() { // If several payments hold the deposit, the request names one of those.
+		if fits, err = k.hasRoot(ctx, r.Payment, t); err != nil {
+			return plan, err
+		}
+	}
+	if !fits {
 		return plan, action.Conflict("see payhub break show "+found.ID, "the break is not about what this payment has moved at a rail")
 	}
-	r.Payment, r.Amount, r.Break = instance, strings.TrimPrefix(found.surplus.Decimal(), "-"), ""
-	switch isDeposit := o.Kind == payment.Collect; {
+	r.Amount, r.Break = strings.TrimPrefix(found.surplus.Decimal(), "-"), ""
+	switch {
 	case r.Account != "" && !found.surplus.IsPositive():
 		return plan, action.Invalid("only money that is credited can go to another account")
 	case isDeposit == found.surplus.IsPositive():

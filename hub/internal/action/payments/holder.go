@@ -27,6 +27,16 @@ func (k *Kinds) rootOf(ctx context.Context, t ops.Transfer) (ops.Transfer, error
 	return t, nil
 }
 
+// hasRoot reports whether the money of the payment with an id has come from a root.
+func (k *Kinds) hasRoot(ctx context.Context, id string, root ops.Transfer) (bool, error) {
+	t, err := Find(ctx, k.Store, id)
+	if err != nil || t.Payment == nil {
+		return false, err
+	}
+	t, err = k.rootOf(ctx, t)
+	return t.InstanceKey == root.InstanceKey, err
+}
+
 // lineageFromRoot returns the lineage of a payment as the earlier ones have it, so that all of them show the same holders.
 func (k *Kinds) lineageFromRoot(ctx context.Context, t ops.Transfer) (*lineage.Lineage, error) {
 	root, err := k.rootOf(ctx, t)

@@ -78,7 +78,7 @@ func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Ret
 		return err
 	}
 	r.Confirmed = true
-	if booking := payment.JudgeReturn(payment.WithReturns(l.Supplemented(p), l.TakenBack()), r); booking.State == payment.ReturnOpen {
+	if booking := payment.JudgeReturn(l.Returnable(p), r); booking.State == payment.ReturnOpen {
 		const hint = "if this payment has the same return under another id, first correct that return's payment with --to position"
 		return action.Conflict(hint, "the return cannot be moved here: %s", booking.Problem)
 	}

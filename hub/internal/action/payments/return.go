@@ -83,7 +83,7 @@ func (k *Kinds) Returnable(ctx context.Context, t ops.Transfer) (latest ops.Tran
 		return t, nil, err
 	}
 	t.Payment = f.Payment
-	return t, payment.WithReturns(f.Supplemented(f.Payment), f.TakenBack()), nil
+	return t, f.Returnable(f.Payment), nil
 }
 
 // ReturnedOperation returns the operation that the return with an id undoes. An open return names its own, since two rails may have paid.
@@ -145,7 +145,7 @@ func (k *Kinds) returnEffect(ctx context.Context, a contract.OperatorAction) (ac
 	e := action.Describe(sentence, amount, t.Payment.PlaceOf(o))
 	// Any other new report that does not fit is kept as an open return, because it holds up the money that its rail has taken back.
 	switch {
-	case known.State == payment.ReturnOpen, known.IsUndone(), known.State == "" && report.ID == payment.ShortfallID(o, amount):
+	case known.State == payment.ReturnOpen, known.IsUndone(), known.State == "" && payment.IsShortfall(report):
 		report.Confirmed = true
 		e.Obstacle = payment.JudgeReturn(supplemented, report).Problem
 	case known.State == payment.ReturnBooked:

@@ -75,7 +75,8 @@ func (s Service) Undo(ctx context.Context, booking *payment.Payment, operator st
 	return draw.TransferID, "", s.unbook(ctx, wrong, draw, operator)
 }
 
-// endTakenBack makes room for a return that an operator has confirmed or moved here, and returns the payment as it is then.
+// endTakenBack makes room for a return that an operator has confirmed, moved here or found on a statement, and returns the payment as it is
+// then.
 func (s Service) endTakenBack(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
 	l, err := s.Refunds.Lineage(ctx, p)
 	if err != nil {

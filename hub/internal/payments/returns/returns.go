@@ -48,7 +48,8 @@ func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return)
 	if err := restored.Check(ctx, s.Engine, time.UnixMilli(p.History.AcceptedAt)); err != nil {
 		return booking, err
 	}
-	if r.Relinks || r.Confirmed && payment.Returned(p).IsPositive() {
+	isDeliberate := r.Confirmed || payment.IsShortfall(r)
+	if r.Relinks || isDeliberate && payment.Returned(p).IsPositive() {
 		if p, err = s.endTakenBack(ctx, p); err != nil {
 			return booking, err
 		}
