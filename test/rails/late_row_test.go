@@ -80,6 +80,23 @@ func TestARowThatSucceedsAfterItWasPaidAgainIsAnException(t *testing.T) {
 	}
 }
 
+func TestAnOldRetryIsFoundAlthoughItHasCorrectedThePayee(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{args: []string{"--engine.idempotency.retention", "1m"}})
+		first := h.sendWage()
+		wage := batch.PaymentKey("greenbank", first, 1).Key
+		h.expectAt("/batch/Summary/"+first, `"successful":1,`)
+		h.expectAt("/api/v1/transfers/"+wage, `"state":"COMMITTED"`)
+		h.reverseDeposit(wage, "WRONG-1", "10")
+		retry := h.postBatch("/batchtransactions/"+first+"/retry", `{"rows":[{"row":1,"payeeId":"254708374150"}]}`)
+		h.expectAt("/batch/Summary/"+retry, `"successful":1,`)
+		time.Sleep(4 * time.Minute) // Both batches leave the engine.
+
+		h.approved(h.firstReturn(wage), "correct", `,"to":"source"`)
+		h.expectAt("/api/v1/inbox?open=true", "batch.row-paid-twice", retry)
+	})
+}
+
 func TestARetryHoldsARowThatEqualsAnother(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
