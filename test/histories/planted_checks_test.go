@@ -291,6 +291,16 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	}
 	testFaults(t, kept("dismissed-reversal-frees-a-deposit"),
 		fault{"money is refunded that the rail has reversed", refundsUndismissed, (*world).judge})
+	refundsTrueReport := func(w *world) {
+		w.movementOf(w.item("d1")).reported = 0
+		plays("refund d1 amount=10 as=r4")(w)
+	}
+	testFaults(t, `
+		hub defaults books=differ refunds=partial
+		deposit d1 amount=100 from=zoe to=shop
+		rail-books d1 amount=less
+		rail-returns d1 by=push`,
+		fault{"money is refunded that the rail has reversed", refundsTrueReport, (*world).judge})
 	namesSecond := shows("p1", func(p *payment) { p.Legs[1].Rail = secondRail })
 	testFaults(t, kept("second-of-two-rails-returns"),
 		fault{"a payout names the rail that has returned it", settled(namesSecond), judgesPayment("p1", (*world).judgeRail)})
