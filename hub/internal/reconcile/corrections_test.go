@@ -3,6 +3,7 @@ package reconcile
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -103,6 +104,22 @@ func TestMoneyInCanBeCreditedAfterAWrongMatch(t *testing.T) {
 		item := m.openBreaks()[0].Break.Item
 		expect(t, fmt.Sprint(item.Amount, " ", slices.Contains(item.Bookings, contract.BookCredit)), "7.00 true")
 	})
+}
+
+func TestMatchedRowsAreAPayoutIfTheyAddUp(t *testing.T) {
+	for second, want := range map[string]string{"-4,90": "CLEAN", "-3,91": "BREAKS", "-5,89": "BREAKS"} {
+		withBank(t, second, false, func(t *testing.T, m *month) {
+			payout := m.payTen()
+			file := strings.Replace(paidTen, "-10,90", "-6,94", 1) + "2000-01-05,LOST0001,Payout," + second + "\n"
+			m.upload(upload{day: 5, file: file})
+			for _, open := range m.openBreaks() {
+				if open.Break.Kind == ops.BreakMissingInHub {
+					m.decide(open, &contract.Booking{Kind: contract.BookMatch, Reference: payout})
+				}
+			}
+			expect(t, m.upload(upload{day: 5, file: file}), want)
+		})
+	}
 }
 
 func TestARowIsNotCreditedIfThatMayPayItTwice(t *testing.T) {

@@ -38,6 +38,10 @@ func (r *rules) subtract(p *payment, s *rowSet, inFlight bool) remainder {
 		left.rows = slices.Delete(left.rows, i, i+1)
 		return left
 	}
+	if p.isMovedInParts(s.paid) {
+		left.rows = s.orphans
+		return left
+	}
 	onlyPending := !slices.ContainsFunc(s.ofPayment(), func(l line) bool { return l.Status != statement.Pending })
 	left.isInTransit = inFlight || onlyPending && !r.due(p)
 	left.isMissing = !left.isInTransit
@@ -49,6 +53,22 @@ func (r *rules) isWrittenOff(p *payment) bool { return r.bookings.amounts[p.Key]
 // isMovedBy reports whether a row is the payment's movement.
 func (p *payment) isMovedBy(l line) bool {
 	return p.matches(l) && !p.opposes(l) && !p.hasOtherPayee(l) && !p.isOutsideOf(l)
+}
+
+// isMovedInParts reports whether several rows together are the payment's movement. An operator's match must say that they belong together.
+func (p *payment) isMovedInParts(rows []line) bool {
+	if !slices.ContainsFunc(rows, func(l line) bool { return l.isMatched }) {
+		return false
+	}
+	sum := rows[0]
+	for _, l := range rows[1:] {
+		isSameWay := l.Directed == sum.Directed && (l.Amount.Minor < 0) == (sum.Amount.Minor < 0)
+		if !isSameWay || l.Amount.Currency != sum.Amount.Currency || p.hasOtherPayee(l) {
+			return false
+		}
+		sum.Amount.Minor, sum.Fee = sum.Amount.Minor+l.Amount.Minor, sum.Fee+l.Fee
+	}
+	return p.isMovedBy(sum)
 }
 
 func (p *payment) hasOtherPayee(l line) bool {
