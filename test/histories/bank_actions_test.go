@@ -93,7 +93,7 @@ func (w *world) copyAt(it *workItem) *bankRow {
 // paired the recall with the first.
 func (w *world) twinAt(it *workItem) *movement {
 	second := w.copyAt(it)
-	if second == nil || !second.isRecalled || second.operation == nil {
+	if second == nil || !second.isRecalled || second.operation == nil || w.unpaired[second.operation] {
 		return nil
 	}
 	if paid := second.operation.paid; w.bookingOf(paid) == nil && !w.isTrue(w.moneyOf(paid)) {

@@ -75,6 +75,8 @@ type working struct {
 	dismissed     []*workItem
 	// matches has the recorded return to which a row was matched, by its break.
 	matches map[string]string
+	// unpaired has the payouts whose recall has had a break of its own.
+	unpaired map[*operation]bool
 	// missingPostings are the breaks that have shown a posting which an account system lacks.
 	missingPostings []*workItem
 	// vouchedFor has the operations that an approver has called done, after a warning that their place has no trace of them.
@@ -98,6 +100,7 @@ func newWorking() working {
 	return working{
 		taken: map[string][]string{}, refusals: map[string]string{}, read: map[string]string{}, uncollected: map[string]bool{},
 		takesShare: map[string]bool{}, fromHolder: map[string]bool{}, approved: map[string]effect{}, matches: map[string]string{},
+		unpaired: map[*operation]bool{},
 	}
 }
 
@@ -125,6 +128,9 @@ func (w *world) workItems() []*workItem {
 
 // readItem keeps what an item has told the operator, for the judge's excuses.
 func (w *world) readItem(it *workItem) {
+	if recall := w.copyAt(it); recall != nil && recall.amount > 0 {
+		w.unpaired[recall.operation] = true
+	}
 	switch p := w.paymentNamed(it.About.TransactionID); {
 	case it.Kind == "doubts" && p != nil:
 		if text := fmt.Sprintln(p.ID, p.Failure.Message); !strings.Contains(w.read[it.ID], text) { // Its cause may change.
