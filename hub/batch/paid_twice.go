@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/paidtwice"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // PaidTwice returns an entry for the exception queue if a payment is a row that has succeeded after it failed, and a retry or a later
@@ -33,7 +34,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 	if err := found.supersede(ctx, full, key); err != nil {
 		return nil, err
 	}
-	reason := fmt.Sprintf("row %d of the batch %s has succeeded late, and the batch %s has that row too: if both are paid, recover one",
+	reason := fmt.Sprintf("row %d of the batch %s counts as paid again, and the batch %s has that row too: if both are paid, recover one",
 		row.Number, row.Batch, other)
 	return paidtwice.Exception(key, other, reason)
 }
@@ -56,7 +57,7 @@ func findRepeat(ctx context.Context, engine fullEngine, key sdk.OnceKey, now tim
 		return row, other, nil
 	}
 	hasNeverFailed := first.state == contract.Committed && p.History.Reopened == 0
-	if hasNeverFailed && !payment.WasReinstated(p) {
+	if hasNeverFailed && !hasLessBack(p, view) {
 		return row, other, nil
 	}
 	if other, err = findEarlierAttempt(ctx, engine, p); other.batch != "" || err != nil {
@@ -64,6 +65,13 @@ func findRepeat(ctx context.Context, engine fullEngine, key sdk.OnceKey, now tim
 	}
 	other, err = row.findLater(ctx, engine, key.Tenant, now)
 	return row, other, err
+}
+
+// hasLessBack reports whether less has come back of a payment than it has read as. p is the result of [load] for a view.
+func hasLessBack(p *payment.Payment, view sdk.InstanceView) bool {
+	recorded := journal.WithLegs(view)
+	isTakenBack := recorded != nil && payment.Returned(p).Minor < payment.Returned(recorded).Minor
+	return isTakenBack || payment.HasLostReturn(p)
 }
 
 // RepeatOf returns the id of a later batch that pays the row of a payment too, or "".

@@ -101,8 +101,12 @@ func BookedAs(p *Payment, bookingID string) (Return, bool) {
 
 // WasReinstated reports whether a payment has read as returned by mistake, so that others may have paid it again.
 func WasReinstated(p *Payment) bool {
-	wasMoved := slices.ContainsFunc(p.Returns, func(r Return) bool { return r.MovedTo != "" || len(r.Undone) > 0 })
-	return wasMoved && Returned(p) == money.Amount{}
+	return HasLostReturn(p) && Returned(p) == money.Amount{}
+}
+
+// HasLostReturn reports whether the booking of any of a payment's returns was undone or moved.
+func HasLostReturn(p *Payment) bool {
+	return slices.ContainsFunc(p.Returns, func(r Return) bool { return r.MovedTo != "" || len(r.Undone) > 0 })
 }
 
 // Share is a number of minor units of one leg.

@@ -272,7 +272,11 @@ func (k *Kinds) addRisks(ctx context.Context, e *action.Effect, d drawn, from, t
 	if d.leg.IsReceivable() && d.leg.Debtor != "" && isAccount && from.Account != d.leg.Debtor {
 		e.Warn(contract.EffectWarning{Code: "not-the-debtor"}, "; that is not the debtor's account, so check that its holder has agreed")
 	}
-	if payout := d.Payment.Terms.ReturnOf; payout != "" && to.Role == payment.RolePosition {
+	payout, err := k.deniedReturnOf(ctx, d, to)
+	if err != nil {
+		return err
+	}
+	if payout != "" {
 		e.Sentence += "; if another break has the row of this return, match that instead"
 		if err := k.warnOfRetry(ctx, e, d.leg.Tenant, payout); err != nil {
 			return err
@@ -315,8 +319,8 @@ func (k *Kinds) runDraw(ctx context.Context, a contract.OperatorAction, _ contra
 			return intake.Recover(ctx, k.Client, d.book, c)
 		}
 		id, status, err := k.Intake.Correct(ctx, d.book, c)
-		if err == nil && status.State == contract.Committed && c.Other.Role == payment.RolePosition {
-			err = k.noteTakenBack(ctx, d.Payment)
+		if err == nil && status.State == contract.Committed {
+			err = k.noteTakenBack(ctx, d, &c.Other)
 		}
 		return id, status, err
 	})

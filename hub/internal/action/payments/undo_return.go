@@ -183,7 +183,7 @@ func (k *Kinds) warnOfRetry(ctx context.Context, e *action.Effect, tenant, payou
 	}
 	if retry != "" {
 		e.Warn(contract.EffectWarning{Code: "paid-again", TransactionID: payout},
-			"; the batch %s has paid that payment again, so its payee has got the money twice", retry)
+			"; the batch %s has paid that payment again, so its row is paid twice", retry)
 	}
 	return err
 }
@@ -199,12 +199,23 @@ func (k *Kinds) findOldRetry(ctx context.Context, tenant, payout string) (string
 	return k.Intake.Archive.RetryOf(ctx, found.Original)
 }
 
-// noteTakenBack tells the batch of a payout that a correction has taken the credit of its return, if a payment books one.
-func (k *Kinds) noteTakenBack(ctx context.Context, p *payment.Payment) error {
-	if p.Terms.ReturnOf == "" || k.Returns == nil {
-		return nil
+// deniedReturnOf returns the id of the payment whose return never came, according to a draw that credits a leg; or "". Other
+// corrections may have moved the money of that return first.
+func (k *Kinds) deniedReturnOf(ctx context.Context, d drawn, to *payment.Leg) (string, error) {
+	if to.Role != payment.RolePosition {
+		return "", nil
 	}
-	payout, err := k.Intake.Refunds().FindReceived(ctx, p.Terms.Owner(), p.Terms.ReturnOf)
+	root, err := k.rootOf(ctx, d.transfer)
+	return root.Payment.Terms.ReturnOf, err
+}
+
+// noteTakenBack tells the batch of a payout that a draw has taken the credit of its return, if it has.
+func (k *Kinds) noteTakenBack(ctx context.Context, d drawn, to *payment.Leg) error {
+	id, err := k.deniedReturnOf(ctx, d, to)
+	if id == "" || err != nil || k.Returns == nil {
+		return err
+	}
+	payout, err := k.Intake.Refunds().FindReceived(ctx, d.Payment.Terms.Owner(), id)
 	if errors.Is(err, refund.ErrNoLegs) {
 		return nil
 	}
