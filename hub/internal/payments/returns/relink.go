@@ -72,7 +72,13 @@ func (s Service) Undo(ctx context.Context, booking *payment.Payment, operator st
 	if problem != "" || err != nil {
 		return "", problem, err
 	}
-	return draw.TransferID, "", s.unbook(ctx, wrong, draw, operator)
+	if err := s.unbook(ctx, wrong, draw, operator); err != nil {
+		return "", "", err
+	}
+	if err := s.judgeUndone(ctx, wrong.Returned); err != nil {
+		return "", "", err
+	}
+	return draw.TransferID, "", nil
 }
 
 // endTakenBack makes room for a return that an operator has confirmed, moved here or found on a statement, and returns the payment as it is

@@ -106,10 +106,8 @@ func (s Service) reportExpired(ctx context.Context, p *payment.Payment, r paymen
 	if err == nil && payment.IsNewReport(p, r) {
 		err = s.note(ctx, p, r)
 	}
-	for isDone := false; !isDone && err == nil; {
-		if p, err = s.Refunds.WithLateReturns(ctx, recorded); err == nil {
-			isDone, err = s.bookNext(ctx, p)
-		}
+	if err == nil {
+		p, err = s.bookLate(ctx, recorded)
 	}
 	if err != nil {
 		return payment.Booking{}, err
@@ -119,6 +117,28 @@ func (s Service) reportExpired(ctx context.Context, p *payment.Payment, r paymen
 		return payment.Booking{}, errors.New("the payment has moved no money on a rail")
 	}
 	return known.Booking, nil
+}
+
+// bookLate books the returns that wait for an expired payment, which has no settlement. It returns the payment as it is then.
+func (s Service) bookLate(ctx context.Context, recorded *payment.Payment) (p *payment.Payment, err error) {
+	for isDone := false; !isDone && err == nil; {
+		if p, err = s.Refunds.WithLateReturns(ctx, recorded); err == nil {
+			isDone, err = s.bookNext(ctx, p)
+		}
+	}
+	return p, err
+}
+
+// judgeUndone has an expired payment judge a return again whose booking is undone. The rail's report of it still stands.
+func (s Service) judgeUndone(ctx context.Context, p *payment.Payment) error {
+	if _, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms)); !errors.Is(err, sdk.ErrNotFound) {
+		return err
+	}
+	recorded, err := s.reopen(ctx, s.lateReturns(p))
+	if err == nil {
+		_, err = s.bookLate(ctx, recorded)
+	}
+	return err
 }
 
 // reopen creates the register, and then reads the payment. A store that has the register also has every return of the expired journal.
