@@ -88,10 +88,14 @@ func (w *world) hasRow(r paymentReturn) bool {
 	return abs(amount) == r.Amount
 }
 
-// rebooksRow reports whether a payment books an undone return again that the rail has made. Its legs do not name that row.
+// rebooksRow reports whether a payment books an undone or moved return again that the rail has made. Its legs do not name that row.
 func (w *world) rebooksRow(booking *payment) bool {
 	r, isBooked := w.returnBookedBy(booking)
-	return isBooked && strings.HasPrefix(r.ProviderReference, inventedID) && w.hasRow(r)
+	if !isBooked || !w.hasRow(r) {
+		return false
+	}
+	isAtItsMoney := isRebooking(booking) && w.isReturnOf(r.ProviderReference, w.owners[booking.ID])
+	return isAtItsMoney || strings.HasPrefix(r.ProviderReference, inventedID)
 }
 
 // takeAnyOffer reconciles the day, and takes an offer of an item about a money without looking at the books. The option offer is its
