@@ -113,3 +113,9 @@ func LeavesSuspense(t Terms) bool {
 
 // GoesBackToSuspense reports whether a payment undoes an assignment, or a correction out of suspense.
 func GoesBackToSuspense(t Terms) bool { return t.Refund != nil && t.Refund.ToSuspense }
+
+// HasRejectedCredit reports whether the latest attempt to credit the payee is rejected. Money that must be credited then goes to suspense.
+func HasRejectedCredit(p *Payment) bool {
+	credit := p.last(func(o *Operation) bool { return o.Kind == Post && o.Leg == PayeeLeg })
+	return credit != nil && credit.State == Rejected
+}

@@ -210,9 +210,10 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 	return nil
 }
 
-// suspenseAhead returns the suspense account that is about to get the money of a rejected deposit, or "".
+// suspenseAhead returns the suspense account that is about to get the money of a rejected deposit or credit, or "".
 func (k *Kinds) suspenseAhead(p *payment.Payment) string {
-	isDiverted := p.Terms.Received != "" && cmp.Or(p.Failure, p.Draft.Rejection) != nil && !p.Status().State.Final()
+	isRejectedDeposit := p.Terms.Received != "" && cmp.Or(p.Failure, p.Draft.Rejection) != nil
+	isDiverted := (isRejectedDeposit || payment.HasRejectedCredit(p)) && !p.Status().State.Final()
 	if !isDiverted || k.Intake == nil {
 		return ""
 	}
