@@ -29,21 +29,25 @@ func shareDebit(original *Payment, credit string) string {
 	return "return" + strconv.Itoa(slices.IndexFunc(original.Legs, func(l Leg) bool { return l.ID == credit }))
 }
 
-// MayBeUncovered reports whether a debit belongs to a refund, or to a payment from escrow, that has succeeded late and may exceed what
-// was left of its original. The debit would take the money of other payments.
+// MayBeUncovered reports whether a debit belongs to a refund, or to a payment that passes a credit on, that has succeeded late and may
+// exceed what was left of its original. The debit would take the money of other payments.
 func MayBeUncovered(p *Payment, debit string) bool {
 	isExcess := p.ExcessAccepted && IsLateRefund(p)
-	fromEscrow := p.isLateFromEscrow() && p.MustComplete() && !p.covered()
-	return (isExcess || fromEscrow) && !p.Leg(debit).IsReceivable() && Uncovered(p, debit) == 0
+	passesOn := p.passesOnLate() && p.MustComplete() && !p.covered()
+	return (isExcess || passesOn) && !p.Leg(debit).IsReceivable() && Uncovered(p, debit) == 0
 }
 
-func (p *Payment) isLateFromEscrow() bool {
-	return p.History.Reopened > 0 && p.Leg(PayerLeg).Escrow && len(p.Terms.Draws()) > 0
+// passesOnLate reports whether a reopened payment draws on escrow or on its starter. Its payer has not ordered it.
+func (p *Payment) passesOnLate() bool {
+	if p.History.Reopened == 0 || len(p.Terms.Draws()) == 0 {
+		return false
+	}
+	return p.Leg(PayerLeg).Escrow || p.Terms.StartedBy() != ""
 }
 
 // IsUncovered reports whether the tenant has paid some of such a payment, because an account no longer had that money.
 func IsUncovered(p *Payment) bool {
-	if !p.ExcessAccepted && !p.isLateFromEscrow() {
+	if !p.ExcessAccepted && !p.passesOnLate() {
 		return false
 	}
 	return slices.ContainsFunc(Receivables(p), func(l *Leg) bool { return l.Debtor == "" })

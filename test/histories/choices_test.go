@@ -409,9 +409,6 @@ func (w *world) exceptionChoices(it *workItem, m *money) (all []choice) {
 	if p := w.paymentNamed(it.About.TransactionID); p != nil && m != nil {
 		all = w.takeBackChoices(it, p, m)
 	}
-	if it.Cause == "payment.succeeded-late" && m != nil { // The payer of a started payment gets back what it has passed on.
-		all = append(all, w.undoChoices(it, m)...)
-	}
 	for _, p := range filter(w.paymentsOf(m), w.deniesMovement) { // A recall may hide the row that contradicts it.
 		if it.Cause == "rail.return" && !w.isTrue(m) {
 			all = append(all, m.undoChoice(p))

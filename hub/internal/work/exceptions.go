@@ -49,7 +49,7 @@ var ownExceptions = map[string]ownException{
 	contradicted: {
 		"An operator marked a payment as paid, its place denies that, and what is left of it must go back.", isContradictionSettled,
 	},
-	succeededLate:          {"A rail has executed a payment that was cancelled, or whose money has gone elsewhere.", isReturned},
+	succeededLate:          {"A rail has executed a payment that was cancelled.", isReturned},
 	collectedTwice:         {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
 	"payment.start-failed": {"A flow could not pass a payment's money on, so the money is still in the account that was credited.", nil},
 	"batch.row-paid-twice": {"A row of a batch may have been paid twice.", isReturned},
@@ -85,8 +85,6 @@ func exceptionItem(m ops.Inbound) Item {
 			first, err := beforeReturn(s, reportOf(m).ID)
 			return append(first, bookUnnamedReturn(m, s)...), err
 		}
-	case succeededLate:
-		item.further = coverStart
 	case contradicted, creditedTwice:
 		item.further = func(s subject) ([]Candidate, error) { return append(relinkToHolder(s), neverMoved(s)...), nil }
 	}

@@ -314,36 +314,23 @@ func undoDenials(l *lineage.Lineage, id string) (all []Candidate) {
 	return all
 }
 
-// coverStart gives the payer of a started payment that has succeeded late the money which corrections have taken meanwhile.
-func coverStart(m subject) ([]Candidate, error) {
-	draws := m.Payment.Terms.Draws()
-	if m.Payment.Terms.StartedBy() == "" || len(draws) == 0 {
-		return nil, nil
-	}
-	starter, err := m.find(m.Payment.Terms.StartedBy())
-	if starter == nil {
-		return nil, err
-	}
-	return bringBack(starter.Lacking(draws[0]), "Give the payer back what it has passed on"), nil
-}
-
-// coverRefund does the same for a late refund, so that the tenant need not pay it.
+// coverRefund gives the payer of a late refund the money which corrections have taken meanwhile, so that the tenant need not pay it.
 func coverRefund(m subject) ([]Candidate, error) {
 	original, err := m.find(m.Payment.Terms.RefundOf)
 	if original == nil {
 		return nil, err
 	}
-	return bringBack(original.Lacking(*m.Payment.Terms.Refund), "First give the account that refunds the money which was moved from it"), nil
+	return bringBack(original.Lacking(*m.Payment.Terms.Refund)), nil
 }
 
 // bringBack undoes as much of the later moves of a payment's money as its accounts lack.
-func bringBack(lacks map[string]lineage.Lack, label string) (all []Candidate) {
+func bringBack(lacks map[string]lineage.Lack) (all []Candidate) {
 	for _, debit := range slices.Sorted(maps.Keys(lacks)) {
 		for _, holder := range lacks[debit].MovedTo {
 			part := holder.Leg(holder.Credit.ID).Free
 			part.Minor = min(part.Minor, lacks[debit].Amount.Minor)
 			if part.IsPositive() {
-				c := undo(holder.ID(), label)
+				c := undo(holder.ID(), "First give the account that refunds the money which was moved from it")
 				c.Body["amount"] = part.Decimal()
 				all = append(all, c)
 			}

@@ -18,7 +18,6 @@ func (d *delivery) announceReopening(ctx context.Context) error {
 	}
 	return errors.Join(
 		d.safeguards.Reopened(ctx, d.payment), d.announceContradiction(ctx), announceLateSuccess(ctx, d), d.announceSecondCollection(ctx),
-		d.announceUncoveredStart(ctx),
 	)
 }
 
@@ -40,22 +39,6 @@ func announceLateSuccess(ctx context.Context, d *delivery) error {
 	}
 	const reason = "the rail has executed a payment that it had rejected, and that its caller has cancelled. The hub books it. " +
 		"Ask the caller whether the money must go back, and then dismiss this"
-	return d.safeguards.OpenException(ctx, p, messageSucceededLate, reason)
-}
-
-// announceUncoveredStart opens an exception for a started payment that has succeeded late, after other payments have taken the money
-// which it was to pass on. Its payer then pays it from other funds. From escrow, that part becomes a receivable instead.
-func (d *delivery) announceUncoveredStart(ctx context.Context) error {
-	p := d.payment
-	if !p.MustComplete() || p.Terms.StartedBy() == "" || p.Leg(payment.PayerLeg).Escrow || len(p.Terms.Draws()) == 0 {
-		return nil
-	}
-	lacking, err := d.safeguards.Lacking(ctx, p.Terms, payment.PayerLeg)
-	if err != nil || !lacking.IsPositive() {
-		return err
-	}
-	reason := "the rail has executed a payment that it had rejected. It passes on money of the payment " + p.Terms.StartedBy() +
-		", which has gone elsewhere since, so the hub debits its payer's other funds. Give the payer that back or not, and then dismiss this"
 	return d.safeguards.OpenException(ctx, p, messageSucceededLate, reason)
 }
 
