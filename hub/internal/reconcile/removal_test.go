@@ -128,6 +128,14 @@ func TestAWithdrawalUndoesWhatReliedOnTheFile(t *testing.T) {
 		m.decide(m.openBreaks()[0], &contract.Booking{Kind: contract.BookTransfer})
 		expect(t, m.withdraw("wrong", false)+" "+m.standing(), "BREAKS balance-gap 7.00, 1: transfers -7.00")
 	})
+	withBank(t, "a replacement that lacks a currency", false, func(t *testing.T, m *month) {
+		const dollars = "Date,Reference,Details,Amount,Balance,Currency\n2000-01-01,X1,,7,107,USD\n"
+		m.send("both", 1, ofBank, dollars+"2000-01-01,X2,,5,105,EUR\n")
+		corrected := m.send("corrected", 1, ops.StatementOptions{Rail: "bank", Replace: true}, dollars)
+		expect(t, fmt.Sprint(corrected.Result.Warnings),
+			`[the statement "both" has an account or a currency that the file lacks, so it is not replaced: `+
+				"withdraw the run both, and send the file again]")
+	})
 	withBank(t, "a file that repeats its rows", false, func(t *testing.T, m *month) {
 		m.send("first", 1, ofBank, heading+sweep1)
 		m.send("both", 2, ofBank, heading+sweep1+sweep2)

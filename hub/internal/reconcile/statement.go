@@ -354,6 +354,12 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 		r.outcome.changedDays[old.Date] = c.StoredAt
 		return true
 	})
+	for _, old := range r.statements {
+		if declared.Replace && old.Date == c.Date && sharePlace(c, &old) && hasAccountsOf(&old, c) && !hasAccountsOf(c, &old) {
+			r.warn(fmt.Sprintf("the statement %.100q has an account or a currency that the file lacks, so it is not replaced: "+
+				"withdraw the run %s, and send the file again", old.Name, old.Run))
+		}
+	}
 	// A settlement window begins where the one before it ended.
 	for _, old := range r.statements {
 		if sharePlace(c, &old) && follows(c.Summary.Window, old.Summary.Window) {
