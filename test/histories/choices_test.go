@@ -201,7 +201,8 @@ func (w *world) isOnlyRefunded(p *payment) bool {
 
 // isRefundedDenial reports whether a return says wrongly that a payout never moved, and refunds have paid out what was left of that.
 func (w *world) isRefundedDenial(booking *payment) bool {
-	return booking.Kind == "return" && w.deniesMovement(booking) && booking.Refunded.Amount > 0 && w.left(booking) <= 0
+	isRefunded := booking.Refunded.Amount == booking.Amount || booking.Refunded.Amount > 0 && w.left(booking) <= 0
+	return booking.Kind == "return" && w.deniesMovement(booking) && isRefunded
 }
 
 // rowChoices give a row the payment that its money needs. compared is the one that the hub has compared it with, and may be nil.
@@ -230,7 +231,7 @@ func (w *world) rowChoices(it *workItem, row *movement, compared *payment, m *mo
 		}
 		for _, p := range w.paymentsOf(m) { // An operator has recorded that money under an id of its own.
 			amount, _ := row.shown()
-			if p.hasInventedID() && !w.isUnbooked(p) && w.isTrue(m) && !w.hasOwnMovement(p) && p.Amount == abs(amount) {
+			if p.hasInventedID() && !w.isUnbooked(p) && w.isTrue(m) && !w.hasOwnMovement(p) && p.Amount >= abs(amount) {
 				c := match(p)
 				c.record = func() { w.matches[it.About.BreakID] = p.ID }
 				all = append(all, c)

@@ -132,7 +132,10 @@ func (w *world) isRemedy(p *payment) bool {
 	}
 	undoesDecision := func(l leg) bool { return strings.HasSuffix(l.ProviderReference, ":rejection") }
 	isOperatorsReturn := p.Kind == "return" && strings.HasPrefix(p.CreatedBy, "operator:")
-	return p.Kind == "recovery" || w.returnsFee(p) || isOperatorsReturn && slices.ContainsFunc(p.Legs, undoesDecision)
+	deniesCollection := w.takesBack(p) && slices.ContainsFunc(w.rail.operations, func(o *operation) bool {
+		return o.paid == nil && w.transferOf(o) == p.Links.Original
+	})
+	return p.Kind == "recovery" || w.returnsFee(p) || deniesCollection || isOperatorsReturn && slices.ContainsFunc(p.Legs, undoesDecision)
 }
 
 // returnsFee reports whether a payment gives back the fee of a payout that its rail has rejected.

@@ -162,6 +162,8 @@ func (w *world) takeBlindly(open *workItem, o *workOffer, it *item) {
 		m.noteCharge(w.receivableAt(open), shown.Movements[0].From.Account, shown.Movements[0].Amount.Amount)
 	case verb == "reverse":
 		m.reversed = true
+	case o.ID == "correct:position": // Its item has said that the rail lacks the payment.
+		w.read[open.ID] += open.About.TransactionID
 	case o.ID == "book:credit":
 		m.mayCredit["bob"] = true
 		m.creditedAsNew = m.creditedAsNew || shown.warns("may-be-return")
@@ -307,10 +309,10 @@ func (w *world) deniesMovement(booking *payment) bool {
 	return w.deniesArrival(booking) || givesPayoutBack && !w.booksUnpaidMoney(booking)
 }
 
-// isLeftUnmatched reports whether the close of a day lists the row of a dismissed break as open, although it has a payment by now.
+// isLeftUnmatched reports whether the close of a day lists the row of a dismissed break as open. Its money may be true all the same.
 func (w *world) isLeftUnmatched(it *workItem) bool {
 	row := w.rowAt(it)
-	if it.Cause != "missing-in-hub" || row == nil || w.bookingOf(row) == nil {
+	if it.Cause != "missing-in-hub" || row == nil {
 		return false
 	}
 	var shown struct{ OpenItems []struct{ Reference string } }

@@ -123,7 +123,7 @@ func (w *world) draftRetry(row *item, s step) {
 // refundAnyway repeats a refund that an operator has rejected, and that its rail may still pay.
 func (w *world) refundAnyway(earlier *item, s step) {
 	p := w.paymentOf(earlier)
-	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(p.Amount), "despite": p.transfer(), "reason": "a history"}
+	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(w.repeatable(p)), "despite": p.transfer(), "reason": "a history"}
 	if earlier.holder != "" {
 		body["holder"] = earlier.holder
 	}
@@ -189,6 +189,9 @@ func (w *world) uploadOf(rail, day, file string) {
 		content = statementHeader
 	}
 	if content != "" && (file != ifChanged || content != w.uploaded[rail+day]) {
+		if file != "short" && content != statementHeader {
+			w.withdrawWider(rail, day, content)
+		}
 		w.uploaded[rail+day] = content
 		body["statement"] = object{"rail": rail, "content": []byte(content), "replace": file != ""}
 	}
@@ -204,10 +207,12 @@ func (w *world) uploadOf(rail, day, file string) {
 		return run.State != "RUNNING"
 	})
 	if body["statement"] != nil {
-		w.statements = append(w.statements, statementFile{run.ID, rail, day})
+		w.statements = append(w.statements, statementFile{run.ID, run.ID, rail, day, content})
 	}
 	if run.Held != nil { // it replaces a statement with open breaks
-		if run.Error = w.hub.act("/reconciliations/"+run.ID+"/accept", object{}); run.Error == "" {
+		accepted, refusal := w.hub.request("/reconciliations/"+run.ID+"/accept", object{})
+		if run.Error = refusal + accepted.problem(); run.Error == "" {
+			w.statements[len(w.statements)-1].storedBy = "accepted-" + accepted.Action.ID
 			return
 		}
 	}
@@ -216,8 +221,40 @@ func (w *world) uploadOf(rail, day, file string) {
 	}
 }
 
-// statementFile names an uploaded statement by the run that has read it.
-type statementFile struct{ run, rail, day string }
+// repeatable is the amount of a rejected refund, or what is left of its original if the rail has paid other refunds late.
+func (w *world) repeatable(refund *payment) cents {
+	original := w.paymentNamed(refund.Links.Original)
+	left := original.Amount
+	for _, other := range w.payments {
+		isSibling := other.Kind == "refund" && other.ID != refund.ID && other.Links.Original == refund.Links.Original
+		if isSibling && other.State == inDoubt && w.hasOwnMovement(other) {
+			left -= other.Amount
+		}
+	}
+	if left == original.Amount || left <= 0 {
+		return refund.Amount
+	}
+	return min(refund.Amount, left)
+}
+
+// statementFile names an uploaded statement by the run that has read it. Another run stores one that was held.
+type statementFile struct{ run, storedBy, rail, day, content string }
+
+// withdrawWider takes a day's statements out, last first, if one has a currency that their new version lacks. That would not replace it.
+func (w *world) withdrawWider(rail, day, content string) {
+	isOfDay := func(s statementFile) bool { return s.rail == rail && s.day == day }
+	isWider := func(s statementFile) bool {
+		isLost := func(currency string) bool { return strings.Contains(s.content, currency) && !strings.Contains(content, currency) }
+		return isOfDay(s) && (isLost(",USD") || isLost(",EUR"))
+	}
+	if !slices.ContainsFunc(w.statements, isWider) {
+		return
+	}
+	for _, s := range slices.Backward(filter(w.statements, isOfDay)) {
+		w.hub.act("/reconciliations/"+s.storedBy+"/withdraw", object{}) // It may be replaced already.
+	}
+	w.statements = slices.DeleteFunc(w.statements, isOfDay)
+}
 
 // withdraw takes the latest statement out by mistake. The next upload of its day sends it again.
 func (w *world) withdraw(step) {

@@ -283,6 +283,8 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	testFaults(t, kept("payouts-fee-in-suspense"), fault{paidTwice, settled(moves("p1", "ann", suspense, 1)), judgesMoney("p1")})
 	forgetsItems := settled(func(w *world) { clear(w.read) })
 	testFaults(t, kept("former-rail-pays-a-failed-over-payout"), fault{"no item has named the payments", forgetsItems, judgesMoney("p1")})
+	testFaults(t, kept("quiet-collection-that-is-corrected-to-the-position"),
+		fault{"no item has named the payments", forgetsItems, judgesPayment("c2", (*world).judgeOperations)})
 	staysBooked := settled(rewrites("/v1/payments", `"matched"`, `"booked"`))
 	testFaults(t, kept("return-after-one-that-was-taken-back"), fault{"taken back reads as booked", staysBooked, (*world).judgeViews})
 	refundsUndismissed := func(w *world) {
