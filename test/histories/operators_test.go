@@ -123,7 +123,8 @@ func (w *world) draftRetry(row *item, s step) {
 // refundAnyway repeats a refund that an operator has rejected, and that its rail may still pay.
 func (w *world) refundAnyway(earlier *item, s step) {
 	p := w.paymentOf(earlier)
-	path, body := "/transfers/"+p.Links.Original+"/refund", object{"amount": usd(w.repeatable(p)), "despite": p.transfer(), "reason": "a history"}
+	path := "/transfers/" + p.Links.Original + "/refund"
+	body := object{"amount": usd(w.repeatable(p)), "despite": p.transfer(), "reason": "a history"}
 	if earlier.holder != "" {
 		body["holder"] = earlier.holder
 	}
@@ -244,7 +245,9 @@ type statementFile struct{ run, storedBy, rail, day, content string }
 func (w *world) withdrawWider(rail, day, content string) {
 	isOfDay := func(s statementFile) bool { return s.rail == rail && s.day == day }
 	isWider := func(s statementFile) bool {
-		isLost := func(currency string) bool { return strings.Contains(s.content, currency) && !strings.Contains(content, currency) }
+		isLost := func(currency string) bool {
+			return strings.Contains(s.content, currency) && !strings.Contains(content, currency)
+		}
 		return isOfDay(s) && (isLost(",USD") || isLost(",EUR"))
 	}
 	if !slices.ContainsFunc(w.statements, isWider) {

@@ -224,22 +224,22 @@ func TestPlantedBugsTripTheChecksOfMoneyAndRequests(t *testing.T) {
 	}...)
 }
 
+func kept(name string) string {
+	script, err := os.ReadFile("testdata/" + name + ".history")
+	must(err)
+	return string(script)
+}
+
+func settled(then func(*world)) func(*world) {
+	return func(w *world) {
+		w.settle()
+		then(w)
+	}
+}
+
 // Each bug goes just beyond what the judge allows in a kept history.
 func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 	testkit.Integration(t)
-	kept := func(name string) string {
-		script, err := os.ReadFile("testdata/" + name + ".history")
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(script)
-	}
-	settled := func(then func(*world)) func(*world) {
-		return func(w *world) {
-			w.settle()
-			then(w)
-		}
-	}
 	testFaults(t, kept("refund-of-a-cancelled-collection"),
 		fault{"no item has named the payments", settled(func(w *world) { clear(w.read) }), judgesMoney("c1")})
 	testFaults(t, kept("corrected-return-of-a-frozen-payer"), fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
