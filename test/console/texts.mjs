@@ -30,7 +30,7 @@ const cases = [
   ['breaks missing-in-hub', '75.00', { ...day, variant: 'in', report: 'Deposit' }, '!book:credit book:match book:transfer'],
   ['breaks missing-in-hub', '-2.50', { ...day, variant: 'out', report: 'Monthly charge' }, 'book:charge book:return book:write-off'],
   ['breaks missing-in-hub', '9.00', { ...day, place: 'greenbank', variant: 'books', account: 'green-1' }, 'settle:dismiss'],
-  ['breaks missing-in-statement', '240.00', { ...day, ...parties, recorded: usd('240.00') }, '!settle-difference decide:rejected'],
+  ['breaks missing-in-statement', '240.00', { ...day, ...parties, recorded: usd('240.00') }, 'settle-difference decide:rejected'],
   ['breaks missing-in-books', '240.00', { ...day, ...parties, place: 'greenbank', recorded: usd('240.00') }, 'settle:compensate settle:refund'],
   ['breaks different-amount', '204.00', { ...day, ...parties, variant: 'statement', recorded: usd('240.00') }, '!settle-difference book:charge'],
   ['breaks stale-hold', '240.00', { ...day, place: 'greenbank', account: 'green-5' }, 'settle:dismiss'],

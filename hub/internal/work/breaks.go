@@ -47,7 +47,11 @@ func breakItem(c ops.BreakCase) Item {
 		item.About.TransactionID = b.TransactionID
 	}
 	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
-	item.favour("reverse-booking", "settle-difference")
+	item.favour("reverse-booking")
+	// Only a row is evidence of what the rail has moved. A missing one may be late or unmatched, and the money paid all the same.
+	if b.Kind == ops.BreakDifferentAmount {
+		item.favour("settle-difference")
+	}
 	if b.Kind == ops.BreakMissingInHub && b.Item != nil && len(b.Item.Bookings) > 0 && slices.Contains(evident, b.Item.Bookings[0]) {
 		item.favour("book:" + string(b.Item.Bookings[0]))
 	}
