@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/directory"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // The parts of a payee that a directory has given. No entrance has a name of its own for them.
@@ -28,6 +29,25 @@ func CheckDirectory(ctx context.Context, d directory.Directory) error {
 		return &UnsupportedError{Reason: err.Error()}
 	}
 	return err
+}
+
+// AuthorizeScope returns a [*ForbiddenError] unless a caller may use a scope. accounts are as in [Envelope]. The scope selects the
+// register that the directory reads, and the caller learns who is enrolled there, even if nothing is paid.
+func (s *Service) AuthorizeScope(scope directory.Scope, accounts []string) error {
+	if len(accounts) == 0 {
+		return nil
+	}
+	d := s.Directories[scope.Tenant]
+	payer := d.PayerOf(scope.Program)
+	mayPay := payer.ID != "" && public.Viewer{Accounts: accounts}.Covers(payer)
+	if scope.Program != "" && !mayPay {
+		return &ForbiddenError{Field: FieldProgram, Problem: "has no account among those that this key is limited to"}
+	}
+	// Dropping the value instead could resolve an id in another register, and so pay another person.
+	if scope.Registrar != "" && d.HasBeneficiaries(scope.Program) {
+		return &ForbiddenError{Field: FieldRegistrar, Problem: "must be absent, because this key is limited to accounts"}
+	}
+	return nil
 }
 
 // Resolve returns the payees of the beneficiaries that a tenant's directory knows. If that fails, the error is an [*UnavailableError].
@@ -57,6 +77,8 @@ func (s *Service) namesIn(o Order) (names contract.ResolvedFrom) {
 
 // resolved returns an admissible order with the parties that its names stand for.
 func (s *Service) resolved(ctx context.Context, o Order) (Order, error) {
+	scope := directory.Scope{Tenant: o.Tenant.ID, Program: o.Program, Registrar: o.Registrar}
+	o.Rejection = cmp.Or(o.Rejection, s.AuthorizeScope(scope, o.Accounts))
 	names, d := s.namesIn(o), s.Directories[o.Tenant.ID]
 	if names.Program != "" {
 		payer := d.PayerOf(names.Program)
@@ -74,7 +96,7 @@ func (s *Service) resolved(ctx context.Context, o Order) (Order, error) {
 		return o, nil
 	}
 	name := directory.Name{Type: names.Beneficiary.Type, ID: names.Beneficiary.ID}
-	found, err := s.Resolve(ctx, directory.Scope{Tenant: o.Tenant.ID, Program: o.Program, Registrar: o.Registrar}, []directory.Name{name})
+	found, err := s.Resolve(ctx, scope, []directory.Name{name})
 	if err != nil {
 		return o, err
 	}

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -39,6 +40,8 @@ const (
 	FieldStartBy          Field = "startBy"
 	FieldVia              Field = "via"
 	FieldCallback         Field = "callback"
+	FieldProgram          Field = "program"
+	FieldRegistrar        Field = "registeringInstitution"
 )
 
 // Fault is the kind of a [Violation].
@@ -111,11 +114,15 @@ func (e *InvalidError) Error() string {
 }
 
 // ForbiddenError means that the caller is limited to other accounts.
-type ForbiddenError struct{ Field Field }
+type ForbiddenError struct {
+	Field Field
+	// Problem continues a sentence that begins with the field. It is empty if the field is a party.
+	Problem string
+}
 
 // Error implements error.
 func (e *ForbiddenError) Error() string {
-	return string(e.Field) + " is not one of the caller's accounts"
+	return string(e.Field) + " " + cmp.Or(e.Problem, "is not one of the caller's accounts")
 }
 
 // ConflictError means that an order contradicts an earlier payment.

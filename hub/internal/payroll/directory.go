@@ -65,9 +65,12 @@ func (s *Service) resolve(ctx context.Context, owner tenant.Tenant, order contra
 		return r, ErrTooManyRows
 	}
 	var err error
-	scope := directory.Scope{Tenant: owner.ID, Program: order.Program, Registrar: order.Institution}
-	r.payees, err = s.deps.Orders.Resolve(ctx, scope, list.names)
+	r.payees, err = s.deps.Orders.Resolve(ctx, scopeOf(owner.ID, order), list.names)
 	return r, err
+}
+
+func scopeOf(tenantID string, order contract.BatchOrder) directory.Scope {
+	return directory.Scope{Tenant: tenantID, Program: order.Program, Registrar: order.Institution}
 }
 
 func (r resolution) payer() contract.Party { return r.directory.PayerOf(r.program) }

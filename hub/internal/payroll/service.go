@@ -71,6 +71,7 @@ type Accepted struct {
 // The same key with the same file names the same batch.
 func (s *Service) Accept(ctx context.Context, r Request) (Accepted, error) {
 	r.Order = s.completeOrder(r.Tenant.ID, r.Order, r.File)
+	r.Rejection = cmp.Or(r.Rejection, s.deps.Orders.AuthorizeScope(scopeOf(r.Tenant.ID, r.Order), r.Accounts))
 	var resolved resolution
 	if r.Rejection == nil {
 		if s.hasBeneficiaries(r.Tenant.ID, r.Order) { // A repeat must not depend on the directory.

@@ -165,6 +165,9 @@ func problemOf(err error) error {
 		return rest.InvalidFields(all)
 	}
 	if forbidden, ok := errors.AsType[*intake.ForbiddenError](err); ok {
+		if forbidden.Problem != "" {
+			return rest.Errorf(rest.Forbidden, "%s %s", fieldName(forbidden.Field), forbidden.Problem)
+		}
 		return forbiddenAccount(fieldName(forbidden.Field))
 	}
 	var p *rest.Problem
