@@ -163,11 +163,13 @@ func withoutAddress(err error) error {
 
 // judge makes an outcome of an answer.
 func (c *caller) judge(in Request, r *nethttp.Request, response *nethttp.Response) sdk.MaybeUnknown[Response] {
-	if after, err, refused := limit.Refused(response, time.Now()); refused {
-		return sdk.NotSentFor[Response](err, after)
-	}
 	out, err := read(response)
 	status := response.StatusCode
+	code, details := strconv.Itoa(status), map[string]Response{"response": out}
+	failure := func(cause error) error { return &sdk.Failure{Code: code, Details: details, Cause: cause} }
+	if after, cause, refused := limit.Refused(response, time.Now()); refused {
+		return sdk.NotSentFor[Response](failure(cause), after)
+	}
 	switch {
 	case err != nil:
 		return notAnswered(in, fmt.Errorf("the body of the %d response was cut off", status))
@@ -175,12 +177,12 @@ func (c *caller) judge(in Request, r *nethttp.Request, response *nethttp.Respons
 		return sdk.Done(out)
 	case status == nethttp.StatusUnauthorized && in.Authentication.Type == "oauth-client-credentials-flow":
 		c.tokens.forget(in.Authentication, r)
-		return sdk.NotSent[Response](errors.New("the service rejected the token (401)"))
+		return sdk.NotSent[Response](failure(errors.New("the service rejected the token (401)")))
 	case status >= 500 || status == nethttp.StatusRequestTimeout || status == nethttp.StatusTooEarly:
-		return notAnswered(in, fmt.Errorf("the service responded %d", status))
+		return notAnswered(in, failure(fmt.Errorf("the service responded %d", status)))
 	}
 	return sdk.RejectedWith[Response](sdk.Rejection{
-		Code: strconv.Itoa(status), Message: "the service responded " + response.Status, Variables: out,
+		Code: code, Message: "the service responded " + response.Status, Variables: out, Details: details,
 	})
 }
 

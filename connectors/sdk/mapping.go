@@ -66,15 +66,16 @@ func (m mapping) apply(v verdict, retries int32) verdict {
 	if v.kind == kindPending || v.kind == kindNotSent && v.marker.Unresolved {
 		return v
 	}
+	result := v
+	if v.kind == kindDone {
+		result = m.mapResult(v)
+	}
 	if m.errors != nil {
-		if changed, mapped := m.mapError(v, retries); mapped {
+		if changed, mapped := m.mapError(v, errorExpressionScope(v, result, retries), retries); mapped {
 			return changed
 		}
 	}
-	if v.kind != kindDone {
-		return v
-	}
-	return m.mapResult(v)
+	return result
 }
 
 // mapResult makes the variables of an answer.
@@ -104,11 +105,7 @@ func (m mapping) mapResult(v verdict) verdict {
 }
 
 // mapError asks the errorExpression; mapped is false when it has nothing to say.
-func (m mapping) mapError(v verdict, retries int32) (out verdict, mapped bool) {
-	scope := answerScope(v.variables)
-	if v.kind != kindDone {
-		scope = errorScope(v)
-	}
+func (m mapping) mapError(v verdict, scope scope, retries int32) (out verdict, mapped bool) {
 	text, err := evaluate(m.errors, scope)
 	if err != nil {
 		return fatal(fmt.Errorf("header %s: %w", HeaderErrorExpression, err)), true
@@ -180,7 +177,23 @@ func answerScope(answer string) scope {
 	return s
 }
 
-func errorScope(v verdict) scope {
+// errorExpressionScope is what an errorExpression reads: the error, or else the handler's output and the variables that the task
+// makes of it (result). The output's own fields hide variables of the same names, as they do in Camunda's runtime.
+func errorExpressionScope(v, result verdict, retries int32) scope {
+	s := scope{names: map[string]feel.Value{}, fields: map[string]json.RawMessage{}}
+	if v.kind == kindDone {
+		s.names["response"] = feel.FromValidJSON([]byte(orEmpty(v.variables)))
+		s.fields = mergeObjects(result.variables, v.variables)
+	} else {
+		s.names["error"] = errorValue(v)
+	}
+	if _, taken := s.fields["job"]; !taken {
+		s.fields["job"] = fmt.Appendf(nil, `{"retries":%d}`, retries)
+	}
+	return s
+}
+
+func errorValue(v verdict) feel.Value {
 	message := []rune(v.message)
 	message = message[:min(len(message), maxErrorText)]
 	entries := []feel.Entry{
@@ -188,10 +201,20 @@ func errorScope(v verdict) scope {
 		{Key: "code", Value: feel.String(v.code)},
 		{Key: "message", Value: feel.String(string(message))},
 	}
-	if v.variables != "" {
-		entries = append(entries, feel.Entry{Key: "variables", Value: feel.FromValidJSON([]byte(v.variables))})
+	if v.variables != "" || v.details != "" {
+		variables, _ := json.Marshal(mergeObjects(v.details, v.variables)) // valid JSON always marshals
+		entries = append(entries, feel.Entry{Key: "variables", Value: feel.FromValidJSON(variables)})
 	}
-	return scope{names: map[string]feel.Value{"error": feel.NewContext(entries...)}}
+	return feel.NewContext(entries...)
+}
+
+// mergeObjects returns the members of JSON objects, of which the later ones win. An empty string has none.
+func mergeObjects(objects ...string) map[string]json.RawMessage {
+	members := map[string]json.RawMessage{}
+	for _, text := range objects {
+		_ = json.Unmarshal([]byte(orEmpty(text)), &members) // a verdict holds only valid objects
+	}
+	return members
 }
 
 func orEmpty(text string) string {

@@ -65,7 +65,21 @@ type Rejection struct {
 	Code      string // of the BPMN error
 	Message   string // for a person; no personal data
 	Variables any    // a JSON object, or nil; set where the error is caught
+	Details   any    // a JSON object, or nil; only an errorExpression reads it, in error.variables
 }
+
+// Failure is an error for [NotSent] that a task's errorExpression can examine.
+type Failure struct {
+	Code    string // error.code
+	Details any    // error.variables: a JSON object, or nil
+	Cause   error  // error.message
+}
+
+// Error returns the message of the cause.
+func (f *Failure) Error() string { return orNil(f.Cause).Error() }
+
+// Unwrap returns the cause.
+func (f *Failure) Unwrap() error { return f.Cause }
 
 // Busy is why something was not sent although nothing failed: a limit of ours, or of the target (429). A job that is
 // [NotSent] for it waits without losing a retry.

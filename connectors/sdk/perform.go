@@ -18,7 +18,8 @@ import (
 type verdict struct {
 	kind      kind
 	variables string        // done: the answer; rejected, notSent: of the error; JSON object or empty
-	code      string        // rejected
+	details   string        // rejected, notSent: more of error.variables, for an errorExpression; JSON object or empty
+	code      string        // rejected, notSent
 	message   string        // anything but done
 	after     time.Duration // notSent
 	marker    marker        // notSent
@@ -34,6 +35,16 @@ func (v verdict) outcome() string {
 		return kindUnknown.String()
 	}
 	return v.kind.String()
+}
+
+// describe adds an error's code and details.
+func (v verdict) describe(code string, details any) verdict {
+	text, err := object(details)
+	if err != nil {
+		return fatal(err)
+	}
+	v.code, v.details = code, text
+	return v
 }
 
 // performer does one job.
@@ -164,7 +175,7 @@ func (p performer) judge(o result[any], before marker) verdict {
 		if err != nil {
 			return fatal(err)
 		}
-		return verdict{kind: kindRejected, code: o.rejection.Code, message: o.rejection.Message, variables: text}
+		return verdict{kind: kindRejected, message: o.rejection.Message, variables: text}.describe(o.rejection.Code, o.rejection.Details)
 	case kindPending:
 		v := done(o.out)
 		if v.kind == kindDone {
@@ -172,6 +183,9 @@ func (p performer) judge(o result[any], before marker) verdict {
 		}
 		return v
 	case kindNotSent:
+		if failure := (*Failure)(nil); errors.As(o.err, &failure) {
+			return p.again(o, before, false).describe(failure.Code, failure.Details)
+		}
 		return p.again(o, before, false)
 	case kindUnknown:
 		if p.onUnknown != nil {
