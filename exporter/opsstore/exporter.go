@@ -1,4 +1,4 @@
-// Package opsstore projects records into the operations store (hub/ops). It gathers what records
+// Package opsstore projects records into the operations store (internal/ops). It gathers what records
 // change in memory, so that what comes and goes between two flushes (a job, a message) never
 // reaches the disk, and writes it with the position of the last record in one transaction: a
 // record that comes a second time after a crash, or from another node, changes nothing.

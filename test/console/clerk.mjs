@@ -13,7 +13,7 @@ export function clerk() {
   test('every code of the hub has a text', () => {
     const read = path => readFileSync(new URL('../../' + path, import.meta.url), 'utf8');
     const sources = ['codes', 'hooks', 'request', 'steps'].map(name => `flows/contract/${name}.go`)
-      .concat('internal/payment/status.go', 'internal/payment/claim.go', 'internal/payment/restore.go', 'hub/ops/transfer_summary.go');
+      .concat('internal/payment/status.go', 'internal/payment/claim.go', 'internal/payment/restore.go', 'internal/ops/transfer_summary.go');
     const codes = [...sources.map(read).join().matchAll(/(?:\bCode|\bdoubt\w+) += "([A-Z_]+)"/g)].map(match => match[1]);
     const texts = read('hub/console/web/src/texts/reasons.ts');
     assert.ok(codes.length > 40);

@@ -48,7 +48,7 @@ var phaseOf = map[string]phase{
 	"engine/storage.(*Store).flushLocked":        stateFlush,
 	"engine/raftlog.(*Log).writeGroup":           logCommit,
 	"adapters/ams/ledger.(*writer).commit":       ledgerCommit,
-	"hub/ops.(*Store).Apply":                     storeWrite,
+	"internal/ops.(*Store).Apply":                storeWrite,
 }
 
 // anatomy is the program's functions by address: what makes sense of a stopped process's stacks.

@@ -23,7 +23,7 @@ var (
 		`internal/payment`, `test/(bench|clients|dist|docs|gate|histories|keycloak|node|production|years)`)
 	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
 	// scenarios through the same code, and `make torture` runs these packages with the race detector.
-	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|ops|internal/(backoffice|reconcile))`,
+	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|internal/(backoffice|reconcile))`, `internal/ops`,
 		`hub/internal/(cli|payments/executor|authoring/scenario)`, `test/(badday|payments|shipped)`)
 	// processes starts real programs and servers.
 	processes = anyPackage(`internal/sim/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)

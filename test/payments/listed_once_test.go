@@ -6,7 +6,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // The operations store lists every instance with a transaction id as a payment, unless it knows the process.

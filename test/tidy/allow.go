@@ -15,7 +15,7 @@ type Allowance struct {
 var Allowed = []Allowance{
 	{"type-size", "hub/tenant.Tenant", "its released fields cannot be grouped, and callers set them by name"},
 	{"type-size", "adapters/mojaloop.Options", "its 20 released fields cannot be grouped, and callers set them by name"},
-	{"type-size", "hub/ops.Transfer", "its released fields cannot be grouped, and callers read them by name"},
+	{"type-size", "internal/ops.Transfer", "its released fields cannot be grouped, and callers read them by name"},
 	{"type-size", "engine/record.Job", "the members of Zeebe's record, which are exported flat"},
 	{"type-size", "engine/record.UserTask", "the members of Zeebe's record, which are exported flat"},
 }

@@ -67,17 +67,28 @@ func checkLegacyFiles(h *House) (found []Offence) {
 	return found
 }
 
-// checkForwarding keeps hub/operations for outside programs, so that none of the hub's own code comes to depend on it again.
+// forwarding lists the released packages that only forward, each with its replacement and the released packages that may still name it.
+var forwarding = []struct {
+	path, replacement string
+	users             []string
+}{
+	{"hub/operations", "hub/internal/backoffice", nil},
+	{"hub/ops", "internal/ops", []string{"exporter/opsstore", "hub/operations", "hub/ops/enginequery"}},
+}
+
+// checkForwarding keeps those packages for outside programs, so that none of the hub's own code comes to depend on them again.
 func checkForwarding(h *House) (found []Offence) {
-	for _, p := range h.Packages {
-		if within(p.Path, "test") {
-			continue
-		}
-		for _, f := range p.Files {
-			for _, spec := range f.Syntax.Imports {
-				if spec.Path.Value == strconv.Quote(module+"/hub/operations") {
+	for _, facade := range forwarding {
+		importsFacade := func(spec *ast.ImportSpec) bool { return spec.Path.Value == strconv.Quote(module+"/"+facade.path) }
+		for _, p := range h.Packages {
+			if within(p.Path, "test") || slices.Contains(facade.users, p.Path) {
+				continue
+			}
+			for _, f := range p.Files {
+				if i := slices.IndexFunc(f.Syntax.Imports, importsFacade); i >= 0 {
 					found = append(found, Offence{
-						Where: h.at(spec.Pos()), Name: f.Path, What: "imports hub/operations, which only forwards: use hub/internal/backoffice",
+						Where: h.at(f.Syntax.Imports[i].Pos()), Name: f.Path,
+						What: fmt.Sprintf("imports %s, which only forwards: use %s", facade.path, facade.replacement),
 					})
 				}
 			}

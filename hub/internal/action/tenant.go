@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // assignTenant records the tenant that all of an action belongs to, and checks that the caller may act for it.

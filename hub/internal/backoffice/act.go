@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // headerCorrelation is the caller's own id of a request: a repeat with it acts once.

@@ -2,8 +2,8 @@ package backoffice
 
 import (
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // listActions serves GET /api/v1/actions: what operators did, and what waits for a second person.

@@ -7,8 +7,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/action/admin"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/hub/internal/webhook"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // adminAPI lists the versions of the tenants' settings, and what payment clients have set up.

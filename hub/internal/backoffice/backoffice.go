@@ -28,7 +28,7 @@ import (
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/webhook"
 	"github.com/payhub/payhub/hub/internal/work"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/mask"
 )

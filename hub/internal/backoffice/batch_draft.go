@@ -14,8 +14,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payroll"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 

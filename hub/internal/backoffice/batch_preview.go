@@ -12,9 +12,9 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -189,7 +189,7 @@ func (a *payrollAPI) failedRows(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	disputed, err := opsmoney.Of(a.store).Disputed(r.Context(), s.PayerFSP)
+	disputed, err := ops.Disputed(r.Context(), a.store, s.PayerFSP)
 	if err != nil {
 		return nil, err
 	}

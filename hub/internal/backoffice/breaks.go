@@ -5,7 +5,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/breaks"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // breakAPI lists the breaks that reconciliations have found, and the rules that book them.

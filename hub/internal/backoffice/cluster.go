@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Cluster is the engine as it is now: its nodes, who leads which partition, how far exporters are, and what that means.

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/action/breaks"
 	"github.com/payhub/payhub/hub/internal/dayclose"
 	"github.com/payhub/payhub/hub/internal/sheet"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // dayLine is a day in a list.

@@ -4,7 +4,7 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // DefinitionDetail is a process definition with what happens at its elements. Its model is at …/xml.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Bounds of listeners to events.

@@ -1,7 +1,7 @@
 package backoffice
 
 import (
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // listIncidents serves GET /api/v1/incidents.

@@ -3,7 +3,7 @@ package backoffice
 import (
 	"errors"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // paymentOfInstance serves GET /api/v1/instances/{key}/payment: the payment that an instance runs or was called for, if there is one.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // InstanceDetail is an instance with what it waits for.

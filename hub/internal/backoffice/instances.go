@@ -1,7 +1,7 @@
 package backoffice
 
 import (
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // instanceAPI shows process instances with their definitions, jobs, incidents, timers and messages.

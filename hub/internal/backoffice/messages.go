@@ -1,7 +1,7 @@
 package backoffice
 
 import (
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // listMessages serves GET /api/v1/messages: those that are kept for somebody to come.

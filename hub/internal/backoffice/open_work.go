@@ -13,8 +13,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/dayclose"
 	"github.com/payhub/payhub/hub/internal/work"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // WorkList is a page of the list of work.

@@ -3,7 +3,7 @@ package backoffice
 import (
 	"cmp"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // overview serves GET /api/v1/overview: how things are at a glance, and the volumes of a period.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // maxParameter bounds what is searched for, in bytes.

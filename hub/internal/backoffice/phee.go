@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // headersTenant name the institution that a caller in the form of Payment Hub EE speaks for, in both of its spellings.

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/hub/internal/action/payments"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // pheeTask is one event of an instance, as Payment Hub EE shows it.

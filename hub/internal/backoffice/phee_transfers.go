@@ -3,7 +3,7 @@ package backoffice
 import (
 	"net/http"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // pheeAPI serves payments in the form of Payment Hub EE's operations-app.

@@ -3,7 +3,7 @@ package backoffice
 import (
 	"context"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // businessKeys serves GET /api/v1/variables and /api/v1/tasks of Payment Hub EE: a list for each instance that a business key,

@@ -9,7 +9,7 @@ import (
 	placeactions "github.com/payhub/payhub/hub/internal/action/places"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 

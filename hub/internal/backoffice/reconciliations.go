@@ -13,8 +13,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/breaks"
 	"github.com/payhub/payhub/hub/internal/reconcile"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // MaxStatement is the size limit of a statement file, in bytes.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Restriction is a route that the caller may not use, or only for some tenants.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // search serves GET /api/v1/search?q=…: anything that an operator has in hand.

@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	placeactions "github.com/payhub/payhub/hub/internal/action/places"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // SubmissionFile is the file of a submission.

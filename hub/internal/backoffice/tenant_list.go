@@ -2,7 +2,7 @@ package backoffice
 
 import (
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // tenantLine is a tenant in a list. Ledger reports that this node has its built-in ledger.

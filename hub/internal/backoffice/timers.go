@@ -1,7 +1,7 @@
 package backoffice
 
 import (
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // listTimers serves GET /api/v1/timers: those that have not gone off, the next one first.

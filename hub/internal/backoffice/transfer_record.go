@@ -13,8 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -158,7 +157,7 @@ func (a *transferAPI) addBalance(ctx context.Context, record *paymentRecord, t o
 		record.addBalanceWithoutLegs(t)
 		return nil
 	}
-	l, err := opsmoney.Of(a.store).Lineage(ctx, t.Payment)
+	l, err := ops.LineageOf(ctx, a.store, t.Payment)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/hub/internal/action/instances"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -6,8 +6,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -52,7 +51,7 @@ func noteTakenBack(ctx context.Context, store *ops.Store, transfers []*ops.Trans
 	for _, t := range transfers {
 		bookings = append(bookings, bookingsOfPayout(t)...)
 	}
-	corrected, err := opsmoney.Of(store).Corrected(ctx, bookings)
+	corrected, err := ops.CorrectedAmong(ctx, store, bookings)
 	if err != nil {
 		return err
 	}
@@ -60,7 +59,7 @@ func noteTakenBack(ctx context.Context, store *ops.Store, transfers []*ops.Trans
 		if !slices.ContainsFunc(bookingsOfPayout(t), func(id string) bool { return corrected[id] }) {
 			continue
 		}
-		l, err := opsmoney.Of(store).Lineage(ctx, t.Payment)
+		l, err := ops.LineageOf(ctx, store, t.Payment)
 		if err != nil {
 			return err
 		}
@@ -92,7 +91,7 @@ func refundedOf(ctx context.Context, store *ops.Store, t ops.Transfer) (string, 
 	if t.Payment == nil {
 		return refundedWithoutLegs(ctx, store, t)
 	}
-	l, err := opsmoney.Of(store).Lineage(ctx, t.Payment)
+	l, err := ops.LineageOf(ctx, store, t.Payment)
 	if err != nil {
 		return "", err
 	}

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"github.com/payhub/payhub/hub/internal/cli/actiontext"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/spf13/cobra"
 )
 

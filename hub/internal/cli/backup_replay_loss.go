@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // compareWithStore names the partitions of which the operations store has more than the archive may lose. The archive alone does not

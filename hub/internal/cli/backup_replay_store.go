@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/retry"
 )

@@ -15,7 +15,7 @@ import (
 
 	"github.com/payhub/payhub/flows"
 	models "github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 func flowVersionsCommand(a *app) *cobra.Command {

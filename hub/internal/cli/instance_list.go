@@ -3,7 +3,7 @@ package cli
 import (
 	"fmt"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/spf13/cobra"
 )
 

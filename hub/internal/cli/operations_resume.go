@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit/verify"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // seams are the points, by partition, at which a stream continues an earlier copy of the operations store.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/exporter/file"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // lead has a node export records into its own folder, where it keeps ten seconds of them.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/hub/internal/recovery"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const rewindName = "operations rewind"

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/spf13/cobra"
 )
 

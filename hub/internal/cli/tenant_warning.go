@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // mayBeOfUnknownTenant reports whether an error is a 404 of the operations API. The other APIs reject an unknown tenant.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/engine/bpmn"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/spf13/cobra"
 )
 

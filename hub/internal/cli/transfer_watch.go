@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // transferWatch follows a payment and prints its way.

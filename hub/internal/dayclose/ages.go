@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // AgeBand is what a tenant is owed in one currency for receivables of one range of ages.

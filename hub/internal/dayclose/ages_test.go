@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 func TestReceivablesAreGroupedByAge(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Figures are what is signed.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Account names an account at a provider. Key is an [ops.StatementAccount.Key].

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Cursor is a place in the feed, by partition. A partition that it lacks is read from the beginning.

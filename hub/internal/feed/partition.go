@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // resumeOverlap covers a restored cluster whose clock is behind the old one's.

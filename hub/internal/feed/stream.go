@@ -3,7 +3,7 @@ package feed
 import (
 	"context"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const blocksPerQuery = 16

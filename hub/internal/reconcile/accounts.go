@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/statement"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // selectsAccount reports whether the declared account is one of several in a file. Otherwise it is the name of the file's only account.

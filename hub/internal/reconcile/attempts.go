@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
 )
 

@@ -13,9 +13,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
 )
 
@@ -233,7 +232,7 @@ func (c Credit) isSettled(ctx context.Context, t *ops.PaymentRecord, p payment) 
 	if !p.HasLegs {
 		return false, nil
 	}
-	l, err := opsmoney.Of(c.service.store).Lineage(ctx, t.Payment)
+	l, err := ops.LineageOf(ctx, c.service.store, t.Payment)
 	if err != nil {
 		return false, err
 	}

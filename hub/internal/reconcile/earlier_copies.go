@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // namedRow identifies a movement by one of its references.

@@ -9,8 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const (
@@ -109,7 +108,7 @@ func (h storedHistory) Find(ctx context.Context, ids []string) ([]ops.BreakCase,
 }
 
 func (h storedHistory) TimedHolds(ctx context.Context) (map[int64]bool, error) {
-	return opsmoney.Of(h.store).TimedHolds(ctx)
+	return ops.TimedHolds(ctx, h.store)
 }
 
 func (h storedHistory) EachInSuspense(ctx context.Context, tenant string, visit func(ops.Suspense)) error {

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // heldError stops a run until an operator has decided. Nothing of its statement is stored, not even a layout.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const typedColumns = "Date,Reference,Type,Debit,Credit\n"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // legacyDifference returns the part of a break's id by which releases up to data format 6 told a row's differences apart. p may be nil.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/statement"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // oneBreak is a history with one stored break.

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // transferredAmount returns what a payment sent to the scheme if that is not its own amount, or else the zero amount.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/statement"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // typeLimits has the largest decimal amount that a row's type explains, by kind and currency. Without any, a type explains every amount.

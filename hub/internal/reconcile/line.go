@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"github.com/payhub/payhub/hub/internal/statement"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // maxText bounds the stored description of a row, in bytes.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // checkRail rejects a declared rail that is neither one of the tenant's nor one of released flows.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
 )
 

@@ -8,8 +8,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/dayclose"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -155,5 +154,5 @@ type storedPayments struct {
 
 // AllNamed implements [Payments].
 func (s storedPayments) AllNamed(ctx context.Context, name string) ([]*model.Payment, error) {
-	return opsmoney.Of(s.store).Named(ctx, name)
+	return ops.AllPaymentsNamed(ctx, s.store, name)
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // openBreak is a break of an earlier run that is judged again.

@@ -8,7 +8,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // mostRaised is how many breaks one run adds to the exception queue. The wrong statement file must not bury the real exceptions.

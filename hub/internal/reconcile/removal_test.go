@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // send reconciles a file under an id, which is its name too.

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // differenceOf names what a booking accounts for: its row, or the key of a difference without one.

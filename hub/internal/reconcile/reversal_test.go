@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // reverse reverses the booking of a break, or returns what stands against that.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // traded has two committed payments of 10.00 USD with other institutions: green pays out, and collects in under the receipt QX1.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	_ "modernc.org/sqlite" // registers the driver
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/rowmatch"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/statement"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 

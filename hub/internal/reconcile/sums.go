@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/internal/statement"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/rowmatch"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // tally adds up the verdicts of a run.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/statement"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // addUnmoved gives a statement the balance of an account whose rows add up to nothing. That is the one which continues an earlier

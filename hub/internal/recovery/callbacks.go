@@ -5,7 +5,7 @@ import (
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // recoverCallbacks starts the callbacks again that were ordered after the backup and had not been delivered.

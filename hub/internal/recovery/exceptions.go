@@ -5,7 +5,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // recoverExceptions receives the messages again that were open before an operator, or still looked for their payment. Their senders

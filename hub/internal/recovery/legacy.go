@@ -11,8 +11,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )

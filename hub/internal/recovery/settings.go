@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/settings"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // recoverSettings appends the versions of the settings that were applied after the backup. A version that was applied since the restore

@@ -17,7 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 

@@ -18,9 +18,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // bindings are the flows and hooks of a hub's tenants.

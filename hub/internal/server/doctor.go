@@ -21,9 +21,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // doctorTimeout leaves a request time to report the facts that could not be read.

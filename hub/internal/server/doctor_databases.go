@@ -13,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // readDatabases reads the PostgreSQL servers of the ledgers and of the operations store.

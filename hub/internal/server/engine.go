@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // startEngine opens the node's log, joins the cluster and starts its partitions. It returns the operations store that they fill, if any.

@@ -9,8 +9,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/internal/webhook"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // startEvents serves the event feed and the webhooks. store may be nil.

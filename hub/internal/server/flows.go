@@ -19,7 +19,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // readModels returns the model files of a tree.

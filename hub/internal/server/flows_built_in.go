@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // unmarkedFlows has the SHA-256 checksums of the built-in flows of the three releases that did not mark them. It never changes.

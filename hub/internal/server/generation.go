@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/sharedtoken"
 	"github.com/payhub/payhub/hub/internal/settings"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // generation has the parts that are built from one version of the tenants' settings: adapters, job handlers, routes and metrics.

@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/payroll"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // startHub serves the payment API, the scheme connectors, the operations API and the console. gateway and store may be nil.

@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/setback"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // ledgerWitness returns what notices that a tenant's built-in ledger was set back, or nil if this node has no such ledger. Like the

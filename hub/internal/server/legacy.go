@@ -9,13 +9,12 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/notes"
 	"github.com/payhub/payhub/internal/legacy/watch"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
@@ -32,7 +31,7 @@ func legacyNotes(h *Host, tenantID string) guard.Notes {
 // sweepLegacyPayments watches for payments without legs that have stalled.
 func sweepLegacyPayments(h *Host, store *ops.Store) {
 	hasStalled := func(ctx context.Context, p *payment.Payment, instance int64, since time.Time) (bool, error) {
-		wait, err := opsmoney.Of(store).WaitOf(ctx, p, instance)
+		wait, err := ops.WaitOf(ctx, store, p, instance)
 		return wait.HasStalled(since.UnixMilli()), err
 	}
 	h.startJob(periodic.LegacySweep, watch.Sweep(h.Client, store, h.Hub.StallTimeout, hasStalled))

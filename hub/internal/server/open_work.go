@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/hub/internal/work"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 

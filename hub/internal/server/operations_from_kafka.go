@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // fillFromKafka fills the operations store from the topics of the first Kafka exporter. The exporter that it returns only reports

@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/exporter/opsstore"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // openStore opens the operations store, or returns nil if the node has none. A node without an engine can read only a PostgreSQL store,

@@ -7,7 +7,7 @@ import (
 
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/exporter/opsstore"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 

@@ -23,10 +23,10 @@ import (
 	"github.com/payhub/payhub/hub/internal/payroll"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // startPaymentAPI serves the payment API, and the jobs of batches and client callbacks. gateway and store may be nil.

@@ -16,8 +16,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/intake"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // startRoles starts the parts of the node's roles, each after those that it needs.

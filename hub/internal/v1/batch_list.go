@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/hub/internal/v1/rest"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 var batchListParameters = []string{"state", "createdFrom", "createdBefore", "after", "limit"}

@@ -18,8 +18,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payroll"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // API serves the routes. Store and BatchTotals are nil on a hub without an operations store.

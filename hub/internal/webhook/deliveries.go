@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/v1/rest"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // delivery is an item of the delivery log.

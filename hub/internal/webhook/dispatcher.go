@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // dispatcher follows the end of the feed once for all of a node's senders, and wakes those that a new event may concern.

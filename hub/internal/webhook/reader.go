@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/feed"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 

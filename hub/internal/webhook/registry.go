@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 

@@ -10,8 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/internal/opsqueue"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const (
@@ -213,13 +212,13 @@ func (s *sender) fill(ctx context.Context, w webhook) (wait time.Duration, err e
 
 // reserve renews this node's reservation, and returns the head of the queue. A backlog is due and needs no cursor, so that round trip
 // is then made only as often as the reservation needs it.
-func (s *sender) reserve(ctx context.Context) (opsqueue.Head, error) {
+func (s *sender) reserve(ctx context.Context) (ops.QueueHead, error) {
 	now := s.Now()
 	if s.hasBacklog && now.Sub(s.reservedAt).Abs() < reservation/4 {
-		return opsqueue.Head{DueAt: now}, nil
+		return ops.QueueHead{DueAt: now}, nil
 	}
 	s.reservedAt = now
-	return opsqueue.Reserve(ctx, s.queue, now, reservation)
+	return ops.ReserveQueue(ctx, s.queue, now, reservation)
 }
 
 // takeSlot returns a caller that has a connection to spare, so that no request spends its timeout in a queue.

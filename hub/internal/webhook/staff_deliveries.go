@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // DeliveryFilter selects a page of a webhook's deliveries. State and After may be empty.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // approvals are the actions that wait for a second user.

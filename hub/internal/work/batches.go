@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // batches are the drafts and the possible duplicates that are held.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/notify"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // mailServer rejects the addresses that begin with its prefix.

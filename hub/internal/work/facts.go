@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Facts say who and where an item is about. A client words the item from its kind, its cause and these fields, which are all optional.

@@ -3,7 +3,7 @@ package work
 import (
 	"fmt"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // incidents are the elements at which a flow has stopped.

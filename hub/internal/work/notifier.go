@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Notice announces the work that has become new or overdue since the last one. It has only counts, so it has no personal data.

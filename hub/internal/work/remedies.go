@@ -9,10 +9,9 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -41,7 +40,7 @@ func findSubject(ctx context.Context, store *ops.Store, id string) (*subject, er
 	if err != nil {
 		return nil, err
 	}
-	l, err := opsmoney.Of(store).Lineage(ctx, t.Payment)
+	l, err := ops.LineageOf(ctx, store, t.Payment)
 	find := func(id string) (*subject, error) { return findSubject(ctx, store, id) }
 	return &subject{Lineage: l, instance: decimal(t.InstanceKey), find: find}, err
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // The kinds that other sources refer to.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // tasks are the user tasks that have not ended.

@@ -3,7 +3,7 @@ package work
 import (
 	"context"
 
-	"github.com/payhub/payhub/hub/internal/opsmoney"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -13,7 +13,7 @@ func waits(d Dependencies) source {
 		if d.Overdue == 0 {
 			return nil, nil
 		}
-		overdue, err := opsmoney.Of(d.Store).OverdueWaits(ctx, d.Now().Add(-d.Overdue).UnixMilli())
+		overdue, err := ops.OverdueWaits(ctx, d.Store, d.Now().Add(-d.Overdue).UnixMilli())
 		for _, w := range overdue {
 			if q.covers(ctx, w.Payment.Terms.Owner()) {
 				items = append(items, waitItem(w))
@@ -23,7 +23,7 @@ func waits(d Dependencies) source {
 	})}
 }
 
-func waitItem(w opsmoney.Wait) Item {
+func waitItem(w ops.Wait) Item {
 	t := w.Payment.Terms
 	item := Item{
 		key: decimal(w.Instance), Tenant: t.Owner(), Since: w.Since, About: Subject{TransactionID: t.TransactionID, Instance: w.Instance},

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 const storeFile = "operations.db"

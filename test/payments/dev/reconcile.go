@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Report is the output of payhub reconcile.

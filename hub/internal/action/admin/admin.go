@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/webhook"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Kinds declares the actions of this package.

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/action/payments"
 	"github.com/payhub/payhub/hub/internal/payments/submission"
 	"github.com/payhub/payhub/hub/internal/reconcile"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/rowmatch"
 )

@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/reconcile"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // StatementOrder is the request of [Kinds.WithdrawStatement] and [Kinds.AcceptStatement]. Run is the reconciliation of the statement.

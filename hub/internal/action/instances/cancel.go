@@ -11,8 +11,8 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/action/payments"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Cancellation is the request of [Kinds.Cancel]. It selects instances by their keys, or by what they have in common.

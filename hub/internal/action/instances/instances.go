@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Kinds declares the actions of this package.

@@ -9,9 +9,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -35,7 +34,7 @@ type funds struct {
 func (k *Kinds) fundsOf(ctx context.Context, p *payment.Payment) (f funds, err error) {
 	if k.Intake == nil {
 		f.policy.PartialRefunds = k.Refunds != nil && k.Refunds.AllowsPartialRefunds(p.Terms.PayeeTenant)
-		f.Lineage, err = opsmoney.Of(k.Store).Lineage(ctx, p)
+		f.Lineage, err = ops.LineageOf(ctx, k.Store, p)
 		return f, err
 	}
 	if f.book, err = k.Intake.Refunds().OfRecorded(ctx, p); err == nil {

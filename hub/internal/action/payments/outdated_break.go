@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/opsmoney"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -54,7 +53,7 @@ func (k *Kinds) storedLineage(ctx context.Context, instance int64) (*lineage.Lin
 	if err != nil || t.Payment == nil || t.Payment.Inferred != nil {
 		return nil, err
 	}
-	return opsmoney.Of(k.Store).Lineage(ctx, t.Payment)
+	return ops.LineageOf(ctx, k.Store, t.Payment)
 }
 
 func whyAmountIsOutdated(l *lineage.Lineage, b ops.Break) string {

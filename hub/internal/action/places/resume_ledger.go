@@ -16,8 +16,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/payments/repost"
 	"github.com/payhub/payhub/hub/internal/payments/setback"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 

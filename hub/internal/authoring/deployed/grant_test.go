@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 func TestAFurtherVersionOfAGrantedProcessIsSaidToLoseItsGrant(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Models reads the models of an operations store. It is safe for concurrent use.

@@ -12,8 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -185,11 +184,11 @@ func (a *Archive) FailedActions(ctx context.Context, id string) (actions []ops.A
 }
 
 // Debts lists the receivables that the hub still collects, oldest first.
-func (a *Archive) Debts(ctx context.Context) ([]opsmoney.Debt, error) {
+func (a *Archive) Debts(ctx context.Context) ([]ops.Debt, error) {
 	if a == nil {
 		return nil, nil
 	}
-	return opsmoney.Of(a.store).Debts(ctx)
+	return ops.Debts(ctx, a.store)
 }
 
 // EachWithRunningFlow visits the COMMITTED payments whose flow has not ended.
@@ -197,7 +196,7 @@ func (a *Archive) EachWithRunningFlow(ctx context.Context, visit func(p *payment
 	if a == nil {
 		return nil
 	}
-	return opsmoney.Of(a.store).EachWithRunningFlow(ctx, visit)
+	return ops.EachWithRunningFlow(ctx, a.store, visit)
 }
 
 // DebtInCollection returns a receivable that the hub still collects from an account; nil if the store has none.

@@ -4,9 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/batchkey"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // EarlierBatches returns the ids of the batches that an earlier release has accepted since a time. A nil archive has none.
@@ -32,10 +31,10 @@ func (a *Archive) TryBatchUse(ctx context.Context, id string) (batchkey.Use, err
 	})
 }
 
-// Disputed is [opsmoney.Queries.Disputed]. A nil archive has no statements.
+// Disputed is [ops.Disputed]. A nil archive has no statements.
 func (a *Archive) Disputed(ctx context.Context, tenant string) (map[string]bool, error) {
 	if a == nil {
 		return nil, nil
 	}
-	return opsmoney.Of(a.store).Disputed(ctx, tenant)
+	return ops.Disputed(ctx, a.store, tenant)
 }

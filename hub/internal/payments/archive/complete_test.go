@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/payments/archive"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 func TestAStoreThatLacksRecordsIsNotCurrent(t *testing.T) {

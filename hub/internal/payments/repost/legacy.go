@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // findLegacyPayment lists the operations of a flow without legs that the books lack. Its record does not have their requests.

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -24,7 +24,7 @@ const (
 // Debtors is a node's copy of the debts in collection, so that a payer without one costs no read. It is safe for concurrent use.
 type Debtors struct {
 	// Read lists the debts, oldest first.
-	Read func(ctx context.Context) ([]opsmoney.Debt, error)
+	Read func(ctx context.Context) ([]ops.Debt, error)
 	Now  func() time.Time
 	Log  *slog.Logger
 
@@ -33,14 +33,14 @@ type Debtors struct {
 }
 
 type debtorsCopy struct {
-	byAccount map[debtor][]opsmoney.Debt
+	byAccount map[debtor][]ops.Debt
 	expires   time.Time
 }
 
 type debtor struct{ tenant, account string }
 
 // of returns the debts of a debit's account. The first payment after the TTL refreshes the copy, so an idle node reads nothing.
-func (d *Debtors) of(ctx context.Context, debit *payment.Leg) []opsmoney.Debt {
+func (d *Debtors) of(ctx context.Context, debit *payment.Leg) []ops.Debt {
 	if known := d.known.Load(); known == nil || !d.Now().Before(known.expires) {
 		<-d.reading.DoChan("", func() (any, error) {
 			d.refresh(context.WithoutCancel(ctx))
@@ -53,7 +53,7 @@ func (d *Debtors) of(ctx context.Context, debit *payment.Leg) []opsmoney.Debt {
 func (d *Debtors) refresh(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, archive.OptionalTimeout)
 	defer cancel()
-	next := &debtorsCopy{byAccount: map[debtor][]opsmoney.Debt{}, expires: d.Now().Add(debtorsTTL)}
+	next := &debtorsCopy{byAccount: map[debtor][]ops.Debt{}, expires: d.Now().Add(debtorsTTL)}
 	debts, err := d.Read(ctx)
 	for _, debt := range debts {
 		account := debtor{debt.Tenant, debt.Account}

@@ -8,18 +8,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/opsmoney"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 func TestANodeReadsTheDebtorsOnceASecondAndKeepsThemInAnOutage(t *testing.T) {
-	var stored []opsmoney.Debt
+	var stored []ops.Debt
 	var outage error
 	var log strings.Builder
 	now, reads := time.Unix(1000, 0), 0
 	collector := Collector{Debtors: &Debtors{
 		Now: func() time.Time { return now }, Log: slog.New(slog.NewTextHandler(&log, nil)),
-		Read: func(context.Context) ([]opsmoney.Debt, error) {
+		Read: func(context.Context) ([]ops.Debt, error) {
 			reads++
 			return stored, outage
 		},
@@ -33,7 +33,7 @@ func TestANodeReadsTheDebtorsOnceASecondAndKeepsThemInAnOutage(t *testing.T) {
 		}
 	}
 	expect(0, "green", false, 1)
-	stored = []opsmoney.Debt{{Tenant: "green", Account: "ann"}}
+	stored = []ops.Debt{{Tenant: "green", Account: "ann"}}
 	expect(debtorsTTL/2, "green", false, 1)
 	expect(debtorsTTL/2, "green", true, 2)
 	expect(0, "blue", false, 2)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/feed"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/mask"
 )

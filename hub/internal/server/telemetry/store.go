@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/prometheus/client_golang/prometheus"
 )
 

@@ -1,4 +1,4 @@
-package opsmoney
+package ops
 
 import (
 	"slices"

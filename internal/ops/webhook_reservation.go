@@ -3,18 +3,20 @@ package ops
 import (
 	"context"
 	"time"
-
-	"github.com/payhub/payhub/hub/internal/opsqueue"
 )
 
-func init() {
-	opsqueue.Reserve = func(ctx context.Context, queue any, now time.Time, period time.Duration) (opsqueue.Head, error) {
-		return reserveQueue(ctx, queue.(WebhookQueue), now, period)
-	}
+// QueueHead is the state of a webhook's queue.
+type QueueHead struct {
+	Cursor string
+	// DueAt is when the next delivery is due, and zero if none is pending.
+	DueAt time.Time
+	// ReservedUntil is zero unless another node works on the queue.
+	ReservedUntil time.Time
 }
 
-// reserveQueue implements [opsqueue.Reserve].
-func reserveQueue(ctx context.Context, q WebhookQueue, now time.Time, period time.Duration) (head opsqueue.Head, err error) {
+// ReserveQueue returns the head of a queue, and reserves the queue for this node for at most a period unless another node has.
+// A reservation only spares the others the same work. The queue is as correct when a node ignores it, as an earlier release does.
+func ReserveQueue(ctx context.Context, q WebhookQueue, now time.Time, period time.Duration) (head QueueHead, err error) {
 	if !q.Store.server { // A file has one node.
 		head.Cursor, head.DueAt, err = q.Head(ctx)
 		return head, err

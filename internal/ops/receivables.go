@@ -34,7 +34,7 @@ func OpenReceivables(ctx context.Context, s *Store, started Period, p Page) (Lis
 
 // DebtInCollection returns the oldest receivable that the hub still collects from an account, or [ErrNotFound].
 func DebtInCollection(ctx context.Context, s *Store, tenant, account string) (debt Receivable, err error) {
-	debts, err := moneyQueries{s}.Debts(ctx)
+	debts, err := Debts(ctx, s)
 	for _, d := range debts {
 		if d.Tenant != tenant || d.Account != account {
 			continue

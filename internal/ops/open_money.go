@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -44,11 +43,11 @@ func moneyColumnsOf(p *payment.Payment) (c moneyColumns) {
 	for _, l := range slices.Concat(lineage.InSuspense(p), lineage.LeftInEscrow(p)) {
 		c.suspended += l.Amount.Minor
 	}
-	var debts []opsmoney.Debt
+	var debts []Debt
 	for _, l := range lineage.Receivables(p) {
 		c.owed += l.Amount.Minor
 		if l.Debtor != "" && !p.Remainder.CollectionEnded {
-			debts = append(debts, opsmoney.Debt{Of: payment.SourceOf(p), Leg: l.ID, Tenant: l.Tenant, Account: l.Debtor})
+			debts = append(debts, Debt{Of: payment.SourceOf(p), Leg: l.ID, Tenant: l.Tenant, Account: l.Debtor})
 		}
 	}
 	if len(debts) > 0 {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/opsmoney"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -19,14 +18,14 @@ const waitPoints = `(SELECT instance_key, created_at AS since, 0 AS timed, 0 AS 
 	UNION ALL SELECT instance_key, created_at, 0, 1 FROM user_tasks WHERE ` + isOpenTask + `
 	UNION ALL SELECT instance_key, 0, 1, 0 FROM timers WHERE repetitions >= 0) AS points`
 
-// WaitOf implements [opsmoney.Queries].
-func (q moneyQueries) WaitOf(ctx context.Context, p *payment.Payment, instance int64) (opsmoney.Wait, error) {
-	ctx, w := forAllTenants(ctx), opsmoney.Wait{Payment: p, Instance: instance}
+// WaitOf returns what the flow of a payment waits at, with the processes that it has called.
+func WaitOf(ctx context.Context, s *Store, p *payment.Payment, instance int64) (Wait, error) {
+	ctx, w := forAllTenants(ctx), Wait{Payment: p, Instance: instance}
 	for keys := []int64{instance}; len(keys) > 0; keys = keys[1:] {
-		if err := q.addPoints(ctx, &w, keys[0]); err != nil {
+		if err := addWaitPoints(ctx, s, &w, keys[0]); err != nil {
 			return w, err
 		}
-		called, err := q.keys(ctx, "SELECT key FROM instances WHERE parent_key = ? AND parent_key > 0 AND state + 0 = 0", keys[0])
+		called, err := selectKeys(ctx, s, "SELECT key FROM instances WHERE parent_key = ? AND parent_key > 0 AND state + 0 = 0", keys[0])
 		if err != nil {
 			return w, err
 		}
@@ -35,11 +34,11 @@ func (q moneyQueries) WaitOf(ctx context.Context, p *payment.Payment, instance i
 	return w, nil
 }
 
-func (q moneyQueries) addPoints(ctx context.Context, w *opsmoney.Wait, instance int64) error {
+func addWaitPoints(ctx context.Context, s *Store, w *Wait, instance int64) error {
 	const query = `SELECT coalesce(max(since), 0), coalesce(max(timed), 0), coalesce(max(tasked), 0),
 		(SELECT coalesce(min(created_at + 0), 0) FROM jobs WHERE instance_key = ? AND type NOT IN ` + jobsForPeople + `)
 		FROM ` + waitPoints + ` WHERE instance_key = ?`
-	return q.store.one(ctx, query, []any{instance, instance}, func(r row) error {
+	return s.one(ctx, query, []any{instance, instance}, func(r row) error {
 		var since, timed, tasked, worksSince int64
 		err := r.Scan(&since, &timed, &tasked, &worksSince)
 		w.Since, w.Timed, w.AtUserTask = max(w.Since, since), w.Timed || timed > 0, w.AtUserTask || tasked > 0
@@ -50,8 +49,8 @@ func (q moneyQueries) addPoints(ctx context.Context, w *opsmoney.Wait, instance 
 	})
 }
 
-func (q moneyQueries) keys(ctx context.Context, query string, args ...any) (keys []int64, _ error) {
-	err := q.store.each(ctx, query, args, func(r row) error {
+func selectKeys(ctx context.Context, s *Store, query string, args ...any) (keys []int64, _ error) {
+	err := s.each(ctx, query, args, func(r row) error {
 		var key int64
 		err := r.Scan(&key)
 		keys = append(keys, key)
@@ -62,26 +61,26 @@ func (q moneyQueries) keys(ctx context.Context, query string, args ...any) (keys
 
 // plannedWaits lists the planned waits of the payments in some states whose points, taken together, satisfy a condition. It reads what
 // waits, and nothing that has ended.
-func (q moneyQueries) plannedWaits(ctx context.Context, states, having string, args ...any) (waits []opsmoney.Wait, _ error) {
+func plannedWaits(ctx context.Context, s *Store, states, having string, args ...any) (waits []Wait, _ error) {
 	ctx = forAllTenants(ctx)
 	candidates := `WITH RECURSIVE callers (key, since, timed, tasked) AS (
 		SELECT instance_key, since, timed, tasked FROM ` + waitPoints + `
 		UNION ALL SELECT i.parent_key, since, timed, tasked FROM callers JOIN instances AS i ON i.key = callers.key WHERE i.parent_key > 0)
 		SELECT key FROM callers GROUP BY key HAVING ` + having + `
 		AND (SELECT state FROM payments WHERE instance_key = key AND kind = 'TRANSFER') IN (` + states + `)`
-	keys, err := q.keys(ctx, candidates, args...)
+	keys, err := selectKeys(ctx, s, candidates, args...)
 	if err != nil {
 		return nil, err
 	}
 	for _, key := range keys {
-		rows, err := q.store.transfersWhere(ctx, "instance_key = ?", []any{key})
+		rows, err := s.transfersWhere(ctx, "instance_key = ?", []any{key})
 		if err != nil {
 			return waits, err
 		}
 		if len(rows) == 0 || rows[0].Payment == nil {
 			continue
 		}
-		w, err := q.WaitOf(ctx, rows[0].Payment, key)
+		w, err := WaitOf(ctx, s, rows[0].Payment, key)
 		if err != nil {
 			return waits, err
 		}
@@ -92,18 +91,18 @@ func (q moneyQueries) plannedWaits(ctx context.Context, states, having string, a
 	return waits, nil
 }
 
-// OverdueWaits implements [opsmoney.Queries].
-func (q moneyQueries) OverdueWaits(ctx context.Context, before int64) ([]opsmoney.Wait, error) {
-	waits, err := q.plannedWaits(ctx, "'RECEIVED', 'RESERVED', 'COMMITTED'", "max(timed) = 0 AND max(tasked) = 0 AND max(since) < ?", before)
-	isDelivered := func(w opsmoney.Wait) bool {
+// OverdueWaits lists the planned waits since before a time that hold money, and that no timer will end and no user task stands for.
+func OverdueWaits(ctx context.Context, s *Store, before int64) ([]Wait, error) {
+	waits, err := plannedWaits(ctx, s, "'RECEIVED', 'RESERVED', 'COMMITTED'", "max(timed) = 0 AND max(tasked) = 0 AND max(since) < ?", before)
+	isDelivered := func(w Wait) bool {
 		return w.Payment.History.Final != "" && len(lineage.InEscrow(w.Payment)) == 0
 	}
 	return slices.DeleteFunc(waits, isDelivered), err
 }
 
-// TimedHolds implements [opsmoney.Queries].
-func (q moneyQueries) TimedHolds(ctx context.Context) (map[int64]bool, error) {
-	waits, err := q.plannedWaits(ctx, "'RESERVED'", "max(timed) = 1")
+// TimedHolds has the instance keys of the RESERVED payments whose planned wait a timer will end.
+func TimedHolds(ctx context.Context, s *Store) (map[int64]bool, error) {
+	waits, err := plannedWaits(ctx, s, "'RESERVED'", "max(timed) = 1")
 	instances := map[int64]bool{}
 	for _, w := range waits {
 		instances[w.Instance] = true
