@@ -25,7 +25,8 @@
 //
 // # Reading the source
 //
-// The model of a payment is internal/payment, at the root of the module. hub/internal/payments starts and executes payments.
+// The model of a payment is internal/payment, at the root of the module. hub/internal/orders starts payments, and
+// hub/internal/execution moves their money.
 package hub
 
 import (

@@ -14,7 +14,7 @@ from markdown_it import MarkdownIt
 
 import api_reference
 
-PAYMENT_API = "hub/internal/v1/rest/openapi.yaml"
+PAYMENT_API = "hub/internal/clients/v1/rest/openapi.yaml"
 IMAGES = {".png", ".jpg", ".svg"}
 LANGUAGES = {".go": "go", ".js": "js", ".proto": "proto", ".py": "python", ".sh": "sh"}
 MARKDOWN = MarkdownIt("commonmark").enable("table")

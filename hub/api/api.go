@@ -10,10 +10,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/archive"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 )

@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/hub/signature"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/directory"
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/hub/internal/rules/directory"
 )
 
 // uploadProblem maps an error of [payroll.Service.Accept]. conflict is the status of a reused key.

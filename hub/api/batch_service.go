@@ -3,8 +3,8 @@ package api
 import (
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/payments/register"
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // KeyRetention says how long the engine keeps idempotency keys, and so the rows of a batch. A batch must start in the first half of that.

@@ -7,7 +7,7 @@ import (
 	"mime"
 	"net/http"
 
-	"github.com/payhub/payhub/hub/internal/jsonbody"
+	"github.com/payhub/payhub/hub/internal/orders/jsonbody"
 )
 
 // readBody reads a body as it is, which is what signatures are about.

@@ -6,8 +6,8 @@ import (
 	"net/http"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/journal"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/payment"
 )
 

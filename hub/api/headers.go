@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/payment"
 )
 

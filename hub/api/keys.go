@@ -3,7 +3,7 @@ package api
 import (
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -26,7 +26,7 @@ const (
 // TransferAPIs are the namespaces of idempotency keys of payments, those that move money.
 func TransferAPIs() []string { return slices.Clone(transferAPIs) }
 
-// transferAPIs has the namespaces of byid.Ordered. Its order decides which payment a caller's key means, if several have that key.
+// transferAPIs has the namespaces of journal.ScopeOrdered. Its order decides which payment a caller's key means, if several have that key.
 var transferAPIs = []string{apiTransfer, apiGSMATransfer, apiGSMADeposit, apiGSMATransaction, apiCollection}
 
 // Archive lets callers read and refund the payments that have left the engine, and gives a key that is used again after that a new id.

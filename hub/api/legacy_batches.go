@@ -5,8 +5,8 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/payroll"
-	v1 "github.com/payhub/payhub/hub/internal/v1"
+	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
 )
 
 // Batches prepares held batches with the validation and the routes of an API.

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment/journal"

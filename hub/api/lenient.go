@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/jsonbody"
+	"github.com/payhub/payhub/hub/internal/orders/jsonbody"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/payments/await"
+	"github.com/payhub/payhub/hub/internal/records/await"
 )
 
 // Ending ends the waiting for payments with its context, so that a hub that stops answers at once how they stand; default never.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/receipts"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/execution/receipts"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
 // IncomingPath begins the path on which a rail's adapter reports money that has arrived. The tenant's id and the rail's follow.

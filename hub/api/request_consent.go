@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/consent"
+	"github.com/payhub/payhub/hub/internal/rules/consent"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
 // TransferRequest is the body of POST /channel/transfer and /channel/transactionRequest, with the fields of Payment Hub EE's

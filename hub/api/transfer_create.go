@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/directory"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/intake"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
 // RefundRequest is the body of POST /channel/transfer/{transactionId}/refund.

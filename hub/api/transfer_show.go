@@ -10,11 +10,11 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/byid"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
@@ -62,8 +62,8 @@ func (a *API) showTransfer(r *http.Request) (shown reply) {
 
 // findAny reads a payment, refund or request to pay by its id: from the engine, or else from the operations store.
 func (a *API) findAny(ctx context.Context, caller tenant.Tenant, id string) (Transfer, *Problem) {
-	query := byid.Query{Tenant: caller.ID, ID: id, Scope: byid.Ordered | byid.Requests}
-	found, err := byid.Find(query, func(key sdk.OnceKey) (seen, error) { return a.look(ctx, key.Tenant, key.API, key.Key) })
+	query := journal.Search{Tenant: caller.ID, ID: id, Scope: journal.ScopeOrdered | journal.ScopeRequests}
+	found, err := journal.Find(query, func(key sdk.OnceKey) (seen, error) { return a.look(ctx, key.Tenant, key.API, key.Key) })
 	if errors.Is(err, sdk.ErrNotFound) {
 		return a.findOld(ctx, caller, id)
 	}
@@ -75,8 +75,8 @@ func (a *API) findAny(ctx context.Context, caller tenant.Tenant, id string) (Tra
 
 // lookUpOrder returns the instance of a payment that a tenant's caller has ordered.
 func (a *API) lookUpOrder(ctx context.Context, tenantID, id string) (sdk.InstanceView, error) {
-	query := byid.Query{Tenant: tenantID, ID: id, Scope: byid.Ordered}
-	return byid.Find(query, func(key sdk.OnceKey) (sdk.InstanceView, error) { return a.engine.Lookup(ctx, key) })
+	query := journal.Search{Tenant: tenantID, ID: id, Scope: journal.ScopeOrdered}
+	return journal.Find(query, func(key sdk.OnceKey) (sdk.InstanceView, error) { return a.engine.Lookup(ctx, key) })
 }
 
 // find reads one payment of a tenant, whichever of the APIs it was started by. Those of other tenants do not exist for it.

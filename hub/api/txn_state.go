@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 )
 
 // TxnState is the answer of GET /channel/txnState/{correlationId}.

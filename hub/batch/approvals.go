@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // entryAction, followed by the id of an action, names an entry in the register of a batch's approvals.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // The interfaces of this package are released, so they cannot grow. This file adapts them, and no other one needs a type assertion.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/paidtwice"
+	"github.com/payhub/payhub/hub/internal/records/batchkey"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -36,7 +36,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 	}
 	reason := fmt.Sprintf("row %d of the batch %s counts as paid again, and the batch %s has that row too: if both are paid, recover one",
 		row.Number, row.Batch, other)
-	return paidtwice.Exception(key, other, reason)
+	return batchkey.PaidTwice(key, other, reason)
 }
 
 // findRepeat returns the row of a payment that has succeeded late, and the rows of another batch that pay it.

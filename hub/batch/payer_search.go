@@ -12,9 +12,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/lookup"
-	"github.com/payhub/payhub/hub/internal/payments/payers"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/hub/internal/rules/lookup"
+	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 

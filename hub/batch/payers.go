@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/payers"
+	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
 )
 

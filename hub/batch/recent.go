@@ -10,7 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // A tenant has a register of its batches for each UTC day. A batch appends a claim before it reads the others, so of two concurrent

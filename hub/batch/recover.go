@@ -8,8 +8,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/batchkey"
-	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/records/batchkey"
+	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // recoveryMark is in the variables of a batch that a recovery starts only to cancel it again.

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 )
 
 // ErrNotRetryable means that a row has not failed, or was retried before.

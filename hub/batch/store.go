@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // store keeps a record, once. A record is some rows, a held batch or a decision.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/inboxkey"
+	"github.com/payhub/payhub/hub/internal/records/inboxkey"
 )
 
 // Engine is what the inbox needs of the engine; an [sdk.Client] has it.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/inboxkey"
+	"github.com/payhub/payhub/hub/internal/records/inboxkey"
 )
 
 // start is what an instance of inbound-message begins with, and the receipt of a message that needs no instance.

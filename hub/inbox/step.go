@@ -11,7 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/inboxkey"
+	"github.com/payhub/payhub/hub/internal/records/inboxkey"
 )
 
 // variables are what the jobs of an inbound message read.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 )
 
 // Permission is what a request needs to be allowed.

@@ -1,7 +1,7 @@
 package operations
 
 import (
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 )
 
 // Cluster is the engine as it is now: its nodes, who leads which partition, how far exporters are, and what that means.

@@ -11,10 +11,10 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/backoffice"
-	"github.com/payhub/payhub/hub/internal/payroll"
-	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/hub/internal/records/settings"
 )
 
 // Engine is what actions need of the engine. Errors are gRPC statuses: NOT_FOUND for keys that the engine does not know, or

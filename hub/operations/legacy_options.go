@@ -9,12 +9,12 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/backoffice"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/submission"
-	v1 "github.com/payhub/payhub/hub/internal/v1"
-	"github.com/payhub/payhub/hub/internal/webhook"
+	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
+	"github.com/payhub/payhub/hub/internal/clients/webhook"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/execution/submission"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/payment"
 )
 

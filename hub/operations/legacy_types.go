@@ -2,8 +2,8 @@ package operations
 
 import (
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/backoffice"
-	"github.com/payhub/payhub/hub/internal/reconcile"
+	"github.com/payhub/payhub/hub/internal/books/reconcile"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 )
 
 // Preview says what an action would do.

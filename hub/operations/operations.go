@@ -12,11 +12,11 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/action/admin"
-	"github.com/payhub/payhub/hub/internal/action/instances"
-	"github.com/payhub/payhub/hub/internal/backoffice"
-	"github.com/payhub/payhub/hub/internal/reconcile"
+	"github.com/payhub/payhub/hub/internal/books/reconcile"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/action/admin"
+	"github.com/payhub/payhub/hub/internal/operators/action/instances"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/ops"
 )
 

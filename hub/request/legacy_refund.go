@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 )
 
 type refundAnswer = contract.Answer[contract.RefundCheckResult]

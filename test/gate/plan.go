@@ -23,8 +23,8 @@ var (
 		`internal/payment`, `test/(bench|clients|dist|docs|gate|histories|keycloak|node|production|years)`)
 	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
 	// scenarios through the same code, and `make torture` runs these packages with the race detector.
-	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|internal/(backoffice|reconcile))`, `internal/ops`,
-		`hub/internal/(cli|payments/executor|authoring/scenario)`, `test/(badday|payments|shipped)`)
+	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|internal/(operators/backoffice|books/reconcile))`, `internal/ops`,
+		`hub/internal/(cli|execution/executor|authoring/scenario)`, `test/(badday|payments|shipped)`)
 	// processes starts real programs and servers.
 	processes = anyPackage(`internal/sim/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)
 	// longScenarios are whole hubs too, and together would take `make test` past its eight minutes.
@@ -38,7 +38,7 @@ var longest = []string{
 	"./test/rails", "./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/badday", "./test/mojaloop",
 	"./engine/core", "./hub/internal/cli", "./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim",
 	"./engine/raftlog", "./exporter/kafka", "./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle",
-	"./hub/internal/payments/executor", "./test/histories", "./test/years",
+	"./hub/internal/execution/executor", "./test/histories", "./test/years",
 }
 
 // raceScenarios are the whole hubs of `make test-race`, by package. They send concurrent requests through the API, the executor,
@@ -80,7 +80,7 @@ func goTest(arguments ...[]string) []string {
 var startsPrograms = regexp.MustCompile(`"os/exec"|PAYHUB_BIN|/test/payments/dev"|/test/(chaos/fleet|demo|executable)"`)
 
 // cacheable starts other programs only in later tiers, or starts only its own test binary.
-var cacheable = anyPackage(`adapters/ams/ledger`, `exporter/(elasticsearch|opsstore)`, `hub/internal/payments/executor`)
+var cacheable = anyPackage(`adapters/ams/ledger`, `exporter/(elasticsearch|opsstore)`, `hub/internal/execution/executor`)
 
 var (
 	runnable  = regexp.MustCompile(`(?m)^func (Test\w*\(\w+ \*testing\.T\)|Fuzz|Example)`)

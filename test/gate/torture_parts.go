@@ -16,7 +16,7 @@ var (
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
 	// ownPart matches packages whose long forms run in a part of their own.
-	ownPart = anyPackage(`hub/internal/payments/executor`, `test/(badday|crash|kafka|production|rails)`)
+	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(badday|crash|kafka|production|rails)`)
 )
 
 // binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
@@ -81,9 +81,9 @@ func (s tortureSteps) addSuites() {
 	// A seed that fails without any bug would count as a catch of every bug.
 	s.add("planted", "no bug", "SIM_FROM=1 SIM_SEEDS=${PLANTED_SEEDS:-50} test/sim/torture")
 	// go test reports a failed subtest only when its parent ends, so without -failfast a stopped step would hide it.
-	s.add("planted-legs", "hub/internal/payments/executor",
-		verboseTest+"-failfast -run=TestPlantedBugsAreCaught ./hub/internal/payments/executor")
-	s.add("legs", "5,000 random flows", verboseTest+"-failfast -run=TestRandomFlowsKeepTheBooks ./hub/internal/payments/executor")
+	s.add("planted-legs", "hub/internal/execution/executor",
+		verboseTest+"-failfast -run=TestPlantedBugsAreCaught ./hub/internal/execution/executor")
+	s.add("legs", "5,000 random flows", verboseTest+"-failfast -run=TestRandomFlowsKeepTheBooks ./hub/internal/execution/executor")
 	s.addRecordings("TestFlows", "engine/testdata/flows")
 	s.addRecordings("TestElements", "engine/testdata/scenarios")
 	s.add("console", "first page", "test/console/torture")

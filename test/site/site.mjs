@@ -50,7 +50,7 @@ test('a question finds its page, although no page has all of its words', async (
 });
 
 test('the reference of /v1 has every operation, and fits a phone', async () => {
-  const source = 'hub/internal/v1/rest/openapi.yaml';
+  const source = 'hub/internal/clients/v1/rest/openapi.yaml';
   await page.setViewportSize({ width: 390, height: 844 });
   await open(`${source}.html`);
   assert.equal(await page.locator('#routes h3').count(), read(`${root}/${source}`).match(/^ {6}operationId:/gm).length);

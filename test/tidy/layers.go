@@ -25,6 +25,20 @@ var belowHub = []string{
 	"adapters", "connectors", "engine/enginepb", "engine/gatewaypb", "engine/record", "flows", "internal/legacy", "internal/payment",
 }
 
+// hubFolders are the folders of hub/internal, from the lowest to the highest.
+var hubFolders = []string{
+	"config", "records", "rules", "execution", "orders", "books", "clients", "authoring", "operators", "server", "cli",
+}
+
+// hubFolder returns the row of a folder of hub/internal. It may import the folders below it, and some further packages.
+func hubFolder(name string, further ...string) layer {
+	allows := slices.Concat(belowHub, []string{"hub/tenant", "internal/ops"}, further)
+	for _, lower := range hubFolders[:slices.Index(hubFolders, name)] {
+		allows = append(allows, "hub/internal/"+lower)
+	}
+	return layer{"hub/internal/" + name, allows}
+}
+
 // layers is the house table (docs/architecture.md). Imports point downwards only. The row with
 // the longest path that covers a package counts.
 var layers = []layer{
@@ -102,28 +116,19 @@ var layers = []layer{
 	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},
 	{"exporter/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/payment"}},
 	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth", "internal/ops"})},
-	{"hub/internal/payments", slices.Concat(belowHub, []string{
-		"hub/internal/authoring/deployed", "internal/ops", "hub/tenant",
-	})},
-	{"hub/internal/payments/asks", slices.Concat(belowHub, []string{"hub/internal/intake", "hub/internal/payments"})},
-	{"hub/internal/payments/returns", slices.Concat(belowHub, []string{
-		"hub/internal/intake", "hub/internal/payments", "internal/ops", "hub/tenant",
-	})},
-	{"hub/internal/payments/starts", slices.Concat(belowHub, []string{
-		"hub/internal/authoring/deployed", "hub/internal/intake", "hub/internal/payments", "hub/internal/server/config",
-	})},
-	{"hub/internal/intake", slices.Concat(belowHub, []string{
-		"hub/batch", "hub/callback", "hub/internal/authoring/deployed", "hub/internal/payments", "hub/tenant", "internal/auth",
-	})},
-	{"hub/internal/jsonbody", []string{"hub/internal/intake"}},
-	{"hub/internal/payroll", slices.Concat(belowHub, []string{
-		"hub/batch", "hub/internal/intake", "hub/internal/jsonbody", "hub/internal/payments", "hub/internal/sheet", "internal/ops", "hub/tenant",
-	})},
-	{"hub/internal/authoring", slices.Concat(belowHub, []string{
-		"engine", "hub/internal/intake", "hub/internal/payments", "hub/internal/server/config", "internal/ops", "hub/tenant",
-	})},
+	hubFolder("config", "engine", "exporter", "internal/auth"),
+	hubFolder("records"),
+	hubFolder("rules"),
+	hubFolder("execution"),
+	hubFolder("orders", "hub/batch", "hub/callback", "internal/auth"),
+	{"hub/internal/orders/jsonbody", []string{"hub/internal/orders/intake"}},
+	hubFolder("books"),
+	hubFolder("clients", "hub/batch", "hub/callback", "hub/signature", "internal/auth"),
+	hubFolder("authoring", "engine"),
 	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring"}},
-	{"hub/internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal"}},
+	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "hub/api", "hub/batch", "hub/callback", "hub/inbox", "internal/auth"),
+	hubFolder("server", "engine", "exporter", "internal", "hub/api", "hub/batch", "hub/callback", "hub/console", "hub/inbox",
+		"hub/ops/enginequery", "hub/request", "hub/signature", "hub/sim"),
 	{"hub/internal/cli", []string{everything}},
 	{"internal/sim", slices.Concat(belowHub, []string{"hub/sim"})},
 	{"internal/testkit", []string{"connectors/sdk", "hub", "internal/ops"}},
@@ -139,7 +144,8 @@ func layerOf(path string) (row layer, ok bool) {
 			row, ok = l, true
 		}
 	}
-	return row, ok
+	isUngrouped := within(path, "hub/internal") && row.path == "hub"
+	return row, ok && !isUngrouped
 }
 
 // checkImports refuses an import that the table does not allow.

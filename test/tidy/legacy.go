@@ -12,7 +12,7 @@ import (
 var (
 	// legPackages admit and execute the operations of payments with legs (docs/adr/0040).
 	legPackages = []string{
-		"connectors/rail", "hub/internal/payments/executor", "internal/payment", "hub/internal/payments/places",
+		"connectors/rail", "hub/internal/execution/executor", "internal/payment", "hub/internal/execution/places",
 	}
 	// legacyPackages serve only flows without legs.
 	legacyPackages = []string{"adapters/ams/jobs", "adapters/ams/reaper", "flows/late", "internal/legacy"}
@@ -72,7 +72,7 @@ var forwarding = []struct {
 	path, replacement string
 	users             []string
 }{
-	{"hub/operations", "hub/internal/backoffice", nil},
+	{"hub/operations", "hub/internal/operators/backoffice", nil},
 	{"hub/ops", "internal/ops", []string{"exporter/opsstore", "hub/operations", "hub/ops/enginequery"}},
 }
 

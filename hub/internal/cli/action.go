@@ -11,8 +11,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/action"
 	"github.com/payhub/payhub/hub/internal/cli/actiontext"
+	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/spf13/cobra"
 )

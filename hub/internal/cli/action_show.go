@@ -8,7 +8,7 @@ import (
 	"net/url"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/spf13/cobra"
 )

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/adapters/ams/fineract"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/config"
 )
 
 func amsCheckCommand(a *app) *cobra.Command {

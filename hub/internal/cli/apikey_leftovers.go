@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/action/admin"
+	"github.com/payhub/payhub/hub/internal/operators/action/admin"
 )
 
 // tenantKey names the API keys of one caller at one tenant.

@@ -18,8 +18,8 @@ import (
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 	"github.com/spf13/cobra"
 )

@@ -22,8 +22,8 @@ import (
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/hub/internal/server/reexport"
 )

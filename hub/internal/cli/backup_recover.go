@@ -8,8 +8,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	restoredwork "github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/recovery"
+	"github.com/payhub/payhub/hub/internal/operators/recovery"
+	restoredwork "github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/spf13/cobra"
 )
 

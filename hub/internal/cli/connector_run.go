@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/spf13/cobra"
 )
 

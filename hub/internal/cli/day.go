@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/action/breaks"
+	"github.com/payhub/payhub/hub/internal/operators/action/breaks"
 )
 
 func dayCommand(a *app) *cobra.Command {

@@ -3,9 +3,9 @@ package cli
 import (
 	"os"
 
-	"github.com/payhub/payhub/hub/internal/demo"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/demo"
 	"github.com/spf13/cobra"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // flagForm validates the text of a flag, and returns it as the API expects it. Its error continues a sentence about the flag.

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/flows"
-	models "github.com/payhub/payhub/hub/internal/authoring/deployed"
+	models "github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"

@@ -134,7 +134,7 @@ func TestADeletedAuditTopicAlerts(t *testing.T) {
 }
 
 func (h kafkaHub) eventsEqualTheFeed(t *testing.T) {
-	openAPI, err := os.ReadFile("../v1/rest/openapi.yaml")
+	openAPI, err := os.ReadFile("../clients/v1/rest/openapi.yaml")
 	if err == nil {
 		openAPI, err = yaml.YAMLToJSON(openAPI)
 	}

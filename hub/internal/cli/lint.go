@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
-	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/spf13/cobra"
 )
 

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	dto "github.com/prometheus/client_model/go"
 	"google.golang.org/protobuf/encoding/protodelim"
 

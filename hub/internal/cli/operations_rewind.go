@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/exporter/audit/verify"
-	"github.com/payhub/payhub/hub/internal/recovery"
+	"github.com/payhub/payhub/hub/internal/operators/recovery"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/backoffice"
-	"github.com/payhub/payhub/hub/internal/payments/submission"
+	"github.com/payhub/payhub/hub/internal/execution/submission"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 )
 
 func submissionCommand(a *app) *cobra.Command {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/webhook"
+	"github.com/payhub/payhub/hub/internal/clients/webhook"
 )
 
 func webhookCommand(a *app) *cobra.Command {

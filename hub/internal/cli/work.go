@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 )
 
 func workCommand(a *app) *cobra.Command {

@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/tenant"
 )
 

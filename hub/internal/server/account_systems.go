@@ -21,7 +21,7 @@ import (
 	amshttp "github.com/payhub/payhub/adapters/ams/http"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/payment/amscall"

@@ -15,8 +15,8 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/auditkey"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 

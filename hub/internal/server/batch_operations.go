@@ -6,9 +6,9 @@ import (
 
 	"github.com/payhub/payhub/engine/gateway/rest"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/action/instances"
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/action/instances"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )

@@ -5,7 +5,7 @@ import (
 	"github.com/payhub/payhub/exporter/elasticsearch"
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // Every binary has these parts.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/hub/internal/payments/starts"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/platform/mask"

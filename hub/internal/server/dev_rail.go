@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // What payhub dev gives its paying tenant, so that payouts, collections and incoming payments work at once.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/intake"
-	resolver "github.com/payhub/payhub/hub/internal/payments/directory"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	resolver "github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/internal/platform/oauth"
 )
 

@@ -3,7 +3,7 @@ package server
 import (
 	"context"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 )

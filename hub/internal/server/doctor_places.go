@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/internal/execution/gate"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 )
 

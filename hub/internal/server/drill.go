@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/backoffice"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
 	"github.com/payhub/payhub/internal/platform/httpguard"

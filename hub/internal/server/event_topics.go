@@ -7,9 +7,9 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/eventtopics"
-	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/internal/feed"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/v1/rest"
-	"github.com/payhub/payhub/hub/internal/webhook"
+	"github.com/payhub/payhub/hub/internal/clients/feed"
+	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
+	"github.com/payhub/payhub/hub/internal/clients/webhook"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
 )

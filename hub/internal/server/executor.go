@@ -7,11 +7,11 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/payments/returns"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/returns"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 )
 
 // newExecutor returns the executor of the money tasks of all tenants.

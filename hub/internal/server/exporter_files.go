@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/exporter/file"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/streamcopy"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 )

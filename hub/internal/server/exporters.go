@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/opsstore"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/ops"

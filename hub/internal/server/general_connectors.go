@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 func openHTTP(h *Host, c config.REST) ([]sdk.Handler, error) {

@@ -11,10 +11,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/secret"
-	"github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/records/deployed"
+	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/hub/internal/server/sharedtoken"
-	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -6,7 +6,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // gossipKeys decodes gossip.keys, or else the keys in gossip.keyFile.

@@ -8,8 +8,8 @@ import (
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/console"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/internal/payroll"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/internal/ops"
 )

@@ -4,9 +4,9 @@ import (
 	"log/slog"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/deployed"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/ops"
 )

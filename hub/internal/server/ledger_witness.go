@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/hub/internal/payments/repost"
-	"github.com/payhub/payhub/hub/internal/payments/setback"
-	"github.com/payhub/payhub/hub/internal/reconcile"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/books/reconcile"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/execution/repost"
+	"github.com/payhub/payhub/hub/internal/execution/setback"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/notes"

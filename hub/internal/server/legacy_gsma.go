@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/gsma"
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/internal/legacy/mobile"
 	"github.com/payhub/payhub/internal/platform/oauth"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/mpesa"
 	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/internal/legacy/mobile"
 )

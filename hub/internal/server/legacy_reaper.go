@@ -12,8 +12,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/legacy/watch"
 )

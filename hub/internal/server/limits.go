@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/payhub/payhub/connectors/sdk/limit"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/sdk/limit"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // Each system of a tenant has the limits that are set for it, and none without.

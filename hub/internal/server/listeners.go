@@ -17,8 +17,8 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/payhub/payhub/engine/cluster/gossip"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/access"
-	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/httpguard"

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/server/auditkey"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 )

@@ -15,7 +15,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/internal/server/mcm"
 	"github.com/payhub/payhub/internal/platform/deadpeer"

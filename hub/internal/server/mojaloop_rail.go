@@ -5,9 +5,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/server/config"
-	v1 "github.com/payhub/payhub/hub/internal/v1"
+	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/notify"
-	"github.com/payhub/payhub/hub/internal/work"
+	"github.com/payhub/payhub/hub/internal/operators/work"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/internal/action"
-	"github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/exporter/opsstore"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // Option adds a part to the binary. The built-in parts and those of hub.Main come from the same With functions.

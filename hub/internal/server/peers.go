@@ -6,7 +6,7 @@ import (
 	"net/url"
 
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/deadpeer"
 )

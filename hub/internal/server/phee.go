@@ -13,8 +13,8 @@ import (
 	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/tenant"
 )
 

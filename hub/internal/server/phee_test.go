@@ -3,7 +3,7 @@ package server
 import (
 	"testing"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 func TestWhoseFlowsAnswerTheScheme(t *testing.T) {

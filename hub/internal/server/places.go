@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/payments/gate"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/execution/gate"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -10,7 +10,7 @@ import (
 	railhttp "github.com/payhub/payhub/connectors/rail/http"
 	"github.com/payhub/payhub/connectors/rail/mpesa"
 	"github.com/payhub/payhub/connectors/rail/mtn"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 func openHTTPRail(e RailEntry, r config.Rail) (rail.Rail, error) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 

@@ -9,7 +9,7 @@ import (
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // wallet is a mobile money provider that says one thing about every transfer.

@@ -14,8 +14,8 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/auth"
 )
 

@@ -11,10 +11,9 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/payments/overturned"
-	"github.com/payhub/payhub/hub/internal/payments/paidtwice"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/returns"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/returns"
+	"github.com/payhub/payhub/hub/internal/records/batchkey"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/periodic"
@@ -50,7 +49,7 @@ func reportOldRetry(ctx context.Context, h *Host, p *payment.Payment) error {
 	}
 	row := sdk.OnceKey{Tenant: p.Terms.Tenant, API: journal.APITransfer, Key: p.Terms.TransactionID}
 	reason := fmt.Sprintf("a row of the batch %s counts as paid again, and the batch %s has paid it too: recover one", p.Terms.BatchID, retry)
-	exception, err := paidtwice.Exception(row, retry, reason)
+	exception, err := batchkey.PaidTwice(row, retry, reason)
 	if err == nil {
 		_, err = inbox.New(h.Client).Receive(ctx, *exception)
 	}
@@ -64,7 +63,7 @@ func bookWaitingReturns(h *Host, service returns.Service, callbacks places.Callb
 		err := h.archive.EachWithRunningFlow(ctx, func(p *payment.Payment, instance int64) {
 			failure = cmp.Or(failure, callbacks.Requery(ctx, instance, p))
 			if payment.IsOverturned(p) {
-				failure = cmp.Or(failure, overturned.EndFlow(ctx, h.Client, callbacks.WithLegs, instance))
+				failure = cmp.Or(failure, places.EndOverturnedFlow(ctx, h.Client, callbacks.WithLegs, instance))
 			}
 			if payment.UnbookedReturn(p) != nil {
 				failure = cmp.Or(failure, service.BookBesideFlow(ctx, p))

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // inspectDev starts all roles of payhub dev, calls inspect, and stops them.

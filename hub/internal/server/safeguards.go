@@ -12,14 +12,14 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/payments/attempts"
-	"github.com/payhub/payhub/hub/internal/payments/payers"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/receipts"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/execution/receipts"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/archive"
+	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -104,7 +104,7 @@ func whyNotSend(ctx context.Context, h *Host, t payment.Terms) (string, error) {
 		return refund.WhyNotSend(ctx, h.refunds, t)
 	}
 	if t.IsRepeat() {
-		return attempts.Reader{Engine: h.Client, Archive: h.archive}.WhyNotSend(ctx, t)
+		return archive.Attempts{Engine: h.Client, Archive: h.archive}.WhyNotSend(ctx, t)
 	}
 	return batch.WhyNotSend(ctx, h.Client, t.Tenant, t.BatchID, t.TransactionID, t.RetryOf)
 }
@@ -114,7 +114,7 @@ func (s safeguards) Lineage(ctx context.Context, p *payment.Payment) (*lineage.L
 }
 
 func (s safeguards) OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error) {
-	return attempts.Reader{Engine: s.host.Client, Archive: s.host.archive}.Others(ctx, p)
+	return archive.Attempts{Engine: s.host.Client, Archive: s.host.archive}.Others(ctx, p)
 }
 
 func (s safeguards) Reopened(ctx context.Context, p *payment.Payment) error {

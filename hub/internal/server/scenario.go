@@ -9,8 +9,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // secrets is the source of {{secrets.NAME}}.

@@ -1,9 +1,3 @@
-// Package server runs a payhub node: it starts the parts that the node's roles need, reports their health and stops them in reverse order.
-//
-// startRoles lists the parts. Each is a function or a small type that takes the node and the parts that it depends on, and registers
-// its stop and its health checks with the node's lifecycle. Account systems, connectors, exporters and flows are options
-// (options.go): builtin.go lists those of every binary, and hub.Main adds more. The parts that depend on the tenants' settings are
-// built again for each version of those (generation.go).
 package server
 
 import (
@@ -17,7 +11,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/hub/tenant"
 )

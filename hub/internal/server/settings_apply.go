@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/intake"
-	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/payment"
 )

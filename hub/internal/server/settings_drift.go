@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // explain returns the text of an error that a document has caused, without any value of a secret. The caller holds the turn.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/platform/network"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/payment"
 )
 

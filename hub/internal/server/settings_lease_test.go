@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/payment"
 )
 

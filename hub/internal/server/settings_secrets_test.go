@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // Without its tag, config apply would reject a new setting as a secret.

@@ -10,7 +10,7 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"

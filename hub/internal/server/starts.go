@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/authoring/deployed"
-	"github.com/payhub/payhub/hub/internal/payments/asks"
-	"github.com/payhub/payhub/hub/internal/payments/executor"
-	"github.com/payhub/payhub/hub/internal/payments/starts"
-	"github.com/payhub/payhub/hub/internal/payments/velocity"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/orders/asks"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
+	"github.com/payhub/payhub/hub/internal/records/deployed"
+	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/internal/payment"
 )

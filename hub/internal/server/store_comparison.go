@@ -8,8 +8,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/hub/internal/payments/register"
-	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/records/register"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/retry"
 )

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/submission"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/internal/payment"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/decision"
-	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/rules/decision"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 )
 

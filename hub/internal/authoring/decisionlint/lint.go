@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/dmn"
-	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
 )
 
 func TestLintFindsFieldsThatNoHookGets(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
-	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/payments/asks"
+	"github.com/payhub/payhub/hub/internal/orders/asks"
 	"github.com/payhub/payhub/internal/payment"
 )
 

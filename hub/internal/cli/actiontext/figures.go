@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/payhub/payhub/hub/internal/dayclose"
+	"github.com/payhub/payhub/hub/internal/books/dayclose"
 )
 
 // addFigures words the figures of a day that is to be signed. Those that cannot be read are shown as they are.

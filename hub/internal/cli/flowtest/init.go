@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/cli/install"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/config"
 )
 
 // Init is the name of the settings that `payhub init --tenants greenbank,bluebank` writes.

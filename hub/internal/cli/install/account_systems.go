@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // AccountSystems are the HTTP adapters of further account systems.

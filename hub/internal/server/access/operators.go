@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/auth"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // The levels of a finding. An error can lose money or data, or lets a user act unchecked; a warning is anything else.

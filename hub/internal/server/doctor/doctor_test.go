@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 

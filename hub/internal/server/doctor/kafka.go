@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // KafkaExporter is an exporter with the state of its topics.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/hub/internal/feed"
+	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/mask"

@@ -4,7 +4,7 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 func TestLogsMaskPersonalData(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/platform/mask"
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"

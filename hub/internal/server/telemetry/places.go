@@ -5,8 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/payhub/payhub/hub/internal/payments/gate"
-	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/execution/gate"
+	"github.com/payhub/payhub/hub/internal/execution/places"
 )
 
 // WatchPlaces registers the metrics of the tenants' account systems and rails.

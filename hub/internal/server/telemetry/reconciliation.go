@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/reconcile"
+	"github.com/payhub/payhub/hub/internal/books/reconcile"
 	"github.com/prometheus/client_golang/prometheus"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/payhub/payhub/hub/internal/work"
+	"github.com/payhub/payhub/hub/internal/operators/work"
 )
 
 // WatchWork reports the counts of the last refresh of the list of work, because a scrape must not wait for its sources.

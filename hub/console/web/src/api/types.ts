@@ -1,4 +1,4 @@
-// Short names for the types of /api/v1. `make console` generates openapi.d.ts from hub/internal/backoffice/openapi.yaml.
+// Short names for the types of /api/v1. `make console` generates openapi.d.ts from hub/internal/operators/backoffice/openapi.yaml.
 import type { components, operations } from './openapi';
 
 export type Schemas = components['schemas'];

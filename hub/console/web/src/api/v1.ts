@@ -1,4 +1,4 @@
-// The payment API, as hub/internal/v1/rest/openapi.yaml has it. Its caller needs the role payment-client.
+// The payment API, as hub/internal/clients/v1/rest/openapi.yaml has it. Its caller needs the role payment-client.
 import { get, post, type Query } from './call';
 import { usable } from './json';
 import type { Amount, List, State } from './types';

@@ -1,0 +1,32 @@
+// Package admin declares the actions on the hub as a whole: its settings, its recovery, users' engine commands, and what payment clients
+// have set up.
+package admin
+
+import (
+	"github.com/payhub/payhub/connectors/sdk"
+	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
+	"github.com/payhub/payhub/hub/internal/clients/webhook"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/internal/ops"
+)
+
+// Kinds declares the actions of this package.
+type Kinds struct {
+	Actions *action.Service
+	// Store may be nil.
+	Store *ops.Store
+	// Settings, Webhooks and Orders are nil on a node without tenants.
+	Settings SettingsService
+	Webhooks *webhook.Service
+	Orders   *v1.API
+	Tenants  []string
+	// Client is nil on a node that cannot recover. PreviousStore is the address of the operations store from before a restore. It is
+	// a setting, and no part of an action, because it may have a password.
+	Client        *sdk.Client
+	PreviousStore string
+}
+
+// All returns the declarations.
+func (k *Kinds) All() []action.Declaration {
+	return []action.Declaration{k.ApplySettings(), k.Recover(), k.SkipRecovery(), k.engineCommand(), k.DisableWebhook(), k.StopKey()}
+}

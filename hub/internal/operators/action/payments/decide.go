@@ -1,0 +1,126 @@
+package payments
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// Decision is the request of [Kinds.Decide].
+type Decision struct {
+	Reason   string            `json:"reason"`
+	Payment  string            `json:"-"`
+	Decision contract.Decision `json:"decision"`
+	// Operation is empty for the one that the payment's status names.
+	Operation contract.Operation `json:"operation"`
+	Reference string             `json:"reference"`
+	// Revise is for a final payment that its rail's statement contradicts.
+	Revise bool `json:"revise"`
+}
+
+// Decide records what became of an operation whose outcome is unknown.
+func (k *Kinds) Decide() action.Kind[Decision] {
+	return action.Kind[Decision]{
+		Rules: action.Rules{
+			Name: contract.ActionDecide, Needs: auth.Money, Approval: action.IfListed, Restore: action.WithItsPayment, Moves: action.Money,
+		},
+		Plan:   k.planDecision,
+		Effect: k.decisionEffect,
+		Run:    k.decide,
+	}
+}
+
+// Decisions are all that an operator can make.
+var Decisions = []contract.Decision{contract.DecideDone, contract.DecideRejected, contract.DecideRetry, contract.DecideResend}
+
+func (k *Kinds) planDecision(ctx context.Context, _ action.Caller, d Decision) (plan action.Plan, err error) {
+	switch {
+	case !slices.Contains(Decisions, d.Decision):
+		return plan, action.Invalid("decision must be one of %v", Decisions)
+	case !action.Printable(string(d.Operation), 128):
+		return plan, action.Invalid("operation must be printable text of at most 128 bytes")
+	case !action.Printable(d.Reference, 128):
+		return plan, action.Invalid("reference must be printable text of at most 128 bytes")
+	}
+	t, err := Find(ctx, k.Store, d.Payment)
+	if err != nil {
+		return plan, err
+	}
+	view, err := k.Engine.LookupInstance(ctx, t.InstanceKey)
+	if err != nil {
+		return plan, err
+	}
+	plan = action.Plan{Reason: d.Reason, Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Instance: t.InstanceKey}}}
+	switch p := journal.WithLegs(view); {
+	case d.Revise:
+		plan.Approval = true
+		plan.Details, err = k.planRevision(ctx, p, d)
+	case p != nil:
+		plan.Details, err = planLegs(p, d)
+	default:
+		plan.Details, err = planWithoutLegs(t, view, d)
+	}
+	return plan, err
+}
+
+// viewOf returns the instance that a decision is about. It is the zero value for a flow that gets the decision as a message, and whose
+// instance the action does not name or the engine cannot show.
+func (k *Kinds) viewOf(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (sdk.InstanceView, error) {
+	if a.Variables != nil || t.Instance == 0 {
+		return sdk.InstanceView{}, nil
+	}
+	view, err := k.Engine.LookupInstance(ctx, t.Instance)
+	cannotShow := action.IsGone(err) || errors.Is(err, sdk.ErrNotSupported)
+	if cannotShow && a.Operation != "" {
+		return view, nil
+	}
+	return view, err
+}
+
+func (k *Kinds) decisionEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
+	view, err := k.viewOf(ctx, a, a.Targets[0])
+	if err != nil {
+		return action.Effect{}, err
+	}
+	if isRevision(a) {
+		return k.revisionEffect(a, journal.WithLegs(view))
+	}
+	if p := journal.WithLegs(view); p != nil {
+		return k.effectOnLegs(ctx, a, p, k.hasIncident(ctx, view.Key))
+	}
+	return effectWithoutLegs(a, view), nil
+}
+
+// hasIncident returns false if the store cannot tell, because a decision must be possible while the store is down.
+func (k *Kinds) hasIncident(ctx context.Context, instance int64) bool {
+	if k.Store == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	t, err := OfInstance(ctx, k.Store, instance)
+	return err == nil && t.HasIncident
+}
+
+func (k *Kinds) decide(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+	view, err := k.viewOf(ctx, a, t)
+	if err != nil {
+		return contract.ActionItem{}, err
+	}
+	if isRevision(a) {
+		return k.revise(ctx, a, view)
+	}
+	if p := journal.WithLegs(view); p != nil {
+		return k.decideLegs(ctx, a, view, p)
+	}
+	if isAboutEndedFlow(a, view) {
+		return k.decideEnded(ctx, a, view)
+	}
+	return k.publishDecision(ctx, a, t)
+}

@@ -1,0 +1,78 @@
+package backoffice
+
+import (
+	"slices"
+
+	"github.com/payhub/payhub/hub/internal/clients/webhook"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/action/admin"
+	"github.com/payhub/payhub/hub/internal/records/settings"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
+)
+
+// adminAPI lists the versions of the tenants' settings, and what payment clients have set up.
+type adminAPI struct{ kinds *admin.Kinds }
+
+// listVersions serves GET /api/v1/settings, newest first.
+func (a *adminAPI) listVersions(r *request) (any, error) {
+	if _, err := r.query("limit"); err != nil { // the list has one page
+		return nil, err
+	}
+	if a.kinds.Settings == nil {
+		return ops.List[settings.Version]{Items: settings.History{}}, nil
+	}
+	history, err := a.kinds.Settings.History(r.Context())
+	slices.Reverse(history)
+	return ops.List[settings.Version]{Items: history}, err
+}
+
+// listWebhooks serves GET /api/v1/webhooks.
+func (a *adminAPI) listWebhooks(r *request) (any, error) {
+	q, err := r.query("tenant", "createdBy", "limit") // the list has one page
+	if err != nil {
+		return nil, err
+	}
+	tenants := slices.DeleteFunc(slices.Clone(a.kinds.Tenants), func(id string) bool { return action.CheckTenant(r.Context(), id) != nil })
+	if id := q.Get("tenant"); id != "" {
+		tenants = []string{id}
+	}
+	list := ops.List[webhook.Summary]{Items: []webhook.Summary{}}
+	for _, tenant := range tenants {
+		found, err := a.kinds.WebhooksOf(r.Context(), tenant, q.Get("createdBy"))
+		if err != nil {
+			return nil, err
+		}
+		list.Items = append(list.Items, found...)
+	}
+	return list, nil
+}
+
+// listDeliveries serves GET /api/v1/webhooks/{tenant}/{id}/deliveries.
+func (a *adminAPI) listDeliveries(r *request) (any, error) {
+	q, err := r.query("state", "after", "limit")
+	if err != nil {
+		return nil, err
+	}
+	filter := webhook.DeliveryFilter{State: q.Get("state"), After: q.Get("after"), Masked: auth.Masked(r.Context())}
+	if filter.Limit, err = q.number("limit", 50, 200); err != nil {
+		return nil, err
+	}
+	tenant := r.PathValue("tenant")
+	all, err := a.kinds.WebhooksOf(r.Context(), tenant, "")
+	if err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(all, func(w webhook.Summary) bool { return w.ID == r.PathValue("id") }) {
+		return nil, action.NotFound("see payhub webhook list", "the tenant has no webhook %q", action.Short(r.PathValue("id")))
+	}
+	return a.kinds.Webhooks.Deliveries(r.Context(), tenant, r.PathValue("id"), filter)
+}
+
+// listLeftovers serves GET /api/v1/api-keys/{tenant}/{key}/leftovers.
+func (a *adminAPI) listLeftovers(r *request) (any, error) {
+	if _, err := r.query(); err != nil {
+		return nil, err
+	}
+	return a.kinds.Leftovers(r.Context(), r.PathValue("tenant"), auth.KeyOrigin(r.PathValue("key")))
+}

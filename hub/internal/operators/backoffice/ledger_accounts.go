@@ -1,0 +1,98 @@
+package backoffice
+
+import (
+	"cmp"
+	"strconv"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// LedgerAccount is a customer's account in a built-in ledger.
+type LedgerAccount struct {
+	Account string `json:"account"`
+	contract.AccountDetails
+	Status     ams.Standing      `json:"status"`
+	Balance    string            `json:"balance"`
+	Held       string            `json:"held"`
+	Available  string            `json:"available"`
+	Attributes map[string]string `json:"accountAttributes,omitempty"`
+}
+
+// listAccounts serves GET /api/v1/ledgers/{tenant}/accounts.
+func (a *placeAPI) listAccounts(r *request) (any, error) {
+	q, err := r.query("after", "limit")
+	if err != nil {
+		return nil, err
+	}
+	limit, err := q.number("limit", 50, 1000)
+	if err != nil {
+		return nil, err
+	}
+	books, err := a.kinds.LedgerOf(r.PathValue("tenant"))
+	if err != nil {
+		return nil, err
+	}
+	accounts, err := books.Customers(r.Context(), ams.Account(q.Get("after")), limit+1)
+	page := ops.List[LedgerAccount]{Items: []LedgerAccount{}}
+	if len(accounts) > limit {
+		accounts, page.Next = accounts[:limit], string(accounts[limit-1].Account)
+	}
+	for _, s := range accounts {
+		details := contract.AccountDetails{Holder: s.Holder, Currency: string(s.Ledger.Currency)}
+		for _, alias := range s.Aliases {
+			details.Aliases = append(details.Aliases, contract.AccountAlias(alias))
+		}
+		page.Items = append(page.Items, LedgerAccount{
+			string(s.Account), details, s.Standing, s.Ledger.Decimal(), s.Held.Decimal(), s.Available.Decimal(), s.Attributes,
+		})
+	}
+	return page, err
+}
+
+// LedgerEntry is one debit or credit of an account. The amount of a debit is negative.
+type LedgerEntry struct {
+	At        int64           `json:"at"`
+	Operation ams.Operation   `json:"operation"`
+	Reference ams.Reference   `json:"reference"`
+	Amount    contract.Amount `json:"amount"`
+	Balance   contract.Amount `json:"balance"`
+}
+
+// listEntries serves GET /api/v1/ledgers/{tenant}/accounts/{account}/entries, oldest first.
+func (a *placeAPI) listEntries(r *request) (any, error) {
+	q, err := r.query("after", "limit")
+	if err != nil {
+		return nil, err
+	}
+	wanted := ams.StatementRequest{Account: ams.Account(r.PathValue("account"))}
+	if wanted.Limit, err = q.number("limit", 50, 1000); err != nil {
+		return nil, err
+	}
+	if wanted.After, err = strconv.ParseInt(cmp.Or(q.Get("after"), "0"), 10, 64); err != nil || wanted.After < 0 {
+		return nil, wrong("after must be the next of an earlier response")
+	}
+	books, err := a.kinds.LedgerOf(r.PathValue("tenant"))
+	if err != nil {
+		return nil, err
+	}
+	outcome := books.Statement(r.Context(), wanted)
+	if _, isUnknown := outcome.Rejection(); isUnknown {
+		return nil, action.NotFound("see payhub account list", "there is no account %q", action.Short(string(wanted.Account)))
+	}
+	statement, isRead := outcome.Value()
+	if !isRead {
+		return nil, action.Unavailable("see payhub place list", "the ledger cannot be read")
+	}
+	page := ops.List[LedgerEntry]{Items: []LedgerEntry{}}
+	for _, l := range statement.Lines {
+		page.Items = append(page.Items, LedgerEntry{l.At.UnixMilli(), l.Operation, l.Reference, payment.Wire(l.Amount), payment.Wire(l.Balance)})
+		if statement.More {
+			page.Next = strconv.FormatInt(l.Sequence, 10)
+		}
+	}
+	return page, nil
+}

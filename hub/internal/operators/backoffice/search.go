@@ -1,0 +1,58 @@
+package backoffice
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/ops"
+)
+
+// search serves GET /api/v1/search?q=…: anything that an operator has in hand.
+func (a *API) search(r *request) (any, error) {
+	text, err := searchText(r)
+	if err != nil {
+		return nil, err
+	}
+	ctx := r.Context()
+	found, err := a.store.Search(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	if !auth.Masked(ctx) { // a hit would reveal a name that the caller may not see
+		named, err := ops.NewPaymentRecords(a.store).OfHolder(ctx, text)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range named {
+			if !slices.ContainsFunc(found.Transfers, func(o ops.Transfer) bool { return o.InstanceKey == t.InstanceKey }) {
+				found.Transfers = append(found.Transfers, t)
+			}
+		}
+	}
+	return found, addSequels(ctx, a.store, pointersTo(found.Transfers)...)
+}
+
+// maxSearch has room for an SMS of several parts.
+const maxSearch = 1000
+
+var lineBreaks = strings.NewReplacer("\r", " ", "\n", " ", "\t", " ")
+
+// searchText reads the parameter q, which may be longer than others and have several lines.
+func searchText(r *request) (string, error) {
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return "", wrong("invalid query string: %v", err)
+	}
+	text := lineBreaks.Replace(values.Get("q"))
+	if !action.Printable(text, maxSearch) {
+		return "", wrong("q must be printable text of at most %d bytes", maxSearch)
+	}
+	if len(values["q"]) > 0 {
+		values["q"][0] = ""
+	}
+	_, err = checkQuery(r, values, "q")
+	return text, err
+}

@@ -1,0 +1,101 @@
+package backoffice
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/payhub/payhub/hub/internal/operators/action/instances"
+	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// TransferDetail is a payment with everything that is known about it.
+type TransferDetail struct {
+	ops.Transfer
+	// Instances are those that work for it: its own, and those of the flows that it called.
+	Instances []ops.Instance `json:"instances"`
+	Incidents []ops.Incident `json:"incidents"`
+	// Actions are what operators did about it.
+	Actions []ops.Action `json:"actions"`
+}
+
+// showTransfer serves GET /api/v1/transfers/{id}.
+func (a *transferAPI) showTransfer(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
+	}
+	id, err := r.text("id")
+	if err != nil {
+		return nil, err
+	}
+	d := TransferDetail{Incidents: []ops.Incident{}, Actions: []ops.Action{}}
+	if d.Transfer, err = a.store.Transfer(r.Context(), id); err != nil {
+		return nil, err
+	}
+	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {
+		return nil, err
+	}
+	recorded := d.Payment
+	if err := addSequels(r.Context(), a.store, &d.Transfer); err != nil {
+		return nil, err
+	}
+	a.addReportedReturns(r.Context(), &d.Transfer, recorded)
+	if d.Instances, d.Incidents, err = instances.Family(r.Context(), a.store, d.InstanceKey); err != nil {
+		return nil, err
+	}
+	d.Actions, err = a.actionsAbout(r.Context(), d.TransactionID, d.Instances)
+	return d, err
+}
+
+// addReportedReturns adds the returns that only the engine has. The page must work without the engine, so a failure is only logged.
+func (a *transferAPI) addReportedReturns(ctx context.Context, t *ops.Transfer, recorded *payment.Payment) {
+	if recorded == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	latest, err := a.payments.WithLateReturns(ctx, recorded)
+	if err != nil {
+		a.log.Warn("the open returns of a payment could not be read", "error", err)
+		return
+	}
+	if latest != recorded {
+		t.Details.Returns = payment.ReturnLines(latest)
+	}
+}
+
+// translateLegs gives legs to the payment of a released flow, if that flow records what it debits.
+func (a *transferAPI) translateLegs(ctx context.Context, t *ops.Transfer) error {
+	if t.Payment != nil || t.Request || t.Details.Debit.Value == "" {
+		return nil
+	}
+	p, instance, err := ops.ReadPayment(ctx, a.store, t.Tenant, t.TransactionID)
+	if errors.Is(err, ops.ErrNotFound) {
+		return nil
+	}
+	if err == nil && instance == t.InstanceKey {
+		t.Details.Legs = ops.LegsOf(ctx, t.Tenant, p)
+	}
+	return err
+}
+
+// actionsAbout gives what was done about a payment, newest first: to itself, and to an instance that works for it.
+func (a *transferAPI) actionsAbout(ctx context.Context, id string, instances []ops.Instance) ([]ops.Action, error) {
+	targets := []string{id}
+	for _, i := range instances {
+		targets = append(targets, strconv.FormatInt(i.Key, 10))
+	}
+	all := []ops.Action{}
+	for _, target := range targets {
+		found, err := ops.NewJournal(a.store).Actions(ctx, ops.ActionFilter{Target: target}, ops.Page{})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found.Items...)
+	}
+	slices.SortFunc(all, func(a, b ops.Action) int { return cmp.Compare(b.InstanceKey, a.InstanceKey) })
+	return slices.CompactFunc(all, func(a, b ops.Action) bool { return a.InstanceKey == b.InstanceKey }), nil
+}

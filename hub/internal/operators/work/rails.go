@@ -1,0 +1,57 @@
+package work
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/payhub/payhub/hub/internal/execution/places"
+)
+
+// railsPaused are the rails that an operator has paused, or that have paused themselves.
+func railsPaused(d Dependencies) source {
+	return source{kind: "railsPaused", list: fromRails(d.Rails, func(h places.Health, item *Item) bool {
+		if h.Pause == nil {
+			return false
+		}
+		item.Since = max(0, h.Pause.At.UnixMilli())
+		item.Facts.By, item.Facts.Reason = h.Pause.By, h.Pause.Reason
+		item.Cause, item.Summary = "operator", fmt.Sprintf("An operator has paused the rail %s.", h.ID)
+		if h.Pause.By == "" {
+			item.Cause, item.Summary = "itself", fmt.Sprintf("The rail %s has paused itself.", h.ID)
+		}
+		item.propose(post("resume-rail", "Resume the rail", nil, "/api/v1/rails/{tenant}/{rail}/resume", h.Tenant, h.ID))
+		return true
+	})}
+}
+
+// floatsLow are the rails whose provider has reported a low balance to this node. Only a transfer outside the hub ends that.
+func floatsLow(d Dependencies) source {
+	return source{kind: "floatsLow", list: fromRails(d.Rails, func(h places.Health, item *Item) bool {
+		if h.Balance == nil || !h.Balance.Low {
+			return false
+		}
+		item.Summary = fmt.Sprintf("The float of the rail %s is low.", h.ID)
+		item.addAmount(h.Balance.Available.Value, h.Balance.Available.Currency)
+		return true
+	})}
+}
+
+// fromRails lists the rails for which describe completes an item.
+func fromRails(rails places.Set, describe func(places.Health, *Item) bool) listFunc {
+	return fromAll(func(ctx context.Context, q query) (items []Item, failure error) {
+		for _, on := range rails {
+			if !q.covers(ctx, on.Place.Tenant) {
+				continue
+			}
+			health, err := on.Health(ctx)
+			failure = cmp.Or(failure, err)
+			item := Item{key: on.Place.String(), Tenant: on.Place.Tenant, About: Subject{Rail: on.Place.Rail}}
+			item.Facts.Place = on.Place.Rail
+			if describe(health, &item) {
+				items = append(items, item)
+			}
+		}
+		return items, failure
+	})
+}

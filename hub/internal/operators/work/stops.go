@@ -1,0 +1,44 @@
+package work
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/payhub/payhub/hub/internal/records/restored"
+)
+
+// stops are the reasons for which money waits after something has gone back in time. They offer no request, because the right one
+// depends on what an operator can restore.
+func stops(d Dependencies) source {
+	return source{kind: "stops", list: fromAll(func(ctx context.Context, q query) (items []Item, _ error) {
+		for _, p := range d.Places {
+			if !q.covers(ctx, p.Tenant) {
+				continue
+			}
+			if reason := p.WhyStopped(ctx); reason != "" {
+				items = append(items, Item{
+					key: p.Place.String(), Tenant: p.Tenant, Cause: "ledger",
+					Summary: fmt.Sprintf("The ledger of %s is stopped: %s.", p.Place, reason),
+					Facts:   Facts{Place: p.Place.String(), Personal: Personal{Report: reason}},
+				})
+			}
+		}
+		if d.Engine == nil || !q.covers(ctx, "") {
+			return items, nil
+		}
+		last, err := restored.Last(ctx, d.Engine)
+		switch {
+		case last.OtherLog.Active:
+			items = append(items, Item{
+				key: "engine", Since: last.OtherLog.StoppedAt.UnixMilli(), Cause: "engine",
+				Summary: "The hub pays nothing, because its stores have records that its engine lacks. Run payhub doctor.",
+			})
+		case last.AwaitsRecovery:
+			items = append(items, Item{
+				key: "restore", Since: last.At.UnixMilli(), Cause: "restore",
+				Summary: "The hub was restored, and its payments wait for payhub backup recover.",
+			})
+		}
+		return items, err
+	})}
+}

@@ -1,0 +1,93 @@
+package intake
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
+)
+
+// Refund is [Service.SubmitRefund] for an operator's action, and returns the refund's id. It implements operations.Refunds.
+func (s *Service) Refund(ctx context.Context, tenantID, original, key string, amount *contract.Amount, reason string) (string, error) {
+	return s.refundForOperator(ctx, tenantID, key, RefundOrder{Of: original, Amount: amount, Reason: reason})
+}
+
+// RefundFromHolder is [Service.Refund] with the money of a later holder. After any error but a [ConflictError] the money may be
+// reserved, so the call must be repeated.
+func (s *Service) RefundFromHolder(ctx context.Context, tenantID, original, key string, r lineage.Request, reason string) (string, error) {
+	o := RefundOrder{Of: original, Amount: new(payment.Wire(r.Amount)), Reason: reason, fromHolder: r}
+	return s.refundForOperator(ctx, tenantID, key, o)
+}
+
+// reserveFromHolder reserves before the refund's flow starts. The flow finds that reservation, and so cannot name a holder itself.
+func (o RefundOrder) reserveFromHolder(ctx context.Context, book *refund.Book, id string) error {
+	wanted := o.fromHolder
+	wanted.ID, wanted.TransferID = id, refund.TransferID(o.Tenant.ID, id)
+	_, rejection, err := book.Reserve(ctx, wanted)
+	if err == nil && rejection != nil {
+		return &ConflictError{Field: "holder", Reason: rejection.Reason}
+	}
+	return err
+}
+
+func (s *Service) refundForOperator(ctx context.Context, tenantID, key string, o RefundOrder) (string, error) {
+	caller, known := s.Tenants.Get(tenantID)
+	if !known {
+		return "", &UnsupportedError{Reason: "the institution that was paid is not a tenant of this hub: only it can refund the payment"}
+	}
+	content, err := json.Marshal(map[string]any{"amount": o.Amount, "reason": o.Reason})
+	if err != nil {
+		return "", err
+	}
+	o.Envelope, o.byOperator = Envelope{Tenant: caller, Key: key, Content: content, CreatedBy: auth.Origin(ctx)}, true
+	accepted, err := s.SubmitRefund(ctx, o)
+	if err != nil {
+		return "", err
+	}
+	return accepted.Key.Key, nil
+}
+
+// RefundOf returns a tenant's latest refund of a payment that is not ABORTED, or else its last; sdk.ErrNotFound if there is none.
+func (s *Service) RefundOf(ctx context.Context, tenantID, original string) (string, contract.Status, error) {
+	book, err := s.Refunds().Find(ctx, tenantID, original)
+	if errors.Is(err, refund.ErrNoLegs) {
+		return s.latestNumberedRefund(ctx, tenantID, original)
+	}
+	if err != nil {
+		return "", contract.Status{}, err
+	}
+	l, err := book.Lineage(ctx)
+	if err != nil {
+		return "", contract.Status{}, err
+	}
+	refunds := l.Select(func(d lineage.Draw) bool { return d.IsRecorded && d.IsListedAsRefund() })
+	if len(refunds) == 0 {
+		return "", contract.Status{}, sdk.ErrNotFound
+	}
+	latest := refunds[len(refunds)-1]
+	for _, d := range refunds {
+		if d.Status.State != contract.Aborted {
+			latest = d
+		}
+	}
+	return latest.TransactionID, latest.Status, nil
+}
+
+// RefundStatus returns the status of a tenant's refund; sdk.ErrNotFound if there is none.
+func (s *Service) RefundStatus(ctx context.Context, tenantID, id string) (contract.Status, error) {
+	seen, err := s.Look(ctx, sdk.OnceKey{Tenant: tenantID, API: journal.APIRefund, Key: id})
+	return seen.Status, err
+}
+
+// AllowsPartialRefunds reports whether a tenant may give a payment back in several parts.
+func (s *Service) AllowsPartialRefunds(tenantID string) bool {
+	t, _ := s.Tenants.Get(tenantID)
+	return t.PartialRefunds
+}

@@ -1,0 +1,168 @@
+package intake
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// StartIncoming starts the payment of a transfer that a Mojaloop scheme offers. It returns sdk.ErrNoSteps if the released flow has to
+// take the transfer instead.
+func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
+	owner, _ := s.tenants.Get(terms.Owner())
+	once.ProcessID, err = s.incomingFlow(ctx, owner)
+	if errors.Is(err, sdk.ErrNoSteps) {
+		return false, s.leaveToReleasedFlow(ctx, once, terms)
+	}
+	if err != nil {
+		return false, err
+	}
+	if terms.Evidence.RefundedTransfer != "" {
+		isRaised, err := s.Client.WritesFormat(ctx, CorrectionFormat)
+		if err != nil {
+			return false, err
+		}
+		if !isRaised { // A node of the last release would close the payment without recording it.
+			terms.Evidence.RefundedTransfer = ""
+		}
+	}
+	terms.CreatedBy = payment.CreatedByRail(terms.PayerRail)
+	_, created, err = s.Start(ctx, Request{Once: once, Terms: terms, callerFallsBack: true})
+	return created, err
+}
+
+// incomingFlow returns the flow of the transfers that a tenant receives, or sdk.ErrNoSteps.
+func (s *Starter) incomingFlow(ctx context.Context, owner tenant.Tenant) (string, error) {
+	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
+	if !bound {
+		return "", sdk.ErrNoSteps
+	}
+	if flow == contract.PaymentCollection && s.Defaults != nil {
+		if legs, err := s.Defaults.HasLegs(ctx, owner); !legs {
+			return "", cmp.Or(err, sdk.ErrNoSteps)
+		}
+	}
+	return flow, nil
+}
+
+// CheckQuote runs the payee's hooks for a quote of a Mojaloop scheme. The result has no outcome while a hook is running. A tenant on
+// the released flows runs its hooks only for the transfer.
+func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error) {
+	passed := contract.HookRun{Result: contract.Result{Outcome: contract.Done}}
+	owner, _ := s.tenants.Get(terms.Owner())
+	calls := hooks.Bind(new(sdk.Once), hooks.Parties{Payee: owner, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
+	if len(calls) == 0 {
+		return passed, nil
+	}
+	_, err := s.incomingFlow(ctx, owner)
+	if errors.Is(err, sdk.ErrNoSteps) {
+		return passed, nil
+	}
+	if err != nil {
+		return contract.HookRun{}, err
+	}
+	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, payee)
+}
+
+// WithholdsPromise reports whether a quote must leave out what the payee gets, because the flow of the tenant's incoming transfers may
+// change the credit. net is true if the payer has ordered that amount. Strict checks then promise it, and reject a flow that lowers it.
+func (s *Starter) WithholdsPromise(ctx context.Context, tenantID string, net bool) bool {
+	owner, _ := s.tenants.Get(tenantID)
+	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
+	mustPromise := net && owner.Checks.Strict
+	if !bound || mustPromise {
+		return false
+	}
+	if adds, known := s.models.AddsLegs(ctx, flow); known {
+		return adds
+	}
+	return !owner.Checks.Strict || flow != contract.PaymentCollection // a changed copy may have the default flow's id
+}
+
+// withDetails returns the terms, with the details if the payment may go over a Mojaloop scheme.
+func withDetails(r Request) payment.Terms {
+	if r.Terms.PayeeRail == tenant.SchemeMojaloop || slices.Contains(r.Terms.Route, tenant.SchemeMojaloop) {
+		r.Terms.Details, _ = json.Marshal(struct { // it has only strings
+			Details
+			RequestID string `json:"transactionRequestId,omitempty"`
+		}{r.Details, r.RequestID})
+	}
+	return r.Terms
+}
+
+// bypassScheme turns a Mojaloop tenant's payment to its own customer into a transfer between accounts, because a switch rejects that
+// by default. A tenant's own flow may have checks, so its payments stay as they are.
+func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
+	owner, _ := s.tenants.Get(r.Terms.Owner())
+	if s.OwnCustomer == nil || owner.Scheme != tenant.SchemeMojaloop || !r.isPlainTransfer() {
+		return nil
+	}
+	if flow, err := s.flowOf(ctx, owner, r.Once.ProcessID); flow != contract.PaymentPayout {
+		return err
+	}
+	if rules, err := Rules(ctx, s.Client); rules == payment.FirstRules {
+		return err
+	}
+	payee := r.Terms.Payee
+	payee.FSP = cmp.Or(payee.FSP, r.Terms.PayeeTenant, r.Counterparty)
+	if own, err := s.OwnCustomer(ctx, owner.ID, payee, r.Terms.Amount.Currency); !own {
+		return err
+	}
+	r.Once.ProcessID, r.Legacy = contract.PaymentBetweenAccounts, nil
+	r.Terms.PayeeTenant, r.Terms.PayeeRail = owner.ID, ""
+	r.Terms.Route, r.Terms.Reroute = nil, false
+	return nil
+}
+
+// isPlainTransfer is false if another rail, a decision, a conversion, a request to pay or an earlier payment has chosen the way.
+func (r Request) isPlainTransfer() bool {
+	t := r.Terms
+	routed := t.RoutedBy != "" || cmp.Or(t.PayeeRail, tenant.SchemeMojaloop) != tenant.SchemeMojaloop
+	converts := r.Legacy != nil && r.Legacy.PayerCurrency != ""
+	follows := t.Kind != "" || t.RefundOf != "" || len(t.Legs) > 0
+	return t.PayerRail == "" && !routed && !converts && !follows
+}
+
+// payeeDFSP returns the institution of a payment's payee. Over Mojaloop, a header or a batch's column may name it in place of the
+// party. Without it the payment would go wherever the scheme's oracle points.
+func payeeDFSP(s *Starter, r Request) string {
+	t := r.Terms
+	if t.PayeeRail != tenant.SchemeMojaloop || len(t.Legs) > 0 {
+		return t.Payee.FSP
+	}
+	named := r.Counterparty
+	owner, _ := s.tenants.Get(t.Owner())
+	_, isTenant := s.tenants.Get(named)
+	onlyTheDefault := isTenant && named == owner.DefaultPayee && !r.NamesDFSP
+	if onlyTheDefault || named == tenant.SchemeMojaloop {
+		return t.Payee.FSP
+	}
+	return cmp.Or(t.Payee.FSP, s.SchemeNames[named], named)
+}
+
+const defaultAgreeTime = 5 * time.Minute
+
+// withConversion makes a payout buy its amount with another currency, at a cost that the payer has to confirm.
+func withConversion(terms payment.Terms, owner tenant.Tenant, from string) payment.Terms {
+	terms.Conversion = payment.Conversion{From: money.Currency(from), MaxFeePercent: owner.Fees.MaxPercent}
+	terms.ConfirmMillis = cmp.Or(time.Duration(owner.Times.Agree), defaultAgreeTime).Milliseconds()
+	return terms
+}
+
+// maxFees returns the owner's bound. A conversion starts with that of the lowest cost.
+func maxFees(terms payment.Terms, owner tenant.Tenant) money.Amount {
+	if terms.Converts() {
+		return owner.Fees.Max(payment.Wire(money.Amount{Minor: 1, Currency: terms.Conversion.From}))
+	}
+	return owner.Fees.Max(terms.Amount)
+}

@@ -1,0 +1,288 @@
+package intake
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/records/deployed"
+	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// Starter is a client through which every payment starts.
+type Starter struct {
+	*hooks.Starter
+	tenants *tenant.Directory
+	models  *deployed.Models
+	// deploy deploys the built-in flows. A cluster on data format 1 has rejected those with legs, and its format may be raised at any time.
+	deploy func(context.Context) error
+	// Defaults chooses the flows of a tenant that binds none. It is nil if the configuration has chosen.
+	Defaults *Models
+	// Recovery keeps new payments out between a restore and its recovery. It may be nil.
+	Recovery *restored.Barrier
+	// Stop keeps them out while a store has another log, whatever the settings are. It may be nil.
+	Stop *restored.Barrier
+	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
+	Available func(payment.Terms) error
+	// AwaitSettings returns an error unless the node can confirm in time that it has the latest settings. It may be nil.
+	AwaitSettings func(context.Context) error
+	// CallbackToken signs the callback addresses of a payment. If it is nil, they get a random token.
+	CallbackToken func(tenant, transactionID string) string
+	// SchemeNames has the fspId of each tenant in its Mojaloop scheme. It may be nil.
+	SchemeNames map[string]string
+	// OwnCustomer reports whether the payee of a Mojaloop tenant has its account there. Its FSP is the one named, if any. It may be nil.
+	OwnCustomer func(ctx context.Context, tenant string, payee contract.Party, currency string) (bool, error)
+
+	// ranWithLegs has, by process id, whether the latest start of a flow got legs.
+	ranWithLegs sync.Map
+}
+
+// NewStarter wraps a client.
+func NewStarter(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models, deploy func(context.Context) error) *Starter {
+	return &Starter{Starter: hooks.NewStarter(client, tenants), tenants: tenants, models: models, deploy: deploy}
+}
+
+// Start starts a payment, once for its key. created is false for a repeated request.
+func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created bool, err error) {
+	if err := checkRecovered(ctx, s.Recovery, r.Terms); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
+	if err := s.checkStopped(ctx); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
+	if err := s.bypassScheme(ctx, &r); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
+	if err := s.checkSettings(ctx, r.Terms); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
+	if err := s.pin(ctx, &r.Once); err != nil {
+		return sdk.Instance{}, false, err
+	}
+	if r.Legacy != nil {
+		return s.startEither(ctx, r)
+	}
+	instance, created, err := s.withLegs(ctx, r)
+	if r.callerFallsBack {
+		return instance, created, err
+	}
+	return instance, created, explainNoSteps(r.Once.ProcessID, err)
+}
+
+// CreateOnce is that of the client, with the tenant's pins and hooks. Terms in its journal get every check of [Starter.Start].
+func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
+	if once.Journal != nil {
+		if terms, ok := once.Journal.Variables.(payment.Terms); ok {
+			return s.Start(ctx, Request{Once: once, Terms: terms})
+		}
+	}
+	if err := s.pin(ctx, &once); err != nil {
+		return sdk.Instance{}, false, err
+	}
+	return s.Starter.CreateOnce(ctx, once)
+}
+
+func explainNoSteps(flow string, err error) error {
+	if errors.Is(err, sdk.ErrNoSteps) {
+		return &hooks.BindingError{Reason: fmt.Sprintf("the flow %q cannot be started: %v", flow, err)}
+	}
+	return err
+}
+
+func hasLegs(flow string) bool {
+	return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return f.ProcessID == flow })
+}
+
+func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, error) {
+	r.Terms.Payee.FSP = payeeDFSP(s, r)
+	once, err := s.admit(ctx, r)
+	if err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
+	instance, created, err := s.Client.CreateOnce(ctx, once)
+	if status.Code(err) == codes.NotFound && hasLegs(once.ProcessID) && s.deploy(ctx) == nil {
+		return s.Client.CreateOnce(ctx, once)
+	}
+	if created || errors.Is(err, sdk.ErrNoSteps) {
+		s.ranWithLegs.Store(once.ProcessID, created)
+	}
+	return instance, created, err
+}
+
+// admit routes and checks a new payment, and returns its start.
+func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
+	rules, err := Rules(ctx, s.Client)
+	if err != nil {
+		return sdk.Once{}, err
+	}
+	r.Terms.Rules = rules
+	if r.Terms.ExecuteAt != 0 && rules == payment.FirstRules { // a node of the older release would pay at once
+		return sdk.Once{}, &hooks.BindingError{Reason: "a later date needs data format 4"}
+	}
+	if err := checkPostings(ctx, s.Client, r.Terms); err != nil {
+		return sdk.Once{}, err
+	}
+	if err := decideRoute(ctx, s.Client, s.tenants, &r.Terms); err != nil {
+		return sdk.Once{}, err
+	}
+	r.Terms.Kind = r.Terms.KindOrDefault()
+	if err := ChooseSystems(s.tenants, &r.Terms); err != nil {
+		return sdk.Once{}, err
+	}
+	if err := s.checkAvailable(r); err != nil {
+		return sdk.Once{}, err
+	}
+	if r.Validate != nil {
+		if err := r.Validate(ctx, r.Terms); err != nil {
+			return sdk.Once{}, err
+		}
+	}
+	if s.CallbackToken != nil && onRail(r.Terms) {
+		r.Terms.CallbackToken = s.CallbackToken(r.Terms.Owner(), r.Terms.TransactionID)
+	}
+	once, calls, err := Prepare(s.tenants, r.Once, withDetails(r))
+	if err != nil {
+		return sdk.Once{}, err
+	}
+	return once, s.CheckDeployed(ctx, calls)
+}
+
+func (s *Starter) checkAvailable(r Request) error {
+	if !r.Single || s.Available == nil {
+		return nil
+	}
+	ran, _ := s.ranWithLegs.Load(r.Once.ProcessID)
+	getsLegs := r.Legacy == nil || ran == true || hasLegs(r.Once.ProcessID)
+	if !getsLegs {
+		return nil
+	}
+	if err := s.Available(r.Terms); err != nil {
+		return &UnavailableError{Cause: err}
+	}
+	return nil
+}
+
+// repeat returns the first response to a request that was accepted before, and the obstacle to any other.
+func (s *Starter) repeat(ctx context.Context, once sdk.Once, obstacle error) (sdk.Instance, bool, error) {
+	if err := s.UnlessRepeated(ctx, once.OnceKey, obstacle); err != nil {
+		return sdk.Instance{}, false, err
+	}
+	return s.Client.CreateOnce(ctx, probe(once.OnceKey, once.BodyHash))
+}
+
+// Prepare turns a start into that of a payment with legs. It completes the terms by the tenants' rules, and adds the hooks that they
+// have bound. It also returns the hooks that the payment has to pass.
+func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk.Once, []contract.HookCall, error) {
+	calls := bind(tenants, &once, &terms)
+	if terms.CallbackToken == "" && onRail(terms) {
+		terms.CallbackToken = payment.CallbackToken(rand.Text())
+	}
+	terms.Key = journal.RecordKey(once, terms)
+	once.Journal, once.Calls = journal.Open(terms), terms.Targets()
+	if err := terms.Validate(); err != nil {
+		return once, nil, status.Error(codes.InvalidArgument, err.Error())
+	}
+	variables, err := variablesOf(once.Variables, terms, calls)
+	if terms.ExecuteAt != 0 { // the variable can be set only once, so that is left to the due date
+		variables.Hooks = nil
+	}
+	once.Variables = variables
+	return once, calls, err
+}
+
+// bind puts the tenants' settings into the terms, and returns the hooks that the payment has to pass.
+func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []contract.HookCall {
+	owner, _ := tenants.Get(terms.Owner())
+	var payer, payee tenant.Tenant
+	if terms.PayerRail == "" {
+		payer = owner
+	}
+	if terms.PayeeRail == "" {
+		payee, _ = tenants.Get(terms.PayeeTenant)
+	}
+	calls := hooks.Bind(once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true})
+	terms.Kind = terms.KindOrDefault()
+	calls, terms.Checks = hooks.Require(*terms, calls)
+	terms.Strict, terms.RateBands = owner.Checks.Strict, owner.Checks.BandsFrom(terms.Amount.Currency)
+	terms.MaxFees = maxFees(*terms, owner)
+	if terms.Kind == payment.KindCollection && !terms.IsRepeat() {
+		terms.MaxRepeats = owner.CollectionRepeats
+	}
+	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
+	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
+	return calls
+}
+
+func onRail(t payment.Terms) bool { return t.PayerRail != "" || t.PayeeRail != "" }
+
+// Request is a routed payment to start. Without Terms it is an instance that moves no money itself.
+type Request struct {
+	// Once has the idempotency key, the flow, the caller's variables and the companions. Its journal is made from Terms.
+	Once  sdk.Once
+	Terms payment.Terms
+	// Counterparty is the other institution or rail as routing has found it, and may be empty.
+	Counterparty string
+	// Details go to a Mojaloop scheme, and so does RequestID, the id of the request to pay that the payment follows from.
+	Details   Details
+	RequestID string
+	// Single is true if a caller of the payment API waits for the response, and can repeat the request. Other payments wait for their place.
+	Single bool
+	// NamesDFSP is true if the caller has named the payee's institution, so that it is not just the tenant's default.
+	NamesDFSP bool
+	// Superseded is true if one of Terms.RetryOf has succeeded late. The executor finds that out itself, but a flow without legs
+	// would pay, so a flow that ends at once takes its place. The variables then give the status.
+	Superseded bool
+	// Validate checks the terms of a payment with legs after routing. It may be nil.
+	Validate func(context.Context, payment.Terms) error
+	// Legacy is nil if only a flow with legs can run the payment.
+	Legacy *Legacy
+
+	// callerFallsBack is true if the caller starts a flow without legs itself when it gets sdk.ErrNoSteps.
+	callerFallsBack bool
+}
+
+func (r Request) isPayment() bool { return r.Terms.TransactionID != "" }
+
+// Unprepared returns the start for an engine that is no [Starter]. It has no hooks, pins or routing decision.
+func (r Request) Unprepared() sdk.Once {
+	if !r.isPayment() {
+		return r.Once
+	}
+	r.Once.Journal = journal.Open(r.Terms)
+	if r.Legacy != nil {
+		r.Once.Journal = r.Legacy.journal(r.Terms)
+	}
+	if r.Superseded {
+		r.Once.ProcessID, r.Once.Journal = flows.PaymentRecord, nil
+	}
+	return r.Once
+}
+
+// Creator starts instances. The public packages accept any, such as an *sdk.Client, and the server gives them a [Starter].
+type Creator interface {
+	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
+}
+
+// StartOn starts a payment on an engine, by [Starter.Start] if the engine has that. created is false for a repeated request.
+func StartOn(ctx context.Context, engine Creator, r Request) (created bool, err error) {
+	if s, ok := engine.(*Starter); ok && r.isPayment() {
+		_, created, err = s.Start(ctx, r)
+		return created, err
+	}
+	_, created, err = engine.CreateOnce(ctx, r.Unprepared())
+	return created, err
+}

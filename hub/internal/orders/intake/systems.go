@@ -1,0 +1,57 @@
+package intake
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// ChooseSystems records which of its tenant's account systems has each party, so that no later setting moves an open payment.
+func ChooseSystems(tenants *tenant.Directory, t *payment.Terms) error {
+	payer, _ := tenants.Get(t.Tenant)
+	payee, _ := tenants.Get(t.PayeeTenant)
+	// A refund and a return have the places of their original.
+	namesAccount := t.Kind == payment.KindIncoming || t.Kind == payment.KindAssignment
+	if len(t.Legs) == 0 && t.PayerRail == "" {
+		t.PayerSystem = cmp.Or(t.PayerSystem, payer.SystemOf(t.Payer))
+	}
+	if len(t.Legs) == 0 && t.PayeeRail == "" {
+		t.PayeeSystem = cmp.Or(t.PayeeSystem, payee.SystemOf(t.Payee))
+	}
+	t.Legs = slices.Clone(t.Legs)
+	for i := range t.Legs {
+		switch l := &t.Legs[i]; l.ID {
+		case payment.PayerLeg:
+			t.PayerSystem = l.System
+		case payment.PayeeLeg:
+			if namesAccount {
+				l.System = cmp.Or(l.System, payee.SystemOfAccount(l.Account))
+			}
+			t.PayeeSystem = l.System
+		}
+	}
+	if t.PayerSystem+t.PayeeSystem != "" && t.Rules < payment.ThirdRules { // an older node would use the default system
+		return &hooks.BindingError{Reason: "a further account system needs data format 5"}
+	}
+	return nil
+}
+
+// checkDefaultSystems rejects a flow without legs if a party is at a further account system, which its workers would find and not credit.
+func checkDefaultSystems(tenants *tenant.Directory, r Request) error {
+	payer, _ := tenants.Get(r.Terms.Tenant)
+	payee, _ := tenants.Get(r.Terms.PayeeTenant)
+	system := payee.SystemOf(r.Terms.Payee)
+	if r.Once.API != journal.APICollection { // The payer of a collection is at a provider.
+		system = cmp.Or(system, payer.SystemOf(r.Terms.Payer))
+	}
+	if system == "" {
+		return nil
+	}
+	reason := fmt.Sprintf("the flow %q has no legs, so it cannot use the account system %s", r.Once.ProcessID, system)
+	return &hooks.BindingError{Reason: reason}
+}

@@ -1,0 +1,145 @@
+package starts
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+const (
+	// lease is how long a job stays with a worker that has died.
+	lease = 8 * time.Second
+	// quickPayment is how long a delivery waits for a payment that has just started.
+	quickPayment = time.Second
+	retryPause   = 2 * time.Second
+)
+
+type input struct {
+	Journal executor.Journal `json:"payhubJournal"`
+	Request json.RawMessage  `json:"request"`
+	Origin  record.JobOrigin `json:"payhubOrigin"`
+}
+
+// Output is what a start sets in its flow.
+type Output struct {
+	Report  *payment.Report          `json:"payhubReport,omitempty"`
+	Started *contract.StartedPayment `json:"startedPayment,omitempty"`
+}
+
+// Handlers serve [contract.JobPaymentStart] and [contract.JobPaymentRepeat].
+func (s *Service) Handlers() []sdk.Handler {
+	return []sdk.Handler{
+		sdk.Handle(contract.JobPaymentStart, s.serve, sdk.Lease(lease)),
+		sdk.Handle(contract.JobPaymentRepeat, s.serveRepeat, sdk.Lease(lease)),
+	}
+}
+
+func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
+	reports, err := s.Client.WritesFormat(ctx, intake.WaitsFormat)
+	if err != nil {
+		return failure[Output](err)
+	}
+	report := func(attempt payment.StartAttempt) *payment.Report {
+		if !reports || job.Variables.Journal.Step == 0 { // A granted process has no journal.
+			return nil
+		}
+		return &payment.Report{Step: job.Variables.Journal.Step, Starts: payment.Starts{Attempts: []payment.StartAttempt{attempt}}}
+	}
+	var started *payment.Payment
+	r, err := Parse(job.Variables.Request)
+	if err == nil {
+		started, err = s.start(ctx, Job{job.JobInfo, job.Variables.Origin}, r, "")
+	}
+	if rejected := rejectionOf(err); rejected != nil {
+		out := Output{Report: report(r.rejectedAttempt(payment.Fold(job.Variables.Journal.Entries), rejected))}
+		return sdk.RejectedWith[Output](sdk.Rejection{Code: string(rejected.Code), Message: rejected.Reason, Variables: out})
+	}
+	if err != nil {
+		return failure[Output](err)
+	}
+	if r.Wait {
+		if started = s.awaitIfNew(ctx, started); !hasOutcome(started) {
+			return s.keepWaiting(started)
+		}
+	}
+	return sdk.Done(Output{Report: report(payment.AttemptOf(started)), Started: resultOf(started)})
+}
+
+// rejectedAttempt describes a start that has ordered nothing. Its request may be invalid in any way.
+func (r Request) rejectedAttempt(parent *payment.Payment, why *RejectedError) payment.StartAttempt {
+	attempt := payment.StartAttempt{Leg: payment.PayeeLeg, Failure: contract.PaymentFailure{Code: why.Code, Reason: why.Reason}}
+	if checkName(r.Name) == nil {
+		attempt.Name = r.Name
+	}
+	if parent.Leg(r.Leg) != nil {
+		attempt.Leg = r.Leg
+	}
+	if leg := parent.Leg(attempt.Leg); leg != nil {
+		attempt.Amount, attempt.MaxDebit, _ = r.amounts(leg.Amount.Currency) // Without an amount, all of the leg counts as wanted.
+	}
+	return attempt
+}
+
+func (s *Service) keepWaiting(started *payment.Payment) sdk.Outcome[Output] {
+	pause := payment.PollBackoff(started.History.AcceptedAt, s.Orders.Now().UnixMilli())
+	return sdk.Pending(Output{}, pause, "waiting for the outcome of the payment "+started.Terms.TransactionID)
+}
+
+func resultOf(started *payment.Payment) *contract.StartedPayment {
+	return &contract.StartedPayment{TransactionID: started.Terms.TransactionID, PaymentOutcome: payment.OutcomeOf(started)}
+}
+
+// hasOutcome reports whether waiting can end. A rejection that only an operator has decided may never be confirmed.
+func hasOutcome(p *payment.Payment) bool {
+	return p.Status().State == contract.Committed || payment.IsVoid(p) || payment.HasUnconfirmedRejection(p)
+}
+
+func (s *Service) awaitIfNew(ctx context.Context, p *payment.Payment) *payment.Payment {
+	if hasOutcome(p) || payment.Age(p.History.AcceptedAt, s.Orders.Now().UnixMilli()) > quickPayment {
+		return p
+	}
+	view, err := s.Client.Await(ctx, journal.KeyOf(p.Terms), quickPayment)
+	if err != nil { // The next delivery reads it again.
+		return p
+	}
+	return journal.Read(view)
+}
+
+// rejectionOf returns the rejection that an error stands for; nil if the start may still succeed.
+func rejectionOf(err error) *RejectedError {
+	if invalid, ok := errors.AsType[*intake.InvalidError](err); ok {
+		return &RejectedError{Code: contract.CodeInvalidRequest, Reason: invalid.Error()}
+	}
+	rejected, _ := errors.AsType[*RejectedError](err)
+	return rejected
+}
+
+// failure ends a delivery after an error. One that may pass costs no retry, because the payment may have started.
+func failure[Out any](err error) sdk.Outcome[Out] {
+	if rejected := rejectionOf(err); rejected != nil {
+		return sdk.Rejected[Out](string(rejected.Code), rejected.Reason)
+	}
+	needsOperator := is[*IncidentError](err) || is[*hooks.BindingError](err) || is[*intake.UnsupportedError](err)
+	if needsOperator || status.Code(err) == codes.InvalidArgument {
+		return sdk.Fatal[Out](err)
+	}
+	return sdk.NotSent[Out](&sdk.Busy{After: retryPause, Cause: err})
+}
+
+func is[T error](err error) bool {
+	_, ok := errors.AsType[T](err)
+	return ok
+}

@@ -1,0 +1,116 @@
+package starts
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/internal/rules/consent"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// TransferJob is a job of hub.transfer.start, with the variables that show what it follows from.
+type TransferJob struct {
+	Job
+	Request contract.TransferStartRequest
+	Check   contract.RefundCheckResult
+	// Consented is true if the payer has agreed to Asked. Asked has the flow's own id, tenant, parties and amount.
+	Consented bool
+	Asked     contract.TransferStartRequest
+}
+
+// TransferAnswer is the result of hub.transfer.start.
+type TransferAnswer = contract.Answer[contract.TransferStartResult]
+
+// StartTransfer serves hub.transfer.start under the authority of payhub.payment.start. It returns nil for a checked refund, a consented
+// request and a transfer that has started already, which need none.
+func (s *Service) StartTransfer(ctx context.Context, job TransferJob) sdk.Outcome[TransferAnswer] {
+	exempt, err := s.isExempt(ctx, job)
+	if err != nil {
+		return failure[TransferAnswer](err)
+	}
+	if exempt {
+		return nil
+	}
+	id, err := s.startTransfer(ctx, job)
+	result := contract.TransferStartResult{Result: contract.Result{Outcome: contract.Done}, TransactionID: id}
+	if rejected := rejectionOf(err); rejected != nil {
+		result.Result = contract.Result{Outcome: contract.Rejected, Code: rejected.Code, Reason: rejected.Reason}
+	} else if err != nil {
+		return failure[TransferAnswer](err)
+	}
+	return sdk.Done(TransferAnswer{Result: result})
+}
+
+func (s *Service) startTransfer(ctx context.Context, job TransferJob) (id string, err error) {
+	t := job.Request
+	r := Request{Name: t.Origin, Amount: json.Number(t.Amount.Value), Currency: t.Amount.Currency, Payee: t.Payee, Payer: t.Payer.ID}
+	if t.PayeeTenant != "" {
+		r.Payee.FSP = t.PayeeTenant
+	}
+	switch {
+	case t.RefundOf != "":
+		return "", reject(contract.CodeNotAdmitted, "only a refund's own flow may refund, with the parties that its check has found")
+	case job.isConsented() && len(s.Grants[job.ProcessID]) == 0 && isRequest(job.Origin):
+		return "", reject(contract.CodeNotAdmitted, "the flow has set the variable consent, and no consent of the payer is on record")
+	case t.Payer.Type != "ACCOUNT_ID":
+		return "", reject(contract.CodeNotAdmitted, "under checks.authorizedStarts the payer is the ACCOUNT_ID of a credit or of a grant")
+	}
+	if _, err := json.Marshal(r.Amount); err != nil {
+		return "", reject(contract.CodeInvalidRequest, "request.amount is no decimal number")
+	}
+	if err := r.validate(); err != nil {
+		return "", err
+	}
+	started, err := s.start(ctx, job.Job, r, t.Tenant)
+	if err != nil {
+		return "", err
+	}
+	return started.Terms.TransactionID, nil
+}
+
+func (s *Service) isExempt(ctx context.Context, job TransferJob) (bool, error) {
+	// Before that format the origin is unknown, and refunds and requests must still work.
+	knowsOrigin, err := s.Client.WritesFormat(ctx, format)
+	if err != nil {
+		return false, err
+	}
+	t, origin := job.Request, job.Origin
+	inRefund := origin.API == journal.APIRefund && origin.TenantID == t.Tenant && origin.Key == t.Origin
+	inRequest := origin.API == journal.APIRequest && origin.Key == t.Origin || origin.API == contract.APISchemeTransactionRequests
+	if job.isChecked() && (inRefund || !knowsOrigin) {
+		return true, nil
+	}
+	if job.isConsented() && (inRequest || !knowsOrigin) {
+		payer, _ := s.Orders.Tenants.Get(t.Tenant)
+		if counts, err := consent.Counts(ctx, s.Client, payer, t.Origin); counts || err != nil {
+			return counts, err
+		}
+	}
+	_, err = s.Client.Lookup(ctx, keyOf(t.Tenant, refund.TransferID(t.Tenant, t.Origin)))
+	if errors.Is(err, sdk.ErrNotFound) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+func isRequest(origin record.JobOrigin) bool {
+	return origin.API == journal.APIRequest || origin.API == contract.APISchemeTransactionRequests
+}
+
+func (job TransferJob) isChecked() bool {
+	t, check := job.Request, job.Check
+	sameTenants := t.Tenant == check.Tenant && t.PayeeTenant == check.PayeeTenant
+	sameParties := t.Payer == check.Payer && t.Payee == check.Payee
+	return check.Outcome == contract.Done && t.RefundOf != "" && t.RefundOf == check.Original && sameTenants && sameParties
+}
+
+func (job TransferJob) isConsented() bool {
+	t := job.Request
+	t.Scenario = ""
+	return job.Consented && t == job.Asked
+}

@@ -1,0 +1,254 @@
+package starts
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/deployed"
+	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/internal/records/register"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/lineage"
+)
+
+// format is the first data format in which every node supplies a job's origin, and holds a started payment to its authority.
+const format = 6
+
+// Service starts payments for flows. It keeps no state, and is safe for concurrent use.
+type Service struct {
+	Client *sdk.Client
+	Orders *intake.Service
+	Grants Grants
+	Models *deployed.Models
+	// Retention is how long the engine keeps idempotency keys.
+	Retention time.Duration
+	// OpenGateway is true on a secured hub whose clients could start a granted process, or serve its jobs.
+	OpenGateway bool
+}
+
+// Job is a job that starts a payment.
+type Job struct {
+	sdk.JobInfo
+	Origin record.JobOrigin
+}
+
+// authority is what a job may pay from.
+type authority struct {
+	tenant string
+	// api is the namespace of the started payment's key. Empty is that of transfers.
+	api string
+	// origin names the flow's run.
+	origin string
+	// since is the earliest time at which this run can have started a payment.
+	since func(ctx context.Context, id string) (time.Time, error)
+	plan  func(ctx context.Context, r Request, id string) (Plan, error)
+	// reserve is called right before the payment starts.
+	reserve func(ctx context.Context, p Plan) error
+	// recurs is true if a later instance may have the same origin.
+	recurs bool
+}
+
+// start returns the payment of a request, and starts it unless it exists. tenant is the one that the job expects, if it names any.
+func (s *Service) start(ctx context.Context, job Job, r Request, tenant string) (*payment.Payment, error) {
+	a, err := s.authorityOf(ctx, job)
+	if err != nil {
+		return nil, err
+	}
+	if tenant != "" && tenant != a.tenant {
+		return nil, reject(contract.CodeNotAdmitted, "the flow may pay only for the tenant %s", a.tenant)
+	}
+	id := ID(a.tenant, a.origin, r.Name)
+	started, err := s.find(ctx, a, id)
+	if errors.Is(err, sdk.ErrNotFound) {
+		if err = s.submit(ctx, job, a, r, id); err == nil {
+			started, err = s.find(ctx, a, id)
+		}
+	}
+	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !bytes.Equal(started.Terms.Key.BodyHash, intake.Hash(r.Content())) {
+		return nil, OtherTerms(r.Name)
+	}
+	return started, err
+}
+
+func keyOf(tenant, id string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: tenant, API: journal.APITransfer, Key: id}
+}
+
+// find reads a started payment. It returns sdk.ErrNotFound only if there has never been one, also after the engine's retention.
+func (s *Service) find(ctx context.Context, a authority, id string) (*payment.Payment, error) {
+	view, err := s.Client.Lookup(ctx, sdk.OnceKey{Tenant: a.tenant, API: cmp.Or(a.api, journal.APITransfer), Key: id})
+	if err == nil {
+		return journal.Read(view), nil
+	}
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return nil, err
+	}
+	since, err := a.since(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	mayHaveExpired := s.Orders.Now().Sub(since) >= s.Retention
+	if !mayHaveExpired && !a.recurs {
+		return nil, sdk.ErrNotFound
+	}
+	old, err := s.Orders.Archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Start != nil || p.Terms.IsRepeat() })
+	if errors.Is(err, sdk.ErrNotFound) && mayHaveExpired && !s.Orders.Archive.Keeps(since) {
+		return nil, incident("no record reaches back to %s, so the payment %s may have been made: check that, and cancel this instance",
+			since.UTC().Format(time.DateOnly), id)
+	}
+	return old.Payment, err
+}
+
+func (s *Service) submit(ctx context.Context, job Job, a authority, r Request, id string) error {
+	plan, err := a.plan(ctx, r, id)
+	if err != nil {
+		return err
+	}
+	owner, known := s.Orders.Tenants.Get(a.tenant)
+	if !known {
+		return incident("the tenant %s is not configured at this hub any more", a.tenant)
+	}
+	order := intake.Order{
+		Envelope: intake.Envelope{Tenant: owner, CreatedBy: "flow:" + job.ProcessID, Key: id, Content: r.Content(), Trace: job.Trace},
+		Kind:     payment.KindTransfer, API: journal.APITransfer,
+		Payer: contract.Party{Type: "ACCOUNT_ID", ID: plan.Payer.Account}, Payee: r.Payee, Amount: payment.Wire(plan.Amount),
+		Instruction: payment.Instruction{
+			To: payment.Profile{Name: r.PayeeName, BankCode: r.BankCode}, Description: r.Description, Labels: payment.Labels{Reference: r.Name},
+		},
+		Details: intake.Details{
+			Note: r.Description, TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "BUSINESS"},
+		},
+	}
+	return s.Orders.SubmitForFlow(ctx, intake.FlowOrder{
+		Order: order, Start: plan.Start, PayerSystem: plan.Payer.System,
+		Reserve: func(ctx context.Context) error { return a.reserve(ctx, plan) },
+	})
+}
+
+func (s *Service) authorityOf(ctx context.Context, job Job) (authority, error) {
+	raised, err := s.Client.WritesFormat(ctx, format)
+	if err != nil {
+		return authority{}, err
+	}
+	if !raised || job.Origin.Root == 0 {
+		return authority{}, incident("a flow can start a payment from data format %d on: run payhub cluster raise-format", format)
+	}
+	root, err := s.Client.LookupInstance(ctx, job.Origin.Root)
+	if err != nil {
+		return authority{}, err
+	}
+	if parent := journal.WithLegs(root); parent != nil {
+		return s.creditOf(parent, root), nil
+	}
+	return s.grantOf(job)
+}
+
+func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) authority {
+	return authority{
+		tenant: parent.Terms.Owner(), origin: "payment\x00" + parent.Terms.TransactionID,
+		since: func(context.Context, string) (time.Time, error) {
+			return time.UnixMilli(parent.History.AcceptedAt), nil
+		},
+		plan: func(_ context.Context, r Request, id string) (Plan, error) {
+			return FromLeg(parent, r, id, nil) // The reservation counts the other draws.
+		},
+		reserve: func(ctx context.Context, p Plan) error {
+			book := s.Orders.Refunds().Of(parent, view)
+			if err := s.checkDebts(ctx, book, p); err != nil {
+				return err
+			}
+			draw := p.Start.Draw
+			wanted := lineage.Request{Kind: lineage.Start, ID: draw.TransactionID, Leg: draw.Leg, Amount: draw.Amount}
+			reserved, rejection, err := book.Reserve(ctx, wanted)
+			switch {
+			case err != nil:
+				return err
+			case rejection != nil:
+				return (*RejectedError)(rejection)
+			case reserved.Leg != p.Start.Draw.Leg, reserved.Amount != p.Start.Draw.Amount:
+				return sdk.ErrKeyReused
+			}
+			return nil
+		},
+	}
+}
+
+// checkDebts rejects a start from an account that owes a receivable, because the start would always take the money before the collector.
+// While the operations store is down the start waits. A hub without a store cannot find an account's debts, and admits it.
+func (s *Service) checkDebts(ctx context.Context, book *refund.Book, p Plan) error {
+	debt, err := s.Orders.Archive.DebtInCollection(ctx, p.Payer.Tenant, p.Payer.Account)
+	if debt == nil {
+		return err
+	}
+	if book.Has(p.Start.Draw.TransactionID) { // An earlier delivery was admitted, and may still start the payment.
+		return nil
+	}
+	return reject(contract.CodeNotAdmitted, "the account owes %s for the payment %s, and its money stays until that is collected",
+		debt.Owed, debt.TransactionID)
+}
+
+func (s *Service) grantOf(job Job) (a authority, err error) {
+	if a.tenant, err = s.Grants.Tenant(job.ProcessID); err != nil {
+		return a, err
+	}
+	a.plan = func(ctx context.Context, r Request, _ string) (Plan, error) {
+		return s.Grants.Plan(job.ProcessID, func(version string) (bool, error) { return s.runs(ctx, job, version) }, r)
+	}
+	a.reserve = func(context.Context, Plan) error { return nil } // The payment counts itself against the limit.
+	switch origin := job.Origin; {
+	case s.OpenGateway:
+		return a, incident("a grant needs gateway.security.paymentStarts: hub and gateway.security.moneyJobs: named")
+	case origin.Root != job.ProcessInstanceKey:
+		return a, incident("a grant does not cover the process %s when another one calls it", job.ProcessID)
+	case origin.ScheduledAt != "":
+		a.origin = strings.Join([]string{"timer", job.ProcessID, origin.ScheduledAt}, "\x00")
+		a.since = func(context.Context, string) (time.Time, error) { return time.Parse(time.RFC3339, origin.ScheduledAt) }
+	case origin.Key != "":
+		a.origin = strings.Join([]string{"key", job.ProcessID, origin.TenantID, origin.API, origin.Key}, "\x00")
+		a.since = func(ctx context.Context, id string) (time.Time, error) { return s.firstUse(ctx, a.tenant, id) }
+		a.recurs = true
+	default:
+		return a, incident("neither a timer nor an idempotency key has started this instance, so a repeat would pay again: cancel it")
+	}
+	return a, nil
+}
+
+func (s *Service) runs(ctx context.Context, job Job, version string) (bool, error) {
+	granted, err := s.Models.Version(ctx, job.ProcessID, version)
+	if errors.Is(err, deployed.ErrNoVersion) { // The job's own version may have the tag, and be too new for the store.
+		if err := s.Models.CheckCaughtUp(ctx, job.ProcessID, job.ProcessVersion); err != nil {
+			return false, err
+		}
+		granted, err = s.Models.Version(ctx, job.ProcessID, version)
+	}
+	if errors.Is(err, deployed.ErrNoVersion) { // A tenant may grant a version before it is deployed.
+		return false, nil
+	}
+	return granted == job.ProcessVersion, err
+}
+
+// firstUse returns when a payment's id was first asked for. The record is kept for ever, because the instance's own key expires.
+func (s *Service) firstUse(ctx context.Context, tenant, id string) (time.Time, error) {
+	uses := register.Register{Engine: s.Client, Key: sdk.OnceKey{Tenant: tenant, API: "flow.start", Key: id}}
+	if err := uses.Append(ctx, register.Pin()); err != nil {
+		return time.Time{}, err
+	}
+	entries, err := uses.Read(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if len(entries) == 0 {
+		return time.Time{}, errors.New("the record of the start cannot be read yet")
+	}
+	return entries[0].At, nil
+}

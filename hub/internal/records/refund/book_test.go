@@ -1,0 +1,139 @@
+package refund_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
+)
+
+// engine has one COMMITTED payment of 150.00 USD from green to blue, and counts its lookups.
+type engine struct {
+	refund.Engine
+	journal []sdk.JournalEntry
+	lookups int
+	now     time.Time
+}
+
+func newService(t *testing.T, partialRefunds bool) (*refund.Service, *engine) {
+	t.Helper()
+	amount := money.Amount{Minor: 15000, Currency: "USD"}
+	legs := []payment.Leg{
+		{ID: payment.PayerLeg, Side: payment.Debit, Amount: amount, Place: payment.Place{Tenant: "green"}, Account: "1"},
+		{ID: payment.PayeeLeg, Side: payment.Credit, Amount: amount, Place: payment.Place{Tenant: "blue"}, Account: "2"},
+	}
+	e := &engine{now: time.Unix(1000, 0)}
+	e.add(record.JournalClient, payment.EntryTerms, payment.Terms{
+		TransactionID: "paid", Tenant: "green", PayeeTenant: "blue", Amount: payment.Wire(amount), Legs: legs, Key: payment.Key{API: "transfer"},
+	})
+	paid := &payment.Payment{Legs: legs, Operations: []*payment.Operation{{Kind: payment.Transfer, State: payment.Done}}}
+	e.add(record.JournalSignal, payment.SignalRecovered, payment.Signal{Recovered: paid})
+	tenants, err := tenant.New(
+		tenant.Tenant{ID: "green", Scheme: tenant.SchemeLocal, Flow: "flow", AccountSystem: "ledger"},
+		tenant.Tenant{ID: "blue", Scheme: tenant.SchemeLocal, Flow: "flow", AccountSystem: "ledger", PartialRefunds: partialRefunds},
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return refund.New(e, tenants, nil, func() time.Time { return e.now }), e
+}
+
+func (e *engine) add(kind, name string, variables any) {
+	text, _ := json.Marshal(variables) // plain structs
+	e.journal = append(e.journal, sdk.JournalEntry{Sequence: int32(len(e.journal) + 1), At: e.now, Kind: kind, Name: name, Variables: text})
+}
+
+func (e *engine) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
+	e.lookups++
+	if key != (sdk.OnceKey{Tenant: "green", API: "transfer", Key: "paid"}) {
+		return sdk.InstanceView{}, sdk.ErrNotFound
+	}
+	return sdk.InstanceView{Journal: e.journal}, nil
+}
+
+func (e *engine) AppendJournal(_ context.Context, entry sdk.Append) ([]byte, bool, error) {
+	if int(entry.Sequence) != len(e.journal)+1 {
+		return nil, false, sdk.ErrJournalMoved
+	}
+	e.add(record.JournalClient, entry.Name, entry.Variables)
+	return nil, true, nil
+}
+
+func find(t *testing.T, s *refund.Service) *refund.Book {
+	t.Helper()
+	book, err := s.Find(t.Context(), "blue", "paid")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return book
+}
+
+func dollar(id string) lineage.Request {
+	return lineage.Request{Kind: lineage.Refund, ID: id, TransferID: "transfer of " + id, Amount: money.Amount{Minor: 100, Currency: "USD"}}
+}
+
+func TestARefundThatFitsLooksUpNoEarlierOne(t *testing.T) {
+	s, e := newService(t, true)
+	stale := find(t, s)
+	first := e.lookups + 1 // and the last restore
+	for i := range 150 {
+		e.lookups = 0
+		if _, rejection, err := find(t, s).Reserve(t.Context(), dollar(fmt.Sprint(i))); rejection != nil || err != nil || e.lookups != first {
+			t.Fatalf("refund %d: %+v, %v, %d lookups instead of %d", i, rejection, err, e.lookups, first)
+		}
+	}
+	// The engine knows none of their transfers, and a refund that it has forgotten still counts.
+	if _, rejection, err := stale.Reserve(t.Context(), dollar("late")); err != nil ||
+		rejection == nil || rejection.Code != contract.CodeLimitExceeded {
+		t.Errorf("a refund that read the journal before the others: %+v, %v", rejection, err)
+	}
+}
+
+func TestAClaimWhoseRefundNeverStartsExpires(t *testing.T) {
+	s, e := newService(t, false)
+	claim := func(id string) *lineage.Draw {
+		other, err := find(t, s).Claim(t.Context(), id)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return other
+	}
+	first, retry, second := claim("first"), claim("first"), claim("second")
+	if first != nil || retry != nil || second == nil {
+		t.Fatal("only the first refund, and its retry, may claim the payment")
+	}
+	e.now = e.now.Add(2 * time.Minute)
+	if other := claim("second"); other != nil {
+		t.Fatalf("the claim of %s has not expired", other.TransactionID)
+	}
+	if _, rejection, err := find(t, s).Reserve(t.Context(), dollar("first")); rejection == nil || err != nil {
+		t.Errorf("the first refund started late, and was reserved beside the second: %v", err)
+	}
+}
+
+func TestAReversalMayBeARefundThatCannotBeRead(t *testing.T) {
+	s, _ := newService(t, true)
+	book := find(t, s)
+	if _, rejection, err := book.Reserve(t.Context(), dollar("expired")); rejection != nil || err != nil {
+		t.Fatal(rejection, err)
+	}
+	reversal := payment.Return{ID: "RT1", Amount: dollar("").Amount}
+	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back",
+		true); err != nil || booking.State != payment.ReturnOpen {
+		t.Errorf("before its confirmation: %+v, %v", booking, err)
+	}
+	reversal.Confirmed = true
+	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back", true); err != nil || booking.State != "" {
+		t.Errorf("after its confirmation: %+v, %v", booking, err)
+	}
+}

@@ -1,0 +1,117 @@
+package hooks
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/rules/decision"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// inputOf returns a hook's variable payment. It declares the same fields as the flow payment-checks.
+func inputOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
+	return map[string]any{
+		"transactionId": t.TransactionID,
+		"tenantId":      t.Owner(),
+		"payeeTenantId": decision.Optional(t.PayeeTenant),
+		"payer":         decision.Party(t.Payer),
+		"payee":         decision.Party(t.Payee),
+		"amount":        map[string]any{"amount": t.Amount.Value, "currency": t.Amount.Currency},
+		"refundOf":      decision.Optional(t.RefundOf),
+		"payerAccount":  decision.Optional(payer.Account),
+		"payerName":     decision.Optional(cmp.Or(payer.Name, t.From.Name)),
+		"payeeAccount":  decision.Optional(payee.Account),
+		"payeeName":     decision.Optional(cmp.Or(payee.Name, t.To.Name)),
+		"instruction":   instructionOf(t, payer, payee),
+		"railCharge":    optionalAmount(cmp.Or(payer.RailCharge, payee.RailCharge)),
+	}
+}
+
+func optionalAmount(a money.Amount) any {
+	if a.Currency == "" {
+		return nil
+	}
+	return map[string]any{"amount": a.Decimal(), "currency": string(a.Currency)}
+}
+
+func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
+	payer.ID, payee.ID, payee.Replacement = payment.PayerLeg, payment.PayeeLeg, payment.Replacement{}
+	in := payment.Describe(&payment.Payment{Terms: t, Legs: []payment.Leg{payer, payee}})
+	party := func(p contract.PartyDetails) map[string]any {
+		fields := decision.Party(p.Party)
+		fields["name"], fields["bankCode"], fields["attributes"] = decision.Optional(p.Name), decision.Optional(p.BankCode), p.Attributes
+		return fields
+	}
+	return map[string]any{
+		"kind": in.Kind, "payer": party(in.Payer), "payee": party(in.Payee),
+		"description": decision.Optional(in.Description), "purpose": decision.Optional(in.Purpose), "attributes": in.Attributes,
+	}
+}
+
+// fieldAccountAttributes is the field of a hook's variable payment that has the attributes of its own side's account.
+const fieldAccountAttributes = "accountAttributes"
+
+// paymentFor returns the variable payment for the hooks of a role.
+func paymentFor(role string, r contract.HookRequest) (fields map[string]any, _ error) {
+	d := json.NewDecoder(bytes.NewReader(r.Payment))
+	d.UseNumber()
+	if err := d.Decode(&fields); err != nil {
+		return nil, err
+	}
+	if attributes := r.AccountAttributes[role]; attributes != nil && fields != nil {
+		fields[fieldAccountAttributes] = attributes
+	}
+	return fields, nil
+}
+
+// decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A phone number
+// reaches the same account without its plus sign, so strict screening gets a second input with that spelling.
+func decisionInputs(call contract.HookCall, r contract.HookRequest, amount contract.Amount) ([][]byte, error) {
+	fields, err := paymentFor(call.Role, r)
+	if err != nil {
+		return nil, err
+	}
+	declare(fields, SamplePayment())
+	options := map[string]any{record.StrictAmount: amount.Value, record.StrictNames: call.Strict}
+	variables := map[string]any{"payment": fields, "role": call.Role, record.StrictVariable: options}
+	asGiven, err := json.Marshal(variables)
+	bothSpellings := call.Strict && call.Hook == contract.HookScreening
+	if err != nil || !bothSpellings || !trimPlusSigns(fields) {
+		return [][]byte{asGiven}, err
+	}
+	trimmed, err := json.Marshal(variables)
+	return [][]byte{asGiven, trimmed}, err
+}
+
+// trimPlusSigns removes the plus sign from the phone number of each party in an object, and reports whether there was any.
+func trimPlusSigns(object map[string]any) (found bool) {
+	if number, isString := object["partyIdentifier"].(string); isString && object["partyIdType"] == "MSISDN" {
+		object["partyIdentifier"], found = strings.CutPrefix(number, "+")
+	}
+	for _, value := range object {
+		if inner, isObject := value.(map[string]any); isObject && trimPlusSigns(inner) {
+			found = true
+		}
+	}
+	return found
+}
+
+// declare adds a null for each field of the sample that an object lacks.
+func declare(object, sample map[string]any) {
+	if object == nil {
+		return
+	}
+	for name, value := range sample {
+		if _, given := object[name]; !given {
+			object[name] = nil
+		}
+		inner, _ := object[name].(map[string]any)
+		innerSample, _ := value.(map[string]any)
+		declare(inner, innerSample)
+	}
+}

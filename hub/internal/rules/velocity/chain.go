@@ -1,0 +1,153 @@
+package velocity
+
+import (
+	"context"
+	"strconv"
+	"sync"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/records/register"
+)
+
+// Heads remembers the last segment of each long chain. It only saves reads. The zero value is empty.
+type Heads struct {
+	mu   sync.Mutex
+	last map[sdk.OnceKey]int
+}
+
+const maxHeads = 10_000
+
+func (h *Heads) get(key sdk.OnceKey) int {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.last[key]
+}
+
+func (h *Heads) set(key sdk.OnceKey, segment int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.last == nil || len(h.last) >= maxHeads {
+		h.last = map[sdk.OnceKey]int{}
+	}
+	h.last[key] = segment
+}
+
+// chain is the register of one account and period.
+type chain struct {
+	engine  register.Engine
+	key     sdk.OnceKey
+	heads   *Heads
+	outcome func(context.Context, sdk.OnceKey) (contract.State, error)
+}
+
+func (ch chain) segment(n int) register.Register {
+	key := ch.key
+	if n > 0 {
+		key.Key += " " + strconv.Itoa(n)
+	}
+	return register.Register{Engine: ch.engine, Key: key}
+}
+
+// head returns the first segment from n on that is not sealed, and opens it if necessary.
+func (ch chain) head(ctx context.Context, n int) (int, *tally, error) {
+	var previous *tally
+	for {
+		entries, err := ch.segment(n).Read(ctx)
+		if err != nil {
+			return n, nil, err
+		}
+		t, err := fold(entries)
+		switch {
+		case err != nil:
+			return n, nil, err
+		case t.sealed:
+			n, previous = n+1, t
+		case n == 0:
+			return n, t, nil
+		case t.opened:
+			ch.heads.set(ch.key, n)
+			return n, t, nil
+		case previous == nil: // a restore has removed the segment that this node remembers
+			n = 0
+		default:
+			if err := ch.segment(n).Append(ctx, sdk.Append{Name: entryCarried, Variables: previous.carry(), Unique: true}); err != nil {
+				return n, nil, err
+			}
+		}
+	}
+}
+
+// enter returns whether the claim counts. One that cannot fit is not appended, so rejections do not grow the register.
+func (ch chain) enter(ctx context.Context, c claim) (bool, error) {
+	for from := ch.heads.get(ch.key); ; {
+		n, t, err := ch.head(ctx, from)
+		if err != nil {
+			return false, err
+		}
+		from = n
+		if _, counts := t.counted[c.Payment]; counts {
+			return true, ch.sealIfFull(ctx, n, t, c)
+		}
+		if n > 0 { // an earlier segment may have counted the payment, if this is a stale delivery of its job
+			state, err := ch.outcome(ctx, c.Payment)
+			if state != "" || err != nil {
+				return state == contract.Committed, err
+			}
+		}
+		again := true
+		if t.fits(c) {
+			err = ch.segment(n).Append(ctx, sdk.Append{Name: entryClaim, Variables: c})
+		} else {
+			again, err = ch.recordOutcomes(ctx, n, t)
+		}
+		if !again || err != nil {
+			return false, err
+		}
+	}
+}
+
+// sealIfFull leaves the work to the payment that has filled the segment, unless that seems to have failed.
+func (ch chain) sealIfFull(ctx context.Context, n int, t *tally, c claim) error {
+	if t.filler != c.Payment && t.length < 2*t.capacity() {
+		return nil
+	}
+	if _, err := ch.recordOutcomes(ctx, n, t); err != nil {
+		return err
+	}
+	return ch.segment(n).Append(ctx, sdk.Append{Name: entrySeal, Variables: struct{}{}, Unique: true})
+}
+
+// maxOutcomes bounds the size of an entry.
+const maxOutcomes = 100
+
+// recordOutcomes looks up the payments whose outcome the segment lacks, and reports whether it has freed any.
+func (ch chain) recordOutcomes(ctx context.Context, n int, t *tally) (freed bool, err error) {
+	var final []sdk.Append
+	var found *outcomes
+	for key := range t.counted {
+		if t.committed[key] {
+			continue
+		}
+		state, err := ch.outcome(ctx, key)
+		if err != nil {
+			return false, err
+		}
+		if state == "" {
+			continue
+		}
+		if found == nil || len(found.Aborted)+len(found.Committed) == maxOutcomes {
+			found = &outcomes{}
+			final = append(final, sdk.Append{Name: entryOutcomes, Variables: found})
+		}
+		if state == contract.Aborted {
+			found.Aborted, freed = append(found.Aborted, key), true
+		} else {
+			found.Committed = append(found.Committed, key)
+		}
+	}
+	if len(final) == 0 {
+		return false, nil
+	}
+	return freed, ch.segment(n).Append(ctx, final...)
+}
