@@ -39,6 +39,15 @@ func hubFolder(name string, further ...string) layer {
 	return layer{"hub/internal/" + name, allows}
 }
 
+// cliPackage returns the row of a package of the command line. It may import what is below the command line, and the named siblings.
+func cliPackage(name string, siblings ...string) layer {
+	row := hubFolder("cli", "engine", "exporter", "internal", "hub/api", "hub/batch", "hub/inbox", "hub/sim")
+	for _, sibling := range siblings {
+		row.allows = append(row.allows, row.path+"/"+sibling)
+	}
+	return layer{row.path + "/" + name, row.allows}
+}
+
 // layers is the house table (docs/architecture.md). Imports point downwards only. The row with
 // the longest path that covers a package counts.
 var layers = []layer{
@@ -130,6 +139,12 @@ var layers = []layer{
 	hubFolder("server", "engine", "exporter", "internal", "hub/api", "hub/batch", "hub/callback", "hub/console", "hub/inbox",
 		"hub/ops/enginequery", "hub/request", "hub/signature", "hub/sim"),
 	{"hub/internal/cli", []string{everything}},
+	cliPackage("kit", "actiontext"),
+	cliPackage("payments", "kit", "actiontext"),
+	cliPackage("instances", "kit"),
+	cliPackage("develop", "kit", "payments", "flowtest", "scaffold"),
+	cliPackage("nodes", "kit", "develop", "install"),
+	cliPackage("backups", "kit", "nodes"),
 	{"internal/sim", slices.Concat(belowHub, []string{"hub/sim"})},
 	{"internal/testkit", []string{"connectors/sdk", "hub", "internal/ops"}},
 	{"cmd", []string{everything}},

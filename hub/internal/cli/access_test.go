@@ -3,6 +3,8 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 )
 
 func TestWrongAccessSettingsAreNamed(t *testing.T) {
@@ -23,7 +25,7 @@ func TestWrongAccessSettingsAreNamed(t *testing.T) {
 		for setting := range strings.SplitSeq(settings, " ") {
 			args = append(args, "--gateway.security."+strings.ReplaceAll(setting, "\t", " "))
 		}
-		if r := payhub(nil, args...); r.code != exitUsage || !strings.Contains(r.err, want) {
+		if r := payhub(nil, args...); r.code != kit.ExitUsage || !strings.Contains(r.err, want) {
 			t.Errorf("%s: exit code %d, %q; want %q", settings, r.code, r.err, want)
 		}
 	}

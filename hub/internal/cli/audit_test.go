@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/file"
+	"github.com/payhub/payhub/hub/internal/cli/backups"
 	"github.com/payhub/payhub/hub/internal/server"
 )
 
@@ -105,7 +106,7 @@ func TestAuditReplayShowsVariablesAsTheyWere(t *testing.T) {
 	arguments, records := auditFiles(t)
 	arguments = "audit replay --payment tx-1 " + arguments
 	r := payhub(nil, strings.Fields(arguments+" -o json")...)
-	var got replayed
+	var got backups.ReplayedInstance
 	if err := json.Unmarshal([]byte(r.out), &got); err != nil || len(got.Steps) != 2 {
 		t.Fatalf("%d, %v: %s%s", r.code, err, r.out, r.err)
 	}

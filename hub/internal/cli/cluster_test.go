@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -115,7 +116,7 @@ func serveCluster(t *testing.T, f *fakeCluster) string {
 // payhubTyping runs one command line with something typed in.
 func payhubTyping(typed string, args ...string) result {
 	var out, errs bytes.Buffer
-	code := execute(context.Background(), args, terminal{In: strings.NewReader(typed), Out: &out, Err: &errs})
+	code := execute(context.Background(), args, kit.Terminal{In: strings.NewReader(typed), Out: &out, Err: &errs})
 	return result{code, out.String(), errs.String()}
 }
 

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 )
 
 func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
@@ -30,7 +32,7 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		{"connectors.http.certificates", "[{host: a.test, ca: " + dir + "/none.pem}]", "none.pem"},
 	} {
 		r := payhub(nil, "config", "show", "--engine.data", data, "--scheme-listen", "127.0.0.1:0", "--backup.store", dir, "--"+c.flag, c.value)
-		if r.code != exitUsage || !strings.Contains(r.err, c.want) {
+		if r.code != kit.ExitUsage || !strings.Contains(r.err, c.want) {
 			t.Errorf("--%s %s: exit code %d, %q; want %q", c.flag, c.value, r.code, r.err, c.want)
 		}
 	}

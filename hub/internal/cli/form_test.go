@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 )
 
 // commands calls visit with every command of payhub, except those that cobra adds.
@@ -26,7 +28,7 @@ func commands(visit func(*cobra.Command)) {
 			walk(child)
 		}
 	}
-	walk((&app{}).root())
+	walk(rootCommand(&kit.App{}))
 }
 
 func TestCommandsHaveOneForm(t *testing.T) {
@@ -116,7 +118,7 @@ func mistyped(typed string) string {
 	if at < 0 || at > 0 && !strings.Contains(words[0], "=") || slices.ContainsFunc(words, func(w string) bool { return strings.ContainsAny(w, "…|") }) {
 		return ""
 	}
-	root := (&app{}).root()
+	root := rootCommand(&kit.App{})
 	root.Args = nil // so that Find knows its commands
 	root.InitDefaultCompletionCmd()
 	c, rest, err := root.Find(words[at+1:])

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 )
 
 // everydayCommands are those of payhub --help, which must fit a terminal of 24 lines.
@@ -32,7 +34,7 @@ func splitHelp(root *cobra.Command) {
 			return nil
 		}
 		if found, rest, _ := root.Find(args); found.HasSubCommands() && len(rest) > 0 {
-			return noArguments(found, rest)
+			return kit.NoArguments(found, rest)
 		}
 		ofCommand(c, args)
 		return nil

@@ -8,10 +8,11 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/cli/develop"
 )
 
 // chain is a model whose tasks have these job types, in a row.
-func chain(jobTypes ...string) resource {
+func chain(jobTypes ...string) develop.Resource {
 	var b strings.Builder
 	b.WriteString(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t">` +
 		`<process id="p" isExecutable="true"><startEvent id="e0"/>`)
@@ -19,22 +20,26 @@ func chain(jobTypes ...string) resource {
 		fmt.Fprintf(&b, `<sequenceFlow id="f%d" sourceRef="e%[1]d" targetRef="e%d"/><serviceTask id="e%[2]d"><extensionElements>`+
 			`<z:taskDefinition type=%q/></extensionElements></serviceTask>`, i, i+1, jobType)
 	}
-	return resource{"chain.bpmn", []byte(b.String() + `</process></definitions>`)}
+	return develop.Resource{Name: "chain.bpmn", Content: []byte(b.String() + `</process></definitions>`)}
 }
 
 func TestLintWarnsOfAnEndWithAHoldOpen(t *testing.T) {
 	for _, f := range flows.Catalogue() {
-		if got := lintOne(resource{f.File, f.BPMN()}, ""); got.Error != "" || len(got.Warnings) > 0 {
+		if got := lintOne(develop.Resource{Name: f.File, Content: f.BPMN()}, ""); got.Error != "" || len(got.Warnings) > 0 {
 			t.Errorf("%s: %+v", f.File, got)
 		}
 	}
 	local, _ := flows.Find(flows.LocalTransfer)
-	rerouted := func(flow, to string) resource {
+	rerouted := func(flow, to string) develop.Resource {
 		before, after, _ := strings.Cut(string(local.BPMN()), `<bpmn:sequenceFlow id="`+flow+`"`)
-		return resource{"edited.bpmn", []byte(before + `<bpmn:sequenceFlow id="` + flow + `"` + strings.Replace(after, `targetRef="`+to+`"`, `targetRef="refused"`, 1))}
+		return develop.Resource{
+			Name: "edited.bpmn",
+			Content: []byte(before + `<bpmn:sequenceFlow id="` + flow + `"` +
+				strings.Replace(after, `targetRef="`+to+`"`, `targetRef="refused"`, 1)),
+		}
 	}
 	for name, c := range map[string]struct {
-		model resource
+		model develop.Resource
 		end   string
 	}{
 		"booked":                     {chain("ams.hold", "ams.credit", "ams.book"), ""},

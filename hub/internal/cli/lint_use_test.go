@@ -7,10 +7,11 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
+	"github.com/payhub/payhub/hub/internal/cli/develop"
 )
 
-func lintOne(r resource, dfsp string) lint.File {
-	return lint.One(sdk.Resource{Name: r.name, Content: r.content}, dfsp, time.Now())
+func lintOne(r develop.Resource, dfsp string) lint.File {
+	return lint.One(sdk.Resource{Name: r.Name, Content: r.Content}, dfsp, time.Now())
 }
 
 func TestLintChecksADecisionForItsUse(t *testing.T) {
@@ -23,8 +24,8 @@ func TestLintChecksADecisionForItsUse(t *testing.T) {
 	} {
 		model := `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d" name="d" namespace="n">` +
 			`<decision id="x" name="x"><literalExpression><text>` + c.expression + `</text></literalExpression></decision></definitions>`
-		files := []lint.File{lintOne(resource{"x.dmn", []byte(model)}, "")}
-		if err := checkUse(files, c.use); err != nil {
+		files := []lint.File{lintOne(develop.Resource{Name: "x.dmn", Content: []byte(model)}, "")}
+		if err := develop.CheckUse(files, c.use); err != nil {
 			t.Fatal(err)
 		}
 		if got := files[0].Error; (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
@@ -35,7 +36,7 @@ func TestLintChecksADecisionForItsUse(t *testing.T) {
 
 func TestLintFindsTwoFeesWithoutIDs(t *testing.T) {
 	for name, want := range map[string]bool{"two-equal-fees": true, "paybill-with-commission": false} {
-		files, err := lintFiles(t.Context(), []string{"../../../test/rails/testdata/flows/" + name + ".bpmn"}, "")
+		files, err := develop.LintFiles(t.Context(), []string{"../../../test/rails/testdata/flows/" + name + ".bpmn"}, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/hub/internal/cli/develop"
 )
 
 var update = flag.Bool("update", false, "write the pages of docs that are made from the code")
@@ -32,7 +33,8 @@ func TestPublishedFlowsHaveWorkersOrLintNamesTheMissingOnes(t *testing.T) {
 			t.Fatal(err)
 		}
 		name := filepath.Base(path)
-		file := lintOne(resource{name, bytes.ReplaceAll(content, []byte(placeholderDFSP), []byte("greenbank"))}, "greenbank")
+		file := lintOne(develop.Resource{Name: name, Content: bytes.ReplaceAll(content, []byte(develop.PlaceholderDFSP), []byte("greenbank"))},
+			"greenbank")
 		read, err := bpmn.Read(name, content)
 		switch {
 		case err != nil:

@@ -1,4 +1,3 @@
-// Package cli implements the payhub commands, one file each.
 package cli
 
 import (
@@ -9,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/server"
 )
 
@@ -17,12 +17,12 @@ func Main() {
 	server.OwnProcess()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
-	code := execute(ctx, os.Args[1:], terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr, Environ: os.Environ()})
+	code := execute(ctx, os.Args[1:], kit.Terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr, Environ: os.Environ()})
 	stop()
 	os.Exit(code)
 }
 
 // Run runs one command line in this process, with empty input, and returns its exit code. Cancelling ctx acts as SIGTERM.
 func Run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) int {
-	return execute(ctx, args, terminal{In: strings.NewReader(""), Out: stdout, Err: stderr, Environ: environ})
+	return execute(ctx, args, kit.Terminal{In: strings.NewReader(""), Out: stdout, Err: stderr, Environ: environ})
 }

@@ -12,14 +12,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/spf13/cobra"
 	"go.uber.org/goleak"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The one goroutine of the metrics in the Kafka client never ends.
@@ -36,7 +38,7 @@ type result struct {
 // payhub runs one command line.
 func payhub(environ []string, args ...string) result {
 	var out, errs bytes.Buffer
-	code := execute(context.Background(), args, terminal{In: strings.NewReader(""), Out: &out, Err: &errs, Environ: environ})
+	code := execute(context.Background(), args, kit.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs, Environ: environ})
 	return result{code, out.String(), errs.String()}
 }
 
@@ -151,7 +153,7 @@ func TestCommandLinesThatAreWrongOrReachNobody(t *testing.T) {
 }
 
 func TestEveryCommandHasAnExample(t *testing.T) {
-	a := &app{}
+	a := &kit.App{}
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		if c.Example == "" && c.Name() != "help" && c.Name() != "completion" && (c.Parent() == nil || c.Parent().Name() != "completion") {
@@ -161,7 +163,7 @@ func TestEveryCommandHasAnExample(t *testing.T) {
 			walk(child)
 		}
 	}
-	walk(a.root())
+	walk(rootCommand(a))
 }
 
 func TestRefusalsOfTheHTTPAPIAreWorded(t *testing.T) {

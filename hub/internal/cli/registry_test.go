@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/server"
 )
 
@@ -54,7 +55,7 @@ func TestRegisteredPartsGetTypedSettings(t *testing.T) {
 		{"kind: http, url: 'http://127.0.0.1:1', tls: {ca: ca.crt}", good, "must begin with https://"},
 		{"kind: blnk, url: 'http://127.0.0.1:1', holds: debit", good, "only the kind http"},
 	} {
-		if r := check(c[0], c[1]); r.code != exitUsage || !strings.Contains(r.err, c[2]) {
+		if r := check(c[0], c[1]); r.code != kit.ExitUsage || !strings.Contains(r.err, c[2]) {
 			t.Errorf("%q: %+v", c, r)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
 )
 
@@ -35,7 +36,7 @@ func baseline(t *testing.T, file string) []string {
 }
 
 func TestReleasedCommandsFlagsAndSettingsStillExist(t *testing.T) {
-	today := slices.Concat(commandSurface("payhub", (&app{}).root()), fieldSurface("", reflect.TypeFor[config.Config]()))
+	today := slices.Concat(commandSurface("payhub", rootCommand(&kit.App{})), fieldSurface("", reflect.TypeFor[config.Config]()))
 	for _, s := range config.Settings() {
 		today = append(today, fmt.Sprintf("setting %s %s", s.Key, s.Env()))
 	}

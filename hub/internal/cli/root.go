@@ -3,52 +3,24 @@ package cli
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/oauth2"
+
+	"github.com/payhub/payhub/hub/internal/cli/backups"
+	"github.com/payhub/payhub/hub/internal/cli/develop"
+	"github.com/payhub/payhub/hub/internal/cli/instances"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/cli/nodes"
+	"github.com/payhub/payhub/hub/internal/cli/payments"
 )
-
-// terminal is what a command reads and writes besides its arguments.
-type terminal struct {
-	In       io.Reader
-	Out, Err io.Writer
-	Environ  []string
-}
-
-// env gives a variable of the environment, the first of the names that is set.
-func (t terminal) env(names ...string) string {
-	for _, name := range names {
-		for _, entry := range t.Environ {
-			if value, ok := strings.CutPrefix(entry, name+"="); ok && value != "" {
-				return value
-			}
-		}
-	}
-	return ""
-}
-
-// app is what all commands share: the terminal and the flags that every command has.
-type app struct {
-	terminal             // its writers escape control characters
-	raw         terminal // for the commands' own escape codes, logs and files
-	output      string
-	address     string
-	httpAddress string
-	files       clientFiles
-	tokens      oauth2.TokenSource // of the environment, once they were needed
-	// hasCheckedTenant keeps --watch from repeating the check.
-	hasCheckedTenant bool
-}
 
 // execute runs one command line and gives the exit code: 0 done, 1 failed, 2 wrong usage, 3 not
 // reachable. What is wrong goes to standard error as `payhub: what: why (what to do)`.
-func execute(ctx context.Context, args []string, t terminal) int {
-	a := newApp(t)
-	root := a.root()
+func execute(ctx context.Context, args []string, t kit.Terminal) int {
+	a := kit.NewApp(t, version)
+	root := rootCommand(a)
 	root.SetArgs(joinBooleans(root, args))
 	showOwnFlags(root)
 	root.SetIn(t.In)
@@ -58,16 +30,16 @@ func execute(ctx context.Context, args []string, t terminal) int {
 	if err == nil {
 		return 0
 	}
-	failed := asTyped(c, *asFailure(err))
-	if mayBeOfUnknownTenant(err) {
-		a.warnOfUnknownTenant(c)
+	failed := kit.AsTyped(c, *kit.AsFailure(err))
+	if kit.MayBeOfUnknownTenant(err) {
+		a.WarnOfUnknownTenant(c)
 	}
 	fmt.Fprintln(a.Err, "payhub: "+failed.Error())
-	return failed.code
+	return failed.Code
 }
 
-// root builds the command tree.
-func (a *app) root() *cobra.Command {
+// rootCommand builds the command tree.
+func rootCommand(a *kit.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "payhub",
 		Short: "payhub runs payments: a workflow engine, a payment API and connectors in one program",
@@ -77,92 +49,62 @@ func (a *app) root() *cobra.Command {
 		Version:       version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
-		Args:          noArguments,
+		Args:          kit.NoArguments,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
-			if !slices.Contains([]string{"text", "json"}, a.output) {
-				return usage("--output", fmt.Sprintf("%q is not an output format", a.output), "use text or json")
+			if !slices.Contains([]string{"text", "json"}, a.Output) {
+				return kit.Usage("--output", fmt.Sprintf("%q is not an output format", a.Output), "use text or json")
 			}
-			if warning := a.files.expiryWarning(time.Now()); warning != "" {
-				a.warn(warning)
+			if warning := a.Files.ExpiryWarning(time.Now()); warning != "" {
+				a.Warn(warning)
 			}
-			return checkFlags(c)
+			return kit.CheckFlags(c)
 		},
 	}
-	root.SetFlagErrorFunc(flagError)
+	root.SetFlagErrorFunc(kit.FlagError)
 	flags := root.PersistentFlags()
-	flags.StringVarP(&a.output, "output", "o", "text", "output format: text or json")
+	flags.StringVarP(&a.Output, "output", "o", "text", "output format: text or json")
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"text", "json"}, cobra.ShellCompDirectiveNoFileComp)) // the flag is there
-	flags.StringVar(&a.address, "address", a.or("127.0.0.1:26500", "PAYHUB_ADDRESS", "ZEEBE_ADDRESS"), "address of the gRPC gateway (PAYHUB_ADDRESS, ZEEBE_ADDRESS)")
-	flags.StringVar(&a.httpAddress, "http-address", a.or("127.0.0.1:8080", "PAYHUB_HTTP_ADDRESS"), "address of the HTTP API (PAYHUB_HTTP_ADDRESS)")
-	(&managementClient{a: a}).addFlag(root) // a script can pass all three addresses to every command
-	flags.StringVar(&a.files.cert, "cert", a.env("PAYHUB_CERT"), "client certificate file (PAYHUB_CERT)")
-	flags.StringVar(&a.files.key, "key", a.env("PAYHUB_KEY"), "client key file (PAYHUB_KEY)")
-	flags.StringVar(&a.files.ca, "ca", a.or("", "PAYHUB_CA", "ZEEBE_CA_CERTIFICATE_PATH"), "file of the server's CA; any of --cert, --key and --ca enables TLS (PAYHUB_CA, ZEEBE_CA_CERTIFICATE_PATH)")
-	root.AddCommand(
-		versionCommand(a), configCommand(a), devCommand(a), serverCommand(a),
-		feelCommand(a), dmnCommand(a), lintCommand(a), convertCommand(a), deployCommand(a), decisionCommand(a), resourceCommand(a),
-		transferCommand(a), topologyCommand(a), instanceCommand(a), jobCommand(a), taskCommand(a), incidentCommand(a),
-		messageCommand(a), inboxCommand(a), actionCommand(a), workCommand(a), timerCommand(a),
-		connectorCommand(a), chaosCommand(a), simCommand(a), backupCommand(a), auditCommand(a), clusterCommand(a), rebalanceCommand(a),
-		exporterCommand(a),
-		operationsCommand(a), reconcileCommand(a), statementCommand(a), breakCommand(a), dayCommand(a),
-	)
-	root.AddCommand(loginCommand(a), logoutCommand(a), apiKeyCommand(a), webhookCommand(a), submissionCommand(a))
-	root.AddCommand(healthCommand(a), manCommand())
-	root.AddCommand(amsCommand(a), railCommand(a), placeCommand(a), accountCommand(a), batchCommand(a), flowCommand(a))
-	root.AddCommand(signalCommand(a), mojaloopCommand(a))
-	root.AddCommand(initCommand(a), rotateCommand(a), doctorCommand(a))
+	flags.StringVar(&a.Address, "address", a.EnvOr("127.0.0.1:26500", "PAYHUB_ADDRESS", "ZEEBE_ADDRESS"),
+		"address of the gRPC gateway (PAYHUB_ADDRESS, ZEEBE_ADDRESS)")
+	flags.StringVar(&a.HTTPAddress, "http-address", a.EnvOr("127.0.0.1:8080", "PAYHUB_HTTP_ADDRESS"),
+		"address of the HTTP API (PAYHUB_HTTP_ADDRESS)")
+	(&nodes.ManagementClient{App: a}).AddFlag(root) // a script can pass all three addresses to every command
+	flags.StringVar(&a.Files.Cert, "cert", a.Env("PAYHUB_CERT"), "client certificate file (PAYHUB_CERT)")
+	flags.StringVar(&a.Files.Key, "key", a.Env("PAYHUB_KEY"), "client key file (PAYHUB_KEY)")
+	flags.StringVar(&a.Files.CA, "ca", a.EnvOr("", "PAYHUB_CA", "ZEEBE_CA_CERTIFICATE_PATH"),
+		"file of the server's CA; any of --cert, --key and --ca enables TLS (PAYHUB_CA, ZEEBE_CA_CERTIFICATE_PATH)")
+	addCommands(root, a)
 	groupCommands(root)
 	addFlagSynonyms(root)
 	splitHelp(root)
 	return root
 }
 
-// or gives the first variable that is set, else the standard value.
-func (a *app) or(standard string, names ...string) string {
-	if v := a.env(names...); v != "" {
-		return v
-	}
-	return standard
-}
-
-// group makes a command that only holds others; without one of them it shows its help.
-func group(name, short, example string, children ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{
-		Use: name, Short: short, Example: example, Args: noArguments,
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	c.AddCommand(children...)
-	return c
-}
-
-// noArguments refuses what is not a flag, and names the nearest command.
-func noArguments(c *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	cure := "see " + c.CommandPath() + " --help"
-	c.SuggestionsMinimumDistance = 2
-	if near := c.SuggestionsFor(args[0]); len(near) > 0 {
-		cure = "did you mean " + c.CommandPath() + " " + near[0] + "?"
-	}
-	if c.HasSubCommands() {
-		return usage("", fmt.Sprintf("there is no command %q", args[0]), cure)
-	}
-	return usage(c.CommandPath(), fmt.Sprintf("accepts no argument, and got %q", args[0]), cure)
-}
-
-// arguments demands a number of arguments, named in the error; the last may repeat when most is
-// less than 0.
-func arguments(least, most int, names string) cobra.PositionalArgs {
-	return func(c *cobra.Command, args []string) error {
-		if len(args) < least || most >= 0 && len(args) > most {
-			return usage(strings.TrimPrefix(c.CommandPath(), "payhub "), fmt.Sprintf("takes %s, and got %d", names, len(args)), "see "+c.CommandPath()+" --help")
-		}
-		if len(args) > 0 && args[0] == "" { // In a path, an empty id would select the list.
-			return usage(commandName(c), "takes "+names+", and got an empty argument", helpHint(c))
-		}
-		return nil
-	}
+// addCommands adds every top-level command.
+func addCommands(root *cobra.Command, a *kit.App) {
+	root.AddCommand(versionCommand(a), manCommand())
+	root.AddCommand(
+		payments.AccountCommand(a), payments.ActionCommand(a), payments.BatchCommand(a), payments.BreakCommand(a), payments.DayCommand(a),
+		payments.InboxCommand(a), payments.PaymentCommand(a), payments.PlaceCommand(a), payments.ReconcileCommand(a),
+		payments.StatementCommand(a), payments.SubmissionCommand(a), payments.WebhookCommand(a), payments.WorkCommand(a),
+	)
+	root.AddCommand(
+		instances.DecisionCommand(a), instances.IncidentCommand(a), instances.InstanceCommand(a), instances.JobCommand(a),
+		instances.MessageCommand(a), instances.ResourceCommand(a), instances.SignalCommand(a), instances.TaskCommand(a),
+		instances.TimerCommand(a),
+	)
+	root.AddCommand(
+		develop.AMSCommand(a), develop.ChaosCommand(a), develop.ConnectorCommand(a), develop.ConvertCommand(a), develop.DeployCommand(a),
+		develop.DMNCommand(a), develop.FEELCommand(a), develop.FlowCommand(a), develop.LintCommand(a), develop.RailCommand(a),
+		develop.SimCommand(a),
+	)
+	root.AddCommand(
+		nodes.APIKeyCommand(a), nodes.ClusterCommand(a), nodes.ConfigCommand(a), nodes.DevCommand(a), nodes.DoctorCommand(a),
+		nodes.ExporterCommand(a), nodes.HealthCommand(a), nodes.InitCommand(a), nodes.LoginCommand(a), nodes.LogoutCommand(a),
+		nodes.MojaloopCommand(a), nodes.RebalanceCommand(a), nodes.RotateCommand(a), nodes.ServerCommand(a), nodes.TopologyCommand(a),
+	)
+	root.AddCommand(
+		backups.AuditCommand(a), backups.BackupCommand(a), backups.OperationsCommand(a),
+	)
 }

@@ -7,12 +7,14 @@ import (
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/hub/internal/cli/develop"
 )
 
 func TestSimFineract(t *testing.T) {
 	at := func(url string) ams.System {
 		system, err := fineract.New(fineract.Options{
-			URL: url + fineractdouble.Root, Tenant: fineractTenant, User: fineractUser, Password: fineractPassword, Notes: guard.NewMemory(),
+			URL: url + fineractdouble.Root, Tenant: develop.FineractTenant, User: develop.FineractUser, Password: develop.FineractPassword,
+			Notes: guard.NewMemory(),
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -50,7 +51,8 @@ func TestSimMojaloopSaysWhatIsWrong(t *testing.T) {
 		{"--key " + file, "private key"},
 	} {
 		flag, value, _ := strings.Cut(c.args, " ")
-		if r := payhub(nil, "sim", "mojaloop", "--listen", "127.0.0.1:0", flag, value); r.code != exitUsage || !strings.Contains(r.err, c.says) {
+		r := payhub(nil, "sim", "mojaloop", "--listen", "127.0.0.1:0", flag, value)
+		if r.code != kit.ExitUsage || !strings.Contains(r.err, c.says) {
 			t.Errorf("%s: %d %s", c.args, r.code, r.err)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -29,7 +30,7 @@ func startSimulator(t *testing.T, args ...string) string {
 	var out, errs bytes.Buffer
 	go func() {
 		args := append([]string{"sim"}, append(args, "--listen", "127.0.0.1:0", "--addresses-file", addresses)...)
-		ended <- execute(ctx, args, terminal{In: strings.NewReader(""), Out: &out, Err: &errs})
+		ended <- execute(ctx, args, kit.Terminal{In: strings.NewReader(""), Out: &out, Err: &errs})
 	}()
 	url := ""
 	t.Cleanup(func() {
@@ -154,7 +155,8 @@ func TestSimulatedSystemsSayWhatIsWrong(t *testing.T) {
 		{"mpesa", "--accounts", "[{phone: '1', balance: '0.50', currency: KES}]", "whole shillings"},
 		{"blnk", "--accounts", "[{phone: '1', balance: '1', currency: USD}, {phone: '1', balance: '1', currency: USD}]", "already exists"},
 	} {
-		if r := payhub(nil, "sim", c.system, "--listen", "127.0.0.1:0", c.flag, c.value); r.code != exitUsage || !strings.Contains(r.err, c.says) {
+		r := payhub(nil, "sim", c.system, "--listen", "127.0.0.1:0", c.flag, c.value)
+		if r.code != kit.ExitUsage || !strings.Contains(r.err, c.says) {
 			t.Errorf("%s %s %s: %d %s", c.system, c.flag, c.value, r.code, r.err)
 		}
 	}

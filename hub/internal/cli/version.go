@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/internal/platform/libcrypto"
 )
 
@@ -34,16 +35,16 @@ func builtVersion(info *debug.BuildInfo, ok bool) string {
 	return "devel"
 }
 
-func versionCommand(a *app) *cobra.Command {
+func versionCommand(a *kit.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "version", Short: "print the version", Args: noArguments,
+		Use: "version", Short: "print the version", Args: kit.NoArguments,
 		Example: "  payhub version -o json",
 		RunE: func(*cobra.Command, []string) error {
 			answer := map[string]string{
 				"version": version, "go": runtime.Version(), "platform": runtime.GOOS + "/" + runtime.GOARCH,
 				"rsa": cmp.Or(libcrypto.Version(), "crypto/rsa (slower; OpenSSL 3 is not installed)"),
 			}
-			return a.print(answer, func(w io.Writer) {
+			return a.Print(answer, func(w io.Writer) {
 				fmt.Fprintf(w, "payhub %s (%s, %s)\nRSA signatures: %s\n", version, answer["go"], answer["platform"], answer["rsa"])
 			})
 		},

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 )
 
 // scriptedHub runs a command line against a hub that has a response for some paths, and an empty list at any other. A response may
@@ -133,13 +135,13 @@ func TestTheEverydayHelpFitsOneScreen(t *testing.T) {
 	if lines := strings.Count(help, "\n"); lines > 23 {
 		t.Errorf("the help has %d lines", lines)
 	}
-	root := (&app{}).root()
+	root := rootCommand(&kit.App{})
 	for _, name := range everydayCommands {
 		if c, _, _ := root.Find([]string{name}); c.Name() != name {
 			t.Errorf("there is no command %s", name)
 		}
 	}
-	for path, forms := range flagForms {
+	for path, forms := range kit.FlagForms {
 		for flag := range forms {
 			if why := mistyped("payhub " + path + " --" + flag); why != "" {
 				t.Errorf("flagForms: %s", why)

@@ -1,0 +1,99 @@
+package develop
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
+	"github.com/payhub/payhub/hub/internal/authoring/lint"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
+)
+
+// LintCommand builds `payhub lint`.
+func LintCommand(a *kit.App) *cobra.Command {
+	var dfsp, use string
+	c := &cobra.Command{
+		Use: "lint FILE|DIR…", Short: "check BPMN, DMN, form and YAML files as a deployment would",
+		Args:    kit.Arguments(1, -1, "at least one file or folder"),
+		Example: "  payhub lint flows/transfer.bpmn\n  payhub lint payment-hub-ee-flows -o json",
+		RunE: func(c *cobra.Command, args []string) error {
+			files, err := LintFiles(c.Context(), args, dfsp)
+			if err == nil && use != "" {
+				err = CheckUse(files, use)
+			}
+			if err != nil {
+				return err
+			}
+			wrong := len(slices.DeleteFunc(slices.Clone(files), func(f lint.File) bool { return f.Error == "" }))
+			err = a.Print(files, func(w io.Writer) {
+				for _, f := range files {
+					if f.Error != "" {
+						fmt.Fprintln(w, f.Error)
+						continue
+					}
+					fmt.Fprintf(w, "%s: ok, %v\n", f.File, slices.Concat(f.Processes, f.Decisions, f.Forms))
+					for _, warning := range f.Warnings {
+						fmt.Fprintf(w, "  warning: %s\n", warning)
+					}
+				}
+			})
+			if err == nil && wrong > 0 {
+				return kit.Failed("lint", fmt.Sprintf("%d of %d files would be rejected", wrong, len(files)), "")
+			}
+			return err
+		},
+	}
+	c.Flags().StringVar(&dfsp, "dfsp", "", "tenant that replaces the placeholder "+PlaceholderDFSP)
+	c.Flags().StringVar(&use, "as", "", "reject decisions that would fail as a hook, route or reference")
+	return c
+}
+
+// CheckUse rejects the files with a decision that would fail for the input of a use.
+func CheckUse(files []lint.File, use string) error {
+	sample, known := hooks.Samples()[use]
+	if !known {
+		return kit.Failed("lint", fmt.Sprintf("--as is %q", use), "use hook, route or reference")
+	}
+	for i, f := range files {
+		for _, id := range f.Decisions {
+			if err := decisionlint.Check(f.Model, id, sample); err != nil {
+				files[i].Error = fmt.Sprintf("'%s' cannot be a %s: %v", f.File, use, err)
+			}
+		}
+	}
+	return nil
+}
+
+// LintFiles lints the files. It returns as soon as ctx ends, even while a file is being read or parsed.
+func LintFiles(ctx context.Context, paths []string, dfsp string) ([]lint.File, error) {
+	var files []lint.File
+	done := make(chan error, 1)
+	go func() {
+		resources, err := readResources("lint", paths, dfsp)
+		files = lintResources(ctx, resources, dfsp)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		if ctx.Err() == nil {
+			return files, err
+		}
+	case <-ctx.Done():
+	}
+	return nil, kit.Failed("lint", "interrupted", "")
+}
+
+func lintResources(ctx context.Context, resources []Resource, dfsp string) []lint.File {
+	var files []sdk.Resource
+	for _, r := range resources {
+		files = append(files, sdk.Resource{Name: r.Name, Content: r.Content})
+	}
+	return lint.All(ctx, files, dfsp, time.Now())
+}

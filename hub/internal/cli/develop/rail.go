@@ -1,0 +1,214 @@
+package develop
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	railhttp "github.com/payhub/payhub/connectors/rail/http"
+	"github.com/payhub/payhub/connectors/rail/railtest"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/cli/payments"
+	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/sim/amskit"
+)
+
+// RailCommand builds `payhub rail`.
+func RailCommand(a *kit.App) *cobra.Command {
+	return kit.Group("rail", "write, test and operate payment rails",
+		"  payhub rail new acme --language python\n  payhub rail test http://127.0.0.1:9200\n  payhub rail list",
+		railNewCommand(a), railTestCommand(a), railSimulateCommand(a), payments.RailListCommand(a),
+		payments.RailAction(a, "pause", "stop sending on a rail; its payouts wait or take their next rail"),
+		payments.RailAction(a, "resume", "send on a paused rail again"),
+		payments.RailAction(a, "register", "give a rail's provider the hub's addresses for incoming payments"))
+}
+
+func railTestCommand(a *kit.App) *cobra.Command {
+	subject := railtest.Subject{Remote: true}
+	var hub kitHub
+	var partyType, amount, currency, only string
+	parties := []*contract.Party{&subject.Paid, &subject.Rejected, &subject.Pending, &subject.Lost, &subject.Unlisted, &subject.Returned}
+	c := &cobra.Command{
+		Use: "test URL", Short: "run the conformance kit against an adapter", Args: kit.Arguments(1, 1, "the URL of one adapter"),
+		Long: "Sends payouts and collections through the adapter. Run it only against a fake provider or a sandbox.\n" +
+			"The default parties are those of the provider that payhub rail new writes. An empty party skips its checks.\n" +
+			"--cert, --key and --ca set up TLS with the adapter. RAIL_TOKEN in the environment is sent as a bearer token.",
+		Example: "  payhub rail test http://127.0.0.1:9200\n" +
+			"  payhub rail test http://127.0.0.1:9200 --party 46733123454 --amount 10 --currency EUR --run repeated",
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			address, err := url.Parse(args[0])
+			if err != nil || address.Host == "" {
+				return kit.Usage("rail test", "the argument is not a URL", "write it as http://127.0.0.1:9200")
+			}
+			if subject.Amount, err = money.Parse(amount, currency); err != nil {
+				return kit.Usage("rail test", "--amount and --currency: "+err.Error(), "write them as --amount 1.50 --currency USD")
+			}
+			for _, party := range parties {
+				party.Type = partyType
+			}
+			transport := server.PooledTransport(nil)
+			defer transport.CloseIdleConnections()
+			if a.Files.UsesTLS() {
+				if transport.TLSClientConfig, err = a.Files.Open(address.Hostname()); err != nil {
+					return err
+				}
+			}
+			client := &http.Client{Transport: withBearer{transport, a.Env("RAIL_TOKEN")}, Timeout: subject.Timeout}
+			if subject.Rail, err = railhttp.New(railhttp.Options{URL: args[0], HTTP: client}); err != nil {
+				return kit.Usage("rail test", err.Error(), "")
+			}
+			stop, err := hub.start(&subject, &http.Client{Transport: transport, Timeout: subject.Timeout})
+			if err != nil {
+				return err
+			}
+			defer stop()
+			return testRail(a, c, subject, only, func() error {
+				response, err := client.Get(address.JoinPath("capabilities").String())
+				if err != nil {
+					return err
+				}
+				return response.Body.Close()
+			})
+		},
+	}
+	// No country has the code 999, so a live provider pays none of these.
+	c.Flags().StringVar(&subject.Paid.ID, "party", "99900000000", "a party that can be paid and charged")
+	c.Flags().StringVar(&subject.Rejected.ID, "rejected-party", "99900000002", "a party whose operations the provider rejects")
+	c.Flags().StringVar(&subject.Pending.ID, "pending-party", "99900000003", "a party whose operations the provider finishes later")
+	c.Flags().StringVar(&subject.Lost.ID, "lost-party", "99900000004", "a party whose operations the provider executes without a response")
+	c.Flags().StringVar(&subject.Unlisted.ID, "unlisted-party", "99900000005", "a party whose operations get a code that the adapter lacks")
+	c.Flags().StringVar(&partyType, "party-type", "MSISDN", "the type of the parties' identifiers")
+	c.Flags().StringVar(&amount, "amount", "1", "the amount of each operation")
+	c.Flags().StringVar(&currency, "currency", "USD", "the currency of each operation")
+	c.Flags().BoolVar(&subject.WithoutAmounts, "without-amounts", false, "the provider never reports the amount that it has moved")
+	c.Flags().DurationVar(&subject.Timeout, "timeout", railtest.DefaultTimeout, "timeout of one check, with all its polling")
+	c.Flags().StringVar(&only, "run", "", "run only the checks with this text in their name")
+	optionalCheckFlags(c, &subject)
+	hub.flags(c)
+	return c
+}
+
+// optionalCheckFlags adds the flags for what only some providers have.
+func optionalCheckFlags(c *cobra.Command, subject *railtest.Subject) {
+	c.Flags().StringVar(&subject.Returned.ID, "returned-party", "", "a party whose operations the provider executes and soon returns")
+	c.Flags().StringVar(&subject.Name, "name", "", "the name of the parties, if the provider checks it")
+	c.Flags().StringVar(&subject.BankCode, "bank-code", "", "the bank code of the parties")
+	c.Flags().StringVar(&subject.OtherBankCode, "other-bank-code", "", "the code of a bank at which --party has no account")
+	c.Flags().StringToStringVar(&subject.Attributes, "attribute", nil, "an attribute of each payment, as KEY=VALUE")
+	c.Flags().StringVar(&subject.OTP, "otp", "", "the one-time password that the provider accepts")
+	c.Flags().BoolVar(&subject.Pushes, "pushes", false, "the adapter pushes its results to --listen")
+}
+
+// visitWith plays a payer who opens a provider's page.
+func visitWith(client *http.Client) func(context.Context, string) error {
+	return func(ctx context.Context, page string) error {
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, page, nil)
+		if err != nil {
+			return err
+		}
+		response, err := client.Do(request)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		if response.StatusCode >= http.StatusBadRequest {
+			return fmt.Errorf("the payer's page returned HTTP %d", response.StatusCode)
+		}
+		return nil
+	}
+}
+
+// kitHub has the flags by which the kit stands in for payhub.
+type kitHub struct {
+	listen, publicURL, notify, notification string
+	visit                                   bool
+	portals                                 []string
+}
+
+func (k *kitHub) flags(c *cobra.Command) {
+	c.Flags().StringVar(&k.listen, "listen", "127.0.0.1:0",
+		"address on which the kit takes callbacks and incoming payments; empty skips their checks")
+	c.Flags().StringVar(&k.publicURL, "callback-url", "", "URL at which the provider reaches --listen (default http://ADDRESS)")
+	c.Flags().StringVar(&k.notify, "notify", "", "the adapter's URL for the provider's notification of an incoming payment")
+	c.Flags().StringVar(&k.notification, "notification", "", "file with such a notification in JSON; the adapter must report it to --listen")
+	c.Flags().BoolVar(&k.visit, "visit", false, "play the payer by a GET of each redirectUrl, which a fake provider takes as the payment")
+	c.Flags().StringArrayVar(&k.portals, "portal", nil,
+		"a fake provider's URL that responds to a POST of a submission's file with its results or its statement; may be repeated")
+	c.MarkFlagsRequiredTogether("notify", "notification")
+}
+
+func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop func(), err error) {
+	if k.visit {
+		subject.Visit = visitWith(client)
+	}
+	if k.listen == "" {
+		return func() {}, nil
+	}
+	if k.notify != "" {
+		notification, err := os.ReadFile(k.notification)
+		if err != nil {
+			return nil, kit.Usage("rail test", "--notification: "+err.Error(), "")
+		}
+		subject.Notify = func(context.Context) (bool, error) {
+			response, err := client.Post(k.notify, "application/json", bytes.NewReader(notification))
+			if err != nil {
+				return false, err
+			}
+			return response.StatusCode/100 == 2, response.Body.Close()
+		}
+	}
+	listener, err := net.Listen("tcp", k.listen)
+	if err != nil {
+		return nil, kit.Failed("rail test", err.Error(), "choose another address with --listen")
+	}
+	subject.Hub = &railtest.Hub{Address: strings.TrimSuffix(cmp.Or(k.publicURL, "http://"+listener.Addr().String()), "/")}
+	if len(k.portals) > 0 {
+		subject.Hub.Carry = railtest.CarryTo(client, k.portals...)
+	}
+	web := &http.Server{Handler: subject.Hub, ReadHeaderTimeout: 10 * time.Second}
+	go func() { _ = web.Serve(listener) }() // it ends with Close
+	return func() { _ = web.Close() }, nil
+}
+
+// testRail calls connect for the cause of a failed connection, which the errors of a rail leave out.
+func testRail(a *kit.App, c *cobra.Command, subject railtest.Subject, only string, connect func() error) error {
+	var checks []func() amskit.Result
+	for _, check := range railtest.Checks() {
+		if strings.Contains(check.Name, only) {
+			checks = append(checks, func() amskit.Result { return amskit.Result(check.Run(c.Context(), subject)) })
+		}
+	}
+	if len(checks) == 0 {
+		return kit.Usage("rail test", fmt.Sprintf("no check has %q in its name", only), "-o json lists all checks")
+	}
+	if _, err := subject.Rail.Capabilities(c.Context()); err != nil {
+		return notReady("rail test", cmp.Or(connect(), err))
+	}
+	return runChecks(a, c, "rail test", checks)
+}
+
+// withBearer adds a bearer token, unless it is empty, to each request.
+type withBearer struct {
+	base  http.RoundTripper
+	token string
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t withBearer) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.token != "" {
+		r = r.Clone(r.Context())
+		r.Header.Set("Authorization", "Bearer "+t.token)
+	}
+	return t.base.RoundTrip(r)
+}

@@ -1,0 +1,73 @@
+package payments
+
+import (
+	"cmp"
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/server"
+)
+
+// inboxKey prints the public key that peers and the receivers of callbacks need.
+type inboxKey struct {
+	a      *kit.App
+	config string
+	data   string
+	pem    bool
+}
+
+func inboxKeyCommand(a *kit.App) *cobra.Command {
+	k := inboxKey{a: a}
+	c := &cobra.Command{
+		Use: "key", Short: "print this hub's public key, for its peers and for the receivers of callbacks", Args: kit.NoArguments,
+		Example: "  payhub inbox key --config payhub.yaml\n  payhub inbox key --data ./payhub-data --pem",
+		RunE:    k.run,
+	}
+	c.Flags().StringVar(&k.config, "config", "", "configuration file (PAYHUB_CONFIG)")
+	c.Flags().StringVar(&k.data, "data", "", "data folder of the hub, in place of a configuration; a key is generated if it has none")
+	c.Flags().BoolVar(&k.pem, "pem", false, "print the key as PEM, which JWS libraries read")
+	return c
+}
+
+func (k *inboxKey) run(c *cobra.Command, _ []string) error {
+	file, err := k.file(c)
+	if err != nil {
+		return err
+	}
+	key, err := server.SigningKey(file)
+	if err != nil {
+		return kit.Failed("inbox key", err.Error(), "")
+	}
+	public := inbox.PublicKeyText(key.Public().(ed25519.PublicKey))
+	if k.pem {
+		der, _ := x509.MarshalPKIXPublicKey(key.Public()) // it fails only for an unknown type of key
+		public = strings.TrimSpace(string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})))
+	}
+	return k.a.Print(map[string]string{"publicKey": public}, func(w io.Writer) { fmt.Fprintln(w, public) })
+}
+
+// file finds the private key. Only a folder that the user has named may lack it, because a new key anywhere else is not the hub's.
+func (k *inboxKey) file(c *cobra.Command) (string, error) {
+	if k.data != "" {
+		return filepath.Join(k.data, "hub.key"), nil
+	}
+	loaded, err := k.a.LoadConfig(c, k.config, nil)
+	if err != nil {
+		return "", err
+	}
+	file := cmp.Or(loaded.Hub.Key, filepath.Join(loaded.Engine.Data, "hub.key"))
+	if _, err := os.Stat(file); err != nil {
+		return "", kit.Usage("inbox key", "the hub's key is missing: "+err.Error(), "name the hub's --config, or its data folder with --data")
+	}
+	return file, nil
+}

@@ -1,0 +1,32 @@
+package payments
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/internal/ops"
+)
+
+func transferListCommand(a *kit.App) *cobra.Command {
+	return kit.ListCommand(a, kit.ListOf[ops.Transfer]{
+		What: "payment list", Short: "list payments, newest first",
+		Example: "  payhub payment list --state IN_DOUBT --any-tenant greenbank -o json", Path: "/api/v1/transfers",
+		Filters: map[string]kit.Filter{
+			"state": {Parameter: "state", Usage: "RECEIVED, RESERVED, COMMITTED (or paid), ABORTED (or failed) or IN_DOUBT"},
+			"requests": {
+				Parameter: "requests", Usage: "true: requests to pay and refunds instead, in the states RECEIVED, PENDING, ACCEPTED and REJECTED",
+			},
+			"tenant":     {Parameter: "tenant", Usage: "the payer's tenant; money from a rail has none"},
+			"any-tenant": {Parameter: "anyTenant", Usage: "the payer's or the payee's tenant"},
+			"client-ref": {Parameter: "clientRefId", Usage: "the caller's own reference"},
+			"error":      {Parameter: "error", Usage: "error code, or part of the reason"},
+		},
+		Heading: []string{"PAYMENT", "STATE", "AMOUNT", "TENANT", "PAYER", "PAYEE TENANT", "PAYEE", "STARTED", "REASON"},
+		Row: func(t *ops.Transfer) []string {
+			return []string{
+				t.TransactionID, t.State, t.Amount + " " + t.Currency, t.Tenant, t.Payer, t.PayeeTenant, t.Payee, kit.TimeText(t.StartedAt),
+				ops.ReasonOf(t),
+			}
+		},
+	})
+}
