@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const lastRelease = "a52903fe"
+const lastRelease = "ef0a629c"
 
 // releasedBinary builds the last release from the history, unless RELEASE_BIN names its binary.
 func releasedBinary(t *testing.T) string {

@@ -68,9 +68,16 @@ func newClient(t *testing.T, binary string, format int) *client {
 		green = "{id: greenbank, " + railSetting + "}"
 		c.variables["rail"], c.variables["railKey"] = "acme", railKey
 	}
+	if format >= lineageFormat {
+		green = "{id: greenbank, " + railSetting + ", " + grantSetting + "}"
+	}
 	c.start(append(args, "--hub.tenants", "["+green+", "+blue+"]")...)
 	return c
 }
+
+// grantSetting lets a caller start the process of testdata/work.bpmn.
+const grantSetting = `grants: [{process: work, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
+	limit: {period: day, amount: "1.00", currency: USD}}]`
 
 const anySuccess = "^2"
 
@@ -88,6 +95,8 @@ func (c *client) parse(line string) (r request, complete bool) {
 		switch {
 		case part[0] == '{' || part[0] == '[':
 			r.body = part
+		case part[0] == '"':
+			must(c.t, json.Unmarshal([]byte(part), &r.body))
 		case part[0] == '~':
 			r.until = part[1:]
 		case strings.Contains(part, ": "):

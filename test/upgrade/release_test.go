@@ -13,8 +13,8 @@ import (
 var release = flag.String("release", "", "record the data and the responses of this released binary, then test them")
 
 // releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, 3 by a10c71ce,
-// 4 by 5571df25, 5 by a03b6996, and 6 by a52903fe.
-var releasedFormats = []int{1, 2, 3, 4, 5, 6}
+// 4 by 5571df25, 5 by a03b6996, 6 by a52903fe, and 7 by ef0a629c.
+var releasedFormats = []int{1, 2, 3, 4, 5, 6, 7}
 
 func archive(format int) string { return fmt.Sprintf("testdata/format%d.tar.gz", format) }
 
@@ -28,6 +28,7 @@ var auditing = []string{"--data", "data", "--backup.store", "backups", "--export
 type contents struct {
 	Payments, Instances, InFlight, Services, Bank map[string]string
 	Job, Incident                                 string
+	Lineage                                       lineage
 }
 
 // amounts are those of the payments. Each has its own digit, so a balance shows which were booked how often.
@@ -81,6 +82,9 @@ func writeArchive(t *testing.T, binary string) {
 	}
 	if format >= bankFormat {
 		c.Bank = h.leaveSubmission()
+	}
+	if format >= lineageFormat {
+		c.Lineage = h.leaveLineage()
 	}
 
 	text, err := json.Marshal(c)

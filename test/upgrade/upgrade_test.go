@@ -91,6 +91,11 @@ func testArchive(t *testing.T, binary string, format int) {
 			h.checkSubmissionEnded(c.Bank)
 		}
 	}
+	if format >= lineageFormat {
+		tests["finishes the lineages in its own format"] = func(h *hub, c contents) { h.finishLineage(c.Lineage, func() {}) }
+		tests["finishes the lineages in the newest format"] = func(h *hub, c contents) { h.finishLineage(c.Lineage, h.raiseFormat) }
+		tests["is restored from a chain of backups"] = func(h *hub, c contents) { h.restoreFromChain(c.Lineage) }
+	}
 	for name, test := range tests {
 		if format == dataformat.Known().Newest && strings.HasSuffix(name, "in the newest format") {
 			continue // Its own format is the newest, so another test does the same.
@@ -134,7 +139,7 @@ func (h *hub) checkUpgradedFlows() {
 }
 
 // releasedRules has the rules version of the payments that start on each released data format.
-var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1, 5: 2, 6: 3}
+var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1, 5: 2, 6: 3, 7: 3}
 
 // checkRules makes a payment, and checks that its terms have the rules that every node of a data format knows.
 func (h *hub) checkRules(key string, format int) {
