@@ -23,7 +23,8 @@ var (
 		`internal/payment`, `test/(bench|clients|dist|docs|gate|histories|keycloak|node|production|years)`)
 	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
 	// scenarios through the same code, and `make torture` runs these packages with the race detector.
-	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|internal/(operators/backoffice|books/reconcile))`, `internal/ops`,
+	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `internal/ops`,
+		`hub/(api|operations|internal/(operators/backoffice|books/reconcile))`,
 		`hub/internal/(cli|execution/executor|authoring/scenario)`, `test/(badday|payments|shipped)`)
 	// processes starts real programs and servers.
 	processes = anyPackage(`internal/sim/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)
