@@ -10,8 +10,8 @@ type Range struct{ Oldest, Newest int }
 // Known is what this program reads. Format 2 allows models that a program of format 1 cannot load. Format 3 allows
 // records and state that a program of format 2 cannot read. Format 4 allows payments whose rules a program of format 3 does not know,
 // and format 5 those whose rules a program of format 4 does not know. Format 6 allows corrections and receivables.
-// Format 7 allows undoing a return, and settling a difference with a customer.
-func Known() Range { return Range{Oldest: 1, Newest: 7} }
+// Format 7 allows undoing a return, and settling a difference with a customer. Format 8 allows named grants.
+func Known() Range { return Range{Oldest: 1, Newest: 8} }
 
 // Check is an *UnreadableError where the program does not read the format that something has. version is one of payhub that reads
 // it, "": nobody has said.
