@@ -216,7 +216,19 @@ func (w *world) recordCreditedReturn(row *movement) (problem string) {
 		body := object{"account": w.accountFor(m, owner), "owed": w.funds(h.Account) < h.Amount.Amount}
 		problem += w.hub.act("/transfers/"+h.TransactionID+"/correct", body)
 	}
+	w.settleLargerPayout(row.undoes)
 	return problem + w.hub.act("/transfers/"+payout.transfer()+"/return", row.returnRequest())
+}
+
+// settleLargerPayout settles what the rail has paid beyond its report. Until then the hub rejects a return of more than that report.
+func (w *world) settleLargerPayout(paid *movement) {
+	if paid.reported == 0 || abs(paid.amount) <= abs(paid.reported) {
+		return
+	}
+	w.observe()
+	w.reconcile()
+	w.workOn(filter(w.workItems(), func(it *workItem) bool { return w.rowAt(it) == paid }), atOnce)
+	w.finishPayments()
 }
 
 // undoSecondCredit repairs a confirmed return whose money the switch had brought already. The switch has no statement that shows that.
