@@ -18,8 +18,8 @@ import (
 var (
 	count     = flag.Int("histories", 2, "the number of random histories, from $SEED on")
 	shrinkFor = flag.Duration("shrink", 30*time.Second, "the time for shrinking each kind of failure; 0 only surveys")
-	scripts   = flag.String("script", "testdata/*.history", "the files that TestKeptHistories plays")
-	with      = flag.String("with", "", "options of the first step that each random history gets, such as bank=net")
+	scripts   = flag.String("script", "", "the files that TestKeptHistories plays in place of its own")
+	with      = flag.String("with", "", "options of the first step that each random history gets, such as bank=net or operator=")
 	trace     = flag.Bool("trace", false, "log each request that changes something, and the payments at the end")
 )
 
@@ -43,22 +43,39 @@ var selected = []string{
 
 func TestSelectedHistories(t *testing.T) {
 	for _, name := range selected {
-		playScripts(t, "testdata/"+name+".history")
+		playScripts(t, findScripts(t, "testdata/"+name+".history"))
 	}
 }
 
 func TestKeptHistories(t *testing.T) {
 	testkit.Integration(t)
-	playScripts(t, *scripts)
+	if *scripts != "" {
+		playScripts(t, findScripts(t, *scripts))
+		return
+	}
+	isSelected := func(file string) bool { return slices.Contains(selected, scriptName(file)) }
+	playScripts(t, slices.DeleteFunc(findScripts(t, "testdata/*.history"), isSelected))
 }
 
-func playScripts(t *testing.T, pattern string) {
+// TestRedundantHistories plays those whose rule a pure test or another history holds. The first line of each names it.
+func TestRedundantHistories(t *testing.T) {
+	testkit.Torture(t)
+	playScripts(t, findScripts(t, "testdata/redundant/*.history"))
+}
+
+func scriptName(file string) string { return strings.TrimSuffix(filepath.Base(file), ".history") }
+
+func findScripts(t *testing.T, pattern string) []string {
 	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%s matches no file: %v", pattern, err)
 	}
+	return files
+}
+
+func playScripts(t *testing.T, files []string) {
 	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".history"), func(t *testing.T) {
+		t.Run(scriptName(file), func(t *testing.T) {
 			script, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
