@@ -20,6 +20,15 @@ func (c cpuTime) String() string {
 	return fmt.Sprintf("%.0f s for building, and %.0f s for running", c.building.Seconds(), (c.total - c.building).Seconds())
 }
 
+// cpuOf returns the CPU time of a command that has ended, with that of the children that it has waited for.
+func cpuOf(command *exec.Cmd) time.Duration {
+	state := command.ProcessState
+	if state == nil {
+		return 0
+	}
+	return state.UserTime() + state.SystemTime()
+}
+
 // runMeasured runs a command, and returns its CPU time even if it fails.
 func runMeasured(command *exec.Cmd) (used cpuTime, err error) {
 	graph, err := os.CreateTemp("", "payhub-actions-*.json")
@@ -31,13 +40,11 @@ func runMeasured(command *exec.Cmd) (used cpuTime, err error) {
 
 	isGo := command.Args[0] == "go"
 	if isGo {
-		// -toolexec and -exec could measure too, but the Makefile uses the first, and the second turns off the test cache.
+		// -toolexec could measure too, but the Makefile uses it.
 		command.Args = slices.Insert(command.Args, 2, "-debug-actiongraph="+graph.Name())
 	}
 	err = command.Run()
-	if state := command.ProcessState; state != nil {
-		used.total = state.UserTime() + state.SystemTime()
-	}
+	used.total = cpuOf(command)
 	if !isGo {
 		return used, err
 	}

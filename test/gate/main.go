@@ -5,12 +5,15 @@
 //
 // With CI=true a skip that skips.txt does not list is a failure. With RACE_FOLLOWS=true, the tier test leaves out the packages that
 // test-race runs whole.
+//
+// go test calls the gate back as `gate binary ROOT BINARY [FLAG...]`, to shard and measure each test binary.
 package main
 
 import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"sync"
 )
 
@@ -19,6 +22,8 @@ func main() {
 	switch args := os.Args[1:]; {
 	case len(args) >= 2 && args[0] == "torture":
 		err = torture(args[1], args[2:])
+	case len(args) >= 3 && args[0] == "binary":
+		err = runBinary(args[1], args[2:])
 	case len(args) == 1:
 		err = run(args[0])
 	default:
@@ -36,6 +41,10 @@ func run(tier string) error {
 	if err != nil {
 		return err
 	}
+	throughGate, err := execFlag()
+	if err != nil {
+		return err
+	}
 	// By default each test binary sleeps for a second at exit under the race detector, and small heaps are collected constantly.
 	environment := append(os.Environ(), "GORACE=atexit_sleep_ms=0")
 	if tier == "test-integration" {
@@ -49,6 +58,9 @@ func run(tier string) error {
 		var running sync.WaitGroup
 		for _, line := range lines {
 			command := exec.Command(line[0], line[1:]...)
+			if slices.Contains(line, uncached) { // -exec would turn off the test cache.
+				command.Args = slices.Insert(command.Args, 2, throughGate)
+			}
 			command.Env, command.Stdout, command.Stderr = environment, &stream{report: r}, os.Stderr
 			running.Go(func() {
 				used, err := runMeasured(command)

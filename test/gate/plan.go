@@ -42,6 +42,10 @@ var longest = []string{
 	"./hub/internal/execution/executor", "./test/histories", "./test/years",
 }
 
+// sharded packages run as several processes of one binary. Their tests cannot be parallel, because hubtest replaces a process-wide
+// network, and they share no set-up that each process would repeat.
+var sharded = []string{"./test/payments", "./test/rails"}
+
 // raceScenarios are the whole hubs of `make test-race`, by package. They send concurrent requests through the API, the executor,
 // a rail, batches, refunds and the operations store.
 var raceScenarios = map[string][]string{
@@ -72,9 +76,11 @@ var integrationTest = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\) 
 // A stage is a list of command lines that run at the same time.
 type stage [][]string
 
+const uncached = "-count=1"
+
 // goTest never uses cached results, because the cache does not know which binary or server a test has used.
 func goTest(arguments ...[]string) []string {
-	return append([]string{"go", "test", "-json", "-count=1", "-vet=off", "-timeout=40m"}, slices.Concat(arguments...)...)
+	return append([]string{"go", "test", "-json", uncached, "-vet=off", "-timeout=40m"}, slices.Concat(arguments...)...)
 }
 
 // startsPrograms matches tests that run the payhub binary or another program.
@@ -111,7 +117,7 @@ func withCache(flags, packages []string) (lines stage) {
 		lines = append(lines, goTest(flags, fresh))
 	}
 	if len(cached) > 0 {
-		lines = append(lines, slices.DeleteFunc(goTest(flags, cached), func(word string) bool { return word == "-count=1" }))
+		lines = append(lines, slices.DeleteFunc(goTest(flags, cached), func(word string) bool { return word == uncached }))
 	}
 	return lines
 }

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -33,6 +34,7 @@ type report struct {
 	output      map[testID][]string // of what is still running
 	seconds     map[string]float64  // by package
 	testSeconds map[string]float64  // by package and top-level test
+	cpuSeconds  map[string]float64  // by package, or by a command that is not go
 
 	passed, otherTier int
 	failures          []string
@@ -43,7 +45,7 @@ type report struct {
 func newReport(out io.Writer) *report {
 	return &report{
 		out: out, output: map[testID][]string{}, skips: map[testID]string{},
-		seconds: map[string]float64{}, testSeconds: map[string]float64{},
+		seconds: map[string]float64{}, testSeconds: map[string]float64{}, cpuSeconds: map[string]float64{},
 	}
 }
 
@@ -78,7 +80,10 @@ func (r *report) add(e event) {
 	case "build-output":
 		fmt.Fprint(r.out, e.Output)
 	case "output":
-		if !strings.HasPrefix(e.Output, "=== ") {
+		if text, isCPU := strings.CutPrefix(e.Output, cpuLine); isCPU {
+			seconds, _ := strconv.ParseFloat(strings.TrimSpace(text), 64) // runBinary wrote it
+			r.cpuSeconds[id.pkg] += seconds
+		} else if !strings.HasPrefix(e.Output, "=== ") {
 			r.output[id] = append(r.output[id], e.Output)
 		}
 	case "pass", "fail", "skip":
@@ -118,7 +123,11 @@ func (r *report) testEnded(id testID, e event) {
 func (r *report) packageEnded(pkg string, e event) {
 	r.seconds[pkg] += e.Elapsed
 	if e.Action != "fail" {
-		fmt.Fprintf(r.out, "ok    %s  %.1fs\n", pkg, e.Elapsed)
+		fmt.Fprintf(r.out, "ok    %s  %.1fs", pkg, e.Elapsed)
+		if cpu, isMeasured := r.cpuSeconds[pkg]; isMeasured {
+			fmt.Fprintf(r.out, ", CPU %.1fs", cpu)
+		}
+		fmt.Fprintln(r.out)
 		return
 	}
 	failure := pkg
@@ -144,6 +153,9 @@ func (r *report) commandEnded(line []string, used cpuTime, err error) {
 	defer r.mu.Unlock()
 	r.cpu.total += used.total
 	r.cpu.building += used.building
+	if line[0] != "go" {
+		r.cpuSeconds[line[len(line)-1]] += used.total.Seconds()
+	}
 	if err != nil {
 		r.failures = append(r.failures, fmt.Sprintf("%.60s: %v", strings.Join(line, " "), err))
 	}
@@ -158,8 +170,9 @@ func (r *report) summarize(strict, haveShared bool) error {
 			r.failures = append(r.failures, "skip that test/gate/skips.txt does not list: "+id.String())
 		}
 	}
-	r.printSlowest("packages", r.seconds)
-	r.printSlowest("tests", r.testSeconds)
+	r.printLargest("Slowest packages", r.seconds)
+	r.printLargest("Slowest tests", r.testSeconds)
+	r.printLargest("Most CPU", r.cpuSeconds)
 	fmt.Fprintf(r.out, "\nCPU: %s\n", r.cpu)
 	fmt.Fprintf(r.out, "\n%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), len(r.skips))
 	switch {
@@ -171,10 +184,10 @@ func (r *report) summarize(strict, haveShared bool) error {
 	return nil
 }
 
-func (r *report) printSlowest(what string, seconds map[string]float64) {
-	fmt.Fprintf(r.out, "\nSlowest %s:\n", what)
-	slowest := slices.SortedFunc(maps.Keys(seconds), func(a, b string) int { return cmp.Compare(seconds[b], seconds[a]) })
-	for _, name := range slowest[:min(10, len(slowest))] {
+func (r *report) printLargest(title string, seconds map[string]float64) {
+	fmt.Fprintf(r.out, "\n%s:\n", title)
+	largest := slices.SortedFunc(maps.Keys(seconds), func(a, b string) int { return cmp.Compare(seconds[b], seconds[a]) })
+	for _, name := range largest[:min(10, len(largest))] {
 		fmt.Fprintf(r.out, "  %6.1fs  %s\n", seconds[name], name)
 	}
 }

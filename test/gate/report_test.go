@@ -16,6 +16,7 @@ func TestVerdict(t *testing.T) {
 			event{Action: "skip", Test: "TestB"})
 	}
 	panicked := append(pass[:1:1], event{Action: "output", Test: "TestB", Output: "panic: boom\n"}, event{Action: "fail"})
+	measured := append(pass[:1:1], event{Action: "output", Output: cpuLine + "1.50\n"}, event{Action: "pass", Elapsed: 2})
 	listed := append(pass[:1:1], event{Action: "skip", Package: "engine/sim", Test: "TestSeed"})
 	for name, c := range map[string]struct {
 		events             []event
@@ -31,6 +32,7 @@ func TestVerdict(t *testing.T) {
 		"a listed skip in CI":        {listed, true, true, true, "engine/sim TestSeed"},
 		"a rule that does not apply": {skip("not applicable"), true, true, false, "p TestB: not applicable"},
 		"the slowest tests":          {[]event{{Action: "pass", Test: "TestA", Elapsed: 2}}, true, true, true, "tests:\n     2.0s  p TestA"},
+		"the CPU of a package":       {measured, true, true, true, "ok    p  2.0s, CPU 1.5s"},
 		"another tier":               {skip("runs in make torture"), true, true, true, "1 tests that another tier runs"},
 		"shared data that is absent": {skip("../shared/x is absent"), true, false, true, "1 skipped"},
 		"shared data that is there":  {skip("../shared/x is absent"), true, true, false, "1 skipped"},
