@@ -37,6 +37,9 @@ func buildProcess(m *model, n *node) (*Process, error) {
 		}
 		node := b.order[i]
 		b.current = e.ID
+		if node.child(bpmnNamespace, "standardLoopCharacteristics") != nil {
+			b.process.loopMarkers = append(b.process.loopMarkers, e.ID)
+		}
 		b.mappings(node, e)
 		b.listeners(node, e)
 		b.starts(e)
@@ -160,8 +163,8 @@ var staticEscapes = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\r`, "\r", `\t`,
 func (b *builder) compile(text string) *feel.Expression {
 	expr, err := b.m.compile(text)
 	if err == nil {
-		for _, call := range expr.UnknownCalls() {
-			b.process.unknownCalls = append(b.process.unknownCalls, Finding{Element: b.current, Text: call})
+		if !expr.IsStatic() {
+			b.process.formulas = append(b.process.formulas, Formula{Element: b.current, Expr: expr})
 		}
 		return expr
 	}

@@ -8,7 +8,11 @@
 // changed after Read returned it, so it may be shared freely.
 package bpmn
 
-import "github.com/payhub/payhub/engine/feel"
+import (
+	"slices"
+
+	"github.com/payhub/payhub/engine/feel"
+)
 
 // Resource is what one deployed file holds.
 type Resource struct {
@@ -40,7 +44,21 @@ type Process struct {
 	flowByID map[string]*SequenceFlow
 	events   uint16 // a bit for each EventType that occurs
 
-	unknownCalls []Finding
+	formulas    []Formula // last to first, as the elements are built
+	loopMarkers []string  // ids of the activities with standardLoopCharacteristics
+}
+
+// Formula is a FEEL expression of a process. Element is the id of its element or sequence flow.
+type Formula struct {
+	Element string
+	Expr    *feel.Expression
+}
+
+// Formulas lists the expressions that the engine evaluates for a process.
+func (p *Process) Formulas() []Formula {
+	formulas := slices.Clone(p.formulas)
+	slices.Reverse(formulas)
+	return formulas
 }
 
 // Has reports whether the process has an event of a type. The engine skips the work for those that it lacks.

@@ -8,9 +8,16 @@ import (
 )
 
 // Warnings lists what is valid in a process but is unlikely to do what its author expects.
-func (p *Process) Warnings() []Finding {
-	found := slices.Clone(p.unknownCalls)
-	slices.Reverse(found) // elements are built last to first
+func (p *Process) Warnings() (found []Finding) {
+	for _, f := range p.Formulas() {
+		for _, call := range slices.Backward(f.Expr.UnknownCalls()) {
+			found = append(found, Finding{Element: f.Element, Text: call})
+		}
+	}
+	for _, id := range slices.Backward(p.loopMarkers) {
+		found = append(found, Finding{Element: id, Text: "its loop marker is ignored, so it runs once: " +
+			"draw the loop with a gateway, or make the activity multi-instance"})
+	}
 	for _, e := range p.Elements {
 		for _, check := range []func(*Element) string{p.interruptedLoop, p.handlerWithoutItem, p.adHocJoin, sharedVariable, secondHandler} {
 			if text := check(e); text != "" {

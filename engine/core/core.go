@@ -4,6 +4,7 @@
 package core
 
 import (
+	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/engine/process"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
@@ -84,6 +85,11 @@ func NewWith(partition, count int32, reader state.Reader, limits Limits, definit
 	c.cursors = unknown()
 	c.cursors.format = c.view.Format()
 	return c
+}
+
+// ObserveWarnings sets [feel.Env.Observe] for the expressions of all later decisions. It is for tests of models, and changes no decision.
+func (c *Core) ObserveWarnings(observe func(source string, w feel.Warning)) {
+	c.step.Env.Observe = observe
 }
 
 // Input is everything a decision depends on.

@@ -49,6 +49,8 @@ type Env struct {
 	Strict bool
 	// Numeral is a string of the input that stands for a number. A strict evaluation ends where it would be misordered.
 	Numeral string
+	// Observe, if set, gets each warning with the text of its expression. It must not evaluate with this Env.
+	Observe func(source string, w Warning)
 
 	machine machine
 }
@@ -192,7 +194,10 @@ func (p *Program) EvalTests(env *Env, scope Scope, input Value) (Value, error) {
 			m.steps -= p.cost // the host's next step notices when none are left
 			return Bool(c.match(input)), nil
 		}
-		return m.result(p.evalNested(m, scope, input))
+		before := len(m.warnings)
+		v := p.evalNested(m, scope, input)
+		env.observe(p.source, before)
+		return m.result(v)
 	}
 	m.start(env)
 	locals := slices.Grow(m.frame.locals[:0], p.slots)[:p.slots]
@@ -205,5 +210,13 @@ func (p *Program) EvalTests(env *Env, scope Scope, input Value) (Value, error) {
 	if m.err == nil && (v.kind == KindList || v.kind == KindContext) {
 		m.measure(v, 0)
 	}
+	env.observe(p.source, 0)
 	return m.result(v)
+}
+
+// observe reports the warnings from an index on.
+func (e *Env) observe(source string, from int) {
+	for i := from; e.Observe != nil && i < len(e.machine.warnings); i++ {
+		e.Observe(source, e.machine.warnings[i])
+	}
 }

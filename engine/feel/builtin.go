@@ -146,7 +146,10 @@ func compileCallBuiltin(site *callSite, args []node, overloads []*builtin) node 
 		switch last := len(values) - 1; {
 		case !m.step(1):
 		case !spread:
-			v = m.builtin(site.name, fitting, values)
+			warned := len(m.warnings)
+			if v = m.builtin(site.name, fitting, values); v.kind == KindNull && len(m.warnings) == warned {
+				site.explainNull(m, values)
+			}
 		case values[last].kind == KindList: // feel-scala names the list of the variable arguments
 			v = m.builtin(site.name, fitting, slices.Concat(values[:last], m.items(values[last])))
 		default:
@@ -154,6 +157,13 @@ func compileCallBuiltin(site *callSite, args []node, overloads []*builtin) node 
 		}
 		m.stack = m.stack[:base]
 		return v
+	}
+}
+
+// explainNull warns of a function that has returned null without a warning of its own, as duration("5 days") does.
+func (s *callSite) explainNull(m *machine, args []Value) {
+	if len(args) > 0 && args[0].kind != KindNull && !m.strict {
+		m.warn(FunctionInvocationFailure, "Failed to invoke function #, which is $", s.noResult, args[0])
 	}
 }
 

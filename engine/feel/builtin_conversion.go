@@ -100,7 +100,7 @@ func toTime(m *machine, args []Value) Value {
 
 // readClock parses a time or a date and time.
 func readClock(m *machine, text string, parse func(string) Value) Value {
-	if strings.Contains(text, "@") && !m.step(zoneSteps) {
+	if strings.ContainsAny(text, "@[") && !m.step(zoneSteps) {
 		return Null
 	}
 	v := parse(text)
@@ -177,13 +177,17 @@ func dateTimeInZone(m *machine, args []Value) Value {
 	if z == nil {
 		return m.refuse("date and time", "unknown timezone '"+args[1].str()+"'")
 	}
-	d := args[0].dateTime()
+	return dateTimeValue(args[0].dateTime().in(z))
+}
+
+// in returns the same instant in another zone; a local date-time gets the zone.
+func (d DateTime) in(z *zone) DateTime {
 	if d.zone == nil {
-		return dateTimeValue(zoned(d, z))
+		return zoned(d, z)
 	}
 	unix := d.seconds - int64(d.zone.offset)
 	z = offsetAt(unix, z)
-	return dateTimeValue(DateTime{seconds: unix + int64(z.offset), nanos: d.nanos, zone: z})
+	return DateTime{seconds: unix + int64(z.offset), nanos: d.nanos, zone: z}
 }
 
 // zoneOf finds a zone by name or offset and remembers it, because finding one reads a database.

@@ -20,6 +20,7 @@ type compiler struct {
 	variables []string
 	unknown   []string // calls that no function fits
 	usesInput bool     // an input value ("?") was compiled
+	reads     *[]Read  // nil unless the caller wants them
 }
 
 // layer is one level of names: bound ones, or the keys of a filtered item, which are known only at run time.
@@ -90,6 +91,7 @@ func (c *compiler) node(e expr) node {
 		v := e.value
 		return func(*machine) Value { return v }
 	case *nameRef:
+		c.noteRead(e)
 		return c.name(e.name)
 	case *inputRef:
 		c.usesInput = true
@@ -103,6 +105,7 @@ func (c *compiler) node(e expr) node {
 	case *arithmetic:
 		return compileArithmetic(c, e)
 	case *comparison:
+		c.noteComparison(e)
 		return compileComparison(c, e)
 	case *logic:
 		return compileLogic(c, e)

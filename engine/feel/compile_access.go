@@ -1,6 +1,7 @@
 package feel
 
 func compilePath(c *compiler, e *path) node {
+	c.noteRead(e)
 	of, key := c.compile(e.of), e.key
 	dmn := c.profile == DMN
 	return func(m *machine) Value { return memberOf(m, of(m), key, dmn) }
@@ -191,7 +192,7 @@ func compileFilter(c *compiler, e *filter) node {
 			index := condition(m)
 			m.strict = strict
 			if index.kind == KindNumber {
-				return itemAt(m.items(v), index)
+				return selectItem(m, m.items(v), index)
 			}
 			if scalars || strict {
 				m.warnings = m.warnings[:warned]
@@ -209,6 +210,14 @@ func needsProbe(e expr, p Profile) bool {
 		return p == DMN
 	}
 	return true
+}
+
+// selectItem is itemAt with a warning for a position that the list does not have.
+func selectItem(m *machine, items []Value, index Value) Value {
+	if i, ok := index.AsInt64(); !m.strict && (!ok || i == 0 || max(i, -i) > int64(len(items))) {
+		return m.warn(OutOfBounds, "The list has no item at the position, which is $", "", index)
+	}
+	return itemAt(items, index)
 }
 
 func itemAt(items []Value, index Value) Value {

@@ -122,6 +122,7 @@ func compileCall(c *compiler, e *call) node {
 	}
 	var builtIn node
 	if overloads := c.builtins[e.name]; overloads != nil {
+		site.noResult = "'" + e.name + "': it has no result for " + describeFirstArgument(e)
 		builtIn = compileCallBuiltin(site, args, overloads)
 		if !hidden {
 			return builtIn
@@ -151,6 +152,14 @@ type callSite struct {
 	name     string
 	params   []string // names of the arguments; nil when they are positional
 	standard bool     // the DMN profile
+	noResult string   // names a built-in function and its first argument, for explainNull
+}
+
+func describeFirstArgument(e *call) string {
+	if len(e.args) > 0 && e.params == nil && referenceOf(e.args[0]) != "" {
+		return "'" + referenceOf(e.args[0]) + "'"
+	}
+	return "its first argument"
 }
 
 // compile compiles the call of a function that is found at run time. If callee gives no function, a fallback that is not nil

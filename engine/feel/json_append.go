@@ -53,6 +53,10 @@ func (v Value) appendISO(dst []byte) []byte {
 	case v.kind == KindTime && v.zone() == nil && v.n%60 == 0 && v.x == 0:
 		dst = appendTime(dst, v.n, 0)
 		return dst[:len(dst)-len(":00")]
+	case v.kind == KindTime && v.zone() != nil && v.zone().rules != nil && v.zone().offset != 0:
+		// Without a date, the name alone would not give the offset back.
+		dst = appendZone(appendTime(dst, v.n, v.x), &zone{offset: v.zone().offset})
+		return append(append(append(dst, '['), v.zone().name...), ']')
 	case v.kind == KindDateTime && v.zone() != nil && v.zone().rules != nil:
 		d := v.dateTime()
 		d.zone = &zone{offset: d.zone.offset}

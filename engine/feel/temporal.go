@@ -44,6 +44,9 @@ func (d DateTime) UnixMilli(local *time.Location) int64 {
 func FromUnixMilli(ms int64, in *time.Location) Value {
 	seconds, rest := floorDiv(ms, 1000)
 	z := offsetAt(seconds, locationZone(in))
+	if z.name == "Local" { // Go's name for the machine's zone, which no reader could look up
+		z = &zone{offset: z.offset}
+	}
 	return dateTimeValue(DateTime{seconds: seconds + int64(z.offset), nanos: int32(rest) * 1e6, zone: z})
 }
 

@@ -347,17 +347,29 @@ func parseDate(text string) Value {
 
 // parseTime reads a time; null when text is none.
 func parseTime(text string) Value {
+	text, rest, hasName := strings.Cut(text, "[") // as a variable holds it: "10:00:00+03:00[Africa/Nairobi]"
 	r := reader{text: strings.TrimPrefix(text, "T")}
 	seconds, nanos := r.time()
 	z := r.zone()
 	if r.bad {
 		return Null
 	}
+	if hasName {
+		name, closed := strings.CutSuffix(rest, "]")
+		rules, known := loadZone(name)
+		if !closed || !known || z == nil {
+			return Null
+		}
+		z = &zone{name: name, rules: rules, offset: z.offset}
+	}
 	return timeValue(seconds, nanos, z)
 }
 
 // parseDateTime reads a date and time, or a date, which means its midnight; null when text is neither.
 func parseDateTime(text string) Value {
+	if before, name, found := strings.Cut(text, "["); found {
+		return parseStoredDateTime(before, name)
+	}
 	r := reader{text: text}
 	d := DateTime{seconds: r.date() * 86400}
 	if r.bad {
@@ -377,6 +389,24 @@ func parseDateTime(text string) Value {
 		d = zoned(d, z)
 	}
 	return dateTimeValue(d)
+}
+
+// parseStoredDateTime reads the form in which a variable holds a zone, "2030-01-01T10:00:00+03:00[Africa/Nairobi]", cut at its bracket.
+// The offset decides the instant, because a local time occurs twice when clocks are set back. Earlier releases stored the zone Local.
+func parseStoredDateTime(before, rest string) Value {
+	name, closed := strings.CutSuffix(rest, "]")
+	d, ok := parseDateTime(before).AsDateTime()
+	if !closed || !ok {
+		return Null
+	}
+	if name == "Local" && d.zone != nil {
+		return dateTimeValue(d)
+	}
+	z := namedZone(name)
+	if z == nil {
+		return Null
+	}
+	return dateTimeValue(d.in(z))
 }
 
 // parseTemporal reads the text of @"…": what it looks like decides what it is.

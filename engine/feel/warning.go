@@ -22,14 +22,19 @@ const (
 // a missing variable is normal business on the hot path.
 type Warning struct {
 	Type   WarningType
-	format string // '#' stands for name, '%' for the next argument, '&' for the keys of a context
+	format string // '#' stands for name, '%' for the next argument, '$' for its type alone, '&' for the keys of a context
 	name   string
 	args   [3]Value
 	detail string // appended when not empty
 }
 
 // Message returns the text of the warning, as feel-scala writes it.
-func (w Warning) Message() string {
+func (w Warning) Message() string { return w.message(false) }
+
+// MessageWithValues is Message with the values of which that gives only the types. It is for test data, since masks do not cover it.
+func (w Warning) MessageWithValues() string { return w.message(true) }
+
+func (w Warning) message(withValues bool) string {
 	var b strings.Builder
 	next := 0
 	for _, c := range w.format {
@@ -38,6 +43,12 @@ func (w Warning) Message() string {
 			b.WriteString(w.name)
 		case '%':
 			b.WriteString(excerptOf(w.args[next], maxExcerpt))
+			next++
+		case '$':
+			b.WriteString(kindNames[w.args[next].kind])
+			if withValues {
+				b.WriteString(": '" + excerptOf(w.args[next], maxExcerpt) + "'")
+			}
 			next++
 		case '&':
 			writeKeys(&b, w.args[next])

@@ -65,7 +65,7 @@ var layers = []layer{
 	{"engine/step", []string{"engine/record", "engine/state", "engine/apply", "engine/bpmn", "engine/feel"}},
 	{"engine/element", []string{"engine/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
 	{"engine/process", []string{"engine/element", "engine/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
-	{"engine/core", []string{"engine/process", "engine/apply", "engine/step", "engine/state", "engine/record"}},
+	{"engine/core", []string{"engine/process", "engine/apply", "engine/step", "engine/state", "engine/record", "engine/feel"}},
 	{"engine/coretest", []string{"engine"}},
 	{"engine/delivery", []string{"engine/record"}},
 	{"engine/steady", nil},
