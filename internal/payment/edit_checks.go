@@ -51,7 +51,7 @@ func (in editInput) provenance(t Terms, id string) Provenance {
 // checkNulls rejects a null where a default would take its place. FEEL gives null for a misspelt name, and for a text without quotes.
 func (in editInput) checkNulls() error {
 	var fields map[string]any
-	if err := json.Unmarshal(in.Request, &fields); err != nil {
+	if err := DecodeRequest(in.Request, &fields); err != nil {
 		return err
 	}
 	// A split names a party or an account, so the other one may be null.

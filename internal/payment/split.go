@@ -27,7 +27,7 @@ func (l *Leg) Holder() contract.Party {
 
 func (p *Payment) addSplit(in editInput) error {
 	var r contract.SplitRequest
-	if err := decodeRequest(in.Request, &r); err != nil {
+	if err := DecodeRequest(in.Request, &r); err != nil {
 		return err
 	}
 	payee := p.Leg(PayeeLeg)

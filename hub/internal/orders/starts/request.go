@@ -61,13 +61,8 @@ func Parse(text []byte) (r Request, err error) {
 }
 
 func decode(text []byte, into any) error {
-	if len(text) == 0 {
-		return reject(contract.CodeInvalidRequest, "the task has no input variable request")
-	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(into); err != nil {
-		return reject(contract.CodeInvalidRequest, "request: %v", err)
+	if err := payment.DecodeRequest(text, into); err != nil {
+		return reject(contract.CodeInvalidRequest, "%v", err)
 	}
 	return nil
 }
