@@ -191,6 +191,8 @@ connectors:
     hosts: []
     # client certificates and private CAs per host: a list of {host, cert, key, ca}
     certificates: []
+    # REST tasks send requests and set variables as Camunda's connector runtime does
+    likeCamunda: false
     limits:
       # rate limit per tenant and host, in requests per second; 0 is off
       perSecond: 0

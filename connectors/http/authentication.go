@@ -46,9 +46,7 @@ func (c *caller) authenticate(ctx context.Context, r *nethttp.Request, a Authent
 			return errors.New("authentication.name is missing: it is the name of the API key's header or parameter")
 		}
 		if a.APIKeyLocation == "query" {
-			query := r.URL.Query()
-			query.Set(a.APIKeyName, a.APIKeyValue)
-			r.URL.RawQuery = query.Encode()
+			c.addParameters(r.URL, map[string]string{a.APIKeyName: a.APIKeyValue})
 		} else {
 			r.Header.Set(a.APIKeyName, a.APIKeyValue)
 		}
@@ -65,13 +63,15 @@ func (c *caller) authenticate(ctx context.Context, r *nethttp.Request, a Authent
 // tokens keeps the token of each client registration until it expires.
 type tokens struct {
 	client *nethttp.Client
+	// unescaped sends Basic credentials as they are, like Camunda's runtime, and not form-encoded as RFC 6749 has it.
+	unescaped bool
 
 	mu      sync.Mutex
 	sources map[Authentication]*oauth.Source
 }
 
-func newTokens(client *nethttp.Client) *tokens {
-	return &tokens{client: client, sources: map[Authentication]*oauth.Source{}}
+func newTokens(client *nethttp.Client, unescaped bool) *tokens {
+	return &tokens{client: client, unescaped: unescaped, sources: map[Authentication]*oauth.Source{}}
 }
 
 // maxSources bounds the registrations that are remembered: a model could make up any number.
@@ -85,8 +85,11 @@ func (t *tokens) source(a Authentication) *oauth.Source {
 		config := clientcredentials.Config{
 			ClientID: a.ClientID, ClientSecret: a.ClientSecret, TokenURL: a.TokenURL, Scopes: strings.Fields(a.Scopes), AuthStyle: oauth2.AuthStyleInHeader,
 		}
+		client := *t.client
 		if a.ClientAuth == "credentialsBody" {
 			config.AuthStyle = oauth2.AuthStyleInParams
+		} else if t.unescaped {
+			client.Transport = basicAuth{next: client.Transport, user: a.ClientID, password: a.ClientSecret}
 		}
 		if a.Audience != "" {
 			config.EndpointParams = map[string][]string{"audience": {a.Audience}}
@@ -94,7 +97,7 @@ func (t *tokens) source(a Authentication) *oauth.Source {
 		if len(t.sources) >= maxSources {
 			clear(t.sources)
 		}
-		source = oauth.NewSource(oauth.ClientCredentials(&config, t.client), time.Now)
+		source = oauth.NewSource(oauth.ClientCredentials(&config, &client), time.Now)
 		t.sources[a] = source
 	}
 	return source
@@ -104,4 +107,17 @@ func (t *tokens) source(a Authentication) *oauth.Source {
 func (t *tokens) forget(a Authentication, rejected *nethttp.Request) {
 	_, token, _ := strings.Cut(rejected.Header.Get("Authorization"), " ")
 	t.source(a).Invalidate(token)
+}
+
+// basicAuth replaces the credentials of each request.
+type basicAuth struct {
+	next           nethttp.RoundTripper
+	user, password string
+}
+
+// RoundTrip implements net/http.RoundTripper.
+func (b basicAuth) RoundTrip(r *nethttp.Request) (*nethttp.Response, error) {
+	r = r.Clone(r.Context())
+	r.SetBasicAuth(b.user, b.password)
+	return b.next.RoundTrip(r)
 }

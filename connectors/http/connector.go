@@ -33,6 +33,9 @@ type Options struct {
 	Limits limit.Limits
 	// Transport is what requests go out by in the end; nil is one of the connector's own. TLS needs that one.
 	Transport nethttp.RoundTripper
+	// LikeCamunda follows Camunda's connector runtime 8.8 where the default differs from it. For example, a task then sets only the
+	// variables that it maps. See docs/reference/rest-task.md.
+	LikeCamunda bool
 }
 
 // Handlers serve both job types.
@@ -46,9 +49,13 @@ func Handlers(o Options) []sdk.Handler {
 			"Idempotent requests are retried; a 4xx to a retry is final only if the status request finds nothing.",
 		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the service rejected the request"}, {Code: CodeForbidden, Meaning: "the host is not allowed"}},
 	})
+	options := []sdk.HandlerOption{about}
+	if o.LikeCamunda {
+		options = append(options, sdk.MappedOnly())
+	}
 	var handlers []sdk.Handler
 	for _, jobType := range []string{JobType, JobTypeCamunda} {
-		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, Response]{Do: c.do}, about))
+		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, output]{Do: c.do}, options...))
 	}
 	return handlers
 }
@@ -58,30 +65,38 @@ type caller struct {
 	hosts  []string
 	client *nethttp.Client
 	tokens *tokens
+
+	likeCamunda bool
 }
 
 func newCaller(o Options) *caller {
 	next := o.Transport
 	if next == nil {
-		next = transport(o.TLS)
+		next = transport(o)
 	}
 	client := &nethttp.Client{
 		Transport: trace.Transport(limit.Transport(limit.New(limit.Same(o.Limits)), next)),
 		// What a redirect leads to is not what the model named, and its secrets are not for it.
 		CheckRedirect: func(*nethttp.Request, []*nethttp.Request) error { return nethttp.ErrUseLastResponse },
 	}
-	return &caller{hosts: o.Hosts, client: client, tokens: newTokens(client)}
+	return &caller{hosts: o.Hosts, client: client, tokens: newTokens(client, o.LikeCamunda), likeCamunda: o.LikeCamunda}
 }
 
 // transport is one that connects to each host as it wants it.
-func transport(hosts map[string]*tls.Config) nethttp.RoundTripper {
+func transport(o Options) nethttp.RoundTripper {
 	plain := deadpeer.Transport()
 	plain.MaxIdleConnsPerHost, plain.ResponseHeaderTimeout = 32, 2*time.Minute
 	byHost := byHost{next: plain, hosts: map[string]nethttp.RoundTripper{}}
-	for host, how := range hosts {
+	for host, how := range o.TLS {
 		own := plain.Clone()
 		own.TLSClientConfig = how
+		if o.LikeCamunda {
+			copyHeads(own)
+		}
 		byHost.hosts[strings.ToLower(host)] = own
+	}
+	if o.LikeCamunda {
+		copyHeads(plain)
 	}
 	return byHost
 }
@@ -100,13 +115,15 @@ func (b byHost) RoundTrip(r *nethttp.Request) (*nethttp.Response, error) {
 	return b.next.RoundTrip(r)
 }
 
-// allowed says whether a host may be called.
-func (c *caller) allowed(host string) bool {
-	if len(c.hosts) == 0 {
+func (c *caller) allowed(host string) bool { return Options{Hosts: c.hosts}.Allows(host) }
+
+// Allows reports whether a host may be called.
+func (o Options) Allows(host string) bool {
+	if len(o.Hosts) == 0 {
 		return true
 	}
 	host = strings.TrimSuffix(strings.ToLower(host), ".")
-	return slices.ContainsFunc(c.hosts, func(listed string) bool {
+	return slices.ContainsFunc(o.Hosts, func(listed string) bool {
 		if below, wild := strings.CutPrefix(listed, "*."); wild {
 			return strings.HasSuffix(host, "."+strings.ToLower(below)) && net.ParseIP(host) == nil
 		}

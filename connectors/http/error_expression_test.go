@@ -17,7 +17,7 @@ func TestAnErrorExpressionReadsTheResultAndTheResponse(t *testing.T) {
 	}{
 		{200, `listed`},
 		{200, `result.body.listed`},
-		{200, `status = 200 and job.retries = 3`},
+		{200, `status = "mapped" and response.status = 200 and response.listed and job.retries = 3`},
 		{404, `error.code = "404" and error.variables.response.body.listed and error.variables.body.listed`},
 		{429, `error.code = "429" and error.variables.response.body.listed`},
 		{503, `error.code = "503" and error.variables.response.status = 503`},
@@ -31,7 +31,7 @@ func TestAnErrorExpressionReadsTheResultAndTheResponse(t *testing.T) {
 		}
 		headers, _ := json.Marshal(map[string]string{
 			"resultVariable":   "result",
-			"resultExpression": `={listed: response.body.listed, status: "hidden"}`,
+			"resultExpression": `={listed: response.body.listed, status: "mapped"}`,
 			"errorExpression":  `=if ` + c.condition + ` then bpmnError("LISTED", "on the list") else null`,
 		})
 		if end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`, string(headers)); end.Code != "LISTED" {

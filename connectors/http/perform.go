@@ -2,19 +2,18 @@ package http
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"mime"
 	"net"
 	nethttp "net/http"
 	"net/url"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
+
+	"golang.org/x/net/http/httpguts"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
@@ -23,18 +22,20 @@ import (
 // CodeForbidden is the BPMN error of a request to a host that is not to be called.
 const CodeForbidden = "HostForbidden"
 
-// maxBody is how much of an answer becomes variables.
-const maxBody = 1 << 20
+const (
+	defaultTimeout = 20 * time.Second
+	maxTimeout     = 300 * time.Second
+)
 
 // do sends a request of which none is in doubt, once.
-func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[output] {
 	in := job.Variables
 	if in.asksFirst() {
 		if known := c.askFirst(ctx, job); known != nil {
 			return known
 		}
 	}
-	ctx, cancel := callContext(ctx, job)
+	ctx, cancel := c.callContext(ctx, job)
 	defer cancel()
 	r, unsent := c.prepare(ctx, in, job.IdempotencyKey)
 	if unsent != nil {
@@ -42,13 +43,13 @@ func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[
 	}
 	switch err := announce(ctx, job); {
 	case errors.Is(err, sdk.ErrAnnounced):
-		return sdk.Unknown[Response](err)
+		return sdk.Unknown[output](err)
 	case err != nil:
-		return sdk.NotSent[Response](err)
+		return sdk.NotSent[output](err)
 	}
 	response, err := c.client.Do(r)
 	if err != nil {
-		return notAnswered(in, withoutAddress(err))
+		return notAnswered(in, noResponse(withoutAddress(err)))
 	}
 	defer response.Body.Close()
 	outcome := c.judge(in, r, response)
@@ -71,85 +72,102 @@ func announce(ctx context.Context, job sdk.Job[Request]) error {
 }
 
 // callContext is that of one call for a job.
-func callContext(ctx context.Context, job sdk.Job[Request]) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(limit.ForTenant(ctx, job.Institution), job.Variables.timeout())
+func (c *caller) callContext(ctx context.Context, job sdk.Job[Request]) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(limit.ForTenant(ctx, job.Institution), c.timeout(job.Variables))
 }
 
 // prepare makes the request ready to leave, or says why it cannot.
-func (c *caller) prepare(ctx context.Context, in Request, key string) (r *nethttp.Request, unsent sdk.Outcome[Response]) {
+func (c *caller) prepare(ctx context.Context, in Request, key string) (r *nethttp.Request, unsent sdk.Outcome[output]) {
 	r, err := c.build(ctx, in, key)
 	if err != nil {
-		return nil, sdk.Fatal[Response](err)
+		return nil, sdk.Fatal[output](err)
 	}
 	if !c.allowed(r.URL.Hostname()) {
-		return nil, sdk.Rejected[Response](CodeForbidden, "the host "+r.URL.Hostname()+" is not among those that may be called")
+		return nil, sdk.Rejected[output](CodeForbidden, "the host "+r.URL.Hostname()+" is not among those that may be called")
 	}
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
-		return nil, sdk.NotSent[Response](err)
+		return nil, sdk.NotSent[output](err)
 	}
 	sdk.SendOnce(r)
 	return r, nil
 }
 
-func (r Request) timeout() time.Duration {
-	if r.TimeoutSeconds == 0 {
-		return 20 * time.Second
+// timeout is how long a whole call may take.
+func (c *caller) timeout(in Request) time.Duration {
+	seconds := in.TimeoutSeconds
+	if c.likeCamunda {
+		seconds = cmp.Or(seconds, max(in.ConnectionTimeoutSeconds, 0))
 	}
-	return time.Duration(r.TimeoutSeconds) * time.Second
+	return cmp.Or(time.Duration(min(seconds, int(maxTimeout.Seconds())))*time.Second, defaultTimeout)
 }
 
 // build makes the request.
 func (c *caller) build(ctx context.Context, in Request, key string) (*nethttp.Request, error) {
-	body, contentType := content(in.Body)
-	r, err := nethttp.NewRequestWithContext(ctx, in.method(), in.URL, bytes.NewReader(body))
+	if in.StoreResponse {
+		return nil, errors.New("storeResponse is not implemented, because payhub has no document store")
+	}
+	if c.likeCamunda && in.Authentication.Type == "bearer" && in.Authentication.Token == "" {
+		return nil, errors.New("authentication.token is empty or null")
+	}
+	header, err := c.header(in, key)
+	if err != nil {
+		return nil, err
+	}
+	body, contentType, err := c.content(in, header.Get("Content-Type"))
+	if err != nil {
+		return nil, err
+	}
+	if contentType != "" {
+		header.Set("Content-Type", contentType)
+	}
+	if c.likeCamunda {
+		ctx = withHead(ctx)
+	}
+	r, err := nethttp.NewRequestWithContext(ctx, in.method(), escapeAddress(in.URL), bytes.NewReader(body))
 	if err != nil {
 		return nil, errors.New("url is not an address that can be called")
 	}
-	if len(in.QueryParameters) > 0 {
-		query := r.URL.Query()
-		for name, value := range in.QueryParameters {
-			query.Set(name, value)
-		}
-		r.URL.RawQuery = query.Encode()
-	}
-	if contentType != "" {
-		r.Header.Set("Content-Type", contentType)
-	}
-	r.Header.Set("Accept", "application/json, */*;q=0.5")
-	if in.changes() {
-		name := in.IdempotencyHeader
-		if name == "" {
-			name = "Idempotency-Key"
-		}
-		r.Header.Set(name, key)
-	}
-	for name, value := range in.Headers {
-		r.Header.Set(name, value)
+	c.addParameters(r.URL, in.QueryParameters)
+	if r.Header = header; c.likeCamunda {
+		r.Host = cmp.Or(header.Get("Host"), r.Host)
 	}
 	return r, nil
 }
 
-// content is a body as it is sent: JSON as it is, a text as text, none for null.
-func content(body json.RawMessage) (raw []byte, contentType string) {
-	trimmed := bytes.TrimSpace(body)
-	var text string
-	switch {
-	case len(trimmed) == 0 || string(trimmed) == "null":
-		return nil, ""
-	case trimmed[0] == '"' && json.Unmarshal(trimmed, &text) == nil:
-		return []byte(text), "text/plain; charset=utf-8"
+// header returns a request's headers. It rejects an invalid one here, where it is still certain that nothing was sent.
+func (c *caller) header(in Request, key string) (nethttp.Header, error) {
+	header := nethttp.Header{}
+	if !c.likeCamunda {
+		header.Set("Accept", "application/json, */*;q=0.5")
 	}
-	return trimmed, "application/json"
+	if in.changes() {
+		header.Set(cmp.Or(in.IdempotencyHeader, "Idempotency-Key"), key)
+	}
+	for name, value := range in.Headers {
+		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) {
+			return nil, fmt.Errorf("the header %q has a character that HTTP does not allow, such as a line break", name)
+		}
+		header.Set(name, value)
+	}
+	return header, nil
 }
 
 // notAnswered says what is known when no answer came: a request that only reads is as good as not sent.
-func notAnswered(in Request, err error) sdk.MaybeUnknown[Response] {
+func notAnswered(in Request, err error) sdk.MaybeUnknown[output] {
 	var dial *net.OpError
 	switch {
 	case sdk.IsBusy(err), errors.Is(err, syscall.ECONNREFUSED), errors.As(err, &dial) && dial.Op == "dial", !in.changes():
-		return sdk.NotSent[Response](err)
+		return sdk.NotSent[output](err)
 	}
-	return sdk.Unknown[Response](err)
+	return sdk.Unknown[output](err)
+}
+
+// noResponse gives an error the code by which Camunda's error expressions know a timeout or a broken connection.
+func noResponse(err error) error {
+	if sdk.IsBusy(err) {
+		return err
+	}
+	return &sdk.Failure{Code: strconv.Itoa(nethttp.StatusRequestTimeout), Cause: err}
 }
 
 // withoutAddress takes the address out of an error: it may have secrets or personal data in it.
@@ -162,51 +180,28 @@ func withoutAddress(err error) error {
 }
 
 // judge makes an outcome of an answer.
-func (c *caller) judge(in Request, r *nethttp.Request, response *nethttp.Response) sdk.MaybeUnknown[Response] {
-	out, err := read(response)
+func (c *caller) judge(in Request, r *nethttp.Request, response *nethttp.Response) sdk.MaybeUnknown[output] {
+	out, err := c.read(response)
 	status := response.StatusCode
-	code, details := strconv.Itoa(status), map[string]Response{"response": out}
+	code, details := strconv.Itoa(status), map[string]output{"response": out}
 	failure := func(cause error) error { return &sdk.Failure{Code: code, Details: details, Cause: cause} }
 	if after, cause, refused := limit.Refused(response, time.Now()); refused {
-		return sdk.NotSentFor[Response](failure(cause), after)
+		return sdk.NotSentFor[output](failure(cause), after)
 	}
 	switch {
 	case err != nil:
-		return notAnswered(in, fmt.Errorf("the body of the %d response was cut off", status))
+		return notAnswered(in, err)
 	case status/100 == 2:
 		return sdk.Done(out)
 	case status == nethttp.StatusUnauthorized && in.Authentication.Type == "oauth-client-credentials-flow":
 		c.tokens.forget(in.Authentication, r)
-		return sdk.NotSent[Response](failure(errors.New("the service rejected the token (401)")))
+		return sdk.NotSent[output](failure(errors.New("the service rejected the token (401)")))
 	case status >= 500 || status == nethttp.StatusRequestTimeout || status == nethttp.StatusTooEarly:
 		return notAnswered(in, failure(fmt.Errorf("the service responded %d", status)))
 	}
-	return sdk.RejectedWith[Response](sdk.Rejection{
-		Code: code, Message: "the service responded " + response.Status, Variables: out, Details: details,
-	})
-}
-
-// read reads an answer whole.
-func read(response *nethttp.Response) (Response, error) {
-	out := Response{Status: response.StatusCode, Headers: map[string]string{}, Body: json.RawMessage("null")}
-	for name, values := range response.Header {
-		out.Headers[name] = values[0]
+	rejection := sdk.Rejection{Code: code, Message: "the service responded " + response.Status, Variables: out, Details: details}
+	if c.likeCamunda { // a caught error would overwrite the process's status, headers and body
+		rejection.Variables, rejection.Details = nil, object{"response": out, "status": out.Status, "headers": out.Headers, "body": out.Body}
 	}
-	raw, err := io.ReadAll(io.LimitReader(response.Body, maxBody+1))
-	switch {
-	case err != nil:
-		return out, err
-	case len(raw) == 0:
-		return out, nil
-	case len(raw) > maxBody:
-		out.Truncated = true
-		return out, nil
-	}
-	kind, _, _ := mime.ParseMediaType(response.Header.Get("Content-Type")) // what cannot be read is no JSON
-	if (kind == "application/json" || strings.HasSuffix(kind, "+json")) && json.Valid(raw) {
-		out.Body = raw
-		return out, nil
-	}
-	out.Body, err = json.Marshal(string(raw))
-	return out, err
+	return sdk.RejectedWith[output](rejection)
 }

@@ -12,10 +12,15 @@ type Request struct {
 	URL             string            `json:"url" label:"URL" required:"true" pattern:"^(https?://|\\{\\{secrets\\.)" secret:"true" doc:"An http:// or https:// URL."`
 	Headers         map[string]string `json:"headers" label:"Headers" secret:"true" scalars:"true" doc:"Request headers."`
 	QueryParameters map[string]string `json:"queryParameters" label:"Query parameters" secret:"true" scalars:"true" doc:"Added to the URL."`
-	Body            json.RawMessage   `json:"body" label:"Body" doc:"JSON; a string is sent as plain text."`
+	Body            json.RawMessage   `json:"body" label:"Body" secret:"true" doc:"JSON, a form, or a string to send as it is."`
 	Authentication  Authentication    `json:"authentication" label:"Authentication" doc:"Credentials for the request."`
 
-	TimeoutSeconds int `json:"readTimeoutInSeconds" label:"Time-out (s)" min:"1" max:"300" default:"20" doc:"How long to wait for the whole response."`
+	TimeoutSeconds int `json:"readTimeoutInSeconds" label:"Time-out (s)" min:"0" max:"300" default:"20" doc:"For the whole call."`
+	// ConnectionTimeoutSeconds counts only with [Options.LikeCamunda].
+	ConnectionTimeoutSeconds int `json:"connectionTimeoutInSeconds" label:"Connection time-out (s)" doc:"The default of the read timeout."`
+
+	IgnoreNullValues bool `json:"ignoreNullValues" label:"Ignore null values" doc:"Leaves null fields out of the body."`
+	StoreResponse    bool `json:"storeResponse" label:"Store the response" doc:"Not implemented: true raises an incident."`
 
 	// IdempotencyHeader names the header that carries the job's key. Idempotent says that the service honours it.
 	IdempotencyHeader string `json:"idempotencyHeader" label:"Header of the idempotency key" default:"Idempotency-Key" doc:"Carries a key that is the same for every attempt of this task."`
@@ -31,7 +36,7 @@ type StatusRequest struct {
 	Headers map[string]string `json:"headers" label:"Headers" secret:"true" scalars:"true"`
 }
 
-// Response is the answer.
+// Response is a task's result without [Options.LikeCamunda], for programs that decode it.
 type Response struct {
 	Status    int               `json:"status" doc:"The HTTP status."`
 	Headers   map[string]string `json:"headers" doc:"Response headers, with canonical names and the first value of each."`

@@ -16,7 +16,7 @@ import (
 var errNoTrace = errors.New("the service has no record of the request")
 
 // resolve finds out what became of a request that may have been sent.
-func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[output] {
 	in, why := job.Variables, "the task has no statusRequest"
 	if in.repeatable() {
 		return c.repeat(ctx, job)
@@ -27,30 +27,30 @@ func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnk
 		}
 		why = "the status request's 404 does not rule out that it is still in flight"
 	}
-	return sdk.Unknown[Response](fmt.Errorf("the request may have been executed, and %s: check its outcome at the service; "+
+	return sdk.Unknown[output](fmt.Errorf("the request may have been executed, and %s: check its outcome at the service; "+
 		"if it was, complete the job; if not, %s", why, job.ResendHint()))
 }
 
 // askFirst sends the status request before the request itself. It returns nil if the service has no record of the request.
-func (c *caller) askFirst(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+func (c *caller) askFirst(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[output] {
 	status := c.ask(ctx, job)
 	switch {
 	case errors.Is(status.Err(), errNoTrace):
 		return nil
 	case status.String() == "unknown": // nothing has been sent, so a retry is safe
-		return sdk.NotSent[Response](status.Err())
+		return sdk.NotSent[output](status.Err())
 	}
 	return status
 }
 
 // repeat finds out by sending the request again. That a repeat does not get through says nothing about the request before it.
-func (c *caller) repeat(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+func (c *caller) repeat(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[output] {
 	in := job.Variables
-	within, cancel := callContext(ctx, job)
+	within, cancel := c.callContext(ctx, job)
 	defer cancel()
 	r, unsent := c.prepare(within, in, job.IdempotencyKey)
 	if unsent != nil {
-		return sdk.Unknown[Response](unsent.Err())
+		return sdk.Unknown[output](unsent.Err())
 	}
 	response, err := c.inquire(r)
 	if err != nil {
@@ -62,7 +62,7 @@ func (c *caller) repeat(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnkn
 	if !away && (!rejected(outcome) || !in.changes()) {
 		return outcome
 	}
-	open := sdk.Unknown[Response](fmt.Errorf("the request may have been executed, and its repeat got the status %d", response.StatusCode))
+	open := sdk.Unknown[output](fmt.Errorf("the request may have been executed, and its repeat got the status %d", response.StatusCode))
 	switch {
 	case in.StatusRequest == nil:
 		return open
@@ -73,7 +73,7 @@ func (c *caller) repeat(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnkn
 }
 
 // confirm returns ifAbsent only when the status request finds no trace of the request.
-func (c *caller) confirm(ctx context.Context, job sdk.Job[Request], ifAbsent sdk.MaybeUnknown[Response]) sdk.MaybeUnknown[Response] {
+func (c *caller) confirm(ctx context.Context, job sdk.Job[Request], ifAbsent sdk.MaybeUnknown[output]) sdk.MaybeUnknown[output] {
 	status := c.ask(ctx, job)
 	if _, done := status.Value(); done {
 		return status
@@ -81,10 +81,10 @@ func (c *caller) confirm(ctx context.Context, job sdk.Job[Request], ifAbsent sdk
 	if errors.Is(status.Err(), errNoTrace) {
 		return ifAbsent
 	}
-	return sdk.Unknown[Response](status.Err())
+	return sdk.Unknown[output](status.Err())
 }
 
-func rejected(outcome sdk.MaybeUnknown[Response]) bool { return outcome.String() == "rejected" }
+func rejected(outcome sdk.MaybeUnknown[output]) bool { return outcome.String() == "rejected" }
 
 // turnedAway says that an answer is about the repeat alone: it was not let in, or the request before it still runs.
 func turnedAway(status int) bool {
@@ -96,14 +96,14 @@ func turnedAway(status int) bool {
 }
 
 // ask finds out by the status request.
-func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[output] {
 	in := job.Variables
-	ctx, cancel := callContext(ctx, job)
+	ctx, cancel := c.callContext(ctx, job)
 	defer cancel()
 	question := Request{URL: strings.ReplaceAll(in.StatusRequest.URL, "{{key}}", url.QueryEscape(job.IdempotencyKey)), Headers: in.StatusRequest.Headers}
 	r, err := c.build(ctx, question, "")
 	if err != nil || !c.allowed(r.URL.Hostname()) {
-		return sdk.Fatal[Response](errors.New("statusRequest.url is not an address that may be called; check the request's outcome at the service"))
+		return sdk.Fatal[output](errors.New("statusRequest.url is not an address that may be called; check the request's outcome at the service"))
 	}
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
 		return stillOpen(err)
@@ -113,18 +113,18 @@ func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown
 		return stillOpen(err)
 	}
 	defer response.Body.Close()
-	out, err := read(response)
+	out, err := c.read(response)
 	switch {
 	case err != nil:
-		return sdk.Unknown[Response](err)
+		return sdk.Unknown[output](err)
 	case response.StatusCode/100 == 2:
 		return sdk.Done(out)
 	case response.StatusCode == nethttp.StatusNotFound:
-		return sdk.NotSent[Response](errNoTrace)
+		return sdk.NotSent[output](errNoTrace)
 	case response.StatusCode == nethttp.StatusUnauthorized:
 		c.tokens.forget(in.Authentication, r)
 	}
-	return sdk.Unknown[Response](fmt.Errorf("the status request got the status %d", response.StatusCode))
+	return sdk.Unknown[output](fmt.Errorf("the status request got the status %d", response.StatusCode))
 }
 
 // inquire sends a repeat or a status request. A service that wants to be left alone for a while is *sdk.Busy.
@@ -141,9 +141,9 @@ func (c *caller) inquire(r *nethttp.Request) (*nethttp.Response, error) {
 }
 
 // stillOpen is a resolver's outcome when it got no answer. With NotSent for Busy it says that nobody could be asked, and is not asked again at once.
-func stillOpen(err error) sdk.MaybeUnknown[Response] {
+func stillOpen(err error) sdk.MaybeUnknown[output] {
 	if sdk.IsBusy(err) {
-		return sdk.NotSent[Response](err)
+		return sdk.NotSent[output](err)
 	}
-	return sdk.Unknown[Response](err)
+	return sdk.Unknown[output](err)
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"strings"
 	"sync"
 	"time"
 
@@ -30,12 +31,17 @@ func (e *execution) run() {
 	stop := e.keepLease(ctx)
 	v := e.handler.perform(ctx, attempt{
 		job: e.job, gateway: e.worker.client.gateway, engine: e.worker.client.engine, log: e.log, settings: e.handler.settings,
-		secrets: e.worker.secrets, seen: e.worker.seen, places: e.places,
+		secrets: e.worker.secrets, seen: e.worker.seen, places: e.places, newEnv: e.worker.newEnv,
 	})
 	stop()
 	cancel()
 	v.message, v.variables = e.worker.seen.Redact(v.message), e.worker.seen.Redact(v.variables)
+	v.message = strings.ToValidUTF8(v.message, "\uFFFD")
 	err := e.report(v)
+	if unreportable(err) {
+		v = e.failureToReport(v, err)
+		err = e.report(v)
+	}
 	e.worker.observer.JobEnded(e.job.Type, v.outcome(), time.Since(began), err)
 	switch {
 	case err != nil:
@@ -96,7 +102,7 @@ func (e *execution) report(v verdict) error {
 	defer cancel()
 	for n := 1; ; n++ {
 		err := e.send(ctx, v)
-		if err == nil || !transient(status.Code(err)) || ctx.Err() != nil || !sleep(ctx, e.worker.reconnect.After(n)) {
+		if err == nil || !transient(status.Code(err)) || unreportable(err) || ctx.Err() != nil || !sleep(ctx, e.worker.reconnect.After(n)) {
 			return err
 		}
 	}

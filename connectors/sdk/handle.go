@@ -183,6 +183,7 @@ type settings struct {
 	asks    int
 	urgent  bool
 
+	mappedOnly  bool
 	description Description
 	checks      []check
 }

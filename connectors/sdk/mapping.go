@@ -1,10 +1,12 @@
 package sdk
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"time"
 
@@ -32,6 +34,31 @@ type mapping struct {
 	variable       string
 	result, errors *feel.Program // nil is none
 	backoff        time.Duration
+	only           bool            // without a variable or a result, the task sets no variable
+	newEnv         func() feel.Env // of each evaluation
+}
+
+// MappedOnly makes a handler's tasks set only the variables that their headers map, as in Camunda's connector runtime.
+// By default, the fields of an unmapped result become variables.
+func MappedOnly() HandlerOption { return func(s *settings) { s.mappedOnly = true } }
+
+// Expressions sets where the expressions of task headers get their time and randomness. The default is the machine's clock in UTC,
+// which is the engine's zone.
+func Expressions(newEnv func() feel.Env) WorkerOption { return func(w *Worker) { w.newEnv = newEnv } }
+
+func currentEnv() feel.Env { return feel.Env{Now: time.Now().UnixMilli(), Seed: rand.Uint64()} }
+
+// CompileHeader compiles the text of a resultExpression or an errorExpression as a worker does. It returns nil for a blank text.
+func CompileHeader(header, text string) (*feel.Program, error) {
+	text = strings.TrimSpace(text)
+	if header == HeaderErrorExpression && text != "" {
+		text = withErrorFunctions(text)
+	}
+	program, err := programs.get(text)
+	if err != nil {
+		return nil, fmt.Errorf("header %s: %w", header, err)
+	}
+	return program, nil
 }
 
 // mappingOf reads the headers. The error is the model's fault.
@@ -39,14 +66,12 @@ func mappingOf(headers map[string]string) (m mapping, err error) {
 	if len(headers) == 0 {
 		return m, nil
 	}
-	m.variable = headers[HeaderResultVariable]
-	if m.result, err = programs.get(headers[HeaderResultExpression]); err != nil {
-		return m, fmt.Errorf("header %s: %w", HeaderResultExpression, err)
+	m.variable = strings.TrimSpace(headers[HeaderResultVariable])
+	if m.result, err = CompileHeader(HeaderResultExpression, headers[HeaderResultExpression]); err != nil {
+		return m, err
 	}
-	if text := headers[HeaderErrorExpression]; text != "" {
-		if m.errors, err = programs.get(withErrorFunctions(text)); err != nil {
-			return m, fmt.Errorf("header %s: %w", HeaderErrorExpression, err)
-		}
+	if m.errors, err = CompileHeader(HeaderErrorExpression, headers[HeaderErrorExpression]); err != nil {
+		return m, err
 	}
 	if text := headers[HeaderRetryBackoff]; text != "" {
 		d, err := feel.ParseDuration(text)
@@ -80,7 +105,7 @@ func (m mapping) apply(v verdict, retries int32) verdict {
 
 // mapResult makes the variables of an answer.
 func (m mapping) mapResult(v verdict) verdict {
-	if m.variable == "" && m.result == nil {
+	if m.variable == "" && m.result == nil && !m.only {
 		return v
 	}
 	variables := map[string]json.RawMessage{}
@@ -88,11 +113,11 @@ func (m mapping) mapResult(v verdict) verdict {
 		variables[m.variable] = json.RawMessage(orEmpty(v.variables))
 	}
 	if m.result != nil {
-		text, err := evaluate(m.result, answerScope(v.variables))
+		text, err := m.evaluate(m.result, answerScope(v.variables))
 		if err != nil {
 			return fatal(fmt.Errorf("header %s: %w", HeaderResultExpression, err))
 		}
-		if err := json.Unmarshal(text, &variables); err != nil {
+		if string(text) != "null" && json.Unmarshal(text, &variables) != nil {
 			return fatal(fmt.Errorf("header %s: its result is not a context", HeaderResultExpression))
 		}
 	}
@@ -106,17 +131,19 @@ func (m mapping) mapResult(v verdict) verdict {
 
 // mapError asks the errorExpression; mapped is false when it has nothing to say.
 func (m mapping) mapError(v verdict, scope scope, retries int32) (out verdict, mapped bool) {
-	text, err := evaluate(m.errors, scope)
+	text, err := m.evaluate(m.errors, scope)
 	if err != nil {
 		return fatal(fmt.Errorf("header %s: %w", HeaderErrorExpression, err)), true
 	}
 	var e struct {
-		Type      string          `json:"errorType"`
-		Code      string          `json:"code"`
-		Message   string          `json:"message"`
-		Variables json.RawMessage `json:"variables"`
-		Retries   *int32          `json:"retries"`
-		Backoff   string          `json:"retryBackoff"`
+		Type         string          `json:"errorType"`
+		Code         string          `json:"code"`
+		Message      string          `json:"message"`
+		Variables    json.RawMessage `json:"variables"`
+		ErrorCode    string          `json:"errorCode"` // Camunda's names for code and message
+		ErrorMessage string          `json:"errorMessage"`
+		Retries      *int32          `json:"retries"`
+		Backoff      string          `json:"retryBackoff"`
 	}
 	if string(text) == "null" || string(text) == "{}" {
 		return v, false
@@ -124,6 +151,7 @@ func (m mapping) mapError(v verdict, scope scope, retries int32) (out verdict, m
 	if err := json.Unmarshal(text, &e); err != nil {
 		return fatal(fmt.Errorf("header %s: its result is neither bpmnError, jobError nor null", HeaderErrorExpression)), true
 	}
+	e.Code, e.Message = cmp.Or(e.Code, e.ErrorCode), cmp.Or(e.Message, e.ErrorMessage)
 	if string(e.Variables) == "null" {
 		e.Variables = nil
 	}
@@ -178,12 +206,13 @@ func answerScope(answer string) scope {
 }
 
 // errorExpressionScope is what an errorExpression reads: the error, or else the handler's output and the variables that the task
-// makes of it (result). The output's own fields hide variables of the same names, as they do in Camunda's runtime.
+// makes of it (result). Camunda's runtime offers only those variables, both by name and in response, so they hide the output's fields.
+// In response it is the other way round, so that response.body is always the body.
 func errorExpressionScope(v, result verdict, retries int32) scope {
 	s := scope{names: map[string]feel.Value{}, fields: map[string]json.RawMessage{}}
 	if v.kind == kindDone {
-		s.names["response"] = feel.FromValidJSON([]byte(orEmpty(v.variables)))
-		s.fields = mergeObjects(result.variables, v.variables)
+		s.names["response"] = feel.FromValidJSON(mergedJSON(result.variables, v.variables))
+		s.fields = mergeObjects(v.variables, result.variables)
 	} else {
 		s.names["error"] = errorValue(v)
 	}
@@ -202,8 +231,7 @@ func errorValue(v verdict) feel.Value {
 		{Key: "message", Value: feel.String(string(message))},
 	}
 	if v.variables != "" || v.details != "" {
-		variables, _ := json.Marshal(mergeObjects(v.details, v.variables)) // valid JSON always marshals
-		entries = append(entries, feel.Entry{Key: "variables", Value: feel.FromValidJSON(variables)})
+		entries = append(entries, feel.Entry{Key: "variables", Value: feel.FromValidJSON(mergedJSON(v.details, v.variables))})
 	}
 	return feel.NewContext(entries...)
 }
@@ -217,6 +245,11 @@ func mergeObjects(objects ...string) map[string]json.RawMessage {
 	return members
 }
 
+func mergedJSON(objects ...string) []byte {
+	text, _ := json.Marshal(mergeObjects(objects...)) // valid JSON always marshals
+	return text
+}
+
 func orEmpty(text string) string {
 	if text == "" {
 		return "{}"
@@ -224,8 +257,8 @@ func orEmpty(text string) string {
 	return text
 }
 
-func evaluate(p *feel.Program, s scope) ([]byte, error) {
-	env := feel.Env{Now: time.Now().UnixMilli(), Zone: time.Local, Seed: rand.Uint64()}
+func (m mapping) evaluate(p *feel.Program, s scope) ([]byte, error) {
+	env := m.newEnv()
 	v, err := p.Eval(&env, s)
 	if err != nil {
 		return nil, errors.New(env.AppendWarnings(err.Error()))

@@ -3,13 +3,23 @@ package sdk
 import "strings"
 
 // errorFunctions are the functions that Camunda's runtime adds to FEEL in errorExpressions, with their parameters.
+// errorCode and errorMessage are its names for the first ones, in calls with named arguments.
 var errorFunctions = []struct {
 	name       string
 	parameters []string
 	body       string
 }{
-	{"bpmnError", []string{"code", "message", "variables"}, `{errorType: "bpmnError", code: code, message: message, variables: variables}`},
-	{"jobError", []string{"message", "variables", "retries", "retryBackoff"}, `{errorType: "jobError", message: message, variables: variables, retries: retries, retryBackoff: if retryBackoff = null then null else string(retryBackoff)}`},
+	{
+		"bpmnError",
+		[]string{"code", "message", "variables", "errorCode", "errorMessage"},
+		`{errorType: "bpmnError", code: code, message: message, variables: variables, errorCode: errorCode, errorMessage: errorMessage}`,
+	},
+	{
+		"jobError",
+		[]string{"message", "variables", "retries", "retryBackoff", "errorMessage"},
+		`{errorType: "jobError", message: message, variables: variables, retries: retries, retryBackoff: string(retryBackoff), ` +
+			`errorMessage: errorMessage}`,
+	},
 }
 
 // withErrorFunctions puts the functions around an expression. There the last parameters may be left out; FEEL's own

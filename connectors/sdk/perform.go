@@ -62,6 +62,7 @@ func (p performer) perform(ctx context.Context) verdict {
 	if err != nil {
 		return fatal(err)
 	}
+	mapping.only, mapping.newEnv = p.settings.mappedOnly, p.newEnv
 	if p.places != nil {
 		calls := p.calls(job.Variables)
 		end, err := p.places.begin(ctx, calls)

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -51,7 +52,8 @@ type attempt struct {
 	secrets  secret.Provider
 	seen     *secret.Redactor // what was put in for references
 	authored secretInputs     // set when the headers have been read
-	places   *places          // of the handler's jobs; nil when they are not shared
+	newEnv   func() feel.Env
+	places   *places // of the handler's jobs; nil when they are not shared
 
 	input        *schema.Schema
 	validator    func() (*schema.Validator, error)
@@ -253,6 +255,10 @@ func (a attempt) resolveVariables(ctx context.Context) ([]byte, error) {
 
 func (a attempt) putIn(ctx context.Context, s *schema.Schema, path string, value any, allowed bool) (any, error) {
 	allowed = allowed || s.Secret
+	items, additional := s.Items, s.Additional
+	if allowed && s.Type == "" { // any JSON, such as a request's body
+		items, additional = s, s
+	}
 	var err error
 	switch v := value.(type) {
 	case string:
@@ -262,10 +268,10 @@ func (a attempt) putIn(ctx context.Context, s *schema.Schema, path string, value
 		return a.resolveInput(ctx, path, v)
 	case []any:
 		for i := range v {
-			if s.Items == nil {
+			if items == nil {
 				break
 			}
-			if v[i], err = a.putIn(ctx, s.Items, fmt.Sprintf("%s/%d", path, i), v[i], allowed); err != nil {
+			if v[i], err = a.putIn(ctx, items, fmt.Sprintf("%s/%d", path, i), v[i], allowed); err != nil {
 				return nil, err
 			}
 		}
@@ -277,9 +283,9 @@ func (a attempt) putIn(ctx context.Context, s *schema.Schema, path string, value
 				}
 			}
 		}
-		if s.Additional != nil {
+		if additional != nil {
 			for name, inner := range v {
-				if v[name], err = a.putIn(ctx, s.Additional, path+"/"+name, inner, allowed); err != nil {
+				if v[name], err = a.putIn(ctx, additional, path+"/"+name, inner, allowed); err != nil {
 					return nil, err
 				}
 			}

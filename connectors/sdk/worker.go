@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/engine/feel"
 )
 
 // Worker serves the jobs of some handlers. Make one with NewWorker.
@@ -30,6 +31,7 @@ type Worker struct {
 	secrets      secret.Provider
 	seen         *secret.Redactor
 	record       trace.Recorder
+	newEnv       func() feel.Env
 	told         atomic.Int64 // when the worker last warned of trouble with the gateway, ns since 1970
 }
 
@@ -80,7 +82,7 @@ func (c *Client) NewWorker(handlers []Handler, options ...WorkerOption) *Worker 
 		client: c, handlers: handlers, name: fmt.Sprintf("%s-%d", host, os.Getpid()), log: slog.Default(),
 		observer: nobody{}, drain: 5 * time.Second, pollInterval: 5 * time.Second, streaming: true,
 		reconnect: Backoff{Min: 100 * time.Millisecond, Max: 5 * time.Second, Factor: 2}, tenants: []string{c.tenant},
-		seen: &secret.Redactor{},
+		seen: &secret.Redactor{}, newEnv: currentEnv,
 	}
 	for _, o := range options {
 		o(w)

@@ -32,6 +32,14 @@ func checkBehaviour(t *testing.T, dir string, command []string) {
 	t.Run("secrets", p.checkSecrets)
 	t.Run("callbacks", p.checkCallbacks)
 	t.Run("a report is retried", p.checkReports)
+	t.Run("a result that cannot be reported uses up a retry", func(t *testing.T) {
+		p.gateway.Fail("CompleteJob", codes.InvalidArgument)
+		defer p.gateway.Fail("CompleteJob", codes.OK)
+		end, _ := p.play(t, "effect", ten, nil, "execute:done resolve:done resolve:rejected")
+		if end.State != "error" || end.Retries != 3 {
+			t.Errorf("%+v, want two retries less", end)
+		}
+	})
 	t.Run("the lease is extended", func(t *testing.T) {
 		p, err := startProbe(t, dir, command, []string{"LEASE_MS=1000"})
 		if err != nil {

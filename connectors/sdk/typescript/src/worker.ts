@@ -16,6 +16,16 @@ const POLL_MS = 1000;
 const DRAIN_MS = 9000;
 /** DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, ABORTED and UNAVAILABLE. */
 const TRANSIENT: unknown[] = [4, 8, 10, 14];
+/** INVALID_ARGUMENT and INTERNAL. */
+const UNREPORTABLE: unknown[] = [3, 13];
+const RESOURCE_EXHAUSTED = 8;
+
+/** Reports whether a command failed for its content. gRPC has one code for backpressure and for a large message. */
+function unreportable(error: unknown): boolean {
+  if (!isRecord(error)) return false;
+  if (error.code === RESOURCE_EXHAUSTED) return /larger than max|exceeds maximum size/.test(String(error.message));
+  return UNREPORTABLE.includes(error.code);
+}
 
 /** Each option defaults to what the environment describes. */
 export interface WorkerOptions {
@@ -106,7 +116,10 @@ class Worker {
       }
       const outcome = await handler.perform(delivery);
       clearInterval(lease);
-      await this.report(delivery, outcome);
+      await this.report(delivery, outcome).catch((error: unknown) => {
+        if (!unreportable(error)) throw error;
+        return this.failToReport(delivery, outcome, error);
+      });
     } catch (error) {
       console.error(`job ${raw.key}: cannot report the outcome: ${this.secrets.redact(String(error))}`);
     } finally {
@@ -133,6 +146,13 @@ class Worker {
     delivery.log(`rejected: ${outcome.message}`);
     const [errorCode, errorMessage] = [outcome.code, outcome.message].map((text) => this.secrets.redact(text));
     return this.send('throwError', { jobKey, errorCode, errorMessage, variables });
+  }
+
+  /** Uses up a retry. Otherwise the job would be delivered again after every lease, without an incident. */
+  private failToReport(delivery: Delivery, outcome: Outcome<object>, error: unknown): Promise<void> {
+    delivery.unresolved ||= outcome.kind === 'done';
+    const message = `the job's outcome could not be reported: ${String(error).slice(0, 6000)}`;
+    return this.fail(delivery, { kind: outcome.kind === 'fatal' ? 'fatal' : 'unknown', message });
   }
 
   private async fail(
@@ -168,7 +188,8 @@ class Worker {
         await this.gateway.send(command, request, this.settings.leaseMs);
         return;
       } catch (error) {
-        if (!(isRecord(error) && TRANSIENT.includes(error.code)) || performance.now() > deadline) throw error;
+        const transient = isRecord(error) && TRANSIENT.includes(error.code) && !unreportable(error);
+        if (!transient || performance.now() > deadline) throw error;
         await sleep(delay);
       }
     }

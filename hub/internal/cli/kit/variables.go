@@ -19,7 +19,7 @@ func (v Variables) Lookup(name string) (feel.Value, bool) {
 
 // CurrentEnv returns a FEEL environment with the current time, the local zone and a random seed.
 func CurrentEnv() *feel.Env {
-	return &feel.Env{Now: time.Now().UnixMilli(), Zone: time.Local, Seed: rand.Uint64()}
+	return &feel.Env{Now: time.Now().UnixMilli(), Seed: rand.Uint64()}
 }
 
 // ReadVariables reads a JSON object as a scope.

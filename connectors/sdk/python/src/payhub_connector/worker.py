@@ -107,7 +107,7 @@ class Worker:
                 return
             outcome = await delivery.perform()
             lease.cancel()
-            await self._report(raw, delivery, outcome)
+            await self._report_or_fail(raw, delivery, outcome)
         except grpc.aio.AioRpcError as error:
             _log.warning("job %d: cannot report the outcome: %s", raw.key, error.code().name)
         except Exception:
@@ -121,6 +121,18 @@ class Worker:
             await asyncio.sleep(self._settings.lease / 2)
             with contextlib.suppress(grpc.aio.AioRpcError):  # at worst the job is delivered again, with the same key
                 await self._gateway.UpdateJobTimeout(request, timeout=self._settings.lease / 2)
+
+    async def _report_or_fail(self, raw: pb.ActivatedJob, delivery: Delivery[Any, Any], outcome: Outcome[Any]) -> None:
+        """Use up a retry if the outcome is unreportable, or else the job would be delivered again for ever."""
+        try:
+            await self._report(raw, delivery, outcome)
+        except (grpc.aio.AioRpcError, UnicodeError) as error:
+            if isinstance(error, grpc.aio.AioRpcError) and not _unreportable(error):
+                raise
+            cause = error.details() if isinstance(error, grpc.aio.AioRpcError) else "it is not valid Unicode"
+            message = self._secrets.redact(f"the job's outcome could not be reported: {cause}")[:6000]
+            delivery.unresolved |= isinstance(outcome, Done)
+            await self._fail(raw, delivery, Fatal(message) if isinstance(outcome, Fatal) else Unknown(message), message)
 
     async def _report(self, raw: pb.ActivatedJob, delivery: Delivery[Any, Any], outcome: Outcome[Any]) -> None:
         if isinstance(outcome, Done | Rejected):
@@ -175,11 +187,18 @@ class Worker:
             try:
                 await method(request, timeout=self._settings.lease)
             except grpc.aio.AioRpcError as error:
-                if error.code() not in _TRANSIENT or clock() > deadline:
+                if error.code() not in _TRANSIENT or _unreportable(error) or clock() > deadline:
                     raise
                 await asyncio.sleep(delay := min(2 * delay, 2))
             else:
                 return
+
+
+def _unreportable(error: grpc.aio.AioRpcError) -> bool:
+    """Report whether a command failed for its content. gRPC has one code for backpressure and for a large message."""
+    if error.code() == grpc.StatusCode.RESOURCE_EXHAUSTED:
+        return any(text in (error.details() or "") for text in ("larger than max", "exceeds maximum size"))
+    return error.code() in {grpc.StatusCode.INVALID_ARGUMENT, grpc.StatusCode.INTERNAL}
 
 
 def run(

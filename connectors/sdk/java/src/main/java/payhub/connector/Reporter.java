@@ -43,7 +43,27 @@ record Reporter(CamundaClient client, Settings settings, Secrets secrets) {
       delivery.unresolved = true;
       String message = "the result cannot be written as a JSON object: " + e.getMessage();
       fail(delivery, new Outcome.Fatal<>(message), message);
+    } catch (ClientStatusException e) {
+      if (!unreportable(e)) {
+        throw e;
+      }
+      // Without using up a retry, the job would be delivered again after every lease, for ever.
+      delivery.unresolved |= outcome instanceof Outcome.Done;
+      String message = "the job's outcome could not be reported: " + e.getMessage();
+      boolean fatal = outcome instanceof Outcome.Fatal;
+      fail(delivery, fatal ? outcome : new Outcome.Unknown<>(message), message);
     }
+  }
+
+  /** gRPC has one code for backpressure and for a message that is too large. */
+  private static boolean unreportable(ClientStatusException e) {
+    String text = String.valueOf(e.getMessage());
+    return switch (e.getStatusCode()) {
+      case INVALID_ARGUMENT, INTERNAL -> true;
+      case RESOURCE_EXHAUSTED ->
+          text.contains("larger than max") || text.contains("exceeds maximum size");
+      default -> false;
+    };
   }
 
   private void fail(Delivery<?, ?> delivery, Outcome<?> outcome, String message)
@@ -95,7 +115,8 @@ record Reporter(CamundaClient client, Settings settings, Secrets secrets) {
         command.requestTimeout(settings.lease()).send().join();
         return;
       } catch (ClientStatusException e) {
-        if (!TRANSIENT.contains(e.getStatusCode()) || System.nanoTime() - deadline > 0) {
+        boolean mayPass = TRANSIENT.contains(e.getStatusCode()) && !unreportable(e);
+        if (!mayPass || System.nanoTime() - deadline > 0) {
           throw e;
         }
         Thread.sleep(delay);
