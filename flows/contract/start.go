@@ -13,14 +13,15 @@ const VarStartedPayment = "startedPayment"
 type PaymentStartRequest struct {
 	Name        string      `json:"name" doc:"names this start, such as sweep; the same name is the same payment"`
 	Amount      json.Number `json:"amount" doc:"what the payment is for, without rounding"`
+	Grant       string      `json:"grant,omitempty" doc:"the name of a tenant's grant, which chooses the payer and the payee"`
 	Currency    string      `json:"currency,omitempty" doc:"that of the leg or the grant by default, and never another"`
-	Payee       Party       `json:"payee"`
+	Payee       Party       `json:"payee,omitzero"`
 	PayeeName   string      `json:"payeeName,omitempty" doc:"for a rail that needs it"`
 	BankCode    string      `json:"bankCode,omitempty" doc:"the payee's, for a rail that needs it"`
 	Description string      `json:"description,omitempty" doc:"the text for the parties' statements"`
 	MaxFees     json.Number `json:"maxFees,omitempty" doc:"the most that the payer pays on top of the amount, 0 by default"`
 	Leg         string      `json:"leg,omitempty" doc:"in a payment's flow, the credit that is passed on; payee by default"`
-	Payer       string      `json:"payer,omitempty" doc:"under a grant, the account that pays; needed only if several are granted"`
+	Payer       string      `json:"payer,omitempty" doc:"under a grant without a name, the account that pays; needed only if several are granted"`
 	Wait        bool        `json:"wait,omitempty" doc:"=true to wait for the outcome"`
 }
 

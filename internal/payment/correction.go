@@ -192,7 +192,7 @@ func AccountLeg(at Place, role Role, account string) Leg {
 func CorrectionTerms(p *Payment, r Refund, other Leg) Terms {
 	drawn := Credited(p, p.Leg(cmp.Or(r.Leg, PayeeLeg)))
 	from, to, kind := AccountLeg(drawn.Place, drawn.Role, drawn.Account), other, KindCorrection
-	controls := Controls{Origin: OriginOf(p, drawn)}
+	controls := Controls{Origin: OriginOf(p, drawn), Parent: parentOfSequel(p)}
 	if r.Leg == "" { // The reservation of an assignment has the form of a refund.
 		kind, controls.AssignedReceipt = KindAssignment, ProviderReceiptOf(p)
 	}

@@ -29,6 +29,10 @@ func decodeTerms(text []byte) (Terms, error) {
 	t.Details = slices.Clone(t.Details)
 	t.Key.BodyHash = slices.Clone(t.Key.BodyHash)
 	t.Start = t.Start.clone()
+	if t.Parent != nil {
+		t.Parent = new(*t.Parent)
+		t.Parent.Key.BodyHash = slices.Clone(t.Parent.Key.BodyHash)
+	}
 	if t.Refund != nil {
 		t.Refund = new(*t.Refund)
 		t.Refund.Parts, t.Refund.Followed = maps.Clone(t.Refund.Parts), slices.Clone(t.Refund.Followed)

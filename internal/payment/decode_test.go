@@ -54,6 +54,7 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 			".Key.BodyHash", ".Controls.Route", ".Controls.Evidence.Mentions", ".Controls.OrderedLegs",
 			".Controls.Start", ".Controls.Start.Draw.Parts", ".Controls.Start.Draw.Followed", ".Controls.Start.Draw.FollowedParts",
 			".Controls.Start.Draw.Postings",
+			".Controls.Parent", ".Controls.Parent.Key.BodyHash",
 			".Controls.Details",
 			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.RetryOf",
 			".Instruction.Labels.Metadata",

@@ -201,6 +201,8 @@ type Signal struct {
 	Requery bool     `json:"requery,omitempty"`
 	// Submission is news from the submission of a payout.
 	Submission *SubmissionUpdate `json:"submissionUpdate,omitempty"`
+	// Granted goes with [SignalGranted]. It is a signal so that the engine starts the settlement, whatever a worker has reported before.
+	Granted *Granted `json:"granted,omitempty"`
 	// Recovered is the payment as it was last seen before a restore.
 	Recovered *Payment `json:"recovered,omitempty"`
 	// Memos are what a callback has said to a rail that interprets it in its next call.

@@ -227,12 +227,17 @@ func (p *Payment) applySignal(e Entry) error {
 	if err != nil {
 		return err
 	}
+	if s.Granted != nil {
+		p.Flow.addGranted(*s.Granted)
+		return nil
+	}
 	p.Signals++
 	noteReturns(p, s.Returns)
 	if s.Recovered != nil {
 		noteReturns(p, s.Recovered.Returns)
 		p.noteClaims(s.Recovered.Claims)
 		p.addRepeats(s.Recovered.Flow.Repeats...)
+		p.Flow.addGranted(s.Recovered.Flow.Granted...)
 		p.Remainder.Contradicted = cmp.Or(p.Remainder.Contradicted, s.Recovered.Remainder.Contradicted)
 		p.Lookups.noteIdentities(s.Recovered.Lookups.Identities)
 		return p.recover(s.Recovered, e)

@@ -77,6 +77,8 @@ type Flow struct {
 	Questions []Question `json:"questions,omitempty"`
 	Starts    Starts     `json:"starts,omitzero"`
 	Repeats   []string   `json:"repeats,omitempty"`
+	// Granted are the starts under named grants that are reserved.
+	Granted []Granted `json:"granted,omitempty"`
 }
 
 // History records when the payment reached its states. Times are ms since the epoch.

@@ -62,6 +62,9 @@ func (p *Payment) Plan(step contract.Step) Plan {
 	case contract.StepFee, contract.StepSplit, contract.StepExchange:
 		return Plan{}
 	}
+	if step == contract.JobPaymentStart && p.Terms.Ruleset().Grants {
+		return p.planStart()
+	}
 	if p.Restore != nil {
 		// The audit needs accounts, and a rejected lookup still finds those that exist.
 		lookup := !p.Draft.LookedUp && !p.started()

@@ -100,6 +100,9 @@ func Refundable(p *Payment) *Rejection {
 		return refundRejection(contract.CodeNotReversible,
 			"the payment is a payout, and the hub cannot take money back from the rail %s: refund it where it was paid out", payee.Rail)
 	}
+	if p.Terms.IsGranted() {
+		return refundRejection(contract.CodeNotReversible, "the grant %s has paid it: an operator can correct it", p.Terms.Granted().Grant)
+	}
 	if p.Leg(PayerLeg).Disbursement {
 		return refundRejection(contract.CodeNotReversible, "the payment has disbursed a loan: make a repayment instead")
 	}
@@ -302,6 +305,7 @@ func RefundTerms(p *Payment, r Refund) Terms {
 		TransactionID: r.TransferID, CorrelationID: r.TransactionID, RefundOf: p.Terms.TransactionID, Refund: &r,
 		Tenant: payee.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, PayeeRail: payer.Rail, Amount: Wire(r.Amount),
 	}
+	t.Parent = parentOfSequel(p)
 	if payee.ReplacesPayee() {
 		t.Payer = payee.Party
 	}

@@ -52,7 +52,7 @@ func ReturnedPayoutTerms(p *Payment, r Return, id string, changesBack bool) Term
 	return Terms{
 		TransactionID: id, PayeeTenant: payer.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, Amount: Wire(r.Amount),
 		PayerRail: at.Rail, Received: r.name(), Legs: legs, Instruction: instruction,
-		Controls: Controls{Evidence: Evidence{Mentions: mentions}},
+		Controls: Controls{Evidence: Evidence{Mentions: mentions}, Parent: parentOfSequel(p)},
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// Start is the authority by which a flow has started a payment. It has either a draw or a grant.
+// Start is the authority by which a flow has started a payment. It has a draw, a grant, or both.
 type Start struct {
 	// Name is the one that the flow's author has given to the start.
 	Name string `json:"name"`
@@ -22,6 +22,8 @@ type Start struct {
 	FromEscrow bool `json:"fromEscrow,omitempty"`
 	// Grant is the limit that the payment counts against.
 	Grant GrantLimit `json:"grant,omitzero"`
+	// Granted is set if that grant has a name.
+	Granted Granted `json:"granted,omitzero"`
 }
 
 // GrantLimit bounds what one process pays from one account in a calendar period.
@@ -54,7 +56,7 @@ func (s *Start) draws() []Refund {
 	return []Refund{s.Draw}
 }
 
-// StartedBy returns the id of the payment whose flow has started this one; empty if there is none.
+// StartedBy returns the id of the payment whose credit this one passes on; empty if there is none.
 func (t Terms) StartedBy() string {
 	if t.Start == nil {
 		return ""

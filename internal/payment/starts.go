@@ -17,7 +17,9 @@ type Starts struct {
 // StartAttempt is the result of the start tasks with one name.
 type StartAttempt struct {
 	Name string `json:"start"`
-	Leg  string `json:"leg"`
+	// Leg is the credit that is passed on, or the leg of the party that Grant serves. It is empty for a grant that does not exist.
+	Leg   string `json:"leg"`
+	Grant string `json:"grant,omitempty"`
 	// TransactionID is empty if the task was rejected, and so has ordered nothing.
 	TransactionID string `json:"transactionId,omitempty"`
 	// Amount is what was to be paid, and MaxDebit has the fees too. They are zero if the request had no valid ones.
@@ -30,10 +32,13 @@ type StartAttempt struct {
 // Failed reports whether the start has passed nothing on.
 func (a StartAttempt) Failed() bool { return a.Failure.Code != "" }
 
-// AttemptOf describes a payment that a flow has started from a credit.
+// AttemptOf describes a payment that the flow of another one has started.
 func AttemptOf(started *Payment) StartAttempt {
 	t := started.Terms
 	a := StartAttempt{Name: t.Start.Name, Leg: t.Start.Draw.Leg, TransactionID: t.TransactionID, MaxDebit: t.Start.MaxDebit}
+	if granted := t.Granted(); granted.Grant != "" {
+		a.Leg, a.Grant = granted.Party, granted.Grant
+	}
 	a.Amount, _ = money.Parse(t.Amount.Value, t.Amount.Currency) // The payment has started with it.
 	if failure := OutcomeOf(started).Failure; failure != nil {
 		a.Failure = *failure
@@ -56,7 +61,8 @@ func (s *Starts) apply(news Starts) bool {
 }
 
 func (p *Payment) awaitsReviewOfStarts() bool {
-	return len(p.Flow.Starts.Attempts) > 0 && !p.Flow.Starts.Reviewed && p.finalState() == contract.Committed
+	hasStarts := len(p.Flow.Starts.Attempts)+len(p.Flow.Granted) > 0
+	return hasStarts && !p.Flow.Starts.Reviewed && p.finalState() == contract.Committed
 }
 
 // UnmetStart returns the last failed start from a leg whose amount the later ones have not passed on; nil if there is none.
@@ -65,7 +71,7 @@ func UnmetStart(attempts []StartAttempt, leg *Leg) *StartAttempt {
 	var wanted int64
 	for i, a := range attempts {
 		switch {
-		case a.Leg != leg.ID:
+		case a.Leg != leg.ID, a.Grant != "":
 		case a.Failed() && a.Amount.IsPositive():
 			unmet, wanted = &attempts[i], max(wanted, min(a.Amount.Minor, leg.Amount.Minor))
 		case a.Failed():

@@ -12,8 +12,10 @@ const (
 	SecondRules RulesVersion = 1
 	// ThirdRules are those of data format 5.
 	ThirdRules RulesVersion = 2
-	// CurrentRules are those of the payments that start on data format 6 or 7.
-	CurrentRules RulesVersion = 3
+	// FourthRules are those of data formats 6 and 7.
+	FourthRules RulesVersion = 3
+	// CurrentRules are those of the payments that start on data format 8.
+	CurrentRules RulesVersion = 4
 )
 
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
@@ -62,6 +64,8 @@ type Ruleset struct {
 	OpenSplits bool
 	// ClaimsDecisions also requires a [Claim] of a collection that an operator has decided without any reference.
 	ClaimsDecisions bool
+	// Grants lets a flow start payments under named grants. Such a start may ask the caller for the payment's confirmation.
+	Grants bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -84,9 +88,12 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	third.Claims, third.Remainder, third.PinsPayer, third.StopsAfterRestore = true, true, true, true
 	third.StableEvents = true
 	third.SlowRails = true
-	current := third
-	current.OpenSplits, current.ClaimsDecisions = true, true
-	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, CurrentRules: current}
+	fourth := third
+	fourth.OpenSplits, fourth.ClaimsDecisions = true, true
+
+	current := fourth
+	current.Grants = true
+	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, CurrentRules: current}
 }()
 
 // Ruleset returns the rules of the payment. The fold has rejected a version that this release does not know.

@@ -188,6 +188,8 @@ type Origin struct {
 	// Reference is the caller's.
 	Reference string `json:"reference,omitempty"`
 	BatchID   string `json:"batchId,omitempty"`
+	// Grant is the named grant under which a flow has started the payment.
+	Grant string `json:"grant,omitempty"`
 	// DecidedBy is the operator on whose decision the outcome rests.
 	DecidedBy string `json:"decidedBy,omitempty"`
 }
@@ -195,6 +197,7 @@ type Origin struct {
 func originOf(p *Payment) Origin {
 	t := p.Terms
 	origin := Origin{Kind: t.Kind, CreatedBy: t.CreatedBy, ReturnOf: t.ReturnOf, Reference: t.Labels.Reference, BatchID: t.BatchID}
+	origin.Grant = t.Granted().Grant
 	if decided := p.last(func(o *Operation) bool { return o.ByOperator }); decided != nil {
 		origin.DecidedBy = decided.DecidedBy
 	}

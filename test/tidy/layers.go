@@ -128,7 +128,7 @@ var layers = []layer{
 	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth", "internal/ops"})},
 	hubFolder("config", "engine", "exporter", "internal/auth"),
 	hubFolder("records", "engine/bpmn", "engine/feel", "internal/auth"),
-	hubFolder("rules"),
+	hubFolder("rules", "engine/feel"),
 	hubFolder("execution"),
 	hubFolder("orders", "hub/batch", "hub/callback", "internal/auth"),
 	{"hub/internal/orders/jsonbody", []string{"hub/internal/orders/intake"}},

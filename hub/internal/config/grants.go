@@ -1,7 +1,18 @@
 package config
 
-// Grant lets a process that is no payment's flow, such as a standing order, start payments.
+import "reflect"
+
+// Grant lets a process start payments. One with a name is for a payment's flow, and has From, To and Most. One without is for any other
+// process, such as a standing order, and has Version, Payer and Payees.
 type Grant struct {
+	// Name is what a payment's flow gives as request.grant.
+	Name string `koanf:"name" yaml:"name"`
+	// From is the end that pays: {account: ID}, payer, payee, or an account that an attribute names, such as payer.creditLine.
+	From GrantEnd `koanf:"from" yaml:"from"`
+	// To is the end that is paid: payer, payee, or an account that an attribute names, such as payer.savings.
+	To GrantEnd `koanf:"to" yaml:"to"`
+	// Most bounds what one payment's flow starts under the grant, in the currency of the limit.
+	Most string `koanf:"most" yaml:"most"`
 	// Process is its id.
 	Process string `koanf:"process" yaml:"process"`
 	// Version is its version number or version tag. Any other version gets an incident.
@@ -10,7 +21,7 @@ type Grant struct {
 	Payer string `koanf:"payer" yaml:"payer"`
 	// Payees are the only parties that it may pay.
 	Payees []GrantedPayee `koanf:"payees" yaml:"payees"`
-	// Limit bounds what all versions of the process pay from the account. It needs an amount.
+	// Limit bounds what the process pays from the account, or a named grant from one account to another. It needs an amount.
 	Limit PayerLimit `koanf:"limit" yaml:"limit"`
 }
 
@@ -26,4 +37,20 @@ type GrantedPayee struct {
 	Institution string `koanf:"institution" yaml:"institution"`
 	// BankCode identifies its bank on a rail.
 	BankCode string `koanf:"bankCode" yaml:"bankCode"`
+}
+
+// GrantEnd is one side of a named grant.
+type GrantEnd struct {
+	// Account is the id of a fixed account.
+	Account string `koanf:"account" yaml:"account"`
+	// Party is payer or payee, optionally with a dot and an attribute. It is usually written as a plain string, without this key.
+	Party string `koanf:"party" yaml:"party"`
+}
+
+// grantEnd reads an end that is written as a plain string.
+func grantEnd(_, to reflect.Type, data any) (any, error) {
+	if party, isText := data.(string); isText && to == reflect.TypeFor[GrantEnd]() {
+		return map[string]any{"party": party}, nil
+	}
+	return data, nil
 }

@@ -63,11 +63,12 @@ type Tenant struct {
 	Directory Directory `koanf:"directory"`
 	// PayerLimits bound the number and the sum of the payments from each of its accounts.
 	PayerLimits []PayerLimit `koanf:"payerLimits" setting:"public"`
-	// AccountAttributes names those of an account, such as tier, that its hooks read. Those of payerLimits need not be listed.
+	// AccountAttributes names those of an account, such as tier, that its flows and hooks read.
+	// Those of payerLimits and grants need not be listed.
 	AccountAttributes []string `koanf:"accountAttributes" setting:"public"`
 	// CollectionRepeats is how often a flow may try a collection again that has failed for lack of funds or by expiry. The default is 0.
 	CollectionRepeats int `koanf:"collectionRepeats" setting:"public"`
-	// Grants let processes other than payments' flows start payments from its accounts.
+	// Grants let flows and other processes start payments between its accounts.
 	Grants []Grant `koanf:"grants" setting:"public"`
 	// Mojaloop configures the tenant as a DFSP in a Mojaloop scheme.
 	Mojaloop Mojaloop `koanf:"mojaloop"`

@@ -14,7 +14,6 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/platform/mask"
@@ -147,7 +146,7 @@ func checkTenants(h *Host, note func(key string, err error)) {
 		note("", err)
 		_, err = payerLimits(h)
 		note("", err)
-		_, err = starts.NewGrants(n.Hub.Tenants, n.Engine.Idempotency.Retention)
+		_, _, err = readGrants(h)
 		note("hub.tenants: ", err)
 	}
 	if n.HasRole("hub") {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/config"
@@ -12,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/hub/internal/rules/velocity"
 )
 
 // newExecutor returns the executor of the money tasks of all tenants.
@@ -28,6 +30,11 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
 	e.Escrow = func(tenant, account string) bool { return slices.Contains(escrow[tenant], account) }
 	e.AccountAttributes = func(tenant string) []string { return attributes[tenant] }
+	tallies := velocity.Tallies{Engine: h.Client, Heads: &velocity.Heads{}, Retention: e.Retention}
+	e.Tally = func(r contract.TallyRequest) (executor.Count, error) {
+		query, err := tallies.Parse(r)
+		return query.Count, err
+	}
 	e.LoanCents = loanCentsAccounts(h)
 	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
 	debtors := &returns.Debtors{Read: h.archive.Debts, Now: h.now, Log: h.log}

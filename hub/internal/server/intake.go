@@ -6,17 +6,20 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// grantedProcesses reports whether a tenant has a grant for a process.
+// grantedProcesses reports whether a tenant has a grant without a name for a process, and so lets its callers start it.
 func grantedProcesses(h *Host) func(tenant, process string) bool {
 	granted := map[[2]string]bool{}
 	for _, t := range h.Hub.Tenants {
 		for _, g := range t.Grants {
-			granted[[2]string{t.ID, g.Process}] = true
+			if !grant.IsNamed(g) {
+				granted[[2]string{t.ID, g.Process}] = true
+			}
 		}
 	}
 	return func(tenant, process string) bool { return granted[[2]string{tenant, process}] }

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -83,9 +84,9 @@ func payerLimit(written config.PayerLimit, retention time.Duration) (limit veloc
 	return limit, err
 }
 
-// accountAttributes lists those that a tenant's hooks and limits read.
+// accountAttributes lists those that a tenant's hooks, limits and grants read.
 func accountAttributes(t config.Tenant) []string {
-	names := slices.Clone(t.AccountAttributes)
+	names := slices.Concat(t.AccountAttributes, grant.Attributes(t))
 	for _, limit := range t.PayerLimits {
 		if limit.Attribute != "" {
 			names = append(names, limit.Attribute)

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/restored"
@@ -111,6 +112,21 @@ func whyNotSend(ctx context.Context, h *Host, t payment.Terms) (string, error) {
 
 func (s safeguards) Lineage(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error) {
 	return s.host.refunds.Lineage(ctx, p)
+}
+
+func (s safeguards) Granted(ctx context.Context, parent *payment.Payment) ([]*payment.Payment, error) {
+	return s.takeBacks().Started(ctx, parent)
+}
+
+func (s safeguards) TakeBack(ctx context.Context, p *payment.Payment) error {
+	if err := s.Recovered(ctx, time.Time{}); err != nil { // A restore may have lost the parent, a start or an earlier take-back.
+		return err
+	}
+	return s.takeBacks().After(ctx, p)
+}
+
+func (s safeguards) takeBacks() starts.TakeBacks {
+	return starts.TakeBacks{Client: s.host.Client, Refunds: s.host.refunds}
 }
 
 func (s safeguards) OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/asks"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/internal/payment"
@@ -16,7 +17,7 @@ import (
 
 // serveStarts serves the jobs by which flows start payments, and ask their callers.
 func serveStarts(h *Host, models *deployed.Models) error {
-	grants, err := starts.NewGrants(h.Hub.Tenants, h.Engine.Idempotency.Retention)
+	grants, named, err := readGrants(h)
 	if err != nil {
 		return failed("start", "hub.tenants: "+err.Error(), "")
 	}
@@ -24,6 +25,7 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	isSecured := security.Mode != "" && security.Mode != "none"
 	service := &starts.Service{
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
+		Named: named, Counter: newGrantCounter(h), Screen: newScreener(h).Screen,
 		OpenGateway: isSecured && (security.PaymentStarts != "hub" || security.MoneyJobs != "named"),
 	}
 	requests := request.HandlersOfHub(h.starter, h.intake.Tenants, h.intake.Archive, service)
@@ -31,11 +33,26 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	return nil
 }
 
+// readGrants validates the tenants' grants, without and with names.
+func readGrants(h *Host) (starts.Grants, grant.Set, error) {
+	grants, err := starts.NewGrants(h.Hub.Tenants, h.Engine.Idempotency.Retention)
+	if err != nil {
+		return nil, grant.Set{}, err
+	}
+	named, err := grant.NewSet(h.Hub.Tenants, h.Engine.Idempotency.Retention)
+	return grants, named, err
+}
+
+func newGrantCounter(h *Host) starts.Counter {
+	return starts.Counter{Engine: h.Client, Heads: &velocity.Heads{}}
+}
+
 // limitGrants has an executor count a payment against its grant, before the limits of its payer.
+// A payment under a named grant counts against no limit of its payer.
 func limitGrants(h *Host, e *executor.Executor) {
-	counter, ofPayer := starts.Counter{Engine: h.Client, Heads: &velocity.Heads{}}, e.Limits
+	counter, ofPayer := newGrantCounter(h), e.Limits
 	e.Limits = func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
-		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil {
+		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil || p.Terms.IsGranted() {
 			return rejection, err
 		}
 		return ofPayer(ctx, p, payer)

@@ -26,14 +26,14 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	if sight.Order {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
 		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
-		shown.Links.StartedBy, shown.Links.Started = t.StartedBy(), p.Remainder.Started
 		shown.Links.RepeatOf, shown.Links.Repeats, shown.MayRepeat = t.RepeatOf.TransactionID, p.Flow.Repeats, payment.MayRepeat(p)
 		shown.NextAction = nextAction(p)
 	}
 	if shown.NextAction == nil {
 		shown.NextAction = v.nextQuestion(p)
 	}
-	shown.FailedStarts = v.failedStarts(p)
+	shown.Grant, shown.FailedStarts = t.Granted().Grant, v.failedStarts(p)
+	shown.Links.StartedBy, shown.Links.Started = v.startedBy(p, sight), v.started(p, sight)
 	if !sight.Order || shown.Links.Original != "" { // A payee does not learn where its payer lives, even by a refund.
 		shown.From.Address, shown.To.Address = contract.Address{}, contract.Address{}
 	}
@@ -71,22 +71,6 @@ func Of(p *payment.Payment, v Viewer) Payment {
 		return shareOf(shown)
 	}
 	return shown
-}
-
-// failedStarts lists those from the viewer's own credits. Their reasons may be about that account, so the payer does not get them.
-func (v Viewer) failedStarts(p *payment.Payment) (failed []FailedStart) {
-	for _, a := range p.Flow.Starts.Attempts {
-		if !a.Failed() {
-			continue
-		}
-		from := p.Leg(a.Leg)
-		isTenants := len(v.Accounts) == 0 && v.owns(payment.Leg{Place: payment.Place{Tenant: p.Terms.Owner()}})
-		if isTenants || from != nil && v.owns(*from) {
-			failure := Failure{Code: a.Failure.Code, Message: a.Failure.Reason}
-			failed = append(failed, FailedStart{Name: a.Name, Payment: a.TransactionID, Failure: failure})
-		}
-	}
-	return failed
 }
 
 // shareOf reduces a payment to what the holder of a split or a fee needs: its own legs, and nothing that identifies the parties.

@@ -27,6 +27,8 @@ type Payment struct {
 	Failure *Failure `json:"failure,omitempty"`
 	// MayRepeat is true while the flow of an ABORTED collection may still collect its money by a repeat.
 	MayRepeat bool `json:"mayRepeat,omitempty"`
+	// Grant is the named grant under which a flow has started the payment.
+	Grant string `json:"grant,omitempty"`
 	// FailedStarts are the payments that the flow has tried to start from this one's money, and that have moved none.
 	FailedStarts []FailedStart `json:"failedStarts,omitempty"`
 	// InSuspense is true while some of the payee's money is in a suspense account. [Of] knows only that it went there.

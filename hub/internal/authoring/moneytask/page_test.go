@@ -39,7 +39,9 @@ func TestThePageDescribesEveryStep(t *testing.T) {
 		}
 		fmt.Fprintf(&page, "Errors: %s\n", task.errors)
 	}
-	others := []contract.Step{contract.JobPaymentStart, contract.JobPaymentRepeat, contract.JobPaymentAsk}
+	others := []contract.Step{
+		contract.JobPaymentStart, contract.JobPaymentRepeat, contract.JobPaymentAsk, contract.JobPaymentBalance, contract.JobPaymentTally,
+	}
 	if want := append(contract.PaymentSteps(), others...); !slices.Equal(steps, want) {
 		t.Errorf("described are %v, want %v", steps, want)
 	}
@@ -62,9 +64,9 @@ func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
 		contract.StepExchange: "request.amount! request.currency! request.sourceAccount! request.targetAccount!",
 		contract.StepSplit: "request.amount! request.party.partyIdType request.party.partyIdentifier request.party.partySubIdOrType " +
 			"request.party.fspId request.account request.tenant request.id",
-		contract.JobPaymentStart: "request.name! request.amount! request.currency request.payee.partyIdType! request.payee.partyIdentifier! " +
-			"request.payee.partySubIdOrType request.payee.fspId request.payeeName request.bankCode request.description request.maxFees " +
-			"request.leg request.payer request.wait",
+		contract.JobPaymentStart: "request.name! request.amount! request.grant request.currency request.payee.partyIdType " +
+			"request.payee.partyIdentifier request.payee.partySubIdOrType request.payee.fspId request.payeeName request.bankCode " +
+			"request.description request.maxFees request.leg request.payer request.wait",
 		contract.StepDeliver: HeaderReceived,
 		contract.StepBook:    "",
 	} {

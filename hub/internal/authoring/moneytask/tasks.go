@@ -82,17 +82,19 @@ func tasks() []task {
 		step: contract.StepSettle, title: "Settle", builtIn: true,
 		text:   "Resolves what a flow has left open. Only the flow `payment-settlement` uses it.",
 		errors: "`NOT_ADMITTED` in any other flow.",
-	}, startTask(), repeatTask(), askTask()}
+	}, startTask(), repeatTask(), askTask(), balanceTask(), tallyTask()}
 }
 
 func startTask() task {
 	return task{
 		step: contract.JobPaymentStart, title: "Start a payment",
 		text: "Orders a further payment from a credit of this one, or under a grant, once for its name. " +
-			"It sets the variable `startedPayment`, which has the `transactionId` and the fields of `paymentOutcome`.",
-		request: schema.For[contract.PaymentStartRequest](), required: []string{"name", "amount", "payee.partyIdType", "payee.partyIdentifier"},
-		errors: "`NOT_ADMITTED` without a credit to pass on, or for a party outside the grant; `LIMIT_EXCEEDED` if the leg has too " +
-			"little left; `CURRENCY_MISMATCH`; `INVALID_REQUEST`. No payment exists then. One that starts and fails is an outcome, and no error.",
+			"It needs either `request.grant` or `request.payee`. It sets the variable `startedPayment`, " +
+			"which has the `transactionId` and the fields of `paymentOutcome`.",
+		request: schema.For[contract.PaymentStartRequest](), required: []string{"name", "amount"},
+		errors: "`NOT_ADMITTED` without a credit to pass on, or outside the rules of the grant; `LIMIT_EXCEEDED` if the leg or " +
+			"the grant has too little left; " +
+			"`CURRENCY_MISMATCH`; `INVALID_REQUEST`. No payment exists then. One that starts and fails is an outcome, and no error.",
 	}
 }
 
@@ -113,6 +115,27 @@ func askTask() task {
 		text: "Shows a `nextAction` to one side of the payment, and waits for its response. It sets the variable `response`, which has the " +
 			"`name` and any `otp`. Give it a boundary timer.",
 		request: schema.For[contract.PaymentAskRequest](), required: []string{"name"}, errors: "`INVALID_REQUEST`.",
+	}
+}
+
+func balanceTask() task {
+	return task{
+		step: contract.JobPaymentBalance, title: "Read a balance",
+		text: "Reads an account of the payer or the payee, after the task that looks up the parties. It sets the variable `balance`, " +
+			"which has what is `available`, the `currency` and the account's `attributes`.",
+		request: schema.For[contract.BalanceRequest](),
+		errors: "`NOT_ADMITTED` if the party has no such account at the flow's tenant; `INVALID_REQUEST`; the code of the account system; " +
+			"`TIMEOUT` if the payment expires during an outage.",
+	}
+}
+
+func tallyTask() task {
+	return task{
+		step: contract.JobPaymentTally, title: "Count recent payments",
+		text: "Counts this payment once in a sliding window. It sets the variable `tally`, which has the `count` and the `sum` of the " +
+			"payments that are not ABORTED, and both again in `committed`.",
+		request: schema.For[contract.TallyRequest](), required: []string{"name", "key", "window"},
+		errors: "none. An invalid request, such as a null key, is an incident.",
 	}
 }
 

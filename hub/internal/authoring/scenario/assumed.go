@@ -35,6 +35,9 @@ func (r *run) assumeStart(ctx context.Context, w *work) error {
 		return err
 	}
 	request, err := starts.Parse(w.request())
+	if request.Grant != "" {
+		return fmt.Errorf("the task %s names a grant, which needs the hub's settings: name them, as in settings: init", w.element)
+	}
 	var s *assumed
 	if err == nil {
 		s, err = r.startOnce(ctx, w, request)

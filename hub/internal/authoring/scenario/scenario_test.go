@@ -34,7 +34,9 @@ func runFiles(t testing.TB, sources ...string) *scenario.Report {
 <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t">
 <process id="hook" isExecutable="true"><startEvent id="s"/><sequenceFlow id="f" sourceRef="s" targetRef="work"/>
 <serviceTask id="work"><extensionElements><z:taskDefinition type="service"/></extensionElements></serviceTask></process></definitions>`)})
-	models = append(models, sdk.Resource{Name: "legs.bpmn", Content: read(t, "testdata/legs.bpmn")})
+	for _, name := range []string{"legs.bpmn", "granted.bpmn"} {
+		models = append(models, sdk.Resource{Name: name, Content: read(t, "testdata/"+name)})
+	}
 	var folder flowtest.Folder
 	for _, source := range sources {
 		if err := folder.Add("testdata/a.test.yaml", []byte(source)); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -36,7 +37,7 @@ func (r *run) bareHub() Hub {
 		return r.Setup.Tenants[tenant].SuspenseAccounts[string(currency)]
 	}
 	e.Screen = hooks.Screener{Engine: r.client, Evaluate: hooks.EvaluateAt(r.client), Tenants: r.directory}.Screen
-	e.Clock = r.engine.clock
+	e.Clock, e.AccountAt = r.engine.clock, grant.Set{}.AccountAt
 	return Hub{Handlers: slices.Concat(e.Handlers(), hooks.Handlers(r.client, r.engine.clock))}
 }
 

@@ -47,8 +47,7 @@ type Executor struct {
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
 	Limits     func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error)
 	BookReturn BookReturn
-	// AccountAttributes names the attributes that a tenant's limits and hooks read. It may be nil.
-	AccountAttributes func(tenant string) []string
+	Facts
 	// Receivables may be nil. A debit that a payment cannot do without is then tried until it succeeds.
 	Receivables Receivables
 	// Submissions is required for rails that take them.
@@ -139,27 +138,40 @@ func (e *Executor) Execute(ctx context.Context, step contract.Step, journal Jour
 	return e.execute(ctx, step, journal, payment.Fold(journal.Entries))
 }
 
-func (e *Executor) execute(ctx context.Context, step contract.Step, journal Journal, p *payment.Payment) (Verdict, error) {
+// deliver begins the delivery of a job.
+func (e *Executor) deliver(ctx context.Context, step contract.Step, journal Journal, p *payment.Payment) (*delivery, error) {
 	if journal.Step == 0 {
-		return Verdict{}, errors.New("this process instance is no payment with legs. Start it through the payment API, " +
+		return nil, errors.New("this process instance is no payment with legs. Start it through the payment API, " +
 			"on data format 3, and call processes that have money tasks by a static id")
 	}
 	if p.Unreadable != "" {
-		return Verdict{}, errors.New("the payment's journal cannot be read: " + p.Unreadable)
+		return nil, errors.New("the payment's journal cannot be read: " + p.Unreadable)
 	}
 	d := &delivery{Executor: e, Journal: journal, step: step, payment: p, memos: newMemos(e.Journals, journal), began: e.now()}
 	d.stop = e.ledgerStopOf(ctx, p)
-	reopened := p.History.Reopened
+	return d, nil
+}
+
+func (e *Executor) execute(ctx context.Context, step contract.Step, journal Journal, p *payment.Payment) (Verdict, error) {
+	d, err := e.deliver(ctx, step, journal, p)
+	if err != nil {
+		return Verdict{}, err
+	}
+	reopened, final := p.History.Reopened, p.History.Final
 	if reopened > 0 {
 		if err := d.announceReopening(ctx); err != nil {
 			return d.wait(nil, time.Second, "the change of the payment's status cannot be announced: "+err.Error()), nil
 		}
+	}
+	if err := d.settleGrants(ctx); err != nil {
+		return d.wait(nil, payment.PollBackoff(p.History.ChangedAt, d.Now), "a grant's money cannot be taken back yet: "+err.Error()), nil
 	}
 	v, err := d.run(ctx)
 	if err != nil {
 		return Verdict{}, fmt.Errorf("payment %s: %w", p.Terms.TransactionID, err)
 	}
 	v = withNotes(d, v)
+	d.leaveOpenForGrants(&v, final)
 	if step != contract.StepSettle {
 		v.payment = p
 	}

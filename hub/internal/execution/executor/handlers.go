@@ -20,9 +20,12 @@ type Output struct {
 	Outcome  *contract.PaymentOutcome `json:"paymentOutcome,omitempty"`
 }
 
-// Handlers serve every step.
+// Handlers serve every step, and the tasks that read facts.
 func (e *Executor) Handlers() []sdk.Handler {
-	var handlers []sdk.Handler
+	handlers := []sdk.Handler{
+		e.factHandler(contract.JobPaymentBalance, (*delivery).readBalance),
+		e.factHandler(contract.JobPaymentTally, (*delivery).readTally),
+	}
 	for _, step := range contract.PaymentSteps() {
 		options := []sdk.HandlerOption{sdk.Lease(lease)}
 		if step != contract.StepSettle { // a backlog of retries must not keep new payments out

@@ -87,6 +87,10 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: "the account system takes only credits"}
 		return found
 	}
+	if s.payment.Terms.IsGranted() && s.system.Capabilities().CreditOnly {
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reasonCreditOnlyEnd}
+		return found
+	}
 	if predatesRetention(s, l) {
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: reasonTooOld}
 		return found

@@ -31,6 +31,10 @@ type Safeguards interface {
 	WhyNotSend(ctx context.Context, terms payment.Terms) (string, error)
 	// Lineage reads what has followed from a payment's money.
 	Lineage(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error)
+	// Granted lists the payments that a flow has started under named grants.
+	Granted(ctx context.Context, parent *payment.Payment) ([]*payment.Payment, error)
+	// TakeBack starts the corrections that are due once a payment that [payment.ConcernsGrants] is final.
+	TakeBack(ctx context.Context, p *payment.Payment) error
 	// OtherAttempts lists the other collections of a series of repeats.
 	OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error)
 	// Reopened tells those who have learned a payment's final state that it has changed.
@@ -83,6 +87,12 @@ func (Alone) WhyNotSend(context.Context, payment.Terms) (string, error) { return
 func (Alone) Lineage(_ context.Context, p *payment.Payment) (*lineage.Lineage, error) {
 	return lineage.Unread(p, nil), nil
 }
+
+// Granted implements [Safeguards].
+func (Alone) Granted(context.Context, *payment.Payment) ([]*payment.Payment, error) { return nil, nil }
+
+// TakeBack implements [Safeguards].
+func (Alone) TakeBack(context.Context, *payment.Payment) error { return nil }
 
 // OtherAttempts implements [Safeguards].
 func (Alone) OtherAttempts(context.Context, *payment.Payment) ([]*payment.Payment, error) {

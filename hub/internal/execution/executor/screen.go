@@ -16,24 +16,32 @@ func runScreening(ctx context.Context, d *delivery, legs []*payment.Leg) (Verdic
 	if d.Screen == nil {
 		return Verdict{}, errors.New("this executor cannot run screening hooks")
 	}
-	verdict := payment.Screening{Allowed: map[string]string{}}
-	var waitsFor string
+	verdict, waitsFor := d.Screen.Legs(ctx, d.payment, legs)
+	if waitsFor == "" {
+		return d.again(payment.Report{Screening: verdict}), nil
+	}
+	return d.wait(nil, payment.PollBackoff(payment.DueAt(d.payment), d.Now), waitsFor), nil
+}
+
+// Legs screens some credits. It returns what to report, or else what to wait for.
+func (screen Screen) Legs(ctx context.Context, p *payment.Payment, legs []*payment.Leg) (verdict payment.Screening, waitsFor string) {
+	verdict.Allowed = map[string]string{}
 	for _, l := range legs {
-		result, err := d.Screen(ctx, d.payment, l)
+		result, err := screen(ctx, p, l)
 		switch {
 		case err != nil:
 			waitsFor = "leg " + l.ID + " cannot be screened: " + err.Error()
 		case result.Outcome == contract.Rejected:
 			verdict.Rejection = payment.Rejection{Code: result.Code, Reason: shorten(result.Reason), Step: payment.StepFlow, ByHook: true}
-			return d.again(payment.Report{Screening: verdict}), nil
+			return verdict, ""
 		case result.Outcome == contract.Done:
-			verdict.Allowed[l.ID] = payment.Fingerprint(d.payment, l)
+			verdict.Allowed[l.ID] = payment.Fingerprint(p, l)
 		default:
 			waitsFor = "waiting for the screening of leg " + l.ID
 		}
 	}
 	if len(verdict.Allowed) > 0 {
-		return d.again(payment.Report{Screening: verdict}), nil
+		return verdict, ""
 	}
-	return d.wait(nil, payment.PollBackoff(payment.DueAt(d.payment), d.Now), waitsFor), nil
+	return verdict, waitsFor
 }

@@ -16,16 +16,16 @@ const messageStartFailed = "payment.start-failed"
 func (d *delivery) reviewStarts(ctx context.Context) (Verdict, error) {
 	p := d.payment
 	pause := payment.PollBackoff(p.History.ChangedAt, d.Now)
-	l, err := d.safeguards.Lineage(ctx, p)
+	l, started, err := d.readStarts(ctx)
 	if err != nil {
 		return d.wait(nil, pause, "the payments that the flow has started cannot be read: "+err.Error()), nil
 	}
 	report := payment.Report{Starts: payment.Starts{Reviewed: true}}
-	for _, draw := range l.Select(func(draw lineage.Draw) bool { return draw.Kind == lineage.Start && draw.Lineage != nil }) {
-		if !draw.Status.State.Final() {
-			return d.wait(nil, pause, "waiting for the outcome of the payment "+draw.TransferID), nil
+	for _, other := range started {
+		if !other.Status().State.Final() {
+			return d.wait(nil, pause, "waiting for the outcome of the payment "+other.Terms.TransactionID), nil
 		}
-		if attempt := payment.AttemptOf(draw.Lineage.Payment); !slices.Contains(p.Flow.Starts.Attempts, attempt) {
+		if attempt := payment.AttemptOf(other); !slices.Contains(p.Flow.Starts.Attempts, attempt) {
 			report.Starts.Attempts = append(report.Starts.Attempts, attempt)
 		}
 	}
@@ -48,4 +48,19 @@ func (d *delivery) reviewStarts(ctx context.Context) (Verdict, error) {
 		return d.again(report), nil
 	}
 	return d.end(report, nil), nil
+}
+
+// readStarts returns the payment's lineage, and the payments that its flow has started from a credit or under a named grant.
+func (d *delivery) readStarts(ctx context.Context) (*lineage.Lineage, []*payment.Payment, error) {
+	l, err := d.safeguards.Lineage(ctx, d.payment)
+	if err != nil {
+		return nil, nil, err
+	}
+	started, err := d.safeguards.Granted(ctx, d.payment)
+	for _, draw := range l.Draws {
+		if draw.Kind == lineage.Start && draw.Lineage != nil && !draw.Lineage.Payment.Terms.IsGranted() {
+			started = append(started, draw.Lineage.Payment)
+		}
+	}
+	return l, started, err
 }

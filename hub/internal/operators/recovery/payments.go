@@ -42,7 +42,7 @@ func (r *run) recoverPayments(ctx context.Context) error {
 				requests = append(requests, t)
 			case t.Payment == nil:
 				legacyRun{r}.recoverPayment(ctx, t)
-			case len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment):
+			case t.Payment.Terms.IsGranted(), len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment):
 				refunds = append(refunds, t)
 			}
 		}
@@ -104,7 +104,10 @@ func (r *run) reserve(ctx context.Context, service *refund.Service, t ops.Transf
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	terms := t.Payment.Terms
-	original := terms.Draws()[0].Of.ID
+	original := terms.ParentID()
+	if original == "" {
+		original = terms.Draws()[0].Of.ID
+	}
 	if slices.ContainsFunc(r.Failed, func(i Item) bool { return i.TransactionID == original }) {
 		r.Failed = append(r.Failed, itemOf(t, errors.New("the payment that it draws on was not recovered")))
 		return

@@ -3,6 +3,7 @@ package intake
 import (
 	"context"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -52,4 +53,17 @@ func requireLegs(r *Request, owner tenant.Tenant) {
 	if bindsNoFlow := owner.FallbackFlow != ""; bindsNoFlow {
 		r.Once.ProcessID = defaultFlow
 	}
+}
+
+// SubmitGranted starts a payment under a named grant. It has its accounts already, so it gets no route, and it runs the built-in flow.
+// Of the envelope it uses the creator, the content and the trace. reserve is called right before the payment starts.
+func (s *Service) SubmitGranted(ctx context.Context, e Envelope, terms payment.Terms, reserve func(context.Context) error) error {
+	terms.CreatedBy = e.CreatedBy
+	variables := labels{Note: terms.Description, ClientRefID: terms.Labels.Reference, TraceParent: e.Trace.String(), TraceState: e.Trace.State}
+	_, err := StartOn(ctx, s.Engine, Request{
+		Terms:    terms,
+		Once:     sdk.Once{OnceKey: drawKey(terms), BodyHash: Hash(e.Content), ProcessID: contract.PaymentBetweenAccounts, Variables: variables},
+		Validate: func(ctx context.Context, _ payment.Terms) error { return reserve(ctx) },
+	})
+	return err
 }

@@ -42,6 +42,8 @@ type Correction struct {
 	ByHand, Owed bool
 	// By names the actor, if that is not the caller. An automatic collection has the actor of the payment that is owed.
 	By string
+	// Description replaces that of the corrected payment, unless it is empty.
+	Description string
 }
 
 // Request returns what a correction asks of a payment's lineage.
@@ -112,7 +114,7 @@ func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (pa
 		debit.Role, debit.Place, debit.Party, debit.Account = posted.Role, posted.Place, posted.Party, posted.Account
 		debit.Reverses = ""
 	}
-	terms.CreatedBy = cmp.Or(c.By, auth.Origin(ctx))
+	terms.CreatedBy, terms.Description = cmp.Or(c.By, auth.Origin(ctx)), cmp.Or(c.Description, terms.Description)
 	return terms, nil, nil
 }
 

@@ -11,7 +11,7 @@ import (
 var rulesByFormat = []struct {
 	format int
 	rules  payment.RulesVersion
-}{{6, payment.CurrentRules}, {5, payment.ThirdRules}, {4, payment.SecondRules}}
+}{{8, payment.CurrentRules}, {6, payment.FourthRules}, {5, payment.ThirdRules}, {4, payment.SecondRules}}
 
 // Rules returns the rules version of a payment that starts now. During a rolling upgrade that is the version which the old nodes know.
 func Rules(ctx context.Context, client *sdk.Client) (payment.RulesVersion, error) {

@@ -1,19 +1,15 @@
 package starts
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/hub/internal/records/register"
-	"github.com/payhub/payhub/hub/internal/rules/velocity"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -30,11 +26,14 @@ type Grant struct {
 	Limit   payment.GrantLimit
 }
 
-// NewGrants validates the tenants' grants. retention is the engine's, which must outlast a limit's period.
+// NewGrants validates the tenants' grants without names. retention is the engine's, which must outlast a limit's period.
 func NewGrants(tenants []config.Tenant, retention time.Duration) (Grants, error) {
 	grants := Grants{}
 	for _, t := range tenants {
 		for i, written := range t.Grants {
+			if grant.IsNamed(written) {
+				continue
+			}
 			g, err := grantOf(t, written, retention)
 			if err == nil {
 				err = g.checkBeside(grants[written.Process])
@@ -49,25 +48,11 @@ func NewGrants(tenants []config.Tenant, retention time.Duration) (Grants, error)
 }
 
 func grantOf(t config.Tenant, written config.Grant, retention time.Duration) (g Grant, err error) {
-	limit := payment.GrantLimit{
-		Process: written.Process, Period: written.Limit.Period, Count: written.Limit.Count,
-		TimeZone: cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone),
-	}
-	length, known := velocity.Periods[velocity.Period(limit.Period)]
-	switch {
-	case written.Process == "", written.Version == "", written.Payer == "", len(written.Payees) == 0:
+	if written.Process == "" || written.Version == "" || written.Payer == "" || len(written.Payees) == 0 {
 		return g, errors.New("set process, version, payer and payees")
-	case !known:
-		return g, errors.New("limit.period must be hour, day, week or month")
-	case retention < length:
-		return g, fmt.Errorf("limit.period needs an engine.idempotency.retention of at least %s", length)
-	case limit.Count < 0:
-		return g, errors.New("limit.count must not be negative")
 	}
-	if limit.Amount, err = money.Parse(written.Limit.Amount, written.Limit.Currency); err != nil {
-		return g, fmt.Errorf("limit.amount and limit.currency: %w", err)
-	}
-	if _, err := time.LoadLocation(limit.TimeZone); err != nil {
+	limit, err := grant.LimitOf(t, written, retention)
+	if err != nil {
 		return g, err
 	}
 	for _, payee := range written.Payees {
@@ -133,33 +118,4 @@ func (all Grants) Plan(process string, runs func(version string) (bool, error), 
 func (r Request) pays(granted config.GrantedPayee) bool {
 	party := contract.Party{Type: granted.Type, ID: granted.ID, SubID: granted.SubID}
 	return intake.SameParty(party, r.Payee) && granted.Institution == r.Payee.FSP && granted.BankCode == r.BankCode
-}
-
-// Counter counts payments against the limits of their grants. The executor calls it where it applies the payer's limits, so a payment
-// that fails is freed, and one that a recovery brings back counts again.
-type Counter struct {
-	Engine register.Engine
-	Heads  *velocity.Heads
-}
-
-// Claim counts a payment once, or returns why it does not fit. It does nothing for a payment without a grant.
-func (c Counter) Claim(ctx context.Context, p *payment.Payment) (*payment.Rejection, error) {
-	if p.Terms.Start == nil || p.Terms.Start.Grant.Process == "" {
-		return nil, nil
-	}
-	grant := p.Terms.Start.Grant
-	zone, err := time.LoadLocation(grant.TimeZone)
-	if err != nil {
-		return nil, err
-	}
-	limit := velocity.Limit{
-		Period: velocity.Period(grant.Period), Currency: grant.Amount.Currency, Count: grant.Count, Minor: grant.Amount.Minor,
-	}
-	limits := velocity.Limits{Engine: c.Engine, Zone: zone, List: []velocity.Limit{limit}, Heads: c.Heads}
-	// All versions of the process share the count. No account has a zero byte in its id.
-	rejection, err := limits.Claim(ctx, p, payment.Spender{Account: grant.Process + "\x00" + p.Terms.Payer.ID})
-	if rejection != nil {
-		rejection.Reason = "the payment would exceed the limit that the process " + grant.Process + " is granted for the " + grant.Period
-	}
-	return rejection, err
 }

@@ -1,6 +1,7 @@
 package starts
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -61,10 +62,19 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 	var started *payment.Payment
 	r, err := Parse(job.Variables.Request)
 	if err == nil {
+		if waits := s.awaitAdmission(ctx, job, r); waits != nil {
+			return waits
+		}
 		started, err = s.start(ctx, Job{job.JobInfo, job.Variables.Origin}, r, "")
 	}
 	if rejected := rejectionOf(err); rejected != nil {
-		out := Output{Report: report(r.rejectedAttempt(payment.Fold(job.Variables.Journal.Entries), rejected))}
+		parent := payment.Fold(job.Variables.Journal.Entries)
+		attempt := r.rejectedAttempt(parent, rejected)
+		if r.Grant != "" {
+			g, _ := s.Named.Find(parent.Terms.Owner(), job.ProcessID, r.Grant)
+			attempt.Leg, attempt.Grant = g.Party(), cmp.Or(g.Name, "unknown")
+		}
+		out := Output{Report: report(attempt)}
 		return sdk.RejectedWith[Output](sdk.Rejection{Code: string(rejected.Code), Message: rejected.Reason, Variables: out})
 	}
 	if err != nil {

@@ -1,8 +1,9 @@
 // Package starts serves the tasks payhub.payment.start and payhub.payment.repeat, by which a flow orders a further payment.
 //
-// A start needs one of two authorities. A payment's flow passes on one of that payment's credits, and reserves from it as a correction
-// does. Any other process needs a grant in a tenant's settings. The tenant and the payer come from that authority, and the payment's
-// id from how the engine has started the instance, so no variable can choose any of them. See docs/adr/0061-started-payments.md.
+// A start needs an authority. A payment's flow passes on one of that payment's credits, and reserves from it as a correction does, or
+// it names one of its tenant's grants. Any other process needs a grant without a name. The tenant and the payer come from that
+// authority, and the payment's id from how the engine has started the instance, so no variable can choose any of them. See
+// docs/adr/0061-started-payments.md.
 package starts
 
 import (
@@ -88,8 +89,21 @@ func (r Request) validate() error {
 	case !intake.Printable(r.BankCode, intake.MaxBankCode):
 		return reject(contract.CodeInvalidRequest, "request.bankCode must be printable text of at most %d bytes", intake.MaxBankCode)
 	}
+	if r.Grant != "" {
+		return r.checkOnlyAmount()
+	}
 	if err := intake.CheckIdentifier("payee.partyIdType", r.Payee.Type, "payee.partyIdentifier", r.Payee.ID).Err(); err != nil {
 		return reject(contract.CodeInvalidRequest, "request.%v", err)
+	}
+	return nil
+}
+
+// checkOnlyAmount rejects a request that seems to choose what its named grant does.
+func (r Request) checkOnlyAmount() error {
+	r.Name, r.Grant, r.Amount, r.Currency, r.Description, r.Wait = "", "", "", "", "", false
+	if r != (Request{}) {
+		return reject(contract.CodeInvalidRequest, "a named grant chooses both accounts and has no fees: "+
+			"remove request.payee, payeeName, bankCode, payer, leg and maxFees")
 	}
 	return nil
 }

@@ -12,10 +12,12 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/register"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/lineage"
@@ -29,12 +31,18 @@ type Service struct {
 	Client *sdk.Client
 	Orders *intake.Service
 	Grants Grants
-	Models *deployed.Models
+	// Named has the grants of payments' flows. Counter and Screen are those of the executor, and only these grants need them.
+	Named   grant.Set
+	Counter Counter
+	Screen  executor.Screen
+	Models  *deployed.Models
 	// Retention is how long the engine keeps idempotency keys.
 	Retention time.Duration
 	// OpenGateway is true on a secured hub whose clients could start a granted process, or serve its jobs.
 	OpenGateway bool
 }
+
+var errOpenGateway = incident("a grant needs gateway.security.paymentStarts: hub and gateway.security.moneyJobs: named")
 
 // Job is a job that starts a payment.
 type Job struct {
@@ -60,6 +68,9 @@ type authority struct {
 
 // start returns the payment of a request, and starts it unless it exists. tenant is the one that the job expects, if it names any.
 func (s *Service) start(ctx context.Context, job Job, r Request, tenant string) (*payment.Payment, error) {
+	if r.Grant != "" {
+		return s.startNamed(ctx, job, r)
+	}
 	a, err := s.authorityOf(ctx, job)
 	if err != nil {
 		return nil, err
@@ -207,7 +218,7 @@ func (s *Service) grantOf(job Job) (a authority, err error) {
 	a.reserve = func(context.Context, Plan) error { return nil } // The payment counts itself against the limit.
 	switch origin := job.Origin; {
 	case s.OpenGateway:
-		return a, incident("a grant needs gateway.security.paymentStarts: hub and gateway.security.moneyJobs: named")
+		return a, errOpenGateway
 	case origin.Root != job.ProcessInstanceKey:
 		return a, incident("a grant does not cover the process %s when another one calls it", job.ProcessID)
 	case origin.ScheduledAt != "":

@@ -122,11 +122,16 @@ func (b *Book) retry(ctx context.Context, decide func() error) error {
 
 // append returns sdk.ErrJournalMoved if the journal has grown since it was read.
 func (b *Book) append(ctx context.Context, name string, variables any) error {
+	return b.appendEntry(ctx, sdk.Append{Name: name, Variables: variables, Sequence: b.length + 1})
+}
+
+func (b *Book) appendEntry(ctx context.Context, entry sdk.Append) error {
 	engine, ok := b.service.engine.(appender)
 	if !ok {
 		return fmt.Errorf("%w: the engine cannot append to a journal", sdk.ErrNotSupported)
 	}
-	_, _, err := engine.AppendJournal(ctx, sdk.Append{Instance: b.instance, Name: name, Variables: variables, Sequence: b.length + 1})
+	entry.Instance = b.instance
+	_, _, err := engine.AppendJournal(ctx, entry)
 	if err == nil {
 		b.length++
 	}

@@ -14,9 +14,18 @@ import (
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
-// Restore reserves a refund again whose transfer was recorded before a restore. There is no limit, because its money may have moved.
+// Restore reserves a refund or a start again that was recorded before a restore. There is no limit, because its money may have moved.
 // It returns false if the journal already has the reservation.
 func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended bool, err error) {
+	if transfer.IsGranted() {
+		parent, err := s.OfParent(ctx, transfer.Parent)
+		if err == nil {
+			appended, err = parent.RestoreGranted(ctx, transfer.Granted())
+		}
+		if err != nil {
+			return false, err
+		}
+	}
 	for _, draw := range transfer.Draws() {
 		restored, err := s.restoreDraw(ctx, draw)
 		if err != nil {

@@ -24,7 +24,7 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 		switch {
 		case call.Hook == contract.HookScreening:
 			checks.Screenings = append(checks.Screenings, call)
-		case terms.PassesOn(), payment.LeavesSuspense(terms), payment.GoesBackToSuspense(terms):
+		case terms.PassesOn(), terms.IsGranted(), payment.LeavesSuspense(terms), payment.GoesBackToSuspense(terms):
 			continue
 		case terms.LeavesEscrow() && call.Tenant == terms.Owner():
 			continue

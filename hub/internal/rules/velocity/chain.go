@@ -49,31 +49,55 @@ func (ch chain) segment(n int) register.Register {
 	return register.Register{Engine: ch.engine, Key: key}
 }
 
-// head returns the first segment from n on that is not sealed, and opens it if necessary.
-func (ch chain) head(ctx context.Context, n int) (int, *tally, error) {
-	var previous *tally
+// folded is the fold of one segment of a chain.
+type folded interface {
+	// marks reports whether the segment has its first entry, and whether it has its last.
+	marks() (opened, sealed bool)
+	// next returns the first entry of the next segment.
+	next() any
+}
+
+// headOf returns the first segment from n on that is not sealed, and opens it if necessary.
+func headOf[S folded](ctx context.Context, ch chain, n int, fold func([]sdk.JournalEntry) (S, error)) (_ int, head S, _ error) {
+	var previous folded
 	for {
 		entries, err := ch.segment(n).Read(ctx)
-		if err != nil {
-			return n, nil, err
+		if err == nil {
+			head, err = fold(entries)
 		}
-		t, err := fold(entries)
-		switch {
-		case err != nil:
-			return n, nil, err
-		case t.sealed:
-			n, previous = n+1, t
+		if err != nil {
+			return n, head, err
+		}
+		switch opened, sealed := head.marks(); {
+		case sealed:
+			n, previous = n+1, head
 		case n == 0:
-			return n, t, nil
-		case t.opened:
+			return n, head, nil
+		case opened:
 			ch.heads.set(ch.key, n)
-			return n, t, nil
+			return n, head, nil
 		case previous == nil: // a restore has removed the segment that this node remembers
 			n = 0
 		default:
-			if err := ch.segment(n).Append(ctx, sdk.Append{Name: entryCarried, Variables: previous.carry(), Unique: true}); err != nil {
-				return n, nil, err
+			if err := ch.segment(n).Append(ctx, sdk.Append{Name: entryCarried, Variables: previous.next(), Unique: true}); err != nil {
+				return n, head, err
 			}
+		}
+	}
+}
+
+// admits reports whether a claim would count now. It appends no claim.
+func (ch chain) admits(ctx context.Context, c claim) (bool, error) {
+	for {
+		n, t, err := headOf(ctx, ch, ch.heads.get(ch.key), fold)
+		if err != nil {
+			return false, err
+		}
+		if _, counts := t.counted[c.Payment]; counts || t.fits(c) {
+			return true, nil
+		}
+		if freed, err := ch.recordOutcomes(ctx, n, t); !freed || err != nil {
+			return false, err
 		}
 	}
 }
@@ -81,7 +105,7 @@ func (ch chain) head(ctx context.Context, n int) (int, *tally, error) {
 // enter returns whether the claim counts. One that cannot fit is not appended, so rejections do not grow the register.
 func (ch chain) enter(ctx context.Context, c claim) (bool, error) {
 	for from := ch.heads.get(ch.key); ; {
-		n, t, err := ch.head(ctx, from)
+		n, t, err := headOf(ctx, ch, from, fold)
 		if err != nil {
 			return false, err
 		}

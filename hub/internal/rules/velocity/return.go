@@ -60,7 +60,7 @@ func (ch chain) free(ctx context.Context, key sdk.OnceKey, r returned) error {
 		return err
 	}
 	for {
-		n, t, err := ch.head(ctx, ch.heads.get(ch.key))
+		n, t, err := headOf(ctx, ch, ch.heads.get(ch.key), fold)
 		if err != nil || slices.Contains(t.Returns, r.ID) {
 			return err
 		}

@@ -131,8 +131,10 @@ func (t *tally) settle(final outcomes) {
 	}
 }
 
-// carry returns the first entry of the next segment. Of a committed payment it keeps only its part of the totals.
-func (t *tally) carry() carried {
+func (t *tally) marks() (opened, sealed bool) { return t.opened, t.sealed }
+
+// next keeps only its part of the totals of a committed payment.
+func (t *tally) next() any {
 	next := carried{Counts: t.Counts, Sums: t.Sums, Returns: t.Returns}
 	for key, amount := range t.counted {
 		if !t.committed[key] {

@@ -1,4 +1,5 @@
-// Package velocity limits the number and the sum of a payer's payments in a calendar period.
+// Package velocity limits the number and the sum of a payer's payments in a calendar period. [Tallies] counts the payments of a
+// sliding window for flows, on the same chains.
 //
 // Each account has a register for each period. A payment appends its claim and then reads the register. Whether a claim fits depends
 // only on the entries before it, so concurrent payments need no lock and all nodes agree. A claim counts until an entry frees it, which
@@ -81,6 +82,17 @@ func (l Limits) of(payer payment.Spender) []Limit {
 // Claim counts a payment once, in the periods in which it is due, or returns why it does not fit. It counts also where only other
 // accounts have a limit, because the payer's attributes may change within the period.
 func (l Limits) Claim(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
+	return l.apply(ctx, p, payer, chain.enter)
+}
+
+// Check returns why a payment that has not started would not fit now. It counts nothing, so [Limits.Claim] may still reject the payment.
+func (l Limits) Check(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
+	return l.apply(ctx, p, payer, chain.admits)
+}
+
+func (l Limits) apply(
+	ctx context.Context, p *payment.Payment, payer payment.Spender, try func(chain, context.Context, claim) (bool, error),
+) (*payment.Rejection, error) {
 	principal := payment.Principal(p)
 	amount, err := money.Parse(principal.Value, principal.Currency)
 	if err != nil {
@@ -92,7 +104,7 @@ func (l Limits) Claim(ctx context.Context, p *payment.Payment, payer payment.Spe
 		if !slices.ContainsFunc(l.List, func(limit Limit) bool { return limit.Period == period && limit.covers(amount) }) {
 			continue
 		}
-		fits, err := l.chainOf(p, payer.Account, period).enter(ctx, c)
+		fits, err := try(l.chainOf(p, payer.Account, period), ctx, c)
 		if err != nil {
 			return nil, err
 		}

@@ -920,10 +920,11 @@ components:
         nextAction: {$ref: '#/components/schemas/NextAction'}
         failure: {$ref: '#/components/schemas/Failure'}
         mayRepeat: {type: boolean, description: 'The collection is ABORTED, and its flow may still try it again. Cancel it to stop that.'}
+        grant: {type: string, description: The tenant's named grant under which a flow has started this payment.}
         failedStarts:
           type: array
           items: {$ref: '#/components/schemas/FailedStart'}
-          description: The payments that its flow has tried to start from this caller's credit, and that have moved nothing.
+          description: The payments that its flow has tried to start from this caller's credit or under its grants, and that have moved nothing.
         inSuspense: {type: boolean, description: Some of the payee's money is in a suspense account.}
         refunded: {$ref: '#/components/schemas/Money', description: The sum of the COMMITTED refunds.}
         returned: {$ref: '#/components/schemas/Money', description: The sum of the booked returns.}

@@ -1,0 +1,7 @@
+package scenario_test
+
+import "testing"
+
+func TestTheRulesOfGrantsAndFacts(t *testing.T) {
+	mustPass(t, runFiles(t, string(read(t, "testdata/grants.test.yaml"))))
+}

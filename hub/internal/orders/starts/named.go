@@ -1,0 +1,202 @@
+package starts
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
+	"github.com/payhub/payhub/hub/internal/rules/velocity"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// namedStart is a start under a named grant, with its parent as it was last read.
+type namedStart struct {
+	*Service
+	job     Job
+	request Request
+	parent  *payment.Payment
+	view    sdk.InstanceView
+}
+
+// startNamed is [Service.start] for a request that names a grant.
+func (s *Service) startNamed(ctx context.Context, job Job, r Request) (*payment.Payment, error) {
+	switch {
+	case s.OpenGateway:
+		return nil, errOpenGateway
+	case job.Origin.Root != job.ProcessInstanceKey:
+		return nil, errNotOwnFlow
+	}
+	for {
+		view, err := s.Client.LookupInstance(ctx, job.Origin.Root)
+		if err != nil {
+			return nil, err
+		}
+		n := namedStart{Service: s, job: job, request: r, parent: journal.WithLegs(view), view: view}
+		if n.parent == nil {
+			return nil, errNotOwnFlow
+		}
+		if started, err := n.findOrSubmit(ctx); !errors.Is(err, sdk.ErrJournalMoved) {
+			return started, err
+		}
+	}
+}
+
+var errNotOwnFlow = incident("only a payment's own flow may name a grant, and no hook, called process or other instance")
+
+func (n namedStart) findOrSubmit(ctx context.Context) (*payment.Payment, error) {
+	a := n.creditOf(n.parent, n.view)
+	id := ID(a.tenant, a.origin, n.request.Name)
+	started, err := n.find(ctx, a, id)
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+		if err = n.submit(ctx, a, id); err == nil {
+			started, err = n.find(ctx, a, id)
+		}
+	case err == nil && started.Terms.IsGranted():
+		_, err = n.Orders.Refunds().Of(n.parent, n.view).RestoreGranted(ctx, started.Terms.Granted())
+	}
+	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !n.isSame(started.Terms) {
+		return nil, OtherTerms(n.request.Name)
+	}
+	return started, err
+}
+
+// isSame reports whether a payment is the one that the request orders. After a restore, the flow may compute its amount from a balance
+// which that very payment has changed.
+func (n namedStart) isSame(started payment.Terms) bool {
+	isRestore := func(e sdk.JournalEntry) bool { return e.Kind == record.JournalRestored }
+	if slices.ContainsFunc(n.view.Journal, isRestore) {
+		return started.Granted().Grant == n.request.Grant
+	}
+	return bytes.Equal(started.Key.BodyHash, intake.Hash(n.request.Content()))
+}
+
+func (n namedStart) submit(ctx context.Context, a authority, id string) error {
+	g, isGranted := n.Named.Find(a.tenant, n.job.ProcessID, n.request.Grant)
+	if !isGranted {
+		return reject(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", n.request.Grant, n.job.ProcessID)
+	}
+	terms, err := n.plan(g, id)
+	if err != nil {
+		return err
+	}
+	if err := n.checkAccounts(ctx, terms); err != nil {
+		return err
+	}
+	envelope := intake.Envelope{CreatedBy: "flow:" + n.job.ProcessID, Content: n.request.Content(), Trace: n.job.Trace}
+	return n.Orders.SubmitGranted(ctx, envelope, terms, func(ctx context.Context) error {
+		if err := n.reserve(ctx, terms.Granted()); err != nil || !g.PassesOnCredit() {
+			return err
+		}
+		return a.reserve(ctx, Plan{Payer: terms.Legs[0], Start: *terms.Start})
+	})
+}
+
+// plan returns the terms of the payment, or why the parent's journal does not allow it.
+func (n namedStart) plan(g grant.Grant, id string) (payment.Terms, error) {
+	amount, _, err := n.request.amounts(g.Most.Currency)
+	if err != nil {
+		return payment.Terms{}, err
+	}
+	granted := payment.Granted{
+		TransactionID: id, Grant: g.Name, Party: g.Party(), PartyAccount: n.parent.Leg(g.Party()).Account, Amount: amount,
+		IsFixed: g.From.IsFixed(),
+	}
+	from, badPayer := n.Named.Account(n.parent, g.From)
+	to, badPayee := n.Named.Account(n.parent, g.To)
+	notNow, tooMuch := payment.AdmitGrant(n.parent, g.PaysPayer()), payment.CheckGrantBounds(n.parent, granted, g.Most)
+	for _, rejection := range []*payment.Rejection{notNow, badPayee, badPayer, tooMuch} {
+		if rejection != nil {
+			return payment.Terms{}, (*RejectedError)(rejection)
+		}
+	}
+	if from.Account == to.Account || from.Account == granted.PartyAccount && g.From.IsFixed() {
+		return payment.Terms{}, reject(contract.CodeNotAdmitted, "the grant %s would pay its own account", g.Name)
+	}
+	start := payment.Start{Name: n.request.Name, MaxDebit: amount}
+	if g.PassesOnCredit() {
+		fromCredit, err := FromLeg(n.parent, n.request, id, nil)
+		if err != nil {
+			return payment.Terms{}, err
+		}
+		start = fromCredit.Start
+	}
+	start.Grant, start.Granted = g.Limit, granted
+	terms := payment.GrantedTerms(n.parent, start, from, to)
+	terms.Description = g.Name
+	if n.request.Description != "" {
+		terms.Description += ": " + n.request.Description
+	}
+	return terms, nil
+}
+
+// checkAccounts rejects a start for a party that owes a receivable, or beyond the grant's limit. Simultaneous starts may all pass that
+// limit here. Each payment then counts itself, and those that do not fit are ABORTED.
+func (n namedStart) checkAccounts(ctx context.Context, terms payment.Terms) error {
+	granted := terms.Granted()
+	if n.parent.Flow.HasGranted(granted.TransactionID) { // An earlier delivery was admitted, and may still start the payment.
+		return nil
+	}
+	for _, account := range slices.Compact([]string{terms.Payer.ID, granted.PartyAccount, terms.Payee.ID}) {
+		if granted.IsFixed && account == terms.Payer.ID {
+			continue
+		}
+		switch debt, err := n.Orders.Archive.DebtInCollection(ctx, terms.Tenant, account); {
+		case err != nil:
+			return err
+		case debt != nil:
+			return reject(contract.CodeNotAdmitted, "the %s owes a receivable, and uses no grant until that is collected", granted.Party)
+		}
+	}
+	terms.Key.API = journal.APITransfer
+	unstarted := &payment.Payment{Terms: terms, History: payment.History{AcceptedAt: n.Orders.Now().UnixMilli()}}
+	rejection, err := n.Counter.apply(ctx, unstarted, velocity.Limits.Check)
+	if rejection != nil {
+		return (*RejectedError)(rejection)
+	}
+	return err
+}
+
+func (n namedStart) reserve(ctx context.Context, wanted payment.Granted) error {
+	if !n.parent.Flow.HasGranted(wanted.TransactionID) {
+		return n.Orders.Refunds().Of(n.parent, n.view).ReserveGranted(ctx, wanted)
+	}
+	if !slices.Contains(n.parent.Flow.Granted, wanted) {
+		return sdk.ErrKeyReused
+	}
+	return nil
+}
+
+// awaitAdmission does what a payment needs before a grant may pay its payer ahead of the hold: the screening of its splits, and its
+// caller's confirmation. It returns nil if the start has nothing to wait for.
+func (s *Service) awaitAdmission(ctx context.Context, job sdk.Job[input], r Request) sdk.Outcome[Output] {
+	delivered := job.Variables.Journal
+	if r.Grant == "" || delivered.Step == 0 {
+		return nil
+	}
+	p := payment.Fold(delivered.Entries)
+	if g, _ := s.Named.Find(p.Terms.Owner(), job.ProcessID, r.Grant); !g.PaysPayer() {
+		return nil
+	}
+	report := &payment.Report{Step: delivered.Step}
+	switch plan := p.Plan(contract.JobPaymentStart); {
+	case len(plan.Screen) > 0:
+		var waitsFor string
+		if report.Screening, waitsFor = s.Screen.Legs(ctx, p, plan.Screen); waitsFor != "" {
+			return sdk.Pending(Output{}, payment.PollBackoff(payment.DueAt(p), delivered.Now), waitsFor)
+		}
+	case !plan.Confirm:
+		return nil
+	case p.Draft.AskedAt != 0 && delivered.Now < payment.ConfirmBy(p):
+		return sdk.Pending(Output{}, payment.Age(delivered.Now, payment.ConfirmBy(p)), "waiting for the caller's confirmation")
+	}
+	// The report gives the next delivery an entry of its own, which asks the caller or ends that wait.
+	return sdk.Pending(Output{Report: report}, 0, "the start continues")
+}
