@@ -1,8 +1,7 @@
-// Command payments-table reads payhub's events topic from Kafka and prints each tenant's payments.
+// Command payments-table reads payhub's events topic from Kafka and prints each tenant's payments and the hub's totals.
 package main
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"flag"
@@ -25,8 +24,8 @@ type payment struct {
 	ID, Kind, State  string
 	Version          int
 	Amount, Currency string
+	Refunded         struct{ Amount string }
 	Returned         struct{ Amount string }
-	Links            struct{ Original, Transfer string }
 }
 
 // table has the newest version of each payment, by the key of its messages: TENANT/ID.
@@ -47,41 +46,54 @@ func (t table) add(key, value []byte) error {
 	return nil
 }
 
-// refunded sums the committed refunds by the key of their original. A refund is a payment of its own, and gives its original no event.
-func (t table) refunded() (map[string]money.Amount, error) {
+// distinct returns each payment once. A payment between two tenants has a row for each, with the same id.
+func (t table) distinct() map[string]payment {
+	byID := map[string]payment{}
+	for _, p := range t {
+		if p.Version > byID[p.ID].Version {
+			byID[p.ID] = p
+		}
+	}
+	return byID
+}
+
+// totals sums the hub's committed payments by kind and currency.
+func (t table) totals() (map[string]money.Amount, error) {
 	sums := map[string]money.Amount{}
-	for key, p := range t {
-		if p.Kind != "refund" || p.State != "COMMITTED" {
+	for id, p := range t.distinct() {
+		if p.State != "COMMITTED" {
 			continue
 		}
 		amount, err := money.Parse(p.Amount, p.Currency)
 		if err != nil {
-			return nil, fmt.Errorf("refund %s: %w", key, err)
+			return nil, fmt.Errorf("payment %s: %w", id, err)
 		}
-		tenant, _, _ := strings.Cut(key, "/")
-		original := tenant + "/" + p.Links.Original
-		amount.Minor += sums[original].Minor
-		sums[original] = amount
+		group := p.Kind + " " + p.Currency
+		amount.Minor += sums[group].Minor
+		sums[group] = amount
 	}
 	return sums, nil
 }
 
 func (t table) print(w io.Writer) error {
-	refunded, err := t.refunded()
-	if err != nil {
-		return err
-	}
 	for _, key := range slices.Sorted(maps.Keys(t)) {
 		p := t[key]
 		tenant, _, _ := strings.Cut(key, "/")
 		line := []any{tenant, p.ID, p.Kind, p.Amount, p.Currency, p.State}
-		if sum, ok := refunded[tenant+"/"+cmp.Or(p.Links.Transfer, p.ID)]; ok {
-			line = append(line, "refunded", sum.Decimal())
+		if p.Refunded.Amount != "" {
+			line = append(line, "refunded", p.Refunded.Amount)
 		}
 		if p.Returned.Amount != "" {
 			line = append(line, "returned", p.Returned.Amount)
 		}
 		fmt.Fprintln(w, line...)
+	}
+	totals, err := t.totals()
+	if err != nil {
+		return err
+	}
+	for _, group := range slices.Sorted(maps.Keys(totals)) {
+		fmt.Fprintln(w, "total", group, totals[group].Decimal())
 	}
 	_, err = fmt.Fprintln(w)
 	return err

@@ -35,9 +35,12 @@ func TestTheTableHasTheNewestVersionOfEachPayment(t *testing.T) {
 	defer publisher.Close()
 	received := message("a", "payment.received", `"kind":"transfer","amount":"10.00","state":"RECEIVED","version":1`)
 	refund := message("b", "payment.committed", `"kind":"refund","amount":"1.50","state":"COMMITTED","version":9,"links":{"original":"a"}`)
+	refunded := message("a", "payment.updated",
+		`"kind":"transfer","amount":"10.00","state":"COMMITTED","version":11,"refunded":{"amount":"1.50"}`)
+	atPayee := kafka.Message{Topic: refunded.Topic, Key: []byte("blue/a"), Value: refunded.Value}
 	err = publisher.Publish(t.Context(), []kafka.Message{
 		received, message("a", "payment.committed", `"kind":"transfer","amount":"10.00","state":"COMMITTED","version":9`),
-		refund, received, refund, message("payroll", "batch.accepted", `"version":1`),
+		refund, refunded, atPayee, received, refund, message("payroll", "batch.accepted", `"version":1`),
 		message("c", "payment.updated", `"kind":"payout","amount":"3.00","state":"COMMITTED","version":12,"returned":{"amount":"3.00"}`),
 	})
 	if err != nil {
@@ -53,9 +56,13 @@ func TestTheTableHasTheNewestVersionOfEachPayment(t *testing.T) {
 		stop()
 		return payments.print(&printed)
 	})
-	const want = `green a transfer 10.00 USD COMMITTED refunded 1.50
+	const want = `blue a transfer 10.00 USD COMMITTED refunded 1.50
+green a transfer 10.00 USD COMMITTED refunded 1.50
 green b refund 1.50 USD COMMITTED
 green c payout 3.00 USD COMMITTED returned 3.00
+total payout USD 3.00
+total refund USD 1.50
+total transfer USD 10.00
 
 `
 	if err != nil || printed.String() != want {

@@ -28,6 +28,9 @@ type batchFile struct {
 // readFile reads the body of a batch: a multipart form with one file, or a JSON array.
 func readFile(r *http.Request) (f batchFile, p *Problem) {
 	kind, parameters, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if kind == "text/plain" && strings.EqualFold(r.Header.Get(headerType), "raw") { // GovStack's application labels its JSON so.
+		kind = "application/json"
+	}
 	if err != nil || kind != "multipart/form-data" && kind != "application/json" {
 		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "Content-Type must be multipart/form-data with a CSV file in the field data (or an xlsx file), or application/json with an array")
 	}

@@ -200,6 +200,9 @@ func TestABatchInJSON(t *testing.T) {
 		t.Fatalf("%+v", got)
 	}
 	_, inJSON := h.kept()
+	if got := newHub(t).call("POST", "/batchtransactions", "["+row+"]", "Type: raw", "Content-Type: text/plain"); got.status != 202 {
+		t.Errorf("as text/plain: %+v", got)
+	}
 	h = newHub(t)
 	h.batch(columns + line("r-1"))
 	if _, inCSV := h.kept(); inCSV.File != inJSON.File {

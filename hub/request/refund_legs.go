@@ -68,7 +68,7 @@ func (s starter) create(ctx context.Context, transfer intake.Request, in startIn
 	if in.Request.RefundOf != "" {
 		book, err := s.refunds.Find(ctx, in.Request.Tenant, in.Request.RefundOf)
 		if err == nil {
-			return s.createRefund(ctx, transfer.Once, in, book)
+			return s.createRefund(ctx, transfer, in, book)
 		}
 		if !errors.Is(err, refund.ErrNoLegs) {
 			return nil, err
@@ -79,8 +79,8 @@ func (s starter) create(ctx context.Context, transfer intake.Request, in startIn
 }
 
 // createRefund reserves again, because a tenant's flow may have changed the amount since the check, or may have no check.
-func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput, book *refund.Book) (*payment.Rejection, error) {
-	request := in.Request
+func (s starter) createRefund(ctx context.Context, transfer intake.Request, in startInput, book *refund.Book) (*payment.Rejection, error) {
+	once, request := transfer.Once, in.Request
 	wanted := lineage.Request{ID: cmp.Or(in.TransactionID, request.Origin), TransferID: once.Key, Fees: in.ReturnFees}
 	terms, rejection, err := reserve(ctx, book, wanted, request.Amount)
 	if rejection != nil || err != nil {
@@ -101,6 +101,7 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 	if id := public.ID(original); id != original.TransactionID {
 		terms.Original = id
 	}
+	terms.OriginalTimes = transfer.Terms.OriginalTimes
 	terms = withParties(terms, request)
 	if err := terms.Validate(); err != nil {
 		return &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: "the refund's transfer: " + err.Error()}, nil

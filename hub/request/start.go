@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // API names these transfers' idempotency keys. It is the one of the payment API, so that a transfer that follows from a request is
@@ -112,6 +113,9 @@ func (s starter) start(ctx context.Context, job sdk.Job[startInput]) sdk.Outcome
 	if err != nil {
 		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](err)
 	}
+	if transfer.Terms.OriginalTimes.CreatedAt, err = s.requestedAt(ctx, request); err != nil {
+		return sdk.NotSent[contract.Answer[contract.TransferStartResult]](err)
+	}
 	rejection, err := s.create(ctx, transfer, job.Variables)
 	switch {
 	case rejection != nil:
@@ -124,6 +128,26 @@ func (s starter) start(ctx context.Context, job sdk.Job[startInput]) sdk.Outcome
 		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](fmt.Errorf("the flow %q of tenant %q or one of its hooks is not deployed: deploy it, then resolve this incident: %w", payer.Flow, payer.ID, err))
 	}
 	return sdk.NotSent[contract.Answer[contract.TransferStartResult]](err) // the log knows whether it was: asking again starts nothing twice
+}
+
+// requestedAt returns when the hub accepted a request, because callers see its transfer as the same payment. It is 0 if no entrance of
+// the hub has started the request.
+func (s starter) requestedAt(ctx context.Context, request contract.TransferStartRequest) (int64, error) {
+	key := sdk.OnceKey{Tenant: request.PayeeTenant, API: journal.APIRequest, Key: request.Origin}
+	if request.RefundOf != "" {
+		key.Tenant, key.API = request.Tenant, journal.APIRefund
+	}
+	if key.Tenant == "" {
+		return 0, nil
+	}
+	view, err := s.engine.Lookup(ctx, key)
+	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	return max(journal.ReadRequest(view).History.CreatedAt(), 0), nil
 }
 
 // starting is what the transfer begins with.

@@ -101,7 +101,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	counted.ended(before.startedAt, endedAt, f.Amount, state, 1)
 }
 
-// keepOriginalStart moves a payment that a recovery has recreated back to the day on which it was first accepted.
+// keepOriginalStart moves a recreated payment, or the transfer of a request, back to the day on which it was first accepted.
 func keepOriginalStart(t *transaction, key int64, row *storedPayment, original payment.OriginalTimes, counted counts) {
 	if original.CreatedAt == 0 || original.CreatedAt == row.startedAt {
 		return

@@ -6,8 +6,9 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// OriginalTimes are the times that callers have read of a payment before a restore lost its entries. They are only shown: deadlines
-// and audits go by the journal's own times. All are ms since the epoch.
+// OriginalTimes are the times that callers have read of a payment before this journal began: in a request that it continues, or in
+// entries that a restore has lost. They are only shown: deadlines and audits go by the journal's own times.
+// All are ms since the epoch.
 type OriginalTimes struct {
 	CreatedAt int64 `json:"createdAt"`
 	// CompletedAt is 0 if the payment had not ended. Final and Occurrence identify the outcome that it belongs to.

@@ -103,7 +103,7 @@ type History struct {
 	Repeating bool `json:"repeating,omitempty"`
 	// RecordedAborted is true if the payment was ABORTED in the time that a restore has lost, and had moved nothing at a rail.
 	RecordedAborted bool `json:"recordedAborted,omitempty"`
-	// Original is zero unless a recovery has brought the payment back.
+	// Original is zero unless a recovery has brought the payment back, or the payment continues a request to pay or a refund.
 	Original OriginalTimes `json:"original,omitzero"`
 	// Unwanted is true after an [EntryUnwanted].
 	Unwanted bool `json:"unwanted,omitempty"`

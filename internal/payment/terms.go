@@ -69,7 +69,8 @@ type Settings struct {
 	MaxRepeats int `json:"maxRepeats,omitempty"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.
 	CallbackToken string `json:"callbackToken,omitempty"`
-	// OriginalTimes are set by a recovery. The fold moves them to the [History], so that no copy of the terms inherits them.
+	// OriginalTimes are set by a recovery, and for the transfer of a request. The fold moves them to the [History], so that no copy of
+	// the terms inherits them.
 	OriginalTimes OriginalTimes `json:"originalTimes,omitzero"`
 }
 

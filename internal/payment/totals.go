@@ -16,13 +16,13 @@ func FeeOf(p *Payment, bearer Bearer) contract.Amount {
 	return Total(amounts...)
 }
 
-// DebitOf is what a payment costs its payer: the payer's leg, which includes the payer's fees, and what its place took by itself.
+// DebitOf is what a payment costs its payer: the payer's leg, which includes the payer's fees, and the charge of its account system.
 func DebitOf(p *Payment) contract.Amount {
 	payer := p.Leg(PayerLeg)
 	if payer == nil {
 		return contract.Amount{}
 	}
-	if charge := p.charge(payer); charge.IsPositive() {
+	if charge := p.payersCharge(); charge.IsPositive() {
 		return Total(Wire(payer.Amount), Wire(charge))
 	}
 	return Wire(payer.Amount)

@@ -67,6 +67,15 @@ func (p *Payment) charge(l *Leg) money.Amount {
 	return movement.Charge
 }
 
+// payersCharge is what the payer has paid to its own account system. A rail takes its charge from the tenant's float instead.
+func (p *Payment) payersCharge() money.Amount {
+	payer := p.Leg(PayerLeg)
+	if payer.OnRail() {
+		return money.Amount{}
+	}
+	return p.charge(payer)
+}
+
 // RailCharge returns the charge that the payment's rail has quoted; the zero value if it has quoted none.
 func RailCharge(p *Payment) (charge money.Amount) {
 	for _, l := range p.Legs {
@@ -88,7 +97,7 @@ type Fee struct {
 	ID string `json:"-"`
 }
 
-// Fees lists the fee that the payee's place has quoted, the charge that the payer's place took, and the fee legs.
+// Fees lists the fee that the payee's place has quoted, the charge that the payer's account system took, and the fee legs.
 func (p *Payment) Fees() []Fee {
 	if p.Inferred != nil {
 		return p.Inferred.Fees
@@ -103,7 +112,7 @@ func (p *Payment) Fees() []Fee {
 	if markup := p.Leg(PayeeLeg).Markup; markup.IsPositive() {
 		fees = append(fees, Fee{string(PayerBears), Wire(markup), "rail-markup"})
 	}
-	if charge := p.charge(p.Leg(PayerLeg)); charge.IsPositive() {
+	if charge := p.payersCharge(); charge.IsPositive() {
 		fees = append(fees, Fee{string(PayerBears), Wire(charge), "payer-charge"})
 	}
 	for _, l := range p.Legs {

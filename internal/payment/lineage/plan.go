@@ -146,7 +146,8 @@ func (l *Lineage) checkRefund(r Request, policy Policy) *payment.Rejection {
 	}
 	mayBeSeveral := policy.PartialRefunds || payment.LeavesInParts(l.Payment) || r.Holder != ""
 	if earlier := l.Refunds(); len(earlier) > 0 && !mayBeSeveral {
-		return reject(contract.CodeLimitExceeded, "a payment is refunded once, and it has the refund %s", earlier[0].TransactionID)
+		return reject(contract.CodeLimitExceeded,
+			"a payment is refunded once unless its tenant sets partialRefunds, and it has the refund %s", earlier[0].TransactionID)
 	}
 	repeats := append(payment.WithoutCorrections(l.reserved()), payment.Refund{Amount: money.Amount{Minor: r.Amount.Minor + policy.Overpaid}})
 	if policy.Overpaid > 0 && payment.Exceeds(l.Payment, repeats) {

@@ -68,3 +68,8 @@ func OutcomeID(p *payment.Payment) string {
 	occurrence := h.Occurrence()
 	return uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %q %q %s %d", t.TransactionID, t.Tenant, t.PayeeTenant, h.Final, occurrence)).String()
 }
+
+// UpdateID identifies the event that a payment gets because of another payment's event, such as that of its refund.
+func UpdateID(cause string) string {
+	return uuid.NewSHA1(uuid.Nil, []byte("update by "+cause)).String()
+}

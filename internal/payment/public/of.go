@@ -132,14 +132,14 @@ func orderOf(p *payment.Payment) Order {
 }
 
 func partyOf(d contract.PartyDetails, l payment.Leg) Party {
-	institution := l.Tenant
-	if l.OnRail() {
-		institution = cmp.Or(l.Institution, d.FSP, l.Rail)
-	}
-	return Party{
-		Type: d.Type, ID: d.ID, SubID: d.SubID, Institution: institution, Name: d.Name, BankCode: d.BankCode, Attributes: d.Attributes,
+	party := Party{
+		Type: d.Type, ID: d.ID, SubID: d.SubID, Institution: l.Tenant, Name: d.Name, BankCode: d.BankCode, Attributes: d.Attributes,
 		Address: d.Address,
 	}
+	if l.OnRail() {
+		party.Institution, party.Holder = cmp.Or(l.Institution, d.FSP, l.Rail), l.Name
+	}
+	return party
 }
 
 // legOf returns the payer's or the payee's leg. For a payment without legs, it has what the terms say.

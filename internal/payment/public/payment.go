@@ -66,11 +66,13 @@ type Party struct {
 	ID    string `json:"id,omitempty"`
 	SubID string `json:"subId,omitempty"`
 	// Institution is a tenant, a rail or a DFSP.
-	Institution string            `json:"institution,omitempty"`
-	Name        string            `json:"name,omitempty"`
-	BankCode    string            `json:"bankCode,omitempty"`
-	Attributes  map[string]string `json:"attributes,omitempty"`
-	Address     contract.Address  `json:"address,omitzero"`
+	Institution string `json:"institution,omitempty"`
+	Name        string `json:"name,omitempty"`
+	// Holder is the name that the party's rail has reported. Name may be the caller's own text there.
+	Holder     string            `json:"holder,omitempty"`
+	BankCode   string            `json:"bankCode,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+	Address    contract.Address  `json:"address,omitzero"`
 }
 
 // Identifier returns the party as terms have it.

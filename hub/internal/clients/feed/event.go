@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -39,17 +40,21 @@ func (e Event) MarshalJSON() ([]byte, error) {
 	}{fields(e), e.Batch})
 }
 
-// show returns a stored event as a viewer sees it.
-func (f Feed) show(ctx context.Context, stored *ops.PaymentEvent, viewer public.Viewer) (e Event, visible bool, err error) {
+// show returns the events that a viewer gets for a stored one. There are at most two.
+func (f Feed) show(ctx context.Context, stored *ops.PaymentEvent, viewer public.Viewer) ([]Event, error) {
 	if stored.BatchOf != "" {
-		return showBatch(stored, viewer)
+		e, visible, err := showBatch(stored, viewer)
+		if !visible {
+			return nil, err
+		}
+		return []Event{e}, err
 	}
 	if !slices.Contains(stored.Tenants, viewer.Tenant) {
-		return Event{}, false, nil
+		return nil, nil
 	}
 	p, err := decodePayment(stored)
 	if err != nil {
-		return Event{}, false, err
+		return nil, err
 	}
 	return f.showPayment(ctx, stored, p, viewer)
 }
@@ -62,13 +67,11 @@ func decodePayment(stored *ops.PaymentEvent) (*payment.Payment, error) {
 	return &p, nil
 }
 
-func (f Feed) showPayment(
-	ctx context.Context, stored *ops.PaymentEvent, p *payment.Payment, viewer public.Viewer,
-) (e Event, visible bool, err error) {
+func (f Feed) showPayment(ctx context.Context, stored *ops.PaymentEvent, p *payment.Payment, viewer public.Viewer) (_ []Event, err error) {
 	if !viewer.Sees(p) {
-		return Event{}, false, nil
+		return nil, nil
 	}
-	e = Event{
+	e := Event{
 		ID:   public.EventID(p.Terms.TransactionID, stored.InstanceKey, p.History.Length, stored.Timestamp),
 		Type: "payment.updated", Timestamp: time.UnixMilli(stored.Timestamp).UTC(), Data: public.Of(p, viewer),
 	}
@@ -82,5 +85,28 @@ func (f Feed) showPayment(
 	} else if f.Payments != nil { // a late change must not put money back into suspense
 		e.Data, err = f.Payments.Show(ctx, p, viewer)
 	}
-	return e, true, err
+	if stored.Updated || f.Payments == nil || !changesOriginal(p) {
+		return []Event{e}, err
+	}
+	return f.withUpdateOfOriginal(ctx, e, p, viewer)
+}
+
+// changesOriginal reports whether a payment's new state changes what another one shows as refunded, or as being in suspense.
+func changesOriginal(p *payment.Payment) bool {
+	kind := p.Terms.KindOrDefault()
+	drawsOnOriginal := kind == payment.KindRefund || kind == payment.KindAssignment
+	wasCommitted := p.History.First == contract.Committed || p.History.Final == contract.Committed
+	return drawsOnOriginal && wasCommitted
+}
+
+// withUpdateOfOriginal adds an event of the original to that of its refund or assignment. The original's own journal has no entry for
+// their outcome, so the event is derived, and has the original as it is now.
+func (f Feed) withUpdateOfOriginal(ctx context.Context, e Event, p *payment.Payment, viewer public.Viewer) ([]Event, error) {
+	original, err := f.Payments.Original(ctx, p)
+	if original == nil || !viewer.IsParty(original) {
+		return []Event{e}, err
+	}
+	update := Event{ID: public.UpdateID(e.ID), Type: "payment.updated", Timestamp: e.Timestamp, RepeatedAt: e.RepeatedAt}
+	update.Data, err = f.Payments.Show(ctx, original, viewer)
+	return []Event{e, update}, err
 }

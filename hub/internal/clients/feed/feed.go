@@ -54,13 +54,16 @@ type Payments interface {
 	Resolve(ctx context.Context, viewer public.Viewer) (public.Viewer, error)
 	// Show is [public.Of], with what other payments have changed.
 	Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error)
+	// Original returns the payment that a refund or an assignment draws on; nil if it has no legs, or no record has it any more.
+	Original(ctx context.Context, p *payment.Payment) (*payment.Payment, error)
 }
 
 // Query selects events.
 type Query struct {
 	Viewer public.Viewer
 	// Keep narrows what the viewer sees; nil keeps all.
-	Keep  func(Event) bool
+	Keep func(Event) bool
+	// Limit bounds a page. A cursor cannot separate the two events of one journal entry, so a limit of 1 may give both.
 	Limit int
 }
 
@@ -141,19 +144,24 @@ func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
 	waits := false
 	for range maxScanned {
 		s := oldest(streams)
-		if s == nil || len(page.Events) == q.Limit {
+		if s == nil || len(page.Events) >= q.Limit {
 			break
 		}
-		event, visible, err := f.show(ctx, s.peek(), q.Viewer)
-		if waits = err == nil && !visible && mayBecomeVisible(s.peek(), q.Viewer); waits {
-			break
-		}
-		if err = errors.Join(err, s.advance(ctx)); err != nil {
+		events, err := f.show(ctx, s.peek(), q.Viewer)
+		if err != nil {
 			return Page{}, err
 		}
-		if visible && (q.Keep == nil || q.Keep(event)) {
-			page.Events = append(page.Events, event)
+		if waits = len(events) == 0 && mayBecomeVisible(s.peek(), q.Viewer); waits {
+			break
 		}
+		events = slices.DeleteFunc(events, func(e Event) bool { return q.Keep != nil && !q.Keep(e) })
+		if len(page.Events) > 0 && len(page.Events)+len(events) > q.Limit {
+			break
+		}
+		if err := s.advance(ctx); err != nil {
+			return Page{}, err
+		}
+		page.Events = append(page.Events, events...)
 	}
 	for _, s := range streams {
 		page.Next[s.Partition] = s.at
@@ -195,8 +203,12 @@ func (f Feed) Find(ctx context.Context, viewer public.Viewer, id string, at time
 	for _, r := range ranges {
 		s, err := f.streamSince(ctx, r, at)
 		for err == nil && s.hasNext() && s.peek().Timestamp == at.UnixMilli() {
-			if event, found, err = f.show(ctx, s.peek(), viewer); err != nil || found && event.ID == id {
-				return event, err == nil, err
+			var events []Event
+			if events, err = f.show(ctx, s.peek(), viewer); err != nil {
+				break
+			}
+			if i := slices.IndexFunc(events, func(e Event) bool { return e.ID == id }); i >= 0 {
+				return events[i], true, nil
 			}
 			err = s.advance(ctx)
 		}

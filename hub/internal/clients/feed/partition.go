@@ -57,12 +57,14 @@ func (f Feed) showToTenants(ctx context.Context, stored *ops.PaymentEvent, visit
 		return err
 	}
 	for _, tenant := range slices.Compact(slices.Sorted(slices.Values(stored.Tenants))) {
-		e, visible, err := f.showPayment(ctx, stored, p, public.Viewer{Tenant: tenant})
-		if err == nil && visible {
-			err = visit(tenant, e)
-		}
+		events, err := f.showPayment(ctx, stored, p, public.Viewer{Tenant: tenant})
 		if err != nil {
 			return err
+		}
+		for _, e := range events {
+			if err := visit(tenant, e); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

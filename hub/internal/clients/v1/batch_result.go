@@ -2,11 +2,13 @@ package v1
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/csv"
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -21,10 +23,11 @@ import (
 	"github.com/payhub/payhub/internal/platform/sheet"
 )
 
-var resultColumns = slices.Concat(payroll.ResultColumns, []string{"returned_amount", "refunded_amount"})
+var resultColumns = slices.Concat(payroll.ResultColumns, []string{"returned_amount", "refunded_amount", "payee_name", "payee_holder"})
 
 const (
 	concurrentLookups = 16
+	downloadWait      = 10 * time.Second
 	resultTimeLayout  = "2006-01-02T15:04:05.000Z07:00"
 )
 
@@ -33,6 +36,9 @@ func (h batches) result(r *rest.Request) (rest.Response, error) {
 	ctx := r.Context()
 	order, err := h.submitted(r, r.PathValue("id"))
 	if err != nil {
+		return rest.Response{}, err
+	}
+	if err := h.awaitDownloadSlot(r); err != nil {
 		return rest.Response{}, err
 	}
 	started, hasStarted, err := batch.Started(ctx, h.Engine, r.Tenant.ID, order.ID)
@@ -52,6 +58,19 @@ func (h batches) result(r *rest.Request) (rest.Response, error) {
 	err = payroll.EachResultPart(ctx, h.Engine, r.Tenant.ID, order, func(rows []payroll.ResultRow) error { return file.add(ctx, rows) })
 	file.out.Flush()
 	return rest.Response{Status: http.StatusOK, Header: http.Header{"Content-Type": {"text/csv; charset=utf-8"}}, File: content.Bytes()}, err
+}
+
+// awaitDownloadSlot bounds the files of one tenant that are in memory. The request keeps its slot until its response is written.
+func (h batches) awaitDownloadSlot(r *rest.Request) error {
+	stored, _ := h.downloads.LoadOrStore(r.Tenant.ID, payroll.NewSlots())
+	slots := stored.(payroll.Slots)
+	waiting, cancel := context.WithTimeout(r.Context(), downloadWait)
+	defer cancel()
+	if !slots.Acquire(waiting) {
+		return rest.Errorf(rest.TooManyRequests, "too many results of this tenant are being downloaded; repeat the request")
+	}
+	context.AfterFunc(r.Context(), slots.Release)
+	return nil
 }
 
 // resultFile writes the rows of one batch with their payments, as one caller sees them.
@@ -76,6 +95,7 @@ func (f *resultFile) add(ctx context.Context, rows []payroll.ResultRow) error {
 			}
 		}
 		cells := append(row.Cells(outcomeOf(shown)), shown.Returned.Value, shown.Refunded.Value)
+		cells = append(cells, cmp.Or(shown.To.Name, row.PayeeName), shown.To.Holder)
 		for i, cell := range cells {
 			cells[i] = sheet.AsText(cell)
 		}

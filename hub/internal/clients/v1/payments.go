@@ -3,6 +3,7 @@ package v1
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -10,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/await"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -170,4 +172,19 @@ func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer
 		shown.Refunded = payment.Wire(refunded)
 	}
 	return shown, nil
+}
+
+// Original returns the payment that a refund or an assignment draws on; nil if it has no legs, or no record has it any more.
+func (a *API) Original(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
+	if p.Terms.Refund == nil || p.Terms.RefundOf == "" {
+		return nil, nil
+	}
+	book, err := a.Refunds.FindOriginal(ctx, p.Terms)
+	if errors.Is(err, refund.ErrNoLegs) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return book.Original, nil
 }

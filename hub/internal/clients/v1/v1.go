@@ -43,7 +43,8 @@ type API struct {
 	// Draining ends every wait when the node stops.
 	Draining context.Context
 
-	aliases aliasCache
+	aliases   aliasCache
+	downloads sync.Map // payroll.Slots by tenant
 }
 
 // Routes lists the routes.

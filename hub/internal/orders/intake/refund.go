@@ -231,7 +231,7 @@ func (o RefundOrder) check(ctx context.Context, book *refund.Book, id string) er
 }
 
 func refundedOnce(other string, state contract.State) error {
-	reason := fmt.Sprintf("a payment is refunded once, and its refund %s is %s", other, state)
+	reason := fmt.Sprintf("a payment is refunded once unless its tenant sets partialRefunds, and its refund %s is %s", other, state)
 	return &ConflictError{Field: "transactionId", Reason: reason, Cause: sdk.ErrKeyReused}
 }
 

@@ -10,9 +10,11 @@
 package refund
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -106,6 +108,12 @@ func pays(p *payment.Payment, tenantID string) bool {
 // FindReceived is [Service.Find] for money that has come over a rail. It needs no directory of tenants.
 func (s *Service) FindReceived(ctx context.Context, tenantID, id string) (*Book, error) {
 	return s.find(ctx, tenantID, id, []string{tenantID})
+}
+
+// FindOriginal is [Service.Find] for the payment that a refund or an assignment draws on. It needs no directory of tenants.
+func (s *Service) FindOriginal(ctx context.Context, drawing payment.Terms) (*Book, error) {
+	payers := []string{drawing.Tenant, cmp.Or(drawing.PayeeTenant, drawing.Tenant)}
+	return s.find(ctx, drawing.Tenant, drawing.RefundOf, slices.Compact(payers))
 }
 
 // Of returns the refunds of a payment with legs that was read from the engine.

@@ -428,7 +428,8 @@ paths:
       description: |
         Returns one line for each row, with the columns `row`, `request_id`, `payer_identifier_type`, `payer_identifier`,
         `payee_identifier_type`, `payee_identifier`, `payee_dfsp_id`, `amount`, `currency`, `note`, `status`, `error_code`, `reason`,
-        `transaction_id`, `completed_at`, `returned_amount` and `refunded_amount`. The file may gain columns.
+        `transaction_id`, `completed_at`, `returned_amount`, `refunded_amount`, `payee_name` and `payee_holder`.
+        The file may gain columns.
 
         `status` is the state of the row's payment, `NOT_STARTED`, or `SKIPPED` for a duplicate that was left out. `transaction_id` is
         the payment's `id`. A value that a spreadsheet would take for a formula, such as `+254708374149`, has a leading apostrophe.
@@ -491,7 +492,10 @@ paths:
         - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: include, in: query, description: Adds the events of batches., schema: {type: string, enum: [batches]}}
         - {name: since, in: query, description: Where to start without `after`., schema: {type: string, format: date-time}}
-        - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - name: limit
+          in: query
+          description: The size of a page. A refund's outcome and its original's update always share a page, even with a limit of 1.
+          schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
       responses:
         '200':
           description: One page.
@@ -877,7 +881,8 @@ components:
         id: {type: string, description: 'The identifier, such as a phone number or an account number.'}
         subId: {type: string, description: Selects one of several accounts under the identifier.}
         institution: {type: string, description: 'The party''s tenant, rail or DFSP.'}
-        name: {type: string, description: The party's name.}
+        name: {type: string, description: 'The party''s name. On a rail, it is the one in the request, if that had any.'}
+        holder: {type: string, description: 'The name that the party''s rail has reported. If it is not `name`, the number may be wrong.'}
         bankCode: {type: string, description: The party's bank on a rail.}
         address: {$ref: '#/components/schemas/Address'}
         attributes: {$ref: '#/components/schemas/Strings', description: 'Values that a rail, a hook or an account system defines.'}
@@ -936,7 +941,7 @@ components:
           description: The reports of a rail that it has undone the payment. The payment stays COMMITTED.
         links: {$ref: '#/components/schemas/Links', description: The ids of related payments and of the batch.}
         createdBy: {type: string, description: The caller that ordered the payment.}
-        createdAt: {type: string, format: date-time, description: When the hub accepted the payment.}
+        createdAt: {type: string, format: date-time, description: When the hub accepted the payment. It never changes.}
         completedAt: {type: string, format: date-time, description: When the payment became final.}
     NextAction:
       type: object
@@ -985,8 +990,8 @@ components:
         id:
           type: string
           description: >-
-            Names the fee. It is the id of the fee's leg, such as `tariff` for a fees hook, or `levy` if a flow says so. What an account
-            system or a rail charges by itself is `payer-charge`, `payee-charge` or `rail-markup`.
+            Names the fee. It is the id of the fee's leg, such as `tariff` for a fees hook, or `levy` if a flow says so. What a party's
+            institution charges is `payer-charge`, `payee-charge` or `rail-markup`. What a rail charges the tenant is no fee, but a leg.
         bearer: {type: string, enum: [PAYER, PAYEE], description: The party that pays the fee.}
         amount: {type: string, description: 'A decimal number, such as `10.50`.'}
         currency: {type: string, description: A code of ISO 4217.}
@@ -1186,7 +1191,7 @@ components:
         returned: {type: string, description: The part of committed that has come back.}
         refunded: {type: string, description: The part of committed that was refunded.}
     EventType:
-      description: What has changed. `payment.updated` is a change without a new state, such as a return or a new `nextAction`.
+      description: What has changed. `payment.updated` is a change without a new state, such as a refund, a return or a new `nextAction`.
       type: string
       enum: [payment.received, payment.reserved, payment.committed, payment.aborted, payment.in_doubt, payment.updated,
         batch.held, batch.rejected, batch.accepted, batch.completed, batch.cancel_requested]
