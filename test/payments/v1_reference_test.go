@@ -216,8 +216,8 @@ func firstID(t *testing.T, a dev.Answer) string {
 	return response.ID
 }
 
-// testNumberRow matches a row of the table of test numbers, and captures its number and its states.
-var testNumberRow = regexp.MustCompile("(?m)^\\| `(\\d+)` \\|.*\\| (.*) \\|$")
+// testNumberRow matches a row of the table of test numbers, and captures its number, its kind, its outcome and its states.
+var testNumberRow = regexp.MustCompile("(?m)^\\| `(\\d+)` \\|[^|]*\\| (\\w+) \\| (.*) \\| (.*) \\|$")
 
 func TestV1TestNumbersHaveTheirDocumentedOutcomes(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
@@ -230,24 +230,33 @@ func TestV1TestNumbersHaveTheirDocumentedOutcomes(t *testing.T) {
 		}
 		const order = `{"from":{"type":"MSISDN","id":"27710101999"},"to":{"type":"MSISDN","id":%q,"institution":"simrail"},` +
 			`"amount":"10.00","currency":"USD"}`
+		const collection = `{"from":{"type":"MSISDN","id":%q,"institution":"simrail"},"to":{"type":"MSISDN","id":"27710101999"},` +
+			`"amount":%q,"currency":"USD"}`
 		rows := testNumberRow.FindAllStringSubmatch(reference.Info.Description, -1)
-		payouts, states := map[string]public.Payment{}, map[string][]string{}
+		made, states := map[string]public.Payment{}, map[string][]string{}
 		for _, row := range rows {
-			payouts[row[1]] = call(http.MethodPost, "/v1/payments", fmt.Sprintf(order, row[1]), row[1])
+			body := fmt.Sprintf(order, row[1])
+			if row[2] == "collection" {
+				body = fmt.Sprintf(collection, row[1], "10.00")
+			}
+			made[row[1]] = call(http.MethodPost, "/v1/payments", body, row[1])
 		}
 		for range 50 {
 			time.Sleep(3 * time.Second)
-			for number, payout := range payouts {
-				payouts[number] = call(http.MethodGet, "/v1/payments/"+payout.ID, "", "")
-				states[number] = slices.Compact(append(states[number], string(payouts[number].State)))
+			for number, payment := range made {
+				made[number] = call(http.MethodGet, "/v1/payments/"+payment.ID, "", "")
+				states[number] = slices.Compact(append(states[number], string(made[number].State)))
 			}
 		}
 		for _, row := range rows {
-			if got := strings.Join(states[row[1]], ", "); got != row[2] {
-				t.Errorf("%s was %s, and the table has %s", row[1], got, row[2])
+			if got := strings.Join(states[row[1]], ", "); got != row[4] {
+				t.Errorf("%s was %s, and the table has %s", row[1], got, row[4])
+			}
+			if p := made[row[1]]; p.State == "ABORTED" && !strings.Contains(row[3], "`"+string(p.Failure.Code)+"`") {
+				t.Errorf("%s has failed with %s, and the table has: %s", row[1], p.Failure.Code, row[3])
 			}
 		}
-		if returned := payouts["254700990007"]; returned.Returned.Value != "10.00" {
+		if returned := made["254700990007"]; returned.Returned.Value != "10.00" {
 			t.Errorf("the payout has not come back: %+v", returned)
 		}
 
@@ -260,17 +269,37 @@ func TestV1TestNumbersHaveTheirDocumentedOutcomes(t *testing.T) {
 			}
 		}
 		expectBalance(`"booked":"960.00","held":"10.00"`)
-		expectOutput(t, p, "payment decide "+payouts["254700990005"].ID+" rejected --reason test", "DONE")
+		expectOutput(t, p, "payment decide "+made["254700990005"].ID+" rejected --reason test", "DONE")
 		time.Sleep(time.Minute)
 		expectBalance(`"booked":"960.00","held":"0.00"`)
 
 		// Of three collections, only the late one brings money that stays.
-		const collection = `{"from":{"type":"MSISDN","id":%q,"institution":"simrail"},"to":{"type":"MSISDN","id":"27710101999"},` +
-			`"amount":%q,"currency":"USD"}`
 		for number, amount := range map[string]string{"254700990005": "1.00", "254700990006": "2.00", "254700990007": "4.00"} {
 			call(http.MethodPost, "/v1/payments", fmt.Sprintf(collection, number, amount), "collect-"+number)
 		}
 		time.Sleep(3 * time.Minute)
 		expectBalance(`"booked":"962.00","held":"0.00"`)
+	})
+}
+
+func TestV1TestNumberWithAPasswordIsPaidWithTheRightOne(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "")
+		post := func(path, body string) (payment public.Payment) {
+			header := []string{"Content-Type: application/json", "Platform-TenantId: greenbank", "Idempotency-Key: 1", "Prefer: wait=8"}
+			p.Ask(http.MethodPost, path, body, header...).JSON(t, &payment)
+			return payment
+		}
+		payment := post("/v1/payments", `{"from":{"type":"MSISDN","id":"254700990011","institution":"simrail"},`+
+			`"to":{"type":"ACCOUNT_ID","id":"green-shop"},"amount":"8.00","currency":"USD"}`)
+		for _, otp := range []string{"000000", "123456"} {
+			if payment.NextAction == nil || payment.NextAction.Type != public.ActionOTP {
+				t.Fatalf("before the password %s, the collection is %+v", otp, payment)
+			}
+			payment = post("/v1/payments/"+payment.ID+"/confirm", `{"otp":"`+otp+`"}`)
+		}
+		if payment.State != "COMMITTED" {
+			t.Errorf("the collection is %+v", payment)
+		}
 	})
 }

@@ -40,6 +40,12 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 		n.onClose(transport.CloseIdleConnections)
 		o.ProviderClient = &http.Client{Transport: transport}
 	}
+	if n.dev && n.options.Dev.KeyOutput != nil {
+		var err error
+		if o.SandboxKeys, err = prepareSandboxKey(n); err != nil {
+			return nil, fmt.Errorf("--keys: %w", err)
+		}
+	}
 	return access.Open(&n.Config, o)
 }
 

@@ -29,7 +29,7 @@ func startEvents(
 		Engine: h.Client, Store: store, Feed: events, Tenants: routes.Tenants, Network: network, Key: key.Seed(), Now: time.Now, Log: h.log,
 		Jobs: h.telemetry.Jobs,
 		Accounts: func(owner, tenant string) []string {
-			return guard.AccountsOf(h.listeners.access.Guard, owner, tenant, time.Now())
+			return guard.AccountsOf(h.listeners.access.Keys, owner, tenant, time.Now())
 		},
 	})
 	for _, route := range append(events.Routes(), webhooks.Routes()...) {

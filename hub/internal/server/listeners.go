@@ -172,9 +172,7 @@ func (l *listeners) serveRoutes() {
 	}
 	l.routes.HandleFunc("/", unknown)
 	handler := httpguard.RateLimit(l.node.Gateway.Security.RateLimit, time.Now, l.node.telemetry.Instrument(l.routes))
-	if l.access.Guard != nil {
-		handler = l.access.Guard.HTTP(handler)
-	}
+	handler = l.access.HTTP(handler)
 	// Payment Hub EE's callers end some of its paths in a slash.
 	l.serve(listenHTTP, httpguard.TrimSlash(handler, "/channel/", "/batch", "/accounts/", "/api/v1/"))
 }

@@ -47,6 +47,8 @@ type Dev struct {
 	Demo Demo
 	// Publish serves the HTTP port of a demo on all interfaces.
 	Publish bool
+	// KeyOutput is nil without --keys. Otherwise the payment API requires a key, and one is printed there.
+	KeyOutput io.Writer
 }
 
 // node is what every part needs.

@@ -31,6 +31,17 @@ func (g *Guard) HTTP(next http.Handler) http.Handler {
 	return route(g, auth.HTTPRules, g.sessions, nameOf, mux)
 }
 
+// PaymentAPI guards only the routes of payment clients, for a sandbox whose other routes need no credential.
+func (g *Guard) PaymentAPI(next http.Handler) http.Handler {
+	rules := map[string]auth.Rule{"/": {}}
+	for pattern, rule := range auth.HTTPRules {
+		if rule.Action == auth.Pay && !rule.ForStaff {
+			rules[pattern] = rule
+		}
+	}
+	return route(g, rules, nil, nameOf, next)
+}
+
 // Management guards the management listener. It accepts no session, because browsers send cookies to every port of a host.
 func (g *Guard) Management(next http.Handler) http.Handler {
 	return route(g, auth.ManagementRules, nil, managementNameOf, next)

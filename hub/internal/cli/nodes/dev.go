@@ -15,7 +15,7 @@ import (
 // DevCommand builds `payhub dev`.
 func DevCommand(a *kit.App) *cobra.Command {
 	var file, data, flowsDir, addressesFile string
-	var temporary, asDemo, publish bool
+	var temporary, asDemo, publish, needsKeys bool
 	scheme := develop.SimMojaloop{Command: "dev", Prefix: "mojaloop-"}
 	c := &cobra.Command{
 		Use: "dev", Short: "run everything in one process on loopback, with two tenants and their ledgers", Args: kit.NoArguments,
@@ -23,6 +23,7 @@ func DevCommand(a *kit.App) *cobra.Command {
 			"their simulated faults under /sim, and the operations store. Mojaloop tenants without a mojaloop.hub join " +
 			"a simulated scheme: the flags --mojaloop-* are those of payhub sim mojaloop, and its state is under /sim/mojaloop.",
 		Example: "  payhub dev                 # keeps its data in ./payhub-data\n  payhub dev --temporary     # a folder that is deleted at the end\n" +
+			"  payhub dev --keys          # a sandbox for a payment client: prints the key that its requests need\n" +
 			"  payhub dev --demo          # with payments and work to try in the console; keeps its data in ./payhub-demo\n" +
 			"  payhub dev --temporary --hub.tenants '[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop}]'",
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -32,6 +33,12 @@ func DevCommand(a *kit.App) *cobra.Command {
 			dev := &server.Dev{FlowsDir: flowsDir, Scheme: scheme.Hub, SchemeListen: scheme.Listen, Publish: publish}
 			if publish && !asDemo {
 				return kit.Usage("dev", "--publish needs --demo", "only the demo is sure to reach no real account")
+			}
+			if needsKeys && asDemo {
+				return kit.Usage("dev", "--keys and --demo exclude each other", "leave one out")
+			}
+			if needsKeys {
+				dev.KeyOutput = a.Out
 			}
 			if temporary {
 				if data != "" || c.Flags().Changed("engine.data") {
@@ -61,6 +68,7 @@ func DevCommand(a *kit.App) *cobra.Command {
 	c.Flags().StringVar(&flowsDir, "flows", "", "folder of models to deploy at start and on every save")
 	c.Flags().BoolVar(&temporary, "temporary", false, "keep the data in a folder that is deleted at the end")
 	c.Flags().BoolVar(&asDemo, "demo", false, "fill greenbank with payments and open work; accepts only a data folder and listen addresses")
+	c.Flags().BoolVar(&needsKeys, "keys", false, "require an API key for the payment API, and print one")
 	c.Flags().BoolVar(&publish, "publish", false, "with --demo in a container: serve the HTTP port on all interfaces, without a login")
 	c.Flags().StringVar(&addressesFile, "addresses-file", "", "file to write the bound addresses to, once everything is ready")
 	scheme.AddFlags(c.Flags(), "127.0.0.1:0")

@@ -34,13 +34,17 @@ type Options struct {
 	Certificates *certificate.Source
 	// ProviderClient calls the identity provider in the mode oidc.
 	ProviderClient *http.Client
+	// SandboxKeys is a key file that guards only the payment API, in the mode none. It may be empty.
+	SandboxKeys string
 }
 
 // Control is the access control of one node.
 type Control struct {
 	Options
 	// Guard is nil in the mode none.
-	Guard  *guard.Guard
+	Guard *guard.Guard
+	// Keys is the guard that accepts API keys: Guard, or that of a sandbox. It is nil if the node accepts none.
+	Keys   *guard.Guard
 	config *config.Config
 
 	mu sync.Mutex
@@ -52,7 +56,10 @@ type Control struct {
 func Open(c *config.Config, o Options) (_ *Control, err error) {
 	a, s := &Control{Options: o, config: c, live: *c}, c.Gateway.Security
 	if s.Mode == "none" {
-		return a, nil
+		if o.SandboxKeys != "" {
+			a.Keys, err = guard.New(guard.Config{Policy: &auth.Policy{Strict: true}, KeyFile: o.SandboxKeys, Log: o.Log})
+		}
+		return a, err
 	}
 	g := guard.Config{KeyFile: s.APIKeys, CRLFile: s.CRL, RPCRate: s.GRPCRateLimit, Log: o.Log}
 	if !hidesHubRole(s) && o.Certificates != nil {
@@ -70,6 +77,9 @@ func Open(c *config.Config, o Options) (_ *Control, err error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("gateway.security.%w", err)
+	}
+	if s.Mode == "oidc" || s.APIKeys != "" {
+		a.Keys = a.Guard
 	}
 	for _, gap := range g.Policy.Gaps() {
 		o.Log.Warn(gap)
@@ -119,6 +129,17 @@ func (a *Control) Findings() (findings []backoffice.Finding) {
 			backoffice.Finding{Level: backoffice.Wait, What: gap + ".", Cure: "Configure roles: see docs/guides/operate/access-control.md."})
 	}
 	return findings
+}
+
+// HTTP protects the HTTP listener.
+func (a *Control) HTTP(next http.Handler) http.Handler {
+	switch {
+	case a.Guard != nil:
+		return a.Guard.HTTP(next)
+	case a.Keys != nil:
+		return a.Keys.PaymentAPI(next)
+	}
+	return next
 }
 
 // Management protects the management listener. Without a guard it only logs changes.

@@ -24,19 +24,27 @@ const (
 	silent   = "990005" // no request gets a response, so the payment is in doubt until an operator acts
 	late     = "990006" // the operation is done, but no request gets a response for lateTime
 	returned = "990007" // the operation is pending until its first query, which reports it as done and returned
+
+	// These concern only collections.
+	declined   = "990008" // the payer declines the prompt by the first query
+	unanswered = "990009" // the prompt expires after promptTime
+	empty      = "990010" // the wallet lacks the money
+	needsOTP   = "990011" // the payer must give its password within promptTime
 )
 
 const (
 	queueTime = time.Minute
 	// lateTime exceeds the default deadline of an operation, so that its payment is in doubt first.
-	lateTime = time.Minute
+	lateTime   = time.Minute
+	promptTime = time.Minute
 )
 
 var noResponse = rail.Result{State: rail.Unknown, Scope: rail.ScopeOperation, Reason: "the simulated rail does not respond"}
 
 // Rail is the simulated rail.
 type Rail struct {
-	cancelled sync.Map // by reference; a restart forgets them
+	// These are by reference. A restart forgets them.
+	cancelled, authorized sync.Map
 }
 
 // Capabilities implements rail.Rail.
@@ -53,9 +61,15 @@ func (*Rail) FindParty(_ context.Context, party contract.Party) (string, rail.Re
 }
 
 // Send implements rail.Rail.
-func (*Rail) Send(_ context.Context, op rail.Operation) rail.Result {
+func (r *Rail) Send(_ context.Context, op rail.Operation) rail.Result {
 	receipt := receiptOf(op)
 	switch {
+	case collectsFrom(op, empty):
+		return rail.Result{State: rail.Rejected, Code: contract.CodeInsufficientFunds, Reason: "the wallet at the simulated rail is empty"}
+	case collectsFrom(op, declined):
+		return rail.Result{State: rail.Pending, ProviderReference: receipt}
+	case r.awaitsPayer(op):
+		return prompt(op)
 	case isSilent(op):
 		return noResponse
 	case strings.HasSuffix(op.Party.ID, rejected):
@@ -78,6 +92,10 @@ func (r *Rail) Query(_ context.Context, op rail.Operation) rail.Result {
 		return rail.Result{State: rail.Done, ProviderReference: receiptOf(op)}
 	case op.ProviderReference == "":
 		return rail.Result{State: rail.None}
+	case collectsFrom(op, declined):
+		return rail.Result{State: rail.Rejected, Code: contract.CodePayerRejected, Reason: "the payer has declined the prompt"}
+	case r.awaitsPayer(op):
+		return prompt(op)
 	case cancelled:
 		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the simulated rail has cancelled the payout"}
 	case isQueued(op):

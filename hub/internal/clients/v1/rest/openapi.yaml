@@ -12,22 +12,29 @@ info:
 
     The examples work against `payhub dev`, which needs no credential. Its tenant greenbank has the customer `27710101999` with
     1,000 USD, and the account `green-shop`. Its tenant bluebank has the customer `27713803912`.
+    `payhub dev --keys` prints a key for greenbank's two accounts, and requires `Authorization: Bearer KEY`, as a real hub does.
 
     ## Test numbers
 
     In `payhub dev`, greenbank has the simulated rail `simrail`. The last digits of the party's number there select the outcome of a
     payout or a collection.
 
-    | Number | Ending | Outcome | Lasting states of a payout |
-    |---|---|---|---|
-    | `254708374149` | any other | It is paid at once. | COMMITTED |
-    | `254700000001` | 0001 | The party is not found. | ABORTED |
-    | `254700000002` | 0002 | The rail rejects it with `LIMIT_EXCEEDED`. | ABORTED |
-    | `254700000003` | 0003 | It is pending for 5 seconds. | RESERVED, COMMITTED |
-    | `254700990004` | 990004 | It is pending for a minute, in which a payout can be cancelled. | RESERVED, COMMITTED |
-    | `254700990005` | 990005 | Unknown: the rail never responds, so an operator must decide. | RESERVED, IN_DOUBT |
-    | `254700990006` | 990006 | Late: the rail responds only after a minute, and has paid. | RESERVED, IN_DOUBT, COMMITTED |
-    | `254700990007` | 990007 | Returned: after 5 seconds it is paid, and a `return` brings it all back. | RESERVED, COMMITTED |
+    | Number | Ending | Kind | Outcome | Lasting states |
+    |---|---|---|---|---|
+    | `254708374149` | any other | both | It is paid at once. | COMMITTED |
+    | `254700000001` | 0001 | both | The party is not found: `PARTY_NOT_FOUND`. | ABORTED |
+    | `254700000002` | 0002 | both | The rail rejects it: `LIMIT_EXCEEDED`. | ABORTED |
+    | `254700000003` | 0003 | both | It is pending for 5 seconds. | RESERVED, COMMITTED |
+    | `254700990004` | 990004 | both | Slow: it is pending for a minute, in which a payout can be cancelled. | RESERVED, COMMITTED |
+    | `254700990005` | 990005 | both | In doubt: the rail never responds, so an operator must decide. | RESERVED, IN_DOUBT |
+    | `254700990006` | 990006 | both | Late: the rail responds only after a minute, and has paid. | RESERVED, IN_DOUBT, COMMITTED |
+    | `254700990007` | 990007 | both | Returned: after 5 seconds it is paid, and a `return` brings it all back. | RESERVED, COMMITTED |
+    | `254700990008` | 990008 | collection | The payer declines the prompt after 5 seconds: `PAYER_REJECTED`. | RECEIVED, ABORTED |
+    | `254700990009` | 990009 | collection | The prompt gets no response for a minute: `TIMEOUT`. | RECEIVED, ABORTED |
+    | `254700990010` | 990010 | collection | The wallet is empty: `INSUFFICIENT_FUNDS`. | ABORTED |
+    | `254700990011` | 990011 | collection | It needs the one-time password 123456 within a minute, or gets `TIMEOUT`. | RECEIVED, ABORTED |
+
+    The states in a row for both kinds are those of a payout. A collection is RECEIVED where a payout is RESERVED.
 servers:
   - url: /
 security:
