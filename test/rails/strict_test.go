@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -109,6 +110,39 @@ func TestOtherDecisionsKeepTheRulesOfFEEL(t *testing.T) {
 		out := h.run("decision", "evaluate", "other", "--vars", `{"payment":{"amount":{"amount":"9"}}}`, "--address", h.Addresses.GRPC)
 		if !strings.Contains(out, "miss") {
 			t.Errorf("the decision gives %s", out)
+		}
+	})
+}
+
+func TestAStrictTenantsHookCannotReadAnUnknownField(t *testing.T) {
+	hook := func(id, field string) string {
+		return writeModel(t, id+".bpmn", `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" targetNamespace="t"
+xmlns:z="http://camunda.org/schema/zeebe/1.0"><process id="`+id+`" isExecutable="true"><startEvent id="s"><extensionElements><z:ioMapping>
+<z:output source='=payment.`+field+` != "blue-1"' target="allowed"/>
+</z:ioMapping></extensionElements></startEvent></process></definitions>`)
+	}
+	const tenants = "hub: {tenants: [{id: greenbank, checks: {strict: true}, hooks: {payer: {screening: {process: %s}}}}, bluebank]}"
+	const cause = "payment.payeeAcount is always null"
+	hubtest.Test(t, func(t *testing.T) {
+		file := writeModel(t, "payhub.yaml", fmt.Sprintf(tenants, "bound"))
+		h := startDev(t, "--config", file)
+		if code, _, errs := tryDeploy(h, hook("bound", "payeeAcount")); code == 0 || !strings.Contains(errs, "checks.strict") {
+			t.Errorf("the deployment of a bound hook ended with %d: %s", code, errs)
+		}
+		deploy(h, hook("bound", "payeeAccount"))
+		if code, _, errs := tryDeploy(h, hook("unbound", "payeeAcount")); code != 0 || !strings.Contains(errs, cause) {
+			t.Errorf("the deployment of an unbound hook ended with %d: %s", code, errs)
+		}
+		testkit.Eventually(t, "the store lists the hook", func() bool {
+			code, _, _ := h.Command("flow", "versions", "unbound")
+			return code == 0
+		})
+		if err := os.WriteFile(file, fmt.Appendf(nil, tenants, "unbound"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, "the binding is rejected", func() bool { return strings.Contains(h.Log(), cause) })
+		if got := outcome(h, h.Begin(h.nextID(), dev.TransferBody("10", "USD"))); got != "ABORTED SCREENING_REJECTED" {
+			t.Errorf("the blocked payee's payment is %s", got)
 		}
 	})
 }

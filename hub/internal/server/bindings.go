@@ -66,7 +66,7 @@ func (b *bindings) logFlows() {
 
 func (b *bindings) reload() {
 	n := b.node
-	changed, err := rebind(n, b.tenants)
+	changed, err := rebind(n, b.tenants, b.store)
 	if err != nil {
 		text := "the tenants' bindings were not reloaded, and the previous ones stay in use: " + err.Error()
 		b.reloadFailure.Store(&text)
@@ -99,7 +99,8 @@ func (b *bindings) audit(t tenant.Tenant, when string) {
 	b.access.Guard.Trail.RecordChange("", "bindings of "+t.ID+" "+when, guard.Effect{Changes: append(bound, "flow="+t.Flow)})
 }
 
-func rebind(n *node, tenants *tenant.Directory) (changed []string, err error) {
+// rebind reads the bindings again. Given an operations store, it first checks the processes of new hooks.
+func rebind(n *node, tenants *tenant.Directory, store *ops.Store) (changed []string, err error) {
 	loaded, err := n.options.Reload()
 	if err != nil {
 		return nil, err
@@ -113,6 +114,11 @@ func rebind(n *node, tenants *tenant.Directory) (changed []string, err error) {
 		if slices.ContainsFunc(n.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID && usesPheeFlows(old) != usesPheeFlows(t) }) {
 			return nil, fmt.Errorf("tenant %q: a change between the built-in flows and those of Payment Hub EE needs a restart", t.ID)
 		}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), hookCheckTimeout)
+	defer cancel()
+	if err := checkNewHooks(ctx, store, tenants, next); err != nil {
+		return nil, err
 	}
 	if changed, err = tenants.Rebind(next); err == nil {
 		n.rebound.Store(loaded)

@@ -22,25 +22,29 @@ func currentTenants(n *node) (*tenant.Directory, error) {
 	}
 	tenants, err := tenantsOf(n, n.Hub.Tenants)
 	if err == nil && n.options.ConfigFile != "" {
-		_, err = rebind(n, tenants)
+		_, err = rebind(n, tenants, nil)
 	}
 	return tenants, err
 }
 
-// checkDecisions rejects the deployment of a decision that would fail as the hook or route which a tenant binds it to.
-func checkDecisions(n *node) func(name string, content []byte) error {
+// checkBoundModels rejects the deployment of a decision or a process that would fail as the hook or route which a tenant binds it to.
+func checkBoundModels(n *node) func(name string, content []byte) error {
 	return func(name string, content []byte) error {
-		if len(n.Hub.Tenants) == 0 || !strings.EqualFold(path.Ext(name), ".dmn") {
+		if len(n.Hub.Tenants) == 0 {
 			return nil
+		}
+		check := checkHookProcesses
+		if strings.EqualFold(path.Ext(name), ".dmn") {
+			check = decisionlint.CheckDeployment
 		}
 		tenants, err := currentTenants(n.generations.node())
 		if err != nil {
-			n.log.Warn("a decision is deployed unchecked, because the tenants' bindings cannot be read", "resource", name, "error", err)
+			n.log.Warn("a model is deployed unchecked, because the tenants' bindings cannot be read", "resource", name, "error", err)
 			return nil
 		}
-		err = decisionlint.CheckDeployment(tenants, name, content)
+		err = check(tenants, name, content)
 		if err != nil && isStartupFlow(n, content) { // A rejection would stop the node, and with it the payments of every tenant.
-			n.log.Error("a faulty decision is deployed, and the payments that reach its fault will fail", "cause", err)
+			n.log.Error("a faulty model is deployed, and the payments that reach its fault may fail or go unscreened", "cause", err)
 			return nil
 		}
 		return err

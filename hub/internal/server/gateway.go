@@ -60,7 +60,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
 	workers, stores := &workerBarrier{}, newStoreComparison(p)
 	server, err := gateway.New(gateway.Config{
-		Router: router, Version: gatewayVersion, Options: options, CheckResource: checkDecisions(n), CheckWorker: workers.check,
+		Router: router, Version: gatewayVersion, Options: options, CheckResource: checkBoundModels(n), CheckWorker: workers.check,
 		BeforeRestoreLookup: stores.await,
 	})
 	if err != nil {

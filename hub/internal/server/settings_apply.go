@@ -99,7 +99,7 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 	if err != nil {
 		return err
 	}
-	wrong := []error{checkStranding(ctx, f.store, current.Host, next, allowMove)}
+	wrong := []error{checkStranding(ctx, f.store, current.Host, next, allowMove), checkNewHooks(ctx, f.store, current.tenants.Load(), tenants)}
 	for _, written := range current.Hub.Tenants {
 		before, _ := current.tenants.Load().Get(written.ID)
 		after, stays := tenants.Get(written.ID)

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
+	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 )
 
@@ -74,10 +75,11 @@ func lintMoneyTasks(files []File) {
 	for _, f := range files {
 		all = append(all, f.models...)
 	}
-	found := moneytask.Lint(all)
+	found, find := moneytask.Lint(all), moneytask.FinderOf(all)
 	for i := range files {
 		for _, p := range files[i].models {
 			files[i].Warnings = append(files[i].Warnings, slices.Concat(found[p], loopWarnings(p, all))...)
+			files[i].Warnings = append(files[i].Warnings, fieldlint.Warnings(p, moneytask.In(p, find))...)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 			}
 		}
 	}
-	find := finderOf(processes)
+	find := FinderOf(processes)
 	found := map[*bpmn.Process][]string{}
 	for _, p := range processes {
 		var w warnings
@@ -46,8 +46,8 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 	return found
 }
 
-// finderOf finds some processes, and otherwise the built-in ones.
-func finderOf(processes []*bpmn.Process) Finder {
+// FinderOf finds some processes, and otherwise the built-in ones.
+func FinderOf(processes []*bpmn.Process) Finder {
 	known := map[string]*bpmn.Process{}
 	for _, p := range processes {
 		known[p.ID] = p

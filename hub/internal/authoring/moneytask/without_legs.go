@@ -49,7 +49,7 @@ func WithoutLegs(files []sdk.Resource) [][]string {
 
 // partsOfFlowsWithLegs returns the root elements of the processes with money tasks, and of those that they call.
 func partsOfFlowsWithLegs(processes []*bpmn.Process) map[*bpmn.Element]bool {
-	find, parts := finderOf(processes), map[*bpmn.Element]bool{}
+	find, parts := FinderOf(processes), map[*bpmn.Element]bool{}
 	for _, p := range processes {
 		m := newModel(p, find)
 		if !slices.ContainsFunc(m.elements, isMoneyTask) {

@@ -38,6 +38,9 @@ type run struct {
 	// changedSteps are the job types of money tasks that may have a job for a worker.
 	changedSteps map[string]bool
 	notes        []string // shown if the case fails
+	warned       []string
+	nulls        []nullCause
+	evaluated    []evaluatedNull // in the current batch
 
 	mu   sync.Mutex     // a handler may call its mocks in parallel
 	used map[string]int // responses of each mock
@@ -59,7 +62,7 @@ func (r *run) observe(batch *record.Batch) {
 			if v.Type == contract.JobPaymentStart && event.Intent == record.JobErrorThrown {
 				r.notes = append(r.notes, "note: "+v.ElementID+" was rejected: "+v.ErrorMessage)
 			}
-			opened := event.Intent == record.JobCreated || r.hub.serves(v.Type) && isAvailableAgain(event.Intent, v)
+			opened := event.Intent == record.JobCreated || isAvailableAgain(event.Intent, v)
 			r.track(&work{key: event.Key, jobType: v.Type, element: v.ElementID, process: v.BpmnProcessID}, opened)
 		case *record.UserTask:
 			r.track(&work{key: event.Key, element: v.ElementID}, event.Intent == record.UserTaskCreated)
@@ -76,6 +79,7 @@ func (r *run) observe(batch *record.Batch) {
 			r.suite.cover(event.Intent, v)
 		}
 	}
+	r.locateNulls()
 }
 
 func isAvailableAgain(intent record.Intent, job *record.Job) bool {

@@ -321,13 +321,12 @@ func (d *Driver) completeJobs() (completed int) {
 			with, _ = d.mock(job.Type)
 		}
 		if with.Response != nil {
-			var headers map[string]string
-			d.must(json.Unmarshal([]byte(job.CustomHeaders), &headers))
-			with.Complete, err = mapResult(headers, with.Response, time.Now().UnixMilli())
+			respond := func(context.Context, sdk.Job[struct{}]) sdk.Outcome[object] { return sdk.Done(with.Response) }
+			d.must(d.hub.Client.NewWorker([]sdk.Handler{sdk.Handle(job.Type, respond)}).Perform(d.t.Context(), job))
+		} else {
+			_, err = gateway.CompleteJob(d.t.Context(), &gatewaypb.CompleteJobRequest{JobKey: job.Key, Variables: d.variables(with)})
 			d.must(err)
 		}
-		_, err = gateway.CompleteJob(d.t.Context(), &gatewaypb.CompleteJobRequest{JobKey: job.Key, Variables: d.variables(with)})
-		d.must(err)
 		completed++
 	}
 	return completed

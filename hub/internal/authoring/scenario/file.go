@@ -40,6 +40,8 @@ type setup struct {
 	Payment   paymentSpec           `yaml:"payment"`
 	Variables object                `yaml:"variables"`
 	Mocks     map[string]responses  `yaml:"mocks"`
+	// AllowNulls, if set, has the only elements whose expressions may meet a null.
+	AllowNulls *[]string `yaml:"allowNulls"`
 }
 
 type testCase struct {
@@ -239,7 +241,7 @@ func (c *testCase) inherit(from setup) {
 	s, p := &c.Setup, &c.Setup.Payment
 	c.ownMocks = sortedKeys(s.Mocks)
 	s.Flow, s.Variables, s.Mocks = cmp.Or(s.Flow, from.Flow), merged(from.Variables, s.Variables), merged(from.Mocks, s.Mocks)
-	s.Settings = cmp.Or(s.Settings, from.Settings)
+	s.Settings, s.AllowNulls = cmp.Or(s.Settings, from.Settings), cmp.Or(s.AllowNulls, from.AllowNulls)
 	usual := paymentSpec{Payer: defaultPayer, Payee: defaultPayee}
 	if s.Settings == "" {
 		usual.Tenant, usual.PayeeTenant = payerTenant, payeeTenant

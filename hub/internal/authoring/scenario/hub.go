@@ -55,6 +55,11 @@ func (r *run) openHub() (err error) {
 	} else if hub, err = r.suite.wire(r.settings, r.mocks()); err != nil {
 		return fmt.Errorf("a hub would not start with these settings: %w", err)
 	}
+	if hub.Orders != nil {
+		if err := r.suite.checkHooks(hub.Orders.Tenants); err != nil {
+			return err
+		}
+	}
 	r.hub.orders, r.hub.handlers = hub.Orders, map[string]sdk.Handler{}
 	r.hub.worker = r.client.NewWorker(hub.Handlers, sdk.Logger(slog.New(slog.DiscardHandler)))
 	for _, h := range hub.Handlers {
@@ -85,11 +90,15 @@ func (h *runningHub) fail(err error) {
 
 // perform gives an activated job to its handler.
 func (h *runningHub) perform(ctx context.Context, key int64, job *record.Job) error {
-	h.fail(h.worker.Perform(ctx, &gatewaypb.ActivatedJob{
+	h.fail(h.worker.Perform(ctx, activated(key, job)))
+	return h.err
+}
+
+func activated(key int64, job *record.Job) *gatewaypb.ActivatedJob {
+	return &gatewaypb.ActivatedJob{
 		Key: key, Type: job.Type, Retries: job.Retries, Deadline: job.Deadline, TenantId: record.DefaultTenant,
 		ProcessInstanceKey: job.ProcessInstanceKey, BpmnProcessId: job.BpmnProcessID, ProcessDefinitionKey: job.ProcessDefinitionKey,
 		ProcessDefinitionVersion: job.ProcessDefinitionVersion, ElementId: job.ElementID, ElementInstanceKey: job.ElementInstanceKey,
 		CustomHeaders: string(job.CustomHeaders.AppendJSON(nil)), Variables: string(job.Variables.AppendJSON(nil)),
-	}))
-	return h.err
+	}
 }

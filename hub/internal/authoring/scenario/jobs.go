@@ -53,6 +53,12 @@ func (r *run) offer(ctx context.Context, w *work) error {
 	if w.jobType == contract.JobPaymentStart && r.settings == nil {
 		return r.assumeStart(ctx, w)
 	}
+	switch forbidden, err := r.isForbidden(w); {
+	case err != nil:
+		return err
+	case forbidden:
+		return r.performAsConnector(ctx, w, nil)
+	}
 	for _, name := range []string{w.element, w.jobType} {
 		if mock, ok := r.mocked(name, r.hasWorker(w)); ok {
 			return r.respond(ctx, w, mock)
@@ -92,6 +98,8 @@ func (r *run) lease(jobType string, most int) (*record.JobBatch, error) {
 	variables := []string{contract.VarRequest, record.OriginVariable}
 	if handler, served := r.hub.handlers[jobType]; served {
 		variables = handler.Variables()
+	} else if isREST(jobType) {
+		variables = nil // all
 	}
 	response, err := r.engine.send(-1, record.JobBatchActivate, &record.JobBatch{
 		Type: jobType, Worker: "scenario", Timeout: lease.Milliseconds(), MaxJobsToActivate: int32(most),
@@ -135,11 +143,7 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 		r.notes = append(r.notes, "note: complete bypasses the result mapping of "+w.element+"; write response to apply it")
 	}
 	if with.Response != nil {
-		variables, err := mapResult(w.headers, with.Response, r.engine.now)
-		with.Complete = variables
-		if err != nil {
-			with.Fail = err.Error()
-		}
+		return r.performAsConnector(ctx, w, with.Response)
 	}
 	intent, job, err := record.JobComplete, &record.Job{TenantID: record.DefaultTenant}, error(nil)
 	switch {

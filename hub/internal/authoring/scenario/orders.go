@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -58,7 +59,7 @@ func (r *run) start(ctx context.Context) error {
 		return r.checkFlow(ctx)
 	}
 	once := sdk.Once{
-		OnceKey: sdk.OnceKey{API: journal.APITransfer, Key: transactionID}, BodyHash: []byte{1},
+		OnceKey: sdk.OnceKey{Tenant: record.DefaultTenant, API: journal.APITransfer, Key: transactionID}, BodyHash: []byte{1},
 		ProcessID: r.flow(), Variables: r.Setup.Variables,
 	}
 	if isPayment {

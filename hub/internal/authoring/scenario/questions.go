@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/ast"
+
 	"github.com/payhub/payhub/hub/internal/orders/asks"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -13,6 +16,19 @@ import (
 // confirmation is a caller's response to a flow's question.
 type confirmation struct {
 	OTP string `yaml:"otp"`
+}
+
+// UnmarshalYAML implements yaml.NodeUnmarshaler. It also accepts true, as the payment API does.
+func (c *confirmation) UnmarshalYAML(node ast.Node) error {
+	value, isBool := node.(*ast.BoolNode)
+	switch {
+	case !isBool:
+		type plain confirmation
+		return yaml.NodeToValue(node, (*plain)(c), yaml.Strict())
+	case !value.Value:
+		return errors.New("confirm cannot be false: to leave a question open, advance to its timer")
+	}
+	return nil
 }
 
 // question is an open one, with its payment.

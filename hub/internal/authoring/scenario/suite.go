@@ -27,10 +27,12 @@ type Report struct {
 
 // Result is that of one case. It has passed if it has no problems.
 type Result struct {
-	File     string        `json:"file"`
-	Name     string        `json:"name"`
-	Problems []string      `json:"problems,omitempty"`
-	Warnings []string      `json:"warnings,omitempty"`
+	File     string   `json:"file"`
+	Name     string   `json:"name"`
+	Problems []string `json:"problems,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
+	// Nulls are the causes of the nulls in the author's expressions.
+	Nulls    []string      `json:"nulls,omitempty"`
 	Duration time.Duration `json:"nanoseconds"`
 	// Outcome is nil unless the case has settings, and has passed.
 	Outcome *Outcome `json:"outcome,omitempty"`
@@ -67,7 +69,10 @@ func (r *Report) Failed() (n int) {
 type suite struct {
 	wire      Wiring
 	processes map[string]*bpmn.Process
-	taken     map[*bpmn.SequenceFlow]bool
+	// own are the ids of the author's processes, and formulas is the index of [formulasOf].
+	own      []string
+	formulas map[string]map[string][]string
+	taken    map[*bpmn.SequenceFlow]bool
 	// startTimers are those that the deployment has scheduled, by the id of their process.
 	startTimers map[string][]*state.Timer
 	// ledgerClock is that of the current case.
@@ -84,6 +89,7 @@ func Run(ctx context.Context, wire Wiring, models []sdk.Resource, covered []stri
 	if err != nil {
 		return nil, fmt.Errorf("the models cannot be deployed: %w", err)
 	}
+	s.own, s.formulas = covered, formulasOf(s.processes)
 	dir, err := os.MkdirTemp("", "payhub-flow-test-")
 	if err != nil {
 		return nil, err
@@ -121,10 +127,12 @@ func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []re
 	r.places = &places{run: r, decided: map[string]rail.Result{}}
 	r.places.paymentOf = r.places.inProgress
 	var limits core.Limits
-	if c.settings != nil { // A case has no operations store, in which a hub finds the payments that have left the engine.
+	// A case has no operations store, in which a hub finds the instances that have left the engine.
+	if c.settings != nil || c.Setup.Payment.Amount == "" {
 		limits.IdempotencyRetention = lease.Milliseconds()
 	}
 	r.engine = newEngine(s.withTimersOf(r.flow(), deployed), limits, r.observe)
+	r.engine.core.ObserveWarnings(r.observeWarning)
 	s.ledgerClock = stoppedClock
 	if c.settings != nil { // A hub takes a receipt that is much older than its payment for that of another one.
 		s.ledgerClock = r.engine.clock
@@ -137,10 +145,13 @@ func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []re
 	}
 	defer disconnect()
 	result.Problems = r.play(ctx)
+	allowed, forbidden := r.reportNulls()
+	result.Nulls, result.Problems = allowed, append(result.Problems, forbidden...)
+	r.warnOfIgnoredSettings()
 	if c.settings != nil && len(result.Problems) == 0 {
 		result.Outcome = r.outcome(ctx)
 	}
-	result.Warnings, result.Duration = r.warnings(), time.Since(began)
+	result.Warnings, result.Duration = append(r.warnings(), r.warned...), time.Since(began)
 	return result
 }
 

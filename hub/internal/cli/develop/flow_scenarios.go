@@ -55,6 +55,9 @@ func printScenarios(w io.Writer, report *scenario.Report, missed bool) {
 		for _, problem := range c.Problems {
 			fmt.Fprintln(w, "        "+problem)
 		}
+		for _, cause := range c.Nulls {
+			fmt.Fprintln(w, "        "+cause)
+		}
 		for _, warning := range c.Warnings {
 			fmt.Fprintln(w, "        warning: "+warning)
 		}

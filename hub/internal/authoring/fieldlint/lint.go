@@ -1,0 +1,155 @@
+// Package fieldlint finds the expressions of a process that are always null, or that compare a field with a value which it never has.
+// FEEL does not fail on those, so a condition that should stop a payment would silently be false.
+package fieldlint
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// Warnings lists the findings in a process whose bindings are not known. isFlow is true if it has money tasks.
+func Warnings(p *bpmn.Process, isFlow bool) []string {
+	start := likelyScope(p, isFlow)
+	return slices.Concat(findings(p, start), forgottenEqualsSigns(p, start), unimplementedInputs(p))
+}
+
+// likelyScope is that of a hook for a process that reads payment and does not set it. It may as well have a caller that passes further
+// variables, unless it returns a screening's verdict.
+func likelyScope(p *bpmn.Process, isFlow bool) scope {
+	own := assignmentsOf(p).names
+	readsPayment := slices.ContainsFunc(p.Formulas(), func(f bpmn.Formula) bool { return slices.Contains(f.Expr.Variables(), "payment") })
+	switch {
+	case isFlow:
+		return scope{known: ofFlow()}
+	case slices.Contains(own, "allowed") && readsPayment:
+		return hookScope(contract.HookScreening)
+	case !readsPayment:
+		return scope{known: variables{}}
+	}
+	fees, notification := scope{known: ofHook(contract.HookFees)}, scope{known: ofHook(contract.HookNotification)}
+	if len(findings(p, notification)) < len(findings(p, fees)) {
+		return notification
+	}
+	return fees
+}
+
+// CheckHook returns an error if a tenant with checks.strict binds the process as a hook, and it has a finding as that hook.
+func CheckHook(t tenant.Tenant, p *bpmn.Process) error {
+	for _, call := range slices.Concat(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)) {
+		if !t.Checks.Strict || call.Process != p.ID {
+			continue
+		}
+		if found := findings(p, hookScope(call.Hook)); len(found) > 0 {
+			return fmt.Errorf("tenant %q has checks.strict, and its %s hook is faulty: %s", t.ID, call.Hook, strings.Join(found, "; "))
+		}
+	}
+	return nil
+}
+
+func hookScope(hook string) scope {
+	return scope{known: ofHook(hook), closed: "a hook does not get that variable, and this process does not set it"}
+}
+
+func located(p *bpmn.Process, id string, problems ...string) (found []string) {
+	for _, problem := range problems {
+		found = append(found, fmt.Sprintf("process %s: element %s: %s", p.ID, id, problem))
+	}
+	return found
+}
+
+// findings checks every expression of a process that starts in a scope.
+func findings(p *bpmn.Process, start scope) (found []string) {
+	own := assignmentsOf(p)
+	for _, f := range p.Formulas() {
+		found = append(found, located(p, f.Element, start.at(p, f.Element, own).problems(f.Expr.Reads())...)...)
+	}
+	for _, e := range p.Elements {
+		if isREST(e) {
+			found = append(found, located(p, e.ID, headerProblems(e)...)...)
+		}
+	}
+	return slices.Compact(found)
+}
+
+// headerProblems checks the expressions that the REST connector evaluates.
+func headerProblems(e *bpmn.Element) []string {
+	fields := ofResponse()
+	found := expressionProblems(e, sdk.HeaderResultExpression, fields, nil)
+	results, complete := resultsOf(e)
+	if !complete {
+		return found
+	}
+	for _, name := range results {
+		fields[name] = anything
+	}
+	return append(found, expressionProblems(e, sdk.HeaderErrorExpression, fields, ofError())...)
+}
+
+// expressionProblems checks a header that reads some fields, by name or in response, and some further variables.
+func expressionProblems(e *bpmn.Element, name string, fields, further variables) (found []string) {
+	program, err := sdk.CompileHeader(name, header(e, name))
+	if err != nil {
+		return []string{"its header " + name + " is not valid FEEL"}
+	}
+	if program == nil {
+		return nil
+	}
+	s := scope{known: maps.Clone(fields), closed: "a task's header reads only its result, and no variable of the process"}
+	s.known["response"] = object(fields)
+	maps.Copy(s.known, further)
+	for _, problem := range slices.Concat(s.problems(program.Reads()), program.UnknownCalls()) {
+		found = append(found, "in its header "+name+", "+problem)
+	}
+	return found
+}
+
+// forgottenEqualsSigns finds the inputs that are strings, although they are written as expressions.
+func forgottenEqualsSigns(p *bpmn.Process, start scope) (found []string) {
+	own := assignmentsOf(p)
+	for _, e := range p.Elements {
+		for _, m := range e.Inputs {
+			if m.Source == nil || !m.Source.IsStatic() {
+				continue
+			}
+			program, err := feel.Parse(m.Text, feel.Camunda)
+			if err != nil {
+				continue
+			}
+			isKnownPath := func(r feel.Read) bool {
+				return len(r.Path) > 1 && (start.known[r.Path[0]] != nil || slices.Contains(own.names, r.Path[0]))
+			}
+			isJSONBody := m.Target[0] == "body" && json.Valid([]byte(m.Text))
+			isContext := strings.HasPrefix(strings.TrimSpace(m.Text), "{") && !isJSONBody
+			if isContext || slices.ContainsFunc(program.Reads(), isKnownPath) {
+				problem := "its input " + strings.Join(m.Target, ".") + " is a string: start it with = to make it an expression"
+				found = append(found, located(p, e.ID, problem)...)
+			}
+		}
+	}
+	return found
+}
+
+// unimplementedInputs finds the inputs of Camunda's REST connector at which payhub's raises an incident.
+func unimplementedInputs(p *bpmn.Process) (found []string) {
+	for _, e := range p.Elements {
+		for _, m := range e.Inputs {
+			text := strings.TrimSpace(strings.TrimPrefix(m.Text, "="))
+			storesResponse := m.Target[0] == "storeResponse" && !slices.Contains([]string{"", "false", "null"}, text)
+			hasDocument := strings.Contains(text, "camunda.document.type") || strings.Contains(text, "camunda.function.type")
+			if isREST(e) && (storesResponse || m.Target[0] == "body" && hasDocument) {
+				problem := "its input " + m.Target[0] + " raises an incident: payhub has neither Camunda's documents nor its intrinsic functions"
+				found = append(found, located(p, e.ID, problem)...)
+			}
+		}
+	}
+	return found
+}

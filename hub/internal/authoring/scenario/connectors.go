@@ -1,0 +1,177 @@
+package scenario
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	rest "github.com/payhub/payhub/connectors/http"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/engine/feel"
+)
+
+// hostOfInit is the only host that the settings of `payhub init` allow, until their user lists the real ones.
+const hostOfInit = "none.invalid"
+
+func isREST(jobType string) bool { return jobType == rest.JobType || jobType == rest.JobTypeCamunda }
+
+// restInput is the part of a REST task's input that a case needs.
+type restInput struct {
+	Method, URL    string
+	Authentication struct{ OAuthTokenEndpoint string }
+}
+
+func restInputOf(w *work) (in restInput) {
+	_ = json.Unmarshal(w.job.Variables.AppendJSON(nil), &in) // the connector rejects an invalid input
+	return in
+}
+
+// restOptions returns the connector's options for a task, and whether they forbid its host. It warns if it cannot apply the hosts.
+func (r *run) restOptions(w *work) (o rest.Options, forbidden bool) {
+	if r.settings == nil {
+		return o, false
+	}
+	settings := r.settings.Connectors.HTTP
+	o = rest.Options{Hosts: settings.Hosts, LikeCamunda: settings.LikeCamunda}
+	parts := strings.SplitN(restInputOf(w).URL, "/", 4)
+	origin, _, _ := strings.Cut(strings.Join(parts[:min(len(parts), 3)], "/"), "?")
+	address, err := url.Parse(origin)
+	switch {
+	case len(o.Hosts) == 0:
+	case secret.Refers(origin):
+		o.Hosts = nil
+		r.warn("the host of %s is in a secret, so connectors.http.hosts was not applied", w.element)
+	case err != nil || address.Hostname() == "" || o.Allows(address.Hostname()):
+	case r.Setup.Settings == "init" && slices.Equal(o.Hosts, []string{hostOfInit}):
+		o.Hosts = nil
+		r.warn("%s calls %s: list that host in your hub's connectors.http.hosts", w.element, address.Hostname())
+	default:
+		r.warn("%s throws %s, because connectors.http.hosts does not list %s", w.element, rest.CodeForbidden, address.Hostname())
+		return o, true
+	}
+	return o, false
+}
+
+// isForbidden reports whether the hub would not send the request of a job, so that no mock may respond to it.
+func (r *run) isForbidden(w *work) (bool, error) {
+	if !isREST(w.jobType) {
+		return false, nil
+	}
+	if err := r.activate(w); err != nil {
+		return false, err
+	}
+	_, forbidden := r.restOptions(w)
+	return forbidden, nil
+}
+
+// performAsConnector has a real worker end a job with a response, so that the task's headers mean what they mean on a hub. A REST task
+// runs the whole connector, whose requests never leave the process.
+func (r *run) performAsConnector(ctx context.Context, w *work, response object) error {
+	handler := sdk.Handle(w.jobType, func(context.Context, sdk.Job[struct{}]) sdk.Outcome[object] { return sdk.Done(response) })
+	var in restInput
+	if isREST(w.jobType) {
+		for _, name := range sortedKeys(response) {
+			if !slices.Contains([]string{"status", "headers", "body", "reason"}, name) {
+				return fmt.Errorf("the response for %s has %s, but that of a REST service has only status, headers, body and reason", w.element, name)
+			}
+		}
+		in = restInputOf(w)
+		options, _ := r.restOptions(w)
+		options.Transport = &mockService{in: in, response: response, keepsSpelling: options.LikeCamunda}
+		handlers := rest.Handlers(options)
+		handler = handlers[slices.IndexFunc(handlers, func(h sdk.Handler) bool { return h.Type() == w.jobType })]
+	}
+	secrets := secret.Func(func(_ context.Context, name string) (string, error) {
+		if strings.HasPrefix(in.URL, "{{secrets."+name+"}}") {
+			return "https://secret.invalid", nil
+		}
+		return "value-of-secret-" + name, nil
+	})
+	newEnv := func() feel.Env {
+		observe := func(source string, cause feel.Warning) {
+			// An errorExpression runs after both outcomes, and each lacks the variables of the other.
+			lacksOtherOutcome := cause.Type != feel.NoContextEntryFound
+			if succeeds(response) {
+				lacksOtherOutcome = cause.Type == feel.NoVariableFound && strings.HasSuffix(cause.Message(), "'error'")
+			}
+			if !isExpected(source, cause) && !lacksOtherOutcome {
+				r.noteNull(w.process, w.element, cause.MessageWithValues())
+			}
+		}
+		return feel.Env{Now: r.engine.now, Seed: uint64(w.key), Observe: observe}
+	}
+	handler = handler.With(sdk.ResolveAttempts(1), sdk.RetryBackoff(sdk.Backoff{Min: time.Second, Max: time.Second, Factor: 1}))
+	quiet := sdk.Logger(slog.New(slog.DiscardHandler))
+	worker := r.client.NewWorker([]sdk.Handler{handler}, quiet, sdk.Secrets(secrets), sdk.Expressions(newEnv))
+	return worker.Perform(ctx, activated(w.key, w.job))
+}
+
+// mockService is everything that one delivery of a REST task calls.
+type mockService struct {
+	in            restInput
+	response      object
+	keepsSpelling bool // of header names
+	issuedToken   bool
+}
+
+// RoundTrip implements http.RoundTripper.
+func (m *mockService) RoundTrip(request *http.Request) (*http.Response, error) {
+	response := m.response
+	switch {
+	case m.in.Authentication.OAuthTokenEndpoint != "" && !m.issuedToken && asksForToken(request):
+		response, m.issuedToken = object{"body": map[string]any{"access_token": "token", "token_type": "Bearer"}}, true
+	case !strings.EqualFold(request.Method, cmp.Or(m.in.Method, http.MethodGet)): // the task's statusRequest
+		response = object{"status": http.StatusNotFound}
+	}
+	status, err := strconv.Atoi(fmt.Sprint(cmp.Or[any](response["status"], http.StatusOK)))
+	if err != nil {
+		return nil, fmt.Errorf("the mock's status is no number: %w", err)
+	}
+	out := &http.Response{StatusCode: status, Header: http.Header{}, Request: request}
+	out.Status = fmt.Sprintf("%d %v", status, cmp.Or[any](response["reason"], http.StatusText(status)))
+	text, isText := response["body"].(string)
+	body := []byte(text)
+	if !isText && response["body"] != nil {
+		body, _ = json.Marshal(response["body"]) // it was read as JSON
+		out.Header.Set("Content-Type", "application/json")
+	}
+	out.Body = io.NopCloser(bytes.NewReader(body))
+	headers, _ := response["headers"].(map[string]any)
+	for name, value := range headers {
+		out.Header.Del(name)
+		if !m.keepsSpelling {
+			name = http.CanonicalHeaderKey(name)
+		}
+		values, isList := value.([]any)
+		if !isList {
+			values = []any{value}
+		}
+		for _, v := range values {
+			out.Header[name] = append(out.Header[name], fmt.Sprint(v))
+		}
+	}
+	return out, nil
+}
+
+func succeeds(response object) bool {
+	return response != nil && strings.HasPrefix(fmt.Sprint(cmp.Or[any](response["status"], http.StatusOK)), "2")
+}
+
+func asksForToken(request *http.Request) bool {
+	return request.Method == http.MethodPost && request.PostFormValue("grant_type") == "client_credentials"
+}
+
+func mapsResult(headers map[string]string) bool {
+	return headers[sdk.HeaderResultVariable]+headers[sdk.HeaderResultExpression]+headers[sdk.HeaderErrorExpression] != ""
+}

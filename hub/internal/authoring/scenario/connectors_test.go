@@ -1,0 +1,111 @@
+package scenario_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/authoring/scenario"
+	"github.com/payhub/payhub/hub/internal/cli/flowtest"
+)
+
+// runScreening runs cases against testdata/screening.bpmn, in which changes are pairs of an old and a new text.
+func runScreening(t *testing.T, cases string, changes ...string) *scenario.Report {
+	t.Helper()
+	model := strings.NewReplacer(changes...).Replace(string(read(t, "testdata/screening.bpmn")))
+	folder := flowtest.Folder{Models: []sdk.Resource{{Name: "screening.bpmn", Content: []byte(model)}}}
+	if err := folder.Add("a.test.yaml", []byte(cases)); err != nil {
+		t.Fatal(err)
+	}
+	report, err := folder.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report
+}
+
+const screened = `
+tenants: {greenbank: {hooks: {payer: {screening: {process: screen}}}}}
+payment: {amount: 10 USD}
+cases:
+`
+
+const notListed = `{response: {headers: {ETag: "1"}, body: {listed: false}}}`
+
+func said(r scenario.Result) string {
+	return strings.Join(slices.Concat(r.Problems, r.Nulls, r.Warnings), "\n")
+}
+
+func TestAResponseRunsTheRESTConnector(t *testing.T) {
+	report := runScreening(t, "settings: init\nallowNulls: []"+screened+`
+  - {mocks: {call: {response: {headers: {ETag: "1"}, body: {listed: true}}}}, expect: {state: ABORTED, code: SCREENING_REJECTED}}
+  - {mocks: {call: `+notListed+`}, expect: {state: COMMITTED}}
+  - {mocks: {call: {response: {status: 403}}}, expect: {state: ABORTED, visited: [hit]}}
+  - mocks: {call: [{response: {status: 500}}, `+notListed+`]}
+    steps: [expect: {state: RECEIVED}, advance: 1s]
+    expect: {state: COMMITTED}
+  - {mocks: {call: {response: {status: 500}}}, steps: [advance: 1m], expect: {incident: the service responded 500}}
+`)
+	mustPass(t, report)
+	if got := said(report.Cases[0]); got != "call calls lists.example: list that host in your hub's connectors.http.hosts" {
+		t.Errorf("with the settings of init, a case says %q", got)
+	}
+}
+
+func TestACaseObeysTheSettingsOfTheRESTConnector(t *testing.T) {
+	for _, c := range []struct{ http, mock, state, want string }{
+		{"{hosts: [other.example]}", "{complete: {}}", "ABORTED", "connectors.http.hosts does not list lists.example"},
+		{"{hosts: ['*.example']}", notListed, "COMMITTED", "null at call: No context entry found with key 'ETag'"},
+		{"{likeCamunda: true, limits: {perSecond: 1}}", notListed, "COMMITTED", "a case does not obey connectors.http.limits"},
+	} {
+		settings := filepath.Join(t.TempDir(), "payhub.yaml")
+		text := "hub: {tenants: [{id: greenbank}, {id: bluebank}]}\nconnectors: {http: " + c.http + "}"
+		if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		report := runScreening(t, "settings: "+settings+"\nmocks: {call: "+c.mock+"}"+screened+"  - expect: {state: "+c.state+"}")
+		if mustPass(t, report); !strings.Contains(said(report.Cases[0]), c.want) {
+			t.Errorf("%s: the case says %q, want %q", c.http, said(report.Cases[0]), c.want)
+		}
+	}
+}
+
+func TestAMisspeltFieldFailsACase(t *testing.T) {
+	cases := "mocks: {call: {complete: {}}}" + screened + "  - expect: {state: COMMITTED}"
+	for setup, want := range map[string]string{
+		"settings: init\n": "a hub would reject the deployment",
+		"allowNulls: []\n": "null at is_blocked: No context entry found with key 'payeeAcount'",
+	} {
+		result := runScreening(t, setup+cases, "payeeAccount", "payeeAcount").Cases[0]
+		if !strings.Contains(strings.Join(result.Problems, "\n"), want) {
+			t.Errorf("%s: the problems are %q, want %q", setup, result.Problems, want)
+		}
+	}
+}
+
+func TestAPlainInstanceCompletesOrSaysWhyNot(t *testing.T) {
+	for _, setup := range []string{"", "settings: init\n"} {
+		report := runScreening(t, setup+`flow: wait
+cases:
+  - {variables: {text: 5 days}, expect: {state: ACTIVE, incident: "function 'duration': it has no result for 'text'"}}
+  - {variables: {text: PT1S}, steps: [advance: 1s], expect: {state: COMPLETED}}
+  - {variables: {text: PT1S}, steps: [advance: 2400h], expect: {state: COMPLETED}}
+`)
+		mustPass(t, report)
+		if got := said(report.Cases[0]); !strings.Contains(got, "null at pause: ") || !strings.Contains(got, "5 days") {
+			t.Errorf("the case says %q", got)
+		}
+	}
+}
+
+func TestConfirmAcceptsTrue(t *testing.T) {
+	for value, valid := range map[string]bool{"true": true, "{}": true, "false": false, "{code: 1}": false} {
+		_, err := scenario.Parse("a.test.yaml", []byte("settings: init\ncases: [{steps: [confirm: "+value+"], expect: {state: COMMITTED}}]"))
+		if (err == nil) != valid {
+			t.Errorf("confirm: %s: %v", value, err)
+		}
+	}
+}
