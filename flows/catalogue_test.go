@@ -120,6 +120,7 @@ func TestPayloadsHaveTheirFields(t *testing.T) {
 	}]()
 	requests[contract.JobHooksRun] = reflect.TypeFor[contract.HookRequest]()
 	variables[contract.VarHookRun], variables[contract.VarHookFee] = reflect.TypeFor[contract.HookRun](), reflect.TypeFor[contract.HookFee]()
+	variables[contract.VarPrepared] = reflect.TypeFor[contract.Prepared]()
 	variables[contract.VarNotification] = reflect.TypeFor[contract.Notification]()
 	maps.Copy(requests, reaperRequests())
 	maps.Copy(variables, reaperVariables())

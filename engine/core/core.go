@@ -159,6 +159,9 @@ func (c *Core) Decide(in Input) Output {
 		if c.decided.format < 3 {
 			process.DropUserGroups(&in.Commands[i].Record)
 		}
+		if c.decided.format < record.ActorsFormat {
+			process.DropActor(&in.Commands[i].Record)
+		}
 		c.step.Take(in.Commands[i].RequestID, in.Commands[i].Record)
 		process.Command(c.step, &in.Commands[i].Record)
 		c.followUp()

@@ -33,6 +33,9 @@ func (m *migration) planConversion(mv *move) *Rejection {
 	if failure == nil && embeddedForm { // a native task cannot have one
 		failure = mv.to.evalForm(task)
 	}
+	if failure == nil {
+		failure = mv.to.fixDistinct(task)
+	}
 	if failure != nil {
 		return invalidState("active user task with id '%s' cannot be converted to the user task with id '%s'. %s",
 			mv.from.Element.ID, mv.to.Element.ID, failure.Message)

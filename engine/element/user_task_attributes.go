@@ -99,6 +99,9 @@ func (x *Execution) evalNativeTask() (*record.UserTask, *Failure) {
 	if failure == nil {
 		task.Priority, failure = x.evalPriority(native.Priority)
 	}
+	if failure == nil {
+		failure = x.fixDistinct(task)
+	}
 	if failure != nil {
 		return nil, failure
 	}

@@ -59,6 +59,9 @@ func (x *Execution) continueTransition(resumed bool) {
 	if x.awaitListener(record.JobKindTaskListener, t.listeners, listenerHeaders(pending)) {
 		return
 	}
+	if task.State == record.UserTaskCompleting && x.denyRepeatedActor(&pending) {
+		return
+	}
 	switch {
 	case task.State == record.UserTaskCreating && task.InitialAssignee != "":
 		pending.Assignee = ""

@@ -46,7 +46,7 @@ var letters = map[byte]kinds{
 
 // builtins holds the signatures of each name. It is filled once, before any evaluation, and then only read.
 var builtins = collect(conversionFunctions, booleanFunctions, stringFunctions, regexFunctions, numericFunctions, listFunctions,
-	statisticFunctions, contextFunctions, temporalFunctions, rangeFunctions, engineFunctions)
+	statisticFunctions, contextFunctions, temporalFunctions, rangeFunctions, engineFunctions, historyFunctions)
 
 // standardBuiltins is builtins for the DMN profile.
 var standardBuiltins = func() map[string][]*builtin {

@@ -21,6 +21,9 @@ func (s *Server) SubmitUserTask(ctx context.Context, key int64, intent record.In
 	if !ok || cluster.DataFormat(r) < 3 {
 		task.UserGroups, task.UserID = nil, "" // not every node can decode them
 	}
+	if !ok || cluster.DataFormat(r) < record.ActorsFormat {
+		task.Actor = record.Actor{}
+	}
 	command := record.NewCommand(key, intent, &task)
 	_, err := s.submitKeyed(ctx, command, "Expected to "+strings.ToLower(command.IntentName())+" user task with key '%d', but no such user task was found")
 	return err

@@ -13,6 +13,7 @@ func userTaskComplete(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.UserTask)
 	if task := openUserTask(s, command, command.Key, "complete"); task != nil && !rejectProtected(s, command, task.ProcessInstanceKey, v.Variables) {
 		task.Action, task.Variables = cmp.Or(v.Action, "complete"), v.Variables
+		task.Actor = v.Actor
 		element.BeginTransition(s, record.UserTaskCompleting, task)
 	}
 }
@@ -27,7 +28,7 @@ func openUserTask(s *step.Step, command *record.Record, key int64, verb string) 
 	case task == nil || !element.Waits(s, task.Task.ElementInstanceKey):
 		s.Reject(command, record.NotFound, noUserTask, verb, key)
 	default:
-		why := whyForbidden(s, command, &task.Task)
+		why := cmp.Or(whyForbiddenByDistinct(s, command, &task.Task), whyForbidden(s, command, &task.Task))
 		if why == "" {
 			return &task.Task
 		}

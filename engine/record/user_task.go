@@ -99,6 +99,9 @@ type UserTask struct {
 	// UserID identifies a user whatever their name is: in a command the sender, and otherwise the assignee, if they assigned the task
 	// to themselves. It needs data format 3.
 	UserID string `json:"-"`
+	// Actor is the signed-in user who completes the task. A program is none. Actor and Distinct need [ActorsFormat].
+	Actor    Actor    `json:"-"`
+	Distinct Distinct `json:"-"`
 }
 
 // TaskRequest is the command that began a transition of a user task. It gets its response when the task listeners are done.
@@ -116,7 +119,12 @@ func (*UserTask) ValueType() ValueType { return UserTaskValue }
 
 // Fields implements Value.
 func (v *UserTask) Fields(c *Codec) {
-	if c.head(len(v.UserGroups) > 0 || v.UserID != "") {
+	hasActors := v.Actor != Actor{} || v.Distinct.Group != ""
+	if c.head(hasActors || len(v.UserGroups) > 0 || v.UserID != "") {
+		if c.head(hasActors) {
+			v.Actor.Fields(c)
+			v.Distinct.fields(c)
+		}
 		c.Strings(&v.UserGroups)
 		c.String(&v.UserID)
 	}

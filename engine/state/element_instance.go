@@ -59,18 +59,25 @@ func (e *ElementInstance) Fields(c *record.Codec) {
 	c.Strings(&e.Tags)
 	c.String(&e.BusinessID)
 	c.String(&e.TenantID)
+	hasActors := e.Actors != nil
 	if c.Tail(e.Usage != Usage{} || e.Interrupted || e.Loop != Loop{} || e.Progress != Progress{}) {
 		e.Usage.fields(c)
 		c.Bool(&e.Interrupted)
 		c.Int(&e.Interrupter)
 		e.Loop.fields(c)
 	}
-	if c.Tail(e.Progress != Progress{} || e.LargestLoop != 0) {
+	if c.Tail(e.Progress != Progress{} || e.LargestLoop != 0 || hasActors) {
 		c.Int32(&e.ListenersDone)
 		c.Int(&e.UserTaskKey)
 	}
-	if c.Tail(e.LargestLoop != 0) {
+	if c.Tail(e.LargestLoop != 0 || hasActors) {
 		c.Int32(&e.LargestLoop)
+	}
+	if c.Tail(hasActors) {
+		if c.Decoding() {
+			e.Actors = &Actors{}
+		}
+		e.Actors.fields(c)
 	}
 }
 

@@ -16,6 +16,8 @@ type Usage struct {
 	Cascade     int32 // of an instance that a thrown signal started and that has not waited since: see element.throwSignal
 	// LargestLoop is the most items of any multi-instance activity so far. It raises the limits of Steps and Written.
 	LargestLoop int32
+	// Actors is nil until a user has completed a task. It is replaced, and never changed in place.
+	Actors *Actors
 }
 
 func (u *Usage) fields(c *record.Codec) {

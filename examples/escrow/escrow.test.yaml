@@ -32,6 +32,14 @@ cases:
       started: [{name: release, state: ABORTED}, {name: give-back, state: COMMITTED}]
       balances: {green-1: 1000, escrow: 0, seller: 0}
 
+  - name: a release to the escrow account itself pays the buyer back
+    tenants: {greenbank: {accounts: {escrow: {balance: 0 USD, alias: "ALIAS:vault"}}}}
+    payment: {payee: "ALIAS:vault"}
+    steps: [confirm: {}]
+    expect:
+      started: [{name: release, state: ABORTED, code: INVALID_REQUEST}, {name: give-back, state: COMMITTED}]
+      balances: {green-1: 1000, escrow: 0}
+
   - name: the payers' limit does not stop the releases
     steps:
       - pay: {payer: "ACCOUNT_ID:other-buyer"}

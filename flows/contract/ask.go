@@ -17,4 +17,6 @@ type PaymentAskRequest struct {
 type CallerResponse struct {
 	Name string `json:"name"`
 	OTP  string `json:"otp,omitempty"`
+	// By is the key or the user that has responded. It is empty if that is a caller of another tenant.
+	By string `json:"by,omitempty"`
 }

@@ -94,6 +94,8 @@ type HookRequest struct {
 	Output  json.RawMessage `json:"output"`  // of the process that Run named
 	// AccountAttributes are by role. Each hook gets only those of its own.
 	AccountAttributes map[string]map[string]string `json:"accountAttributes,omitempty"`
+	// Origin is only for the hooks of the tenant that keeps the payment.
+	Origin PaymentOrigin `json:"origin,omitzero"`
 }
 
 // HookRun is the progress of a payment's hooks. Either Outcome is set, or Process is to be called.
@@ -105,6 +107,8 @@ type HookRun struct {
 	Role    string `json:"role,omitempty"`
 	// AccountAttributes are for Process. The pointer keeps the type comparable.
 	AccountAttributes *map[string]string `json:"accountAttributes,omitempty"`
+	// Origin is for Process.
+	Origin PaymentOrigin `json:"origin,omitzero"`
 	// PayeeFee is the fee of the payee's hook, which the payee bears. Only a payment with legs can have one.
 	PayeeFee HookFee `json:"payeeFee,omitzero"`
 	// Digest identifies the list of hooks that has run.
@@ -141,7 +145,8 @@ func hookJobTypes() []string { return []string{JobHooksRun, JobHooksNotify} }
 // hookVariables include the inputs and outputs of a hook process.
 func hookVariables() []string {
 	return []string{
-		VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, "role", "allowed", "fee", "feeBearer", "errorCode",
+		VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, VarPrepared,
+		"role", "allowed", "fee", "feeBearer", "errorCode",
 		"payhubStrict", "accountAttributes",
 		"errorMessage",
 	}

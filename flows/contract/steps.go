@@ -64,6 +64,8 @@ type Prepared struct {
 	Cost Amount `json:"cost,omitzero"`
 	// Receipt is set if the payer's money has arrived on a rail.
 	Receipt ProviderReceipt `json:"receipt,omitzero"`
+	// Origin is set if the flow's own tenant has ordered the payment.
+	Origin PaymentOrigin `json:"origin,omitzero"`
 	// Instruction is set if a hook is bound.
 	Instruction *Instruction `json:"instruction,omitempty"`
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/jsonbody"
@@ -60,7 +61,7 @@ func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in pos
 func (in posted) envelope() intake.Envelope {
 	e := intake.Envelope{
 		Tenant: in.caller, CreatedBy: in.createdBy, Key: in.callerID, Content: in.body, CallbackURL: in.callback,
-		Batch: in.batch, Registrar: in.institution, Program: in.program, Trace: in.trace,
+		Batch: in.batch, Registrar: in.institution, Program: in.program, Trace: in.trace, Entrance: contract.EntranceChannel,
 	}
 	if p := in.mistakes.problem(); p != nil {
 		e.Rejection = p

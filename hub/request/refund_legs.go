@@ -96,7 +96,7 @@ func (s starter) createRefund(ctx context.Context, transfer intake.Request, in s
 	terms.Instruction = payment.Instruction{
 		Kind: payment.KindRefund, From: original.To, To: original.From,
 		Description: cmp.Or(in.Ordered.Description, strings.TrimSpace("Refund "+original.Description)),
-		CreatedBy:   in.Ordered.CreatedBy, Labels: in.Ordered.Labels,
+		CreatedBy:   in.Ordered.CreatedBy, Entrance: in.Ordered.Entrance, Labels: in.Ordered.Labels,
 	}
 	if id := public.ID(original); id != original.TransactionID {
 		terms.Original = id

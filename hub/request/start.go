@@ -78,7 +78,7 @@ func (in startInput) instruction() payment.Instruction {
 	o := in.Ordered
 	instruction := payment.Instruction{
 		Kind: payment.KindRequest, Description: o.Description, Purpose: o.Purpose, Attributes: o.Attributes,
-		ExpiresAt: o.ExpiresAt, CreatedBy: o.CreatedBy, Labels: o.Labels,
+		ExpiresAt: o.ExpiresAt, CreatedBy: o.CreatedBy, Entrance: o.Entrance, Labels: o.Labels,
 	}
 	if in.Request.RefundOf != "" {
 		instruction.Kind = payment.KindRefund

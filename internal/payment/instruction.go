@@ -55,6 +55,8 @@ type Instruction struct {
 	ExpiresAt int64 `json:"expiresAt,omitempty"`
 	// CreatedBy is the key, user or rail that ordered the payment.
 	CreatedBy string `json:"createdBy,omitempty"`
+	// Entrance is declared by the code that accepts the order.
+	Entrance contract.Entrance `json:"entrance,omitempty"`
 	// ExecuteAt is when the caller wanted the payment to start, in Unix milliseconds; 0 means at once.
 	ExecuteAt int64  `json:"executeAt,omitempty"`
 	Labels    Labels `json:"callerLabels,omitzero"`

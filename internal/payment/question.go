@@ -42,6 +42,8 @@ type Asking struct {
 	Awaits   bool     `json:"awaits,omitempty"`
 	// Response is to the question of the report's step.
 	Response *Response `json:"response,omitempty"`
+	// Actor is [Response.By] if the flow may know it. The engine reads it for the function completedBy.
+	Actor string `json:"actor,omitempty"`
 }
 
 // ID is what a response names. A restore reuses the numbers of entries, so the time is part of it.

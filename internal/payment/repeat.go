@@ -94,6 +94,7 @@ func RepeatTerms(first *Payment, id string, amount money.Amount) Terms {
 		PayerRail: from.PayerRail, Amount: Wire(amount), Instruction: from.Instruction.clone(),
 	}
 	t.ExecuteAt, t.ExpiresAt, t.RepeatOf.TransactionID = 0, 0, from.TransactionID
+	t.Entrance = contract.EntranceFlow
 	// The payee's alias may be another customer's by now.
 	if payee := first.Leg(PayeeLeg); !payee.ReplacesPayee() {
 		t.Legs = []Leg{

@@ -78,7 +78,7 @@ func lintMoneyTasks(files []File) {
 	found, find := moneytask.Lint(all), moneytask.FinderOf(all)
 	for i := range files {
 		for _, p := range files[i].models {
-			files[i].Warnings = append(files[i].Warnings, slices.Concat(found[p], loopWarnings(p, all))...)
+			files[i].Warnings = append(files[i].Warnings, slices.Concat(found[p], loopWarnings(p, all), selfStarts(p, all))...)
 			files[i].Warnings = append(files[i].Warnings, fieldlint.Warnings(p, moneytask.In(p, find))...)
 		}
 	}

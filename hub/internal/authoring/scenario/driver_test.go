@@ -39,6 +39,8 @@ type WholeHub struct {
 	// Call sends a request to the HTTP listener, and Skip moves the engine's clock.
 	Call func(method, path, body string, header ...string) (status int, response string)
 	Skip func(time.Duration)
+	// SignIn returns the header of a user's requests. It is nil unless the case has users.
+	SignIn func(name string, groups []string) string
 }
 
 // Driver plays a case on a whole hub, through its APIs. Only the mocks and the expectations are those of a scenario.
@@ -89,6 +91,9 @@ func (d *Driver) must(err error) {
 
 // Tenants returns the case's settings.
 func (d *Driver) Tenants() config.Document { return d.run.settings.Document() }
+
+// HasUsers reports whether the case needs a hub with access control.
+func (d *Driver) HasUsers() bool { return len(d.run.Setup.Users) > 0 }
 
 // System returns the mock of an account system.
 func (d *Driver) System(at payment.Place) ams.System { return d.run.systemAt(at) }
@@ -339,9 +344,24 @@ func (d *Driver) completeUserTasks(mock func(element string) (response, bool)) (
 	d.must(json.Unmarshal([]byte(d.post("/v2/user-tasks/search", object{"filter": object{"state": "CREATED"}})), &open))
 	for _, task := range open.Items {
 		if with, mocked := mock(task.ElementID); mocked {
-			d.post("/v2/user-tasks/"+task.UserTaskKey+"/completion", object{"variables": json.RawMessage(d.variables(with))})
-			completed++
+			rejection := d.completeUserTask(task.UserTaskKey, with)
+			d.must(with.checkCompletion(task.ElementID, rejection))
+			if rejection == nil {
+				completed++
+			}
 		}
 	}
 	return completed
+}
+
+func (d *Driver) completeUserTask(key string, with response) (rejection error) {
+	header := []string{"Content-Type: application/json"}
+	if with.By != "" {
+		header = append(header, d.hub.SignIn(with.By, d.run.Setup.Users[with.By].Groups))
+	}
+	status, body := d.hub.Call(http.MethodPost, "/v2/user-tasks/"+key+"/completion", `{"variables":`+d.variables(with)+`}`, header...)
+	if status != http.StatusNoContent {
+		return errors.New(body)
+	}
+	return nil
 }

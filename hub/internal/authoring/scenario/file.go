@@ -40,6 +40,7 @@ type setup struct {
 	Payment   paymentSpec           `yaml:"payment"`
 	Variables object                `yaml:"variables"`
 	Mocks     map[string]responses  `yaml:"mocks"`
+	Users     map[string]userSpec   `yaml:"users"`
 	// AllowNulls, if set, has the only elements whose expressions may meet a null.
 	AllowNulls *[]string `yaml:"allowNulls"`
 }
@@ -114,6 +115,7 @@ type paymentSpec struct {
 	Incoming    bool   `yaml:"incoming"`
 	PayerRail   string `yaml:"payerRail"`
 	PayeeRail   string `yaml:"payeeRail"`
+	Caller      string `yaml:"caller"`
 }
 
 // over returns the payment with what it leaves out taken from another.
@@ -123,6 +125,7 @@ func (p paymentSpec) over(below paymentSpec) paymentSpec {
 		Tenant: cmp.Or(p.Tenant, below.Tenant), Payer: cmp.Or(p.Payer, below.Payer),
 		PayeeTenant: cmp.Or(p.PayeeTenant, below.PayeeTenant), Payee: cmp.Or(p.Payee, below.Payee),
 		PayerRail: cmp.Or(p.PayerRail, below.PayerRail), PayeeRail: cmp.Or(p.PayeeRail, below.PayeeRail),
+		Caller: cmp.Or(p.Caller, below.Caller),
 	}
 }
 
@@ -135,6 +138,9 @@ type response struct {
 	Fail     string `yaml:"fail"`
 	Reject   string `yaml:"reject"`
 	Fault    string `yaml:"fault"`
+	// By is the user who completes a user task. Forbidden is a part of the rejection that the completion must get.
+	By        string `yaml:"by"`
+	Forbidden string `yaml:"forbidden"`
 }
 
 // The faults of a mock.
@@ -242,6 +248,7 @@ func (c *testCase) inherit(from setup) {
 	c.ownMocks = sortedKeys(s.Mocks)
 	s.Flow, s.Variables, s.Mocks = cmp.Or(s.Flow, from.Flow), merged(from.Variables, s.Variables), merged(from.Mocks, s.Mocks)
 	s.Settings, s.AllowNulls = cmp.Or(s.Settings, from.Settings), cmp.Or(s.AllowNulls, from.AllowNulls)
+	s.Users = merged(from.Users, s.Users)
 	usual := paymentSpec{Payer: defaultPayer, Payee: defaultPayee}
 	if s.Settings == "" {
 		usual.Tenant, usual.PayeeTenant = payerTenant, payeeTenant
@@ -296,20 +303,20 @@ func (c *testCase) validate() error {
 			return fmt.Errorf("mock %s has no response", name)
 		}
 		for _, r := range c.Setup.Mocks[name] {
-			if err := r.validate(); err != nil {
+			if err := cmp.Or(r.validate(), c.Setup.validateUser(r)); err != nil {
 				return fmt.Errorf("mock %s: %w", name, err)
 			}
 		}
 	}
 	for i, s := range c.Steps {
-		if err := s.validate(); err != nil {
+		if err := s.validate(c.Setup); err != nil {
 			return fmt.Errorf("step %d: %w", i+1, err)
 		}
 	}
 	return nil
 }
 
-func (s step) validate() error {
+func (s step) validate(in setup) error {
 	byCaller := count(s.Pay != nil, s.Refund != nil, s.Confirm != nil)
 	if count(s.Advance != "", s.Publish != nil, s.Decide != "", s.Cancel, s.Expect != nil)+byCaller+len(s.Respond) != 1 {
 		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel, pay, refund, confirm and expect")
@@ -318,7 +325,7 @@ func (s step) validate() error {
 		return fmt.Errorf("decide %q must be done, rejected or retry", s.Decide)
 	}
 	for _, r := range s.Respond {
-		return r.validate()
+		return cmp.Or(r.validate(), in.validateUser(r))
 	}
 	if s.Expect != nil && s.Expect.empty() {
 		return errors.New("expect is empty")

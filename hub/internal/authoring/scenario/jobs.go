@@ -116,11 +116,9 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 	case w.jobType == "" && with.Complete == nil:
 		return fmt.Errorf("the user task %s can only be completed, or left open with fault: timeout", w.element)
 	case w.jobType == "":
-		variables, err := document(with.Complete)
-		if err == nil {
-			_, err = r.engine.send(w.key, record.UserTaskComplete, &record.UserTask{Variables: variables, TenantID: record.DefaultTenant})
-		}
-		return err
+		return r.completeTask(w, with)
+	case with.concernsUser():
+		return fmt.Errorf("by and forbidden apply to native user tasks only, and %s is a job", w.element)
 	case with.Fault == faultUnreachable || with.Fault == faultPending || with.Fault == faultUnconfirmed:
 		return fmt.Errorf("the fault %s applies to operations only, such as payee.payout, and %s is a job", with.Fault, w.element)
 	case (with.Reject != "" || with.Fault != "") && !serves(w.jobType) && (with.Fault != faultNone || !r.hasWorker(w)):

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -126,6 +127,7 @@ func (r *run) pay(ctx context.Context, p paymentSpec) error {
 		return errors.New("payment: an incoming payment needs payerRail")
 	}
 	envelope := r.envelope(owner)
+	envelope.CreatedBy = cmp.Or(p.Caller, envelope.CreatedBy)
 	if p.Incoming {
 		report := intake.Report{ProviderReference: envelope.Key, Payer: t.Payer, Payee: &t.Payee, Amount: t.Amount, Note: labels.Note}
 		r.record(r.hub.orders.Receive(ctx, r.hub.orders.Rails.Find(ownerID, p.PayerRail), report))
@@ -197,7 +199,7 @@ func (r *run) refund(ctx context.Context, amount string) error {
 func (r *run) nextName() string { return "payment-" + strconv.Itoa(len(r.orders)+1) }
 
 func (r *run) envelope(caller tenant.Tenant) intake.Envelope {
-	return intake.Envelope{Tenant: caller, Key: r.nextName(), Content: []byte("{}")}
+	return intake.Envelope{Tenant: caller, Key: r.nextName(), Content: []byte("{}"), CreatedBy: defaultCaller, Entrance: contract.EntranceAPI}
 }
 
 func (r *run) record(accepted intake.Accepted, rejection error) {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 // confirmation is a caller's response to a flow's question.
 type confirmation struct {
 	OTP string `yaml:"otp"`
+	By  string `yaml:"by"`
 }
 
 // UnmarshalYAML implements yaml.NodeUnmarshaler. It also accepts true, as the payment API does.
@@ -56,7 +58,7 @@ func (r *run) confirm(ctx context.Context, with confirmation) error {
 	case (open[0].Type == payment.AskOTP) != (with.OTP != ""):
 		return fmt.Errorf("the question %s is of the type %s: only the type otp takes an otp, and it needs one", open[0].Name, open[0].Type)
 	}
-	return asks.Respond(ctx, r.client, open[0].Question, with.OTP, "scenario")
+	return asks.Respond(ctx, r.client, open[0].of.Terms, open[0].Question, with.OTP, cmp.Or(with.By, defaultCaller))
 }
 
 func (r *run) checkQuestions(ctx context.Context, want *[]string) []string {

@@ -7,14 +7,20 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/go-jose/go-jose/v4"
+
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/auth/authtest"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -57,24 +63,69 @@ func startHub(t *testing.T, driver *scenario.Driver, flows string) scenario.Whol
 	must(t, err)
 	file := filepath.Join(t.TempDir(), "payhub.yaml")
 	must(t, os.WriteFile(file, settings, 0o600))
-	hub := dev.Start(t, "", "--config", file, "--flows", flows)
-	client, err := hubtest.Dial(hub.Addresses.GRPC)
+	var access accessControl
+	if driver.HasUsers() {
+		access = withAccessControl(t)
+	}
+	hub := dev.Start(t, "", append([]string{"--config", file, "--flows", flows}, access.flags...)...)
+	client, err := hubtest.Dial(hub.Addresses.GRPC, access.options...)
 	must(t, err)
 	t.Cleanup(func() { client.Close() })
 	return scenario.WholeHub{
-		Client: client,
+		Client: client, SignIn: access.signIn,
 		Call: func(method, path, body string, header ...string) (int, string) {
+			namesUser := slices.ContainsFunc(header, func(line string) bool { return strings.HasPrefix(line, "Authorization:") })
+			if access.bearer != "" && !namesUser {
+				header = append(header, "Authorization: "+access.bearer)
+			}
 			response := hub.Ask(method, path, body, header...)
 			return response.Status, response.Body
 		},
 		Skip: func(by time.Duration) {
 			offset := strings.NewReader(fmt.Sprintf(`{"offsetMilli": %d}`, by.Milliseconds()))
-			response, err := http.Post("http://"+hub.Addresses.Management+"/actuator/clock/add", "application/json", offset)
+			address := "http://" + hub.Addresses.Management + "/actuator/clock/add"
+			request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, address, offset)
+			must(t, err)
+			request.Header = http.Header{"Content-Type": {"application/json"}, "Authorization": {access.bearer}}
+			response, err := http.DefaultClient.Do(request)
 			must(t, err)
 			defer response.Body.Close()
 			if response.StatusCode != http.StatusOK {
 				t.Fatalf("the clock cannot be moved: %s", response.Status)
 			}
+		},
+	}
+}
+
+// accessControl is how a test reaches a hub whose users sign in. The zero value is for an open hub.
+type accessControl struct {
+	flags   []string
+	options []sdk.ClientOption
+	// bearer is the credential of a program that has every role.
+	bearer string
+	signIn func(name string, groups []string) string
+}
+
+func withAccessControl(t *testing.T) accessControl {
+	idp := authtest.NewProvider(t)
+	idp.Issuer = hubtest.NewServer(t, idp).URL
+	roles := []map[string]any{{"role": auth.Approver, "groups": []string{"staff"}}}
+	for _, role := range auth.Roles() {
+		roles = append(roles, map[string]any{"role": role, "groups": []string{"programs"}})
+	}
+	text, err := json.Marshal(roles)
+	must(t, err)
+	const security = "--gateway.security."
+	claims := idp.Claims("driver", map[string]any{"groups": []string{"programs"}, "exp": time.Now().Add(time.Hour).Unix()})
+	token := authtest.Sign(t, jose.ES256, idp.Key(), claims)
+	return accessControl{
+		flags: []string{
+			security + "mode", "oidc", security + "roles", string(text),
+			security + "oidc.issuer", idp.Issuer, security + "oidc.audience", authtest.Audience,
+		},
+		options: []sdk.ClientOption{sdk.WithToken(token)}, bearer: "Bearer " + token,
+		signIn: func(name string, groups []string) string {
+			return "Authorization: Bearer " + idp.Token(name, append([]string{"staff"}, groups...)...)
 		},
 	}
 }

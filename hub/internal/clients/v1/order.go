@@ -78,6 +78,7 @@ func envelopeOf(r *rest.Request, body any) (intake.Envelope, error) {
 		return intake.Envelope{}, rest.Invalid(headerCallback, "belongs to /channel: register a webhook instead")
 	}
 	e := intake.Envelope{Tenant: r.Tenant, Accounts: r.Viewer.Accounts, Key: key, CreatedBy: auth.Origin(r.Context())}
+	e.Entrance = contract.EntranceAPI
 	e.Trace, _ = trace.Parse(r.Header.Get(trace.Parent), r.Header.Get(trace.State))
 	e.Content, err = json.Marshal(body)
 	return e, err

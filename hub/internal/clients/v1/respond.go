@@ -27,7 +27,7 @@ func (h payments) respond(r *rest.Request, p found, body confirmRequest) (_ foun
 		return p, problemOf(err)
 	}
 	if slices.Contains(payment.OpenQuestions(p.Payment), *q) {
-		if err := asks.Respond(r.Context(), h.Engine, *q, body.OTP, auth.Origin(r.Context())); err != nil {
+		if err := asks.Respond(r.Context(), h.Engine, p.Terms, *q, body.OTP, auth.Origin(r.Context())); err != nil {
 			return p, engineProblem(r.Context(), err, "")
 		}
 		if p, err = h.find.byKey(r.Context(), p.key); err != nil {

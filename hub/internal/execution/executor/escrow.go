@@ -12,3 +12,11 @@ func (s systemPlace) spendsEscrow(l *payment.Leg, account string) bool {
 	isReserved := t.Refund != nil && t.Kind != payment.KindRecovery || t.StartedBy() != ""
 	return l.Side == payment.Debit && !isReserved && !s.payment.MustComplete() && s.isEscrow(account)
 }
+
+// returnsToEscrow reports whether a payment out of an escrow account would pay that account. Its parent would count the money as
+// released, although no customer has got it.
+func (s systemPlace) returnsToEscrow(l *payment.Leg, account string) bool {
+	t := s.payment.Terms
+	isPayers := l.Tenant == t.Tenant && account == t.PinnedPayer.Account
+	return t.LeavesEscrow() && l.ID == payment.PayeeLeg && isPayers && !s.payment.MustComplete()
+}

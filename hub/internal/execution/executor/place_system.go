@@ -105,6 +105,11 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: reason}
 		return found
 	}
+	if s.returnsToEscrow(l, found.Account) {
+		const reason = "the payment would go back to the escrow account that it leaves: its flow must test prepared.origin.parentId"
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidRequest, Reason: reason}
+		return found
+	}
 	if s.fillsSuspense(l, found.Account) {
 		const reason = "the account is a suspense account, which takes only money that cannot be delivered"
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}

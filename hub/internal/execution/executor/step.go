@@ -159,7 +159,7 @@ func prepared(p *payment.Payment) *contract.Prepared {
 	}
 	result := &contract.Prepared{
 		AwaitsHooks: p.AwaitsHooks(), Atomic: p.Draft.Atomic, Payer: party(payment.PayerLeg), Payee: party(payment.PayeeLeg),
-		Receipt: payment.ProviderReceiptOf(p),
+		Receipt: payment.ProviderReceiptOf(p), Origin: payment.OriginFor(p.Terms, p.Terms.Owner()),
 	}
 	if charge := payment.RailCharge(p); charge.Currency != "" {
 		result.RailCharge = payment.Wire(charge)

@@ -94,10 +94,14 @@ func parse(text []byte) (payment.Question, error) {
 }
 
 // Respond gives a response to the flow, unless the question has closed meanwhile. The payment's journal then says which it was.
-func Respond(ctx context.Context, client *sdk.Client, q payment.Question, otp, by string) error {
+func Respond(ctx context.Context, client *sdk.Client, t payment.Terms, q payment.Question, otp, by string) error {
+	shown := by
+	if q.Side == payment.RolePayee && t.PayeeTenant != t.Owner() {
+		shown = "" // The flow is another tenant's.
+	}
 	variables, err := json.Marshal(output{
-		Report:   &payment.Report{Step: q.Entry, Asking: payment.Asking{Response: &payment.Response{By: by}}},
-		Response: &contract.CallerResponse{Name: q.Name, OTP: otp},
+		Report:   &payment.Report{Step: q.Entry, Asking: payment.Asking{Response: &payment.Response{By: by}, Actor: shown}},
+		Response: &contract.CallerResponse{Name: q.Name, OTP: otp, By: shown},
 	})
 	if err != nil {
 		return err

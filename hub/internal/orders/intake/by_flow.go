@@ -25,6 +25,7 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	if err := o.admissible(s.Now()); err != nil {
 		return err
 	}
+	o.Entrance = contract.EntranceFlow
 	r, err := s.route(o.Order, o.Key)
 	if err != nil {
 		return err
@@ -58,7 +59,7 @@ func requireLegs(r *Request, owner tenant.Tenant) {
 // SubmitGranted starts a payment under a named grant. It has its accounts already, so it gets no route, and it runs the built-in flow.
 // Of the envelope it uses the creator, the content and the trace. reserve is called right before the payment starts.
 func (s *Service) SubmitGranted(ctx context.Context, e Envelope, terms payment.Terms, reserve func(context.Context) error) error {
-	terms.CreatedBy = e.CreatedBy
+	terms.CreatedBy, terms.Entrance = e.CreatedBy, contract.EntranceFlow
 	variables := labels{Note: terms.Description, ClientRefID: terms.Labels.Reference, TraceParent: e.Trace.String(), TraceState: e.Trace.State}
 	_, err := StartOn(ctx, s.Engine, Request{
 		Terms:    terms,

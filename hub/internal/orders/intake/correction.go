@@ -69,6 +69,7 @@ func (s *Service) Correct(ctx context.Context, book *refund.Book, c Correction) 
 	if err != nil {
 		return "", status, err
 	}
+	terms.Entrance = contract.EntranceOperator
 	if c.Assigns {
 		return s.startDraw(ctx, terms, "assigned from suspense")
 	}

@@ -20,6 +20,7 @@ type Envelope struct {
 	// Accounts are those that the caller is limited to, as in public.Viewer. Empty is no limit.
 	Accounts  []string
 	CreatedBy string
+	Entrance  contract.Entrance
 	// Key is the caller's idempotency key, and Content is the request in the entrance's canonical form.
 	Key     string
 	Content []byte
@@ -121,7 +122,7 @@ func (o Order) terms(id string) payment.Terms {
 		TransactionID: id, Tenant: o.Tenant.ID, Payer: o.Payer, Payee: o.Payee, Amount: o.Amount, CorrelationID: o.Key,
 		Instruction: o.Instruction,
 	}
-	t.CreatedBy = o.CreatedBy
+	t.CreatedBy, t.Entrance = o.CreatedBy, o.Entrance
 	if o.Confirm {
 		t.ConfirmMillis = cmp.Or(time.Duration(o.Tenant.Times.Consent), defaultAgreeTime).Milliseconds()
 	}

@@ -183,7 +183,7 @@ func (in Report) terms(on *places.Configured, id string, amount money.Amount) pa
 		Payer: reportedParty(in.Payer), Amount: payment.Wire(amount), PayerRail: rail, Received: in.ProviderReference,
 		Instruction: payment.Instruction{
 			From:        payment.Profile{Name: OneLine(in.PayerName), BankCode: OneLine(in.PayerBankCode)},
-			Description: in.Note, CreatedBy: payment.CreatedByRail(rail),
+			Description: in.Note, CreatedBy: payment.CreatedByRail(rail), Entrance: contract.EntranceRail,
 		},
 	}
 	t.Unverified, t.Evidence = in.unverified, in.evidence

@@ -108,7 +108,7 @@ func (s *Service) submitRefund(ctx context.Context, o RefundOrder) (Accepted, er
 	if err != nil {
 		return Accepted{}, err
 	}
-	o.Instruction.CreatedBy = o.CreatedBy
+	o.Instruction.CreatedBy, o.Instruction.Entrance = o.CreatedBy, o.Entrance
 	once := sdk.Once{
 		OnceKey: sdk.OnceKey{Tenant: o.Tenant.ID, API: journal.APIRefund, Key: slot.id}, BodyHash: o.Hash(o.Of, o.Key), ProcessID: flow,
 		Variables: refundVariables{

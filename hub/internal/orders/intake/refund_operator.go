@@ -46,7 +46,8 @@ func (s *Service) refundForOperator(ctx context.Context, tenantID, key string, o
 	if err != nil {
 		return "", err
 	}
-	o.Envelope, o.byOperator = Envelope{Tenant: caller, Key: key, Content: content, CreatedBy: auth.Origin(ctx)}, true
+	o.Envelope = Envelope{Tenant: caller, Key: key, Content: content, CreatedBy: auth.Origin(ctx), Entrance: contract.EntranceOperator}
+	o.byOperator = true
 	accepted, err := s.SubmitRefund(ctx, o)
 	if err != nil {
 		return "", err

@@ -38,6 +38,7 @@ func RowOrder(owner tenant.Tenant, order contract.BatchOrder, row contract.Batch
 	return Order{
 		Envelope: Envelope{
 			Tenant: owner, CreatedBy: order.CreatedBy, Key: row.RequestID, Batch: order.ID, Registrar: order.Institution, Program: order.Program,
+			Entrance: contract.EntranceBatch,
 		},
 		Kind: payment.KindTransfer, Payer: row.Payer, Payee: row.Payee, Amount: row.Amount,
 		Instruction: payment.Instruction{

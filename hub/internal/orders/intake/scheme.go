@@ -36,7 +36,7 @@ func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms paymen
 			terms.Evidence.RefundedTransfer = ""
 		}
 	}
-	terms.CreatedBy = payment.CreatedByRail(terms.PayerRail)
+	terms.CreatedBy, terms.Entrance = payment.CreatedByRail(terms.PayerRail), contract.EntranceRail
 	_, created, err = s.Start(ctx, Request{Once: once, Terms: terms, callerFallsBack: true})
 	return created, err
 }

@@ -56,15 +56,36 @@ func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
 // fieldAccountAttributes is the field of a hook's variable payment that has the attributes of its own side's account.
 const fieldAccountAttributes = "accountAttributes"
 
-// paymentFor returns the variable payment for the hooks of a role.
-func paymentFor(role string, r contract.HookRequest) (fields map[string]any, _ error) {
+// fieldOrigin is the field of a hook's variable payment that has the payment's origin.
+const fieldOrigin = "origin"
+
+// originFor returns the origin that a hook may see. A hook of another tenant sees none.
+func originFor(call contract.HookCall, r contract.HookRequest) contract.PaymentOrigin {
+	if call.Confidential {
+		return contract.PaymentOrigin{}
+	}
+	return r.Origin
+}
+
+func originFields(o contract.PaymentOrigin) map[string]any {
+	return map[string]any{
+		"entrance": decision.Optional(string(o.Entrance)), "caller": decision.Optional(o.Caller), "batchId": decision.Optional(o.BatchID),
+		"parentId": decision.Optional(o.ParentID), "startName": decision.Optional(o.StartName),
+	}
+}
+
+// paymentFor returns the variable payment for a hook.
+func paymentFor(call contract.HookCall, r contract.HookRequest) (fields map[string]any, _ error) {
 	d := json.NewDecoder(bytes.NewReader(r.Payment))
 	d.UseNumber()
 	if err := d.Decode(&fields); err != nil {
 		return nil, err
 	}
-	if attributes := r.AccountAttributes[role]; attributes != nil && fields != nil {
+	if attributes := r.AccountAttributes[call.Role]; attributes != nil && fields != nil {
 		fields[fieldAccountAttributes] = attributes
+	}
+	if origin := originFor(call, r); origin != (contract.PaymentOrigin{}) && fields != nil {
+		fields[fieldOrigin] = originFields(origin)
 	}
 	return fields, nil
 }
@@ -72,7 +93,7 @@ func paymentFor(role string, r contract.HookRequest) (fields map[string]any, _ e
 // decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A phone number
 // reaches the same account without its plus sign, so strict screening gets a second input with that spelling.
 func decisionInputs(call contract.HookCall, r contract.HookRequest, amount contract.Amount) ([][]byte, error) {
-	fields, err := paymentFor(call.Role, r)
+	fields, err := paymentFor(call, r)
 	if err != nil {
 		return nil, err
 	}

@@ -39,7 +39,7 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 				return run, err
 			}
 		case r.Run.Process == "" || run.Index > r.Run.Index: // not called yet
-			run.Process, run.Role = call.Process, call.Role
+			run.Process, run.Role, run.Origin = call.Process, call.Role, originFor(call, r)
 			if attributes := r.AccountAttributes[call.Role]; attributes != nil {
 				run.AccountAttributes = &attributes
 			}

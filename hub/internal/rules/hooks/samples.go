@@ -24,6 +24,9 @@ func SamplePayment() map[string]any {
 	terms.Instruction = payment.Instruction{From: profile, To: profile, Description: "Text", Purpose: "SALA", Attributes: attributes}
 	sample := inputOf(terms, holder, holder)
 	sample[fieldAccountAttributes] = attributes
+	sample[fieldOrigin] = originFields(contract.PaymentOrigin{
+		Entrance: contract.EntranceAPI, Caller: "key:shop", BatchID: "3", ParentID: "4", StartName: "sweep",
+	})
 	return sample
 }
 

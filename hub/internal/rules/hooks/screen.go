@@ -54,6 +54,7 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 	request := contract.HookRequest{
 		Hooks:             calls,
 		AccountAttributes: map[string]map[string]string{contract.RolePayer: attributes[payment.PayerLeg], contract.RolePayee: attributes[l.ID]},
+		Origin:            payment.OriginFor(p.Terms, p.Terms.Owner()),
 	}
 	terms := termsTo(p.Terms, l)
 	terms.Amount = payment.Principal(p)
@@ -74,6 +75,7 @@ func (s Screener) Quote(
 ) (_ contract.HookRun, err error) {
 	reviews := func(c contract.HookCall) bool { return c.Hook == contract.HookScreening && c.Process != "" }
 	request := contract.HookRequest{Hooks: slices.DeleteFunc(slices.Clone(calls), reviews)}
+	request.Origin = contract.PaymentOrigin{Entrance: contract.EntranceRail, Caller: payment.CreatedByRail(terms.PayerRail)}
 	if request.Payment, err = json.Marshal(inputOf(terms, payment.Leg{}, payee)); err != nil {
 		return contract.HookRun{}, err
 	}
@@ -140,7 +142,11 @@ func (s Screener) call(ctx context.Context, key sdk.OnceKey, r contract.HookRequ
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return view, err
 	}
-	variables := map[string]any{"payment": r.Payment, "role": r.Run.Role}
+	fields, err := paymentFor(r.Hooks[r.Run.Index], r)
+	if err != nil {
+		return view, err
+	}
+	variables := map[string]any{"payment": fields, "role": r.Run.Role}
 	if r.Hooks[r.Run.Index].Strict {
 		amount, err := amountOf(r)
 		if err != nil {

@@ -71,5 +71,8 @@ func (o ownTasks) SubmitUserTask(ctx context.Context, key int64, intent record.I
 	case ok && task.Assignee == caller.Name: // an operator takes the task over
 		task.UserID = caller.ID
 	}
+	if ok && intent == record.UserTaskComplete && task.Request.User != "" {
+		task.Actor = record.Actor{Name: caller.Name, ID: caller.ID}
+	}
 	return o.next.SubmitUserTask(ctx, key, intent, task)
 }
