@@ -21,7 +21,7 @@ type PaymentStartRequest struct {
 	Description string      `json:"description,omitempty" doc:"the text for the parties' statements"`
 	MaxFees     json.Number `json:"maxFees,omitempty" doc:"the most that the payer pays on top of the amount, 0 by default"`
 	Leg         string      `json:"leg,omitempty" doc:"in a payment's flow, the credit that is passed on; payee by default"`
-	Payer       string      `json:"payer,omitempty" doc:"under a grant without a name, the account that pays; needed only if several are granted"`
+	Payer       string      `json:"payer,omitempty" doc:"under a grant without a name, the account that pays, if several are granted"`
 	Wait        bool        `json:"wait,omitempty" doc:"=true to wait for the outcome"`
 }
 
