@@ -30,7 +30,10 @@ var ofTheNode = []string{"/api/v1/cluster", "/api/v1/doctor", "/api/v1/places", 
 
 // readQueries are the requests of a route beyond the one without a query.
 var readQueries = map[string][]string{
-	"/v1/payments": {"state=ABORTED", "state=RECEIVED", "reference=zqreference", "batch={batch}", "original={payment}", "limit=1"},
+	"/v1/payments": {
+		"state=ABORTED", "state=RECEIVED", "reference=zqreference", "batch={batch}", "original={payment}", "limit=1",
+		"account=green-1", "account=green-shop", "party=" + bluePhone, "party=27710009999",
+	},
 	"/api/v1/transfers": {
 		"sort=endedAt", "sort=amount", "sort=changedAt", "state=IN_DOUBT", "party=" + greenPhone, "party=green-shop", "batchId={batch}",
 		"anyTenant=redbank", "error=INSUFFICIENT_FUNDS", "currency=KES", "amount=2.50", "requests=true",
@@ -298,6 +301,9 @@ func (s *sharedRows) checkGrowthAfterTenant(h *hub, server *ledgertest.Postgres,
 		"red-operator: /api/v1/transfers?state=COMMITTED",
 		"red-operator: /api/v1/transfers?state=ABORTED,IN_DOUBT",
 		"red-shop key: /v1/payments",
+		"red-shop key: /v1/accounts/ACCOUNT_ID/red-shop/statement",
+		"red key: /v1/payments?account=red-shop",
+		"red key: /v1/payments?party=red-shop",
 		"red-operator: /api/v1/transfers",
 		"red-operator: /api/v1/instances",
 		`red-operator: /v2/process-instances/search {"sort":[{"field":"startDate","order":"DESC"}]}`,

@@ -155,6 +155,7 @@ var v1Tour = []struct{ example, idOf, want string }{
 	{"rotateWebhookSecret/hour", "createWebhook/local", `"secret":`},
 	{"changeWebhook/moved", "createWebhook/local", `/events"`},
 	{"deleteWebhook", "createWebhook/local", ""},
+	{"getStatement", "", `"counterparty":{"type":"MSISDN","id":"254708374149"`},
 	{"getBalance", "", `"booked":"909.50"`},
 }
 

@@ -23,14 +23,23 @@ type balanceObject struct {
 	Available string `json:"available"`
 }
 
-// balance reads an account that the caller's key lists. A key for a whole tenant lists none: it must not read every customer's balance.
-func (h parties) balance(r *rest.Request) (rest.Response, error) {
+// listedAccount returns the account of a request's path, if the caller's key lists it. A key for a whole tenant lists none: it must not
+// read every customer's balance.
+func listedAccount(r *rest.Request) (contract.Party, error) {
 	party := contract.Party{Type: r.PathValue("type"), ID: r.PathValue("id"), SubID: r.URL.Query().Get("subId")}
 	if err := intake.CheckIdentifier("type", party.Type, "id", party.ID).Err(); err != nil {
-		return rest.Response{}, problemOf(err)
+		return party, problemOf(err)
 	}
 	if _, authenticated := auth.FromContext(r.Context()); authenticated && !slices.Contains(r.Viewer.Accounts, public.Account(party)) {
-		return rest.Response{}, rest.Errorf(rest.NotFound, "the credential lists no such account; balances need a key with limited accounts")
+		return party, rest.Errorf(rest.NotFound, "the credential lists no such account; this route needs a key with limited accounts")
+	}
+	return party, nil
+}
+
+func (h parties) balance(r *rest.Request) (rest.Response, error) {
+	party, err := listedAccount(r)
+	if err != nil {
+		return rest.Response{}, err
 	}
 	if err := h.limit(r); err != nil {
 		return rest.Response{}, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -19,55 +20,62 @@ const (
 	maxPage     = 200
 )
 
-var listParameters = []string{"state", "kind", "createdFrom", "createdBefore", "reference", "batch", "original", "after", "limit"}
+var listParameters = []string{
+	"state", "kind", "createdFrom", "createdBefore", "reference", "batch", "original", "account", "party", "after", "limit",
+}
 
 type paymentList struct {
 	Items []public.Payment `json:"items"`
 	Next  string           `json:"next,omitempty"`
 }
 
-// list narrows the rows in the store, and then applies the exact conditions to each object. So a page may be short.
 func (h payments) list(r *rest.Request) (rest.Response, error) {
+	page, err := h.page(r)
+	return rest.OK(page), err
+}
+
+// page narrows the rows in the store, and then applies the exact conditions to each object. So a page may be short.
+func (h payments) page(r *rest.Request) (paymentList, error) {
 	if h.Store == nil {
-		return rest.Response{}, rest.Errorf(rest.NotSupported, "lists need an operations store, and this node has none")
+		return paymentList{}, rest.Errorf(rest.NotSupported, "lists need an operations store, and this node has none")
 	}
 	limit, err := r.Limit(defaultPage, maxPage)
 	if err != nil {
-		return rest.Response{}, err
+		return paymentList{}, err
 	}
 	if r.Viewer, err = h.Resolve(r.Context(), r.Viewer); err != nil {
-		return rest.Response{}, err
+		return paymentList{}, err
 	}
 	query := r.URL.Query()
 	filter, err := h.filter(r, query)
 	if err != nil {
-		return rest.Response{}, err
+		return paymentList{}, err
 	}
 	rows, err := ops.CallerPayments(r.Context(), h.Store, filter, ops.Page{Limit: limit, After: query.Get("after")})
 	if errors.Is(err, ops.ErrCursor) {
-		return rest.Response{}, rest.Invalid("after", "must be the next of an earlier page")
+		return paymentList{}, rest.Invalid("after", "must be the next of an earlier page")
 	}
 	if err != nil {
-		return rest.Response{}, err
+		return paymentList{}, err
 	}
 	page := paymentList{Items: []public.Payment{}, Next: rows.Next}
 	for _, row := range rows.Items {
 		p, err := h.listed(r.Context(), row)
 		if err != nil {
-			return rest.Response{}, err
+			return paymentList{}, err
 		}
 		if p == nil || !r.Viewer.Sees(p) {
 			continue
 		}
 		shown, err := h.Show(r.Context(), p, r.Viewer)
 		if err != nil {
-			return rest.Response{}, err
+			return paymentList{}, err
 		}
 		if matches(shown, query) {
 			page.Items = append(page.Items, shown)
 		}
 	}
-	return rest.OK(page), nil
+	return page, nil
 }
 
 func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, error) {
@@ -82,7 +90,7 @@ func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, e
 	if f.Started.To, err = boundOf(r, "createdBefore"); err != nil {
 		return f, err
 	}
-	f.Names = []string{query.Get("reference"), query.Get("batch")}
+	f.Names = []string{query.Get("reference"), query.Get("batch"), query.Get("party")}
 	if id := query.Get("original"); id != "" && len(id) <= maxID {
 		switch original, err := h.find.byID(r.Context(), r.Viewer, id); {
 		case err == nil:
@@ -92,6 +100,13 @@ func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, e
 			return f, err
 		}
 		f.Names = append(f.Names, id)
+	}
+	if id := query.Get("account"); id != "" {
+		if !r.Viewer.Covers(contract.Party{Type: public.AccountID, ID: id}) { // Even the cursor of an empty page tells of payments.
+			return f, rest.Errorf(rest.NotFound, "the credential lists no such account")
+		}
+		f.Customers = []string{id}
+		return f, nil
 	}
 	for _, account := range r.Viewer.Accounts {
 		f.Customers = append(f.Customers, public.ParseAccount(account).ID)
@@ -132,5 +147,9 @@ func matches(p public.Payment, query url.Values) bool {
 			return false
 		}
 	}
-	return true
+	if party := query.Get("party"); query.Has("party") && party != p.From.ID && party != p.To.ID {
+		return false
+	}
+	isAtAccount := func(l public.Leg) bool { return l.Account != "" && l.Account == query.Get("account") }
+	return !query.Has("account") || slices.ContainsFunc(p.Legs, isAtAccount)
 }

@@ -27,7 +27,11 @@ func (s *Service) change(r *rest.Request) (rest.Response, error) {
 	case !s.Key.sealed(w): // A new seal would resume the deliveries with a secret that the receiver does not have.
 		return rest.Response{}, rest.Errorf(rest.InvalidState, "the webhook cannot be changed, because %s", s.obstacle(w))
 	}
+	if wanted.encryptedHeaders, err = s.requestedHeaders(r, w.ID, wanted); err != nil {
+		return rest.Response{}, err
+	}
 	if !wanted.areThoseOf(w) {
+		w.Headers = wanted.encryptedHeaders
 		w.URL, w.Types, w.StopOnGone, w.By = wanted.URL, wanted.Types, wanted.StopOnGone, caller
 		w.Seal = s.Key.seal(w)
 		if err := all.put(r.Context(), w, s.Now()); err != nil {

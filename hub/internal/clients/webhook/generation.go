@@ -111,7 +111,7 @@ func (r *registry) snapshot() (s snapshot) {
 		latest := r.find(change.ID)
 		isCurrent := !change.Deleted && change.Serial == latest.Serial
 		if change.CreatedBy = latest.CreatedBy; latest.Deleted {
-			change.URL = ""
+			change.URL, change.Headers = "", nil
 		}
 		if isCurrent || i >= len(r.changes)-keptChanges {
 			s.Changes = append(s.Changes, change)

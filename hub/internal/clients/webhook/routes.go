@@ -1,9 +1,11 @@
 package webhook
 
 import (
+	"bytes"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -52,6 +54,7 @@ type shown struct {
 	URL        string   `json:"url"`
 	Types      []string `json:"types,omitempty"`
 	StopOnGone bool     `json:"stopOnGone,omitempty"`
+	HeaderNames []string `json:"headerNames,omitempty"`
 	Owner      string   `json:"owner,omitempty"`
 	Secret     string   `json:"secret,omitempty"`
 	Disabled   bool     `json:"disabled,omitempty"`
@@ -59,8 +62,10 @@ type shown struct {
 }
 
 func (s *Service) show(w webhook) shown {
+	headers, _ := s.Key.headersOf(w) // Problem has the error.
 	return shown{
 		ID: w.ID, URL: w.URL, Types: w.Types, StopOnGone: w.StopOnGone, Owner: w.Owner, Disabled: w.Disabled != "", Problem: s.obstacle(w),
+		HeaderNames: slices.Sorted(maps.Keys(headers)),
 	}
 }
 
@@ -109,10 +114,13 @@ type settings struct {
 	URL        string   `json:"url"`
 	Types      []string `json:"types"`
 	StopOnGone bool     `json:"stopOnGone"`
+	Headers map[string]string `json:"headers"`
+
+	encryptedHeaders []byte
 }
 
 func (s settings) areThoseOf(w webhook) bool {
-	return s.URL == w.URL && slices.Equal(s.Types, w.Types) && s.StopOnGone == w.StopOnGone
+	return s.URL == w.URL && slices.Equal(s.Types, w.Types) && s.StopOnGone == w.StopOnGone && bytes.Equal(s.encryptedHeaders, w.Headers)
 }
 
 // requestedSettings validates the body of a creation or a change.
@@ -146,6 +154,10 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	if wanted.encryptedHeaders, err = s.requestedHeaders(r, w.ID, wanted); err != nil {
+		return rest.Response{}, err
+	}
+	w.Headers = wanted.encryptedHeaders
 	all, err := readRegistry(ctx, s.Engine, w.Tenant)
 	if err != nil {
 		return rest.Response{}, err

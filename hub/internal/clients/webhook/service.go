@@ -33,6 +33,8 @@ type Config struct {
 	Tenants *tenant.Directory
 	Network callback.Network
 	Key     Key
+	// WritesFormat reports whether the cluster writes a data format or a later one.
+	WritesFormat func(ctx context.Context, format int) (bool, error)
 	// Accounts returns those that a caller is limited to now; none once its key has expired or was revoked.
 	Accounts func(owner, tenant string) []string
 	Now      func() time.Time
@@ -189,6 +191,9 @@ func (c *Config) obstacle(w webhook) string {
 	}
 	if !c.Key.sealed(w) {
 		return "its secret was made with another hub.key: give all nodes the same one, or rotate the secret"
+	}
+	if _, err := c.Key.headersOf(w); err != nil {
+		return err.Error()
 	}
 	if _, err := c.viewerOf(w); err != nil {
 		return err.Error()

@@ -32,6 +32,8 @@ type webhook struct {
 	Types []string `json:"types,omitempty"`
 	// StopOnGone lets the receiver disable the webhook with the status 410.
 	StopOnGone bool `json:"stopOnGone,omitempty"`
+	// Headers are the webhook's own, encrypted under the hub's key.
+	Headers []byte `json:"encryptedHeaders,omitempty"`
 	// The secrets are derived from these salts, so that the log has none. The previous one signs until PreviousUntil.
 	Salt          string    `json:"salt"`
 	PreviousSalt  string    `json:"previousSalt,omitempty"`
@@ -94,7 +96,12 @@ func (k Key) sign(w webhook, eventID string, body []byte, now time.Time) http.He
 	for _, salt := range salts {
 		signatures = append(signatures, "v1,"+base64.StdEncoding.EncodeToString(mac(k.secret(w, salt), signed)))
 	}
-	return http.Header{"Webhook-Id": {eventID}, "Webhook-Timestamp": {timestamp}, "Webhook-Signature": {strings.Join(signatures, " ")}}
+	header := http.Header{"Webhook-Id": {eventID}, "Webhook-Timestamp": {timestamp}, "Webhook-Signature": {strings.Join(signatures, " ")}}
+	own, _ := k.headersOf(w) // An error is an obstacle, and then nothing is sent.
+	for name, value := range own {
+		header.Set(name, value)
+	}
+	return header
 }
 
 func mac(key, message []byte) []byte {

@@ -118,6 +118,8 @@ paths:
         - {name: reference, in: query, description: The caller's reference., schema: {$ref: '#/components/schemas/Line'}}
         - {name: batch, in: query, description: The id of a batch., schema: {$ref: '#/components/schemas/Line'}}
         - {name: original, in: query, description: A refunded or returned payment., schema: {$ref: '#/components/schemas/Line'}}
+        - {name: account, in: query, description: 'One of your accounts, as in `legs`.', schema: {$ref: '#/components/schemas/Line'}}
+        - {name: party, in: query, description: 'The `id` of the payer or the payee.', schema: {$ref: '#/components/schemas/Line'}}
         - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
       responses:
@@ -318,6 +320,36 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Balance'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/accounts/{type}/{id}/statement:
+    get:
+      operationId: getStatement
+      tags: [parties]
+      summary: Read an account's statement
+      description: |
+        Lists what the hub's payments have debited and credited, with the newest payment first. It lacks what the account system has
+        posted by itself. The key must list the account under this identifier.
+        A page may be short or empty. Continue until there is no `next`.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/PartyType'
+        - name: id
+          in: path
+          required: true
+          description: The identifier of the account or its holder.
+          schema: {type: string, minLength: 1}
+          example: '27710101999'
+        - {name: subId, in: query, description: The party's `subId`., schema: {$ref: '#/components/schemas/Line'}}
+        - {name: createdFrom, in: query, description: Created at this time or later., schema: {type: string, format: date-time}}
+        - {name: createdBefore, in: query, description: Created before this time., schema: {type: string, format: date-time}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
+        - {name: limit, in: query, description: The payments of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        '200':
+          description: One page.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Statement'}
         default: {$ref: '#/components/responses/Problem'}
   /v1/batches:
     post:
@@ -902,6 +934,29 @@ components:
         booked: {type: string, description: The sum of the account's postings.}
         held: {type: string, description: Reserved by open payments.}
         available: {type: string, description: What the holder can spend now.}
+    Statement:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/StatementEntry'}, description: 'The entries, with the newest first.'}
+        next: {type: string, description: Pass it as `after` to get the next page. The last page has none.}
+    StatementEntry:
+      type: object
+      required: [payment, kind, side, role, amount, currency, counterparty]
+      properties:
+        payment: {type: string, description: The id of the payment.}
+        kind: {$ref: '#/components/schemas/Kind'}
+        side: {type: string, enum: [debit, credit], description: 'A debit takes money from the account, and a credit adds to it.'}
+        role: {type: string, description: 'That of the leg, such as payer, payee, fee, split or charge.'}
+        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        currency: {type: string, description: A code of ISO 4217.}
+        counterparty:
+          $ref: '#/components/schemas/Party'
+          description: The payee if the account is the payer's, and otherwise the payer. For a fee or a split, it has only the institution.
+        description: {type: string, description: The text for the parties.}
+        reference: {type: string, description: The caller's own reference. Only the key that ordered the payment sees it.}
+        createdAt: {type: string, format: date-time, description: When the hub accepted the payment.}
+        completedAt: {type: string, format: date-time, description: When the payment became final. It is absent until then.}
     Money:
       type: object
       required: [amount, currency]
@@ -1236,6 +1291,14 @@ components:
           uniqueItems: true
           items: {$ref: '#/components/schemas/EventType'}
         stopOnGone: {type: boolean, description: A response with the status 410 disables the webhook.}
+        headers:
+          type: object
+          description: >-
+            Further headers of each delivery, such as the receiver's `Authorization`. The hub stores their values encrypted, and never
+            shows them. Together with `url`, they may have about 600 bytes.
+          maxProperties: 8
+          propertyNames: {pattern: '^[A-Za-z][A-Za-z0-9-]{0,63}$'}
+          additionalProperties: {type: string, pattern: '^[!-~]([ -~]*[!-~])?$'}
     RotationRequest:
       type: object
       additionalProperties: false
@@ -1251,6 +1314,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/EventType'}
           description: The events that it gets. Without this field, it gets all events of payments.
+        headerNames: {type: array, items: {type: string}, description: The names of its own headers.}
         owner: {type: string, description: The key whose accounts limit the webhook.}
         stopOnGone: {type: boolean, description: A response with the status 410 disables the webhook.}
         disabled: {type: boolean, description: An operator or a 410 has ended its deliveries for good.}
