@@ -59,7 +59,7 @@ dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian 
 	$(GO) -C deploy/dist run . -out '$(DIST)' -version '$(or $(VERSION),devel)' -pgo '$(PGO)'
 
 .PHONY: sdks
-sdks: ## wheels, npm packages and jars of the connector SDKs and adapter libraries in dist/sdks (LANGUAGES=python: only those)
+sdks: ## wheels, npm packages and jars of the client libraries, connector SDKs and adapter libraries in dist/sdks (LANGUAGES=python: only those)
 	connectors/package-sdks '$(DIST)/sdks' $(LANGUAGES)
 
 .PHONY: docs
@@ -132,7 +132,8 @@ tidy: ## the house rules: imports, purity, sizes, docs
 
 generated: ## generated code is current
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && OUT=$$out connectors/adapter/generate/run && \
-	for file in $$(cd "$$out" && find . -name '*.go' -o -name '*.py' -o -name '*.ts'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
+	OUT=$$out connectors/client/generate/run && \
+	for file in $$(cd "$$out" && find . -name '*.go' -o -name '*.py' -o -name '*.ts' -o -name '*.json'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
 
 compat: ## the Go API, commands, flags, settings and routes of the releases still exist; prints new exported names
 	.ci/api-check
@@ -150,9 +151,13 @@ modeler-check: ## the linter of Camunda Modeler finds nothing in the shipped flo
 console-check: ## svelte-check, and the committed console and its API types are what their sources build
 	CHECK=build test/console/run
 
-generate: setup ## rebuild generated code
+generate: setup client-types ## rebuild generated code
 	$(GO) generate ./...
 	connectors/adapter/generate/run
+
+.PHONY: client-types
+client-types: ## generate the types of the client libraries from the OpenAPI file of /v1
+	connectors/client/generate/run
 
 console: ## generate the API types of the console, and build it (needs Node.js 20.19)
 	cd hub/console/web && npm ci --no-audit --no-fund && npm run types && npm run build

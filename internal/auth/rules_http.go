@@ -62,9 +62,9 @@ var HTTPRules = map[string]Rule{
 	"POST /v1/batches/{id}/retry":    byAccount(Pay),
 	"POST /v1/batches/upload":        byAccount(Pay),
 
-	"GET /v1/accounts/{type}/{party}/balance": byAccount(Pay),
+	"GET /v1/accounts/{type}/{party}/balance":   byAccount(Pay),
 	"GET /v1/accounts/{type}/{party}/statement": byAccount(Pay),
-	"GET /v1/batches/{id}/result.csv":         byAccount(Pay),
+	"GET /v1/batches/{id}/result.csv":           byAccount(Pay),
 
 	"POST /v1/processes/{process}/instances": byTenant(Pay), // a grant's account is no key's own
 

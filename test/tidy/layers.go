@@ -110,6 +110,7 @@ var layers = []layer{
 	{"flows/contract", nil},
 	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/legacy", "internal/payment/entry"}},
 	{"connectors", []string{"flows"}},
+	{"connectors/client", nil},
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
 	{"connectors/rail", []string{"adapters/ams/wire", "connectors", "flows/contract"}},

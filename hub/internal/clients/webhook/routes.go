@@ -50,15 +50,15 @@ func (s *Service) changing(handle handler) handler {
 
 // shown is a webhook in a response.
 type shown struct {
-	ID         string   `json:"id"`
-	URL        string   `json:"url"`
-	Types      []string `json:"types,omitempty"`
-	StopOnGone bool     `json:"stopOnGone,omitempty"`
+	ID          string   `json:"id"`
+	URL         string   `json:"url"`
+	Types       []string `json:"types,omitempty"`
+	StopOnGone  bool     `json:"stopOnGone,omitempty"`
 	HeaderNames []string `json:"headerNames,omitempty"`
-	Owner      string   `json:"owner,omitempty"`
-	Secret     string   `json:"secret,omitempty"`
-	Disabled   bool     `json:"disabled,omitempty"`
-	Problem    string   `json:"problem,omitempty"`
+	Owner       string   `json:"owner,omitempty"`
+	Secret      string   `json:"secret,omitempty"`
+	Disabled    bool     `json:"disabled,omitempty"`
+	Problem     string   `json:"problem,omitempty"`
 }
 
 func (s *Service) show(w webhook) shown {
@@ -111,10 +111,10 @@ func (s *Service) named(r *rest.Request) (*registry, webhook, error) {
 
 // settings are what a caller chooses of a webhook.
 type settings struct {
-	URL        string   `json:"url"`
-	Types      []string `json:"types"`
-	StopOnGone bool     `json:"stopOnGone"`
-	Headers map[string]string `json:"headers"`
+	URL        string            `json:"url"`
+	Types      []string          `json:"types"`
+	StopOnGone bool              `json:"stopOnGone"`
+	Headers    map[string]string `json:"headers"`
 
 	encryptedHeaders []byte
 }

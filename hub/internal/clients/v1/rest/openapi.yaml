@@ -793,6 +793,7 @@ components:
         detail: {type: string, description: What is wrong with the field.}
     Amount:
       type: string
+      x-decimal: true
       description: A decimal number above zero, with no more decimal places than its currency has.
       pattern: '^([1-9][0-9]{0,17}(\.[0-9]{1,4})?|0\.0{0,3}[1-9][0-9]{0,3})$'
     Currency: {type: string, description: A code of ISO 4217., pattern: '^[A-Z]{3}$'}
@@ -931,9 +932,9 @@ components:
       properties:
         account: {type: string, description: The id of the account in its account system.}
         currency: {type: string, description: A code of ISO 4217.}
-        booked: {type: string, description: The sum of the account's postings.}
-        held: {type: string, description: Reserved by open payments.}
-        available: {type: string, description: What the holder can spend now.}
+        booked: {type: string, x-decimal: true, description: The sum of the account's postings.}
+        held: {type: string, x-decimal: true, description: Reserved by open payments.}
+        available: {type: string, x-decimal: true, description: What the holder can spend now.}
     Statement:
       type: object
       required: [items]
@@ -948,7 +949,7 @@ components:
         kind: {$ref: '#/components/schemas/Kind'}
         side: {type: string, enum: [debit, credit], description: 'A debit takes money from the account, and a credit adds to it.'}
         role: {type: string, description: 'That of the leg, such as payer, payee, fee, split or charge.'}
-        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        amount: {type: string, x-decimal: true, description: 'A decimal number, such as `10.50`.'}
         currency: {type: string, description: A code of ISO 4217.}
         counterparty:
           $ref: '#/components/schemas/Party'
@@ -961,7 +962,7 @@ components:
       type: object
       required: [amount, currency]
       properties:
-        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        amount: {type: string, x-decimal: true, description: 'A decimal number, such as `10.50`.'}
         currency: {type: string, description: A code of ISO 4217.}
     Payment:
       type: object
@@ -973,7 +974,7 @@ components:
         version: {type: integer, description: 'Grows with every change, and may also grow without one.'}
         from: {$ref: '#/components/schemas/Party', description: The payer.}
         to: {$ref: '#/components/schemas/Party', description: The payee.}
-        amount: {type: string, description: 'The amount that was ordered, as a decimal number.'}
+        amount: {type: string, x-decimal: true, description: 'The amount that was ordered, as a decimal number.'}
         currency: {type: string, description: A code of ISO 4217.}
         description: {type: string, description: The text for the parties.}
         purpose: {type: string, description: The code for the purpose.}
@@ -1055,7 +1056,7 @@ components:
             Names the fee. It is the id of the fee's leg, such as `tariff` for a fees hook, or `levy` if a flow says so. What a party's
             institution charges is `payer-charge`, `payee-charge` or `rail-markup`. What a rail charges the tenant is no fee, but a leg.
         bearer: {type: string, enum: [PAYER, PAYEE], description: The party that pays the fee.}
-        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        amount: {type: string, x-decimal: true, description: 'A decimal number, such as `10.50`.'}
         currency: {type: string, description: A code of ISO 4217.}
     Leg:
       type: object
@@ -1064,7 +1065,7 @@ components:
         id: {type: string, description: 'Names the leg within its payment, such as `payer`.'}
         side: {type: string, enum: [debit, credit], description: 'A debit takes money from the account, and a credit adds to it.'}
         role: {type: string, description: 'Such as payer, payee, fee, split, exchange, suspense or charge.'}
-        amount: {type: string, description: 'A decimal number, such as `10.50`.'}
+        amount: {type: string, x-decimal: true, description: 'A decimal number, such as `10.50`.'}
         currency: {type: string, description: A code of ISO 4217.}
         tenant: {type: string, description: The tenant whose account system or rail has the leg.}
         rail: {type: string, description: Present if the leg is on a rail.}
@@ -1087,7 +1088,7 @@ components:
           description: >-
             `reported`: not booked yet. `booked`: a payment has booked it. `matched`: it needs no booking. `open`: an operator must
             resolve it.
-        amount: {type: string, description: 'What came back, as a decimal number.'}
+        amount: {type: string, x-decimal: true, description: 'What came back, as a decimal number.'}
         currency: {type: string, description: A code of ISO 4217.}
         reason: {type: string, description: 'The cause, for people.'}
         payment: {type: string, description: The payment that books the return.}

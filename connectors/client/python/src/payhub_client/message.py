@@ -1,0 +1,26 @@
+"""The base class of the generated types."""
+
+from typing import Any, Self
+
+from pydantic import BaseModel, ConfigDict
+from pydantic.alias_generators import to_camel
+
+
+def _json_name(field: str) -> str:
+    return to_camel(field.removesuffix("_"))  # `from` is a keyword, so its field is `from_`.
+
+
+class Message(BaseModel):
+    """A part of a request or response. Its fields are in snake case here, and in camel case in JSON."""
+
+    model_config = ConfigDict(alias_generator=_json_name, validate_by_name=True, hide_input_in_errors=True)
+
+    def __new__(cls, /, **fields: object) -> Self:
+        """Rejects a misspelt field in the caller's code. Parsing still ignores those that a later hub sends."""
+        for name in fields.keys() - cls.model_fields.keys():
+            raise TypeError(f"{cls.__name__} has no field {name}")
+        return super().__new__(cls)
+
+    def to_wire(self) -> dict[str, Any]:
+        """Returns the message as the API has it."""
+        return self.model_dump(mode="json", by_alias=True, exclude_none=True)
