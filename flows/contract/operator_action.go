@@ -63,7 +63,7 @@ func ActionKinds() []ActionKind {
 	kinds := append([]ActionKind{
 		ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle,
 		ActionApproveBatch, ActionEngine, ActionApplySettings, ActionBook, ActionDisableWebhook, ActionStopKey, ActionWithdrawStatement,
-		ActionAcceptStatement,
+		ActionAcceptStatement, ActionIssueKey, ActionRotateKey, ActionRevokeKey,
 	}, slices.Concat(accountActions, railActions, correctionActions)...)
 	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay, ActionApproveNewRows, ActionRecover, ActionSkipRecovery)
 }

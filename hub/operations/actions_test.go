@@ -246,6 +246,9 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/ledgers/{tenant}/accounts/{account}/set":     operations.Repair,
 
 		"POST /api/v1/webhooks/{tenant}/{id}/disable": operations.Repair,
+		"POST /api/v1/api-keys/{tenant}/{key}/issue":  operations.Money,
+		"POST /api/v1/api-keys/{tenant}/{key}/rotate": operations.Money,
+		"POST /api/v1/api-keys/{tenant}/{key}/revoke": operations.Repair,
 		"POST /api/v1/api-keys/{tenant}/{key}/stop":   operations.Repair,
 
 		"POST /api/v1/ledgers/{tenant}/resume":        operations.Money,

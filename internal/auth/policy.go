@@ -164,5 +164,6 @@ func (p *Policy) Gaps() (gaps []string) {
 	return gaps
 }
 
-// SettingsEntryPrefix begins the names of the journal entries that hold the tenants' settings. Writing one needs PublishDecision.
+// SettingsEntryPrefix begins the names of the journal entries that hold the tenants' settings and their issued API keys.
+// Writing one needs PublishDecision.
 const SettingsEntryPrefix = "payhub.settings."

@@ -229,6 +229,10 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/webhooks":                          byTenant(Read),
 	"POST /api/v1/webhooks/{tenant}/{id}/disable":   byTenant(Repair),
 	"GET /api/v1/api-keys/{tenant}/{key}/leftovers": byTenant(Read),
+	"GET /api/v1/api-keys":                          byTenant(Read),
+	"POST /api/v1/api-keys/{tenant}/{key}/issue":    byTenant(Money),
+	"POST /api/v1/api-keys/{tenant}/{key}/rotate":   byTenant(Money),
+	"POST /api/v1/api-keys/{tenant}/{key}/revoke":   byTenant(Repair),
 	"POST /api/v1/api-keys/{tenant}/{key}/stop":     byTenant(Repair),
 
 	// After a restore.

@@ -205,6 +205,17 @@ var table = []actionCase{
 		s.webhook(s.apiKey())
 		return withReason("/api/v1/api-keys/greenbank/" + s.name + "/stop")
 	}},
+	{name: "issue-key", kind: contract.ActionIssueKey, prepare: func(s *scene) request {
+		return s.newKeyRequest("issue", "first", `"accounts":["MSISDN/27710101999"]`)
+	}},
+	{name: "rotate-key", kind: contract.ActionRotateKey, prepare: func(s *scene) request {
+		s.act(s.newKeyRequest("issue", "first"))
+		return s.newKeyRequest("rotate", "second")
+	}},
+	{name: "revoke-key", kind: contract.ActionRevokeKey, prepare: func(s *scene) request {
+		s.act(s.newKeyRequest("issue", "first"))
+		return s.onKey("revoke")
+	}},
 
 	// Statements and breaks.
 	{name: "accept-statement", kind: contract.ActionAcceptStatement, rail: payingRail, onlyIfListed: true, prepare: func(s *scene) request {

@@ -115,5 +115,38 @@ export function secured() {
       await fits(page, 'viewer');
       await done();
     });
+
+    test('an operator issues an API key that only its browser knows, and revokes it', async () => {
+      nextUser = 'operator';
+      const { page, done } = await open('/../auth/login?return=%2Fconsole%2Fkeys', { origin: hub.origin });
+      const sent = [];
+      page.on('request', r => sent.push(r.postData()));
+      await page.getByLabel('Name of a new client').fill('shop');
+      await page.getByRole('button', { name: 'Issue a key' }).click();
+      const dialog = page.getByRole('dialog');
+      await dialog.getByLabel('Accounts').fill('ACCOUNT_ID/green-shop');
+      await dialog.getByText('1 of the accounts of greenbank').waitFor();
+      await dialog.getByLabel('Reason', { exact: true }).fill('a new shop');
+      await page.keyboard.press('Enter');
+      await dialog.getByText('A second operator must approve this').waitFor();
+      await page.keyboard.press('Escape');
+      const key = await page.getByText(/^phk_\w{35}$/).innerText();
+      assert.ok(!sent.join().includes(key));
+
+      const { items: [{ action }] } = await hub.eventually('the request is listed', async () => {
+        const list = await hub.call('GET', '/api/v1/actions?kind=issue-key', undefined, as('approver'));
+        return list.items.length && list;
+      });
+      await hub.call('POST', `/api/v1/actions/${action.id}/approve`, { reason: 'known' }, as('approver'));
+      const status = async () => (await fetch(hub.origin + '/v1/payments', { headers: { Authorization: 'Bearer ' + key } })).status;
+      await hub.eventually('the key works', async () => (await status()) === 200);
+      await page.getByRole('button', { name: 'Rotate' }).waitFor();
+      await fits(page, 'keys');
+      await page.getByRole('button', { name: 'Revoke' }).click();
+      await dialog.getByLabel('Reason', { exact: true }).fill('it has leaked');
+      await page.keyboard.press('Enter');
+      await hub.eventually('the key is rejected', async () => (await status()) === 401);
+      await done();
+    });
   });
 }

@@ -58,6 +58,7 @@ const cases = [
   ['statements', '275.50', { date: '2026-05-04' }, '!accept-statement'],
   ['receivables', '60.00', { ...parties, account: 'green-4' }, '!recover write-off'],
   ...['ledger', 'engine', 'restore'].map(cause => [`stops ${cause}`, '', { place: 'greenbank' }, '']),
+  ...['expiring', 'expired'].map(cause => [`keys ${cause}`, '', { client: 'shop', date: '2026-05-04' }, '']),
 ];
 
 function itemOf([name, amount, facts, offers], i) {

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/dataformat"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/records/restored"
@@ -36,8 +37,10 @@ type examiner struct {
 	bindings *bindings
 }
 
-// ApprovableActions lists the values of operations.fourEyes.
-func ApprovableActions() []string { return access.Approvable() }
+// ApprovableActions lists the recommended values of operations.fourEyes. A leaked key must not wait for an approver.
+func ApprovableActions() []string {
+	return slices.DeleteFunc(access.Approvable(), func(name string) bool { return name == string(contract.ActionRevokeKey) })
+}
 
 func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) backoffice.Diagnosis {
 	if x.IsDrill {
@@ -47,7 +50,9 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 	defer cancel()
 	f := doctor.Facts{Config: &x.Config, Now: time.Now(), Actions: ApprovableActions(), NewestFormat: dataformat.Known().Newest}
 	for _, kind := range backoffice.OptionalApproval() {
-		f.OptionalActions = append(f.OptionalActions, string(kind))
+		if slices.Contains(f.Actions, string(kind)) {
+			f.OptionalActions = append(f.OptionalActions, string(kind))
+		}
 	}
 	f.OptionalActions = append(f.OptionalActions, auth.FurtherApprovals()...)
 	f.ExpectsRecovery = expectsRecovery(x.Operations)

@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
 )
@@ -26,6 +27,10 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 		Timeout: backoffice.DefaultTimeout, Gate: access.Gate(), MaskFields: h.Mask.Fields, StallTimeout: h.Hub.StallTimeout,
 		Places: backoffice.PlaceParts{Ledgers: h.ledgers},
 		Admin:  backoffice.AdminParts{Client: h.Client, PreviousStore: h.Operations.PreviousStore},
+	}
+	if access.Keys != nil {
+		parts.Admin.FileKeys = access.Keys.FileKeys
+		h.onActive(func() { access.Keys.AcceptIssuedKeys(apikeys.Store{Engine: h.Client, Now: time.Now}.ReadTrusted) })
 	}
 	if h.HasRole("engine") || h.HasRole("gateway") {
 		parts.Cluster = func(ctx context.Context) backoffice.Cluster { return clusterFacts(ctx, h.process) }

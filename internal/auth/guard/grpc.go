@@ -131,7 +131,7 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 		return nil, status.Error(codes.ResourceExhausted, "too many calls a second (gateway.security.grpcRateLimit); this one was not processed")
 	case err == nil:
 		return subject, nil
-	case errors.Is(err, errProviderDown):
+	case cannotBeJudged(err):
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
 	g.Trail.record(Entry{What: method, Remote: remote(ctx), Outcome: denied, Status: codes.Unauthenticated.String(), Reason: err.Error()})

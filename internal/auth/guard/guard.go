@@ -46,6 +46,7 @@ type Guard struct {
 	provider  *provider
 	sessions  *sessions
 	keys      *watched[keyIndex]
+	issued    issuedKeys
 	revoked   *watched[revocations]
 	token     string // of the hub and connectors in this process
 	process   *auth.Subject
@@ -140,7 +141,7 @@ func (g *Guard) bearer(ctx context.Context, authorization []string) (*auth.Subje
 	case len(authorization) > 1 || !strings.EqualFold(scheme, "Bearer") || token == "":
 		return nil, errors.New("the request needs one Authorization header with a Bearer token")
 	case strings.HasPrefix(token, keyPrefix) || g.provider == nil:
-		return g.keys.get().subject(token, time.Now(), g.inForce.Load().tenants)
+		return g.keySubject(ctx, token)
 	}
 	return g.provider.subject(ctx, token)
 }

@@ -163,7 +163,7 @@ func (g *gate) subject(w http.ResponseWriter, r *http.Request) (*auth.Subject, e
 // challenge responds to a request that is not authenticated.
 func (g *gate) challenge(w http.ResponseWriter, r *http.Request, entry Entry, err error) {
 	switch {
-	case errors.Is(err, errProviderDown):
+	case cannotBeJudged(err):
 		w.Header().Set("Retry-After", "1")
 		reject(w, r, http.StatusServiceUnavailable, err.Error())
 	case g.sessions != nil && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, consolePath) && r.Header.Get("Authorization") == "":

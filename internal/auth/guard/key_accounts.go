@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"context"
 	"slices"
 	"time"
 )
@@ -8,10 +9,11 @@ import (
 // AccountsOf returns the accounts that all valid, limited keys of a caller share, for work that outlasts a request. name is that of
 // the keys' subject. The result is sorted. It is empty if the caller has no such key, or if g is nil.
 func AccountsOf(g *Guard, name, tenant string, now time.Time) (shared []string) {
-	if g == nil || g.keys == nil {
+	if g == nil {
 		return nil
 	}
-	for _, k := range g.keys.get().bySubject[name] {
+	issued, _ := g.issued.get(context.Background()) // Work that has begun goes by the last reading while the engine is down.
+	for _, k := range slices.Concat(g.keys.get().bySubject[name], issued.bySubject[name]) {
 		switch {
 		case !slices.Contains(k.Tenants, tenant):
 		case k.Revoked, !now.Before(k.Expires), len(k.Accounts) == 0:

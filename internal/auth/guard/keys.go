@@ -41,7 +41,7 @@ func NewKey(name string, a auth.Assignment, expires time.Time) (secret string, e
 	id := keyPrefix + strings.ToLower(rand.Text()[:8])
 	secret = id + "_" + rand.Text()
 	entry = Key{ID: id, Name: name, Assignment: a, Hash: hashKey(secret), Expires: expires.UTC().Truncate(time.Second)}
-	return secret, entry, entry.validate()
+	return secret, entry, entry.Check()
 }
 
 func hashKey(secret string) string {
@@ -49,7 +49,8 @@ func hashKey(secret string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func (k Key) validate() error {
+// Check returns an error if the entry is not that of a valid key.
+func (k Key) Check() error {
 	switch {
 	case !keyName.MatchString(k.Name):
 		return errors.New("a name has 1 to 64 letters, digits, dots, hyphens and underscores")
@@ -71,7 +72,7 @@ func ParseKeys(content []byte) (keys []Key, err error) {
 		return nil, fmt.Errorf("not a JSON list of keys: %w", err)
 	}
 	for _, k := range keys {
-		if err := k.validate(); err != nil {
+		if err := k.Check(); err != nil {
 			return nil, fmt.Errorf("key %q: %w", k.ID, err)
 		}
 	}
@@ -86,6 +87,10 @@ type keyIndex struct {
 
 func indexKeys(content []byte) (keyIndex, error) {
 	keys, err := ParseKeys(content)
+	return indexOf(keys), err
+}
+
+func indexOf(keys []Key) keyIndex {
 	index := keyIndex{byHash: map[string]Key{}, bySubject: map[string][]Key{}}
 	for _, k := range keys {
 		index.byHash[k.Hash] = k
@@ -93,7 +98,7 @@ func indexKeys(content []byte) (keyIndex, error) {
 	for _, k := range index.byHash {
 		index.bySubject[keyNamePrefix+k.Name] = append(index.bySubject[keyNamePrefix+k.Name], k)
 	}
-	return index, err
+	return index
 }
 
 // CheckTenants fails if the key names a tenant that is not among the known ones. A node that knows none cannot tell.

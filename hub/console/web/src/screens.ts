@@ -47,6 +47,7 @@ export const pages: Page[] = [
   { path: '/processes', title: 'processes', menu: 'development', loads: later('Processes') },
   { path: '/decisions', title: 'decisions', menu: 'development', loads: later('Decisions'), needs: 'POST /v2/decision-definitions/search' },
   { path: '/webhooks', title: 'webhooks', menu: 'development', loads: later('Webhooks') },
+  { path: '/keys', title: 'apiKeys', menu: 'development', loads: later('ApiKeys') },
   { path: '/incidents', title: 'incidents', menu: 'platform', loads: later('Incidents') },
   { path: '/workers', title: 'workers', menu: 'platform', loads: later('Workers') },
   { path: '/cluster', title: 'cluster', menu: 'platform', loads: later('Cluster'), needs: 'GET /api/v1/cluster' },

@@ -47,7 +47,7 @@ type Options struct {
 	FirstPort        int
 	Image, Namespace string
 	Users            Users
-	// Actions are the kinds of operator action, all of which will need an approval.
+	// Actions are the kinds of operator action that will need an approval.
 	Actions []string
 	// Owner is the uid:gid that owns Dir, as which the containers of Compose run.
 	Owner string

@@ -18,6 +18,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/install"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 )
@@ -35,18 +36,15 @@ type keyFile struct {
 // APIKeyCommand builds `payhub apikey`.
 func APIKeyCommand(a *kit.App) *cobra.Command {
 	f := &keyFile{app: a}
-	c := kit.Group("apikey", "create, list, rotate and revoke API keys in the file that nodes reload",
-		"  payhub apikey create shop --tenant greenbank --file keys.json",
+	c := kit.Group("apikey", "create, list, rotate and revoke API keys, at the hub or in the file that nodes reload",
+		"  payhub apikey create shop --tenant greenbank --reason 'a new shop'\n  payhub apikey create deploy --role deployer --file keys.json",
 		f.createCommand(), f.listCommand(), f.rotateCommand(), f.revokeCommand(), keyLeftoversCommand(a), keyStopCommand(a))
 	c.PersistentFlags().StringVar(&f.path, "file", a.Env("PAYHUB_GATEWAY_SECURITY_API_KEYS"),
-		"the file of gateway.security.apiKeys (PAYHUB_GATEWAY_SECURITY_API_KEYS)")
+		"the file of gateway.security.apiKeys (PAYHUB_GATEWAY_SECURITY_API_KEYS); without it, the hub keeps the key")
 	return c
 }
 
 func (f *keyFile) read() ([]guard.Key, error) {
-	if f.path == "" {
-		return nil, kit.Usage("apikey", "--file is missing", "name the file of gateway.security.apiKeys")
-	}
 	content, err := os.ReadFile(f.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return []guard.Key{}, nil
@@ -112,21 +110,17 @@ func (f *keyFile) issue(name string, lifetime time.Duration, prepare func([]guar
 	if entry.Owner == "" && (entry.Role == auth.Deployer || entry.Role == auth.Administrator) {
 		fmt.Fprintln(f.app.Err, "The key has no --owner, so the user who holds it can approve what it requests.")
 	}
-	return f.app.Print(map[string]any{"id": entry.ID, "key": secret, "expires": entry.Expires}, func(w io.Writer) {
-		fmt.Fprintf(f.app.Err, "The key is shown only now. It expires at %s.\n", entry.Expires.Format(time.RFC3339))
+	return printKey(f.app, secret, entry)
+}
+
+func printKey(a *kit.App, secret string, entry guard.Key) error {
+	return a.Print(map[string]any{"id": entry.ID, "key": secret, "expires": entry.Expires}, func(w io.Writer) {
+		fmt.Fprintf(a.Err, "The key is shown only now. It expires at %s.\n", entry.Expires.Format(time.RFC3339))
 		fmt.Fprintln(w, secret)
 	})
 }
 
-func keyState(k guard.Key) string {
-	switch {
-	case k.Revoked:
-		return "revoked"
-	case !time.Now().Before(k.Expires):
-		return "expired"
-	}
-	return "active"
-}
+func keyState(k guard.Key) string { return apikeys.StateOf(k, time.Now()) }
 
 func (f *keyFile) createCommand() *cobra.Command {
 	var assignment auth.Assignment
@@ -136,7 +130,7 @@ func (f *keyFile) createCommand() *cobra.Command {
 		Example: "  payhub apikey create shop --tenant greenbank --file keys.json",
 		RunE: func(_ *cobra.Command, args []string) error {
 			return f.issue(args[0], lifetime, func(keys []guard.Key) (auth.Assignment, error) {
-				if slices.ContainsFunc(keys, func(k guard.Key) bool { return k.Name == args[0] && keyState(k) == "active" }) {
+				if slices.ContainsFunc(keys, func(k guard.Key) bool { return k.Name == args[0] && keyState(k) == apikeys.Active }) {
 					return assignment, kit.Failed("apikey create", args[0]+" has an active key", "use payhub apikey rotate, or another name")
 				}
 				return assignment, nil
@@ -150,7 +144,9 @@ func (f *keyFile) createCommand() *cobra.Command {
 	c.Flags().StringSliceVar(&assignment.JobTypes, "job-type", nil, "job types that a worker's key is limited to")
 	c.Flags().DurationVar(&lifetime, "expires", keyLifetime, "lifetime of the key")
 	c.Flags().StringVar(&f.owner, "owner", "", "name or subject (sub) of the user who holds the key, and so cannot approve what it requests")
-	return c
+	return f.orAtHub(c, func(k hubKey) error {
+		return k.submitNew("issue", lifetime, map[string]any{"accounts": assignment.Accounts, "readOnly": assignment.ReadOnly})
+	})
 }
 
 func (f *keyFile) rotateCommand() *cobra.Command {
@@ -182,11 +178,14 @@ func (f *keyFile) rotateCommand() *cobra.Command {
 	c.Flags().DurationVar(&lifetime, "expires", keyLifetime, "lifetime of the new key")
 	c.Flags().DurationVar(&overlap, "overlap", 24*time.Hour, "how long the old keys stay valid")
 	c.Flags().StringVar(&f.owner, "owner", "", "owner of the new key, if it is not that of the old one")
-	return c
+	c.Flags().String("tenant", "", "the tenant of a key at the hub")
+	return f.orAtHub(c, func(k hubKey) error {
+		return k.submitNew("rotate", lifetime, map[string]any{"overlapSeconds": int64(overlap.Seconds())})
+	})
 }
 
 func (f *keyFile) revokeCommand() *cobra.Command {
-	return &cobra.Command{
+	c := &cobra.Command{
 		Use: "revoke ID|NAME", Short: "revoke a key or all keys of a caller, and show what they leave behind",
 		Args:    kit.Arguments(1, 1, "a key's id or a caller's name"),
 		Example: "  payhub apikey revoke shop --file keys.json",
@@ -213,12 +212,20 @@ func (f *keyFile) revokeCommand() *cobra.Command {
 			return err
 		},
 	}
+	c.Flags().String("tenant", "", "the tenant of a key at the hub")
+	return f.orAtHub(c, hubKey.revoke)
 }
 
 func (f *keyFile) listCommand() *cobra.Command {
-	return &cobra.Command{
+	c := &cobra.Command{
 		Use: "list", Short: "list the keys", Args: kit.NoArguments, Example: "  payhub apikey list --file keys.json",
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(c *cobra.Command, _ []string) error {
+			if f.path == "" {
+				return listHubKeys(c.Context(), f.app, kit.FlagText(c, "tenant"))
+			}
+			if err := rejectFlags(c, "with --file", "tenant"); err != nil {
+				return err
+			}
 			keys, err := f.read()
 			if err != nil {
 				return err
@@ -236,4 +243,6 @@ func (f *keyFile) listCommand() *cobra.Command {
 			})
 		},
 	}
+	c.Flags().String("tenant", "", "only this tenant's keys at the hub")
+	return c
 }

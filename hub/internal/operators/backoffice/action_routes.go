@@ -98,6 +98,15 @@ func (k kinds) engineActions() []actionRoute {
 		post("/api/v1/inbox/{key}/{action}", k.settleMessage, func(r *messageSettlement, p *pathValues) {
 			r.message, r.how = p.text("key"), contract.InboxAction(p.text("action"))
 		}).after(func(r *request) error { return breaks.CheckSettlement(contract.InboxAction(r.PathValue("action"))) }),
+		post("/api/v1/api-keys/{tenant}/{key}/issue", k.admin.IssueKey().With, func(r *admin.KeyIssue, p *pathValues) {
+			r.Tenant, r.Client = p.text("tenant"), p.text("key")
+		}),
+		post("/api/v1/api-keys/{tenant}/{key}/rotate", k.admin.RotateKey().With, func(r *admin.KeyRotation, p *pathValues) {
+			r.Tenant, r.Client = p.text("tenant"), p.text("key")
+		}),
+		post("/api/v1/api-keys/{tenant}/{key}/revoke", k.admin.RevokeKey().With, func(r *admin.KeyRevocation, p *pathValues) {
+			r.Tenant, r.Key = p.text("tenant"), p.text("key")
+		}),
 		post("/api/v1/recovery", k.admin.Recover().With, nil),
 		post("/api/v1/recovery/skip", k.admin.SkipRecovery().With, nil),
 		postUpTo(maxSettingsBody, "/api/v1/settings", k.admin.ApplySettings().With, nil),

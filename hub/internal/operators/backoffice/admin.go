@@ -6,6 +6,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/webhook"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/action/admin"
+	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -67,6 +68,30 @@ func (a *adminAPI) listDeliveries(r *request) (any, error) {
 		return nil, action.NotFound("see payhub webhook list", "the tenant has no webhook %q", action.Short(r.PathValue("id")))
 	}
 	return a.kinds.Webhooks.Deliveries(r.Context(), tenant, r.PathValue("id"), filter)
+}
+
+// listKeys serves GET /api/v1/api-keys.
+func (a *adminAPI) listKeys(r *request) (any, error) {
+	q, err := r.query("tenant", "limit") // the list has one page
+	if err != nil {
+		return nil, err
+	}
+	tenant := q.Get("tenant")
+	if _, err := forTenant(r.Context(), tenant); err != nil {
+		return nil, err
+	}
+	all, err := a.kinds.ClientKeys(r.Context())
+	list := ops.List[apikeys.Listed]{Items: []apikeys.Listed{}}
+	for _, key := range all {
+		if tenant != "" && tenant != key.Tenant || action.CheckTenant(r.Context(), key.Tenant) != nil {
+			continue
+		}
+		if auth.Masked(r.Context()) {
+			key.Accounts = slices.Repeat([]string{"masked"}, len(key.Accounts))
+		}
+		list.Items = append(list.Items, key)
+	}
+	return list, err
 }
 
 // listLeftovers serves GET /api/v1/api-keys/{tenant}/{key}/leftovers.

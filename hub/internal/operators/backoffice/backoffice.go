@@ -28,6 +28,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/work"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
+	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/mask"
@@ -89,6 +90,7 @@ type AdminParts struct {
 	Orders        *v1.API
 	Client        *sdk.Client
 	PreviousStore string
+	FileKeys      func() []guard.Key
 }
 
 // API serves the endpoints. Make one with [New].
@@ -165,7 +167,7 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	}
 	k.admin = &admin.Kinds{
 		Actions: actions, Tenants: d.Tenants, Settings: d.Admin.Settings, Webhooks: d.Admin.Webhooks, Orders: d.Admin.Orders,
-		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore, Store: d.Store,
+		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore, FileKeys: d.Admin.FileKeys, Store: d.Store,
 	}
 	return k
 }

@@ -1668,6 +1668,104 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/api-keys:
+    get:
+      operationId: listKeys
+      tags: [actions]
+      summary: "List the API keys of payment clients"
+      description: "Those that were issued this year or the last, and those in the key file of the node that responds."
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: The keys by tenant, client and expiry.
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ClientKey"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/api-keys/{tenant}/{key}/issue:
+    post:
+      operationId: issueKey
+      tags: [actions]
+      summary: "Issue an API key to a payment client"
+      description: "Make the key yourself, as phk_ID_SECRET: ID has 8 random characters of a-z and 2-7, and SECRET has 26 of A-Z and 2-7. Send only its hash. The key is valid once a second user has approved."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: key, in: path, required: true, description: "the name of the client", schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason, id, sha256]
+              properties:
+                reason: {type: string}
+                id: {type: string, description: "the first 12 characters of the key"}
+                sha256: {type: string, description: "of the whole key, in lower-case hex"}
+                days: {type: integer, description: "the key's lifetime from the request on: 90 by default, and at most 365"}
+                accounts: {type: array, items: {type: string}, description: "limits the key, such as ACCOUNT_ID/green-shop"}
+                readOnly: {type: boolean}
+            example: {reason: a new shop, id: phk_abcdefgh, sha256: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/api-keys/{tenant}/{key}/rotate:
+    post:
+      operationId: rotateKey
+      tags: [actions]
+      summary: "Replace a client's issued keys"
+      description: "Issues a key with the limits of the client's last one. The earlier ones expire after the overlap."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: key, in: path, required: true, description: "the name of the client", schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason, id, sha256]
+              properties:
+                reason: {type: string}
+                id: {type: string, description: "the first 12 characters of the key"}
+                sha256: {type: string, description: "of the whole key, in lower-case hex"}
+                days: {type: integer, description: "the key's lifetime from the request on: 90 by default, and at most 365"}
+                overlapSeconds: {type: integer, description: "from the approval on: a day by default, and at most 30 days"}
+            example: {reason: it expires soon, id: phk_ijklmnop, sha256: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/api-keys/{tenant}/{key}/revoke:
+    post:
+      operationId: revokeKey
+      tags: [actions]
+      summary: "Revoke issued keys"
+      description: "Every node rejects them within seconds."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: key, in: path, required: true, description: "the id of a key, or the name of a client for all its issued keys", schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: the key has leaked}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/api-keys/{tenant}/{key}/leftovers:
     get:
       operationId: listKeyLeftovers
@@ -3044,7 +3142,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, set-attributes, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key]}
+    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, set-attributes, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key, issue-key, rotate-key, revoke-key]}
     Target:
       type: object
       additionalProperties: false
@@ -3125,6 +3223,19 @@ components:
         changedBy: {type: string}
         state: {type: string, enum: [active, paused, disabled]}
         problem: {type: string}
+    ClientKey:
+      type: object
+      additionalProperties: false
+      required: [id, client, tenantId, expires, state]
+      properties:
+        id: {type: string, description: "the visible start of the key"}
+        client: {type: string}
+        tenantId: {type: string}
+        accounts: {type: array, items: {type: string}, description: "absent if the key is for the whole tenant"}
+        readOnly: {type: boolean}
+        expires: {type: string, format: date-time}
+        state: {type: string, enum: [active, expired, revoked]}
+        actionId: {type: string, description: "the action that has issued it; absent for a key in the file"}
     Leftovers:
       type: object
       additionalProperties: false
@@ -4199,7 +4310,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, stops or waits"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, keys, stops or waits"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}
@@ -4739,6 +4850,7 @@ components:
         date: {type: string}
         rows: {type: integer, description: "the rows or payouts that the item is about"}
         totalRows: {type: integer}
+        client: {type: string, description: "the name of an API key's client"}
         flow: {type: string}
         step: {type: string}
         by: {type: string, description: "the operator who has caused the item"}

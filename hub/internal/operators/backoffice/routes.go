@@ -125,6 +125,7 @@ func storeAndEngineRoutes(s subjects) []route {
 		{"GET /api/v1/batches/held", s.payroll.listHeld},
 		{"GET /api/v1/webhooks", s.admin.listWebhooks},
 		{"GET /api/v1/webhooks/{tenant}/{id}/deliveries", s.admin.listDeliveries},
+		{"GET /api/v1/api-keys", s.admin.listKeys},
 		{"GET /api/v1/api-keys/{tenant}/{key}/leftovers", s.admin.listLeftovers},
 		{"POST /api/v1/reconciliations", s.reconciliations.startReconciliation},
 		{"POST /api/v1/statements/preview", s.reconciliations.previewStatement},

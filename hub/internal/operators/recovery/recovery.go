@@ -178,7 +178,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	}
 	// A payment gets its recorded operations before it is cancelled, and a batch starts after its payments are back.
 	steps := []func(context.Context) error{
-		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverWebhooks,
+		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverKeys, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
 		r.recoverRowMarks, r.recoverExceptions, r.recoverCallbacks,
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
+	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -34,7 +35,9 @@ type Dependencies struct {
 	Overdue time.Duration
 	// Engine may be nil.
 	Engine *sdk.Client
-	// Batches may be nil. With it or with Overdue, Now is required.
+	// Keys lists the payment clients' keys by tenant, client and expiry. It may be nil.
+	Keys func(context.Context) ([]apikeys.Listed, error)
+	// Batches may be nil. With it, Keys or Overdue, Now is required.
 	Batches BatchEngine
 	Now     func() time.Time
 }

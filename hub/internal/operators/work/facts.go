@@ -30,6 +30,8 @@ type Facts struct {
 	TotalRows int    `json:"totalRows,omitempty"`
 	Flow      string `json:"flow,omitempty"`
 	Step      string `json:"step,omitempty"`
+	// Client is the name of an API key.
+	Client string `json:"client,omitempty"`
 	// By is the operator who has caused the item.
 	By string `json:"by,omitempty"`
 	Personal

@@ -44,6 +44,7 @@ func sources(d Dependencies) []source {
 		receivables(d),
 		stops(d),
 		waits(d),
+		expiringKeys(d),
 	}
 }
 

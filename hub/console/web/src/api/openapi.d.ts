@@ -1419,6 +1419,86 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/api-keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the API keys of payment clients
+         * @description Those that were issued this year or the last, and those in the key file of the node that responds.
+         */
+        get: operations["listKeys"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/api-keys/{tenant}/{key}/issue": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Issue an API key to a payment client
+         * @description Make the key yourself, as phk_ID_SECRET: ID has 8 random characters of a-z and 2-7, and SECRET has 26 of A-Z and 2-7. Send only its hash. The key is valid once a second user has approved.
+         */
+        post: operations["issueKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/api-keys/{tenant}/{key}/rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Replace a client's issued keys
+         * @description Issues a key with the limits of the client's last one. The earlier ones expire after the overlap.
+         */
+        post: operations["rotateKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/api-keys/{tenant}/{key}/revoke": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Revoke issued keys
+         * @description Every node rejects them within seconds.
+         */
+        post: operations["revokeKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/api-keys/{tenant}/{key}/leftovers": {
         parameters: {
             query?: never;
@@ -2675,7 +2755,7 @@ export interface components {
             name?: string;
         };
         /** @enum {string} */
-        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "set-attributes" | "resume-ledger" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key";
+        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "set-attributes" | "resume-ledger" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key" | "issue-key" | "rotate-key" | "revoke-key";
         Target: {
             account?: string;
             /** @description assign: the account's holder at the time of the request */
@@ -2779,6 +2859,21 @@ export interface components {
             /** @enum {string} */
             state: "active" | "paused" | "disabled";
             problem?: string;
+        };
+        ClientKey: {
+            /** @description the visible start of the key */
+            id: string;
+            client: string;
+            tenantId: string;
+            /** @description absent if the key is for the whole tenant */
+            accounts?: string[];
+            readOnly?: boolean;
+            /** Format: date-time */
+            expires: string;
+            /** @enum {string} */
+            state: "active" | "expired" | "revoked";
+            /** @description the action that has issued it; absent for a key in the file */
+            actionId?: string;
         };
         Leftovers: {
             /** @description further ones are listed once these are stopped */
@@ -3943,7 +4038,7 @@ export interface components {
             volumes: components["schemas"]["Volumes"];
         };
         Work: {
-            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, stops or waits */
+            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, keys, stops or waits */
             kind: string;
             count: number;
             oldestAt?: components["schemas"]["Time"];
@@ -4551,6 +4646,8 @@ export interface components {
             /** @description the rows or payouts that the item is about */
             rows?: number;
             totalRows?: number;
+            /** @description the name of an API key's client */
+            client?: string;
             flow?: string;
             step?: string;
             /** @description the operator who has caused the item */
@@ -7642,6 +7739,163 @@ export interface operations {
                 /**
                  * @example {
                  *       "reason": "the receiver is unknown"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    listKeys: {
+        parameters: {
+            query?: {
+                tenant?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The keys by tenant, client and expiry. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        items: components["schemas"]["ClientKey"][];
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    issueKey: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                tenant: string;
+                /** @description the name of the client */
+                key: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "a new shop",
+                 *       "id": "phk_abcdefgh",
+                 *       "sha256": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                    /** @description the first 12 characters of the key */
+                    id: string;
+                    /** @description of the whole key, in lower-case hex */
+                    sha256: string;
+                    /** @description the key's lifetime from the request on: 90 by default, and at most 365 */
+                    days?: number;
+                    /** @description limits the key, such as ACCOUNT_ID/green-shop */
+                    accounts?: string[];
+                    readOnly?: boolean;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    rotateKey: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                tenant: string;
+                /** @description the name of the client */
+                key: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "it expires soon",
+                 *       "id": "phk_ijklmnop",
+                 *       "sha256": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
+                    /** @description the first 12 characters of the key */
+                    id: string;
+                    /** @description of the whole key, in lower-case hex */
+                    sha256: string;
+                    /** @description the key's lifetime from the request on: 90 by default, and at most 365 */
+                    days?: number;
+                    /** @description from the approval on: a day by default, and at most 30 days */
+                    overlapSeconds?: number;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    revokeKey: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                tenant: string;
+                /** @description the id of a key, or the name of a client for all its issued keys */
+                key: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "the key has leaked"
                  *     }
                  */
                 "application/json": {

@@ -200,6 +200,7 @@ export const en = {
   'refund.PENDING': 'Refund in progress',
   'refund.IN_DOUBT': 'Refund in doubt',
   'pay': 'Make a payment',
+  'apiKeys': 'API keys',
   'webhooks': 'Webhooks',
   'callbacks': 'Callbacks',
   'callbacks.none': 'No callback on record.',

@@ -201,6 +201,7 @@ export const fr: Texts = {
   'refund.PENDING': 'Remboursement en cours',
   'refund.IN_DOUBT': 'Remboursement en suspens',
   'pay': 'Faire un paiement',
+  'apiKeys': 'Clés d’API',
   'webhooks': 'Webhooks',
   'callbacks': 'Notifications (callbacks)',
   'callbacks.none': 'Aucune notification enregistrée.',

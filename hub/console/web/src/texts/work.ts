@@ -115,6 +115,9 @@ export const workEn = {
   'item.debit': 'Total with fees:',
   'work.others': 'Other actions',
   'work.choose': 'Choose an action',
+  'work.keys': 'Expiring API keys',
+  'item.keys.expiring': 'The last API key of {client} expires on {date}. Rotate it.',
+  'item.keys.expired': 'The last API key of {client} expired on {date}.',
   'work.waits': 'Overdue waits',
   'work.failedRows': 'Unpaid rows of batches',
 

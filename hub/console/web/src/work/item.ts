@@ -19,7 +19,7 @@ export function headlineOf(item: Described): string {
   const { kind, cause = '', facts = {} } = item;
   const values = {
     amount: amountsOf(item).replace(/^-/, ''), recorded: written(facts.recorded), cause: named(causeNames[kind], cause),
-    place: facts.place, date: facts.date, by: facts.by, flow: facts.flow, step: facts.step && words(facts.step),
+    place: facts.place, date: facts.date, by: facts.by, client: facts.client, flow: facts.flow, step: facts.step && words(facts.step),
     operation: facts.operation && named('operation', facts.operation).toLowerCase(),
     rows: facts.rows ? count(facts.rows) : '', total: facts.totalRows ? count(facts.totalRows) : '',
   };
@@ -59,6 +59,7 @@ export const amountsOf = (item: Described): string => item.amounts.map(written).
 export function pageOf({ kind, about, tenantId = '' }: WorkItem): string | undefined {
   if (about.submissionId) return to(pathOf({ tenantId, rail: about.rail ?? '', id: about.submissionId }));
   if (kind === 'placesDown' || (about.rail && !about.inboxKey)) return to('/places');
+  if (kind === 'keys') return to('/keys', { tenant: tenantId });
   const pages = {
     actions: about.actionId, breaks: about.breakId, inbox: about.inboxKey, tasks: about.userTaskKey,
     // The two sides of a scheme's payment can share a transaction id.

@@ -7,6 +7,7 @@ import (
 	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
 	"github.com/payhub/payhub/hub/internal/clients/webhook"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -24,9 +25,14 @@ type Kinds struct {
 	// a setting, and no part of an action, because it may have a password.
 	Client        *sdk.Client
 	PreviousStore string
+	// FileKeys returns the entries of the node's key file. It is nil on a node that accepts no API keys.
+	FileKeys func() []guard.Key
 }
 
 // All returns the declarations.
 func (k *Kinds) All() []action.Declaration {
-	return []action.Declaration{k.ApplySettings(), k.Recover(), k.SkipRecovery(), k.engineCommand(), k.DisableWebhook(), k.StopKey()}
+	return []action.Declaration{
+		k.ApplySettings(), k.Recover(), k.SkipRecovery(), k.engineCommand(), k.DisableWebhook(), k.StopKey(),
+		k.IssueKey(), k.RotateKey(), k.RevokeKey(),
+	}
 }

@@ -116,6 +116,9 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'item.debit': 'Total avec les frais :',
   'work.others': 'Autres actions',
   'work.choose': 'Choisir une action',
+  'work.keys': 'Clés d’API qui expirent',
+  'item.keys.expiring': 'La dernière clé d’API de {client} expire le {date}. Renouvelez-la.',
+  'item.keys.expired': 'La dernière clé d’API de {client} a expiré le {date}.',
   'work.waits': 'Attentes trop longues',
   'work.failedRows': 'Lignes de lots impayées',
 
