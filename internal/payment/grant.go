@@ -176,9 +176,13 @@ func GrantedTerms(parent *Payment, start Start, from, to Leg) Terms {
 	}
 }
 
-// LacksFunding reports whether a granted payment has failed because the account that the settings name could not pay it.
+// LacksFunding reports whether a granted payment may have failed because the account that the settings name could not pay it. The
+// rejection of a transfer counts, because it does not say which of its two accounts is missing or blocked.
 func LacksFunding(p *Payment) bool {
 	status := p.Status()
-	isPayersFault := status.Step == contract.VarHold || status.Step == contract.VarPayerLookup
-	return p.Terms.Granted().IsFixed && status.State == contract.Aborted && isPayersFault
+	if !p.Terms.Granted().IsFixed || status.State != contract.Aborted {
+		return false
+	}
+	isRejectedTransfer := func(o *Operation) bool { return o.Kind == Transfer && o.failed() }
+	return status.Step == contract.VarHold || status.Step == contract.VarPayerLookup || slices.ContainsFunc(p.Operations, isRejectedTransfer)
 }

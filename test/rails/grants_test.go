@@ -63,6 +63,11 @@ func TestGrantsAndTalliesOnAWholeHub(t *testing.T) {
 		h.expectAt("/api/v1/work/items", "payment.start-failed")
 		green.expectAt("/v1/payments/"+deposit, `"failedStarts"`, "INSUFFICIENT_FUNDS")
 	})
+	withPromotions("and so does one that is blocked", "100", func(h *hub, _ v1Client) {
+		h.run("account", "block", "promotions", "--tenant", "greenbank", "--reason", "r")
+		h.deposit("ann", "20")
+		h.expectAt("/api/v1/work/items", "payment.start-failed")
+	})
 	withPromotions("a take-back that finds no money is a receivable, and its debtor earns nothing", "100", func(h *hub, green v1Client) {
 		deploy(h, flowOf(h.t, "own", transferTask))
 		deposit := h.deposit("ann", "20")

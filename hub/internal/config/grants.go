@@ -41,7 +41,7 @@ type GrantedPayee struct {
 
 // GrantEnd is one side of a named grant.
 type GrantEnd struct {
-	// Account is the id of a fixed account.
+	// Account is the id of a fixed account. Only from may have one.
 	Account string `koanf:"account" yaml:"account"`
 	// Party is payer or payee, optionally with a dot and an attribute. It is usually written as a plain string, without this key.
 	Party string `koanf:"party" yaml:"party"`

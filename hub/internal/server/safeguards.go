@@ -126,7 +126,7 @@ func (s safeguards) TakeBack(ctx context.Context, p *payment.Payment) error {
 }
 
 func (s safeguards) takeBacks() starts.TakeBacks {
-	return starts.TakeBacks{Client: s.host.Client, Refunds: s.host.refunds}
+	return starts.TakeBacks{Client: s.host.Client, Refunds: s.host.refunds, Counter: newGrantCounter(s.host)}
 }
 
 func (s safeguards) OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error) {

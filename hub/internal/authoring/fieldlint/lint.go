@@ -117,7 +117,7 @@ func forgottenEqualsSigns(p *bpmn.Process, start scope) (found []string) {
 	own := assignmentsOf(p)
 	for _, e := range p.Elements {
 		for _, m := range e.Inputs {
-			if m.Source == nil || !m.Source.IsStatic() {
+			if m.Source == nil || !m.Source.IsStatic() || namesAccount(e, m) {
 				continue
 			}
 			program, err := feel.Parse(m.Text, feel.Camunda)
@@ -136,6 +136,15 @@ func forgottenEqualsSigns(p *bpmn.Process, start scope) (found []string) {
 		}
 	}
 	return found
+}
+
+// namesAccount reports whether an input is the request.of of a balance, whose text, such as payer.savings, only looks like a path.
+func namesAccount(e *bpmn.Element, m bpmn.Mapping) bool {
+	if e.Task == nil || e.Task.Type == nil {
+		return false
+	}
+	jobType, _ := e.Task.Type.Static().AsString()
+	return jobType == contract.JobPaymentBalance && slices.Equal(m.Target, []string{contract.VarRequest, "of"})
 }
 
 // unimplementedInputs finds the inputs of Camunda's REST connector at which payhub's raises an incident.

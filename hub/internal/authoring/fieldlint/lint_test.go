@@ -89,11 +89,13 @@ func TestTheInputsAndHeadersOfATask(t *testing.T) {
 		headers(`={}`, `error.code = 404`):                                                   "error.code is a string",
 		headers(`={a: `, `true`):                                                             "is not valid FEEL",
 		input(`payment.payeeName`, "queryParameters.name"):                                   "start it with =",
-		input(`{name: "x"}`, "body"):                                                         "start it with =",
-		input(`{"name": "x"}`, "body"):                                                       "",
-		input(`{{secrets.URL}}`, "url"):                                                      "",
-		input(`=true`, "storeResponse"):                                                      "raises an incident",
-		input(`=false`, "storeResponse"):                                                     "",
+		strings.Replace(input(`payment.savings`, "request.of"), rest, `<z:taskDefinition type="payhub.payment.balance"/>`, 1): "",
+
+		input(`{name: "x"}`, "body"):     "start it with =",
+		input(`{"name": "x"}`, "body"):   "",
+		input(`{{secrets.URL}}`, "url"):  "",
+		input(`=true`, "storeResponse"):  "raises an incident",
+		input(`=false`, "storeResponse"): "",
 	} {
 		check(t, task, fieldlint.Warnings(process(t, task, "payment.tenantId"), false), want)
 	}

@@ -21,9 +21,9 @@ func (d *delivery) settleGrants(ctx context.Context) error {
 	}
 	if payment.LacksFunding(p) {
 		status := p.Status()
-		reason := fmt.Sprintf("the account of the grant %s could not pay %s for the payment %s, with %s: %s. "+
-			"If that is still owed, pay it by a new payment", p.Terms.Granted().Grant, p.Terms.Granted().Amount, p.Terms.ParentID(),
-			status.Code, status.Reason)
+		reason := fmt.Sprintf("the grant %s could not pay %s from its account %s for the payment %s, with %s: %s. "+
+			"If that is still owed, pay it by a new payment", p.Terms.Granted().Grant, p.Terms.Granted().Amount, p.Terms.Payer.ID,
+			p.Terms.ParentID(), status.Code, status.Reason)
 		return d.safeguards.OpenException(ctx, p, messageStartFailed, reason)
 	}
 	return d.safeguards.TakeBack(ctx, p)

@@ -51,7 +51,7 @@ var ownExceptions = map[string]ownException{
 	},
 	succeededLate:          {"A rail has executed a payment that was cancelled.", isReturned},
 	collectedTwice:         {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
-	"payment.start-failed": {"A flow could not pass a payment's money on, so the money is still in the account that was credited.", nil},
+	"payment.start-failed": {"A payment that a flow has started has failed, so the money is still in the account that was to pay.", nil},
 	"batch.row-paid-twice": {"A row of a batch may have been paid twice.", isReturned},
 	creditedTwice:          {"Two payments have credited the same receipt.", isTakenBack},
 	"rail.other-outcome":   {"A rail reports that a payment failed after it had succeeded.", isReturned},

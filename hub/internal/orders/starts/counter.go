@@ -22,6 +22,15 @@ func (c Counter) Claim(ctx context.Context, p *payment.Payment) (*payment.Reject
 	return c.apply(ctx, p, velocity.Limits.Claim)
 }
 
+// Forget gives a grant's limit back what a COMMITTED payment has used of it. It is idempotent.
+func (c Counter) Forget(ctx context.Context, p *payment.Payment) error {
+	forget := func(l velocity.Limits, ctx context.Context, p *payment.Payment, counted payment.Spender) (*payment.Rejection, error) {
+		return nil, l.Forget(ctx, p, counted.Account)
+	}
+	_, err := c.apply(ctx, p, forget)
+	return err
+}
+
 type limitCheck func(velocity.Limits, context.Context, *payment.Payment, payment.Spender) (*payment.Rejection, error)
 
 func (c Counter) apply(ctx context.Context, p *payment.Payment, check limitCheck) (*payment.Rejection, error) {

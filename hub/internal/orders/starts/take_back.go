@@ -16,6 +16,7 @@ import (
 type TakeBacks struct {
 	Client  *sdk.Client
 	Refunds *refund.Service
+	Counter Counter
 }
 
 // After starts the corrections that are due, now that a payment which [payment.ConcernsGrants] is final. They cannot fail, so it does
@@ -42,6 +43,20 @@ func (t TakeBacks) After(ctx context.Context, p *payment.Payment) error {
 	for _, start := range parent.Payment.Flow.Granted {
 		if due := parent.DueBack(start); due > 0 {
 			err = errors.Join(err, t.takeBack(ctx, name.Owner, start, due))
+		}
+	}
+	if err != nil || parent.Payment.Status().State != contract.Aborted {
+		return err
+	}
+	return t.freeLimits(ctx, parent.Payment)
+}
+
+// freeLimits gives the grants' limits back what an ABORTED parent has used. Like a payer's limit, they go on counting a refunded one.
+func (t TakeBacks) freeLimits(ctx context.Context, parent *payment.Payment) error {
+	started, err := t.Started(ctx, parent)
+	for _, p := range started {
+		if p.Status().State == contract.Committed {
+			err = errors.Join(err, t.Counter.Forget(ctx, p))
 		}
 	}
 	return err

@@ -54,6 +54,22 @@ func (l Limits) Free(ctx context.Context, p *payment.Payment, r payment.Return) 
 	return nil
 }
 
+// Forget takes a COMMITTED payment out of the periods that have counted it for an account. It is idempotent.
+func (l Limits) Forget(ctx context.Context, p *payment.Payment, account string) error {
+	principal := payment.Principal(p)
+	claimed, err := money.Parse(principal.Value, principal.Currency)
+	if err != nil {
+		return err
+	}
+	back := returned{ID: p.Terms.TransactionID, Amount: claimed, Whole: true}
+	for _, limit := range l.List {
+		if err := l.chainOf(p, account, limit.Period).free(ctx, journal.KeyOf(p.Terms), back); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // free appends a return until a segment has it before its seal.
 func (ch chain) free(ctx context.Context, key sdk.OnceKey, r returned) error {
 	if counted, err := ch.hasCounted(ctx, key); !counted || err != nil {

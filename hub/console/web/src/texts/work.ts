@@ -93,7 +93,7 @@ export const workEn = {
   'item.waits.MESSAGE': 'A payment of {amount} has waited too long for a message, and no timer will end that wait.',
   'item.waits.RESPONSE': 'A payment of {amount} has waited too long for its caller’s response, and no timer will end that wait.',
   'item.suspense.ESCROW': '{amount} is still in an escrow account, although its payment’s flow has ended.',
-  'item.exceptions.payment.start-failed': 'A flow could not pass a payment’s money on, so it is still in the account that was credited.',
+  'item.exceptions.payment.start-failed': 'A payment that a flow has started has failed, so the money is still in the account that was to pay.',
   'item.exceptions.payment.collected-twice': 'The payer may have paid twice: a rail collected a payment late, after the payer was asked again.',
   'item.receivables': '{amount} had to be taken back from an account that could not pay it, and is still owed.',
 

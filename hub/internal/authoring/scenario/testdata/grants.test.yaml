@@ -70,7 +70,17 @@ cases:
       plan: {complete: {before: [{name: a, grant: overdraft, amount: 20, wait: true}, {name: b, grant: cashback, amount: 5, wait: true}]}}
     expect: {state: ABORTED, code: INSUFFICIENT_FUNDS, balances: {ann: 100, ann-credit: 200, promotions: 20}}
 
-  - name: also one that commits after its parent was cancelled
+  - name: and uses none of the limit
+    payment: {amount: 130 USD}
+    mocks: {plan: {complete: {before: [{name: a, grant: cashback, amount: 5, wait: true}]}}}
+    steps:
+      - pay: {}
+      - pay: {amount: 105 USD}
+      - expect: {state: COMMITTED, balances: {ann: 0, promotions: 15}}
+      - pay: {amount: 5 USD}
+    expect: {balances: {ann: 0, promotions: 15}, visited: [LIMIT_EXCEEDED]}
+
+  - name: a start is given back also if it commits after its parent was cancelled
     mocks: {plan: {complete: {before: [{name: a, grant: overdraft, amount: 20, wait: true}]}}, started.a.payer.transfer: {fault: timeout}}
     steps:
       - cancel: true
