@@ -39,8 +39,8 @@ func Total(amounts ...contract.Amount) contract.Amount {
 			total = amount
 			continue
 		}
-		a, errA := money.Parse(total.Value, total.Currency)
-		b, errB := money.Parse(amount.Value, amount.Currency)
+		a, errA := money.ParseSigned(total.Value, total.Currency)
+		b, errB := money.ParseSigned(amount.Value, amount.Currency)
 		sum, err := a.Add(b)
 		if errA != nil || errB != nil || err != nil {
 			return contract.Amount{}
