@@ -30,7 +30,7 @@ func TestTheSuspenseQueueHasWhatIsStillThere(t *testing.T) {
 			return strings.Contains(queue, open) && strings.Count(queue, "typo") == 1
 		})
 		h.expectAt("/api/v1/transfers/"+assigned, "has since left the suspense account")
-		h.expectAt("/api/v1/transfers.csv", ",incoming,acme,IN-3\n", ",assignment,,\n")
+		h.expectAt("/api/v1/transfers.csv", ",incoming,acme,IN-3,,\n", ",assignment,,,,\n")
 		h.expectAt("/api/v1/overview?tenant=greenbank", `"COMMITTED":6`, `"count":6,"amount":"1374.50"`)
 		for _, printed := range []string{"1,234.50 USD", "1\u202f234,50", open + ":credit", "green-suspense", "school fees", "IN-3"} {
 			h.expectAt("/api/v1/search?q="+url.QueryEscape(printed), `"transactionId":"`+open)

@@ -16,7 +16,7 @@ func transferListCommand(a *kit.App) *cobra.Command {
 			"requests": {
 				Parameter: "requests", Usage: "true: requests to pay and refunds instead, in the states RECEIVED, PENDING, ACCEPTED and REJECTED",
 			},
-			"tenant":     {Parameter: "tenant", Usage: "the payer's tenant; money from a rail has none"},
+			"tenant":     {Parameter: "tenant", Usage: "the payer's tenant, or the payee's for a deposit or a return"},
 			"any-tenant": {Parameter: "anyTenant", Usage: "the payer's or the payee's tenant"},
 			"client-ref": {Parameter: "clientRefId", Usage: "the caller's own reference"},
 			"error":      {Parameter: "error", Usage: "error code, or part of the reason"},

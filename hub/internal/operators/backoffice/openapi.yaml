@@ -121,7 +121,7 @@ paths:
       parameters:
         - {name: requests, in: query, schema: {type: boolean}, description: "true: requests to pay and refunds, not payments"}
         - {name: state, in: query, schema: {type: string}, description: "comma-separated: RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT; for requests RECEIVED, PENDING, ACCEPTED, REJECTED"}
-        - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant"}
+        - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant, or the payee's for a deposit or a return"}
         - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
         - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}
@@ -174,12 +174,12 @@ paths:
       operationId: exportTransfers
       tags: [lists]
       summary: "Payments as CSV"
-      description: "The download has every payment that matches. A cell that a spreadsheet would read as a formula begins with an apostrophe. The last three columns describe changes after the payment's end."
+      description: "The download has every payment that matches. A cell that a spreadsheet would read as a formula begins with an apostrophe. feeIncome is what the day's journal credits to fee-income for the payment."
       parameters:
         - {name: bom, in: query, schema: {type: boolean}, description: "true: begin with a byte order mark, which Excel needs to read UTF-8"}
         - {name: requests, in: query, schema: {type: boolean}, description: "true: requests to pay and refunds, not payments"}
         - {name: state, in: query, schema: {type: string}, description: "comma-separated: RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT; for requests RECEIVED, PENDING, ACCEPTED, REJECTED"}
-        - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant"}
+        - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant, or the payee's for a deposit or a return"}
         - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
         - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}

@@ -42,7 +42,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := a.store.Transfers(r.Context(), f, q.page)
+	found, err := ops.OwnedTransfers(r.Context(), a.store, f, q.page)
 	if err != nil {
 		return nil, err
 	}

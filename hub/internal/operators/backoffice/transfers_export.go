@@ -1,6 +1,7 @@
 package backoffice
 
 import (
+	"cmp"
 	"context"
 	"encoding/csv"
 	"io"
@@ -15,7 +16,7 @@ import (
 var transferColumns = []string{
 	"transactionId", "state", "startedAt", "endedAt", "amount", "currency", "tenantId", "payerPartyId", "payeeTenantId", "payeePartyId",
 	"fee", "feeCurrency", "clientRefId", "clientCorrelationId", "batchId", "errorCode", "reason", "endedAs", "changedAfterEndAt", "changedAfterEndBecause",
-	"payerFee", "payerFeeCurrency", "debited", "debitedCurrency", "kind", "rail", "receipt",
+	"payerFee", "payerFeeCurrency", "debited", "debitedCurrency", "kind", "rail", "receipt", "feeIncome", "feeIncomeCurrency",
 }
 
 func transferRow(t *ops.Transfer) []string {
@@ -63,7 +64,7 @@ func (a *transferAPI) exportTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	first, err := a.store.Transfers(r.Context(), f, ops.Page{Limit: 1000})
+	first, err := ops.OwnedTransfers(r.Context(), a.store, f, ops.Page{Limit: 1000})
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +83,10 @@ func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.Tra
 			return err
 		}
 		for i := range page.Items {
-			if err := out.Write(a.harmless(ctx, transferColumns, transferRow(&page.Items[i]))); err != nil {
+			t := &page.Items[i]
+			// The income may be negative and must stay a number, so it gets no apostrophe.
+			income, currency := feeIncome(t, cmp.Or(f.Tenant, f.AnyTenant, f.PayeeTenant))
+			if err := out.Write(append(a.harmless(ctx, transferColumns, transferRow(t)), income, currency)); err != nil {
 				return err
 			}
 		}
@@ -90,7 +94,7 @@ func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.Tra
 			return out.Error()
 		}
 		var err error
-		if page, err = a.store.Transfers(ctx, f, ops.Page{Limit: 1000, After: page.Next}); err != nil {
+		if page, err = ops.OwnedTransfers(ctx, a.store, f, ops.Page{Limit: 1000, After: page.Next}); err != nil {
 			return err
 		}
 	}
