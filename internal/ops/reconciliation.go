@@ -224,6 +224,8 @@ type BreakItem struct {
 	Bookings []contract.BookingKind `json:"bookings"`
 	// StaleBooking is the break whose booking has become wrong, and must be reversed.
 	StaleBooking string `json:"staleBooking,omitempty"`
+	// NamedOriginal is the payment that the row of a return names, although the return is booked on another one.
+	NamedOriginal string `json:"namedOriginal,omitempty"`
 	// Reversals counts the earlier bookings of the difference that were reversed.
 	Reversals int `json:"reversals,omitempty"`
 }

@@ -95,6 +95,7 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 		return
 	}
 	if left.agrees() {
+		r.reportWrongOriginal(g, p, s, v)
 		return
 	}
 	kind, detail := r.nameDifference(p, s)

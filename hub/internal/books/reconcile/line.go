@@ -42,6 +42,8 @@ type line struct {
 	IsSuggestedSum bool `json:",omitempty"`
 	// InCreditText reports that it is a credit which names a payout or a submission only in its text.
 	InCreditText bool `json:",omitempty"`
+	// NamedOriginal is the payment that a return's row names, if the return is not booked on that.
+	NamedOriginal string `json:",omitempty"`
 	// booked is the part of its amount that bookings account for, and that Amount lacks.
 	booked int64
 	// isMatched reports that an operator has matched it to its payment.

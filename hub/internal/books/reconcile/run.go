@@ -85,6 +85,8 @@ type run struct {
 	currencies []money.Currency
 	// submissions has the ids of those that the payments in the scratch file were members of.
 	submissions map[string]bool
+	// returns has the keys of the loaded payments that book a return.
+	returns map[string]bool
 	// allHolds reports that every hold was listed.
 	allHolds bool
 
@@ -114,7 +116,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	defer func() { err = errors.Join(err, rows.stage.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
 	r.outcome.changedDays, r.submissions, rows.members = map[string]int64{}, map[string]bool{}, map[string]*members{}
-	r.executed = map[string]bool{}
+	r.executed, r.returns = map[string]bool{}, map[string]bool{}
 	r.openSystems()
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
 	for _, step := range []func(context.Context) error{
@@ -193,6 +195,9 @@ func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 		r.scratch.addAliases(names, alias{p.Key, p.Transit, p.Started, p.Completed, t.Details.Original != ""})
 	} else {
 		r.scratch.addNameless(p.Key)
+	}
+	if p.Transit.Returns != "" && !p.Transit.Void {
+		r.returns[p.Key] = true
 	}
 	for _, o := range memberships(t) {
 		r.submissions[o.Member.Submission] = true

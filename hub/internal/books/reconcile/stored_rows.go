@@ -187,7 +187,9 @@ func (r *intake) merge(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			r.place(cmp.Or(s.Member, notified, g.key), s)
+			if err := r.place(ctx, cmp.Or(s.Member, notified, g.key), s); err != nil {
+				return err
+			}
 		}
 		for _, s := range rows {
 			if s.Run != "" && s.Listed > 0 && !slices.Contains(r.current.Repeats, s.Run) {
@@ -232,12 +234,17 @@ func (r *intake) distinctRows(g *group) []*sourced {
 }
 
 // place puts a row beside its payment: the one that it names, or the one that it is booked to.
-func (r *intake) place(key string, s *sourced) {
+func (r *intake) place(ctx context.Context, key string, s *sourced) (err error) {
 	l := s.line
 	if link, linked := r.bookings.links[l.ID]; linked && !isSubmission(link.Reference) {
 		payment := r.scratch.paymentOfBooking(link)
 		key, l.Elsewhere, l.Kind = cmp.Or(payment, key), payment == "", statement.Payment
 		l.InCreditText = false
+	}
+	if r.returns[key] && l.moves() {
+		if l.NamedOriginal, err = r.namedOriginal(ctx, key, l); err != nil {
+			return err
+		}
 	}
 	if len(r.submissions) == 0 { // Only the suggestions need them.
 		l.References = nil
@@ -245,4 +252,5 @@ func (r *intake) place(key string, s *sourced) {
 		r.executed[r.scratch.resolve(key).Member.Submission] = true
 	}
 	r.scratch.addLine(key, l.Listed > 0 || s.from.Date == r.date, l)
+	return nil
 }

@@ -45,10 +45,7 @@ type Row struct {
 	Kind   Kind   `json:"kind,omitempty"`
 	// Hint is the kind that the description suggests. Anyone can write a description, so it explains nothing.
 	Hint Kind `json:"hint,omitempty"`
-	// Described reports that only its description makes it a reversal.
-	Described bool `json:"described,omitempty"`
-	// TakenBack reports that it is written into the debit or credit column with the opposite sign.
-	TakenBack bool `json:"takenBack,omitempty"`
+	ReversalMarks
 	// Date is as the file writes it.
 	Date string `json:"date,omitempty"`
 
@@ -57,6 +54,16 @@ type Row struct {
 	Text string `json:"text,omitempty"`
 	// Without the tag, the fast JSON decoder rejects this struct, which has no exported field.
 	origin `json:"-"`
+}
+
+// ReversalMarks are what a row says about undoing an earlier one.
+type ReversalMarks struct {
+	// Described reports that only its description makes it a reversal.
+	Described bool `json:"described,omitempty"`
+	// TakenBack reports that it is written into the debit or credit column with the opposite sign.
+	TakenBack bool `json:"takenBack,omitempty"`
+	// Linked is the reference of an earlier payment, from a table's column for that.
+	Linked string `json:"linked,omitempty"`
 }
 
 // Batch is what a row says about an entry for several payments.

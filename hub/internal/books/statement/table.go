@@ -292,6 +292,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	if t.summary.Format != Table { // these providers write the description of their own movements themselves
 		r.Kind, r.EntryID, r.Described = cmp.Or(r.Kind, r.Hint), r.Receipt, false
 	}
+	r.Linked = firstReference(t.cell(row, "linked"))
 	if r.Kind != Payment || r.Hint != Payment {
 		linked, err := t.identifier(row, "linked")
 		if err != nil {

@@ -4618,6 +4618,7 @@ components:
         account: {type: string}
         reference: {type: string, description: "the row's own"}
         staleBooking: {type: string, description: "the break whose booking has become wrong, and must be reversed"}
+        namedOriginal: {type: string, description: "the payment that the row of a return names, although the return is booked on another one"}
         bookings: {type: array, items: {$ref: "#/components/schemas/BookingKind"}}
     OpenItem:
       type: object

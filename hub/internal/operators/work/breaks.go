@@ -59,6 +59,13 @@ func breakItem(c ops.BreakCase) Item {
 	if b.Item != nil && b.Item.StaleBooking != "" {
 		stale := Body{"ids": []string{b.Item.StaleBooking}}
 		item.propose(post("reverse-booking", "Reverse the earlier booking", stale, "/api/v1/breaks/reverse"))
+	} else if b.Item != nil && b.Item.NamedOriginal != "" {
+		item.favour("return:relink")
+		item.further = func(m subject) ([]Candidate, error) {
+			amount := payment.RailLeg(m.Payment).Amount.Decimal()
+			body := Body{"returnId": payment.ReturnIDOf(m.Payment.Terms), "amount": amount, "relink": true}
+			return []Candidate{post("return:relink", "Move the return to the payment that its row names", body, returnRoute, b.Item.NamedOriginal)}, nil
+		}
 	} else if b.InstanceKey != 0 && b.Source == "statement" {
 		item.further = func(m subject) ([]Candidate, error) {
 			m, err := m.latestBooking()
