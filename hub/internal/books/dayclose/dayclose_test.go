@@ -107,7 +107,7 @@ func TestAStatementGivesChargesSweepsAndTheFirstOpeningPosition(t *testing.T) {
 	}
 
 	var file bytes.Buffer
-	if err := c.WriteWorkbook(&file); err != nil {
+	if err := WriteWorkbook(&file, c); err != nil {
 		t.Fatal(err)
 	}
 	book, err := excelize.OpenReader(&file)
@@ -128,6 +128,25 @@ func TestAStatementGivesChargesSweepsAndTheFirstOpeningPosition(t *testing.T) {
 	formula, _ := book.GetCellFormula("Summary", "B9")
 	if signer, _ := book.GetCellValue("Summary", "B9"); amountType != excelize.CellTypeUnset || formula != "" || signer != "=grace" {
 		t.Errorf("an amount has the type %v, and the signer is %q with the formula %q", amountType, signer, formula)
+	}
+}
+
+func TestAWorkbookHasTheJournalOfEachDay(t *testing.T) {
+	d := &diary{t: t, days: []ops.DayFigures{paidOut("2026-05-01", "10.00", 1), paidOut("2026-05-02", "4.00", 1)}}
+	d.sign("2026-05-01")
+	d.sign("2026-05-02")
+	var file bytes.Buffer
+	if err := WriteWorkbook(&file, d.close("2026-05-01"), d.close("2026-05-02")); err != nil {
+		t.Fatal(err)
+	}
+	book, err := excelize.OpenReader(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer book.Close()
+	rows, _ := book.GetRows("Journal")
+	if len(rows) != 5 || rows[1][5] != "10.00" || rows[3][1] != "2026-05-02" || rows[3][5] != "4.00" {
+		t.Errorf("the journal is %q", rows)
 	}
 }
 

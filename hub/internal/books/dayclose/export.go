@@ -119,9 +119,9 @@ func (c *Close) JournalTable() Table {
 
 func (c *Close) changeTable() Table {
 	t := Table{Name: "Later changes", Numbers: []string{"amount", "count"}}
-	t.Rows = [][]string{{"place", "currency", "category", "amount", "count", "bookedOn"}}
+	t.Rows = [][]string{{"place", "currency", "category", "amount", "count", "bookedOn", "date"}}
 	for _, e := range c.Changes {
-		t.Rows = append(t.Rows, []string{e.Place, e.Currency, string(e.Category), e.Amount, strconv.FormatInt(e.Count, 10), e.BookedOn})
+		t.Rows = append(t.Rows, []string{e.Place, e.Currency, string(e.Category), e.Amount, strconv.FormatInt(e.Count, 10), e.BookedOn, e.Date})
 	}
 	return t
 }
@@ -156,11 +156,29 @@ func (c *Close) summaryTable() Table {
 	return t
 }
 
-// WriteWorkbook writes the summary, the positions, the journal, the later changes and the open items as xlsx.
-func (c *Close) WriteWorkbook(w io.Writer) error {
+// Join returns one part of some days under a single row of headings.
+func Join(days []Close, part func(*Close) Table) Table {
+	table := part(&Close{})
+	for i := range days {
+		table.Rows = append(table.Rows, part(&days[i]).Rows[1:]...)
+	}
+	return table
+}
+
+// WriteWorkbook writes the summaries, the positions, the journal and the later changes of at least one day as xlsx. The open items are
+// those of the last day, which include what earlier ones have left open.
+func WriteWorkbook(w io.Writer, days ...Close) error {
+	summary := days[0].summaryTable()
+	for _, day := range days[1:] {
+		summary.Rows = slices.Concat(summary.Rows, [][]string{{}}, day.summaryTable().Rows)
+	}
+	tables := []Table{
+		summary, Join(days, (*Close).PositionTable), Join(days, (*Close).JournalTable), Join(days, (*Close).changeTable),
+		days[len(days)-1].openItemTable(),
+	}
 	book := excelize.NewFile()
 	defer book.Close()
-	for _, t := range []Table{c.summaryTable(), c.PositionTable(), c.JournalTable(), c.changeTable(), c.openItemTable()} {
+	for _, t := range tables {
 		if err := t.addTo(book); err != nil {
 			return fmt.Errorf("worksheet %s: %w", t.Name, err)
 		}

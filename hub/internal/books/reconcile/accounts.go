@@ -12,10 +12,27 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// selectsAccount reports whether the declared account is one of several in a file. Otherwise it is the name of the file's only account.
-func selectsAccount(declared string, content []byte, options statement.Options) (bool, error) {
+// isSameAccount ignores the spaces and the letter case with which people type an account, as in an IBAN in groups of four.
+func isSameAccount(a, b string) bool {
+	return strings.EqualFold(strings.Join(strings.Fields(a), ""), strings.Join(strings.Fields(b), ""))
+}
+
+// spellingAmong returns the one of some names that is the same account as a name, or "". An exact match comes first.
+func spellingAmong(names []string, name string) string {
+	if slices.Contains(names, name) {
+		return name
+	}
+	if i := slices.IndexFunc(names, func(other string) bool { return isSameAccount(other, name) }); i >= 0 {
+		return names[i]
+	}
+	return ""
+}
+
+// selectedAccount returns the file's spelling of the declared account, if that is one of several. Otherwise it returns "", and the
+// declared name is that of the file's only account.
+func selectedAccount(declared string, content []byte, options statement.Options) (string, error) {
 	if declared == "" || len(content) == 0 {
-		return false, nil
+		return "", nil
 	}
 	seen := map[string]bool{}
 	summary, err := statement.Read(content, options, func(row statement.Row) error {
@@ -26,15 +43,32 @@ func selectsAccount(declared string, content []byte, options statement.Options) 
 		seen[b.Account] = true
 	}
 	delete(seen, "")
-	if err == nil && len(seen) > 1 && !seen[declared] {
-		err = fmt.Errorf("the file has no account %.64q, only %s", declared, listOf(slices.Sorted(maps.Keys(seen))))
+	if err != nil || len(seen) < 2 {
+		return "", err
 	}
-	return len(seen) > 1, err
+	names := slices.Sorted(maps.Keys(seen))
+	if selected := spellingAmong(names, declared); selected != "" {
+		return selected, nil
+	}
+	return "", fmt.Errorf("the file has no account %.64q, only %s", declared, listOf(names))
+}
+
+// storedSpelling returns the name under which earlier statements have an account, so that another spelling adds no second balance.
+func (r *intake) storedSpelling(name string) string {
+	if spelling, isKnown := r.spellings[name]; isKnown || name == "" {
+		return spelling
+	}
+	var stored []ops.StatementAccount
+	for _, s := range r.statements {
+		stored = append(stored, s.Accounts...)
+	}
+	r.spellings[name] = cmp.Or(spellingAmong(namesOfAccounts(stored), name), name)
+	return r.spellings[name]
 }
 
 // noteAccount records that the run's statement has an account, and returns its name.
 func (r *intake) noteAccount(name string, currency money.Currency) string {
-	a := ops.StatementAccount{Name: cmp.Or(r.options.Account, name), Currency: string(currency)}
+	a := ops.StatementAccount{Name: r.storedSpelling(cmp.Or(r.options.Account, name)), Currency: string(currency)}
 	if !slices.Contains(r.accounts, a) {
 		r.accounts = append(r.accounts, a)
 	}

@@ -112,7 +112,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	}
 	defer func() { err = errors.Join(err, r.scratch.close()) }()
 	rows := &intake{run: r, survey: survey{places: map[string]int64{}, settled: map[string]int64{}, totals: moveSums{}}}
-	rows.stage = newItems(r.scratch.folder)
+	rows.stage, rows.spellings = newItems(r.scratch.folder), map[string]string{}
 	defer func() { err = errors.Join(err, rows.stage.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
 	r.outcome.changedDays, r.submissions, rows.members = map[string]int64{}, map[string]bool{}, map[string]*members{}

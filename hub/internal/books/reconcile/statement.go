@@ -112,6 +112,8 @@ type intake struct {
 	// accounts are those of the run's statement, and otherRows counts the rows of the file that are not the selected account's.
 	accounts  []ops.StatementAccount
 	otherRows int64
+	// spellings has the stored name of each account that the statement or its options name.
+	spellings map[string]string
 	// layout is the saved one that the statement is read with, or nil.
 	layout *ops.StatementOptions
 	// removed are the statements that the run replaces or withdraws.
@@ -183,17 +185,18 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 
 // readRows reads the rows and the balances of the accounts that the run is about.
 func (r *intake) readRows(ctx context.Context, content []byte, options statement.Options) (statement.Summary, error) {
-	selects, err := selectsAccount(r.options.Account, content, options)
+	selected, err := selectedAccount(r.options.Account, content, options)
 	if err != nil {
 		return statement.Summary{}, err
 	}
+	selects := selected != ""
 	var batch []statement.Row
 	summary, err := readStatement(ctx, r.run, content, options, func(row statement.Row) error {
 		r.progress(phaseStatement)
 		if selects && row.Account == "" {
 			return fmt.Errorf("line %d names no account, and the file has several: send each account as a file of its own", row.Line)
 		}
-		if selects && row.Account != r.options.Account {
+		if selects && row.Account != selected {
 			r.otherRows++
 			return nil
 		}
@@ -209,8 +212,8 @@ func (r *intake) readRows(ctx context.Context, content []byte, options statement
 	if err != nil {
 		return summary, err
 	}
-	summary.Balances = slices.DeleteFunc(summary.Balances, func(b statement.Balance) bool { return selects && b.Account != r.options.Account })
-	summary.Unmoved = slices.DeleteFunc(summary.Unmoved, func(u statement.Unmoved) bool { return selects && u.Account != r.options.Account })
+	summary.Balances = slices.DeleteFunc(summary.Balances, func(b statement.Balance) bool { return selects && b.Account != selected })
+	summary.Unmoved = slices.DeleteFunc(summary.Unmoved, func(u statement.Unmoved) bool { return selects && u.Account != selected })
 	for i, b := range summary.Balances {
 		summary.Balances[i].Account = r.noteAccount(b.Account, b.Opening.Currency)
 	}

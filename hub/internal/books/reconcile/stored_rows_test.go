@@ -128,6 +128,11 @@ func TestBanksFilesGiveTheirBreaksAndFigures(t *testing.T) {
 	withBank(t, "one of two accounts", true, func(t *testing.T, m *month) {
 		expect(t, m.upload(upload{day: 1, file: "two-accounts.xml", account: "0011223344"})+" "+m.standing(), "CLEAN 1: 715.50 of 715.50")
 	})
+	withBank(t, "an account in groups of four", true, func(t *testing.T, m *month) {
+		for _, account := range []string{"0011 2233 44", "0011223344"} {
+			expect(t, m.upload(upload{day: 1, file: "two-accounts.xml", account: account})+" "+m.standing(), "CLEAN 1: 715.50 of 715.50")
+		}
+	})
 }
 
 const (

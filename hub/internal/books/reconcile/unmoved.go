@@ -14,7 +14,7 @@ import (
 // statement. If none does, any of them shows the gap.
 func (r *intake) addUnmoved(c *ops.StoredStatement, u statement.Unmoved) {
 	chosen := u.Candidates[0]
-	b := ops.StatementBalance{Account: cmp.Or(r.options.Account, u.Account), Currency: string(chosen.Currency)}
+	b := ops.StatementBalance{Account: r.storedSpelling(cmp.Or(r.options.Account, u.Account)), Currency: string(chosen.Currency)}
 	known := r.balancesToContinue(c, b)
 	if len(known) == 0 {
 		r.warn(fmt.Sprintf("the %s rows add up to nothing, and no earlier statement has a balance, so the file needs lines "+

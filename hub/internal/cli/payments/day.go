@@ -34,7 +34,7 @@ func dayShowCommand(a *kit.App) *cobra.Command {
 		Example: "  payhub day show --tenant greenbank --date 2026-05-31 --xlsx close.xlsx --journal journal.csv",
 	}
 	path := dayFlags(c)
-	from := c.Flags().String("from", "", "with --csv or --journal: export the signed days from this one up to --date")
+	from := c.Flags().String("from", "", "with --csv, --journal or --xlsx: export the signed days from this one up to --date")
 	exports := []struct {
 		flag, resource string
 		file           *string

@@ -1,7 +1,9 @@
 package payments
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -204,7 +206,9 @@ func download(ctx context.Context, a *kit.App, path, name string) error {
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("the server responded with %s", response.Status)
+		var problem struct{ Error string }
+		_ = json.NewDecoder(io.LimitReader(response.Body, 64<<10)).Decode(&problem) // A proxy's response has only its status.
+		return errors.New(cmp.Or(problem.Error, "the server responded with "+response.Status))
 	}
 	file, err := os.CreateTemp(filepath.Dir(name), ".report")
 	if err != nil {

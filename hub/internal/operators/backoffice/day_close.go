@@ -162,10 +162,7 @@ func (a *dayCloseAPI) exportDayClose(part func(*dayclose.Close) dayclose.Table) 
 		if err != nil {
 			return nil, err
 		}
-		table := part(&dayclose.Close{})
-		for i := range days {
-			table.Rows = append(table.Rows, part(&days[i]).Rows[1:]...)
-		}
+		table := dayclose.Join(days, part)
 		for _, row := range table.Rows[1:] {
 			for i := range row {
 				if !slices.Contains(table.Numbers, table.Rows[0][i]) {
@@ -179,9 +176,10 @@ func (a *dayCloseAPI) exportDayClose(part func(*dayclose.Close) dayclose.Table) 
 
 // exportDayCloseWorkbook serves GET /api/v1/day-closes/{tenant}/{date}/close.xlsx.
 func (a *dayCloseAPI) exportDayCloseWorkbook(r *request) (any, error) {
-	if err := r.plain(); err != nil {
+	days, err := a.exportedDays(r)
+	if err != nil {
 		return nil, err
 	}
-	d, err := a.dayClose(r)
-	return document{"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", d.WriteWorkbook}, err
+	write := func(w io.Writer) error { return dayclose.WriteWorkbook(w, days...) }
+	return document{"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", write}, nil
 }

@@ -917,6 +917,7 @@ paths:
       tags: [lists]
       summary: "The summary, positions, journal and later changes of a day"
       parameters:
+        - {name: from, in: query, schema: {type: string, format: date}, description: "exports the signed days from this one on"}
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: date, in: path, required: true, schema: {type: string}}
       responses:

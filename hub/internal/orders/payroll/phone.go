@@ -13,8 +13,18 @@ func IsCountry(code string) bool { return phonenumbers.GetCountryCodeForRegion(c
 var errAmbiguousPhone = errors.New("is a phone number both in the tenant's country and abroad: write it with + and its country code")
 
 // InternationalPhone adds the calling code to the digits of a national phone number: in KE, 0712000112 is 254712000112. So is
-// 712000112, because spreadsheets drop the zero. Any other number is returned as it is.
+// 712000112, because spreadsheets drop the zero. The international prefix 00 is removed in every country. Any other number is returned as
+// it is.
 func InternationalPhone(country, digits string) (string, error) {
+	number, err := withCallingCode(country, digits)
+	if rest, isPrefixed := strings.CutPrefix(number, "00"); isPrefixed && !strings.HasPrefix(rest, "0") {
+		return rest, err
+	}
+	return number, err
+}
+
+// withCallingCode reads a number as it is dialled in a country, which may have an international prefix of its own, such as 000 in KE.
+func withCallingCode(country, digits string) (string, error) {
 	if country == "" || strings.HasPrefix(digits, "+") {
 		return digits, nil
 	}
@@ -25,6 +35,9 @@ func InternationalPhone(country, digits string) (string, error) {
 	international := strings.TrimPrefix(phonenumbers.Format(number, phonenumbers.E164), "+")
 	if international == digits || !phonenumbers.IsValidNumber(number) {
 		return digits, nil
+	}
+	if strings.HasPrefix(digits, "0") { // No calling code begins with a zero.
+		return international, nil
 	}
 	if abroad, err := phonenumbers.Parse("+"+digits, country); err == nil && phonenumbers.IsValidNumber(abroad) {
 		return digits, errAmbiguousPhone

@@ -67,7 +67,7 @@ func phoneDigits(written string) string {
 
 // nationalPhone gives a phone number that a person has written the calling code of the tenant's country, if it lacks one.
 func (l *rowList) nationalPhone(v *violations, field, kind, id string) string {
-	if l.owner.Country == "" || l.stored != nil || partyType(kind) != "MSISDN" || !writtenPhone.MatchString(id) {
+	if l.stored != nil || partyType(kind) != "MSISDN" || !writtenPhone.MatchString(id) {
 		return id
 	}
 	number, err := InternationalPhone(l.owner.Country, phoneDigits(id))
