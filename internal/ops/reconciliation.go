@@ -73,13 +73,20 @@ const (
 type StatementOptions struct {
 	// Name is the file's name.
 	Name string `json:"name,omitempty"`
-	// Columns maps names such as id, amount and status to the file's headings. Common headings need no entry.
+	// Columns maps names such as id, amount and status to the file's headings, or to positions such as #9. Common headings need no entry.
 	Columns map[string]string `json:"columns,omitempty"`
 	// Currency is that of rows which name none.
 	Currency string `json:"currency,omitempty"`
 	// Directions maps the file's direction marks, such as S and H, to in or out. DateOrder is dmy or mdy.
 	Directions map[string]string `json:"directions,omitempty"`
 	DateOrder  string            `json:"dateOrder,omitempty"`
+	// Reference is a template such as IMPS-{ref}-*, which marks the part of a cell that is the payment's reference.
+	Reference string `json:"reference,omitempty"`
+	// Ignore and End are beginnings of cells. They mark the rows that are no movements, and the first row below the table.
+	Ignore []string `json:"ignore,omitempty"`
+	End    string   `json:"end,omitempty"`
+	// Headings are those of the file that a layout was saved from, if it fits only files with the same header.
+	Headings []string `json:"headings,omitempty"`
 	// Covers narrows the payments that must be on the statement: incoming, outgoing, external.
 	Covers []string `json:"covers,omitempty"`
 	// Rail is the id of the one rail whose payments must be on it. Without it, that follows from the payments that its rows match.

@@ -31,6 +31,17 @@ type StatementSummary struct {
 	Balances   []StatementBalance `json:"balances"`
 	// NewAccounts are those of its accounts that the earlier statements of its rail do not have.
 	NewAccounts []string `json:"newAccounts,omitempty"`
+	// Ignored are the first rows that its layout has marked as no movements, and IgnoredCount counts all. OtherLines includes them.
+	Ignored      []IgnoredRow `json:"ignored,omitempty"`
+	IgnoredCount int64        `json:"ignoredCount,omitempty"`
+	// Headings are set if its layout fits only files with this header.
+	Headings []string `json:"headings,omitempty"`
+}
+
+// IgnoredRow is a row of a table that is no movement according to its layout.
+type IgnoredRow struct {
+	Line int    `json:"line"`
+	Text string `json:"descriptionText"`
 }
 
 // ExplainedRows are rows of one kind that need no payment: charge, interest, sweep, reversal, unsettled or booked.
@@ -189,6 +200,10 @@ func (r Reconciliations) Finish(ctx context.Context, lease Lease, run Reconcilia
 		if s := run.Statement; s != nil && s.SaveAs != "" {
 			layout := StatementOptions{SaveAs: s.SaveAs, Columns: s.Columns, Currency: s.Currency, Covers: s.Covers, Rail: s.Rail}
 			layout.Directions, layout.DateOrder = s.Directions, s.DateOrder
+			layout.Reference, layout.Ignore, layout.End = s.Reference, s.Ignore, s.End
+			if outcome.Statement != nil {
+				layout.Headings = outcome.Statement.Summary.Headings
+			}
 			t.exec(`INSERT INTO statement_layouts (tenant, name, record) VALUES (?, ?, ?)
 				ON CONFLICT (tenant, name) DO UPDATE SET record = excluded.record`, run.Tenant, s.SaveAs, t.encode(layout))
 		}

@@ -53,7 +53,9 @@ func (r *intake) joinEarlierCopies(ctx context.Context, lines []line, matches []
 			if key == "" || key == l.Key {
 				continue
 			}
-			if slices.Contains(namesakes[i], key) || r.scratch.resolve(name).Key == l.Key {
+			// A layout may find a payment's reference within the id under which the row is stored.
+			isUnderOwnID := key == name && name == r.keyOf(l)
+			if isUnderOwnID || slices.Contains(namesakes[i], key) || r.scratch.resolve(name).Key == l.Key {
 				lines[i].Key = cmp.Or(r.scratch.resolve(key).Key, key)
 			}
 		}

@@ -81,7 +81,7 @@ func (r *intake) loadOtherDays(ctx context.Context) error {
 func (r *intake) warnOfOtherAccounts() {
 	own := r.habits[placeOf(r.current)].Account
 	for _, name := range namesOfAccounts(r.current.Accounts) {
-		name = strings.ToUpper(strings.ReplaceAll(name, " ", "")) // An operator may have typed it in groups.
+		name = strings.ToUpper(strings.ReplaceAll(name, " ", ""))                // An operator may have typed it in groups.
 		if isoxml.AreOtherAccounts(name, own) && !strings.HasPrefix(name, own) { // MT940 may add the currency.
 			r.warn("the file is about another account than the rail's, so it proves nothing about the rail's account")
 			return

@@ -28,6 +28,7 @@ func layoutOf(o ops.StatementOptions) statement.Layout {
 	return statement.Layout{
 		Name: o.SaveAs, Columns: o.Columns, Currency: o.Currency,
 		Directions: o.Directions, DateOrder: statement.DateOrder(o.DateOrder),
+		Reference: o.Reference, Ignore: o.Ignore, End: o.End, Headings: o.Headings,
 	}
 }
 
@@ -126,9 +127,16 @@ type intake struct {
 // readOptions returns how a tenant's file is read.
 func readOptions(o ops.StatementOptions, saved []ops.StatementOptions) statement.Options {
 	options := statement.Options{Layout: layoutOf(o), Window: o.Window}
+	// Two banks may have the same headings. Of equally good layouts the first is used, so those of the declared rail come first.
+	var ofOtherRails []statement.Layout
 	for _, layout := range saved {
-		options.Saved = append(options.Saved, layoutOf(layout))
+		if layout.Rail == o.Rail || o.Rail == "" {
+			options.Saved = append(options.Saved, layoutOf(layout))
+		} else {
+			ofOtherRails = append(ofOtherRails, layoutOf(layout))
+		}
 	}
+	options.Saved = append(options.Saved, ofOtherRails...)
 	return options
 }
 
@@ -326,6 +334,10 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 			Format: string(summary.Format), Layout: summary.Layout, Window: summary.Window, Rows: s.rows, OtherLines: summary.Skipped + r.otherRows,
 			Directed: s.signed() || s.directed > 0, Places: []string{}, Balances: []ops.StatementBalance{},
 		},
+	}
+	c.Summary.IgnoredCount, c.Summary.Headings = summary.IgnoredCount, summary.Headings
+	for _, row := range summary.Ignored {
+		c.Summary.Ignored = append(c.Summary.Ignored, ops.IgnoredRow(row))
 	}
 	for _, b := range summary.Balances {
 		c.Summary.Balances = append(c.Summary.Balances, ops.StatementBalance{

@@ -1,25 +1,79 @@
 package statement
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/sheet"
 )
 
 // Layout describes a table whose headings are not the usual ones.
 type Layout struct {
 	Name string
-	// Columns maps the names of columns to the file's headings.
+	// Columns maps the names of columns to the file's headings, or to positions from #1.
 	Columns map[string]string
 	// Currency is that of rows which name none.
 	Currency string
 	// Directions maps the file's marks, such as S and H, to in or out.
 	Directions map[string]string
 	DateOrder  DateOrder
+	// Reference is a template such as IMPS-{ref}-* for the cells of the column reference, or else of id.
+	Reference string
+	// Ignore and End are beginnings of cells. They mark the rows that are no movements, and the first row below the table.
+	Ignore []string
+	End    string
+	// Headings, if a saved layout has them, are the only header that it fits.
+	Headings []string
+}
+
+// position matches a column that is declared by its number.
+var position = regexp.MustCompile(`^#([1-9]\d{0,3})$`)
+
+// positionOf returns the index of a column that is declared by its position. A heading of that very text comes first.
+func (l Layout) positionOf(name string, header []string) (i int, isDeclared bool) {
+	m := position.FindStringSubmatch(l.Columns[name])
+	if m == nil || slices.Contains(header, m[0]) {
+		return 0, false
+	}
+	number, _ := strconv.Atoi(m[1]) // It has matched digits.
+	return number - 1, true
+}
+
+func (l Layout) hasPositions() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(l.Columns)), position.MatchString)
+}
+
+// needsSameHeader reports whether the layout says more than headings do, so that it could misread another bank's file.
+func (l Layout) needsSameHeader() bool {
+	return l.hasPositions() || l.Reference != "" || l.End != "" || len(l.Ignore) > 0
+}
+
+// isHeader reports whether a row names the columns. Any wide row has the declared positions, so a header must also have no number.
+func (l Layout) isHeader(cells []string) bool {
+	if !l.hasPositions() {
+		return l.locate(cells).complete()
+	}
+	filled := filledCells(sheet.Row{Cells: cells})
+	isMostlyFilled := 2*len(filled) > len(cells)
+	return isMostlyFilled && l.hasColumns(cells) && !slices.ContainsFunc(filled, plainNumber.MatchString)
+}
+
+// with returns a saved layout with what the caller has declared beside the columns.
+func (l Layout) with(own Layout) Layout {
+	l.DateOrder, l.Reference, l.End = cmp.Or(own.DateOrder, l.DateOrder), cmp.Or(own.Reference, l.Reference), cmp.Or(own.End, l.End)
+	if len(own.Directions) > 0 {
+		l.Directions = own.Directions
+	}
+	if len(own.Ignore) > 0 {
+		l.Ignore = own.Ignore
+	}
+	return l
 }
 
 // markSigns are the values of Layout.Directions.
@@ -60,6 +114,7 @@ var headings = map[string][]string{
 	"linked":      {"linkedtransactionid", "originalreference", "originaltransactionid"},
 	"sender":      {"senderdfspid", "senderfspname", "senderfspid", "payerfspid"},
 	"receiver":    {"receiverdfspid", "receiverfspname", "receiverfspid", "payeefspid"},
+	"reference":   {}, // Only a layout has it.
 	"window":      {"settlementwindowid", "settlementwindow", "windowid"},
 }
 
@@ -87,6 +142,12 @@ func (l Layout) Validate() error {
 			}
 		}
 	}
+	if _, err := compileTemplate(l.Reference); err != nil {
+		return err
+	}
+	if err := l.validateMarks(); err != nil {
+		return err
+	}
 	if l.DateOrder != "" && orderedLayouts[l.DateOrder] == nil {
 		return fmt.Errorf("the order of dates is dmy or mdy, not %.40q", l.DateOrder)
 	}
@@ -111,7 +172,7 @@ func (c columns) has(name string) bool {
 
 // complete reports whether there are enough columns for a statement.
 func (c columns) complete() bool {
-	named := c.has("id") || c.has("description") && c.has("date")
+	named := c.has("id") || c.has("reference") || c.has("description") && c.has("date")
 	return named && (c.has("amount") || c.has("debit") || c.has("credit"))
 }
 
@@ -128,6 +189,12 @@ func (l Layout) locate(cells []string) columns {
 		}
 	}
 	for name, usual := range headings {
+		if i, isDeclared := l.positionOf(name, cells); isDeclared {
+			if i < len(cells) {
+				c.at[name] = i
+			}
+			continue
+		}
 		if own := l.Columns[name]; own != "" {
 			usual = []string{fold(own)}
 		}
@@ -149,8 +216,27 @@ func (l Layout) locate(cells []string) columns {
 	return c
 }
 
-// fits reports whether a header has every heading of the layout.
+// fits reports whether a saved layout is that of a header.
 func (l Layout) fits(cells []string) bool {
+	if len(l.Headings) > 0 && !slices.Equal(foldHeadings(l.Headings), foldHeadings(cells)) {
+		return false
+	}
+	return l.hasColumns(cells)
+}
+
+// foldHeadings leaves out the empty cells that a spreadsheet may add at the end.
+func foldHeadings(cells []string) (folded []string) {
+	for _, cell := range cells {
+		folded = append(folded, fold(cell))
+	}
+	for len(folded) > 0 && folded[len(folded)-1] == "" {
+		folded = folded[:len(folded)-1]
+	}
+	return folded
+}
+
+// hasColumns reports whether a header has every column of the layout.
+func (l Layout) hasColumns(cells []string) bool {
 	c := l.locate(cells)
 	return c.complete() && !slices.ContainsFunc(slices.Collect(maps.Keys(l.Columns)), func(name string) bool { return !c.has(name) })
 }

@@ -18,14 +18,31 @@ type Preview struct {
 	Rows     [][]string `json:"rows"`
 	// Columns has the headings that are recognised, by the names of their columns.
 	Columns map[string]string `json:"columns,omitempty"`
+	// Read has the first rows of a file that can be read.
+	Read []PreviewRow `json:"read,omitempty"`
 }
 
-// Inspect tries to read the first row of a file. If that fails and the file is a table, the result has its first rows.
+// PreviewRow is a row as a reconciliation reads it.
+type PreviewRow struct {
+	Line       int      `json:"line"`
+	Date       string   `json:"date,omitempty"`
+	References []string `json:"references,omitempty"`
+	Amount     string   `json:"amount"`
+	Currency   string   `json:"currency"`
+	Status     Status   `json:"status,omitempty"`
+}
+
+// Inspect reads the first rows of a file. If it cannot read any and the file is a table, the result has their cells.
 func Inspect(content []byte, options Options) Preview {
 	v := &previewer{Preview: Preview{Headings: []string{}, Rows: [][]string{}}}
-	readable := errors.New("the first row can be read")
-	summary, err := Read(content, options, func(Row) error { return readable })
-	if err == nil || errors.Is(err, readable) {
+	summary, err := Read(content, options, func(r Row) error {
+		v.Read = append(v.Read, PreviewRow{r.Line, r.Date, r.References, r.Amount.Decimal(), string(r.Amount.Currency), r.Status})
+		if len(v.Read) == previewRows {
+			return errors.New("the preview is complete")
+		}
+		return nil
+	})
+	if err == nil || len(v.Read) > 0 {
 		return v.Preview
 	}
 	v.Problem = err.Error()

@@ -135,7 +135,12 @@ type Summary struct {
 	// Window is the settlement window that all rows belong to, if the file names one.
 	Window string
 	// Skipped counts totals, balances, headings, notes, and the rows of other settlement windows.
-	Skipped  int64
+	Skipped int64
+	// Ignored are the first of those that the layout has marked, and IgnoredCount counts all of them.
+	Ignored      []IgnoredRow
+	IgnoredCount int64
+	// Headings are those of a table whose layout fits no other header.
+	Headings []string
 	Balances []Balance
 	// Unmoved are the accounts whose running balances end where they begin, so that they give no [Balance] by themselves.
 	Unmoved []Unmoved

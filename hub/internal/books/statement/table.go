@@ -39,6 +39,9 @@ type table struct {
 	// debitSign is the sign with which the debit column writes money out.
 	debitSign int64
 	order     DateOrder
+	// template is the layout's for references, or nil.
+	template *regexp.Regexp
+	ignoring
 	beside
 }
 
@@ -71,14 +74,15 @@ func readTable(content []byte, options Options, visit func(Row) error) (Summary,
 	return t.summary, err
 }
 
-// layoutFor returns the caller's layout, or else the saved one that names most of a header's cells.
+// layoutFor returns the caller's layout, or else the saved one that names most of a header's cells. One for that very header names all.
 func (t *table) layoutFor(cells []string) Layout {
 	best := t.options.Layout
 	if len(best.Columns) > 0 {
 		return best
 	}
+	best.Headings = nil
 	for _, saved := range t.options.Saved {
-		if len(saved.Columns) > len(best.Columns) && saved.fits(cells) {
+		if len(saved.Columns)+len(saved.Headings) > len(best.Columns)+len(best.Headings) && saved.fits(cells) {
 			best = saved
 		}
 	}
@@ -86,14 +90,16 @@ func (t *table) layoutFor(cells []string) Layout {
 }
 
 // IsHeader implements sheet.Visitor.
-func (t *table) IsHeader(cells []string) bool { return t.layoutFor(cells).locate(cells).complete() }
+func (t *table) IsHeader(cells []string) bool { return t.layoutFor(cells).isHeader(cells) }
 
 // Header implements sheet.Visitor.
 func (t *table) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
-	t.layout = t.layoutFor(header.Cells)
-	t.layout.DateOrder = cmp.Or(t.options.Layout.DateOrder, t.layout.DateOrder)
-	if own := t.options.Layout.Directions; len(own) > 0 {
-		t.layout.Directions = own
+	t.layout = t.layoutFor(header.Cells).with(t.options.Layout)
+	if t.template, t.err = compileTemplate(t.layout.Reference); t.err != nil {
+		return false
+	}
+	if t.layout.needsSameHeader() {
+		t.summary.Headings = slices.Clone(header.Cells)
 	}
 	t.format, t.header, t.columns = format, header, t.layout.locate(header.Cells)
 	t.summary.Format, t.summary.Layout = formatOf(header.Cells), t.layout.Name
@@ -109,6 +115,9 @@ func (t *table) Header(format sheet.Format, header sheet.Row, above []sheet.Row)
 		t.layout.Columns = maps.Clone(t.layout.Columns)
 		delete(t.layout.Columns, "id")
 		delete(t.at, "id")
+		if t.template != nil && !t.has("reference") {
+			t.at["reference"] = t.at["description"]
+		}
 	}
 	if usual := t.options.UsualCurrency; !t.has("currency") && t.fallback == "" && usual != "" {
 		t.fallback = usual
@@ -126,12 +135,16 @@ func (t *table) checkHeader() error {
 	cells, line := t.header.Cells, t.header.Line
 	for _, name := range slices.Sorted(maps.Keys(headings)) {
 		i, found := t.at[name]
+		_, isByPosition := t.layout.positionOf(name, cells)
 		switch {
 		case !found && t.layout.Columns[name] != "":
 			return fmt.Errorf("line %d has no heading %q", line, t.layout.Columns[name])
-		case found && slices.ContainsFunc(cells[i+1:], func(cell string) bool { return fold(cell) == fold(cells[i]) }):
-			return fmt.Errorf("line %d has the heading %q twice: rename one", line, cells[i])
+		case found && !isByPosition && slices.ContainsFunc(cells[i+1:], func(cell string) bool { return fold(cell) == fold(cells[i]) }):
+			return fmt.Errorf("line %d has the heading %q twice: name one by its position, as in --column %s=#%d", line, cells[i], name, i+1)
 		}
+	}
+	if t.template != nil && !t.has("id") && !t.has("reference") {
+		return errors.New("the template of the reference needs a column: name it with --column reference=…")
 	}
 	if !t.has("currency") && t.fallback == "" {
 		return errors.New("it has no currency column: name its heading (--column currency=…), or the currency of all rows (--currency)")
@@ -173,6 +186,9 @@ func (t *table) readRow(row sheet.Row) error {
 	if t.hasSwallowedRow(row) {
 		return errors.New(`a cell in quotes contains what looks like further rows: write each " that belongs to a text twice`)
 	}
+	if t.isIgnored(row) {
+		return t.readIgnored(row)
+	}
 	if skipped, err := t.readDecoration(row); skipped || err != nil {
 		t.summary.Skipped++
 		return err
@@ -192,6 +208,7 @@ func (t *table) readRow(row sheet.Row) error {
 	t.last = r.Amount.Currency
 	if r.Amount.Minor == 0 && r.Status == Settled { // it moves nothing
 		t.summary.Skipped++
+		t.watchBalance(row)
 		return nil
 	}
 	if err := t.count(row, r); err != nil {
@@ -275,7 +292,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 		return r, err
 	}
 	description, kind := t.cell(row, "description"), t.cell(row, "type")
-	if id+description+kind == "" {
+	if id+description+kind+t.cell(row, "reference") == "" {
 		return r, errors.New("the id is empty, and the line is not a total, a balance or a note of several words")
 	}
 	if r.Status, err = t.status(row); err != nil {
@@ -306,6 +323,9 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 		if row.Cells[i] != id && row.Cells[i] != "" && slices.Contains(furtherReferences, fold(heading)) {
 			r.addReferences(row.Cells[i])
 		}
+	}
+	if err := t.addDeclaredReference(row, id, &r); err != nil {
+		return r, err
 	}
 	r.Text = description
 	if t.summary.Format == Table { // providers have a column for the reference, and quote the payer in the text

@@ -99,7 +99,9 @@ func (t *table) readSummary(row sheet.Row) (is bool) {
 // failedRows has the balances beside a table's failed rows, and those before and after its settled ones.
 type failedRows struct {
 	balances []figure
-	settled  []int64
+	// ofSkipped are those beside the rows that move nothing according to a layout.
+	ofSkipped []figure
+	settled   []int64
 }
 
 func (f *failedRows) add(r Row, balance int64) {
@@ -113,17 +115,22 @@ func (f *failedRows) add(r Row, balance int64) {
 
 // checkFailedRows reports a failed row with a balance that the account has not had otherwise. That row has moved money after all.
 func (a *account) checkFailedRows(s *Summary) {
-	if len(a.failed.balances) == 0 || len(s.Discrepancies) > 0 {
+	all := slices.Concat(a.failed.balances, a.failed.ofSkipped)
+	if len(all) == 0 || len(s.Discrepancies) > 0 {
 		return
 	}
-	expected := cmp.Or(a.closing, a.opening, a.failed.balances[0]).minor
+	expected := cmp.Or(a.closing, a.opening, all[0]).minor
 	if a.balances > 0 && a.closing.line == 0 {
 		expected = a.lastBalance
 	}
 	slices.Sort(a.failed.settled)
-	for _, b := range a.failed.balances {
+	for i, b := range all {
+		what := "balance after a failed row"
+		if i >= len(a.failed.balances) {
+			what = "balance after a row without an amount"
+		}
 		if _, isKnown := slices.BinarySearch(a.failed.settled, b.minor); !isKnown {
-			s.check(b.line, "balance after a failed row", a.amount(b.minor), a.amount(expected))
+			s.check(b.line, what, a.amount(b.minor), a.amount(expected))
 		}
 	}
 }

@@ -34,7 +34,7 @@ type surveyor struct {
 }
 
 func (s *surveyor) Row(row sheet.Row) bool {
-	if l, _ := s.labelOf(row); l != noLabel {
+	if l, _ := s.labelOf(row); s.isIgnored(row) || l != noLabel {
 		return true
 	}
 	currency, _ := s.currencyOf(row) // it is only stripped

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/sheet"
@@ -100,11 +101,10 @@ var amountInText = regexp.MustCompile(`(^|[^\d.,])\d[\d,']*[.,]\d{2}($|[^\d.,]|,
 
 // readDecoration reads a row that is no movement: a repeated header, a total, a balance, a currency heading or a note.
 func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
-	naming := "id"
-	if !t.has(naming) {
-		naming = "description"
+	if isRule(row) {
+		return true, nil
 	}
-	if fold(t.cell(row, naming)) == fold(t.cell(t.header, naming)) {
+	if t.repeatsHeader(row) {
 		if !maps.Equal(t.layout.locate(row.Cells).at, t.layout.locate(t.header.Cells).at) {
 			return true, errors.New("it is a header with other columns than the first: send each table as a file of its own")
 		}
@@ -137,6 +137,24 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 		return t.isNote(row), nil
 	}
 	return true, t.readFigure(row, l, at)
+}
+
+// isRule reports whether a row has only punctuation, such as a line of asterisks.
+func isRule(row sheet.Row) bool {
+	hasText := func(cell string) bool {
+		return strings.ContainsFunc(cell, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '#' })
+	}
+	return !slices.ContainsFunc(row.Cells, hasText) && len(filledCells(row)) > 0
+}
+
+// repeatsHeader compares the column that names a row. If that has no heading, as a declared position may, it compares all.
+func (t *table) repeatsHeader(row sheet.Row) bool {
+	for _, naming := range []string{"id", "description", "reference"} {
+		if heading := fold(t.cell(t.header, naming)); heading != "" {
+			return fold(t.cell(row, naming)) == heading
+		}
+	}
+	return slices.Equal(row.Cells, t.header.Cells)
 }
 
 // checkAccount accepts the heading of a further page only if it names the account of the first.
@@ -286,7 +304,7 @@ func (t *table) count(row sheet.Row, r Row) error {
 		return err
 	}
 	a := t.account(r.Amount.Currency)
-	if t.has("status") && balance.stated {
+	if (t.has("status") || t.isDeclared()) && balance.stated {
 		a.failed.add(r, balance.minor)
 	}
 	return a.add(r, balance)
@@ -318,5 +336,5 @@ func (t *table) finish() error {
 		t.accounts[currency].checkFailedRows(&t.summary)
 	}
 	t.warnOfUnusedBalance()
-	return nil
+	return t.checkNothingIsHidden()
 }

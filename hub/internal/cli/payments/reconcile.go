@@ -39,6 +39,7 @@ type reconcileFlags struct {
 	csv       string
 	bom       bool
 	dryRun    bool
+	preview   bool
 }
 
 // reconcileOutput is the JSON output of payhub reconcile.
@@ -66,7 +67,11 @@ func ReconcileCommand(a *kit.App) *cobra.Command {
 	flags.StringVar(&f.request.Date, "date", "", "the day, such as 2026-05-31, in the tenant's time zone")
 	flags.StringVar(&f.file, "statement", "", "the statement of a scheme, provider or bank: CSV, xlsx, camt, MT940, or a zip of the last two")
 	flags.StringArrayVar(&f.columns, "column", nil,
-		"NAME=HEADING: the statement's heading for a column such as id, amount or status; may be repeated")
+		"NAME=HEADING: the statement's heading, or a position such as #9, for a column such as id, amount or status; may be repeated")
+	flags.StringVar(&f.statement.Reference, "reference", "", "the part of the id or reference column that names a payment: IMPS-{ref}-*")
+	flags.StringArrayVar(&f.statement.Ignore, "ignore", nil, "a row with a cell that begins with this text is no movement; may be repeated")
+	flags.StringVar(&f.statement.End, "end", "", "the first row with a cell that begins with this text is below the table")
+	flags.BoolVar(&f.preview, "preview", false, "show the statement's first rows as they are read, and then make a dry run")
 	flags.StringVar(&f.statement.Currency, "currency", "", "currency of statement rows that name none")
 	flags.StringToStringVar(&f.statement.Directions, "direction", nil, "MARK=in or MARK=out: what a direction mark means; may be repeated")
 	flags.StringVar(&f.statement.DateOrder, "date-order", "", "dmy or mdy: how the statement writes a date such as 01/02/2026")
@@ -78,7 +83,7 @@ func ReconcileCommand(a *kit.App) *cobra.Command {
 	flags.BoolVar(&f.statement.Replace, "replace", false, "the statement corrects the day's earlier ones of its account, which are withdrawn")
 	flags.StringVar(&f.statement.Window, "window", "", "read only the rows of this settlement window")
 	flags.StringVar(&f.statement.SaveAs, "save-layout", "",
-		"save --column, --currency, --direction, --date-order, --covers and --rail under a name, for later files like this one")
+		"save the flags that describe the table, and --covers and --rail, under a name, for later files like this one")
 	flags.BoolVar(&f.bom, "bom", false, "begin the CSV file with a byte order mark, which Excel needs to read accents")
 	flags.StringVar(&f.csv, "csv", "", "write the full report to this CSV file")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "store nothing but the report")
@@ -91,8 +96,10 @@ func ReconcileCommand(a *kit.App) *cobra.Command {
 func (f *reconcileFlags) readStatement() error {
 	if f.file == "" {
 		o := f.statement
-		if len(f.columns)+len(o.Covers)+len(o.Directions) > 0 || o.Currency+o.DateOrder+o.Window+o.SaveAs != "" {
-			const what = "--column, --currency, --direction, --date-order, --covers, --window and --save-layout describe a statement"
+		hasList := len(f.columns)+len(o.Covers)+len(o.Directions)+len(o.Ignore) > 0
+		if hasList || f.preview || o.Currency+o.DateOrder+o.Window+o.SaveAs+o.Reference+o.End != "" {
+			const what = "--column, --reference, --ignore, --end, --preview, --currency, --direction, --date-order, --covers, --window " +
+				"and --save-layout describe a statement"
 			return kit.Usage("reconcile", what, "name its file with --statement")
 		}
 		if f.statement.Rail == "" && (f.statement.Account != "" || f.statement.Replace) {
@@ -134,6 +141,12 @@ func (f *reconcileFlags) readStatement() error {
 func runReconciliation(ctx context.Context, a *kit.App, f reconcileFlags) error {
 	if err := f.readStatement(); err != nil {
 		return err
+	}
+	if f.preview {
+		f.dryRun = true
+		if err := printPreview(ctx, a, f.request); err != nil {
+			return err
+		}
 	}
 	var out reconcileOutput
 	start := kit.HTTPCall{Method: http.MethodPost, Path: reconciliationsPath + "?dryRun=" + strconv.FormatBool(f.dryRun), Body: f.request}
@@ -289,6 +302,12 @@ func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 	}
 	for _, b := range s.Balances {
 		fmt.Fprintf(w, "  balance: from %s to %s %s\n", b.Opening, b.Closing, strings.TrimSpace(b.Currency+" "+b.Account))
+	}
+	for _, row := range s.Ignored {
+		fmt.Fprintf(w, "  ignored: line %d: %q\n", row.Line, row.Text)
+	}
+	if more := s.IgnoredCount - int64(len(s.Ignored)); more > 0 {
+		fmt.Fprintf(w, "  further rows that are ignored: %d\n", more)
 	}
 	if len(s.Balances) == 0 {
 		fmt.Fprintln(w, "  only the rows were checked: no opening and closing balance shows that they are complete")

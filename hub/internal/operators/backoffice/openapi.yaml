@@ -774,7 +774,7 @@ paths:
     post:
       operationId: previewStatement
       tags: [actions]
-      summary: "The first rows of a file whose columns must be named"
+      summary: "The first rows of a file as they are read, or their cells if its columns must be named"
       requestBody:
         required: true
         content:
@@ -786,7 +786,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, required: [headings, rows], properties: {problem: {type: string}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
+              schema: {type: object, required: [headings, rows], properties: {problem: {type: string}, read: {type: array, items: {type: object, required: [line, amount, currency], properties: {line: {type: integer}, date: {type: string}, references: {type: array, items: {type: string}}, amount: {type: string}, currency: {type: string}, status: {type: string}}}}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/breaks/compensate:
     post:
@@ -4390,7 +4390,10 @@ components:
       properties:
         content: {type: string, writeOnly: true, description: "the CSV, xlsx, camt or MT940 file in base64, at most 32 MiB before encoding; without it, the statement is read from the rail"}
         name: {type: string}
-        columns: {type: object, additionalProperties: {type: string}, description: "the file's headings for columns such as id, amount and status"}
+        columns: {type: object, additionalProperties: {type: string}, description: "the file's headings, or positions such as #9, for columns such as id, amount and status"}
+        reference: {type: string, description: "a template such as IMPS-{ref}-* for the cells of the column reference, or else of id"}
+        ignore: {type: array, items: {type: string}, description: "a row with a cell that begins with one of these texts is no movement"}
+        end: {type: string, description: "the first row with a cell that begins with this text is below the table"}
         currency: {type: string, description: "the currency of rows that name none"}
         covers: {type: array, items: {type: string, enum: [incoming, outgoing, external]}, description: "narrows the payments that must be on the statement"}
         rail: {type: string, description: "the one rail whose payments must be on it"}
@@ -4401,7 +4404,7 @@ components:
         dateOrder: {type: string, enum: [dmy, mdy]}
         newAccount: {type: boolean, description: "lets a file add an account to its rail where uploads need an approval"}
         knownAccountsOnly: {type: boolean, description: "holds a file that would add an account to its rail"}
-        saveAs: {type: string, description: "saves columns, currency, directions, dateOrder, covers and rail under this name, for later files with these headings"}
+        saveAs: {type: string, description: "saves columns, reference, ignore, end, currency, directions, dateOrder, covers and rail under this name, for later files with these headings"}
     Reconciliation:
       type: object
       required: [id, tenantId, date, timeZone, by, dryRun, state, createdAt]
@@ -4535,6 +4538,9 @@ components:
         reported: {type: integer, description: "rows that are part of a break"}
         repeated: {type: integer, description: "rows that an earlier statement has too"}
         newAccounts: {type: array, items: {type: string}, description: "the accounts that the rail's earlier statements do not have"}
+        ignored: {type: array, description: "the first 100 rows that the layout ignores", items: {type: object, required: [line, descriptionText], properties: {line: {type: integer}, descriptionText: {type: string}}}}
+        ignoredCount: {type: integer, description: "all rows that the layout ignores; otherLines includes them"}
+        headings: {type: array, items: {type: string}, description: "the header, if the layout fits no other"}
         otherLines: {type: integer, description: "totals, balances, headings, notes, and rows of other windows"}
         explained:
           type: array

@@ -97,6 +97,9 @@ func noteRun(ctx context.Context, run ops.Reconciliation, content []byte) {
 		if len(s.Columns) > 0 {
 			auth.NoteEffect(ctx, "statement is read with the columns %q, which are saved as the layout %q", s.Columns, s.SaveAs)
 		}
+		if s.Reference != "" || s.End != "" || len(s.Ignore) > 0 {
+			auth.NoteEffect(ctx, "statement is read with reference=%q end=%q ignore=%q", s.Reference, s.End, s.Ignore)
+		}
 	default:
 		auth.NoteEffect(ctx, "statement is read from the rail %q", s.Rail)
 	}

@@ -64,7 +64,8 @@ func breakItem(c ops.BreakCase) Item {
 		item.further = func(m subject) ([]Candidate, error) {
 			amount := payment.RailLeg(m.Payment).Amount.Decimal()
 			body := Body{"returnId": payment.ReturnIDOf(m.Payment.Terms), "amount": amount, "relink": true}
-			return []Candidate{post("return:relink", "Move the return to the payment that its row names", body, returnRoute, b.Item.NamedOriginal)}, nil
+			const label = "Move the return to the payment that its row names"
+			return []Candidate{post("return:relink", label, body, returnRoute, b.Item.NamedOriginal)}, nil
 		}
 	} else if b.InstanceKey != 0 && b.Source == "statement" {
 		item.further = func(m subject) ([]Candidate, error) {

@@ -139,7 +139,7 @@ export interface paths {
         };
         /**
          * Payments as CSV
-         * @description The download has every payment that matches. A cell that a spreadsheet would read as a formula begins with an apostrophe. The last three columns describe changes after the payment's end.
+         * @description The download has every payment that matches. A cell that a spreadsheet would read as a formula begins with an apostrophe. feeIncome is what the day's journal credits to fee-income for the payment.
          */
         get: operations["exportTransfers"];
         put?: never;
@@ -659,7 +659,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** The first rows of a file whose columns must be named */
+        /** The first rows of a file as they are read, or their cells if its columns must be named */
         post: operations["previewStatement"];
         delete?: never;
         options?: never;
@@ -4112,10 +4112,16 @@ export interface components {
             /** @description the CSV, xlsx, camt or MT940 file in base64, at most 32 MiB before encoding; without it, the statement is read from the rail */
             content?: string;
             name?: string;
-            /** @description the file's headings for columns such as id, amount and status */
+            /** @description the file's headings, or positions such as #9, for columns such as id, amount and status */
             columns?: {
                 [key: string]: string;
             };
+            /** @description a template such as IMPS-{ref}-* for the cells of the column reference, or else of id */
+            reference?: string;
+            /** @description a row with a cell that begins with one of these texts is no movement */
+            ignore?: string[];
+            /** @description the first row with a cell that begins with this text is below the table */
+            end?: string;
             /** @description the currency of rows that name none */
             currency?: string;
             /** @description narrows the payments that must be on the statement */
@@ -4138,7 +4144,7 @@ export interface components {
             newAccount?: boolean;
             /** @description holds a file that would add an account to its rail */
             knownAccountsOnly?: boolean;
-            /** @description saves columns, currency, directions, dateOrder, covers and rail under this name, for later files with these headings */
+            /** @description saves columns, reference, ignore, end, currency, directions, dateOrder, covers and rail under this name, for later files with these headings */
             saveAs?: string;
         };
         Reconciliation: {
@@ -4309,6 +4315,15 @@ export interface components {
             repeated: number;
             /** @description the accounts that the rail's earlier statements do not have */
             newAccounts?: string[];
+            /** @description the first 100 rows that the layout ignores */
+            ignored?: {
+                line: number;
+                descriptionText: string;
+            }[];
+            /** @description all rows that the layout ignores; otherLines includes them */
+            ignoredCount?: number;
+            /** @description the header, if the layout fits no other */
+            headings?: string[];
             /** @description totals, balances, headings, notes, and rows of other windows */
             otherLines: number;
             explained: {
@@ -4417,6 +4432,8 @@ export interface components {
             reference?: string;
             /** @description the break whose booking has become wrong, and must be reversed */
             staleBooking?: string;
+            /** @description the payment that the row of a return names, although the return is booked on another one */
+            namedOriginal?: string;
             bookings: components["schemas"]["BookingKind"][];
         };
         OpenItem: {
@@ -4977,7 +4994,7 @@ export interface operations {
                 requests?: boolean;
                 /** @description comma-separated: RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT; for requests RECEIVED, PENDING, ACCEPTED, REJECTED */
                 state?: string;
-                /** @description the payer's tenant */
+                /** @description the payer's tenant, or the payee's for a deposit or a return */
                 tenant?: string;
                 /** @description the payee's tenant */
                 payeeTenant?: string;
@@ -5090,7 +5107,7 @@ export interface operations {
                 requests?: boolean;
                 /** @description comma-separated: RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT; for requests RECEIVED, PENDING, ACCEPTED, REJECTED */
                 state?: string;
-                /** @description the payer's tenant */
+                /** @description the payer's tenant, or the payee's for a deposit or a return */
                 tenant?: string;
                 /** @description the payee's tenant */
                 payeeTenant?: string;
@@ -6201,6 +6218,14 @@ export interface operations {
                 content: {
                     "application/json": {
                         problem?: string;
+                        read?: {
+                            line: number;
+                            date?: string;
+                            references?: string[];
+                            amount: string;
+                            currency: string;
+                            status?: string;
+                        }[];
                         columns?: {
                             [key: string]: string;
                         };
@@ -6433,7 +6458,10 @@ export interface operations {
     };
     exportDayClose: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description exports the signed days from this one on */
+                from?: string;
+            };
             header?: never;
             path: {
                 tenant: string;
