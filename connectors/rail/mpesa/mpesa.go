@@ -37,6 +37,8 @@ type Settings struct {
 	Initiator          string `koanf:"initiator" setting:"user"`
 	SecurityCredential string `koanf:"securityCredential" setting:"secret"`
 	Command            string `koanf:"command" setting:"public"`
+	// B2B turns on payouts to tills and paybills.
+	B2B bool `koanf:"b2b"`
 	// IDType is Safaricom's code for the kind of a payee's nationalId; the default is 01.
 	IDType string `koanf:"idType" setting:"public"`
 	// ResendWithin is how long a payout that M-PESA has not acknowledged is repeated under its key; the default is an hour.
@@ -120,6 +122,8 @@ func (s Settings) validate() error {
 		return errors.New("verifyConfirmations needs c2b, and an initiator for the status query")
 	case s.VerifyConfirmations && s.Passkey != "" && s.PullFrom == "":
 		return errors.New("verifyConfirmations with passkey needs pullFrom, because only a pull verifies the confirmation of a prompt")
+	case s.B2B && s.Initiator == "":
+		return errors.New("b2b needs an initiator")
 	case s.PullFrom != "" && !s.C2B:
 		return errors.New("pullFrom needs c2b")
 	case s.C2B && s.Till != "" && s.Passkey != "":
@@ -146,9 +150,13 @@ func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
 
 // Rules implements rail.RuleDeclarer. The bounds of a payout are Safaricom's published ones.
 func (r *Rail) Rules(context.Context) (rail.Rules, error) {
+	payees := []rail.PartyForm{{Type: "MSISDN", Pattern: `\+?254[0-9]{9}`, Hint: "a phone number of 12 digits that begins with 254"}}
+	if r.settings.B2B {
+		payees = append(payees, businessForm)
+	}
 	return rail.Rules{
 		rail.Payout: {
-			Parties: []rail.PartyForm{{Type: "MSISDN", Pattern: `\+?254[0-9]{9}`, Hint: "a phone number of 12 digits that begins with 254"}},
+			Parties: payees,
 			Amounts: []rail.AmountRange{{Currency: "KES", Unit: "1", Min: "10", Max: "250000"}},
 		},
 		rail.Collect: {

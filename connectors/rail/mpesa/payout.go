@@ -38,6 +38,8 @@ const (
 // lost. It may be a low float, which is no fault of the payment, and the next attempt's callback names it.
 const maxDeclines = 3
 
+const maxRemarks = 100
+
 // unpaidStatuses are the values of TransactionStatus after which nothing was paid.
 var unpaidStatuses = map[string]bool{"Cancelled": true, "Declined": true, "Expired": true, "Failed": true}
 
@@ -57,8 +59,10 @@ func locked(reason string) rail.Result { return halted("", reason) }
 // keyOf is the OriginatorConversationID of a payout, which is its idempotency key.
 func keyOf(op rail.Operation) string { return uuid.NewSHA1(uuid.Nil, []byte(op.Reference)).String() }
 
-// hasKey reports whether M-PESA knows an operation by [keyOf]. It assigns the id of a reversal, and in version 1 that of a payout.
-func hasKey(s Settings, op rail.Operation) bool { return s.B2CVersion == "v3" && !isReversal(op) }
+// hasKey reports whether M-PESA knows an operation by [keyOf]. It assigns the id of all but a payout to a phone in version 3.
+func hasKey(s Settings, op rail.Operation) bool {
+	return s.B2CVersion == "v3" && !isReversal(op) && !paysBusiness(op)
+}
 
 func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 	phone := strings.TrimPrefix(op.Party.ID, "+")
@@ -67,10 +71,11 @@ func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 		return rejected(contract.CodeCurrencyMismatch, "M-PESA pays Kenyan shillings (KES) only")
 	case op.Amount.Minor%100 != 0:
 		return rejected(contract.CodeInvalidRequest, "M-PESA pays whole shillings only")
+	case paysBusiness(op):
+		return r.payBusiness(ctx, op)
 	case op.Party.Type != "MSISDN" || !phoneNumber.MatchString(phone):
 		return rejected(contract.CodePartyNotFound, "the payee is not a phone number of 12 digits that begins with 254")
 	}
-	const maxRemarks = 100
 	remarks := cmp.Or(plaintext.Of(op.Description, maxRemarks), "Payment")
 	body := map[string]string{
 		"OriginatorConversationID": keyOf(op), "InitiatorName": r.settings.Initiator, "SecurityCredential": r.settings.SecurityCredential,
@@ -177,12 +182,19 @@ func (r *Rail) readPayout(op rail.Operation, request *http.Request, body []byte)
 		return rail.Result{Reason: "the callback is about another payout"}
 	case code == "0":
 		receipt := cmp.Or(message.parameter("TransactionReceipt"), message.Result.TransactionID)
-		return paid(op, receipt, cmp.Or(message.parameter("TransactionAmount"), message.parameter("Amount")))
+		done := paid(op, receipt, cmp.Or(message.parameter("TransactionAmount"), message.parameter("Amount")))
+		if charge, err := shillings(message.parameter("DebitPartyCharges")); err == nil && paysBusiness(op) { // It is empty without a charge.
+			done.Charge = charge
+		}
+		return done
 	case code == "R000001":
 		reason := message.explain("M-PESA has reversed the receipt before, perhaps on a request from its portal")
 		return rail.Result{State: rail.Mismatch, Reason: reason}
 	}
 	if listed, ok := payoutResults[code]; ok { // a failure has a TransactionID too, which is no receipt
+		if paysBusiness(op) {
+			listed = ofBusiness(op, listed)
+		}
 		listed.Reason = message.explain(listed.Reason)
 		return listed
 	}

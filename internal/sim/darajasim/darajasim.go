@@ -24,7 +24,7 @@ import (
 
 // Transaction is a movement of money at M-PESA.
 type Transaction struct {
-	// Kind is payout, prompt, paybill or reversal.
+	// Kind is payout, prompt, paybill or reversal, or the command of a payment to a till or a paybill.
 	Kind, Receipt, Phone, Account string
 	Shillings                     int64
 	// Code is the result code, and empty while the transaction is being processed.
@@ -48,23 +48,25 @@ type Simulator struct {
 	client  *http.Client
 	running sync.WaitGroup
 
-	mu           sync.Mutex
-	float        int64
-	transactions []*Transaction
-	byID         map[string]*Transaction
+	mu sync.Mutex
+	// float is in the utility account, which pays phones. The working account pays tills and paybills.
+	float, working int64
+	transactions   []*Transaction
+	byID           map[string]*Transaction
 	// registered has the addresses of validations and confirmations.
 	validation, confirmation string
 }
 
-// New makes a shortcode whose utility account has so many shillings.
+// New makes a shortcode whose utility and working accounts each have so many shillings.
 func New(float int64) *Simulator {
-	s := &Simulator{mux: http.NewServeMux(), float: float, byID: map[string]*Transaction{}}
+	s := &Simulator{mux: http.NewServeMux(), float: float, working: float, byID: map[string]*Transaction{}}
 	s.client = &http.Client{Timeout: 15 * time.Second, Transport: http.DefaultTransport.(*http.Transport).Clone()}
 	s.mux.HandleFunc("GET /oauth/v1/generate", s.issueToken)
 	for path, serve := range map[string]func(fields) (int, any){
 		"/mpesa/stkpush/v1/processrequest": s.prompt, "/mpesa/stkpushquery/v1/query": s.queryPrompt,
 		"/mpesa/stkpushquery/v2/query": s.queryPromptWithReceipt,
 		"/mpesa/b2c/v3/paymentrequest": s.payOut, "/mpesa/reversal/v1/request": s.reverse,
+		"/mpesa/b2b/v1/paymentrequest":      s.payBusiness,
 		"/mpesa/transactionstatus/v1/query": s.status, "/mpesa/accountbalance/v1/query": s.balance,
 		"/mpesa/c2b/v2/registerurl": s.register, "/pulltransactions/v1/query": s.pull,
 		"/pulltransactions/v1/register": func(fields) (int, any) { return http.StatusOK, object{"ResponseStatus": "1000"} },
@@ -185,11 +187,12 @@ func (s *Simulator) Transactions() (moved []Transaction) {
 	return moved
 }
 
-// TopUp adds to the utility account.
+// TopUp adds to the utility account and to the working account.
 func (s *Simulator) TopUp(shillings int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.float += shillings
+	s.working += shillings
 }
 
 // add stores a transaction. The caller holds the lock.

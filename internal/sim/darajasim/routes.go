@@ -138,7 +138,7 @@ func (s *Simulator) status(f fields) (int, any) {
 }
 
 func (s *Simulator) balance(f fields) (int, any) {
-	accounts := fmt.Sprintf("Working Account|KES|7.00|7.00|0.00|0.00&Utility Account|KES|%d.00|%[1]d.00|0.00|0.00", s.float)
+	accounts := fmt.Sprintf("Working Account|KES|%d.00|%[1]d.00|0.00|0.00&Utility Account|KES|%d.00|%[2]d.00|0.00|0.00", s.working, s.float)
 	return s.answer(f, credentialCode(f), object{"AccountBalance": accounts})
 }
 
