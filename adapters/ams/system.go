@@ -126,6 +126,9 @@ type Capabilities struct {
 	// that it gets, so rules 1 and 2 do not apply: the hub sends a credit once, and an operator settles a lost response. Every other
 	// write, Status, Balance and Statement are CodeUnsupported.
 	CreditOnly bool
+	// AtMostOnce is true if the system finds an operation by its reference, but would execute a repeated request again. The hub then
+	// sends each operation once and queries it, and only an operator can have one sent again that the system has no trace of.
+	AtMostOnce bool
 	// NeedsReceipt is true if the credit of a rail's money must wait for the provider's receipt; see [ProviderReceiptOf].
 	NeedsReceipt bool
 	// RequestTimeout is how long the adapter waits for one response. Its callers wait longer. Zero means 8 seconds or less.

@@ -59,7 +59,7 @@ type Capabilities struct {
 	Quotes bool
 	// Cancels is true if the rail is a [Canceller].
 	Cancels bool
-	// Submissions is set if the rail is a [Submitter]. All its payouts then go out in submissions.
+	// Submissions is set if the rail is a [Submitter]. Its payouts then go out in submissions, but see [SubmissionRules.SinglePayouts].
 	Submissions *SubmissionRules
 	// Issuer names the provider that assigns references to incoming payments, such as "mpesa". A rail that reports them needs one.
 	// A tenant is credited once for each issuer and reference, whatever its rails are called, so the name must never change. If the

@@ -40,6 +40,9 @@ type SubmissionRules struct {
 	StoresFile bool
 	// NoFiles is true if the rail is a [FileExchanger], but this provider has no files. payhub then calls neither method.
 	NoFiles bool
+	// SinglePayouts is true if the provider also takes one payout at a time. Only the rows of a batch then go in submissions, and every
+	// other payout goes at once, by [Rail.Send].
+	SinglePayouts bool
 }
 
 // Validate returns an error if payhub cannot follow the rules.

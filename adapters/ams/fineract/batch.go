@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // The savings API has no transfer code, so only the idempotency key keeps a posting from being made twice, and the key never changes.
@@ -99,6 +100,9 @@ func (c *core) batch(ctx context.Context, template string, commands []batchComma
 		}
 		failure := replies[i]
 		last = fmt.Errorf("fineract returned %d to a batch: %s", failure.Status, reason(failure))
+		if isLocked(failure) { // A batch that fails is rolled back.
+			return ams.NotSent[[]wire.Reply](amscall.ErrAccountLocked)
+		}
 		if failure.Status == http.StatusConflict {
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 const (
@@ -116,6 +117,7 @@ func (c *core) command(ctx context.Context, s step, path string, body any) ams.O
 	// Fineract finishes a command whose caller has gone. Waiting for it keeps the account's lock, so that the next one meets no conflict.
 	uncancelled := context.WithoutCancel(ctx)
 	var last error
+	mayRun := false
 	for repeat := range mostRepeats {
 		if repeat > 0 && !wire.Wait(ctx, 10*time.Millisecond<<repeat) {
 			break
@@ -126,6 +128,10 @@ func (c *core) command(ctx context.Context, s step, path string, body any) ams.O
 		}
 		if err != nil {
 			return failed(err)
+		}
+		mayRun = mayRun || !isLocked(reply)
+		if !mayRun && !stored(reply) {
+			return ams.NotSent[wire.Reply](amscall.ErrAccountLocked)
 		}
 		last = fmt.Errorf("fineract returned %d to %s: %s", reply.Status, s.action, reason(reply))
 		spent, err := c.spend(ctx, s, key, reply)

@@ -33,6 +33,13 @@ const (
 	codeNotAdjustable = "error.msg.loan.transaction.update.not.allowed"
 )
 
+// codeLoanLocked comes with 409 while the close of business has a loan. Fineract has not begun the command then.
+const codeLoanLocked = "error.msg.loan.locked"
+
+func isLocked(reply wire.Reply) bool {
+	return reply.Status == http.StatusConflict && has(reply, codeLoanLocked)
+}
+
 // codeRepaymentDate begins the codes for a repayment that the calendar forbids.
 const codeRepaymentDate = "error.msg.loan.application.repayment.date.on."
 

@@ -2,8 +2,10 @@ package fineract_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // bobsLoan has the same number as Alice's savings account.
@@ -158,5 +161,25 @@ func TestRepaymentsAndTheirReversalsHappenOnceInAStorm(t *testing.T) {
 		if got := s.Double.Outstanding(fineracttest.Tenant, "alice"); got != owed || status.State != want {
 			t.Fatalf("%s is %s, not %s; Bob owes %s, not %s", credit, status.State, want, got, owed)
 		}
+	}
+}
+
+func TestTheRepaymentOfALockedLoanWaits(t *testing.T) {
+	var locked atomic.Bool
+	locked.Store(true)
+	system, owed := lender(t, func(w http.ResponseWriter, r *http.Request, double http.Handler) {
+		if locked.Load() {
+			http.Error(w, `{"httpStatusCode":"409","userMessageGlobalisationCode":"error.msg.loan.locked"}`, http.StatusConflict)
+			return
+		}
+		double.ServeHTTP(w, r)
+	})
+	request := ams.CreditRequest{Reference: "t:credit", Account: bobsLoan, Amount: usd(200)}
+	if got := system.Credit(t.Context(), request); got.Kind() != ams.KindNotSent || !errors.Is(got.Err(), amscall.ErrAccountLocked) {
+		t.Errorf("%v, want it not sent because of the lock", got)
+	}
+	locked.Store(false)
+	if err := system.Credit(t.Context(), request).Err(); err != nil || owed() != usd(300) {
+		t.Errorf("after the lock Bob owes %s: %v", owed(), err)
 	}
 }

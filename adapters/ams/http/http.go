@@ -42,6 +42,8 @@ type Options struct {
 	Notes guard.Notes
 	// DebitHolds is for a core without holds. A hold is then a debit, a release credits it back, and a booking sends nothing.
 	DebitHolds bool
+	// Stateless is for an adapter that stores no references, and finds postings in its core. See [ams.Capabilities.AtMostOnce].
+	Stateless bool
 	// SendInstruction adds the parties and the description to each write. The adapter must ignore them when it compares two bodies.
 	SendInstruction bool
 	// SendCustomData adds the caller's customData to each validation and credit. It is no part of a comparison of two bodies either.
@@ -102,7 +104,9 @@ var _ ams.HoldLister = (*core)(nil)
 
 // Can reports the capabilities of the contract.
 func (c *core) Can() ams.Capabilities {
-	return ams.Capabilities{NativeHold: !c.DebitHolds, Reverse: true, NeedsReceipt: c.NeedsReceipt, RequestTimeout: c.Timeout}
+	return ams.Capabilities{
+		NativeHold: !c.DebitHolds, Reverse: true, AtMostOnce: c.Stateless, NeedsReceipt: c.NeedsReceipt, RequestTimeout: c.Timeout,
+	}
 }
 
 // call sends one request.
@@ -110,6 +114,9 @@ func (c *core) call(ctx context.Context, method, path string, body any) (respons
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
 	header := paymentHeader(ctx)
+	if c.Stateless {
+		header.Set(HeaderAtMostOnce, "true")
+	}
 	token, err := c.bearer(ctx)
 	if err != nil {
 		return response{}, wire.NotSent{Cause: fmt.Errorf("get an OAuth2 token: %w", err)}

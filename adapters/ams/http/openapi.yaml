@@ -17,6 +17,9 @@ info:
     `/accounts/{account}` without balances, and credits to `/postings`. payhub sends each credit once, and an operator settles an
     unknown outcome.
 
+    With `stateless: true`, rules 1 and 2 do not apply. The adapter gives the core each reference, and `GET /operations` finds it there.
+    payhub sends each write once, with the header `Payhub-At-Most-Once: true`. Return 400 to a write without it.
+
     Each request that belongs to a payment has its id in the header `Payhub-Transaction-Id`, percent-encoded.
 
     Amounts are decimal strings in major units. Trailing zeros do not matter. Ignore unknown fields in requests.
@@ -186,7 +189,9 @@ components:
               - properties:
                   code:
                     type: string
-                    enum: [ACCOUNT_NOT_FOUND, ACCOUNT_CLOSED, ACCOUNT_FROZEN, CURRENCY_MISMATCH, INSUFFICIENT_FUNDS, LIMIT_EXCEEDED, HOLD_NOT_FOUND, REFERENCE_CONFLICT]
+                    description: "`ACCOUNT_LOCKED` is not final, so do not store it. payhub sends the request again later."
+                    enum: [ACCOUNT_NOT_FOUND, ACCOUNT_CLOSED, ACCOUNT_FROZEN, ACCOUNT_LOCKED, CURRENCY_MISMATCH, INSUFFICIENT_FUNDS,
+                      LIMIT_EXCEEDED, HOLD_NOT_FOUND, REFERENCE_CONFLICT]
   schemas:
     Amount: {type: string, pattern: '^-?[0-9]+(\.[0-9]+)?$', example: "10.50"}
     Currency: {type: string, pattern: "^[A-Z]{3}$", example: USD}

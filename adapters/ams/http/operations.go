@@ -13,10 +13,14 @@ import (
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // codeOperationNotFound means that no operation with the reference has been executed.
 const codeOperationNotFound ams.Code = "OPERATION_NOT_FOUND"
+
+// codeAccountLocked means that nothing was posted, and that the account will take the operation later.
+const codeAccountLocked ams.Code = "ACCOUNT_LOCKED"
 
 // rejections are the only codes that reject a write.
 var rejections = []ams.Code{
@@ -89,6 +93,13 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	if c.bookedByHold(m) {
 		return ams.Done(time.Time{})
 	}
+	if c.Stateless {
+		return c.sendOnce(ctx, m)
+	}
+	return c.send(ctx, m)
+}
+
+func (c *core) send(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	path, body := c.route(m)
 	if c.SendInstruction {
 		body.Instruction = ams.InstructionOf(ctx)
@@ -108,6 +119,9 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	}
 	if p, ok := r.rejection(http.StatusUnprocessableEntity, rejections...); ok {
 		return ams.Rejected[time.Time](p.Code, "%.256s", p.Message)
+	}
+	if _, ok := r.rejection(http.StatusUnprocessableEntity, codeAccountLocked); ok {
+		return ams.NotSent[time.Time](amscall.ErrAccountLocked)
 	}
 	var done receipt
 	if err := r.decode(&done); err != nil {

@@ -26,6 +26,7 @@ type submissionRules struct {
 	Files            bool `json:"files"`
 	Manual           bool `json:"manual"`
 	QueryWithMembers bool `json:"queryWithMembers"`
+	SinglePayouts    bool `json:"singlePayouts"`
 }
 
 var weekdays = map[string]time.Weekday{
@@ -51,6 +52,7 @@ func (w *submissionRules) parse() (*rail.SubmissionRules, error) {
 	}
 	rules := &rail.SubmissionRules{
 		MaxSize: w.MaxSize, DropsDuplicates: w.DropsDuplicates, Calendar: calendar, Manual: w.Manual, StoresFile: w.Files, NoFiles: !w.Files,
+		SinglePayouts: w.SinglePayouts,
 	}
 	return rules, rules.Validate()
 }

@@ -11,12 +11,14 @@ import (
 	"github.com/payhub/payhub/internal/platform/providertext"
 )
 
-// refusals is the allow-list of codes that reject a request, even with HTTP 500. In a payout the tenant is the payer, so the codes
-// with a scope are no fault of the payment.
-var refusals = map[string]struct {
+type meaning struct {
 	code     contract.Code
 	inPayout rail.Scope
-}{
+}
+
+// refusals is the allow-list of codes that reject a request, even with HTTP 500. In a payout the tenant is the payer, so the codes
+// with a scope are no fault of the payment.
+var refusals = map[string]meaning{
 	"APPROVAL_REJECTED":              {contract.CodePayerRejected, ""},
 	"EXPIRED":                        {contract.CodeTimeout, ""},
 	"INVALID_CALLBACK_URL_HOST":      {contract.CodeInvalidRequest, rail.ScopeKind},
@@ -30,10 +32,24 @@ var refusals = map[string]struct {
 	"PAYER_NOT_FOUND":                {contract.CodePartyNotFound, rail.ScopeKind},
 }
 
+// reasons explain the status FAILED. In a response to a request they prove nothing.
+var reasons = map[string]meaning{
+	"COULD_NOT_PERFORM_TRANSACTION": {contract.CodeTimeout, ""}, // The payer has not answered the prompt.
+	"PAYEE_LIMIT_REACHED":           {contract.CodeLimitExceeded, ""},
+	"PAYMENT_NOT_APPROVED":          {contract.CodePayerRejected, ""},
+	"SENDER_ACCOUNT_NOT_ACTIVE":     {contract.CodeAccountFrozen, rail.ScopeKind},
+	"TRANSACTION_CANCELED":          {contract.CodePayerRejected, ""},
+
+	"LOW_BALANCE_OR_PAYEE_LIMIT_REACHED_OR_NOT_ALLOWED": {contract.CodeInsufficientFunds, rail.ScopeAmount},
+}
+
 // rejection returns the result of an operation that has failed with a code, and whether that code alone proves the failure.
 func rejection(kind rail.Kind, p problem) (result rail.Result, listed bool) {
 	refusal, listed := refusals[p.Code]
-	result = rail.Result{State: rail.Rejected, Code: refusal.code, Reason: p.explain(fmt.Sprintf("MTN rejected it with %.40s", p.Code))}
+	if !listed {
+		refusal = reasons[p.Code]
+	}
+	result = rail.Result{State: rail.Rejected, Code: refusal.code, Reason: p.explain(fmt.Sprintf("MTN rejected it with %.64s", p.Code))}
 	if kind == rail.Payout && refusal.inPayout != "" {
 		result.Code, result.Halted, result.Scope = contract.CodeOther, true, refusal.inPayout
 	}

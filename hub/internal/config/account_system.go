@@ -157,6 +157,9 @@ func (a AccountSystem) validate(name string, reject func(format string, args ...
 	if a.RequireReceipt && a.Kind != "http" && a.Kind != "fineract" {
 		reject("with %s.requireReceipt, which only the kinds http and fineract read", name)
 	}
+	if a.Stateless && (a.Kind != "http" || a.CreditOnly) {
+		reject("with %s.stateless, which only the kind http reads, and only without creditOnly", name)
+	}
 	if a.CreditOnly && a.Holds != "" {
 		reject("with %s.holds, and a credit-only system has none", name)
 	}

@@ -269,6 +269,9 @@ type AccountSystem struct {
 	// CreditOnly is for the kind http: the system takes only credits, has no status query, and may post a repeated request again.
 	// Each credit is sent once, and an operator settles a lost response.
 	CreditOnly bool `koanf:"creditOnly"`
+	// Stateless is for the kind http: the adapter stores no references, and finds each posting in its core. Each operation is sent once
+	// and queried, and an operator settles one that the core has no trace of.
+	Stateless bool `koanf:"stateless"`
 	// Validate is for the kind http: the adapter checks each credit by its amount and its payer, before the money is taken.
 	Validate bool `koanf:"validate"`
 	// Attributes names those of an account that a party lookup shows to callers, schemes and flows. It is for the kind http, and

@@ -271,7 +271,7 @@ func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
 	options := amshttp.Options{
 		URL: a.URL, Notes: t.Notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a), TokenHTTP: tokenClient,
 		SendInstruction: a.SendInstruction, Validate: a.Validate, Attributes: a.Attributes, NeedsReceipt: a.RequireReceipt, Timeout: a.Timeout,
-		SendCustomData: a.SendCustomData,
+		SendCustomData: a.SendCustomData, Stateless: a.Stateless,
 	}
 	if a.CreditOnly {
 		return amshttp.NewCreditOnly(options)

@@ -158,7 +158,7 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 		if unwanted && d.expired(p.Restore.At) {
 			return result(o, payment.FoundLost, rail.Result{}), ""
 		}
-		if d.expired(p.Restore.At) || !unwanted && !p.PlaceOf(o).OnRail() {
+		if d.expired(p.Restore.At) || !unwanted && !p.PlaceOf(o).OnRail() && !at.atMostOnce() {
 			return nil, ""
 		}
 		return nil, "a request for " + o.Reference + " may still be on its way"

@@ -36,7 +36,9 @@ func creditOnlyOutcome(o *payment.Operation) rail.Result {
 // offerResend lets an operator have a credit in doubt sent once more.
 func offerResend(d *delivery, r *payment.Result) {
 	o := d.payment.Operation(r.Reference)
-	r.Resendable = r.Finding == payment.FoundOverdue && o.Kind == payment.Post && d.placeOf(o).creditOnly()
+	if r.Finding == payment.FoundOverdue && o.Kind == payment.Post && d.placeOf(o).creditOnly() {
+		r.Resendable = true
+	}
 }
 
 // claimsFirst reports whether a candidate must wait for the claim of its money. The audit can only put it in doubt, and an operator who

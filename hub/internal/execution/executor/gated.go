@@ -36,6 +36,9 @@ var tooLate = rail.Result{State: rail.NotSent, Busy: true, Reason: "the deadline
 // accountBusy is the result of a write that did not get the lock of its account in time.
 var accountBusy = rail.Result{State: rail.NotSent, Busy: true, Reason: amscall.ErrAccountBusy.Error()}
 
+// accountLocked is the result of a write that waits for its own account. The place is healthy.
+var accountLocked = rail.Result{State: rail.NotSent, Reason: amscall.ErrAccountLocked.Error()}
+
 func (g gated) read(lane, ticket string) gate.Call {
 	p := g.delivery.payment
 	return gate.Call{
@@ -132,7 +135,7 @@ func ResponseOf(r rail.Result, undeclared gate.Response) gate.Response {
 	switch {
 	case r.Scope == rail.ScopePlace:
 		return gate.Unavailable
-	case r.Scope != "", r.State != rail.Unknown && r.State != rail.NotSent, r == nonWorkingDay:
+	case r.Scope != "", r.State != rail.Unknown && r.State != rail.NotSent, r == nonWorkingDay, r == accountLocked:
 		return gate.Responded
 	case r.Halted, r == tooLate:
 		return gate.NoEvidence
@@ -248,7 +251,11 @@ func (g gated) traits(ctx context.Context) rail.Capabilities {
 	if g.adapter == nil {
 		return rail.Capabilities{PollEvery: defaultPollEvery, MaxPending: defaultMaxPending}
 	}
-	return g.adapter.traits(ctx)
+	traits := g.adapter.traits(ctx)
+	if !goesInBulk(g.delivery.payment, g.at.Rail, traits) {
+		traits.Submissions = nil
+	}
+	return traits
 }
 
 // Pausable is a rail that can be paused. Its Send then returns NotSent with Halted.
@@ -277,6 +284,11 @@ func noteShortage(d *delivery, r payment.Result) {
 	switch {
 	case r.Finding == payment.FoundDone:
 		g.Executed(kind, amount, sent)
+	case rail.Scope(r.Scope) == rail.ScopeAmount && g.Covers(amount):
+		// The cause may be this payee, whose further attempts say nothing new about the rail.
+		if earlier, _ := payment.Shortage(d.payment, o); earlier == nil {
+			g.Suspect(kind, amount, sent, r.Reason)
+		}
 	case rail.Scope(r.Scope) == rail.ScopeAmount:
 		g.HoldBack(kind, amount, sent, r.Reason)
 	case rail.Scope(r.Scope) == rail.ScopeKind:

@@ -27,6 +27,20 @@ const (
 	fallbackPause  = 5 * time.Minute
 )
 
+// goesInBulk reports whether the payout of a payment goes to a rail in a submission. One that may have joined a submission keeps that
+// way, although the rail has since begun to take single payouts.
+func goesInBulk(p *payment.Payment, railID string, can rail.Capabilities) bool {
+	if can.Submissions == nil {
+		return false
+	}
+	if !can.Submissions.SinglePayouts || p.Terms.BatchID != "" || p.Lookups.Submitter == railID {
+		return true
+	}
+	return slices.ContainsFunc(p.Operations, func(o *payment.Operation) bool {
+		return o.Rail == railID && o.Member != payment.Membership{}
+	})
+}
+
 // submissionRules returns nil unless an operation is a payout on a rail that takes submissions. known is false if the rail has not said.
 func submissionRules(ctx context.Context, g gated, o *payment.Operation) (rules *rail.SubmissionRules, known bool) {
 	if o.Kind != payment.Payout {

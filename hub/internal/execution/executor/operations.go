@@ -156,6 +156,9 @@ func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *
 	if decidedDone && denies(answer, o) {
 		return result(o, payment.FoundMissing, rail.Result{})
 	}
+	if held, _ := d.delays.of(o.Reference); at.atMostOnce() && !held.Queued {
+		return pursueOnce(ctx, at, o, answer)
+	}
 	traits := at.traits(ctx)
 	absent := answer.State == rail.None
 	if o.Kind == payment.Payout && traits.Submissions != nil { // a lost one waits for a submission

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// callTimeout bounds one lookup or query at a rail.
+// callTimeout bounds a call that has no limit of its own.
 const callTimeout = 10 * time.Second
 
 // place is an account system or a rail, as one delivery sees it. Both answer in the terms of a rail.

@@ -26,6 +26,9 @@ func (r railPlace) traits(ctx context.Context) rail.Capabilities {
 	return traits
 }
 
+// readTimeout gives a lookup or a query as long as a request that moves money.
+func (r railPlace) readTimeout() time.Duration { return max(callTimeout, r.payment.Terms.Timeout()) }
+
 func railKind(l *payment.Leg) rail.Kind {
 	if l.Side == payment.Debit {
 		return rail.Collect
@@ -42,7 +45,7 @@ func (r railPlace) recheck(ctx context.Context, l *payment.Leg) lookedUp {
 }
 
 func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) lookedUp {
-	call, cancel := context.WithTimeout(ctx, callTimeout)
+	call, cancel := context.WithTimeout(ctx, r.readTimeout())
 	defer cancel()
 	can, err := r.rail.Capabilities(call)
 	if err != nil {
@@ -59,7 +62,7 @@ func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) l
 	if quoter, quotes := r.rail.(rail.Quoter); quotes && can.Quotes {
 		return r.quote(ctx, quoter, l, stage)
 	}
-	submits := can.Submissions != nil && railKind(l) == rail.Payout
+	submits := goesInBulk(r.payment, l.Rail, can) && railKind(l) == rail.Payout
 	if submits && !r.payment.Terms.Ruleset().SlowRails {
 		return lookedUp{Result: rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: needsFormat}}
 	}
@@ -137,7 +140,7 @@ func (r railPlace) send(ctx context.Context, o *payment.Operation, deadline time
 }
 
 func (r railPlace) query(ctx context.Context, o *payment.Operation) rail.Result {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, r.readTimeout())
 	defer cancel()
 	return r.rail.Query(ctx, r.operation(ctx, o, r.deadline(cmp.Or(o.SentAt, r.Now))))
 }

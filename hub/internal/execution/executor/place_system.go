@@ -29,9 +29,10 @@ type systemPlace struct {
 	system ams.System
 }
 
-// traits follow from the first rule of package ams: every operation is idempotent by its reference, unless the system only credits.
+// traits follow from the first rule of package ams: every operation is idempotent by its reference, unless the system declares otherwise.
 func (s systemPlace) traits(context.Context) rail.Capabilities {
-	return rail.Capabilities{Idempotent: !s.system.Capabilities().CreditOnly, PollEvery: defaultPollEvery, MaxPending: defaultMaxPending}
+	can := s.system.Capabilities()
+	return rail.Capabilities{Idempotent: !can.CreditOnly && !can.AtMostOnce, PollEvery: defaultPollEvery, MaxPending: defaultMaxPending}
 }
 
 // local returns the system's own id of an account.
@@ -241,7 +242,7 @@ func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
 
 // send ignores the deadline at an idempotent place: a late copy of a request is harmless there, and its success is reported.
 func (s systemPlace) send(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Result {
-	if s.system.Capabilities().CreditOnly && !s.now().Before(deadline) { // an operator may be deciding it by now
+	if !s.traits(ctx).Idempotent && !s.now().Before(deadline) { // an operator may be deciding it by now
 		return tooLate
 	}
 	if reason := s.whyNotOnLoan(o); reason != "" {
@@ -398,6 +399,9 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	}
 	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), amscall.ErrAccountBusy) {
 		return accountBusy
+	}
+	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), amscall.ErrAccountLocked) {
+		return accountLocked
 	}
 	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), ams.ErrNonWorkingDay) {
 		return nonWorkingDay

@@ -155,7 +155,7 @@ func (u unsent) obstacle(ctx context.Context) *gate.Wait {
 		return &gate.Wait{Reason: "the rail is paused"}
 	}
 	if rejected := u.shortage(ctx); rejected != nil {
-		return &gate.Wait{Reason: rejected.Reason}
+		return &gate.Wait{Reason: rejected.Reason, Shortage: true}
 	}
 	recovered := o.Parks < 2*payment.QuickParks && u.at.gate.RecoveredSince(time.UnixMilli(o.Since))
 	if u.Now >= o.RetryAt || recovered {

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"maps"
 	"time"
 )
@@ -18,6 +19,8 @@ type waiting struct {
 	Call
 	queued bool
 	due    time.Time
+	// shortage is the reason of a wait for one.
+	shortage string
 }
 
 // Remember notes that the job of a call waits in the engine, whatever the cause, and returns for how long: wait.For at most.
@@ -34,7 +37,11 @@ func (g *Gate) Remember(call Call, wait Wait) time.Duration {
 		if b.byTicket == nil {
 			b.byTicket = map[string]waiting{}
 		}
-		b.byTicket[call.Ticket] = waiting{Call: call, queued: wait.Queued, due: now.Add(wait.For)}
+		w := waiting{Call: call, queued: wait.Queued, due: now.Add(wait.For)}
+		if wait.Shortage {
+			w.shortage = cmp.Or(wait.Reason, "the provider gave no reason")
+		}
+		b.byTicket[call.Ticket] = w
 	})
 	return wait.For
 }

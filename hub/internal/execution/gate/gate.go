@@ -68,6 +68,8 @@ type Wait struct {
 	// Queued is true if the place works and is busy. For is then the estimated time until the call's turn.
 	Queued bool
 	For    time.Duration
+	// Shortage is true if the tenant lacks the float or a permission at a place that works.
+	Shortage bool
 	// Overloaded is true if so many single payments are queued that new ones should be shed.
 	Overloaded bool
 }
@@ -94,7 +96,7 @@ type Gate struct {
 func New(slots int, now func() time.Time, log *slog.Logger) *Gate {
 	return &Gate{
 		slots: slots, now: now, log: log, fell: make(chan struct{}, 1), lanes: map[string]*lane{}, kept: map[string]*Slot{}, claims: claims{},
-		health: health{narrow: map[scope]*breaker{}, failing: map[string]bool{}},
+		health: health{narrow: map[scope]*breaker{}, failing: map[string]bool{}}, relief: relief{suspicions: map[string]suspicion{}},
 	}
 }
 

@@ -94,7 +94,7 @@ func (h *health) trialIsDue(b *breaker, call Call, now time.Time) bool {
 func (h *health) obstacle(call Call, now time.Time) *Wait {
 	for _, b := range h.opposing(call, now) {
 		if !h.trialIsDue(b, call, now) {
-			return &Wait{Reason: b.reason}
+			return &Wait{Reason: b.reason, Shortage: b.level == shortage}
 		}
 	}
 	return nil

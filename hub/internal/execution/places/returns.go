@@ -92,7 +92,8 @@ func (c Callbacks) queryDone(ctx context.Context, owner int64, p *payment.Paymen
 func provesOutcomes(ctx context.Context, on *Configured, o *payment.Operation) bool {
 	_, reads := on.Rail.(rail.CallbackReader)
 	can, _ := on.Capabilities(ctx) // without them, a query is tried
-	return reads || can.NoQuery || can.Submissions != nil && o.Kind == payment.Payout
+	inBulk := can.Submissions != nil && (!can.Submissions.SinglePayouts || o.Member != payment.Membership{})
+	return reads || can.NoQuery || inBulk && o.Kind == payment.Payout
 }
 
 var errNoResponse = errors.New("the rail has not responded to the query that the callback needs")

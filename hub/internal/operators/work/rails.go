@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 )
 
@@ -25,16 +28,36 @@ func railsPaused(d Dependencies) source {
 	})}
 }
 
-// floatsLow are the rails whose provider has reported a low balance to this node. Only a transfer outside the hub ends that.
+// floatsLow are the rails whose provider has reported a low balance to this node, and those for whose float payouts wait.
 func floatsLow(d Dependencies) source {
 	return source{kind: "floatsLow", list: fromRails(d.Rails, func(h places.Health, item *Item) bool {
-		if h.Balance == nil || !h.Balance.Low {
-			return false
+		if h.Balance != nil && h.Balance.Low {
+			item.Summary = fmt.Sprintf("The float of the rail %s is low.", h.ID)
+			item.addAmount(h.Balance.Available.Value, h.Balance.Available.Currency)
 		}
-		item.Summary = fmt.Sprintf("The float of the rail %s is low.", h.ID)
-		item.addAmount(h.Balance.Available.Value, h.Balance.Available.Currency)
+		waiting := d.Rails.Find(h.Tenant, h.ID).Gate.Shortfall()
+		if len(waiting.Amounts) == 0 {
+			return item.Summary != ""
+		}
+		item.Facts.Rows, item.Facts.Personal.Report = len(waiting.Amounts), waiting.Reason
+		if item.Summary == "" {
+			item.Cause, item.Since = "waiting", max(0, waiting.Since.UnixMilli())
+			item.Summary = fmt.Sprintf("Payments wait at the rail %s, whose provider reports a lack of float, a limit or a missing role.", h.ID)
+			item.addTotals(waiting.Amounts)
+		}
 		return true
 	})}
+}
+
+// addTotals adds one amount for each currency.
+func (i *Item) addTotals(amounts []money.Amount) {
+	totals := map[money.Currency]int64{}
+	for _, amount := range amounts {
+		totals[amount.Currency] += amount.Minor
+	}
+	for _, currency := range slices.Sorted(maps.Keys(totals)) {
+		i.addAmount(money.Amount{Minor: totals[currency], Currency: currency}.Decimal(), string(currency))
+	}
 }
 
 // fromRails lists the rails for which describe completes an item.

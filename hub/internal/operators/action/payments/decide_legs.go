@@ -105,8 +105,12 @@ func (k *Kinds) effectOnOperation(a contract.OperatorAction, p *payment.Payment,
 	e.Attempts = []string{o.Reference}
 	payee := p.Leg(payment.PayeeLeg)
 	e.Move(action.PartyOf(p.Leg(payment.PayerLeg)), action.PartyOf(payee), cmp.Or(p.Leg(o.Leg), payee).Amount)
+	canQuery := k.Places.Find(p.PlaceOf(o)) != nil && !k.isCreditOnly(p.PlaceOf(o))
 	switch {
-	case o.Resendable:
+	case o.Resendable && canQuery && a.Decision == contract.DecideResend:
+		e.Sentence = fmt.Sprintf("payhub queries %s for %s, and sends it once more unless it is there; "+
+			"if the first request is posted after that, the money moves twice", p.PlaceOf(o), o.Reference)
+	case o.Resendable && !canQuery:
 		e.Warn(contract.EffectWarning{Code: "cannot-be-queried"}, effectsWithoutQuery[a.Decision], o.Reference, p.PlaceOf(o))
 	case o == p.Contradiction() || p.DoubtfulClaim() != nil:
 		e.Warn(contract.EffectWarning{Code: "not-queried"}, "%s counts as %s", o.Reference, a.Decision)
