@@ -40,6 +40,9 @@ jobs:
           path: ${{ env.TIER_HOME }}
           key: ${{ matrix.tier }}-go${{ steps.go.outputs.go-version }}-${{ hashFiles('go.sum') }}-${{ github.sha }}
           restore-keys: ${{ matrix.tier }}-go${{ steps.go.outputs.go-version }}-${{ hashFiles('go.sum') }}-
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
       # CI allows no skipped test, and those with network namespaces need root.
       - name: Run the tier
         env:

@@ -82,6 +82,11 @@ func checkLibrary(a adapters, startProbe string) {
 		testkit.Receive(a.T, "the probe's request", arrived)
 	}
 	a.expect("GET "+probe.url+"/capabilities", "", 429)
+	idle, err := net.Dial("tcp", probe.addressOf("webhooks")) // It must not keep the adapter alive.
+	if err != nil {
+		a.Fatal(err)
+	}
+	defer idle.Close()
 	running.Go(func() { probe.End(syscall.SIGTERM) })
 	testkit.Eventually(a.T, "the adapter stops listening", func() bool {
 		connection, err := net.Dial("tcp", probe.address)
@@ -136,6 +141,7 @@ func checkResults(a adapters, probe adapterProcess) {
 		{"PUT /operations/unlisted", operation, 502, "E4711"},
 		{"PUT /operations/nothing", operation, 502, "no result"},
 		{"PUT /operations/none", operation, 502, "not valid"},
+		{"GET /operations/busy", "", 429, "limits the rate"},
 		{"GET /operations/none", "", 200, "none"},
 		{"GET /operations/notSent", "", 502, "not valid"},
 		{"POST /operations/1/otp", `{"otp":"1234"}`, 200, "R/1+ 1234"},
@@ -166,6 +172,8 @@ func checkOtherListeners(a adapters, probe adapterProcess) {
 	webhooks, management := probe.urlOf("webhooks"), probe.urlOf("management")
 	a.expect("POST "+webhooks+"/events?stored", signedWebhook, 200, `"name":"Bearer k"`)
 	a.expect("POST "+webhooks+"/events?lost", signedWebhook, 502, "503")
+	a.expect("POST "+webhooks+"/events?ids[0]=a|b", signedWebhook, 502, "503")
+	a.expect("GET "+webhooks+"/actuator/env", "", 401)
 	a.expect("PUT "+webhooks+"/operations/paid", probeOperation(time.Hour, ""), 401)
 	// A server may close the connection before the client has read the status.
 	if status, text := send(a.client, nil, "POST "+webhooks, strings.Repeat(" ", 1<<20+1)); status != 413 && status != 0 {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
@@ -40,8 +41,9 @@ func TestAdapterLibraries(t *testing.T) {
 			_, a.startSystem = a.scaffold("ams", language)
 			a.must("env", quickJVM, "LIBRARIES=adapter", executable.Root()+"/connectors/package-sdks", "packages", language)
 			checkLibrary(a, build(a))
-			a.payThroughAHub(a.testRail(), a.testAccountSystem())
-			a.passesRailKit(a.start("rail", a.startRail, "SUBMISSIONS=1").url, bulkSummary)
+			a.testRail()
+			a.testAccountSystem()
+			a.payThroughAHub()
 			if language == "python" {
 				testPythonExamples(a)
 			}
@@ -49,8 +51,6 @@ func TestAdapterLibraries(t *testing.T) {
 		languages.Go(func() { t.Run(language, test) })
 	}
 }
-
-const bulkSummary = "19 passed, 0 failed"
 
 func (a adapters) scaffold(kind, language string) (build, start string) {
 	var printed struct{ Run string }
@@ -106,8 +106,10 @@ func buildTypeScriptAdapters(a adapters) string {
 
 func testPythonExamples(a adapters) {
 	const python = "../rail/.venv/bin/python "
+	proxy := a.freeAddress()
 	bank := a.start("bulk-rail", python+"-m uvicorn mock_bank:app --port 0")
-	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+bank.address, "BANK_KEY=k").url, bulkSummary)
+	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+proxy, "BANK_KEY=k").url, "25 passed, 0 failed",
+		"--provider", "http://"+bank.address, "--proxy", proxy, "--provider-unit", "major")
 	airtel := a.start("airtel-money", python+"fake_airtel.py")
 	adapter := a.start("airtel-money", python+"adapter.py", "AIRTEL_URL=http://"+airtel.address,
 		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
@@ -132,18 +134,27 @@ func (a adapters) passesRailKit(url, summary string, flags ...string) {
 	a.passesKit(summary, append([]string{"rail", "test", url}, flags...)...)
 }
 
-func (a adapters) testRail() adapterProcess {
-	kit, err := freeport.Address("127.0.0.1")
+func (a adapters) freeAddress() string {
+	address, err := freeport.Address("127.0.0.1")
 	if err != nil {
 		a.Fatal(err)
 	}
-	rail := a.start("rail", a.startRail, append(reportingTo("http://"+kit), "PROVIDER_SECRET=s")...)
-	a.passesRailKit(rail.url, "39 passed, 0 failed", "--listen", kit,
-		"--notify", rail.urlOf("webhooks")+"/provider/payments/s", "--notification", "rail/notification.json")
-	return rail
+	return address
 }
 
-func (a adapters) testAccountSystem() adapterProcess {
+// testRail runs the scaffold's own script, which puts the kit's proxy before the provider.
+func (a adapters) testRail() {
+	environment := []string{quickJVM, "PAYHUB=" + executable.Path(a.T)}
+	for _, name := range []string{"ADAPTER", "HUB", "WEBHOOK", "PROXY", "SAMPLE"} {
+		environment = append(environment, name+"="+a.freeAddress())
+	}
+	out, err := run(a.T, filepath.Join(a.dir, "rail"), environment, "sh", "kit.sh", "--timeout", "2m")
+	if err != nil || !strings.Contains(out, "77 passed, 0 failed") || strings.Contains(out, "--provider") {
+		a.Errorf("kit.sh: %v\n%s", err, out)
+	}
+}
+
+func (a adapters) testAccountSystem() {
 	system := a.start("ams", a.startSystem)
 	for _, holds := range []string{"native", "debit"} {
 		a.passesKit(" 0 failed", "ams", "test", system.url, "--holds", holds, "--send-instruction")
@@ -152,11 +163,15 @@ func (a adapters) testAccountSystem() adapterProcess {
 	a.expect("POST "+system.url+"/postings", posting+`"amount":"-1","direction":"CREDIT"}`, 400, "positive")
 	a.expect("POST "+system.url+"/postings", posting+`"amount":"1"}`, 400, "direction")
 	a.expect("GET "+system.url+"/accounts/12%2F34", "", 404, "ACCOUNT_NOT_FOUND")
-	return system
 }
 
-// payThroughAHub pays from the account system to the rail, whose provider loses its response.
-func (a adapters) payThroughAHub(rail, system adapterProcess) {
+// payThroughAHub pays from the account system to the rail, whose provider loses its response. A batch follows, and the day must
+// reconcile with the rail's one statement.
+func (a adapters) payThroughAHub() {
+	system := a.start("ams", a.startSystem) // The kit has left holds in the other one.
+	provider := a.freeAddress()
+	a.launch(".", executable.Path(a.T)+" sim rail sample --currency USD --listen "+provider)
+	rail := a.start("rail", a.startRail, "PROVIDER_URL=http://"+provider)
 	access := fmt.Sprintf("kind: http, tls: {cert: %q, key: %q, ca: %q}, oauth: {tokenUrl: %q, clientId: hub, clientSecret: s}",
 		a.hub.Cert, a.hub.Key, a.hub.CA, a.issuer+"/token")
 	tenants := fmt.Sprintf("[{id: acme, accountSystem: {url: %q, %s}, rails: [{id: wallets, url: %q, %[2]s}]}]", system.url, access, rail.url)
@@ -175,5 +190,23 @@ func (a adapters) payThroughAHub(rail, system adapterProcess) {
 		_, payment := send(a.client, header, "GET "+payments+"/"+created.ID, "")
 		account := a.expect("GET "+system.url+"/accounts/1001", "", 200)
 		return strings.Contains(payment, `"COMMITTED"`) && strings.Contains(account, `"balance":"39.75"`)
+	})
+
+	const row = `{"from":{"type":"MSISDN","id":"99910000001"},"to":{"type":"MSISDN","id":"99900000000","institution":"wallets"},
+		"amount":"1.25","currency":"USD"}`
+	header.Set("Idempotency-Key", "2")
+	send(a.client, header, "POST http://"+hub.Addresses.HTTP+"/v1/batches", `{"payments":[`+row+`,`+row+`]}`)
+	testkit.Eventually(a.T, "the batch is paid in one submission", func() bool {
+		_, submissions := send(a.client, header, "GET http://"+hub.Addresses.HTTP+"/api/v1/submissions", "")
+		account := a.expect("GET "+system.url+"/accounts/1001", "", 200)
+		return strings.Count(submissions, `"COMPLETED"`) == 1 && strings.Contains(account, `"balance":"37.25"`)
+	})
+	testkit.Succeeds(a.T, "the day is CLEAN", func() error {
+		out, err := run(a.T, a.dir, []string{"PAYHUB_HTTP_ADDRESS=" + hub.Addresses.HTTP}, executable.Path(a.T),
+			"reconcile", "--tenant", "acme", "--rail", "wallets", "--date", time.Now().UTC().Format(time.DateOnly))
+		if err != nil || !strings.Contains(out, "CLEAN") {
+			return fmt.Errorf("%v: %s", err, out)
+		}
+		return nil
 	})
 }

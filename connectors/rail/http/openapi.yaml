@@ -369,6 +369,7 @@ components:
         files: {type: boolean, description: "The adapter serves POST /submissions/{id}/file and POST /responses."}
         manual: {type: boolean, description: "With files: operators carry them, and payhub neither sends nor queries a submission."}
         queryWithMembers: {type: boolean, description: "The adapter serves POST /submissions/{id}/query."}
+        singlePayouts: {type: boolean, description: "Only the rows of a batch go in submissions. Other payouts go to PUT /operations."}
     File:
       type: object
       required: [name, content]

@@ -86,10 +86,17 @@ func exactAmount(ctx context.Context, t trial) error {
 // clockSkew is how far the provider's clock may be from the kit's.
 const clockSkew = time.Minute
 
+const noStatement skip = "the rail has no statement, so it is reconciled with files"
+
+func isPaymentOf(m rail.Movement, reference, receipt string) bool {
+	named := rail.ExpandReference(m.Reference) == reference || m.ProviderReference != "" && m.ProviderReference == receipt
+	return named && m.Kind == rail.MovementPayment
+}
+
 func onStatement(ctx context.Context, t trial) error {
 	reader, reads := t.Rail.(rail.StatementReader)
 	if !reads || !t.can.Statement {
-		return skip("the rail has no statement, so it is reconciled with files")
+		return noStatement
 	}
 	op, done, err := t.pay(ctx)
 	if err != nil {
@@ -102,8 +109,7 @@ func onStatement(ctx context.Context, t trial) error {
 	listed := func(from, to time.Time) (count int, err error) {
 		statement, err := reader.Statement(ctx, from, to)
 		for _, m := range statement.Movements {
-			named := rail.ExpandReference(m.Reference) == op.Reference || m.ProviderReference != "" && m.ProviderReference == done.ProviderReference
-			if !named || m.Kind != rail.MovementPayment {
+			if !isPaymentOf(m, op.Reference, done.ProviderReference) {
 				continue
 			}
 			count++

@@ -196,7 +196,7 @@ func TestASkippedCheckThatGuardsMoneySaysHowToEnableIt(t *testing.T) {
 		subject.Lost = contract.Party{}
 		var hints []string
 		for _, check := range railtest.Checks() {
-			if r := check.Run(t.Context(), subject); r.Hint != "" {
+			if r := check.Run(t.Context(), subject); r.Hint != "" && !strings.Contains(r.Hint, "--provider") {
 				hints = append(hints, r.Hint)
 			}
 		}

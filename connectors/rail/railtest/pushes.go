@@ -25,7 +25,10 @@ var pushRules = []rule{
 	},
 }
 
-const noQuery skip = "the rail has no query"
+const (
+	noQuery  skip = "the rail has no query"
+	noPushes skip = "the rail is not said to push results (--pushes)"
+)
 
 func (h *Hub) takePush(w http.ResponseWriter, r *http.Request, body []byte) {
 	push, err := railhttp.ReadPush(body)
@@ -98,19 +101,25 @@ func (t trial) awaitPush(ctx context.Context, op rail.Operation, passing ...rail
 
 func pushesResult(ctx context.Context, t trial) error {
 	if !t.pushes() {
-		return skip("the rail is not said to push results (--pushes)")
+		return noPushes
 	}
 	if t.Pending.ID == "" {
 		return noParty("--pending-party")
 	}
+	_, _, err := t.pushedResult(ctx)
+	return err
+}
+
+// pushedResult sends an operation that the provider finishes later, and waits for the push that reports its success.
+func (t trial) pushedResult(ctx context.Context) (rail.Operation, rail.Result, error) {
 	op := t.operation(t.Pending)
 	sent := t.send(ctx, op)
 	op.ProviderReference = sent.ProviderReference
 	if _, err := t.act(ctx, op, sent); err != nil {
-		return err
+		return op, sent, err
 	}
 	pushed, err := t.awaitPush(ctx, op, rail.Pending)
-	return cmp.Or(err, expect("the pushed result", pushed, rail.Done))
+	return op, pushed, cmp.Or(err, expect("the pushed result", pushed, rail.Done))
 }
 
 func reportsReturn(ctx context.Context, t trial) error {

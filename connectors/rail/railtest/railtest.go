@@ -6,7 +6,7 @@
 //		}
 //	}
 //
-// payhub rail test runs the same checks against an HTTP adapter. The kit sees only what the rail reports, and not the provider's books.
+// payhub rail test runs the same checks against an HTTP adapter. With [Check.RunThrough], the kit also sees what the rail sends.
 package railtest
 
 import (
@@ -61,6 +61,17 @@ type Subject struct {
 	Timeout time.Duration
 }
 
+// Proxies put the kit between a rail and its provider. Without one, its checks are unproven.
+type Proxies struct {
+	// Provider carries the rail's requests to its provider. Unit is "major" or "minor", and says how the provider takes amounts.
+	Provider *Proxy
+	Unit     string
+	// Webhooks carries the provider's requests to the rail, including those of [Subject.Notify]. WebhookSecret is the fixed text by which
+	// the provider authenticates, if it signs nothing.
+	Webhooks      *Proxy
+	WebhookSecret string
+}
+
 // DefaultTimeout is that of a check.
 const DefaultTimeout = 30 * time.Second
 
@@ -86,25 +97,37 @@ type Check struct {
 	Name string
 	rule rule
 	kind rail.Kind // empty if the rule sends no operation
+	// inBulk is true for the second run of a payout's check, on a rail that sends payouts both singly and in submissions.
+	inBulk bool
 }
+
+var proxyRules = slices.Concat(faultRules, requestRules, []rule{changedResultRule})
 
 // Checks lists the checks. Those of operations occur once for each kind. A rail that takes submissions gets its payouts in those.
 func Checks() []Check {
 	var checks []Check
-	for _, r := range slices.Concat(generalRules, incomingRules, submissionRules) {
+	for _, r := range slices.Concat(generalRules, incomingRules, submissionRules, []rule{lookupFaultRule, changedNotificationRule}) {
 		checks = append(checks, Check{Name: r.name, rule: r})
 	}
 	for _, kind := range []rail.Kind{rail.Payout, rail.Collect} {
-		for _, r := range slices.Concat(operationRules, amountRules, callbackRules, instructionRules, pushRules) {
+		for _, r := range slices.Concat(operationRules, amountRules, callbackRules, instructionRules, pushRules, proxyRules) {
 			checks = append(checks, Check{Name: string(kind) + ": " + r.name, rule: r, kind: kind})
 		}
 	}
-	checks = append(checks, Check{Name: "payout: " + cancelRule.name, rule: cancelRule, kind: rail.Payout})
+	for _, r := range []rule{cancelRule, longStatementRule} {
+		checks = append(checks, Check{Name: "payout: " + r.name, rule: r, kind: rail.Payout})
+	}
+	for _, r := range slices.Concat(operationRules, amountRules, instructionRules, pushRules, proxyRules) {
+		checks = append(checks, Check{Name: "payout in bulk: " + r.name, rule: r, kind: rail.Payout, inBulk: true})
+	}
 	return append(checks, Check{Name: "collect: " + actionRule.name, rule: actionRule, kind: rail.Collect})
 }
 
-// Run runs the check.
-func (c Check) Run(ctx context.Context, s Subject) Result {
+// Run runs the check without proxies.
+func (c Check) Run(ctx context.Context, s Subject) Result { return c.RunThrough(ctx, s, Proxies{}) }
+
+// RunThrough runs the check.
+func (c Check) RunThrough(ctx context.Context, s Subject, proxies Proxies) Result {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(s.Timeout, DefaultTimeout))
 	defer cancel()
 	can, err := s.Rail.Capabilities(ctx)
@@ -114,11 +137,15 @@ func (c Check) Run(ctx context.Context, s Subject) Result {
 	if c.kind != "" && !can.Supports(c.kind) {
 		return Result{Check: c.Name, State: Skipped, Found: "the rail does not list this operation"}
 	}
+	hasBothWays := can.Submissions != nil && can.Submissions.SinglePayouts
+	if c.inBulk && !hasBothWays {
+		return Result{Check: c.Name, State: Skipped, Found: "the rail sends all its payouts in one way"}
+	}
 	if s.Hub != nil {
 		s.Hub.connect(s.Rail)
 	}
-	t := trial{Subject: s, can: can, kind: c.kind}
-	if c.kind == rail.Payout && can.Submissions != nil {
+	t := trial{Subject: s, Proxies: proxies, can: can, kind: c.kind}
+	if c.kind == rail.Payout && can.Submissions != nil && c.inBulk == hasBothWays {
 		t, err = t.inSubmissions()
 	}
 	if err == nil {
@@ -126,7 +153,10 @@ func (c Check) Run(ctx context.Context, s Subject) Result {
 	}
 	var skipped skip
 	var gap unproven
+	var shown observed
 	switch {
+	case errors.As(err, &shown):
+		return Result{Check: c.Name, State: Passed, Found: string(shown)}
 	case errors.As(err, &gap):
 		return Result{c.Name, Skipped, gap.cause, gap.remedy}
 	case errors.As(err, &skipped):
@@ -156,6 +186,7 @@ func noParty(flag string) error {
 // trial is one run of a check.
 type trial struct {
 	Subject
+	Proxies
 	can  rail.Capabilities
 	kind rail.Kind
 	// envelopes is nil unless the operations are members of submissions.

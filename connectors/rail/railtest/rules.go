@@ -46,10 +46,12 @@ func listsAnOperation(_ context.Context, t trial) error {
 	return nil
 }
 
+const noLookup skip = "the rail has no party lookup"
+
 func findsParty(ctx context.Context, t trial) error {
 	finder, finds := t.Rail.(rail.PartyFinder)
 	if !finds {
-		return skip("the rail has no party lookup")
+		return noLookup
 	}
 	if t.Paid.ID == "" {
 		return noParty("--party")

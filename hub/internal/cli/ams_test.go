@@ -14,7 +14,8 @@ func TestTheScaffoldedGoAccountSystemPassesTheKit(t *testing.T) {
 	if r := payhub(nil, "ams", "new", "acme", "--language", "go", "--dir", dir); r.code != 0 {
 		t.Fatal(r.err)
 	}
-	adapter := startAdapter(t, dir, scaffold.AccountSystem.Languages["go"].Run())
+	language := scaffold.AccountSystem.Languages["go"]
+	adapter := startAdapter(t, dir, language.Test+" && "+language.Run())
 	for _, holds := range []string{"native", "debit"} {
 		r := payhub(nil, "ams", "test", adapter, "--holds", holds, "--send-instruction", "--timeout", "5m")
 		if t.Log(holds, r.out); r.code != 0 {

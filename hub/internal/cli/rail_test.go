@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -13,8 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/cli/scaffold"
 	"github.com/payhub/payhub/internal/platform/freeport"
+	"github.com/payhub/payhub/internal/sim/samplesim"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -31,7 +34,7 @@ func TestRailTestExplainsAFailure(t *testing.T) {
 	}
 	r := payhub([]string{"RAIL_TOKEN=t"}, "rail", "test", adapter.URL, "--run", "never sent")
 	for _, want := range []string{
-		"the query is rejected, expected none", "hint:  return none", "SKIP  collect", "0 passed, 1 failed, 2 skipped",
+		"the query is rejected, expected none", "hint:  return none", "SKIP  collect", "0 passed, 1 failed, 3 skipped",
 	} {
 		if r.code != 1 || !strings.Contains(r.out, want) {
 			t.Errorf("%+v lacks %q", r, want)
@@ -90,23 +93,25 @@ func startAdapter(t *testing.T, dir, command string, environment ...string) stri
 // test/connectors has the scaffolds of the other languages.
 func TestTheScaffoldedGoRailPassesTheKit(t *testing.T) {
 	testkit.Integration(t)
-	dir, start := t.TempDir(), scaffold.Rail.Languages["go"].Run()
+	dir, language := t.TempDir(), scaffold.Rail.Languages["go"]
 	if r := payhub(nil, "rail", "new", "acme", "--language", "go", "--dir", dir); r.code != 0 {
 		t.Fatal(r.err)
 	}
-	kit, err := freeport.Address("127.0.0.1")
-	if err != nil {
+	kit, hubErr := freeport.Address("127.0.0.1")
+	proxy, proxyErr := freeport.Address("127.0.0.1")
+	if err := cmp.Or(hubErr, proxyErr); err != nil {
 		t.Fatal(err)
 	}
-	adapter := startAdapter(t, dir, start,
-		"PROVIDER_SECRET=s", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
+	provider := httptest.NewServer(samplesim.New(money.Amount{Minor: 1e9, Currency: "USD"}, &http.Client{}).Handler())
+	defer provider.Close()
+	adapter := startAdapter(t, dir, language.Test+" && "+language.Run(), "PROVIDER_URL=http://"+proxy,
+		"PROVIDER_SECRET=s3cret", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
 	r := payhub(nil, "rail", "test", adapter, "--timeout", "2m", "--listen", kit,
-		"--notify", adapter+"/provider/payments/s", "--notification", dir+"/notification.json")
-	if r.code != 0 || !strings.Contains(r.out, "39 passed, 0 failed") {
-		t.Errorf("%+v", r)
-	}
-	r = payhub(nil, "rail", "test", startAdapter(t, dir, start, "SUBMISSIONS=1"), "--timeout", "2m", "--listen", "")
-	for _, want := range []string{"32 passed, 0 failed", "UNPROVEN  payout: a return is", "with --returned-party"} {
+		"--provider", provider.URL, "--proxy", proxy, "--provider-unit", "major",
+		"--notify", adapter+"/provider/payments/s3cret", "--notification", dir+"/notification.json", "--webhook-secret", "s3cret")
+	for _, want := range []string{
+		"77 passed, 0 failed", "SENT  37.00 USD as POST /transactions amount=37.00", "UNPROVEN  payout: a return is", "with --returned-party",
+	} {
 		if r.code != 0 || !strings.Contains(r.out, want) {
 			t.Errorf("%+v lacks %q", r, want)
 		}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -43,15 +44,22 @@ func Checks() (checks []Check) {
 	for _, c := range wireChecks {
 		checks = append(checks, Check{c.name, c.run})
 	}
+	for _, c := range slices.Concat(providerChecks, []wireCheck{guardCheck}) {
+		checks = append(checks, Check{c.name, c.run})
+	}
 	rules := amstest.Rules()
+	plain := len(rules)
 	for _, row := range amstest.Matrix() {
 		rules = append(rules, row.Rules()...)
 	}
-	for _, rule := range rules {
+	for i, rule := range rules {
 		if rule.Name == amstest.RandomRule().Name { // it needs `go test`, and thousands of requests
 			continue
 		}
 		checks = append(checks, Check{rule.Name, func(t Target) Result {
+			if t.Stateless && (i >= plain || slices.Contains(concurrentRules, rule.Name)) {
+				return Result{Check: rule.Name, State: Skipped, Found: errStateless.Error()}
+			}
 			var s *subject
 			factory := func() (_ amstest.Subject, err error) {
 				s, err = t.subject()
@@ -91,6 +99,9 @@ type wireCheck struct {
 }
 
 func (c wireCheck) run(t Target) Result {
+	if t.Stateless && slices.Contains(repeatChecks, c.name) {
+		return Result{Check: c.name, State: Skipped, Found: errStateless.Error()}
+	}
 	s, err := t.subject()
 	if err == nil {
 		defer s.Close()
@@ -98,13 +109,24 @@ func (c wireCheck) run(t Target) Result {
 			err = c.steps(s)
 		}
 	}
-	switch {
-	case errors.Is(err, errors.ErrUnsupported):
+	if errors.Is(err, errors.ErrUnsupported) {
 		return Result{c.name, Skipped, err.Error(), s.remedy}
-	case err != nil:
-		return Result{c.name, Failed, err.Error(), c.hint}
 	}
-	return Result{Check: c.name, State: Passed}
+	return resultOf(c.name, c.hint, err)
+}
+
+func resultOf(name, hint string, err error) Result {
+	var gap unproven
+	var shown observed
+	switch {
+	case errors.As(err, &gap):
+		return Result{name, Skipped, gap.cause, gap.remedy}
+	case errors.As(err, &shown):
+		return Result{Check: name, State: Passed, Found: string(shown)}
+	case err != nil:
+		return Result{name, Failed, err.Error(), hint}
+	}
+	return Result{Check: name, State: Passed}
 }
 
 var wireChecks = []wireCheck{
@@ -162,8 +184,10 @@ func exactAmounts(s *subject) error {
 	return cmp.Or(s.credit("c", "1.13").succeeded(), s.available(613), s.hold("h", "0.29").succeeded(), s.available(584))
 }
 
+var aliasOfAlice = ams.PartyID{Type: "MSISDN", Identifier: "27alice"}
+
 func (s *subject) openAlice() error {
-	return s.OpenAccount("alice", "Alice", money.Amount{Minor: 500, Currency: "USD"}, ams.PartyID{Type: "MSISDN", Identifier: "27alice"})
+	return s.OpenAccount("alice", "Alice", money.Amount{Minor: 500, Currency: "USD"}, aliasOfAlice)
 }
 
 // payment returns one request of each kind. Together they add 1.00.

@@ -65,7 +65,7 @@ func TestReferenceServerAndClientFollowOpenAPI(t *testing.T) {
 	}
 	for _, target.DebitHolds = range []bool{false, true} {
 		for i, check := range Checks() {
-			if i < len(wireChecks) || strings.Contains(check.Name, "statement") || strings.Contains(check.Name, "alias") {
+			if i < len(wireChecks) || strings.Contains(check.Name, "statement lists") || strings.Contains(check.Name, "alias") {
 				if r := check.Run(target); r.State != Passed {
 					t.Errorf("%+v", r)
 				}

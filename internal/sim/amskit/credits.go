@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/platform/faultproxy"
 )
 
 var sampleInstruction = contract.Instruction{
@@ -26,13 +28,23 @@ var sampleInstruction = contract.Instruction{
 func CreditChecks(account string, validates bool) []Check {
 	check := func(name, hint string, steps func(context.Context, ams.System, ams.ValidateRequest) error) Check {
 		return Check{name, func(t Target) Result {
-			if err := runOnAccount(t, account, validates, steps); err != nil {
-				return Result{name, Failed, err.Error(), hint}
-			}
-			return Result{Check: name, State: Passed}
+			return resultOf(name, hint, runOnAccount(t, account, validates, steps))
+		}}
+	}
+	proxied := func(name, hint string, steps func(Target, func() ams.Outcome[ams.Receipt], money.Amount) error) Check {
+		return Check{name, func(t Target) Result {
+			return check(name, hint, func(ctx context.Context, system ams.System, r ams.ValidateRequest) error {
+				r.Amount.Minor *= 37 // It stands out in a request.
+				return steps(t, func() ams.Outcome[ams.Receipt] { return creditWithReceipt(ctx, system, r) }, r.Amount)
+			}).Run(t)
 		}}
 	}
 	return []Check{
+		proxied("a failure after the core has posted is not a rejection", providerChecks[0].hint, failedCredit),
+		proxied("the core gets the amount in its unit", unitHint,
+			func(t Target, credit func() ams.Outcome[ams.Receipt], amount money.Amount) error {
+				return t.checkUnit(soughtAmount(amount), string(amount.Currency), func() error { return credit().Err() })
+			}),
 		check("a credit is validated", "return the account from GET /accounts/{account}, and with validate from POST /validations",
 			func(ctx context.Context, system ams.System, r ams.ValidateRequest) error {
 				return system.Validate(ctx, r).Err()
@@ -47,14 +59,43 @@ func CreditChecks(account string, validates bool) []Check {
 			}),
 		check("a credit with a receipt is confirmed", "repeat the reference, account, amount and currency in the response of POST /postings",
 			func(ctx context.Context, system ams.System, r ams.ValidateRequest) error {
-				if err := system.Validate(ctx, r).Err(); err != nil { // A system may take only a credit that it has validated.
-					return err
-				}
-				name := "KIT" + rand.Text()[:7]
-				ctx = ams.WithProviderReceipt(ctx, contract.ProviderReceipt{Rail: "kit", Number: name})
-				return system.Credit(ctx, ams.CreditRequest{Reference: ams.Reference(name + ":credit"), Account: r.Account, Amount: r.Amount}).Err()
+				return creditWithReceipt(ctx, system, r).Err()
 			}),
 	}
+}
+
+func creditWithReceipt(ctx context.Context, system ams.System, r ams.ValidateRequest) ams.Outcome[ams.Receipt] {
+	if err := system.Validate(ctx, r).Err(); err != nil { // A system may take only a credit that it has validated.
+		return ams.Unknown[ams.Receipt](err)
+	}
+	name := "KIT" + rand.Text()[:7]
+	ctx = ams.WithProviderReceipt(ctx, contract.ProviderReceipt{Rail: "kit", Number: name})
+	return system.Credit(ctx, ams.CreditRequest{Reference: ams.Reference(name + ":credit"), Account: r.Account, Amount: r.Amount})
+}
+
+func soughtAmount(amount money.Amount) faultproxy.Amount {
+	places, _ := amount.Currency.Scale()
+	return faultproxy.Amount{Minor: amount.Minor, Places: places}
+}
+
+// failedCredit has no balance to judge by. It takes the last request of a credit that succeeds as the one that posts.
+func failedCredit(t Target, credit func() ams.Outcome[ams.Receipt], amount money.Amount) error {
+	if t.Provider == nil {
+		return errNoProxy
+	}
+	usual := soughtAmount(amount).Carriers(t.Provider.During(faultproxy.Plan{}, func() { credit() }))
+	if len(usual) == 0 {
+		return unproven{faultproxy.ErrNoAmount.Error(), useProxy}
+	}
+	posts := func(e faultproxy.Exchange) bool { return e.Accepted() && e.Route() == usual[len(usual)-1].Route() }
+	var outcome ams.Outcome[ams.Receipt]
+	return t.sweep(faultproxy.WriteFaults, false, func() { outcome = credit() }, func(exchanges []faultproxy.Exchange) error {
+		isDenied := outcome.Kind() == ams.KindRejected || outcome.Kind() == ams.KindNotSent
+		if isDenied && slices.ContainsFunc(exchanges, posts) {
+			return fmt.Errorf("the core has accepted the credit, and the adapter denies that: %w", outcome.Err())
+		}
+		return nil
+	})
 }
 
 // runOnAccount looks an account up, and runs the steps of a check with a credit of one unit.

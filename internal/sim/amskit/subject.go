@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"strings"
@@ -20,7 +21,9 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	amshttp "github.com/payhub/payhub/adapters/ams/http"
 	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/faultproxy"
 )
 
 // Target is an adapter under test.
@@ -34,6 +37,11 @@ type Target struct {
 	DebitHolds bool
 	// SendInstruction is for an adapter whose tenant has that setting.
 	SendInstruction bool
+	// Stateless is for an adapter whose tenant has that setting.
+	Stateless bool
+	// Provider carries the adapter's requests to its core, which takes amounts in Unit. Both are optional.
+	Provider *faultproxy.Proxy
+	Unit     faultproxy.Unit
 	// Timeout bounds one request. Zero means 8 seconds, as in a hub.
 	Timeout time.Duration
 }
@@ -78,7 +86,7 @@ func (t Target) subject() (*subject, error) {
 func (s *subject) Restart() (err error) {
 	s.Renamed.System, err = amshttp.New(amshttp.Options{
 		URL: s.URL, Notes: s.notes, DebitHolds: s.DebitHolds, Timeout: s.Timeout, HTTP: &http.Client{Transport: s.network.Around(s.Transport, nil)},
-		Now: func() time.Time { return time.Now().Add(s.ahead) },
+		Stateless: s.Stateless, Now: func() time.Time { return time.Now().Add(s.ahead) },
 	})
 	return err
 }
@@ -139,8 +147,16 @@ type exchange struct {
 // call sends a request past the guard and the injected faults.
 func (s *subject) call(method, path string, body any) exchange {
 	client := &http.Client{Transport: s.Transport, Timeout: cmp.Or(s.Timeout, 8*time.Second), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	request := wire.Request{Method: method, URL: strings.TrimSuffix(s.URL, "/") + path, Header: s.header, Body: body}
+	header := http.Header{}
+	maps.Copy(header, s.header)
+	if s.Stateless {
+		header.Set(amshttp.HeaderAtMostOnce, "true")
+	}
+	request := wire.Request{Method: method, URL: strings.TrimSuffix(s.URL, "/") + path, Header: header, Body: body}
 	reply, err := wire.Call(context.Background(), client, request)
+	if sdk.IsBusy(err) {
+		reply.Status, err = http.StatusTooManyRequests, nil
+	}
 	e := exchange{request: method + " " + path, status: reply.Status, body: reply.Body, err: err}
 	if body != nil {
 		text, _ := json.Marshal(body) // it has just been sent

@@ -1,9 +1,14 @@
 package adapter;
 
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
 import java.util.List;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
@@ -27,12 +32,14 @@ import payhub.adapter.rail.model.Submission;
 import payhub.adapter.rail.model.SubmissionResult;
 import payhub.adapter.rail.model.Validation;
 import payhub.adapter.rail.model.ValidationAmount;
+import payhub.adapter.server.BusyException;
 
 /**
  * A rail that misbehaves as its reference says, and that echoes the arguments of the methods that
  * no scaffold has.
  */
 @Component
+@Primary
 @ConditionalOnProperty(name = "submissions", havingValue = "probe")
 record RailProbe(Environment environment)
     implements Rail.Collections,
@@ -45,6 +52,7 @@ record RailProbe(Environment environment)
         Rail.Webhooks {
   /** A rail whose query is not the one for its submissions. */
   @Component
+  @Primary
   @ConditionalOnProperty(name = "submissions", havingValue = "unqueried")
   record Unqueried() implements Rail.Submissions, Rail.Queries {
     @Override
@@ -58,10 +66,28 @@ record RailProbe(Environment environment)
     }
   }
 
+  /** Stands for Actuator, which is served before the library's routes. */
+  @Component
+  static class Internals extends ServletRegistrationBean<HttpServlet> {
+    Internals() {
+      super(
+          new HttpServlet() {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            protected void doGet(HttpServletRequest request, HttpServletResponse response) {
+              response.setStatus(200);
+            }
+          },
+          "/actuator/*");
+    }
+  }
+
   private static Result result(String name) {
     return switch (name) {
       case "throws" -> throw new IllegalStateException("canary");
       case "forwards" -> throw new ResponseStatusException(HttpStatus.TOO_MANY_REQUESTS, "canary");
+      case "busy" -> throw new BusyException();
       case "unlisted" -> throw new UnknownOutcomeException("E4711");
       case "paid" -> Results.done("R1", null).charge(new Amount("26.875", "NGN"));
       case "none" -> Results.notFound();

@@ -4,6 +4,7 @@ import * as rail from 'payhub-adapter/rail';
 function result(name: string): rail.Result {
   if (name === 'throws') throw new Error('canary');
   if (name === 'forwards') throw Object.assign(new Error('canary'), { statusCode: 429 });
+  if (name === 'busy') throw new rail.BusyError();
   if (name === 'unlisted') throw new rail.UnknownOutcomeError('E4711');
   const results = {
     paid: rail.done('R1', undefined, { amount: '26.875', currency: 'NGN' }),

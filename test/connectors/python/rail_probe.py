@@ -13,6 +13,8 @@ def _result(name: str) -> rail.Result:
         return rail.Result(state="returned", misspelt="canary")  # type: ignore[call-arg]
     if name == "forwards":
         raise HTTPException(429, "canary")
+    if name == "busy":
+        raise rail.BusyError
     if name == "unlisted":
         raise rail.UnknownOutcomeError("E4711")
     results = {

@@ -4,6 +4,7 @@ export type Code =
   | 'ACCOUNT_NOT_FOUND'
   | 'ACCOUNT_CLOSED'
   | 'ACCOUNT_FROZEN'
+  | 'ACCOUNT_LOCKED'
   | 'CURRENCY_MISMATCH'
   | 'INSUFFICIENT_FUNDS'
   | 'LIMIT_EXCEEDED'
@@ -56,6 +57,8 @@ type Awaitable<T> = T | Promise<T>;
  * Any other system executes a reference at most once, and stores its result in the same transaction as the posting.
  */
 export interface AccountSystem {
+  /** True if the adapter stores no results, and `findOperation` searches the core. The tenant must set it too. */
+  stateless?: boolean;
   /** Reads from the core, and throws if that fails. After an outage, payhub may risk a credit once it passes. */
   health(): Awaitable<void>;
   /** Returns the account of an alias, or rejects with PARTY_NOT_FOUND. */

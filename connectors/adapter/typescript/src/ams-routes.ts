@@ -1,12 +1,14 @@
 import { RejectionError } from './ams-base.js';
 import type { AccountSystem, Context } from './ams-base.js';
-import { having, HttpError } from './errors.js';
+import { BusyError, having, HttpError, UnknownOutcomeError } from './errors.js';
 import { schemas } from './generated/ams.js';
 import type { Operation, SandboxAccount, SandboxStatus, Validation } from './generated/ams.js';
 import { header, Listener, missing, parameter, time } from './listener.js';
 import type { Handler, Request } from './listener.js';
 import { MAX_BODY, run } from './server.js';
 import { readSettings } from './settings.js';
+
+const NOT_STATELESS = 'the adapter is stateless, so its tenant must set accountSystem.stateless';
 
 /** Gives a RejectionError the response that the contract has for it. */
 class RejectingListener extends Listener {
@@ -63,10 +65,19 @@ function addReads(on: Listener, system: AccountSystem): void {
 }
 
 function addWrite(on: Listener, system: AccountSystem, method: 'hold' | 'post' | 'release', route: string): void {
-  on.route<Operation>(method, route, 'Operation', (request, signal) => {
+  on.route<Operation>(method, route, 'Operation', async (request, signal) => {
+    if (system.stateless && header(request, 'payhub-at-most-once') !== 'true') {
+      console.warn(NOT_STATELESS);
+      throw new HttpError(400, NOT_STATELESS);
+    }
     if (!/^[0.]*[1-9]/.test(request.body.amount)) throw new HttpError(400, 'the amount must be positive');
     if (method === 'post' && !request.body.direction) missing('direction');
-    return having(system, method)[method](request.body, contextOf(request, signal));
+    try {
+      return await having(system, method)[method](request.body, contextOf(request, signal));
+    } catch (error) {
+      // After a 429, payhub would send the write again.
+      throw error instanceof BusyError ? new UnknownOutcomeError(error.message) : error;
+    }
   });
 }
 

@@ -18,6 +18,13 @@ export class UnauthorizedError extends HttpError {
   }
 }
 
+/** The provider limits the rate of requests. payhub slows down, and the outcome of a write stays unknown. */
+export class BusyError extends HttpError {
+  constructor() {
+    super(429, 'the provider limits the rate of requests');
+  }
+}
+
 /** Returns an adapter that has an optional method. A method that returns nothing must not count as missing. */
 export function having<T, K extends keyof T>(adapter: T, name: K): Required<Pick<T, K>> {
   if (!adapter[name]) throw new HttpError(501, 'the adapter has no method for this request');

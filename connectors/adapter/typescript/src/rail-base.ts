@@ -56,7 +56,7 @@ export interface Rail extends Declarations {
   authorize?(query: Query, otp: string, signal: AbortSignal): Promise<Result>;
   /** Requests that a pending payout not be executed. Only a later query says whether it was. */
   cancel?(query: Query, signal: AbortSignal): Promise<void>;
-  /** Sends a set of payouts, in place of `payout`. Return `received` once the provider has it. */
+  /** Sends a set of payouts, and returns `received`. Beside `payout`, it gets only the rows of batches. */
   submit?(id: string, submission: Submission, signal: AbortSignal): Promise<SubmissionResult>;
   /** Returns `received` with the members' results. The submission may never have been sent. */
   querySubmission?(id: string, submission: Submission, signal: AbortSignal): Promise<SubmissionResult>;

@@ -32,14 +32,16 @@ function hasQueries(rail: Rail): boolean {
 function capabilities(rail: Rail): Capabilities {
   const has = (method: keyof Rail): boolean => rail[method] !== undefined;
   const hasSubmissions = has('submit') || has('writeFile');
-  if (hasSubmissions && has('payout')) {
-    throw new Error('a rail takes its payouts either singly or in submissions, so remove payout or submit');
-  }
   if (has('writeFile') !== has('readFile')) throw new Error('writeFile and readFile go together');
   const operations: Kind[] = [];
   if (hasSubmissions || has('payout')) operations.push('payout');
   if (has('collect')) operations.push('collect');
-  const derived = { files: has('writeFile'), manual: !has('submit'), queryWithMembers: true };
+  const derived = {
+    files: has('writeFile'),
+    manual: !has('submit'),
+    queryWithMembers: true,
+    singlePayouts: has('payout'),
+  };
   return {
     operations,
     submissions: hasSubmissions ? { ...rail.submissions, ...derived } : undefined,

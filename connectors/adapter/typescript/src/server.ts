@@ -1,4 +1,5 @@
-import type { AddressInfo } from 'node:net';
+import type { ServerResponse } from 'node:http';
+import type { AddressInfo, Socket } from 'node:net';
 
 import Fastify from 'fastify';
 import type { FastifyInstance } from 'fastify';
@@ -19,12 +20,42 @@ function management(): FastifyInstance {
   return app;
 }
 
+/**
+ * Returns a function that stops a server once its requests have ended. Node.js would also wait for each connection on
+ * which no request has begun, such as that of a load balancer.
+ */
+function stopperOf(app: FastifyInstance): () => Promise<void> {
+  const sockets = new Set<Socket>();
+  let running = 0;
+  let isStopping = false;
+  function closeIfIdle(): void {
+    if (!isStopping || running > 0) return;
+    for (const socket of sockets) socket.destroy();
+  }
+  app.server.on('connection', (socket: Socket) => {
+    sockets.add(socket.once('close', () => sockets.delete(socket)));
+    closeIfIdle();
+  });
+  app.server.on('request', (_request, response: ServerResponse) => {
+    running++;
+    response.once('close', () => {
+      running--;
+      closeIfIdle();
+    });
+  });
+  return () => {
+    isStopping = true;
+    closeIfIdle();
+    return app.close();
+  };
+}
+
 /** Serves until SIGTERM or SIGINT, and then finishes the requests that have begun. */
 export async function run(contract: Listener, webhooks?: Listener): Promise<void> {
   const stopped = new Promise((resolve) => process.once('SIGTERM', resolve).once('SIGINT', resolve));
-  const apps: FastifyInstance[] = [];
+  const stoppers: (() => Promise<void>)[] = [];
   async function listen(title: string, app: FastifyInstance, at: Address): Promise<void> {
-    apps.push(app);
+    stoppers.push(stopperOf(app));
     await app.listen(at);
     const { port } = app.server.address() as AddressInfo;
     console.info(`${title} on ${at.host}:${String(port)}`);
@@ -36,6 +67,6 @@ export async function run(contract: Listener, webhooks?: Listener): Promise<void
     await listen('listening', contract.app, contract.settings.listen);
     await stopped;
   } finally {
-    await Promise.all(apps.map((app) => app.close()));
+    await Promise.all(stoppers.map((stop) => stop()));
   }
 }

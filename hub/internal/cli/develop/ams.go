@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/scaffold"
 	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/platform/faultproxy"
 	"github.com/payhub/payhub/internal/sim/amskit"
 )
 
@@ -57,7 +58,8 @@ func amsNewCommand(a *kit.App) *cobra.Command {
 
 func amsTestCommand(a *kit.App) *cobra.Command {
 	var holds, only, account string
-	var creditOnly, validates, sendInstruction bool
+	var creditOnly, stateless, validates, sendInstruction bool
+	var proxy kitProxy
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use: "test URL", Short: "run the conformance kit against an adapter", Args: kit.Arguments(1, 1, "the URL of one adapter"),
@@ -92,8 +94,13 @@ func amsTestCommand(a *kit.App) *cobra.Command {
 			}
 			target := amskit.Target{
 				URL: args[0], Transport: transport, Token: a.Env("AMS_TOKEN"), DebitHolds: holds == "debit", Timeout: timeout,
-				SendInstruction: sendInstruction,
+				SendInstruction: sendInstruction, Stateless: stateless, Unit: faultproxy.Unit(proxy.unit),
 			}
+			var stopProxy func()
+			if target.Provider, stopProxy, err = proxy.start("ams test"); err != nil {
+				return err
+			}
+			defer stopProxy()
 			if err := target.Ready(c.Context(), !creditOnly); err != nil {
 				return notReady("ams test", err)
 			}
@@ -103,6 +110,8 @@ func amsTestCommand(a *kit.App) *cobra.Command {
 	c.Flags().StringVar(&holds, "holds", "native", "native, or debit for a core without holds, as in accountSystem.holds")
 	c.Flags().BoolVar(&creditOnly, "credit-only", false, "test a credit-only adapter, which needs no /sandbox routes")
 	c.Flags().StringVar(&account, "account", "", "the account that --credit-only credits with one unit of its currency")
+	c.Flags().BoolVar(&stateless, "stateless", false, "test an adapter that stores no references, as for accountSystem.stateless")
+	proxy.flags(c)
 	c.Flags().BoolVar(&validates, "validate", false, "test POST /validations, as for accountSystem.validate")
 	c.Flags().BoolVar(&sendInstruction, "send-instruction", false, "test what accountSystem.sendInstruction needs")
 	c.Flags().DurationVar(&timeout, "timeout", 8*time.Second, "timeout of one request; a hub allows accountSystem.timeout")
@@ -139,6 +148,7 @@ func runChecks(a *kit.App, c *cobra.Command, command string, checks []func() ams
 		}
 	}
 	if err := a.Print(results, func(w io.Writer) {
+		printSent(w, results)
 		printSkipped(w, results)
 		printUnproven(w, results)
 		fmt.Fprintf(w, "%d passed, %d failed, %d skipped\n", count[amskit.Passed], count[amskit.Failed], count[amskit.Skipped])
@@ -147,6 +157,15 @@ func runChecks(a *kit.App, c *cobra.Command, command string, checks []func() ams
 	}
 	return kit.Failed(command, fmt.Sprintf("%d of %d checks failed", count[amskit.Failed], len(results)),
 		"fix the first one first; --run TEXT repeats it")
+}
+
+// printSent shows the requests that the kit's proxy has seen, for the author to compare with the provider's documentation.
+func printSent(w io.Writer, results []amskit.Result) {
+	for _, r := range results {
+		if r.State == amskit.Passed && r.Found != "" {
+			fmt.Fprintf(w, "SENT  %s\n", r.Found)
+		}
+	}
 }
 
 // printSkipped prints each cause of a skip once. A cause may name a weakness of the adapter.

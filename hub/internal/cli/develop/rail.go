@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -37,12 +36,13 @@ func RailCommand(a *kit.App) *cobra.Command {
 func railTestCommand(a *kit.App) *cobra.Command {
 	subject := railtest.Subject{Remote: true}
 	var hub kitHub
+	var proxy kitProxy
 	var partyType, amount, currency, only string
 	parties := []*contract.Party{&subject.Paid, &subject.Rejected, &subject.Pending, &subject.Lost, &subject.Unlisted, &subject.Returned}
 	c := &cobra.Command{
 		Use: "test URL", Short: "run the conformance kit against an adapter", Args: kit.Arguments(1, 1, "the URL of one adapter"),
 		Long: "Sends payouts and collections through the adapter. Run it only against a fake provider or a sandbox.\n" +
-			"The default parties are those of the provider that payhub rail new writes. An empty party skips its checks.\n" +
+			"The default parties are those of payhub sim rail sample. An empty party skips its checks.\n" +
 			"--cert, --key and --ca set up TLS with the adapter. RAIL_TOKEN in the environment is sent as a bearer token.",
 		Example: "  payhub rail test http://127.0.0.1:9200\n" +
 			"  payhub rail test http://127.0.0.1:9200 --party 46733123454 --amount 10 --currency EUR --run repeated",
@@ -73,7 +73,13 @@ func railTestCommand(a *kit.App) *cobra.Command {
 				return err
 			}
 			defer stop()
-			return testRail(a, c, subject, only, func() error {
+			provider, stopProxy, err := proxy.start("rail test")
+			if err != nil {
+				return err
+			}
+			defer stopProxy()
+			proxies := railtest.Proxies{Provider: provider, Unit: proxy.unit, Webhooks: hub.webhooks, WebhookSecret: hub.secret}
+			return testRail(a, c, subject, proxies, only, func() error {
 				response, err := client.Get(address.JoinPath("capabilities").String())
 				if err != nil {
 					return err
@@ -82,12 +88,7 @@ func railTestCommand(a *kit.App) *cobra.Command {
 			})
 		},
 	}
-	// No country has the code 999, so a live provider pays none of these.
-	c.Flags().StringVar(&subject.Paid.ID, "party", "99900000000", "a party that can be paid and charged")
-	c.Flags().StringVar(&subject.Rejected.ID, "rejected-party", "99900000002", "a party whose operations the provider rejects")
-	c.Flags().StringVar(&subject.Pending.ID, "pending-party", "99900000003", "a party whose operations the provider finishes later")
-	c.Flags().StringVar(&subject.Lost.ID, "lost-party", "99900000004", "a party whose operations the provider executes without a response")
-	c.Flags().StringVar(&subject.Unlisted.ID, "unlisted-party", "99900000005", "a party whose operations get a code that the adapter lacks")
+	partyFlags(c, &subject)
 	c.Flags().StringVar(&partyType, "party-type", "MSISDN", "the type of the parties' identifiers")
 	c.Flags().StringVar(&amount, "amount", "1", "the amount of each operation")
 	c.Flags().StringVar(&currency, "currency", "USD", "the currency of each operation")
@@ -96,7 +97,17 @@ func railTestCommand(a *kit.App) *cobra.Command {
 	c.Flags().StringVar(&only, "run", "", "run only the checks with this text in their name")
 	optionalCheckFlags(c, &subject)
 	hub.flags(c)
+	proxy.flags(c)
 	return c
+}
+
+func partyFlags(c *cobra.Command, subject *railtest.Subject) {
+	// No country has the code 999, so a live provider pays none of these.
+	c.Flags().StringVar(&subject.Paid.ID, "party", "99900000000", "a party that can be paid and charged")
+	c.Flags().StringVar(&subject.Rejected.ID, "rejected-party", "99900000002", "a party whose operations the provider rejects")
+	c.Flags().StringVar(&subject.Pending.ID, "pending-party", "99900000003", "a party whose operations the provider finishes later")
+	c.Flags().StringVar(&subject.Lost.ID, "lost-party", "99900000004", "a party whose operations the provider executes without a response")
+	c.Flags().StringVar(&subject.Unlisted.ID, "unlisted-party", "99900000005", "a party whose operations get a code that the adapter lacks")
 }
 
 // optionalCheckFlags adds the flags for what only some providers have.
@@ -131,9 +142,11 @@ func visitWith(client *http.Client) func(context.Context, string) error {
 
 // kitHub has the flags by which the kit stands in for payhub.
 type kitHub struct {
-	listen, publicURL, notify, notification string
-	visit                                   bool
-	portals                                 []string
+	listen, publicURL, notify, notification, webhook, secret string
+	// webhooks is set by start.
+	webhooks *railtest.Proxy
+	visit    bool
+	portals  []string
 }
 
 func (k *kitHub) flags(c *cobra.Command) {
@@ -142,6 +155,8 @@ func (k *kitHub) flags(c *cobra.Command) {
 	c.Flags().StringVar(&k.publicURL, "callback-url", "", "URL at which the provider reaches --listen (default http://ADDRESS)")
 	c.Flags().StringVar(&k.notify, "notify", "", "the adapter's URL for the provider's notification of an incoming payment")
 	c.Flags().StringVar(&k.notification, "notification", "", "file with such a notification in JSON; the adapter must report it to --listen")
+	c.Flags().StringVar(&k.webhook, "webhook", "", "the adapter's URL to which the kit forwards the path /webhook of --listen")
+	c.Flags().StringVar(&k.secret, "webhook-secret", "", "the test secret in the webhooks of a provider that signs nothing")
 	c.Flags().BoolVar(&k.visit, "visit", false, "play the payer by a GET of each redirectUrl, which a fake provider takes as the payment")
 	c.Flags().StringArrayVar(&k.portals, "portal", nil,
 		"a fake provider's URL that responds to a POST of a submission's file with its results or its statement; may be repeated")
@@ -155,13 +170,29 @@ func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop fun
 	if k.listen == "" {
 		return func() {}, nil
 	}
+	routes, webhooks := http.NewServeMux(), &railtest.Proxy{Transport: client.Transport}
+	if k.webhook != "" {
+		adapter, err := webAddress("rail test", "--webhook", k.webhook)
+		if err != nil {
+			return nil, err
+		}
+		routes.HandleFunc("/webhook", func(w http.ResponseWriter, r *http.Request) {
+			r.URL.Path = adapter.Path
+			webhooks.To(&url.URL{Scheme: adapter.Scheme, Host: adapter.Host, RawQuery: adapter.RawQuery}).ServeHTTP(w, r)
+		})
+	}
+	// Without either flag, the kit cannot know whether a changed copy still has a valid secret.
+	if k.webhook != "" || k.secret != "" {
+		k.webhooks = webhooks
+	}
 	if k.notify != "" {
 		notification, err := os.ReadFile(k.notification)
 		if err != nil {
 			return nil, kit.Usage("rail test", "--notification: "+err.Error(), "")
 		}
 		subject.Notify = func(context.Context) (bool, error) {
-			response, err := client.Post(k.notify, "application/json", bytes.NewReader(notification))
+			provider := &http.Client{Transport: webhooks, Timeout: client.Timeout}
+			response, err := provider.Post(k.notify, "application/json", bytes.NewReader(notification))
 			if err != nil {
 				return false, err
 			}
@@ -176,17 +207,16 @@ func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop fun
 	if len(k.portals) > 0 {
 		subject.Hub.Carry = railtest.CarryTo(client, k.portals...)
 	}
-	web := &http.Server{Handler: subject.Hub, ReadHeaderTimeout: 10 * time.Second}
-	go func() { _ = web.Serve(listener) }() // it ends with Close
-	return func() { _ = web.Close() }, nil
+	routes.Handle("/", subject.Hub)
+	return serveUntilStopped(listener, routes), nil
 }
 
 // testRail calls connect for the cause of a failed connection, which the errors of a rail leave out.
-func testRail(a *kit.App, c *cobra.Command, subject railtest.Subject, only string, connect func() error) error {
+func testRail(a *kit.App, c *cobra.Command, subject railtest.Subject, proxies railtest.Proxies, only string, connect func() error) error {
 	var checks []func() amskit.Result
 	for _, check := range railtest.Checks() {
 		if strings.Contains(check.Name, only) {
-			checks = append(checks, func() amskit.Result { return amskit.Result(check.Run(c.Context(), subject)) })
+			checks = append(checks, func() amskit.Result { return amskit.Result(check.RunThrough(c.Context(), subject, proxies)) })
 		}
 	}
 	if len(checks) == 0 {

@@ -16,7 +16,8 @@ const maxRailID = 31
 func railNewCommand(a *kit.App) *cobra.Command {
 	var language, dir string
 	c := &cobra.Command{
-		Use: "new NAME", Short: "write an adapter with a fake provider, which passes the conformance kit", Args: kit.Arguments(1, 1, "one name"),
+		Use: "new NAME", Short: "write an adapter for a simulated provider, which passes the conformance kit",
+		Args:    kit.Arguments(1, 1, "one name"),
 		Example: "  payhub rail new acme --language python",
 		RunE: func(_ *cobra.Command, args []string) error {
 			name := args[0]
@@ -34,8 +35,8 @@ func railNewCommand(a *kit.App) *cobra.Command {
 				return kit.Failed("rail new", err.Error(), "choose another folder with --dir")
 			}
 			return a.Print(map[string]any{"dir": dir, "files": files, "run": l.Run()}, func(w io.Writer) {
-				fmt.Fprintf(w, "%s: %s\nstart:  cd %s && %s\ntest:   payhub rail test http://127.0.0.1:9200\nedit:   %s\n",
-					dir, strings.Join(files, ", "), dir, l.Run(), l.Edit)
+				fmt.Fprintf(w, "%s: %s\nbuild:  cd %s && %s\ntest:   sh kit.sh\nstart:  %s\nedit:   %s\n",
+					dir, strings.Join(files, ", "), dir, l.Build, l.Start, l.Edit)
 			})
 		},
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/internal/sim/darajasim"
 	"github.com/payhub/payhub/internal/sim/mtnsim"
+	"github.com/payhub/payhub/internal/sim/samplesim"
 )
 
 var simulatedProviders = map[string]sim.System{"mpesa": darajasim.System(), "mtn": mtnsim.System()}
@@ -22,7 +24,7 @@ var simulatedProviders = map[string]sim.System{"mpesa": darajasim.System(), "mtn
 // railSimulateCommand is the earlier name of sim rail.
 func railSimulateCommand(a *kit.App) *cobra.Command {
 	c := simRailCommand(a)
-	c.Use, c.Short = "simulate mpesa|mtn", "an alias of payhub sim rail"
+	c.Use, c.Short = "simulate mpesa|mtn|sample", "an alias of payhub sim rail"
 	c.Example = strings.ReplaceAll(c.Example, "sim rail", "rail simulate")
 	return c
 }
@@ -31,9 +33,10 @@ func simRailCommand(a *kit.App) *cobra.Command {
 	server := simServer{command: "sim rail", name: "provider"}
 	var float, currency string
 	c := &cobra.Command{
-		Use: "rail mpesa|mtn", Short: "run a simulated provider for a built-in rail", Args: kit.Arguments(1, 1, "mpesa or mtn"),
+		Use: "rail mpesa|mtn|sample", Short: "run a simulated provider for a built-in or scaffolded rail",
+		Args: kit.Arguments(1, 1, "mpesa, mtn or sample"),
 		Long: "It takes any credentials, and the last four digits of a phone number select the outcome.\n" +
-			"payhub sim gsma simulates a GSMA provider.",
+			"sample is the provider that the adapters of payhub rail new call. payhub sim gsma simulates a GSMA provider.",
 		Example: "  payhub sim rail mpesa --listen 127.0.0.1:4400\n  payhub sim rail mtn --listen 127.0.0.1:4500 --currency UGX",
 		RunE: func(c *cobra.Command, args []string) error {
 			balance, err := money.Parse(float, currency)
@@ -50,6 +53,9 @@ func simRailCommand(a *kit.App) *cobra.Command {
 				defer provider.Close()
 				provider.CallBackThrough(front.Callbacks())
 				handler = withTopUp(withFaults(front.Serve(provider), faults), currency, provider.TopUp)
+			case args[0] == "sample":
+				provider := samplesim.New(balance, &http.Client{Timeout: 10 * time.Second})
+				handler = withTopUp(provider.Handler(), currency, provider.TopUp)
 			case args[0] == "mpesa" && currency == "KES":
 				provider := darajasim.New(balance.Minor / 100)
 				defer provider.Close()
@@ -57,7 +63,8 @@ func simRailCommand(a *kit.App) *cobra.Command {
 				handler = withPayBill(withFaults(front.Serve(provider), faults), provider)
 				handler = withTopUp(handler, currency, func(minor int64) { provider.TopUp(minor / 100) })
 			default:
-				return kit.Usage(server.command, fmt.Sprintf("there is no simulator of %q in %s", args[0], currency), "use mtn, or mpesa with KES")
+				return kit.Usage(server.command, fmt.Sprintf("there is no simulator of %q in %s", args[0], currency),
+					"use mtn, sample, or mpesa with KES")
 			}
 			server.faults, server.system = faults, args[0]
 			return server.serve(c.Context(), a, handler, func(context.Context) {}, func(address string) string {

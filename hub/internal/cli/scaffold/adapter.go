@@ -21,7 +21,7 @@ type Adapter struct {
 // Language has the shell commands of a project, and the file to edit.
 type Language struct {
 	Build, Start, Test, Edit string
-	// hasLibrary is true if the project gets a copy of its language's library in sdk/, and the build files of templates/adapter.
+	// hasLibrary is true if the project gets a copy of its language's library in sdk/.
 	hasLibrary bool
 	// sources are copied as they are. It may be nil.
 	sources fs.FS
@@ -29,15 +29,16 @@ type Language struct {
 
 // Run returns the command that builds the adapter and starts it.
 func (l Language) Run() string {
-	if l.Build == "" {
-		return l.Start
-	}
 	return l.Build + " && " + l.Start
 }
 
 func (l Language) withSandbox() Language {
 	l.Start = "SANDBOX=1 " + l.Start
 	return l
+}
+
+func golang(file string, sources fs.FS) Language {
+	return Language{Build: "go build -o bin/adapter .", Start: "bin/adapter", Test: "go test ./...", Edit: file, sources: sources}
 }
 
 func java(class string) Language {
@@ -59,7 +60,7 @@ func typescript(file string) Language {
 
 // AccountSystem is the project of payhub ams new.
 var AccountSystem = Adapter{kind: "ams", contract: amshttp.OpenAPI, Languages: map[string]Language{
-	"go":         Language{Start: "go run .", Edit: "bank/core.go", sources: amskit.BankSources}.withSandbox(),
+	"go":         golang("bank/core.go", amskit.BankSources).withSandbox(),
 	"java":       java("Core").withSandbox(),
 	"python":     python("core.py").withSandbox(),
 	"typescript": typescript("core.ts").withSandbox(),
@@ -67,7 +68,7 @@ var AccountSystem = Adapter{kind: "ams", contract: amshttp.OpenAPI, Languages: m
 
 // Rail is the project of payhub rail new.
 var Rail = Adapter{kind: "rail", contract: railhttp.OpenAPI, Languages: map[string]Language{
-	"go":         {Start: "go run .", Edit: "adapter.go"},
+	"go":         golang("adapter.go", nil),
 	"java":       java("Adapter"),
 	"python":     python("adapter.py"),
 	"typescript": typescript("adapter.ts"),
@@ -76,10 +77,7 @@ var Rail = Adapter{kind: "rail", contract: railhttp.OpenAPI, Languages: map[stri
 // Write writes a new adapter into dir, which must be empty or absent. It returns the paths of its files, with sdk as one.
 func (a Adapter) Write(name, language, dir string) ([]string, error) {
 	l := a.Languages[language]
-	folders := []string{a.kind + "/common", a.kind + "/" + language}
-	if l.hasLibrary {
-		folders = append(folders, "adapter/"+language)
-	}
+	folders := []string{a.kind + "/common", a.kind + "/" + language, "adapter/" + language}
 	files, err := render(folders, struct {
 		Language
 		Name, LanguageName string

@@ -14,10 +14,12 @@ from .ams_types import (
     StatementLine,
     Validation,
 )
+from .errors import BusyError
 
 __all__ = [
     "Account",
     "AccountSystem",
+    "BusyError",
     "Code",
     "Context",
     "CustomDataEntry",

@@ -14,6 +14,7 @@ Code = Literal[
     "ACCOUNT_NOT_FOUND",
     "ACCOUNT_CLOSED",
     "ACCOUNT_FROZEN",
+    "ACCOUNT_LOCKED",
     "CURRENCY_MISMATCH",
     "INSUFFICIENT_FUNDS",
     "LIMIT_EXCEEDED",
@@ -64,6 +65,9 @@ class AccountSystem(ABC):
 
     Any other system executes a reference at most once, and stores its result in the same transaction as the posting.
     """
+
+    stateless: bool = False
+    """True if the adapter stores no results, and `find_operation` searches the core. The tenant must set it too."""
 
     @abstractmethod
     async def health(self) -> None:

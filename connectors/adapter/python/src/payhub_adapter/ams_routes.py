@@ -1,6 +1,7 @@
 """Serves the account system contract with the methods of an AccountSystem."""
 
 import os
+from collections.abc import AsyncIterator
 from decimal import Decimal
 from typing import Annotated
 from urllib.parse import unquote
@@ -11,7 +12,10 @@ from pydantic import AwareDatetime
 
 from .ams_base import AccountSystem, Context, RejectionError
 from .ams_types import Operation, SandboxAccount, SandboxStatus, Validation
+from .errors import BusyError, UnknownOutcomeError, log
 from .server import implemented, new_app, run
+
+_NOT_STATELESS = "the adapter is stateless, so its tenant must set accountSystem.stateless"
 
 
 async def _context_of(request: Request) -> Context:
@@ -62,17 +66,28 @@ def _add_reads(app: FastAPI, system: AccountSystem) -> None:
 
 
 def _add_writes(app: FastAPI, system: AccountSystem) -> None:
-    @app.post("/holds", name="hold")
+    async def guarded(request: Request) -> AsyncIterator[None]:
+        if system.stateless and request.headers.get("payhub-at-most-once") != "true":
+            log.warning(_NOT_STATELESS)
+            raise HTTPException(400, _NOT_STATELESS)
+        try:
+            yield
+        except BusyError as error:  # After a 429, payhub would send the write again.
+            raise UnknownOutcomeError("the core limits the rate of requests") from error
+
+    guard = [Depends(guarded)]
+
+    @app.post("/holds", name="hold", dependencies=guard)
     async def hold(operation: _Operation, context: _Context) -> object:
         return (await system.hold(operation, context)).to_wire()
 
-    @app.post("/postings", name="post")
+    @app.post("/postings", name="post", dependencies=guard)
     async def post(operation: _Operation, context: _Context) -> object:
         if operation.direction is None:
             raise HTTPException(400, "a posting needs a direction")
         return (await system.post(operation, context)).to_wire()
 
-    @app.post("/releases", name="release")
+    @app.post("/releases", name="release", dependencies=guard)
     async def release(operation: _Operation, context: _Context) -> object:
         return (await system.release(operation, context)).to_wire()
 

@@ -9,6 +9,10 @@ class UnknownOutcomeError(Exception):
     """The outcome is unknown, as after any exception. Callers read this one's message, so leave personal data out."""
 
 
+class BusyError(Exception):
+    """The provider limits the rate of requests. payhub slows down, and the outcome of a write stays unknown."""
+
+
 class UnauthorizedError(Exception):
     """The request lacks a valid credential or signature. It gets the status 401."""
 

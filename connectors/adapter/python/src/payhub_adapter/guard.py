@@ -10,7 +10,7 @@ from prometheus_client import Histogram
 from starlette.datastructures import Headers
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from .errors import UnauthorizedError, explain, log
+from .errors import BusyError, UnauthorizedError, explain, log
 from .settings import Settings
 
 _DURATION = Histogram("payhub_adapter_request_seconds", "The duration of requests.", ["operation", "status"])
@@ -82,6 +82,8 @@ class Guard:
                 await self._app(scope, receive, send)
         except UnauthorizedError:
             return failure(401, "the request has no valid credential")
+        except BusyError:
+            return failure(429, "the provider limits the rate of requests")
         except NotImplementedError:
             return failure(501, "the adapter has no method for this request")
         except Exception as error:

@@ -1,6 +1,6 @@
 """All that a rail's adapter needs. Extend Rail, and pass it to serve."""
 
-from .errors import UnauthorizedError, UnknownOutcomeError
+from .errors import BusyError, UnauthorizedError, UnknownOutcomeError
 from .hub import Hub
 from .rail_base import Query, Rail, Webhook
 from .rail_routes import serve
@@ -51,6 +51,7 @@ from .results import (
 __all__ = [
     "Amount",
     "AmountRule",
+    "BusyError",
     "File",
     "FileMovement",
     "FileResult",

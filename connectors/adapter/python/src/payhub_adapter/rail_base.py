@@ -77,7 +77,7 @@ class Rail:
         raise NotImplementedError
 
     async def submit(self, submission_id: str, submission: Submission) -> Result:
-        """Sends a set of payouts, in place of `payout`. Return `received` once the provider has it."""
+        """Sends a set of payouts, and returns `received`. Beside `payout`, it gets only the rows of batches."""
         raise NotImplementedError
 
     async def query_submission(self, submission_id: str, submission: Submission) -> Result:

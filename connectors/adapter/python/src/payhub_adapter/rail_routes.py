@@ -38,14 +38,17 @@ def capabilities(rail: Rail) -> Capabilities:
     methods = implemented(rail, Rail)
     has_files = "write_file" in methods
     has_submissions = has_files or "submit" in methods
-    if has_submissions and "payout" in methods:
-        raise ValueError("a rail takes its payouts either singly or in submissions, so remove payout or submit")
     if has_files != ("read_file" in methods):
         raise ValueError("write_file and read_file go together")
     if not isinstance(rail.submissions, SubmissionRules):
         raise TypeError("submissions must be a rail.SubmissionRules")
     kinds = {"payout": has_submissions or "payout" in methods, "collect": "collect" in methods}
-    derived = {"files": has_files, "manual": "submit" not in methods, "query_with_members": True}
+    derived = {
+        "files": has_files,
+        "manual": "submit" not in methods,
+        "query_with_members": True,
+        "single_payouts": "payout" in methods,
+    }
     return Capabilities.model_validate(
         {
             "operations": [kind for kind, is_served in kinds.items() if is_served],

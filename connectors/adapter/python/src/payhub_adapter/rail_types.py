@@ -58,6 +58,12 @@ class SubmissionRules(Message):
         bool | None,
         Field(description="The adapter serves POST /submissions/{id}/query."),
     ] = None
+    single_payouts: Annotated[
+        bool | None,
+        Field(
+            description="Only the rows of a batch go in submissions. Other payouts go to PUT /operations."
+        ),
+    ] = None
 
 
 class File(Message):

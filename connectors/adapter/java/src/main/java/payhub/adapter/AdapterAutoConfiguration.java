@@ -33,8 +33,8 @@ public class AdapterAutoConfiguration {
   }
 
   @Bean
-  Guard payhubGuard(Settings settings, Listeners listeners) {
-    return new Guard(settings, listeners);
+  Guard payhubGuard(Settings settings, Listeners listeners, Routes routes) {
+    return new Guard(settings, listeners, routes);
   }
 
   @Bean

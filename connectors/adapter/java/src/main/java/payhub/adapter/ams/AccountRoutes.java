@@ -3,10 +3,13 @@ package payhub.adapter.ams;
 import java.math.BigDecimal;
 import java.time.OffsetDateTime;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import payhub.adapter.ams.model.Operation;
 import payhub.adapter.ams.model.SandboxAccount;
 import payhub.adapter.ams.model.SandboxStatus;
 import payhub.adapter.ams.model.Validation;
+import payhub.adapter.server.BusyException;
 import payhub.adapter.server.Failure;
 import payhub.adapter.server.Request;
 import payhub.adapter.server.Routes;
@@ -14,18 +17,19 @@ import payhub.adapter.server.Settings;
 
 /** Serves the account system contract with the methods of an {@link AccountSystem}. */
 public final class AccountRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(AccountRoutes.class);
+  private static final String NOT_STATELESS =
+      "the adapter is stateless, so its tenant must set accountSystem.stateless";
+
   private AccountRoutes() {}
 
   /** Adds the routes of an account system. */
   public static void add(Routes routes, Settings settings, AccountSystem system) {
     addReads(routes, system);
-    routes.add("hold", "POST /holds", request -> system.hold(operation(request), context(request)));
+    routes.add("hold", "POST /holds", write(system, r -> system.hold(operation(r), context(r))));
+    routes.add("post", "POST /postings", write(system, r -> system.post(posting(r), context(r))));
     routes.add(
-        "post", "POST /postings", request -> system.post(posting(request), context(request)));
-    routes.add(
-        "release",
-        "POST /releases",
-        request -> system.release(operation(request), context(request)));
+        "release", "POST /releases", write(system, r -> system.release(operation(r), context(r))));
     if (settings.get("SANDBOX").equals("1")) {
       routes.add(
           "openSandboxAccount",
@@ -37,6 +41,21 @@ public final class AccountRoutes {
           request ->
               system.setSandboxStatus(request.id(), request.body(SandboxStatus.class).getStatus()));
     }
+  }
+
+  private static Routes.Handler write(AccountSystem system, Routes.Handler handler) {
+    return request -> {
+      if (system.isStateless() && !"true".equals(request.header("Payhub-At-Most-Once"))) {
+        LOG.warn(NOT_STATELESS);
+        throw new Failure(400, NOT_STATELESS);
+      }
+      try {
+        return handler.handle(request);
+      } catch (BusyException busy) {
+        // After a 429, payhub would send the write again.
+        throw new Failure(502, busy.getMessage());
+      }
+    };
   }
 
   private static void addReads(Routes routes, AccountSystem system) {

@@ -18,6 +18,14 @@ import payhub.adapter.server.Failure;
  * transaction as the posting.
  */
 public interface AccountSystem {
+  /**
+   * Returns true if the adapter stores no results, and findOperation searches the core. The tenant
+   * must set it too.
+   */
+  default boolean isStateless() {
+    return false;
+  }
+
   /** Reads from the core. After an outage, payhub may risk a credit once this passes. */
   void health() throws Exception;
 

@@ -58,7 +58,7 @@ public interface Rail {
     void cancel(Query query) throws Exception;
   }
 
-  /** The provider takes payouts in sets. It replaces {@link Payouts}. */
+  /** The provider takes payouts in sets. Beside {@link Payouts}, it gets only batches. */
   interface Submissions extends Rail {
     /** Sends a set of payouts. Return {@link Results#received} once the provider has it. */
     SubmissionResult submit(String id, Submission submission) throws Exception;

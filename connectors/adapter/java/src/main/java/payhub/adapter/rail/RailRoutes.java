@@ -80,10 +80,6 @@ public final class RailRoutes {
 
   private Capabilities capabilities() {
     boolean hasSubmissions = rail instanceof Rail.Submissions || rail instanceof Rail.Files;
-    if (hasSubmissions && rail instanceof Rail.Payouts) {
-      throw new IllegalStateException(
-          "a rail takes its payouts either singly or in submissions, so remove one interface");
-    }
     List<Kind> operations = new ArrayList<>();
     if (hasSubmissions || rail instanceof Rail.Payouts) {
       operations.add(Kind.PAYOUT);
@@ -97,6 +93,7 @@ public final class RailRoutes {
         Objects.requireNonNullElse(declared.getSubmissions(), new SubmissionRules())
             .files(rail instanceof Rail.Files)
             .manual(!(rail instanceof Rail.Submissions))
+            .singlePayouts(rail instanceof Rail.Payouts)
             .queryWithMembers(true);
     return declared
         .operations(operations)
@@ -197,9 +194,8 @@ public final class RailRoutes {
     }
     routes.addWebhook(
         request -> {
-          String query = Objects.toString(request.uri().getRawQuery(), "");
           Webhook webhook =
-              new Webhook(request.uri().getPath(), query, request.headers(), request.bytes());
+              new Webhook(request.path(), request.query(), request.headers(), request.bytes());
           return Objects.requireNonNullElse(receiver.webhook(webhook, hub), Map.of());
         });
   }

@@ -22,16 +22,21 @@ import org.springframework.security.oauth2.jwt.JwtIssuerValidator;
 import org.springframework.security.oauth2.jwt.JwtTimestampValidator;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 
-/** Authenticates each request on the hub's port, also for the application's own controllers. */
+/**
+ * Authenticates each request on the hub's port, also for the application's own controllers. On the
+ * provider's port it serves only the webhook.
+ */
 public final class Guard implements Filter {
   private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
 
   private final Listeners listeners;
+  private final Routes routes;
   private final boolean needsCertificate;
   private final JwtDecoder tokens;
 
   /** Creates the filter. It fetches the keys when the first token comes. */
-  public Guard(Settings settings, Listeners listeners) {
+  public Guard(Settings settings, Listeners listeners, Routes routes) {
+    this.routes = routes;
     this.listeners = listeners;
     needsCertificate = settings.verifiesCertificates();
     tokens = settings.verifiesTokens() ? decoder(settings) : null;
@@ -57,8 +62,11 @@ public final class Guard implements Filter {
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws IOException, ServletException {
     Listeners.Role role = listeners.roleOf(request);
-    boolean isPublic = role == Listeners.Role.WEBHOOKS || role == Listeners.Role.MANAGEMENT;
-    if (isPublic || isHub((HttpServletRequest) request)) {
+    if (role == Listeners.Role.WEBHOOKS) {
+      routes.serveWebhook((HttpServletRequest) request, (HttpServletResponse) response);
+      return;
+    }
+    if (role == Listeners.Role.MANAGEMENT || isHub((HttpServletRequest) request)) {
       chain.doFilter(request, response);
       return;
     }

@@ -56,6 +56,10 @@ public final class Listeners
     Connector connector = new Connector();
     connector.setProperty("address", address.getAddress().getHostAddress());
     connector.setPort(address.getPort());
+    if (role == Role.WEBHOOKS) {
+      // Some providers do not encode their queries.
+      connector.setProperty("relaxedQueryChars", "|[]{}^");
+    }
     extras.add(new Extra(role, address.getHostString(), connector));
   }
 

@@ -2,9 +2,9 @@ package payhub.adapter.server;
 
 import jakarta.validation.Validator;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.util.UriUtils;
@@ -12,7 +12,12 @@ import tools.jackson.core.JacksonException;
 
 /** A copy of a request. Tomcat reuses its own after a timeout, while a handler may still run. */
 public record Request(
-    URI uri, String id, Map<String, String> parameters, Map<String, String> headers, byte[] bytes) {
+    String path,
+    String query,
+    String id,
+    Map<String, String> parameters,
+    Map<String, String> headers,
+    byte[] bytes) {
   private static final Validator VALIDATOR =
       jakarta.validation.Validation.buildDefaultValidatorFactory().getValidator();
 
@@ -24,7 +29,10 @@ public record Request(
     Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     headers.putAll(request.headers().asHttpHeaders().toSingleValueMap());
     String id = request.pathVariables().get("id");
-    return new Request(request.uri(), id, request.params().toSingleValueMap(), headers, bytes);
+    // A provider's query may have characters that no URI allows.
+    String query = Objects.toString(request.servletRequest().getQueryString(), "");
+    String path = UriUtils.decode(request.servletRequest().getRequestURI(), StandardCharsets.UTF_8);
+    return new Request(path, query, id, request.params().toSingleValueMap(), headers, bytes);
   }
 
   /** Returns the body, if it is valid by the contract. */

@@ -1,6 +1,11 @@
 package payhub.adapter.server;
 
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -10,6 +15,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.converter.ByteArrayHttpMessageConverter;
+import org.springframework.http.converter.HttpMessageConverter;
 import org.springframework.web.servlet.function.RequestPredicate;
 import org.springframework.web.servlet.function.RequestPredicates;
 import org.springframework.web.servlet.function.RouterFunction;
@@ -24,6 +31,8 @@ public final class Routes implements AutoCloseable {
   // An uploaded file has up to 32 MiB, and comes in base64.
   private static final int MAX_BODY = 64 << 20;
   private static final int MAX_WEBHOOK_BODY = 1 << 20;
+  private static final List<HttpMessageConverter<?>> CONVERTERS =
+      List.of(new ByteArrayHttpMessageConverter());
 
   /** Returns the body of a response with the status 200. */
   public interface Handler {
@@ -39,6 +48,10 @@ public final class Routes implements AutoCloseable {
   private final Duration timeout;
   private final Limits contractLimits;
   private final Limits webhookLimits;
+  private volatile Handler webhook =
+      request -> {
+        throw new Failure(404, "the adapter has no webhook");
+      };
 
   /** Starts without routes. */
   public Routes(Settings settings, Listeners listeners) {
@@ -60,8 +73,14 @@ public final class Routes implements AutoCloseable {
 
   /** Gives a handler all requests to the provider's port. */
   public void addWebhook(Handler handler) {
-    router.route(
-        on(Listeners.Role.WEBHOOKS), request -> serve("webhook", webhookLimits, request, handler));
+    webhook = handler;
+  }
+
+  /** Bypasses Spring's dispatcher, which would also serve Actuator and other servlets. */
+  void serveWebhook(HttpServletRequest request, HttpServletResponse response)
+      throws IOException, ServletException {
+    serve("webhook", webhookLimits, ServerRequest.create(request, CONVERTERS), webhook)
+        .writeTo(request, response, () -> CONVERTERS);
   }
 
   /** Returns all routes. The application's own controllers are served only on the hub's port. */

@@ -1,0 +1,89 @@
+package railtest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/internal/platform/faultproxy"
+)
+
+var longStatementRule = rule{
+	"a statement longer than a page is complete",
+	"return next until the provider's last page, and report an error for a page that cannot be read", longStatement,
+}
+
+func longStatement(ctx context.Context, t trial) error {
+	reader, reads := t.Rail.(rail.StatementReader)
+	if !reads || !t.can.Statement {
+		return noStatement
+	}
+	if _, err := t.proxied(t.Paid, "--party"); err != nil {
+		return err
+	}
+	from := time.Now().Add(-clockSkew)
+	if len(t.Provider.During(faultproxy.Plan{}, func() { _, _ = reader.Statement(ctx, from, time.Now()) })) == 0 {
+		return errBypassed
+	}
+	paid, err := t.payMany(ctx, largeSize)
+	if err != nil {
+		return err
+	}
+	to := time.Now().Add(clockSkew)
+	type reading struct {
+		rail.Statement
+		err error
+	}
+	read := func() (r reading) {
+		r.Statement, r.err = reader.Statement(ctx, from, to)
+		return r
+	}
+	whole := read()
+	if whole.err != nil {
+		return whole.err
+	}
+	if err := listsEachOnce(whole.Statement, paid); err != nil {
+		return err
+	}
+	// payhub repeats the request for a page after a pause, so all faults would take too long.
+	return sweep(t, faultproxy.WriteFaults[:1], true, read, func(r reading, _ []faultproxy.Exchange) error {
+		if r.err != nil {
+			return nil
+		}
+		return listsEachOnce(r.Statement, paid)
+	})
+}
+
+// payMany returns the operations with their receipts.
+func (t trial) payMany(ctx context.Context, count int) ([]rail.Operation, error) {
+	paid := make([]rail.Operation, count)
+	var payments errgroup.Group
+	payments.SetLimit(16)
+	for i := range paid {
+		payments.Go(func() error {
+			op, done, err := t.pay(ctx)
+			op.ProviderReference = done.ProviderReference
+			paid[i] = op
+			return err
+		})
+	}
+	return paid, payments.Wait()
+}
+
+func listsEachOnce(statement rail.Statement, paid []rail.Operation) error {
+	wrong := 0
+	for _, op := range paid {
+		others := func(m rail.Movement) bool { return !isPaymentOf(m, op.Reference, op.ProviderReference) }
+		if len(slices.DeleteFunc(slices.Clone(statement.Movements), others)) != 1 {
+			wrong++
+		}
+	}
+	if wrong > 0 {
+		return fmt.Errorf("the statement lacks or repeats %d of %d operations", wrong, len(paid))
+	}
+	return nil
+}
