@@ -108,7 +108,7 @@ func testPythonExamples(a adapters) {
 	const python = "../rail/.venv/bin/python "
 	proxy := a.freeAddress()
 	bank := a.start("bulk-rail", python+"-m uvicorn mock_bank:app --port 0")
-	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+proxy, "BANK_KEY=k").url, "25 passed, 0 failed",
+	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+proxy, "BANK_KEY=k").url, "24 passed, 0 failed",
 		"--provider", "http://"+bank.address, "--proxy", proxy, "--provider-unit", "major")
 	airtel := a.start("airtel-money", python+"fake_airtel.py")
 	adapter := a.start("airtel-money", python+"adapter.py", "AIRTEL_URL=http://"+airtel.address,
@@ -149,7 +149,7 @@ func (a adapters) testRail() {
 		environment = append(environment, name+"="+a.freeAddress())
 	}
 	out, err := run(a.T, filepath.Join(a.dir, "rail"), environment, "sh", "kit.sh", "--timeout", "2m")
-	if err != nil || !strings.Contains(out, "77 passed, 0 failed") || strings.Contains(out, "--provider") {
+	if err != nil || !strings.Contains(out, "78 passed, 0 failed") || strings.Contains(out, "--provider") {
 		a.Errorf("kit.sh: %v\n%s", err, out)
 	}
 }

@@ -1,6 +1,7 @@
 package railtest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,12 +10,44 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/faultproxy"
 )
 
 var longStatementRule = rule{
 	"a statement longer than a page is complete",
 	"return next until the provider's last page, and report an error for a page that cannot be read", longStatement,
+}
+
+var rejectedRowRule = rule{
+	"a rejected operation moves nothing on the statement", "leave failed attempts out, or list the reversal of each too", rejectedRow,
+}
+
+func rejectedRow(ctx context.Context, t trial) error {
+	reader, reads := t.Rail.(rail.StatementReader)
+	if !reads || !t.can.Statement {
+		return noStatement
+	}
+	if t.Rejected.ID == "" {
+		return noParty("--rejected-party")
+	}
+	op := t.operation(t.Rejected)
+	result, err := t.settle(ctx, op, t.send(ctx, op))
+	if err := cmp.Or(err, expect("the operation for "+t.Rejected.ID, result, rail.Rejected)); err != nil {
+		return err
+	}
+	statement, err := reader.Statement(ctx, op.SentAt.Add(-clockSkew), time.Now().Add(clockSkew))
+	net := money.Amount{Currency: op.Amount.Currency}
+	for _, m := range statement.Movements {
+		isAboutIt := m.Original != "" && (rail.ExpandReference(m.Original) == op.Reference || m.Original == result.ProviderReference)
+		if isPaymentOf(m, op.Reference, result.ProviderReference) || isAboutIt && m.Kind == rail.MovementReversal {
+			net.Minor += m.Amount.Minor
+		}
+	}
+	if net.Minor != 0 {
+		return fmt.Errorf("the statement has %s for an operation that was rejected", net)
+	}
+	return err
 }
 
 func longStatement(ctx context.Context, t trial) error {

@@ -172,6 +172,7 @@ func (a *sampleAdapter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	in := rail.Incoming{ProviderReference: string(body), Payer: contract.Party{Type: "MSISDN"}, Amount: amount}
 	isSigned := r.Header.Get("Signature") == sign(body) || a.mistake == "verifies no signature"
+	isSigned = isSigned || a.mistake == "accepts a missing signature" && r.Header.Get("Signature") == ""
 	if !isSigned || a.hub.Receive(r.Context(), in) != nil {
 		w.WriteHeader(http.StatusBadGateway)
 	}
@@ -231,6 +232,7 @@ var checkByMistake = map[string]string{
 	"has a fixed currency":               "payout: the provider gets the currency",
 	"reads one page":                     longStatement,
 	"ends a statement at a failed page":  longStatement,
+	"accepts a missing signature":        "a changed copy of a notification does not reach the hub",
 	"verifies no signature":              "a changed copy of a notification does not reach the hub",
 }
 

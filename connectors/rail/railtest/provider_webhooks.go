@@ -90,7 +90,9 @@ func (t trial) replayChanged(ctx context.Context, webhooks []faultproxy.Exchange
 		if original := webhook.URL + string(webhook.Body); change(original) == original {
 			continue
 		}
-		if err := t.sendCopy(ctx, webhook, change); err != nil {
+		unsigned := webhook // An adapter may verify a signature only if there is one.
+		unsigned.Header = http.Header{"Content-Type": {webhook.Header.Get("Content-Type")}}
+		if err := cmp.Or(t.sendCopy(ctx, webhook, change), t.sendCopy(ctx, unsigned, change)); err != nil {
 			return err
 		}
 		sent++

@@ -114,7 +114,7 @@ func Checks() []Check {
 			checks = append(checks, Check{Name: string(kind) + ": " + r.name, rule: r, kind: kind})
 		}
 	}
-	for _, r := range []rule{cancelRule, longStatementRule} {
+	for _, r := range []rule{cancelRule, longStatementRule, rejectedRowRule} {
 		checks = append(checks, Check{Name: "payout: " + r.name, rule: r, kind: rail.Payout})
 	}
 	for _, r := range slices.Concat(operationRules, amountRules, instructionRules, pushRules, proxyRules) {

@@ -71,7 +71,9 @@ func (f *fake) Send(ctx context.Context, op rail.Operation) rail.Result {
 		return f.unless("rejects a duplicate", first, rail.Rejected)
 	}
 	f.sends++
-	f.moved = append(f.moved, op)
+	if op.Party.ID != "rejected" || f.bug == "lists a failed attempt" {
+		f.moved = append(f.moved, op)
+	}
 	done := rail.Result{State: rail.Done, ProviderReference: fmt.Sprint("R", f.sends)}
 	stored, response := done, done
 	if op.Amount.Minor%100 != 0 && f.bug == "drops the cents" {
@@ -151,6 +153,7 @@ func TestEachCheckFindsItsBug(t *testing.T) {
 		{"ignores the amount", true, mismatch},
 		{"drops the receipt of a mismatch", true, mismatch},
 		{"drops the cents", true, []string{"payout: an amount with minor units is moved exactly or rejected"}},
+		{"lists a failed attempt", true, []string{"payout: a rejected operation moves nothing on the statement"}},
 		{"lists no signs", true, statement},
 		{"lists no movement", true, statement},
 		{"ignores the period", true, statement},

@@ -110,7 +110,7 @@ func TestTheScaffoldedGoRailPassesTheKit(t *testing.T) {
 		"--provider", provider.URL, "--proxy", proxy, "--provider-unit", "major",
 		"--notify", adapter+"/provider/payments/s3cret", "--notification", dir+"/notification.json", "--webhook-secret", "s3cret")
 	for _, want := range []string{
-		"77 passed, 0 failed", "SENT  37.00 USD as POST /transactions amount=37.00", "UNPROVEN  payout: a return is", "with --returned-party",
+		"78 passed, 0 failed", "SENT  37.00 USD as POST /transactions amount=37.00", "UNPROVEN  payout: a return is", "with --returned-party",
 	} {
 		if r.code != 0 || !strings.Contains(r.out, want) {
 			t.Errorf("%+v lacks %q", r, want)
