@@ -19,6 +19,10 @@ type CallerFilter struct {
 	Names []string
 	// Customers are ids of parties or accounts. Unless the list is empty, a payment must mention one.
 	Customers []string
+	// CustomersMayBeOthers is true if the caller has chosen Customers freely, so that they may be another tenant's.
+	CustomersMayBeOthers bool
+	// Party is the id of the payer or the payee. It may be empty.
+	Party string
 	// CreatedBy is the key or the user that has ordered a payment.
 	CreatedBy string
 	Started   Period
@@ -103,6 +107,11 @@ func (f CallerFilter) ofKind(kind string) *paymentCondition {
 			filter.named(name)
 		}
 	}
+	if f.Party != "" { // A party may have most of the payments, so PostgreSQL must not read all its rows for a join.
+		const hasName = "SELECT 1 FROM payment_names AS n WHERE n.name = ? AND n.instance_key = payments.instance_key"
+		filter.where("EXISTS ("+hasName+eachRow+")", f.Party)
+		filter.lookups = append(filter.lookups, nameLookup(f.Party))
+	}
 	filter.withLegAt(f.Tenant)
 	filter.within("started_at", f.Started)
 	if f.CreatedBy != "" && kind == kindTransfer {
@@ -142,7 +151,14 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	if !hasFilter && len(names) > 0 && len(names) <= mostWalked {
 		filter.where(isOwn, named.args...)
 		filter.walk = walkOfCustomers(names, f.Started)
-		return filter.condition, nil
+		if !f.CustomersMayBeOthers {
+			return filter.condition, nil
+		}
+		keys, hasFew, err := filter.lookups[0].keys(ctx, s) // Without a further filter, that is the tenant's.
+		if hasFew {
+			filter.leadByKeys(s.amongKeys(), keys)
+		}
+		return filter.condition, err
 	}
 	own := lookup{query: s.keysWithNames(), args: []any{nameList(names)}}
 	keys, isSelective, err := own.keys(ctx, s)

@@ -90,7 +90,7 @@ func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, e
 	if f.Started.To, err = boundOf(r, "createdBefore"); err != nil {
 		return f, err
 	}
-	f.Names = []string{query.Get("reference"), query.Get("batch"), query.Get("party")}
+	f.Names, f.Party = []string{query.Get("reference"), query.Get("batch")}, query.Get("party")
 	if id := query.Get("original"); id != "" && len(id) <= maxID {
 		switch original, err := h.find.byID(r.Context(), r.Viewer, id); {
 		case err == nil:
@@ -105,7 +105,7 @@ func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, e
 		if !r.Viewer.Covers(contract.Party{Type: public.AccountID, ID: id}) { // Even the cursor of an empty page tells of payments.
 			return f, rest.Errorf(rest.NotFound, "the credential lists no such account")
 		}
-		f.Customers = []string{id}
+		f.Customers, f.CustomersMayBeOthers = []string{id}, len(r.Viewer.Accounts) == 0
 		return f, nil
 	}
 	for _, account := range r.Viewer.Accounts {
