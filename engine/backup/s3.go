@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"crypto/md5"
+	"crypto/x509"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -19,6 +21,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials/endpointcreds"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+	"github.com/aws/smithy-go/middleware"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"github.com/payhub/payhub/internal/platform/network"
 )
@@ -57,15 +61,21 @@ func openS3(address string, env func(string) string) (Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%q: %w", address, err)
 	}
+	roots, err := trustedRoots(env("AWS_CA_BUNDLE"))
+	if err != nil {
+		return nil, fmt.Errorf("AWS_CA_BUNDLE: %w", err)
+	}
 	options := s3.Options{
 		Region: region, Credentials: provider,
 		// HTTP/2 keeps the connection of an abandoned request, so only a ping finds out that it is dead.
 		HTTPClient: awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
 			t.HTTP2 = &http.HTTP2Config{SendPingTimeout: stallTimeout, PingTimeout: stallTimeout}
+			t.TLSClientConfig.RootCAs = roots
 			if network.Replaced() {
 				t.DialContext = network.Dialer(&net.Dialer{})
 			}
 		}),
+		APIOptions: []func(*middleware.Stack) error{leaveEncodingUnsigned},
 		// The store verifies with checksums of its own; servers other than Amazon's may not know these.
 		RequestChecksumCalculation: aws.RequestChecksumCalculationWhenRequired,
 		ResponseChecksumValidation: aws.ResponseChecksumValidationWhenRequired,
@@ -78,6 +88,42 @@ func openS3(address string, env func(string) string) (Store, error) {
 		s.prefix = prefix + "/"
 	}
 	return s, nil
+}
+
+// trustedRoots reads the CAs that replace the system's, as they do in AWS's tools. It returns nil without a file.
+func trustedRoots(file string) (*x509.CertPool, error) {
+	if file == "" {
+		return nil, nil
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(text) {
+		return nil, fmt.Errorf("%s has no certificate in PEM", file)
+	}
+	return roots, nil
+}
+
+// leaveEncodingUnsigned sets Accept-Encoding only after a request is signed. Google Cloud Storage changes that header before it checks
+// the signature.
+func leaveEncodingUnsigned(stack *middleware.Stack) error {
+	const header = "Accept-Encoding"
+	edit := func(id string, change func(http.Header)) middleware.FinalizeMiddleware {
+		return middleware.FinalizeMiddlewareFunc(id, func(
+			ctx context.Context, in middleware.FinalizeInput, next middleware.FinalizeHandler,
+		) (middleware.FinalizeOutput, middleware.Metadata, error) {
+			if request, ok := in.Request.(*smithyhttp.Request); ok {
+				change(request.Header)
+			}
+			return next.HandleFinalize(ctx, in)
+		})
+	}
+	return errors.Join(
+		stack.Finalize.Insert(edit("RemoveAcceptEncoding", func(h http.Header) { h.Del(header) }), "Signing", middleware.Before),
+		stack.Finalize.Insert(edit("SetAcceptEncoding", func(h http.Header) { h.Set(header, "identity") }), "Signing", middleware.After),
+	)
 }
 
 // s3Credentials returns the static keys of env, or else AWS's standard chain, which is queried at the first request: web identity,

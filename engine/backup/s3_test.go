@@ -3,6 +3,8 @@ package backup_test
 import (
 	"crypto/md5"
 	"encoding/base64"
+	"encoding/pem"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -98,12 +100,66 @@ func TestAListingRequestsLargePagesUnlessTheyAreRejected(t *testing.T) {
 			fmt.Fprint(w, "<ListBucketResult><Contents><Key>a</Key></Contents></ListBucketResult>")
 		}))
 		t.Cleanup(server.Close)
-		store, err := backup.Open("s3://bucket?region=eu-west-1&endpoint="+server.URL, func(string) string { return "static" })
+		store, err := backup.Open("s3://bucket?region=eu-west-1&endpoint="+server.URL, environment(nil))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if names, err := store.List(t.Context(), ""); err != nil || len(names) != 1 {
 			t.Errorf("with max-keys %q: %q, %v", accepted, names, err)
 		}
+	}
+}
+
+// environment has static credentials, and some further variables.
+func environment(further map[string]string) func(string) string {
+	return func(name string) string {
+		if name == "AWS_ACCESS_KEY_ID" || name == "AWS_SECRET_ACCESS_KEY" {
+			return "static"
+		}
+		return further[name]
+	}
+}
+
+func TestAcceptEncodingIsSentButNotSigned(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Connection", "close")
+		if signature := r.Header.Get("Authorization"); strings.Contains(signature, "accept-encoding") || signature == "" {
+			t.Errorf("%s is signed with %q", r.Method, signature)
+		}
+		if got := r.Header.Get("Accept-Encoding"); got != "identity" {
+			t.Errorf("%s accepts the encoding %q", r.Method, got)
+		}
+		fmt.Fprint(w, "<ListBucketResult></ListBucketResult>")
+	}))
+	defer server.Close()
+	store, err := backup.Open("s3://bucket?region=auto&endpoint="+server.URL, environment(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = store.List(t.Context(), "")
+	if err := errors.Join(err, store.Put(t.Context(), "a", strings.NewReader("a"), 1), store.Delete(t.Context(), "a")); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestABucketTrustsTheCABundle(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Connection", "close") }))
+	defer server.Close()
+	bundle := filepath.Join(t.TempDir(), "ca.crt")
+	open := func(content []byte) (backup.Store, error) {
+		if err := os.WriteFile(bundle, content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return backup.Open("s3://bucket?region=eu-west-1&endpoint="+server.URL, environment(map[string]string{"AWS_CA_BUNDLE": bundle}))
+	}
+	if _, err := open([]byte("no certificate")); err == nil || !strings.Contains(err.Error(), "AWS_CA_BUNDLE") {
+		t.Errorf("a file without a certificate: %v", err)
+	}
+	store, err := open(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	if err == nil {
+		err = store.Put(t.Context(), "a", strings.NewReader("a"), 1)
+	}
+	if err != nil {
+		t.Error(err)
 	}
 }

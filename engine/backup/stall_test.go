@@ -27,7 +27,9 @@ func bucketOf(t *testing.T, handler http.HandlerFunc) Store {
 		server.Close()
 		time.Sleep(time.Second) // The server lingers on a connection with an unread request.
 	})
-	store, err := Open("s3://bucket?region=eu-west-1&endpoint=http://127.0.0.1", func(string) string { return "static" })
+	store, err := Open("s3://bucket?region=eu-west-1&endpoint=http://127.0.0.1", func(name string) string {
+		return map[string]string{"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret"}[name]
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

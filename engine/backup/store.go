@@ -33,8 +33,9 @@ var ErrNotFound = errors.New("it is not in the store")
 
 // Open opens the store at an address: the path of a folder, or s3://bucket/prefix?endpoint=…&region=….
 // env reads environment variables: an S3 store takes its credentials from AWS_ACCESS_KEY_ID,
-// AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, and its region from AWS_REGION if the address has none. Without
-// those keys it uses AWS's standard credential chain, which reads the process's own environment.
+// AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, and its region from AWS_REGION if the address has none.
+// AWS_CA_BUNDLE names a file with the CAs of its endpoint. Without those keys it uses
+// AWS's standard credential chain, which reads the process's own environment.
 func Open(address string, env func(string) string) (Store, error) {
 	scheme, _, hasScheme := strings.Cut(address, "://")
 	switch {
