@@ -24,7 +24,9 @@ type TopicState struct {
 	// Denied is true if an ACL prevents reading the settings. The other fields are then zero.
 	Denied bool
 	// Replicas is the lowest number of any partition.
-	Replicas, MinInSyncReplicas int64
+	Replicas int64
+	// MinInSyncReplicas is 0 if the broker does not report it.
+	MinInSyncReplicas int64
 	// RetentionMillis and RetentionBytes are negative if there is no limit.
 	RetentionMillis, RetentionBytes int64
 	Compacted                       bool
@@ -91,6 +93,9 @@ func inspect(client sarama.Client, name string) (TopicState, error) {
 		retentionMs: &state.RetentionMillis, retentionBytes: &state.RetentionBytes, minInSyncReplicas: &state.MinInSyncReplicas,
 	}
 	for setting, number := range numbers {
+		if setting == minInSyncReplicas && configs[setting] == "" {
+			continue
+		}
 		if *number, err = strconv.ParseInt(configs[setting], 10, 64); err != nil {
 			return state, fmt.Errorf("the broker reports %q for %s", configs[setting], setting)
 		}

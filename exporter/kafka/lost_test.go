@@ -120,3 +120,21 @@ func TestInspectReportsAMissingACL(t *testing.T) {
 		t.Errorf("got %+v, %v", states, err)
 	}
 }
+
+func TestInspectAcceptsABrokerWithoutMinInSyncReplicas(t *testing.T) {
+	cluster := newFake(t, kfake.SeedTopics(1, "payhub-records"))
+	cluster.ControlKey(int16(kmsg.DescribeConfigs), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		response := request.ResponseKind().(*kmsg.DescribeConfigsResponse)
+		response.Resources = []kmsg.DescribeConfigsResponseResource{{
+			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "payhub-records",
+			Configs: []kmsg.DescribeConfigsResponseResourceConfig{
+				{Name: "retention.ms", Value: new("5")}, {Name: "retention.bytes", Value: new("-1")},
+			},
+		}}
+		return response, nil, true
+	})
+	states, err := kafka.Settings{Brokers: []string{cluster.address}}.Inspect(t.Context())
+	if err != nil || len(states) != 1 || states[0].RetentionMillis != 5 || states[0].MinInSyncReplicas != 0 {
+		t.Errorf("got %+v, %v", states, err)
+	}
+}

@@ -96,7 +96,7 @@ func (e *examination) topicReplicas(x KafkaExporter, t kafka.TopicState) {
 			"kafka-reassign-partitions.sh --bootstrap-server %s --reassignment-json-file plan.json --execute"
 		e.find("kafka", Warning, fmt.Sprintf(command, x.Settings.Brokers[0]),
 			"The Kafka topic %s has a single replica, so the loss of one broker's disk loses records.", t.Name)
-	case t.Replicas >= 3 && t.MinInSyncReplicas < 2:
+	case t.Replicas >= 3 && t.MinInSyncReplicas == 1: // A broker that omits the setting has no such choice.
 		e.find("kafka", Warning, alterTopic(x, t, "min.insync.replicas=2"),
 			"The Kafka topic %s may acknowledge a record that only one replica has.", t.Name)
 	}
