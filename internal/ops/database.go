@@ -19,6 +19,7 @@ import (
 	_ "modernc.org/sqlite" // registers the driver "sqlite", in pure Go
 
 	"github.com/payhub/payhub/internal/platform/pglock"
+	"github.com/payhub/payhub/internal/platform/pgmigrate"
 	"github.com/payhub/payhub/internal/platform/pgpool"
 )
 
@@ -160,26 +161,30 @@ func connection(address string, longest time.Duration) (c *pgx.ConnConfig, setti
 
 // migrate brings the schema to this version. Several nodes may do so at once.
 func (d database) migrate(ctx context.Context) error {
-	dialect, folder := goose.DialectSQLite3, "migrations/sqlite"
+	folder := "migrations/sqlite"
 	if d.server {
-		dialect, folder = goose.DialectPostgres, "migrations/postgres"
+		folder = "migrations/postgres"
 	}
 	files, err := fs.Sub(migrations, folder)
 	if err != nil {
 		return err
 	}
-	provider, err := goose.NewProvider(dialect, d.write, files)
+	if !d.server {
+		provider, err := goose.NewProvider(goose.DialectSQLite3, d.write, files)
+		if err == nil {
+			_, err = provider.Up(ctx)
+		}
+		return err
+	}
+	provider, err := pgmigrate.NewProvider(d.write, files)
 	if err != nil {
 		return err
 	}
 	up := func(ctx context.Context) error {
-		if _, err := provider.Up(ctx); err != nil || !d.server {
+		if err := pgmigrate.Up(ctx, provider); err != nil {
 			return err
 		}
 		return d.indexNewStore(ctx)
-	}
-	if !d.server {
-		return up(ctx)
 	}
 	if pending, err := provider.HasPending(ctx); err == nil && !pending {
 		return nil

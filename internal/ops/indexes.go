@@ -32,8 +32,10 @@ func (s *Store) completeIndexes() {
 		if s.ready(s.life) != nil { // Each query reports that.
 			continue
 		}
+		s.began.indexing.CompareAndSwap(0, time.Now().UnixMilli())
 		err := s.buildIndexes(s.life, true)
 		if err == nil {
+			s.began.indexing.Store(0)
 			s.lacksIndexes.Store(false)
 			return
 		}
@@ -41,6 +43,11 @@ func (s *Store) completeIndexes() {
 			s.options.log.Warn("cannot build an index of the operations store, retrying", "error", err)
 		}
 	}
+}
+
+// SchemaWork returns since when this node has waited for a migration, and for the indexes that follow it. Each is zero if it does not.
+func SchemaWork(s *Store) (migratingSince, indexingSince time.Time) {
+	return timeUnlessZero(s.began.migration.Load()), timeUnlessZero(s.began.indexing.Load())
 }
 
 // indexNewStore builds the indexes at once if there is no row to wait for.

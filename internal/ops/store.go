@@ -61,6 +61,8 @@ type Store struct {
 	migrated  atomic.Bool
 	// lacksIndexes is true until a node has found or built those of serverIndexes.
 	lacksIndexes atomic.Bool
+	// began has times in ms since the epoch, each of which is 0 unless that work is under way.
+	began struct{ migration, indexing atomic.Int64 }
 
 	stop    context.CancelFunc // ends what runs beside
 	running sync.WaitGroup
@@ -145,6 +147,8 @@ func (s *Store) ready(ctx context.Context) error {
 	migrate := func() (any, error) {
 		ctx, cancel := context.WithTimeout(s.life, migrationTimeout)
 		defer cancel()
+		s.began.migration.Store(time.Now().UnixMilli())
+		defer s.began.migration.Store(0)
 		if err := s.migrate(ctx); err != nil {
 			return nil, err
 		}

@@ -17,6 +17,7 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"github.com/payhub/payhub/internal/platform/pglock"
+	"github.com/payhub/payhub/internal/platform/pgmigrate"
 )
 
 // store is a kind of database that books can be kept in, at an address.
@@ -84,19 +85,18 @@ func (s store) migrate(ctx context.Context, db *sql.DB) error {
 	if err != nil {
 		return err
 	}
-	provider, err := goose.NewProvider(s.dialect, db, files)
+	if !s.remote {
+		provider, err := goose.NewProvider(s.dialect, db, files)
+		if err == nil {
+			_, err = provider.Up(ctx)
+		}
+		return migrationFailure(err)
+	}
+	provider, err := pgmigrate.NewProvider(db, files)
 	if err != nil {
 		return err
 	}
-	up := func(ctx context.Context) error {
-		if _, err := provider.Up(ctx); err != nil {
-			return fmt.Errorf("migrate the books: %w", err)
-		}
-		return nil
-	}
-	if !s.remote {
-		return up(ctx)
-	}
+	up := func(ctx context.Context) error { return migrationFailure(pgmigrate.Up(ctx, provider)) }
 	connecting, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	if err := db.PingContext(connecting); err != nil {
@@ -106,6 +106,13 @@ func (s store) migrate(ctx context.Context, db *sql.DB) error {
 	defer cancel()
 	// goose's own lock does not cover the creation of its table of versions.
 	return pglock.Lock{DB: db, Key: `hashtext(concat('payhub ledger ', current_schema()))`}.Do(ctx, up)
+}
+
+func migrationFailure(err error) error {
+	if err != nil {
+		return fmt.Errorf("migrate the books: %w", err)
+	}
+	return nil
 }
 
 // full says whether a commit failed for want of room alone, which leaves no doubt about what is on disk.

@@ -63,6 +63,7 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 	f.Reported = append(f.Reported, settingsFindings(x.node)...)
 	f.Reported = append(f.Reported, x.overdueJobs()...)
 	f.Reported = append(f.Reported, lostRecords(x.node)...)
+	f.Reported = append(f.Reported, x.schemaWork(f.Now)...)
 	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
 	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes,
 		x.flowsWithoutLegs, drift, x.kafkaTopics, x.unloadedGossipKeys)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -38,6 +39,14 @@ func (x examiner) readDatabases(ctx context.Context, f *doctor.Facts) error {
 	}
 	_, _ = readDatabase(ctx, f, x.Operations.Store, ops.Connections) // the checks that query the store report its outage
 	return nil
+}
+
+func (x examiner) schemaWork(now time.Time) []doctor.Finding {
+	if x.store == nil {
+		return nil
+	}
+	migratingSince, indexingSince := ops.SchemaWork(x.store)
+	return doctor.SchemaWork(now, migratingSince, indexingSince)
 }
 
 // readDatabase returns the durability settings of the server at an address, and adds a node's connections to that server's sum.

@@ -1,6 +1,9 @@
 package doctor
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // ledgerOwners finds tenants that use the same books although their settings do not say so.
 func (e *examination) ledgerOwners() {
@@ -33,4 +36,23 @@ func (e *examination) connections() {
 				needed, d.Address, d.PerNode, d.Available)
 		}
 	}
+}
+
+// These are how long a change of the schema may take before it is reported.
+const (
+	maxMigrationTime = 30 * time.Second
+	maxIndexingTime  = 15 * time.Minute
+)
+
+// SchemaWork reports a migration or an index of the operations store that is stalled. A zero time means that none is under way.
+func SchemaWork(now, migratingSince, indexingSince time.Time) (findings []Finding) {
+	const fix = "If pg_stat_activity shows an older transaction, such as that of pg_dump, wait for it or end it. payhub then continues."
+	report := func(since time.Time, limit time.Duration, level, problem string) {
+		if took := now.Sub(since); !since.IsZero() && took > limit {
+			findings = append(findings, Finding{Check: "migration", Level: level, Problem: fmt.Sprintf(problem, took.Round(time.Second)), Fix: fix})
+		}
+	}
+	report(migratingSince, maxMigrationTime, Error, "The operations store's migration has taken %s, and this node's lists fail until it ends.")
+	report(indexingSince, maxIndexingTime, Warning, "The operations store's new indexes have taken %s, and some lists are slow without them.")
+	return findings
 }
