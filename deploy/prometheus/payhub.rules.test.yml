@@ -233,6 +233,16 @@ tests:
         eval_time: 5m
         exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="c"}', value: 1}]
 
+  - name: a failing webhook fires once for all nodes
+    interval: 1m
+    input_series:
+      - {series: 'payhub_work_items{kind="webhooks", instance="a"}', values: '1x15'}
+      - {series: 'payhub_work_items{kind="webhooks", instance="b"}', values: '1x15'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WebhookFailing", alertstate="firing"})'
+        eval_time: 11m
+        exp_samples: [{labels: '{}', value: 1}]
+
   - name: work that has waited for a day fires once for all nodes
     interval: 1m
     input_series:

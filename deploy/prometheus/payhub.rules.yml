@@ -76,6 +76,15 @@ groups:
           summary: 'The oldest item of the kind {{ $labels.kind }} has waited for {{ $value | humanizeDuration }}'
           description: 'It needs an operator or an approver. `payhub work list` shows what can be done.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#workoverdue
+      - alert: WebhookFailing
+        expr: 'max(payhub_work_items{kind="webhooks"}) > 0'
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The events of {{ $value }} webhooks do not arrive'
+          description: 'An event is dropped after three days. `payhub work list --kind webhooks` names them.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#webhookfailing
       - alert: ReconciliationBreaks
         expr: 'max by (tenant) (payhub_reconciliation_open_breaks) > 0'
         for: 5m

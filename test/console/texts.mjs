@@ -57,6 +57,7 @@ const cases = [
   ['files unreachable', '2074.25', { place: 'kilima-bank', rows: 5 }, 'decide-submission:rejected'],
   ['statements', '275.50', { date: '2026-05-04' }, '!accept-statement'],
   ['receivables', '60.00', { ...parties, account: 'green-4' }, '!recover write-off'],
+  ...['failing', 'paused'].map(cause => [`webhooks ${cause}`, '', {}, 'disable-webhook']),
   ...['ledger', 'engine', 'restore'].map(cause => [`stops ${cause}`, '', { place: 'greenbank' }, '']),
   ...['expiring', 'expired'].map(cause => [`keys ${cause}`, '', { client: 'shop', date: '2026-05-04' }, '']),
 ];

@@ -226,3 +226,28 @@ func TestWebhooksOutliveTheCompactionOfTheirRegister(t *testing.T) {
 		expectUnchanged(rotations - 1)
 	})
 }
+
+func TestAWebhookThatReceivesNothingIsReported(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		m := startMerchant(t)
+		get := func(path string) func() string {
+			return func() string { return m.Ask(http.MethodGet, path, "", "Platform-TenantId: "+dev.PayeeBank).Body }
+		}
+		m.broken.Store(true)
+		payment := m.pay("undelivered")
+		m.awaitLog("state=pending", "[{[{500}]}]")
+		testkit.Contains(t, `"state":"active"`, get("/api/v1/webhooks"))
+		time.Sleep(5 * time.Minute)
+		testkit.Contains(t, `"state":"failing"`, get("/api/v1/webhooks"))
+		testkit.Contains(t, "has not accepted an event", get("/v1/webhooks"))
+		testkit.Contains(t, `"disable-webhook"`, get("/api/v1/work/items?kind=webhooks"))
+
+		m.broken.Store(false)
+		var log struct{ Items []struct{ ID string } }
+		m.call("GET /v1/webhooks/{id}/deliveries", "", "", http.StatusOK, &log)
+		m.call("POST /v1/webhooks/{id}/deliveries/"+log.Items[0].ID+"/resend", "", "", http.StatusAccepted, nil)
+		m.expect(payment)
+		testkit.Contains(t, `"state":"active"`, get("/api/v1/webhooks"))
+		testkit.Contains(t, `"items":[]`, get("/api/v1/work/items?kind=webhooks"))
+	})
+}

@@ -184,13 +184,15 @@ func (s *Service) list(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	items := []shown{}
+	items, failing := []shown{}, s.readBacklogs(r.Context(), r.Tenant.ID)
 	for _, w := range all.webhooks {
 		if caller, known := auth.FromContext(r.Context()); known && caller.ReadOnly {
 			w.URL, _, _ = strings.Cut(w.URL, "?") // the query may have the receiver's secret
 		}
 		if isVisible(r, w) {
-			items = append(items, s.show(w))
+			item := s.show(w)
+			item.Problem = s.problem(w, failing)
+			items = append(items, item)
 		}
 	}
 	return rest.OK(map[string]any{"items": items}), nil

@@ -22,14 +22,17 @@ type Summary struct {
 	CreatedBy string    `json:"createdBy"`
 	CreatedAt time.Time `json:"createdAt"`
 	ChangedBy string    `json:"changedBy"`
-	// State is active, paused or disabled, and Problem explains the last two.
+	// State is active, failing, paused or disabled, and Problem explains the last three.
 	State   string `json:"state"`
 	Problem string `json:"problem,omitempty"`
+	// OldestUndelivered is the time of the oldest event that is being retried, if that is more than five minutes ago.
+	OldestUndelivered time.Time `json:"oldestUndeliveredAt,omitzero"`
 }
 
 // The states of a [Summary].
 const (
 	Active   = "active"
+	Failing  = "failing"
 	Paused   = "paused"
 	Disabled = "disabled"
 )
@@ -40,19 +43,23 @@ func (s *Service) All(ctx context.Context, tenant string) (all []Summary, err er
 	if err != nil {
 		return nil, err
 	}
+	failing := s.readBacklogs(ctx, tenant)
 	for _, w := range r.webhooks {
 		if w.Deleted {
 			continue
 		}
 		summary := Summary{
 			ID: w.ID, Tenant: w.Tenant, URL: w.URL, Types: w.Types, Limited: w.Owner != "",
-			CreatedBy: w.CreatedBy, CreatedAt: w.CreatedAt.UTC(), ChangedBy: w.By, State: Active, Problem: s.obstacle(w),
+			CreatedBy: w.CreatedBy, CreatedAt: w.CreatedAt.UTC(), ChangedBy: w.By, State: Active, Problem: s.problem(w, failing),
+			OldestUndelivered: failing[w.ID],
 		}
 		switch {
 		case w.Disabled != "":
 			summary.State = Disabled
-		case summary.Problem != "":
+		case s.obstacle(w) != "":
 			summary.State = Paused
+		case summary.Problem != "":
+			summary.State = Failing
 		}
 		all = append(all, summary)
 	}

@@ -39,7 +39,7 @@ const maxWorkPage = 200
 func (a *API) newBoard(overdue time.Duration) *work.Board {
 	payroll, places := a.subjects().payroll, a.kinds.places
 	return work.NewBoard(work.Dependencies{
-		Batches: a.batchEngine(), Now: a.now, Keys: a.kinds.admin.ClientKeys,
+		Batches: a.batchEngine(), Now: a.now, Keys: a.kinds.admin.ClientKeys, Webhooks: a.kinds.admin.Webhooks,
 		Store: a.store, Log: a.log, Exceptions: a.kinds.breaks.Exceptions, Overdue: overdue,
 		Places: places.Directory.All, Rails: places.Rails, Submissions: places.Submissions, Engine: a.kinds.admin.Client,
 		HeldBatches: func(ctx context.Context, page ops.Page) (ops.List[batch.Summary], error) {

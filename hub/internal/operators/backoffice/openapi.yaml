@@ -3222,8 +3222,9 @@ components:
         createdBy: {type: string, description: "empty if an earlier release has not kept it"}
         createdAt: {type: string, format: date-time}
         changedBy: {type: string}
-        state: {type: string, enum: [active, paused, disabled]}
+        state: {type: string, enum: [active, failing, paused, disabled]}
         problem: {type: string}
+        oldestUndeliveredAt: {type: string, format: date-time, description: "the oldest event that has been retried for over five minutes"}
     ClientKey:
       type: object
       additionalProperties: false
@@ -4311,7 +4312,7 @@ components:
       required: [kind, count]
       additionalProperties: false
       properties:
-        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, keys, stops or waits"}
+        kind: {type: string, description: "doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, keys, stops, waits or webhooks"}
         count: {type: integer}
         oldestAt: {$ref: "#/components/schemas/Time"}
         unknown: {type: boolean, description: "the source could not be read, so count is a lower bound"}
@@ -4822,6 +4823,7 @@ components:
             A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its
             outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate.
             railsPaused: operator or itself.
+            webhooks: failing or paused.
             stops: ledger, engine or restore.
         about: {$ref: "#/components/schemas/WorkSubject"}
         facts: {$ref: "#/components/schemas/WorkFacts"}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/clients/webhook"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/hub/internal/records/apikeys"
@@ -33,8 +34,9 @@ type Dependencies struct {
 	Exceptions  ExceptionQueue
 	// Overdue is how long a flow may wait without a timer before it is listed. Zero lists none.
 	Overdue time.Duration
-	// Engine may be nil.
-	Engine *sdk.Client
+	// Engine and Webhooks may be nil.
+	Engine   *sdk.Client
+	Webhooks *webhook.Service
 	// Keys lists the payment clients' keys by tenant, client and expiry. It may be nil.
 	Keys func(context.Context) ([]apikeys.Listed, error)
 	// Batches may be nil. With it, Keys or Overdue, Now is required.

@@ -45,6 +45,7 @@ func sources(d Dependencies) []source {
 		stops(d),
 		waits(d),
 		expiringKeys(d),
+		webhooks(d),
 	}
 }
 

@@ -13,7 +13,7 @@
   const list = load(async s => (await get<Result<'listWebhooks'>>('/api/v1/webhooks', {}, s)).items, c => !!c.actions, 10_000);
   const chosen = $derived(list.data?.find(w => w.id === route.query.get('webhook')) ?? list.data?.[0]);
   const chosenId = $derived(chosen?.id);
-  const tones = { active: 'good', paused: 'wait', disabled: 'soft' };
+  const tones = { active: 'good', failing: 'bad', paused: 'wait', disabled: 'soft' };
 </script>
 
 <h1 tabindex="-1">{t('webhooks')}</h1>

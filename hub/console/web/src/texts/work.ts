@@ -118,6 +118,10 @@ export const workEn = {
   'work.keys': 'Expiring API keys',
   'item.keys.expiring': 'The last API key of {client} expires on {date}. Rotate it.',
   'item.keys.expired': 'The last API key of {client} expired on {date}.',
+  'work.webhooks': 'Undelivered events',
+  'item.webhooks.failing': 'The receiver of a webhook does not accept its events. Each is dropped after three days.',
+  'item.webhooks.paused': 'A webhook is paused, and gets no events.',
+  'offer.webhooks.disable-webhook': 'Disable the webhook',
   'work.waits': 'Overdue waits',
   'work.failedRows': 'Unpaid rows of batches',
 

@@ -119,6 +119,10 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'work.keys': 'Clés d’API qui expirent',
   'item.keys.expiring': 'La dernière clé d’API de {client} expire le {date}. Renouvelez-la.',
   'item.keys.expired': 'La dernière clé d’API de {client} a expiré le {date}.',
+  'work.webhooks': 'Événements non livrés',
+  'item.webhooks.failing': 'Le destinataire d’un webhook n’accepte pas ses événements. Chacun est abandonné après trois jours.',
+  'item.webhooks.paused': 'Un webhook est en pause, et ne reçoit aucun événement.',
+  'offer.webhooks.disable-webhook': 'Désactiver le webhook',
   'work.waits': 'Attentes trop longues',
   'work.failedRows': 'Lignes de lots impayées',
 
