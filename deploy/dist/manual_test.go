@@ -15,3 +15,14 @@ func TestPackagesHaveTheManual(t *testing.T) {
 		}
 	}
 }
+
+func TestThePackagesHaveTheChartTheAlertsAndTheDashboards(t *testing.T) {
+	t.Chdir("../..")
+	files := newTree()
+	files.addDeployment("share")
+	for _, name := range []string{"helm/payhub/templates/_helpers.tpl", "prometheus/payhub.rules.yml", "grafana/payhub-payments.json"} {
+		if len(files.entries["share/"+name].content) == 0 {
+			t.Errorf("%s is missing: %v", name, files.err)
+		}
+	}
+}

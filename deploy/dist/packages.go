@@ -34,6 +34,7 @@ func (r *release) installed(prefix string) *tree {
 	doc := prefix + "/share/doc/payhub"
 	t.add(doc+"/payhub.example.yaml", 0o644, t.read("deploy/payhub.example.yaml"))
 	t.addManual(doc)
+	t.addDeployment(prefix + "/share/payhub")
 	t.addLicences(doc, r.modules, r.linked)
 	return t
 }
