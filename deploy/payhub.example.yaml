@@ -261,6 +261,8 @@ backup:
   archive: none
   # how long the archive keeps the log from before the newest backup; 0s is forever
   archiveRetention: 0s
+  # how long until an object that a restore needs is downloaded and checked again; 0s is never
+  reverifyAfter: 24h0m0s
 
 # what this process does: engine, gateway, hub, connectors
 roles: [engine, gateway, hub, connectors]

@@ -22,7 +22,9 @@ type Target struct {
 	// Node is its number, of Size nodes numbered from 0; Factor of them have each partition.
 	Node         int32
 	Size, Factor int
-	// Zones are where the nodes stand, by their numbers; nil: the cluster has no zones.
+	// Members are the ids of the Size nodes in ascending order, which may have gaps. If it is nil, the ids are 0 to Size-1.
+	Members []int32
+	// Zones are where the nodes stand, in the order of their numbers; nil: the cluster has no zones.
 	Zones []string
 	// Partitions is how many partitions the cluster shall have, which must be as many as the backup has; 0:
 	// as many.
@@ -45,6 +47,8 @@ type Note struct {
 	Size   int      `json:"clusterSize"`
 	Factor int      `json:"replicationFactor"`
 	Zones  []string `json:"zones,omitempty"`
+	// Members are those of the [Target]. If there are any, they and Factor replace the nodes' settings.
+	Members []int32 `json:"members,omitempty"`
 	// Partitions is how many there are, MessagePartitions what correlation keys are spread over.
 	Partitions        int32 `json:"partitions"`
 	MessagePartitions int32 `json:"messagePartitions"`
@@ -87,25 +91,14 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 	if err != nil {
 		return Note{}, fmt.Errorf("backup %d in %s: %w", id, s, err)
 	}
-	own, err := t.own(&c)
+	note, own, err := t.Plan(c)
 	if err != nil {
 		return Note{}, err
 	}
-	status, err := ReadStatus(ctx, s, id, Working{})
-	if err == nil && status.State != Completed {
-		err = fmt.Errorf("backup %d in %s is %s and cannot be restored: %s", id, s, status.State, status.FailureReason)
-	}
-	if err == nil && !t.Cleared {
-		err = t.empty()
-	}
-	if err != nil {
+	if err := t.Check(ctx, s, id); err != nil {
 		return Note{}, err
 	}
-	note := Note{
-		Format: format, ID: id, Attempt: c.Attempt, ClusterID: c.ClusterID, Node: t.Node, Size: t.Size, Factor: t.Factor, Zones: t.Zones,
-		Partitions: c.Partitions, MessagePartitions: c.MessagePartitions, At: now, By: t.By, BackupAt: c.Created,
-		ConfigurationVersion: (c.ConfigurationVersion/placement.Lineage + 1) * placement.Lineage,
-	}
+	note.At = now
 	if err := os.RemoveAll(filepath.Join(t.Data, arriving)); err != nil { // An interrupted restore leaves it.
 		return note, err
 	}
@@ -115,13 +108,40 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 	return note, err
 }
 
+// Plan returns the note that a restore of a backup begins with, and the partitions that the node gets.
+func (t Target) Plan(c Cluster) (Note, []int32, error) {
+	note := Note{
+		Format: format, ID: c.ID, Attempt: c.Attempt, ClusterID: c.ClusterID,
+		Node: t.Node, Size: t.Size, Factor: t.Factor, Zones: t.Zones, Members: t.Members,
+		Partitions: c.Partitions, MessagePartitions: c.MessagePartitions, By: t.By, BackupAt: c.Created,
+		ConfigurationVersion: (c.ConfigurationVersion/placement.Lineage + 1) * placement.Lineage,
+	}
+	own, err := t.own(&c, note.NodeIDs())
+	return note, own, err
+}
+
+// Check returns an error if a backup is not complete, or if the data folder is in the way. It changes nothing.
+func (t Target) Check(ctx context.Context, s Store, id int64) error {
+	status, err := ReadStatus(ctx, s, id, Working{})
+	if err == nil && status.State != Completed {
+		err = fmt.Errorf("backup %d in %s is %s and cannot be restored: %s", id, s, status.State, status.FailureReason)
+	}
+	if err == nil && !t.Cleared {
+		err = t.empty()
+	}
+	return err
+}
+
 // own lists the partitions that the new cluster will have on the node.
-func (t Target) own(c *Cluster) (own []int32, err error) {
+func (t Target) own(c *Cluster, ids []int32) (own []int32, err error) {
 	if t.Partitions != 0 && t.Partitions != c.Partitions {
 		return nil, fmt.Errorf("backup %d has %d partitions, and the new cluster would have %d: the number must be the same (add partitions "+
 			"afterwards with payhub cluster scale --partitions)", c.ID, c.Partitions, t.Partitions)
 	}
-	if t.Node < 0 || int(t.Node) >= t.Size {
+	if len(t.Members) > 0 && (len(ids) != t.Size || !slices.Contains(ids, t.Node)) {
+		return nil, fmt.Errorf("node %d of %d nodes does not match the members %v", t.Node, t.Size, ids)
+	}
+	if !slices.Contains(ids, t.Node) {
 		return nil, fmt.Errorf("node %d: the nodes of a cluster of %d are numbered 0 to %d", t.Node, t.Size, t.Size-1)
 	}
 	if len(t.Zones) != 0 && len(t.Zones) != t.Size {
@@ -129,7 +149,7 @@ func (t Target) own(c *Cluster) (own []int32, err error) {
 	}
 	members := make([]placement.Member, t.Size)
 	for i := range members {
-		members[i] = placement.Member{Node: int32(i), Generation: "restored"}
+		members[i] = placement.Member{Node: ids[i], Generation: "restored"}
 		if len(t.Zones) > 0 {
 			members[i].Zone = t.Zones[i]
 		}
@@ -234,10 +254,50 @@ func ReadNote(data string) (*Note, error) {
 
 // Zone is where a node of the new cluster stands.
 func (n *Note) Zone(node int32) string {
-	if int(node) < len(n.Zones) {
-		return n.Zones[node]
+	if i := slices.Index(n.NodeIDs(), node); i >= 0 && i < len(n.Zones) {
+		return n.Zones[i]
 	}
 	return ""
+}
+
+// NodeIDs lists the nodes of the new cluster in ascending order.
+func (n *Note) NodeIDs() []int32 {
+	ids := slices.Clone(n.Members)
+	if len(ids) == 0 {
+		for id := range int32(n.Size) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// NodeSettings are the settings of a node that must match its restored data folder.
+type NodeSettings struct {
+	Data, Zone                     string
+	Node, Size, Factor, Partitions int
+}
+
+// CheckSettings returns why a node with some settings cannot form the new cluster.
+func (n *Note) CheckSettings(s NodeSettings) error {
+	if len(n.Members) > 0 {
+		s.Size, s.Factor = n.Size, n.Factor
+	}
+	if s.Partitions == int(n.MessagePartitions) { // The setting stays as it is when partitions are added.
+		s.Partitions = int(n.Partitions)
+	}
+	switch {
+	case int(n.Node) != s.Node:
+		return fmt.Errorf("the data folder %s was restored for node %d, but this is node %d (correct engine.nodeId or engine.data)",
+			s.Data, n.Node, s.Node)
+	case n.Size != s.Size, n.Factor != s.Factor, int(n.Partitions) != s.Partitions:
+		return fmt.Errorf("the data folder %s was restored for %d nodes, %d partitions and %d copies of each, but engine.clusterSize is %d, "+
+			"engine.partitions %d and engine.replicationFactor %d (correct the settings, or restore again)",
+			s.Data, n.Size, n.Partitions, n.Factor, s.Size, s.Partitions, s.Factor)
+	case n.Zone(n.Node) != s.Zone:
+		return fmt.Errorf("the data folder %s was restored for the zone %q, but engine.zone is %q "+
+			"(correct the setting, or restore again with the zones of all nodes)", s.Data, n.Zone(n.Node), s.Zone)
+	}
+	return nil
 }
 
 // Has tells whether a partition was restored to this node.
@@ -248,6 +308,9 @@ func (n *Note) Has(partition int32) bool {
 // String says what all nodes of the new cluster must have in common.
 func (n *Note) String() string {
 	text := fmt.Sprintf("backup %d (%s)", n.ID, n.Attempt)
+	if len(n.Members) > 0 {
+		text += fmt.Sprint(" for the nodes ", n.Members)
+	}
 	if len(n.Zones) > 0 {
 		text += " with the zones " + strings.Join(n.Zones, ",")
 	}

@@ -112,7 +112,7 @@ func Start(config Config) (*Director, error) {
 }
 
 // Stop ends exporting and closes the exporters; it returns when they are closed. What was not
-// flushed comes again at the next start.
+// acknowledged comes again at the next start. A [LogExporter] first gets the rest of the log.
 func (d *Director) Stop() {
 	d.cancel()
 	d.done.Wait()

@@ -36,6 +36,11 @@ type line struct {
 	worth bool      // whether a record other than an acknowledgement came since acked
 	idle  bool      // whether a LogExporter was told that the log is idle, and no entry came since
 
+	// isFinishing is true while a LogExporter gets the last entries. The node may no longer lead, so nothing is acknowledged.
+	isFinishing bool
+	// isStalled is true if the stop has interrupted a call that had hung.
+	isStalled bool
+
 	readAt time.Time // when the latest read of the log began
 
 	lock   sync.Mutex
@@ -69,6 +74,9 @@ func (l *line) run(ctx context.Context) {
 		}
 	}()
 	l.config.Comparison.awaitWitnesses(ctx)
+	if copier, ok := l.entry.Exporter.(LogExporter); ok && ctx.Err() == nil {
+		defer l.finishCopy(ctx, copier)
+	}
 	for ctx.Err() == nil {
 		if !l.retry(ctx, "read", func() error { return l.readOn(ctx) }) {
 			return
@@ -187,6 +195,7 @@ func (l *line) flush(ctx context.Context) bool {
 	var metadata []byte
 	later := false
 	ok := l.retry(ctx, "flush", func() (err error) {
+		defer l.timeCall(ctx)()
 		metadata, err = l.entry.Exporter.Flush(ctx)
 		if later = errors.Is(err, ErrLater); later {
 			return nil
@@ -212,6 +221,9 @@ func (l *line) flush(ctx context.Context) bool {
 // acknowledge tells the log how far the exporter has come, unless that was told just now or
 // only acknowledgements came since: each is a record too, and would never end.
 func (l *line) acknowledge(ctx context.Context) bool {
+	if l.isFinishing {
+		return true
+	}
 	flushed := l.entry.Acknowledged
 	if flushed.Record <= l.acked.position || !l.worth || time.Since(l.ackAt) < l.config.AcknowledgeInterval {
 		return true

@@ -2,7 +2,6 @@ package node
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -21,20 +20,24 @@ func (n *Node) readRestored() (err error) {
 		return err
 	}
 	note, c := n.backups.restored, &n.config.Cluster
-	if c.Partitions == int(note.MessagePartitions) { // The setting stays as it is when partitions are added.
-		c.Partitions = int(note.Partitions)
+	err = note.CheckSettings(backup.NodeSettings{
+		Data: n.config.Data, Zone: n.config.Zone, Node: int(n.config.ID), Size: c.Size, Factor: c.Factor, Partitions: c.Partitions,
+	})
+	c.Size, c.Factor, c.Partitions = note.Size, note.Factor, int(note.Partitions)
+	return err
+}
+
+// founderIDs lists the nodes that form the cluster. Those of a restored cluster may have gaps, where nodes were replaced or removed.
+func (n *Node) founderIDs() []int32 {
+	if n.backups.restored != nil {
+		return n.backups.restored.NodeIDs()
 	}
-	switch {
-	case note.Node != n.config.ID:
-		return fmt.Errorf("the data folder %s was restored for node %d, but this is node %d (correct engine.nodeId or engine.data)", n.config.Data, note.Node, n.config.ID)
-	case note.Size != c.Size || note.Factor != c.Factor || note.Partitions != int32(c.Partitions):
-		return fmt.Errorf("the data folder %s was restored for %d nodes, %d partitions and %d copies of each, but engine.clusterSize is %d, engine.partitions %d and "+
-			"engine.replicationFactor %d (correct the settings, or restore again)", n.config.Data, note.Size, note.Partitions, note.Factor, c.Size, c.Partitions, c.Factor)
-	case note.Zone(n.config.ID) != n.config.Zone:
-		return fmt.Errorf("the data folder %s was restored for the zone %q, but engine.zone is %q (correct the setting, or restore again with the zones of all nodes)",
-			n.config.Data, note.Zone(n.config.ID), n.config.Zone)
-	}
-	return nil
+	return (&backup.Note{Size: n.config.Cluster.Size}).NodeIDs()
+}
+
+// predatesRestore reports whether a configuration is the lost cluster's. A node that was not restored may still spread it.
+func (n *Node) predatesRestore(c *placement.Configuration) bool {
+	return n.backups.restored != nil && c.Version < n.backups.restored.ConfigurationVersion
 }
 
 // restoredFrom is what all nodes of a cluster that is formed must have been restored from; "": they are new.

@@ -97,7 +97,7 @@ func (n *Node) heard(version uint64, document []byte) {
 		return
 	}
 	c, err := placement.Decode(document, n.config.Program.Formats)
-	if err == nil {
+	if err == nil && !n.predatesRestore(c) {
 		err = n.adopt(c)
 	}
 	if err != nil {

@@ -122,7 +122,11 @@ func (n *Node) belongs(c *placement.Configuration) bool {
 // tryToForm forms the cluster if it is this node's turn and all are there; else it says what is missing. Whoever forms it asks all
 // others what they were set to, and each of them asks it: a difference is named at both ends.
 func (n *Node) tryToForm(ctx context.Context) string {
-	members := n.nodes()
+	members, ids := n.nodes(), n.founderIDs()
+	isRestored := n.backups.restored != nil
+	if isRestored { // A node that the lost cluster had removed may have been started again.
+		members = slices.DeleteFunc(slices.Clone(members), func(m gossip.Member) bool { return !slices.Contains(ids, m.Node) })
+	}
 	first, asked := members[0].Node == n.config.ID, members[:1]
 	if first {
 		asked = members[1:]
@@ -135,6 +139,9 @@ func (n *Node) tryToForm(ctx context.Context) string {
 			return fmt.Sprintf("node %d: %v", m.Node, err)
 		case theirs.Configuration != nil:
 			n.heard(1<<63, theirs.Configuration)
+			if isRestored && n.configuration() == nil {
+				return fmt.Sprintf("node %d, which still has the old cluster's data (stop it, and run payhub backup restore there)", m.Node)
+			}
 			return "the configuration that other nodes have"
 		case (theirs.Settings.Restored == "") != (n.settings().Restored == ""):
 			return fmt.Sprintf("node %d: only one of it and this node was restored (stop the other, and run payhub backup restore there)", m.Node)
@@ -144,7 +151,7 @@ func (n *Node) tryToForm(ctx context.Context) string {
 		founders = append(founders, placement.Member{Node: m.Node, Generation: m.Generation, Zone: m.Zone})
 	}
 	var missing []string
-	for id := range int32(n.config.Cluster.Size) {
+	for _, id := range ids {
 		if !slices.ContainsFunc(members, func(m gossip.Member) bool { return m.Node == id }) {
 			missing = append(missing, fmt.Sprint(id))
 		}
@@ -154,7 +161,7 @@ func (n *Node) tryToForm(ctx context.Context) string {
 		return fmt.Sprintf("nodes %s, which were not seen yet (start them, or correct engine.initialContactPoints)", strings.Join(missing, ", "))
 	case !first:
 		return fmt.Sprintf("node %d to form the cluster", members[0].Node)
-	case n.config.Cluster.Size == 1 && points > 1:
+	case n.config.Cluster.Size == 1 && points > 1 && len(n.restoreNote().Members) == 0:
 		return fmt.Sprintf("the size of the cluster: engine.initialContactPoints names %d nodes, and engine.clusterSize is 1 (correct one of them)", points)
 	}
 	c, err := placement.Form(n.config.Cluster.ID, founders, n.config.Cluster.Partitions, n.config.Cluster.Factor)

@@ -33,6 +33,18 @@ func MoveAside(data string) (to string, err error) {
 	return to, nil
 }
 
+// CheckUnused fails if a node runs in a data folder, or if this user could not lock it. It creates nothing.
+func CheckUnused(data string) error {
+	if _, err := os.Stat(filepath.Join(data, "LOCK")); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	lock, err := lockFile(data)
+	if err != nil {
+		return err
+	}
+	return lock.Close()
+}
+
 // MovePartitionAside is Forget for a damaged copy: its state is kept in a new folder in the data folder, whose name is returned.
 func (n *Node) MovePartitionAside(partition uint16) (to string, err error) {
 	if to, err = asideFolder(n.data); err != nil {

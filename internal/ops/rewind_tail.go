@@ -20,7 +20,7 @@ func (r *rewind) saveTail(ctx context.Context) error {
 	resumed := !slices.ContainsFunc(r.points, func(p savepoint) bool { return p.tail == "" })
 	switch {
 	case resumed && has != r.points[0].tail:
-		return errors.New("an earlier attempt has moved the tail into another store: name that one")
+		return ErrOtherTail
 	case resumed:
 		return nil
 	case has != "":

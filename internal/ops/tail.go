@@ -2,7 +2,11 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"slices"
+
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // tailPartition is the partition of the savepoint that marks a store as a tail. No engine has it.
@@ -62,4 +66,53 @@ func SavepointPartitions(ctx context.Context, s *Store, backup int64) (partition
 		}
 	})
 	return partitions, err
+}
+
+// ErrOtherTail means that a rewind has begun to move a store's tail into another store than the given one.
+var ErrOtherTail = errors.New("an earlier attempt has moved the tail into another store: name that one")
+
+// IsTailNeeded reports whether a marked tail may have payments that no recovery has brought back. s must have all records of the
+// archive. Which backup a restore began with does not matter: only a recovery that followed the tail's last record can have read it.
+func IsTailNeeded(ctx context.Context, s, tail *Store) (bool, error) {
+	mark, err := TailMark(ctx, tail)
+	if err != nil {
+		return false, err
+	}
+	var content string
+	endTimes := map[int32]int64{}
+	err = tail.update(ctx, func(t *transaction) {
+		content = fingerprint(t)
+		t.each("SELECT partition, timestamp FROM positions", nil, func(r row) error {
+			var partition int32
+			var timestamp int64
+			err := r.Scan(&partition, &timestamp)
+			endTimes[partition] = timestamp
+			return err
+		})
+	})
+	if err != nil || content == "" { // ClearTail was interrupted.
+		return false, err
+	}
+	var points []savepoint
+	isRecovered := false
+	err = s.update(ctx, func(t *transaction) {
+		points = readSavepoints(t, "backup > 0 ORDER BY backup")
+		kinds := []any{string(contract.ActionRecover), string(contract.ActionSkipRecovery)}
+		t.each("SELECT instance_key, started_at FROM actions WHERE state = 'DONE' AND kind IN (?, ?)", kinds, func(r row) error {
+			var key, startedAt int64
+			err := r.Scan(&key, &startedAt)
+			// Only the times of one partition are ordered.
+			isRecovered = isRecovered || startedAt > endTimes[record.PartitionOf(key)]
+			return err
+		})
+	})
+	if err != nil || isRecovered {
+		return false, err
+	}
+	if slices.ContainsFunc(points, func(p savepoint) bool { return p.tail != "" && p.tail != content }) {
+		return false, ErrOtherTail
+	}
+	// Savepoints expire no later than actions. Once all of those from before the restore are gone, its recovery may be gone too.
+	hasExpired := len(points) > 0 && points[0].backup > mark
+	return !hasExpired, nil
 }

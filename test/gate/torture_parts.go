@@ -98,6 +98,7 @@ func (s tortureSteps) addSuites() {
 	s.add("badday-nodes", "vanished database", verboseTest+"-run='^TestPaymentsGoOnAfterTheDatabasesMachineVanishes$' ./test/production")
 	s.add("badday-nodes", "operating guides", verboseTest+"-run='^TestTheOperatingGuidesOnThreeMachines$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
+	s.add("badday-nodes", "random chores", verboseTest+"-run='^TestRandomChoresEndInARestore$' ./test/production")
 	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
 	s.add("long", "submissions in doubt, restored and large",
 		verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain|LargePayrollIsOneSubmission' ./test/rails")

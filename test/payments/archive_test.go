@@ -95,9 +95,9 @@ func (a *archived) stop() {
 	a.End(syscall.SIGTERM)
 }
 
-func (a *archived) restoreAndRecover(wantResult string) {
+func (a *archived) restoreAndRecover(wantResult string, flags ...string) {
 	a.t.Helper()
-	a.run("backup", "restore", "--from", a.backups, "--identity", a.identity, "--data", a.Data, "--replace")
+	a.run(append([]string{"backup", "restore", "--from", a.backups, "--identity", a.identity, "--data", a.Data, "--replace"}, flags...)...)
 	a.Process = dev.Start(a.t, a.Data, a.flags...)
 	a.awaitWorker("waits for payhub backup recover")
 	defer a.awaitWorker(io.EOF.Error())

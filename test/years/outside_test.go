@@ -84,6 +84,8 @@ func (b *bucket) fate(r *http.Request) condition {
 	case b.condition == hangsOnce && isFirst, b.condition == stalls && isJobsWrite && !isFirst:
 		b.hung[kind] = true
 		return hangsOnce
+	case b.condition == stalls && r.URL.Query().Has("delete"): // The single deletions that follow can be interrupted halfway.
+		return full
 	case b.condition == full && r.Method == http.MethodPut, b.condition == down:
 		return full
 	case b.condition == rejectsOneFile && kind == "PUT backup" && strings.Contains(r.URL.Path, "/CURRENT/"):

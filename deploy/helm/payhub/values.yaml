@@ -5,6 +5,8 @@ image:
   repository: payhub
   # Pin a version; do not use "latest".
   tag: ""
+  # Such as sha256:…, which then decides the image, whatever the tag points to.
+  digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
@@ -78,7 +80,7 @@ storage:
   streams: ""
 
 # While this is enabled, no node runs, and each install or upgrade restores all data volumes from config.backup.store.
-# docs/guides/operate/backup.md has the steps.
+# docs/guides/operate/kubernetes.md has the steps.
 restore:
   enabled: false
   # A Secret with audit.pub and, for encrypted backups, backup-key.txt.

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"os/exec"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -12,41 +13,94 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
+// podSpec has the placement and the mounts of a pod.
+type podSpec struct {
+	Affinity, Tolerations any
+	NodeSelector          any `yaml:"nodeSelector"`
+	Spread                any `yaml:"topologySpreadConstraints"`
+	Volumes               []any
+	Containers            []struct {
+		Image   string
+		EnvFrom any   `yaml:"envFrom"`
+		Mounts  []any `yaml:"volumeMounts"`
+	}
+}
+
+func (job podSpec) expectLike(t *testing.T, node podSpec) {
+	t.Helper()
+	parts := func(p podSpec) []any {
+		c := p.Containers[0]
+		return slices.Concat([]any{p.Affinity, p.Spread, p.NodeSelector, p.Tolerations, c.Image, c.EnvFrom}, c.Mounts, p.Volumes)
+	}
+	for _, part := range parts(node) {
+		if part == nil || !slices.ContainsFunc(parts(job), func(own any) bool { return reflect.DeepEqual(own, part) }) {
+			t.Errorf("a Job lacks this part of the nodes' pods: %v", part)
+		}
+	}
+}
+
 // test/years runs the commands of these Jobs.
 func TestTheChartRestoresWithTheValuesOfInit(t *testing.T) {
 	testkit.Integration(t)
-	dir := initInto(t, initDatabase+" --target helm --image payhub:1 --backups s3://backups?region=eu-west-1")
-	values, err := yaml.YAMLToJSON([]byte(readInitFile(t, dir, "values.yaml") + "\nrestore: {enabled: true, replayFlags: [--accept-loss]}"))
+	digest := "sha256:" + strings.Repeat("0", 64)
+	dir := initInto(t, initDatabase+" --target helm --image payhub:1@"+digest+" --backups s3://backups?region=eu-west-1")
+	const further = "\nrestore: {enabled: true, replayFlags: [--accept-loss]}\nnodeSelector: {pool: a}\ntolerations: [{operator: Exists}]"
+	values, err := yaml.YAMLToJSON([]byte(readInitFile(t, dir, "values.yaml") + further))
 	if err != nil {
 		t.Fatal(err)
 	}
-	var commands []string
-	rendered := map[string]string{}
+	var commands, claims []string
+	var node podSpec
+	var jobs []podSpec
 	for _, m := range renderChart(t, string(values)) {
-		rendered[m.Kind] += m.text
-		if m.Kind == "StatefulSet" && m.Spec.Replicas != 0 {
-			t.Errorf("%d nodes run during a restore", m.Spec.Replicas)
+		var object struct {
+			Metadata struct{ Name string }
+			Spec     struct{ Template struct{ Spec podSpec } }
 		}
-		if pod := m.Spec.Template.Spec; m.Kind == "Job" {
+		// The Jobs avoid each other, as the nodes do.
+		if err := yaml.Unmarshal([]byte(strings.ReplaceAll(m.text, "name: payhub-restore\n", "name: payhub\n")), &object); err != nil {
+			t.Fatal(err)
+		}
+		switch pod := m.Spec.Template.Spec; m.Kind {
+		case "PersistentVolumeClaim":
+			claims = append(claims, object.Metadata.Name)
+		case "StatefulSet":
+			if node = object.Spec.Template.Spec; m.Spec.Replicas != 0 {
+				t.Errorf("%d nodes run during a restore", m.Spec.Replicas)
+			}
+		case "Job":
+			jobs = append(jobs, object.Spec.Template.Spec)
 			for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {
 				commands = append(commands, strings.Join(c.Args, " "))
 			}
 		}
 	}
-	const archive = "--from s3://backups?region=eu-west-1 --identity /etc/payhub/restore/backup-key.txt"
+	const archive = "--from s3://backups?region=eu-west-1 --public-key /etc/payhub/restore/audit.pub " +
+		"--identity /etc/payhub/restore/backup-key.txt"
 	const schema = "postgres://payhub@db.invalid/payhub?search_path=payhub_"
-	want := []string{"backup replay " + archive + " --public-key /etc/payhub/restore/audit.pub --work /var/lib/payhub --store " +
-		schema + "operations --tail " + schema + "previous --accept-loss"}
-	for node := range 3 {
-		const restore = "backup restore %s --data /var/lib/payhub --replace --node-id %d --cluster-size 3 --replication-factor 3"
-		want = append(want, fmt.Sprintf(restore, archive, node))
-		claim := fmt.Sprint("data-payhub-", node)
-		if !strings.Contains(rendered["Job"], "claimName: "+claim) || !strings.Contains(rendered["PersistentVolumeClaim"], "name: "+claim) {
-			t.Errorf("the claim %s is not created and mounted", claim)
+	const replay = "backup replay " + archive + " --work /var/lib/payhub --store " + schema + "operations --tail " + schema +
+		"previous --accept-loss"
+	want := []string{replay + " --print-members"}
+	for id := range 3 {
+		if want = append(want, "version"); id == 0 {
+			want = append(want, replay)
 		}
+		const restore = "backup restore %s --data /var/lib/payhub --replace --node-id %d --cluster-size 3 --replication-factor 3"
+		want = append(want, fmt.Sprintf(restore, archive, id))
 	}
 	if !slices.Equal(commands, want) {
-		t.Errorf("the Jobs run\n%s\nwant\n%s", strings.Join(commands, "\n"), strings.Join(want, "\n"))
+		t.Fatalf("the Jobs run\n%s\nwant\n%s", strings.Join(commands, "\n"), strings.Join(want, "\n"))
+	}
+	if len(claims) != 6 || !strings.HasSuffix(node.Containers[0].Image, "payhub:1@"+digest) {
+		t.Errorf("the claims are %q, and the image is %s", claims, node.Containers[0].Image)
+	}
+	for i, job := range jobs[1:] { // The first one runs beside the nodes, and has none of their claims.
+		job.expectLike(t, node)
+		for _, claim := range claims[i/2*2:][:2] {
+			if !strings.Contains(fmt.Sprint(job.Volumes), "claimName:"+claim) {
+				t.Errorf("a Job of node %d lacks the claim %s", i/2, claim)
+			}
+		}
 	}
 
 	out, _ := exec.Command("../../../test/helm/render", "../../../deploy/helm/payhub", `{"restore":{"enabled":true}}`).CombinedOutput()

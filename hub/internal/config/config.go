@@ -144,6 +144,7 @@ type Backup struct {
 	// Archive is "log" or "none".
 	Archive          string        `koanf:"archive"`
 	ArchiveRetention time.Duration `koanf:"archiveRetention"`
+	ReverifyAfter    time.Duration `koanf:"reverifyAfter"`
 }
 
 // ArchivesLog reports whether the log is copied into the store.

@@ -59,7 +59,7 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 			Notify: Notify{Operators: []string{}, Approvers: []string{}, OverdueAfter: 4 * time.Hour},
 		},
 		Log:    Log{"info", "text"},
-		Backup: Backup{Recipients: []string{}, Archive: "none"},
+		Backup: Backup{Recipients: []string{}, Archive: "none", ReverifyAfter: 24 * time.Hour},
 		Roles:  []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},
 		Tracing: Tracing{Percent: 10},
 		Mask:    Mask{"on", mask.Fields, mask.Patterns, ""},

@@ -164,6 +164,7 @@ var settings = []Setting{
 	{"backup.recipients", "age public keys (age1…) that backups are encrypted for; empty disables encryption", texts, []string{}},
 	{"backup.archive", "log archives the log in backup.store, so that a restore loses at most two seconds; or none", text, "none"},
 	{"backup.archiveRetention", "how long the archive keeps the log from before the newest backup; 0s is forever", duration, "0s"},
+	{"backup.reverifyAfter", "how long until an object that a restore needs is downloaded and checked again; 0s is never", duration, "24h"},
 	{"roles", "what this process does: engine, gateway, hub, connectors", texts, []string{"engine", "gateway", "hub", "connectors"}},
 	{"exporters", "where records are sent: a list of {kind: …}", objects, []any{}},
 	{"audit.key", "file of the Ed25519 key that exported records are signed with; empty is audit.key in engine.data, made at the first start", text, ""},

@@ -129,6 +129,9 @@ func (l *Loaded) validateBackup(refuse func(key, format string, args ...any)) {
 	if b.ArchiveRetention < 0 {
 		refuse("backup.archiveRetention", "is %s: must not be negative", b.ArchiveRetention)
 	}
+	if b.ReverifyAfter < 0 {
+		refuse("backup.reverifyAfter", "is %s: must not be negative", b.ReverifyAfter)
+	}
 	if b.ThinAfter < 0 {
 		refuse("backup.thinAfter", "is %s: must not be negative", b.ThinAfter)
 	}

@@ -77,6 +77,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	p.cluster.engine.Store(engine)
 	engine.Router().Calls().Handle(actuator.CallName, actuator.Answer(actuatorHandler(p)))
 	engine.Router().Calls().Handle(fingerprintsCall, respondWithFingerprints(p))
+	engine.Router().Calls().Handle(streamSpansCall, respondWithStreamSpans(n))
 	n.onStop("engine", func(context.Context) error { return engine.Close() })
 	if n.Clustered() {
 		n.background(keys.agree)
@@ -84,7 +85,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	}
 	watchStore(n, engine, store)
 	startArchiveJobs(n, engine, c.Backups.Store)
-	startRestoreCheck(p, keys)
+	startRestoreCheck(p, engine, keys)
 	reportEngine(n, engine)
 	return store, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -44,6 +45,23 @@ func checkRestoredLedgers(c *config.Loaded, dev bool) error {
 	if !slices.ContainsFunc(note.Own, neverOpened) {
 		return nil
 	}
+	if err := missingLedgers(c); err != nil {
+		return failed("start", err.Error(), ledgerHint)
+	}
+	return nil
+}
+
+const ledgerHint = "copy each file with its -wal file from the old data folder; an empty file starts a tenant with empty books"
+
+// CheckLedgerFiles returns an error if a restored node would not start for lack of a ledger's file.
+func CheckLedgerFiles(c *config.Loaded) error {
+	if err := missingLedgers(c); err != nil && c.HasRole("connectors") {
+		return fmt.Errorf("%w (%s)", err, ledgerHint)
+	}
+	return nil
+}
+
+func missingLedgers(c *config.Loaded) error {
 	var missing []string
 	for _, t := range c.Hub.Tenants {
 		if cmp.Or(t.AccountSystem.Kind, "ledger") != "ledger" || t.AccountSystem.URL != "" {
@@ -56,8 +74,7 @@ func checkRestoredLedgers(c *config.Loaded, dev bool) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	return failed("start", "a backup has no ledgers, and the restored data folder lacks "+strings.Join(missing, ", "),
-		"copy each file with its -wal file from the old data folder; an empty file starts a tenant with empty books")
+	return errors.New("a backup has no ledgers, and the restored data folder lacks " + strings.Join(missing, ", "))
 }
 
 // expectsRecovery reports whether the settings say that a recovery follows a restore. An installation whose procedure has none must

@@ -94,7 +94,7 @@ tolerations: {{- toYaml . | nindent 2 }}
 
 {{/* What their containers share. */}}
 {{- define "payhub.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ with .Values.image.digest }}@{{ . }}{{ end }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 envFrom:
   - secretRef: {name: {{ .Values.secrets.existing }}}
@@ -105,9 +105,84 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
-{{- define "payhub.restoreContainer" -}}
-{{ include "payhub.container" . }}
-volumeMounts:
-  - {name: data, mountPath: /var/lib/payhub}
-  - {name: restore, mountPath: /etc/payhub/restore, readOnly: true}
+{{/* Where pods run. The argument is a list of the root and of the labels of the pods that avoid each other. */}}
+{{- define "payhub.placement" -}}
+{{- $values := (first .).Values }}{{ $selector := last . -}}
+affinity:
+  podAntiAffinity:
+    {{- if eq $values.antiAffinity "required" }}
+    requiredDuringSchedulingIgnoredDuringExecution:
+      - topologyKey: kubernetes.io/hostname
+        labelSelector:
+          matchLabels: {{- $selector | nindent 12 }}
+    {{- else }}
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - weight: 100
+        podAffinityTerm:
+          topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels: {{- $selector | nindent 14 }}
+    {{- end }}
+{{- if ne ($values.zoneSpread | default "none") "none" }}
+topologySpreadConstraints:
+  - topologyKey: topology.kubernetes.io/zone
+    maxSkew: 1
+    whenUnsatisfiable: {{ eq $values.zoneSpread "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+    labelSelector:
+      matchLabels: {{- $selector | nindent 8 }}
+{{- end }}
+{{- end }}
+
+{{/* A node's claims by their names, with their folders and sizes. */}}
+{{- define "payhub.claims" -}}
+data: {path: /var/lib/payhub, size: {{ .Values.storage.size | toJson }}}
+{{- with .Values.storage.streams }}
+streams: {path: /var/lib/payhub/streams, size: {{ toJson . }}}
+{{- end }}
+{{- end }}
+
+{{/* The spec of a claim. The argument is a list of the root and of an entry of payhub.claims. */}}
+{{- define "payhub.claimSpec" -}}
+accessModes: [ReadWriteOnce]
+{{- with (first .).Values.storage.className }}
+storageClassName: {{ . }}
+{{- end }}
+resources: {requests: {storage: {{ (last .).size | toJson }}}}
+{{- end }}
+
+{{- define "payhub.claimMounts" -}}
+{{- range $name, $claim := include "payhub.claims" . | fromYaml }}
+- {name: {{ $name }}, mountPath: {{ $claim.path }}}
+{{- end }}
+{{- end }}
+
+{{/* The Secrets that pods mount, by the names of their volumes. */}}
+{{- define "payhub.secrets" -}}
+tls: {path: /etc/payhub/tls, secret: {{ .Values.tls.existing | quote }}}
+{{- with .Values.hubKey.existing }}
+hub: {path: /etc/payhub/hub, secret: {{ quote . }}}
+{{- end }}
+{{- range $name, $l := include "payhub.outside" . | fromYaml }}
+{{ $name }}: {path: /etc/payhub/{{ $name }}, secret: {{ quote $l.tlsSecret }}}
+{{- end }}
+{{- range $name, $secret := .Values.keys }}
+keys-{{ $name }}: {path: /etc/payhub/keys/{{ $name }}, secret: {{ quote $secret }}}
+{{- end }}
+{{- end }}
+
+{{/* The configuration and the Secrets, which the pods of the nodes and of a restore mount. */}}
+{{- define "payhub.fileMounts" -}}
+- {name: config, mountPath: /etc/payhub/config, readOnly: true}
+{{- range $name, $s := include "payhub.secrets" . | fromYaml }}
+- {name: {{ $name }}, mountPath: {{ $s.path }}, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{- define "payhub.fileVolumes" -}}
+- name: config
+  configMap: {name: {{ include "payhub.name" . }}}
+{{- range $name, $s := include "payhub.secrets" . | fromYaml }}
+- name: {{ $name }}
+  secret: {secretName: {{ $s.secret }}, defaultMode: 0440}
+{{- end }}
 {{- end }}

@@ -27,29 +27,7 @@ spec:
       {{- include "payhub.pod" . | nindent 6 }}
       # A node drains within 10 seconds.
       terminationGracePeriodSeconds: 30
-      {{- if ne (.Values.zoneSpread | default "none") "none" }}
-      topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: {{ eq .Values.zoneSpread "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
-          labelSelector:
-            matchLabels: {{- include "payhub.selector" . | nindent 14 }}
-      {{- end }}
-      affinity:
-        podAntiAffinity:
-          {{- if eq .Values.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {{- include "payhub.selector" . | nindent 18 }}
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{- include "payhub.selector" . | nindent 20 }}
-          {{- end }}
+      {{- include "payhub.placement" (list . (include "payhub.selector" .)) | nindent 6 }}
       containers:
         - name: payhub
           {{- include "payhub.container" . | nindent 10 }}
@@ -84,52 +62,11 @@ spec:
             periodSeconds: 10
             failureThreshold: 6
           volumeMounts:
-            - {name: data, mountPath: /var/lib/payhub}
-            {{- if .Values.storage.streams }}
-            - {name: streams, mountPath: /var/lib/payhub/streams}
-            {{- end }}
-            - {name: config, mountPath: /etc/payhub/config, readOnly: true}
-            - {name: tls, mountPath: /etc/payhub/tls, readOnly: true}
-            {{- if .Values.hubKey.existing }}
-            - {name: hub, mountPath: /etc/payhub/hub, readOnly: true}
-            {{- end }}
-            {{- range $name, $l := include "payhub.outside" . | fromYaml }}
-            - {name: {{ $name }}, mountPath: /etc/payhub/{{ $name }}, readOnly: true}
-            {{- end }}
-            {{- range $name, $secret := .Values.keys }}
-            - {name: keys-{{ $name }}, mountPath: /etc/payhub/keys/{{ $name }}, readOnly: true}
-            {{- end }}
-      volumes:
-        {{- range $name, $l := include "payhub.outside" . | fromYaml }}
-        - name: {{ $name }}
-          secret: {secretName: {{ $l.tlsSecret }}, defaultMode: 0440}
-        {{- end }}
-        {{- range $name, $secret := .Values.keys }}
-        - name: keys-{{ $name }}
-          secret: {secretName: {{ $secret }}, defaultMode: 0440}
-        {{- end }}
-        - name: config
-          configMap: {name: {{ include "payhub.name" . }}}
-        - name: tls
-          secret: {secretName: {{ .Values.tls.existing }}, defaultMode: 0440}
-        {{- if .Values.hubKey.existing }}
-        - name: hub
-          secret: {secretName: {{ .Values.hubKey.existing }}, defaultMode: 0440}
-        {{- end }}
+            {{- include "payhub.claimMounts" . | trim | nindent 12 }}
+            {{- include "payhub.fileMounts" . | nindent 12 }}
+      volumes: {{- include "payhub.fileVolumes" . | nindent 8 }}
   volumeClaimTemplates:
-    - metadata: {name: data}
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources: {requests: {storage: {{ .Values.storage.size }}}}
-    {{- if .Values.storage.streams }}
-    - metadata: {name: streams}
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources: {requests: {storage: {{ .Values.storage.streams }}}}
+    {{- range $name, $claim := include "payhub.claims" . | fromYaml }}
+    - metadata: {name: {{ $name }}}
+      spec: {{- include "payhub.claimSpec" (list $ $claim) | nindent 8 }}
     {{- end }}

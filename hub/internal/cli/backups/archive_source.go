@@ -42,7 +42,8 @@ func (s *archiveSource) openArchive(c *cobra.Command) (err error) {
 	if s.from == "" {
 		return kit.Usage(s.what, "--from is missing", "name backup.store")
 	}
-	if s.backups, err = (&backupClient{nodes.ManagementClient{App: s.a}}).openStoreWith(s.what, s.from, s.identity); err != nil {
+	client := backupClient{ManagementClient: nodes.ManagementClient{App: s.a}}
+	if s.backups, err = client.openStoreWith(s.what, s.from, s.identity); err != nil {
 		return err
 	}
 	if s.signers, err = s.publicKeys(c); err != nil {

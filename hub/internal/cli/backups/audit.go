@@ -230,22 +230,8 @@ func (s *auditSource) configuredEntry(c *cobra.Command) (loaded *config.Loaded, 
 
 // publicKeys are what seals are verified with.
 func (s *auditSource) publicKeys(c *cobra.Command) (keys []ed25519.PublicKey, err error) {
-	for _, given := range slices.DeleteFunc(s.keys, func(k string) bool { return k == "" }) {
-		if text, err := os.ReadFile(given); err == nil {
-			given = string(text)
-		} else if errors.Is(err, fs.ErrPermission) {
-			return nil, kit.Usage(s.what, "--public-key: "+err.Error(), "")
-		}
-		for line := range strings.SplitSeq(strings.TrimSpace(given), "\n") {
-			key, err := inbox.ParsePublicKey(strings.TrimSpace(line))
-			if err != nil {
-				return nil, kit.Usage(s.what, "--public-key: "+err.Error(), "payhub audit key prints it")
-			}
-			keys = append(keys, key)
-		}
-	}
-	if len(keys) > 0 {
-		return keys, nil
+	if keys, err = parsePublicKeys(s.what, s.keys); err != nil || len(keys) > 0 {
+		return keys, err
 	}
 	loaded, err := s.a.LoadConfig(c, s.config, nil)
 	if err != nil {
@@ -259,6 +245,25 @@ func (s *auditSource) publicKeys(c *cobra.Command) (keys []ed25519.PublicKey, er
 	}
 	if keys, err = auditPublicKeys(loaded.Engine.Data, file); err != nil {
 		return nil, kit.Failed(s.what, err.Error(), "")
+	}
+	return keys, nil
+}
+
+// parsePublicKeys reads the values of --public-key, each of which has keys or names a file with them.
+func parsePublicKeys(what string, values []string) (keys []ed25519.PublicKey, err error) {
+	for _, given := range slices.DeleteFunc(values, func(k string) bool { return k == "" }) {
+		if text, err := os.ReadFile(given); err == nil {
+			given = string(text)
+		} else if errors.Is(err, fs.ErrPermission) {
+			return nil, kit.Usage(what, "--public-key: "+err.Error(), "")
+		}
+		for line := range strings.SplitSeq(strings.TrimSpace(given), "\n") {
+			key, err := inbox.ParsePublicKey(strings.TrimSpace(line))
+			if err != nil {
+				return nil, kit.Usage(what, "--public-key: "+err.Error(), "payhub audit key prints it")
+			}
+			keys = append(keys, key)
+		}
 	}
 	return keys, nil
 }

@@ -13,14 +13,19 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/nodes"
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // backupClient calls what a node serves of backups.
-type backupClient struct{ nodes.ManagementClient }
+type backupClient struct {
+	nodes.ManagementClient
+	// settings are those of --config, or nil.
+	settings *config.Loaded
+}
 
 // BackupCommand builds `payhub backup`.
 func BackupCommand(a *kit.App) *cobra.Command {
-	b := &backupClient{nodes.ManagementClient{App: a}}
+	b := &backupClient{ManagementClient: nodes.ManagementClient{App: a}}
 	c := kit.Group("backup", "take, list and restore backups of the whole cluster",
 		"  payhub backup create\n  payhub backup list -o json\n  payhub backup restore --from /backups --backup 7 --data ./payhub-data",
 		b.createCommand(), b.listCommand(), b.showCommand(), b.deleteCommand(), b.recoverCommand(), b.journalsCommand(),

@@ -31,6 +31,7 @@ type backupReplay struct {
 	to, work, drill    string
 	store, tail        string
 	acceptLoss, dryRun bool
+	printsMembers      bool
 
 	// stored is how far the operations store is. It is read before the heads, because the cluster may run during a dry run.
 	stored      []ops.PartitionProgress
@@ -68,7 +69,8 @@ func (b *backupClient) replayCommand() *cobra.Command {
 	flags.BoolVar(&r.acceptLoss, "accept-loss", false, "if the archive is damaged or incomplete, end at its last good time")
 	flags.BoolVar(&r.withoutHeads, "without-heads", false, "if a partition's signed heads are lost, trust its segments up to the last one")
 	flags.BoolVar(&r.dryRun, "dry-run", false, "verify the backup and the archive, show the plan, and change nothing")
-	for _, other := range []string{"tail", "to", "dry-run"} {
+	flags.BoolVar(&r.printsMembers, "print-members", false, "print the ids of the cluster's nodes at the archive's end, and change nothing")
+	for _, other := range []string{"tail", "to", "dry-run", "print-members"} {
 		c.MarkFlagsMutuallyExclusive("drill", other)
 	}
 	return c
@@ -80,6 +82,9 @@ func (r *backupReplay) progress(format string, args ...any) {
 
 func (r *backupReplay) run(c *cobra.Command) error {
 	ctx := c.Context()
+	if r.printsMembers {
+		return r.printMembers(c)
+	}
 	if c.Flags().Changed("drill") {
 		if err := r.prepareDrill(); err != nil {
 			return err

@@ -130,46 +130,57 @@ type storeMove struct {
 }
 
 func (m storeMove) run(ctx context.Context) error {
-	needed, err := m.prepareTail(ctx)
-	if err == nil && needed {
+	needsRewind, err := m.prepareTail(ctx)
+	if err == nil && needsRewind {
 		err = m.rewind(ctx)
 	}
 	if err == nil {
 		err = ops.MarkTail(ctx, m.previous, m.result.ID)
 	}
-	if err != nil {
+	if err != nil || !needsRewind {
 		return err
 	}
 	m.progress("applying the archive to the operations store")
 	return m.fillStore(ctx, m.lists, m.base, m.ends)
 }
 
-// prepareTail reports whether the store must be rewound. It empties a tail that an earlier restore no longer needs.
+// prepareTail reports whether the store must be rewound. Otherwise it leaves the store at the end of the replay. It empties the tail of
+// an earlier replay only if a recovery has read it.
 func (m storeMove) prepareTail(ctx context.Context) (needsRewind bool, err error) {
 	mark, err := ops.TailMark(ctx, m.previous)
+	if err != nil || mark == 0 {
+		return true, err
+	}
+	// Only the archive shows the recovery if the store is lost or behind.
+	if err := m.fillUpTo(ctx, m.ends); err != nil {
+		return false, err
+	}
+	isNeeded, err := ops.IsTailNeeded(ctx, m.lists, m.previous)
 	if err != nil {
 		return false, err
 	}
-	state, err := ops.ReadRewindState(ctx, m.lists)
-	if err != nil {
-		return false, err
+	if !isNeeded {
+		return true, ops.ClearTail(ctx, m.previous)
 	}
 	overview, err := m.lists.Overview(ctx)
 	if err != nil {
 		return false, err
 	}
-	isAhead := slices.ContainsFunc(overview.Partitions, func(p ops.PartitionProgress) bool { return p.Position > m.ends[p.Partition] })
-	isRewound := mark == m.result.ID && !isAhead // An earlier attempt has got as far as applying the archive.
-	switch {
-	case state.Begun && !isRewound, mark == 0:
-		return true, nil
-	case mark != m.result.ID && !state.Unrecovered:
-		return true, ops.ClearTail(ctx, m.previous)
-	case isAhead:
+	if slices.ContainsFunc(overview.Partitions, func(p ops.PartitionProgress) bool { return p.Position > m.ends[p.Partition] }) {
 		return false, errors.New("the recovery of the last restore has not finished, and only --tail has what it needs. " +
 			"Name another, empty --tail, and recover from the earlier tail before the new one")
 	}
-	return len(overview.Partitions) == 0, nil
+	return false, nil
+}
+
+// fillUpTo gives the store the archive's records that it lacks, up to ends if that is not nil.
+func (m storeMove) fillUpTo(ctx context.Context, ends map[int32]int64) error {
+	known, err := m.savepoints(ctx)
+	if err != nil {
+		return err
+	}
+	m.progress("adding the archive's records that the operations store lacks")
+	return m.fillStore(ctx, m.lists, known, ends)
 }
 
 func (m storeMove) rewind(ctx context.Context) error {
@@ -186,12 +197,7 @@ func (m storeMove) rewind(ctx context.Context) error {
 
 // catchUp gives the store all that the archive has. That rebuilds a lost store, and brings what follows the cut into the tail.
 func (m storeMove) catchUp(ctx context.Context) error {
-	known, err := m.savepoints(ctx)
-	if err != nil {
-		return err
-	}
-	m.progress("adding the archive's records that the operations store lacks")
-	err = m.fillStore(ctx, m.lists, known, nil)
+	err := m.fillUpTo(ctx, nil)
 	if !isBreak(err) || !m.acceptLoss {
 		return err
 	}

@@ -16,16 +16,19 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/server/auditkey"
 )
 
 // restoring is what backup restore is asked for.
 type restoring struct {
-	from     string
-	identity string
-	oldData  string
-	replaced string
-	id       int64
-	target   backup.Target
+	from       string
+	identity   string
+	oldData    string
+	replaced   string
+	id         int64
+	target     backup.Target
+	publicKeys []string
+	dryRun     bool
 }
 
 func (b *backupClient) restoreCommand() *cobra.Command {
@@ -33,14 +36,14 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "restore", Short: "restore a backup into a stopped node's empty data folder", Args: kit.NoArguments,
 		Long: "restore fills the empty data folder of one node of a new cluster with the partitions that the node will have. Run it for\n" +
-			"each node with the same --cluster-size, --replication-factor and --zones, then start the nodes with these settings.",
+			"each node with the same --members, or else with the nodes' --cluster-size, --replication-factor and --zones.",
 		Example: "  payhub backup restore --from /backups --backup 7 --data ./payhub-data\n" +
 			"  payhub backup restore --from 's3://bucket/payhub?region=eu-west-1' --backup 7 --data ./node-2 --node-id 2 --cluster-size 3 --replication-factor 3",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if r.from == "" || r.id < 0 || r.target.Data == "" {
 				return kit.Usage("backup restore", "--from and --data are needed", "payhub backup list --from STORE prints the backups there are")
 			}
-			return b.restore(c.Context(), r)
+			return b.restore(c, r)
 		},
 	}
 	flags := c.Flags()
@@ -57,7 +60,12 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 	flags.Int32Var(&r.target.Partitions, "partitions", 0, "expected number of partitions; 0 accepts the backup's")
 	flags.StringSliceVar(&r.target.Zones, "zones", nil, "zones of all nodes in the order of their numbers (engine.zone), if they have any")
 	flags.StringVar(&r.target.By, "by", "", "operator name for the audit stream (default: user@host)")
+	flags.Int32SliceVar(&r.target.Members, "members", nil,
+		"ids of all nodes, as backup replay --print-members prints them; the replication factor and zones then default to the backup's")
+	flags.StringArrayVar(&r.publicKeys, "public-key", nil, "the audit stream's public keys, or a file with them, for the node to remember")
+	flags.BoolVar(&r.dryRun, "dry-run", false, "check the backup's state, the data folder and the settings of --config, and change nothing")
 	c.MarkFlagsMutuallyExclusive("replace", "old-data")
+	c.MarkFlagsMutuallyExclusive("members", "cluster-size")
 	return c
 }
 
@@ -82,7 +90,8 @@ type restored struct {
 	Copied []string `json:"copied,omitempty"`
 }
 
-func (b *backupClient) restore(ctx context.Context, r restoring) error {
+func (b *backupClient) restore(c *cobra.Command, r restoring) error {
+	ctx := c.Context()
 	store, err := b.openStoreWith("backup restore", r.from, r.identity)
 	if err != nil {
 		return err
@@ -102,6 +111,17 @@ func (b *backupClient) restore(ctx context.Context, r restoring) error {
 			return kit.Usage("backup restore", "--old-data: "+err.Error(), "")
 		}
 	}
+	signers, err := parsePublicKeys("backup restore", r.publicKeys)
+	if err != nil {
+		return err
+	}
+	planned, err := b.checkRestore(c, store, &r)
+	if err != nil {
+		return backupFailure("backup restore", err)
+	}
+	if r.dryRun {
+		return b.App.Print(planned, func(w io.Writer) { fmt.Fprintf(w, "backup %d can be restored to node %d\n", r.id, planned.Node) })
+	}
 	began := time.Now()
 	if r.target.Cleared {
 		if r.replaced, err = enginenode.SetAside(r.target.Data); err != nil {
@@ -115,6 +135,9 @@ func (b *backupClient) restore(ctx context.Context, r restoring) error {
 	if err := copyFiles(kept, r.oldData, r.target.Data); err != nil {
 		return kit.Failed("backup restore", err.Error(), "empty the data folder, and restore again")
 	}
+	if err := auditkey.Remember(r.target.Data, signers); err != nil {
+		return kit.Failed("backup restore", err.Error(), "restore again")
+	}
 	answer := restored{Note: &note, Seconds: time.Since(began).Seconds(), Copied: kept}
 	for _, p := range note.Own {
 		answer.Bytes += p.Bytes
@@ -127,6 +150,10 @@ func (b *backupClient) restore(ctx context.Context, r restoring) error {
 		}
 		if r.replaced != "" {
 			fmt.Fprintf(w, "the old state is in %s; delete that folder once the restore is checked\n", r.replaced)
+		}
+		if len(note.Members) > 0 {
+			fmt.Fprintf(w, "it forms the cluster once the nodes %v have started\n", note.Members)
+			return
 		}
 		fmt.Fprintf(w, "start it with engine.nodeId %d, engine.clusterSize %d, engine.partitions %d and engine.replicationFactor %d\n",
 			note.Node, note.Size, note.MessagePartitions, note.Factor)

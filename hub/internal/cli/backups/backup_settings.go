@@ -22,6 +22,7 @@ func (b *backupClient) withNodeSettings(c *cobra.Command) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			b.settings = loaded
 			isRehearsal := flags.Changed("drill") || flags.Changed("to")
 			for name, value := range restoreFlags(&loaded.Config, isRehearsal) {
 				if flag := flags.Lookup(name); flag != nil && !flag.Changed {

@@ -156,7 +156,7 @@ func backupEnds(ctx context.Context, a *kit.App, what, backups string, id int64)
 	if backups == "" {
 		return nil, nil
 	}
-	store, err := (&backupClient{nodes.ManagementClient{App: a}}).openStore(what, backups)
+	store, err := (&backupClient{ManagementClient: nodes.ManagementClient{App: a}}).openStore(what, backups)
 	if err != nil {
 		return nil, err
 	}

@@ -23,9 +23,14 @@ type Folder struct {
 	isSystemd bool
 }
 
-// settings are those that a rotation depends on.
+// settings are those that a rotation or an update depends on.
 type settings struct {
-	Gateway struct {
+	Engine struct {
+		NodeID        int      `yaml:"nodeId"`
+		ContactPoints []string `yaml:"initialContactPoints"`
+	}
+	Exporters []struct{ ID, Dir string }
+	Gateway   struct {
 		Security struct {
 			Roles []struct{ Certificates []string }
 		}

@@ -22,12 +22,13 @@ import (
 // FurtherNode returns the folder and the files of the next node of an installation. It has the settings and keys of the last node, so
 // that it follows an operator's edits. host is its machine, and empty for the target local.
 func FurtherNode(dir, host string, now time.Time) (folder string, files map[string][]byte, err error) {
-	count := 0
-	for exists(dir, fmt.Sprint("node-", count)) {
-		count++
+	ids, err := nodeIDs(dir)
+	if err != nil {
+		return "", nil, err
 	}
+	count := slices.Max(append(ids, -1)) + 1 // The folders of removed nodes may be gone.
 	o := Options{Dir: dir, Target: Local, Nodes: count + 1}
-	switch isSystemd := exists(dir, "node-0/install.sh"); {
+	switch isSystemd := exists(dir, fmt.Sprintf("node-%d/install.sh", count-1)); {
 	case count < 2 || !isSystemd && !exists(dir, "start.sh"):
 		return "", nil, fmt.Errorf("%s must have an installation of several nodes for the target %s or %s", dir, Local, Systemd)
 	case isSystemd != (host != ""):
@@ -56,6 +57,18 @@ func FurtherNode(dir, host string, now time.Time) (folder string, files map[stri
 		return "", nil, fmt.Errorf("%s/payhub.yaml: %w", last.Folder, err)
 	}
 	return next.Folder, files, issueFor(next, dir, now, files)
+}
+
+// nodeIDs lists the nodes that have a folder, in ascending order.
+func nodeIDs(dir string) (ids []int, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		if id, err := strconv.Atoi(strings.TrimPrefix(entry.Name(), "node-")); err == nil && nodeFolder.MatchString(entry.Name()) {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids, err
 }
 
 var installedOn = regexp.MustCompile(`# Installs node \d+\. Run it as root on \S+,`)
@@ -101,14 +114,20 @@ func readdress(config []byte, n node) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	var known settings
+	if err := yaml.Unmarshal(config, &known); err != nil {
+		return nil, err
+	}
 	for key, value := range map[string]any{
-		"engine.nodeId": n.ID, "engine.clusterSize": n.ID + 1,
+		// The next node inherits the list. A restored cluster has only its contact points, and the first nodes may be gone by then.
+		"engine.initialContactPoints": append(known.Engine.ContactPoints, n.Address(n.Host, n.Ports.Gossip)),
+		"engine.nodeId":               n.ID, "engine.clusterSize": n.ID + 1,
 		"grpc.listen": n.Address(n.Bind, n.Ports.GRPC), "http.listen": n.Address(n.Bind, n.Ports.HTTP),
 		"management.listen": n.Address(n.Bind, n.Ports.Management),
 		"gossip.listen":     n.Address(n.Bind, n.Ports.Gossip), "gossip.advertise": n.Address(n.Host, n.Ports.Gossip),
 		"node.listen": n.Address(n.Bind, n.Ports.Node), "node.advertise": n.Address(n.Host, n.Ports.Node),
 	} {
-		text, _ := json.Marshal(value) // It is a number or a string.
+		text, _ := json.Marshal(value) // It has only numbers and strings.
 		path, err := yaml.PathString("$." + key)
 		if err == nil {
 			_, err = path.FilterFile(file)

@@ -1,6 +1,6 @@
 // Package install writes the files of a production installation: configuration, certificates, keys and what starts the nodes.
-// [Plan] only computes them, and [Write] puts them into a new folder. [Open] reads that folder again to rotate its keys.
-// None of them connects to anything.
+// [Plan] only computes them, and [Write] puts them into a new folder. [Open] reads that folder again to rotate its keys,
+// or to update it. None of them connects to anything.
 package install
 
 import (
@@ -91,8 +91,9 @@ var (
 	userForm   = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.@-]{0,63}$`)
 	hostForm   = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$`)
 	// pathForm needs no quoting in a shell script, a unit file or a volume's definition.
-	pathForm  = regexp.MustCompile(`^/[\pL\pN_./+@=,-]*$`)
-	imageForm = regexp.MustCompile(`^[\w./:-]+:[\w.-]+$`)
+	pathForm = regexp.MustCompile(`^/[\pL\pN_./+@=,-]*$`)
+	// imageForm has the repository, the tag and the digest.
+	imageForm = regexp.MustCompile(`^([\w./:-]+?)(?::([\w.-]+))?(?:@(sha256:[0-9a-f]{64}))?$`)
 )
 
 // withDefaults fills in what the target implies.
@@ -128,8 +129,8 @@ func (o Options) validate() error {
 		return errors.New("--backups must be an s3:// address, because pods share no folder")
 	case o.FirstPort != 0 && (o.FirstPort < 1024 || o.FirstPort+portsPerNode*o.Nodes > 1<<16):
 		return fmt.Errorf("--first-port is %d: %d ports from there must lie between 1024 and 65535", o.FirstPort, portsPerNode*o.Nodes)
-	case (o.Target == Compose || o.Target == Helm) && !imageForm.MatchString(o.Image):
-		return errors.New("--image must name payhub's image with a tag, such as registry.example/payhub:1.2.3")
+	case (o.Target == Compose || o.Target == Helm) && !isPinned(o.Image):
+		return errors.New("--image must name payhub's image with a tag or a digest, such as registry.example/payhub:1.2.3")
 	case o.Target == Helm && !hostForm.MatchString(o.Namespace):
 		return fmt.Errorf("--namespace is %q, which is not a name", o.Namespace)
 	case len(o.Users.Operators) == 0 || len(o.Users.Approvers) == 0 || len(o.Users.Administrators) == 0:
@@ -149,6 +150,11 @@ func (o Options) validate() error {
 		checkNames("user", append(o.Users.all(), gatewayName), userForm.MatchString, "1 to 64 letters, digits, '_', '.', '@' or '-'"),
 		checkNames("host", o.Hosts, isHost, "a host name or an IP address, without a port"),
 	)
+}
+
+func isPinned(image string) bool {
+	parts := imageForm.FindStringSubmatch(image)
+	return parts != nil && parts[2]+parts[3] != ""
 }
 
 func checkNames(kind string, names []string, valid func(string) bool, form string) error {

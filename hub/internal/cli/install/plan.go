@@ -56,9 +56,9 @@ type plan struct {
 	Previous string
 	Schemas  []string
 	// OwnDatabase is true if the Compose file runs PostgreSQL.
-	OwnDatabase, InS3   bool
-	Password, Recipient string
-	Repository, Tag     string
+	OwnDatabase, InS3       bool
+	Password, Recipient     string
+	Repository, Tag, Digest string
 	// Project is the name of the Compose project, which no other installation has.
 	Project string
 
@@ -255,8 +255,8 @@ func (p *plan) addValues() {
 	const file = "secrets/payhub.yaml"
 	config := "  " + strings.ReplaceAll(strings.TrimSpace(string(p.made.Files[file])), "\n", "\n  ")
 	delete(p.made.Files, file)
-	colon := strings.LastIndex(p.Image, ":")
-	p.Repository, p.Tag = p.Image[:colon], p.Image[colon+1:]
+	image := imageForm.FindStringSubmatch(p.Image)
+	p.Repository, p.Tag, p.Digest = image[1], image[2], image[3]
 	p.render("values.yaml", "values.yaml", map[string]any{"Plan": p, "Config": config})
 	p.render("create-secrets.sh", "create-secrets.sh", p)
 }

@@ -23,15 +23,19 @@ import (
 func InitCommand(a *kit.App) *cobra.Command {
 	var o install.Options
 	var addNode bool
+	var update updateRequest
 	var s3SecretFile string
 	c := &cobra.Command{
 		Use: "init DIR", Short: "write a production installation: configuration, certificates, keys and start files",
-		Args: kit.Arguments(1, 1, "one new folder"),
+		Args: kit.Arguments(1, 1, "one folder"),
 		Long: "init writes everything that the nodes of a cluster need, with roles, maker-checker, audit streams, backups and daily\n" +
 			"reconciliation turned on. It starts nothing. Without --tenants it asks for the main options.",
 		Example: "  payhub init hub\n  payhub init hub --tenants greenbank,bluebank --postgres postgres://payhub@127.0.0.1/payhub\n" +
 			"  payhub init hub --target systemd --hosts a.example,b.example,c.example --tenants greenbank --postgres postgres://payhub@db/payhub",
 		RunE: func(c *cobra.Command, args []string) error {
+			if update.isGiven(c) {
+				return update.run(a, c, args[0])
+			}
 			if addNode {
 				return writeFurtherNode(a, c, args[0], o.Hosts)
 			}
@@ -72,8 +76,9 @@ func InitCommand(a *kit.App) *cobra.Command {
 	f.StringSliceVar(&o.Users.Administrators, "administrators", []string{"admin"}, "users who manage the cluster and deploy flows")
 	f.IntVar(&o.FirstPort, "first-port", 0, "first of five consecutive ports for each node, for local and compose; default: the usual ports")
 	f.BoolVar(&addNode, "add-node", false, "write the folder of a further node into the installation in DIR; for systemd, with --hosts")
-	f.StringVar(&o.Image, "image", "", "payhub's image with its tag, for compose and helm")
+	f.StringVar(&o.Image, "image", "", "payhub's image with its tag or digest, for compose and helm")
 	f.StringVar(&o.Namespace, "namespace", "payments", "namespace in Kubernetes, for helm")
+	update.addFlags(f)
 	return c
 }
 
@@ -130,13 +135,7 @@ func writeInstallation(a *kit.App, dir string, o install.Options) (err error) {
 }
 
 func writeFurtherNode(a *kit.App, c *cobra.Command, dir string, hosts []string) error {
-	otherFlags := 0
-	c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Changed && f.Name != "add-node" && f.Name != "hosts" {
-			otherFlags++
-		}
-	})
-	if otherFlags > 0 || len(hosts) > 1 {
+	if hasOtherFlags(c, "add-node", "hosts") || len(hosts) > 1 {
 		return kit.Usage("init", "--add-node takes only --hosts, with one machine", "the node gets the settings of the last one")
 	}
 	folder, files, err := install.FurtherNode(dir, strings.Join(hosts, ""), time.Now())
@@ -150,4 +149,10 @@ func writeFurtherNode(a *kit.App, c *cobra.Command, dir string, hosts []string) 
 		id := strings.TrimPrefix(folder, "node-")
 		fmt.Fprintf(w, "%s is written. Start it like the other nodes, and then run: payhub cluster scale --add %s\n", folder, id)
 	})
+}
+
+// hasOtherFlags reports whether a flag of the command itself was given that is not among the allowed ones.
+func hasOtherFlags(c *cobra.Command, allowed ...string) (found bool) {
+	c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) { found = found || f.Changed && !slices.Contains(allowed, f.Name) })
+	return found
 }

@@ -88,6 +88,23 @@ func PublicKeys(data string, current ed25519.PublicKey) ([]ed25519.PublicKey, er
 	return all.Known, err
 }
 
+// Remember adds keys that have signed to those of a stopped node. A restored node may have lost them with its disk.
+func Remember(data string, keys []ed25519.PublicKey) error {
+	s, err := readState(data)
+	if err != nil || !s.learn(keys...) {
+		return err
+	}
+	return writeState(data, s)
+}
+
+func writeState(data string, s state) error {
+	text, err := json.Marshal(s)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(filepath.Join(data, stateFile), text)
+}
+
 // Config describes a node's key.
 type Config struct {
 	// Data is the node's data folder, File the key's file, and Key its content: nil if there is no such file.
@@ -156,11 +173,7 @@ func (r *Ring) snapshot() (ed25519.PrivateKey, state) {
 
 // store makes a state durable, then current. Only one goroutine writes.
 func (r *Ring) store(s state) error {
-	text, err := json.Marshal(s)
-	if err == nil {
-		err = atomicfile.Write(filepath.Join(r.config.Data, stateFile), text)
-	}
-	if err != nil {
+	if err := writeState(r.config.Data, s); err != nil {
 		return err
 	}
 	r.mu.Lock()

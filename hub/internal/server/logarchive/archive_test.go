@@ -83,8 +83,12 @@ func (l *fakeLog) expectWholeUpTo(head Head, after int) {
 func newBucket(t *testing.T) backup.Store {
 	server := httptest.NewServer(gofakes3.New(s3mem.New(), gofakes3.WithAutoBucket(true)).Server())
 	t.Cleanup(server.Close)
+	return bucketAt(t, server.URL)
+}
+
+func bucketAt(t *testing.T, endpoint string) backup.Store {
 	env := map[string]string{"AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret"}
-	store, err := backup.Open("s3://backups/payhub?region=eu-west-1&endpoint="+server.URL, func(name string) string { return env[name] })
+	store, err := backup.Open("s3://backups/payhub?region=eu-west-1&endpoint="+endpoint, func(name string) string { return env[name] })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -55,5 +55,5 @@ func (e HeadExpiry) keepNewest(ctx context.Context, heads []headName, now time.T
 	if _, err := readHead(ctx, e.Store, newest.String()); err != nil { // A damaged head supersedes nothing.
 		return err
 	}
-	return deleteInOrder(ctx, e.Store, superseded)
+	return deleteAll(ctx, e.Store, superseded)
 }

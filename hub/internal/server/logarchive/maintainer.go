@@ -120,8 +120,15 @@ func isPacked(names []segmentName) bool { return len(names) == 1 && names[0].isP
 func (m *Maintainer) packRange(ctx context.Context, names []segmentName) error {
 	for {
 		replaced, needed := splitAtPack(names)
-		// The oldest goes first, because the reader of an earlier release begins at a range's first pack.
-		err := deleteInOrder(ctx, m.Store, replaced)
+		// Older packs go first and in order, because the reader of an earlier release begins at a range's first pack.
+		older, segments := splitAtPack(replaced)
+		if len(segments) > 0 && segments[0].isPack {
+			older, segments = replaced[:len(older)+1], segments[1:]
+		}
+		err := deleteInOrder(ctx, m.Store, older)
+		if err == nil {
+			err = deleteAll(ctx, m.Store, segments)
+		}
 		if err != nil || isPacked(needed) {
 			return err
 		}
@@ -158,6 +165,14 @@ func deleteInOrder[Name fmt.Stringer](ctx context.Context, store backup.Store, n
 		}
 	}
 	return nil
+}
+
+func deleteAll[Name fmt.Stringer](ctx context.Context, store backup.Store, names []Name) error {
+	var texts []string
+	for _, name := range names {
+		texts = append(texts, name.String())
+	}
+	return backup.DeleteAll(ctx, store, texts)
 }
 
 // Expire deletes the segments that are past the retention. It keeps what follows the newest complete backup, however old that is.

@@ -43,6 +43,13 @@ func (m *Monitor) Health() Health {
 	return m.health
 }
 
+// StandBy drops the verdict of a node that has left the checks to another one. It keeps the last damage.
+func (m *Monitor) StandBy() {
+	m.healthMu.Lock()
+	defer m.healthMu.Unlock()
+	m.health.Verdict = Verdict{}
+}
+
 // Check verifies the store, and updates the health unless it returns an error.
 func (m *Monitor) Check(ctx context.Context, budget Budget, keys []ed25519.PublicKey) error {
 	verdict, err := m.Verify(ctx, budget, keys)

@@ -11,11 +11,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
-	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/raftlog"
-	"github.com/payhub/payhub/engine/record"
 )
 
 const (
@@ -40,7 +38,7 @@ type Replay struct {
 
 	// unused has the partitions that were added after the cut.
 	parts, unused []*part
-	configuration int64
+	configuration latestConfiguration
 }
 
 type part struct {
@@ -66,7 +64,7 @@ type Cut struct {
 
 // Plan verifies the backup and the archive, and finds the latest cut. It changes nothing outside the work folder.
 func (r *Replay) Plan(ctx context.Context) ([]Cut, error) {
-	r.configuration = r.Base.ConfigurationVersion
+	r.configuration = configurationOf(r.Base)
 	for range r.Base.Partitions {
 		r.addPart(r.Base.Created)
 	}
@@ -169,7 +167,7 @@ func (r *Replay) scan(ctx context.Context, p *part) error {
 		for p.Partition == 1 && len(r.parts) < int(p.history.partitions) {
 			r.addPart(e.Time)
 		}
-		return r.noteConfiguration(e.Batch)
+		return r.configuration.follow(e)
 	})
 	if broken := (*BreakError)(nil); errors.As(err, &broken) {
 		p.Until, p.Problem = broken.LastGood, broken.Error()
@@ -180,23 +178,6 @@ func (r *Replay) scan(ctx context.Context, p *part) error {
 		p.Problem = (&BreakError{Partition: p.Partition, LastGood: p.Until, Reason: "it had stopped or was behind"}).Error()
 	}
 	return err
-}
-
-// noteConfiguration keeps the highest version of the cluster's configuration. The restored cluster must begin above it, or it would
-// adopt the old members from its log.
-func (r *Replay) noteConfiguration(batch *record.Batch) error {
-	for i := range batch.Records {
-		update, ok := batch.Records[i].Value.(*record.ClusterConfiguration)
-		if !ok || batch.Records[i].Type != record.Event {
-			continue
-		}
-		configuration, err := placement.Decode(update.Document, dataformat.Known())
-		if err != nil {
-			return err
-		}
-		r.configuration = max(r.configuration, configuration.Version)
-	}
-	return nil
 }
 
 // checkHead returns why a partition's archive cannot be used at all, or "".
@@ -236,7 +217,8 @@ func (r *Replay) align() {
 func (r *Replay) Write(ctx context.Context, to backup.Store, now func() int64) (backup.Cluster, error) {
 	result := r.Base
 	result.ReplayedFrom, result.Attempt, result.Periodic = r.Base.ID, rand.Text(), true
-	result.Partitions, result.ConfigurationVersion, result.Created = int32(len(r.parts)), r.configuration, r.parts[0].Until
+	result.Partitions, result.Created = int32(len(r.parts)), r.parts[0].Until
+	result.ConfigurationVersion, result.Configuration = r.configuration.version, r.configuration.document
 	for _, p := range r.parts {
 		result.Created = min(result.Created, p.Until)
 		if err := r.apply(ctx, p); err != nil {

@@ -16,8 +16,6 @@ import (
 )
 
 const (
-	// rereadAfter is how long the checksum of an object is trusted.
-	rereadAfter = 6 * time.Hour
 	// maxPasses bounds the attempts to find the same damage twice.
 	maxPasses = 4
 )
@@ -28,6 +26,8 @@ type Verifier struct {
 	Store      backup.Store
 	HasArchive bool
 	Now        func() time.Time
+	// RereadAfter is how long the checksum of an object is trusted. With 0, each object is read only once.
+	RereadAfter time.Duration
 
 	mu sync.Mutex
 	// base is the backup of the last pass, and readings has its objects by name.
@@ -101,7 +101,9 @@ func (v *Verifier) verifyOnce(ctx context.Context, budget Budget, deadline time.
 	var running errgroup.Group
 	for i := range checks {
 		partition := int32(i + 1)
-		checks[i] = partitionCheck{store: v.Store, now: v.Now, budget: budget, deadline: deadline, known: known, listed: map[string]reading{}}
+		checks[i] = partitionCheck{
+			store: v.Store, now: v.Now, rereadAfter: v.RereadAfter, budget: budget, deadline: deadline, known: known, listed: map[string]reading{},
+		}
 		running.Go(func() error { return checks[i].run(ctx, base, partition, heads[partition]) })
 	}
 	err = running.Wait()

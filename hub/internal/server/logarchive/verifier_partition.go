@@ -22,10 +22,11 @@ const parallelListings = 8
 // partitionCheck is one pass of a [Verifier] over one partition.
 type partitionCheck struct {
 	Verdict
-	store    backup.Store
-	now      func() time.Time
-	budget   Budget
-	deadline time.Time
+	store       backup.Store
+	now         func() time.Time
+	rereadAfter time.Duration
+	budget      Budget
+	deadline    time.Time
 	// known has the readings of earlier passes, and is shared. listed gets those of all objects of this pass.
 	known, listed map[string]reading
 
@@ -56,7 +57,8 @@ func (c *partitionCheck) run(ctx context.Context, base backup.Cluster, partition
 // read returns the latest reading of an object. It calls verify for a new one if that is due, and bytes and time are left.
 func (c *partitionCheck) read(name string, bytesLeft int64, verify func() ([]span, error)) (reading, error) {
 	latest, now := c.known[name], c.now()
-	isDue := latest.damage != "" || now.Sub(latest.at) >= rereadAfter
+	isStale := c.rereadAfter > 0 && now.Sub(latest.at) >= c.rereadAfter
+	isDue := latest.at.IsZero() || latest.damage != "" || isStale
 	if isDue && bytesLeft > 0 && now.Before(c.deadline) {
 		spans, err := verify()
 		latest = reading{at: now, spans: spans}

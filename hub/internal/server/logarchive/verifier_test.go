@@ -30,6 +30,7 @@ type verifiedLog struct {
 func newVerifiedLog(t *testing.T) *verifiedLog {
 	l := &verifiedLog{fakeLog: fakeLog{t: t}, Monitor: &Monitor{Log: slog.New(slog.DiscardHandler)}, now: time.Unix(100, 0)}
 	l.Store, l.HasArchive, l.Now = backup.Folder(t.TempDir()), true, func() time.Time { return l.now }
+	l.RereadAfter = 24 * time.Hour
 	key, err := age.GenerateX25519Identity()
 	l.must(err)
 	l.store, err = backup.WithIdentities(l.Store, strings.NewReader(key.String()))
@@ -116,7 +117,7 @@ func TestDamageIsFoundExactlyIfARestoreFails(t *testing.T) {
 		altered := bytes.Clone(object)
 		altered[len(altered)-1]++
 		l.must(put(t.Context(), l.store, name, altered))
-		l.now = l.now.Add(rereadAfter)
+		l.now = l.now.Add(l.RereadAfter)
 		expectAgreement("altered", ample)
 	}
 }

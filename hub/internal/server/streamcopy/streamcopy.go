@@ -1,4 +1,5 @@
 // Package streamcopy moves a node's files of an audit stream as a tar archive, for nodes that share no folder.
+// It also finds the parts of a stream that no node has.
 package streamcopy
 
 import (
@@ -22,20 +23,30 @@ var recordFile = regexp.MustCompile(`^\d+\.jsonl(\.\w+)?$`)
 // Pack writes the files of one exporter in dir, which may be running. It fails if the exporter closes or deletes a file just then.
 func Pack(to io.Writer, dir, exporter string) error {
 	files, archive := os.DirFS(dir), tar.NewWriter(to)
-	folders, err := fs.ReadDir(files, ".")
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // A node that has never led a partition has no folder.
+	folders, err := partitionFolders(files, exporter)
+	if err != nil {
 		return err
 	}
-	ownFolder := regexp.MustCompile(`^` + regexp.QuoteMeta(url.PathEscape(exporter)) + `-\d+$`)
 	for _, folder := range folders {
-		if !ownFolder.MatchString(folder.Name()) {
-			continue
-		}
-		if err := packPartition(archive, files, folder.Name()); err != nil {
+		if err := packPartition(archive, files, folder); err != nil {
 			return err
 		}
 	}
 	return archive.Close()
+}
+
+func partitionFolders(files fs.FS, exporter string) (names []string, err error) {
+	folders, err := fs.ReadDir(files, ".")
+	if errors.Is(err, fs.ErrNotExist) { // A node that has never led a partition has no folder.
+		return nil, nil
+	}
+	ownFolder := regexp.MustCompile(`^` + regexp.QuoteMeta(url.PathEscape(exporter)) + `-\d+$`)
+	for _, folder := range folders {
+		if ownFolder.MatchString(folder.Name()) {
+			names = append(names, folder.Name())
+		}
+	}
+	return names, err
 }
 
 // packPartition begins with the manifest, so that it names no file that the listing lacks. The open file is next, before it is closed.

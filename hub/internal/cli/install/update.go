@@ -1,0 +1,74 @@
+package install
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+)
+
+// The states of a [Change].
+const (
+	Applied = "applied"
+	// Offered is a setting that may reject or delete what worked before. It is applied only on request.
+	Offered = "offered"
+	// Manual is a change that would overwrite the user's edits.
+	Manual = "manual"
+)
+
+// Change is one difference between an installation and a new one.
+type Change struct {
+	State string `json:"state"`
+	File  string `json:"file"`
+	// Setting is empty for a whole file. One of the tenants has the same name for each of them, such as hub.tenants.checks.strict.
+	Setting string `json:"setting,omitempty"`
+	Tenant  string `json:"tenant,omitempty"`
+	// Detail is the setting's value in JSON, or what happens to the file.
+	Detail string `json:"detail"`
+}
+
+// Update brings a [Folder] to what this release's payhub init writes. It adds settings, and changes or removes none.
+type Update struct {
+	Changes []Change `json:"changes"`
+	// Script sends the changed files to the nodes' machines. [Update.Apply] sets it for the target systemd.
+	Script string `json:"script,omitempty"`
+
+	folder *Folder
+	// nodeFiles are in the nodes' folders, and otherFiles beside those.
+	nodeFiles, otherFiles map[string][]byte
+}
+
+// PlanUpdate changes nothing. enable has the offered settings to apply, and actions is as in [Options].
+func (f *Folder) PlanUpdate(enable, actions []string) (*Update, error) {
+	u := &Update{Changes: []Change{}, folder: f, nodeFiles: map[string][]byte{}, otherFiles: map[string][]byte{}}
+	usual, err := usualSettings(actions)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range enable {
+		if !hasSetting(usual, name) {
+			return nil, fmt.Errorf("--enable has %q, which is no setting that payhub init offers", name)
+		}
+	}
+	for _, node := range f.nodeFolders() {
+		if err := u.planSettings(node, usual, enable); err != nil {
+			return nil, err
+		}
+	}
+	return u, u.planScripts()
+}
+
+// Apply writes the files. If it is interrupted, a new update has the changes that are left.
+func (u *Update) Apply() error {
+	for _, name := range slices.Sorted(maps.Keys(u.otherFiles)) {
+		if err := Replace(filepath.Join(u.folder.dir, name), u.otherFiles[name]); err != nil {
+			return err
+		}
+	}
+	if len(u.nodeFiles) == 0 {
+		return nil
+	}
+	done, err := u.folder.apply("update", u.nodeFiles, "")
+	u.Script = done.Script
+	return err
+}

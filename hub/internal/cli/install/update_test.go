@@ -1,0 +1,103 @@
+package install
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+	"github.com/google/go-cmp/cmp"
+)
+
+var allActions = []string{"recover", "refund"}
+
+func updated(t *testing.T, dir string, enable ...string) (lines []string) {
+	t.Helper()
+	f, err := Open(dir)
+	must(t, err)
+	u, err := f.PlanUpdate(enable, allActions)
+	must(t, err)
+	must(t, u.Apply())
+	for _, c := range u.Changes {
+		lines = append(lines, c.State+" "+c.Setting+map[bool]string{true: c.File}[c.Setting == ""])
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
+}
+
+// earlier lacks some settings, and has a user's edits.
+var earlier = strings.NewReplacer(
+	"commitDelay: 25ms\n", "# Our own note.\n", "incremental: true\n", "\n", ", recordedConsent: true", "", "duplicateBatches: hold\n", "\n",
+	`"recover", `, "", "maxPercent: 25", "maxPercent: 3",
+)
+
+func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
+	for _, target := range Targets() {
+		o := optionsFor(t, target)
+		o.Actions, o.Owner, o.Tenants, o.FirstPort = allActions, "1:2", []string{"a", "b"}, 20000
+		if target == Systemd || target == Helm {
+			o.FirstPort = 0
+		}
+		files := planned(t, o)
+		p := &plan{Options: o.withDefaults(), All: o.withDefaults().nodes(), made: Installation{Files: maps.Clone(files)}}
+		p.render("restore.sh", "released-restore.sh", p)
+		p.render("verify-audit.sh", "released-verify-audit.sh", p)
+		settingsFile := map[bool]string{true: "values.yaml", false: "node-2/payhub.yaml"}[target == Helm]
+		p.made.Files[settingsFile] = []byte(earlier.Replace(string(files[settingsFile])))
+		must(t, Write(o.Dir, p.made.Files))
+		f := &Folder{dir: o.Dir}
+
+		got := slices.DeleteFunc(updated(t, o.Dir), func(line string) bool { return line == "applied verify-audit.sh" })
+		offers := []string{"offered hub.tenants.checks.recordedConsent", "offered hub.tenants.duplicateBatches", "offered operations.fourEyes"}
+		applied := []string{"applied backup.incremental", "applied engine.commitDelay", "applied restore.sh"}
+		if want := append(applied, offers...); !slices.Equal(got, want) {
+			t.Errorf("%s: the changes are %q, want %q", target, got, want)
+		}
+		if got := updated(t, o.Dir); !slices.Equal(got, offers) {
+			t.Errorf("%s: a second update has %q", target, got)
+		}
+		updated(t, o.Dir, "hub.tenants", "operations.fourEyes")
+		var has, want any
+		text := f.text(t, settingsFile)
+		must(t, yaml.Unmarshal([]byte(text), &has))
+		must(t, yaml.Unmarshal([]byte(strings.ReplaceAll(string(files[settingsFile]), "maxPercent: 25", "maxPercent: 3")), &want))
+		if diff := cmp.Diff(want, has); diff != "" || !strings.Contains(text, "# Our own note.") {
+			t.Errorf("%s: %s\n%s", target, diff, text)
+		}
+		for name, content := range files {
+			if name != settingsFile && !strings.HasSuffix(name, "/") && f.text(t, name) != string(content) {
+				t.Errorf("%s: %s is not that of a new installation", target, name)
+			}
+		}
+	}
+}
+
+func TestAnUpdateLeavesAnEditedScript(t *testing.T) {
+	o := optionsFor(t, Local)
+	o.Actions = allActions
+	f := written(t, o)
+	script := f.text(t, "restore.sh")
+	must(t, os.WriteFile(filepath.Join(o.Dir, "restore.sh"), []byte("our own"), 0o700))
+	got := updated(t, o.Dir)
+	if !slices.Equal(got, []string{"manual restore.sh"}) || f.text(t, "restore.sh") != "our own" || f.text(t, "new-restore.sh") != script {
+		t.Errorf("the changes are %q", got)
+	}
+	if _, err := f.PlanUpdate([]string{"hub.tenants.checks.strikt"}, allActions); err == nil {
+		t.Error("a misspelt setting is accepted")
+	}
+}
+
+func TestAnInsertionChangesNothingElse(t *testing.T) {
+	for text, want := range map[string]string{
+		"a:\n  # of b\n  b: 1\nz: 2\n": "a:\n  c: true\n  # of b\n  b: 1\nz: 2\n",
+		"z: {a: 1}\na: {b: 1}\n":       "z: {a: 1}\na: {c: true, b: 1}\n",
+		"a: bare\n":                    "",
+	} {
+		if got, _ := insert([]byte(text), addition{path: []any{"a"}, key: "c", value: true}); string(got) != want {
+			t.Errorf("%q becomes %q, want %q", text, got, want)
+		}
+	}
+}
