@@ -2857,8 +2857,13 @@ export interface components {
             createdAt: string;
             changedBy: string;
             /** @enum {string} */
-            state: "active" | "paused" | "disabled";
+            state: "active" | "failing" | "paused" | "disabled";
             problem?: string;
+            /**
+             * Format: date-time
+             * @description the oldest event that has been retried for over five minutes
+             */
+            oldestUndeliveredAt?: string;
         };
         ClientKey: {
             /** @description the visible start of the key */
@@ -4038,7 +4043,7 @@ export interface components {
             volumes: components["schemas"]["Volumes"];
         };
         Work: {
-            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, keys, stops or waits */
+            /** @description doubts, exceptions, breaks, approvals, tasks, incidents, suspense, batches, failedRows, placesDown, railsPaused, floatsLow, submissions, files, statements, receivables, keys, stops, waits or webhooks */
             kind: string;
             count: number;
             oldestAt?: components["schemas"]["Time"];
@@ -4627,7 +4632,7 @@ export interface components {
             amounts: components["schemas"]["Amount"][];
             /** @description what happened, in one English sentence without personal data */
             summary: string;
-            /** @description A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate. railsPaused: operator or itself. stops: ledger, engine or restore. */
+            /** @description A code for what happened. doubts: the payment's reasonCode. exceptions: the name of a message of the hub's own, or else its outcome. breaks: the break's kind. approvals: the action's kind. incidents: the errorType. batches: draft or duplicate. railsPaused: operator or itself. webhooks: failing or paused. stops: ledger, engine or restore. */
             cause?: string;
             about: components["schemas"]["WorkSubject"];
             facts?: components["schemas"]["WorkFacts"];
