@@ -83,6 +83,8 @@ type Options struct {
 	Backdates bool
 	// Attributes names those of a loan that a lookup shows: amountDue and dueDate. They cost one more read.
 	Attributes []string
+	// AttributesTable names a data table on savings accounts. An account's row has its attributes, which only its own tenant reads.
+	AttributesTable string
 }
 
 // New makes the account system. It sends nothing. The error says which option is missing.

@@ -1,6 +1,7 @@
 package fineractdouble
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -23,6 +24,7 @@ type account struct {
 	product      Product
 	opened       time.Time
 	lines        []*line
+	row          map[string]json.RawMessage // in AttributesTable
 }
 
 // The ids of savings transaction types.

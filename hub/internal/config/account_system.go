@@ -166,6 +166,9 @@ func (a AccountSystem) validate(name string, reject func(format string, args ...
 	if a.Kind != "fineract" && len(a.PaymentTypes)+len(a.ClearingAccounts) > 0 {
 		reject("with %s.paymentTypes or clearingAccounts, which only the kind fineract reads", name)
 	}
+	if a.Kind != "fineract" && a.AttributesTable != "" {
+		reject("with %s.attributesTable, which only the kind fineract reads", name)
+	}
 	if a.Kind != "fineract" && a.DisburseLoans {
 		reject("with %s.disburseLoans, which only the kind fineract reads", name)
 	}

@@ -277,6 +277,8 @@ type AccountSystem struct {
 	// Attributes names those of an account that a party lookup shows to callers, schemes and flows. It is for the kind http, and
 	// for fineract, whose loans have amountDue and dueDate.
 	Attributes []string `koanf:"attributes" setting:"public"`
+	// AttributesTable is for the kind fineract: the data table on savings accounts whose columns its limits, grants and flows read.
+	AttributesTable string `koanf:"attributesTable" setting:"public"`
 	// RequireReceipt is for the kinds http and fineract: the credit of a collection waits for the provider's receipt.
 	RequireReceipt bool `koanf:"requireReceipt"`
 	// Limits are each node's rate limit, bulkhead and circuit breaker (10 s pause) for the account system. 0 is off.

@@ -250,6 +250,7 @@ func fineractOptions(t Tenant, a config.AccountSystem) (fineract.Options, error)
 		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.Notes,
 		HTTP: t.node.limitedClient(t.ID, a.Limits, nil), Timeout: a.Timeout, PaymentTypes: a.PaymentTypes, ClearingAccounts: a.ClearingAccounts,
 		NeedsReceipt: a.RequireReceipt, Disburses: a.DisburseLoans, Backdates: a.BackdateRepayments, Attributes: a.Attributes,
+		AttributesTable: a.AttributesTable,
 	}, nil
 }
 
