@@ -37,6 +37,8 @@ type DayEntry struct {
 	Place    string   `json:"place"`
 	Currency string   `json:"currency"`
 	Category Category `json:"category"`
+	// Grant names the grant that has paid the entry's payments. Each grant has entries of its own.
+	Grant string `json:"grant,omitempty"`
 	Sum
 }
 

@@ -246,6 +246,10 @@ func (f *facts) details(known []byte) TransferDetails {
 		d.addLegs(f.Payment)
 		t := f.Payment.Terms
 		d.Kind, d.CreatedBy = string(t.Kind), t.CreatedBy
+		d.StartedBy, d.Grant = t.ParentID(), t.Granted().Grant
+		for _, start := range f.Payment.Flow.Granted {
+			d.Granted = append(d.Granted, start.TransactionID)
+		}
 		d.Payer.Name, d.Payer.BankCode = t.From.Name, t.From.BankCode
 		d.Payee.Name, d.Payee.BankCode = t.To.Name, t.To.BankCode
 		return d

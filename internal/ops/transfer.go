@@ -74,6 +74,11 @@ type Lineage struct {
 	// Kind says what a payment with legs is for, and CreatedBy names the key, user or rail that ordered it.
 	Kind      string `json:"kind,omitempty"`
 	CreatedBy string `json:"createdBy,omitempty"`
+	// StartedBy is the payment whose flow has started this one, and Grant the named grant under which it did.
+	StartedBy string `json:"startedBy,omitempty"`
+	Grant     string `json:"grant,omitempty"`
+	// Granted are the payments that its own flow has started under named grants.
+	Granted []string `json:"granted,omitempty"`
 
 	Returns []payment.ReturnLine `json:"returns,omitempty"`
 	// ReturnOf is the payment that a return undoes.

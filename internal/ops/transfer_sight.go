@@ -24,6 +24,9 @@ func (t *Transfer) narrow(ctx context.Context) {
 		t.CorrelationID = public.SharedKey(p.Terms, t.CorrelationID)
 		t.ClientRef, d.BatchID, d.BatchRow, d.Institution, d.CreatedBy = "", "", 0, "", ""
 	}
+	if !inScope(ctx, p.Terms.Owner()) {
+		d.StartedBy, d.Granted = "", nil
+	}
 	if sight.Payer {
 		return
 	}

@@ -15,6 +15,9 @@ type Whereabouts struct {
 	Owed []Part `json:"owed"`
 	// Linked are the payments that have drawn on it, or on one of those, and that are not void.
 	Linked []Link `json:"linked"`
+	// Grant is the named grant under which the flow of the payment StartedBy has started this one.
+	Grant     string `json:"grant,omitempty"`
+	StartedBy string `json:"startedBy,omitempty"`
 }
 
 // Part is what is left of one leg.
@@ -38,13 +41,29 @@ type Link struct {
 	Amount        money.Amount            `json:"amount"`
 	// WriteOff is true for a recovery at the tenant's own cost.
 	WriteOff bool `json:"writeOff,omitempty"`
+	// Grant names the grant that has paid this payment, or the one that it draws on.
+	Grant string `json:"grant,omitempty"`
 }
 
 // Whereabouts follows the money of the payment through everything that has drawn on it.
 func (l *Lineage) Whereabouts() Whereabouts {
 	w := Whereabouts{Held: []Part{}, Owed: []Part{}, Linked: []Link{}}
 	w.follow(l)
+	if terms := l.Payment.Terms; terms.IsGranted() {
+		w.Grant, w.StartedBy = terms.Granted().Grant, terms.ParentID()
+	}
 	return w
+}
+
+// AddGranted links a payment that was started under a named grant, also if it has failed, and the corrections that have taken it back.
+// Its money is not the parent's, so it adds no part.
+func (w *Whereabouts) AddGranted(started *Lineage) {
+	terms := started.Payment.Terms
+	w.link(started.Payment, terms.ParentID(), terms.Granted().Amount)
+	for _, correction := range started.Whereabouts().Linked {
+		correction.Grant = terms.Granted().Grant
+		w.Linked = append(w.Linked, correction)
+	}
 }
 
 func (w *Whereabouts) follow(l *Lineage) {
@@ -81,7 +100,7 @@ func (w *Whereabouts) link(p *payment.Payment, original string, amount money.Amo
 	}
 	w.Linked = append(w.Linked, Link{
 		TransactionID: p.Terms.TransactionID, Original: original, Kind: p.Terms.KindOrDefault(), State: p.Status().State,
-		Tenant: p.Terms.Owner(), Amount: amount, WriteOff: payment.IsWriteOff(p),
+		Tenant: p.Terms.Owner(), Amount: amount, WriteOff: payment.IsWriteOff(p), Grant: p.Terms.Granted().Grant,
 	})
 	return true
 }

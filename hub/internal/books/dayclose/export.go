@@ -48,6 +48,9 @@ func (f *Figures) Journal() []JournalLine {
 		if e.Date != f.Date {
 			memo = "Adjustment of " + e.Date + ": " + strings.ToLower(memo)
 		}
+		if e.Grant != "" {
+			memo += ", grant " + e.Grant
+		}
 		debit := func(account, amount string) {
 			ofRail := account + ":" + strings.TrimPrefix(e.Place, ops.PlaceRailPrefix)
 			account = cmp.Or(f.AccountCodes[ofRail], f.AccountCodes[account], account)

@@ -44,7 +44,7 @@ func plus(currency string, a, b ops.Sum) ops.Sum {
 func merge(entries []ops.DayEntry) []ops.DayEntry {
 	order := func(a, b ops.DayEntry) int {
 		return cmp.Or(cmp.Compare(a.Date, b.Date), cmp.Compare(a.Place, b.Place),
-			cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Category, b.Category))
+			cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Category, b.Category), cmp.Compare(a.Grant, b.Grant))
 	}
 	merged := []ops.DayEntry{}
 	for _, e := range slices.SortedFunc(slices.Values(entries), order) {

@@ -26,15 +26,19 @@ type position struct {
 // figures adds up the day for its close. Each amount of the day's payments and rows is in one sum, or in one open item.
 type figures struct {
 	*rules
-	moves, inFlight, stated moveSums
-	open                    []ops.OpenItem
+	// moves are by the name of their grant, which is empty for most payments.
+	moves            map[string]moveSums
+	inFlight, stated moveSums
+	open             []ops.OpenItem
 	// filling has the last page of each figure, and full the pages that wait to be stored.
 	filling map[ops.Figure]*ops.ItemPage
 	full    []ops.ItemPage
 }
 
 func newFigures(r *rules) *figures {
-	return &figures{rules: r, moves: moveSums{}, inFlight: moveSums{}, stated: moveSums{}, filling: map[ops.Figure]*ops.ItemPage{}}
+	return &figures{
+		rules: r, moves: map[string]moveSums{}, inFlight: moveSums{}, stated: moveSums{}, filling: map[ops.Figure]*ops.ItemPage{},
+	}
 }
 
 // add counts a group.
@@ -85,13 +89,16 @@ func (f *figures) add(g *group, v *verdict) {
 }
 
 func (f *figures) addPayment(p *payment, difference map[position]int64) {
-	item := ops.DayItem{Reference: p.ID, InstanceKey: p.Instance}
+	item := ops.DayItem{Reference: p.ID, InstanceKey: p.Instance, Text: p.Grant}
 	for _, m := range p.Moves {
 		at := position{m.Place, m.Amount.Currency}
 		switch {
 		case m.Category == ops.CategoryCharges && f.floats[at]: // it counts when a statement has it
 		case p.Today && p.State == contract.Committed:
-			f.moves.add(m)
+			if f.moves[p.Grant] == nil {
+				f.moves[p.Grant] = moveSums{}
+			}
+			f.moves[p.Grant].add(m)
 			f.list(m, item)
 			difference[at] -= m.Amount.Minor
 		case !p.State.Final() && p.Started < f.day.to.UnixMilli():
@@ -147,10 +154,22 @@ func (f *figures) list(m move, item ops.DayItem) {
 	page.Items = append(page.Items, item)
 }
 
+// entries returns the sums of the COMMITTED payments, with those of each grant apart.
+func (f *figures) entries() []ops.DayEntry {
+	entries := []ops.DayEntry{}
+	for _, grant := range slices.Sorted(maps.Keys(f.moves)) {
+		for _, e := range f.moves[grant].entries(f.date) {
+			e.Grant = grant
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
 // finish writes the sums into a day, and queues the last pages.
 func (f *figures) finish(day *ops.DayFigures) {
 	day.Date, day.TimeZone, day.ReadAt, day.EndsAt = f.date, f.day.from.Location().String(), f.began.UnixMilli(), f.day.to.UnixMilli()
-	day.Entries, day.InFlight, day.Stated, day.Open = f.moves.entries(f.date), f.inFlight.entries(f.date), f.stated.entries(f.date), f.open
+	day.Entries, day.InFlight, day.Stated, day.Open = f.entries(), f.inFlight.entries(f.date), f.stated.entries(f.date), f.open
 	day.Statements = slices.DeleteFunc(slices.Clone(f.statements), func(s ops.StoredStatement) bool { return s.Date != f.date })
 	for page := range maps.Values(f.filling) {
 		f.full = append(f.full, *page)

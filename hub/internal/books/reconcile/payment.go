@@ -47,10 +47,17 @@ type payment struct {
 	Today     bool
 	// Transit and Moves are those of the tenant that is reconciled.
 	Transit transit `json:",omitzero"`
-	Moves   []move  `json:",omitempty"`
+	movement
 	// HasLegs reports that the hub executes its legs. Legs are then those at account systems.
 	HasLegs bool         `json:",omitempty"`
 	Legs    []accountLeg `json:",omitempty"`
+}
+
+// movement is what a payment adds to the figures of a day.
+type movement struct {
+	Moves []move `json:",omitempty"`
+	// Grant is the named grant under which a flow has started the payment.
+	Grant string `json:",omitempty"`
 }
 
 // amount is a money.Amount that can be stored without a known currency.
@@ -90,6 +97,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 	}
 	if t.Payment != nil {
 		p.addLegs(t.Payment)
+		p.Grant = t.Details.Grant
 		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
 		p.Transit.Left = r.otherRails(t.Payment, p.Transit.Place)
 		p.Transit.addPayout(t.Payment)

@@ -101,6 +101,7 @@ func transferMoneyCommand(a *kit.App) *cobra.Command {
 
 func printWhereabouts(w io.Writer, found lineage.Whereabouts) {
 	var parts, links [][]string
+	printStart(w, found.StartedBy, found.Grant)
 	for _, p := range found.Held {
 		parts = append(parts, []string{p.Account, p.Amount.String(), "", p.TransactionID, p.Leg})
 	}
@@ -116,6 +117,9 @@ func printWhereabouts(w io.Writer, found lineage.Whereabouts) {
 		kind := string(l.Kind)
 		if l.WriteOff {
 			kind = "write-off"
+		}
+		if l.Grant != "" {
+			kind += " (" + l.Grant + ")"
 		}
 		links = append(links, []string{l.TransactionID, kind, string(l.State), l.Amount.String(), l.Original})
 	}

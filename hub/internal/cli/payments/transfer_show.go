@@ -172,6 +172,7 @@ func printParties(w io.Writer, d *ops.Transfer) {
 	if d.Details.Original != "" {
 		fmt.Fprintln(w, "refund of "+d.Details.Original)
 	}
+	printStart(w, d.Details.StartedBy, d.Details.Grant)
 	if d.Details.TransferID != "" && d.Details.TransferID != d.TransactionID {
 		fmt.Fprintln(w, "paid by payment "+d.Details.TransferID)
 	}
@@ -181,6 +182,16 @@ func printParties(w io.Writer, d *ops.Transfer) {
 	}
 	fmt.Fprintf(w, "%s %s from %s at %s to %s at %s, instance %d\n", d.Amount, d.Currency, d.Payer, d.Details.Payer.FSP, d.Payee,
 		cmp.Or(d.PayeeTenant, d.Details.Payee.FSP), d.InstanceKey)
+}
+
+// printStart names the payment whose flow has started another one, if there is one.
+func printStart(w io.Writer, parent, grant string) {
+	switch {
+	case grant != "":
+		fmt.Fprintf(w, "started by payment %s under the grant %s\n", parent, grant)
+	case parent != "":
+		fmt.Fprintln(w, "started by payment "+parent)
+	}
 }
 
 // printLegs writes one line per leg, followed by the operations that executed the legs.

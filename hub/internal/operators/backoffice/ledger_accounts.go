@@ -2,7 +2,9 @@ package backoffice
 
 import (
 	"cmp"
+	"context"
 	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract"
@@ -60,6 +62,8 @@ type LedgerEntry struct {
 	Reference ams.Reference   `json:"reference"`
 	Amount    contract.Amount `json:"amount"`
 	Balance   contract.Amount `json:"balance"`
+	// Grant names the grant that has moved the money, or whose money a correction has taken back.
+	Grant string `json:"grant,omitempty"`
 }
 
 // listEntries serves GET /api/v1/ledgers/{tenant}/accounts/{account}/entries, oldest first.
@@ -88,11 +92,32 @@ func (a *placeAPI) listEntries(r *request) (any, error) {
 		return nil, action.Unavailable("see payhub place list", "the ledger cannot be read")
 	}
 	page := ops.List[LedgerEntry]{Items: []LedgerEntry{}}
-	for _, l := range statement.Lines {
-		page.Items = append(page.Items, LedgerEntry{l.At.UnixMilli(), l.Operation, l.Reference, payment.Wire(l.Amount), payment.Wire(l.Balance)})
+	grants := a.grantsOf(r.Context(), r.PathValue("tenant"), statement.Lines)
+	for i, l := range statement.Lines {
+		page.Items = append(page.Items, LedgerEntry{
+			At: l.At.UnixMilli(), Operation: l.Operation, Reference: l.Reference, Amount: payment.Wire(l.Amount),
+			Balance: payment.Wire(l.Balance), Grant: grants[i],
+		})
 		if statement.More {
 			page.Next = strconv.FormatInt(l.Sequence, 10)
 		}
 	}
 	return page, nil
+}
+
+// grantsOf returns the grant of each line. The statement must work without the operations store, so a failure is only logged.
+func (a *placeAPI) grantsOf(ctx context.Context, tenant string, lines []ams.Line) []string {
+	ids := make([]string, len(lines))
+	for i, l := range lines {
+		ids[i], _, _ = strings.Cut(string(l.Reference), ":")
+	}
+	byPayment, err := ops.GrantsOf(ctx, a.store, tenant, ids)
+	if err != nil {
+		a.log.Warn("the grants of a statement could not be read", "error", err)
+	}
+	grants := make([]string, len(lines))
+	for i, id := range ids {
+		grants[i] = byPayment[id]
+	}
+	return grants
 }

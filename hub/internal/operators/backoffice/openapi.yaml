@@ -3361,7 +3361,7 @@ components:
         owed: {type: array, items: {$ref: "#/components/schemas/MoneyPart"}, description: "the receivables"}
         linked:
           type: array
-          description: "the payments that have drawn on it, or on one of those"
+          description: "the payments that have drawn on it or that its grants have paid, and those that have drawn on one of them"
           items:
             type: object
             required: [transactionId, originalTransactionId, kind, state, tenantId, amount]
@@ -3373,6 +3373,9 @@ components:
               tenantId: {type: string}
               amount: {$ref: "#/components/schemas/Amount"}
               writeOff: {type: boolean, description: "the recovery is at the tenant's own cost"}
+              grant: {type: string, description: "the grant that has paid it, or the one that it draws on"}
+        grant: {type: string, description: "the named grant under which a flow has started the payment"}
+        startedBy: {type: string, description: "the payment of that flow"}
     MoneyPart:
       type: object
       required: [transactionId, leg, role, tenantId, amount]
@@ -3945,6 +3948,9 @@ components:
         batchRow: {type: integer, description: "of the file, from 1, when a batch started it"}
         kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return, assignment, correction or recovery"}
         createdBy: {type: string, description: "the key, user or rail that ordered it, such as key:payroll"}
+        startedBy: {type: string, description: "the payment whose flow has started it"}
+        grant: {type: string, description: "the named grant under which it was started"}
+        granted: {type: array, items: {type: string}, description: "the payments that its flow has started under named grants"}
         registeringInstitutionId: {type: string}
         suspense: {type: array, items: {$ref: "#/components/schemas/Suspense"}, description: "what the payment has put in each suspense account"}
         summary: {$ref: "#/components/schemas/TransferSummary"}
@@ -4682,6 +4688,7 @@ components:
         place: {type: string}
         currency: {type: string}
         category: {type: string, enum: [in, out, refunds, fees, suspense, charges, transfers, write-offs]}
+        grant: {type: string, description: "the named grant that has paid the entry's payments"}
         count: {type: integer}
         amount: {type: string, description: "negative if it lowers the position"}
         bookedOn: {type: string, format: date, description: "of a change: the later signed day that has it"}
@@ -4889,6 +4896,7 @@ components:
         reference: {type: string}
         amount: {$ref: "#/components/schemas/SignedAmount"}
         balance: {$ref: "#/components/schemas/SignedAmount"}
+        grant: {type: string, description: "the grant that has moved the money, or whose money a correction has taken back"}
     SignedAmount:
       type: object
       required: [amount, currency]

@@ -3015,7 +3015,7 @@ export interface components {
             held: components["schemas"]["MoneyPart"][];
             /** @description the receivables */
             owed: components["schemas"]["MoneyPart"][];
-            /** @description the payments that have drawn on it, or on one of those */
+            /** @description the payments that have drawn on it or that its grants have paid, and those that have drawn on one of them */
             linked: {
                 transactionId: string;
                 originalTransactionId: string;
@@ -3025,7 +3025,13 @@ export interface components {
                 amount: components["schemas"]["Amount"];
                 /** @description the recovery is at the tenant's own cost */
                 writeOff?: boolean;
+                /** @description the grant that has paid it, or the one that it draws on */
+                grant?: string;
             }[];
+            /** @description the named grant under which a flow has started the payment */
+            grant?: string;
+            /** @description the payment of that flow */
+            startedBy?: string;
         };
         MoneyPart: {
             transactionId: string;
@@ -3645,6 +3651,12 @@ export interface components {
             kind?: string;
             /** @description the key, user or rail that ordered it, such as key:payroll */
             createdBy?: string;
+            /** @description the payment whose flow has started it */
+            startedBy?: string;
+            /** @description the named grant under which it was started */
+            grant?: string;
+            /** @description the payments that its flow has started under named grants */
+            granted?: string[];
             registeringInstitutionId?: string;
             /** @description what the payment has put in each suspense account */
             suspense?: components["schemas"]["Suspense"][];
@@ -4489,6 +4501,8 @@ export interface components {
             currency: string;
             /** @enum {string} */
             category: "in" | "out" | "refunds" | "fees" | "suspense" | "charges" | "transfers" | "write-offs";
+            /** @description the named grant that has paid the entry's payments */
+            grant?: string;
             count: number;
             /** @description negative if it lowers the position */
             amount: string;
@@ -4699,6 +4713,8 @@ export interface components {
             reference: string;
             amount: components["schemas"]["SignedAmount"];
             balance: components["schemas"]["SignedAmount"];
+            /** @description the grant that has moved the money, or whose money a correction has taken back */
+            grant?: string;
         };
         SignedAmount: {
             /** @description a decimal number, which may be negative */

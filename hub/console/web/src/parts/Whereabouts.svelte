@@ -70,7 +70,7 @@
         <ul aria-label={t('whereabouts.linked')}>
           {#each linked as l (l.transactionId)}
             <li class="row">
-              <a class="what wrap" href={to('/payments/' + part(l.transactionId))}>{named('kind', l.writeOff ? 'write-off' : l.kind)}, {money(l.amount.amount, l.amount.currency)}</a>
+              <a class="what wrap" href={to('/payments/' + part(l.transactionId))}>{named('kind', l.writeOff ? 'write-off' : l.kind)}{l.grant ? ` (${l.grant})` : ''}, {money(l.amount.amount, l.amount.currency)}</a>
               <Badge kind="payment" value={l.state} />
             </li>
           {/each}

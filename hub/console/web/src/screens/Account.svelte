@@ -35,7 +35,7 @@
               {@const payment = paymentOf(e.reference)}
               <tr>
                 <td class="soft whole"><Time at={e.at} absolute /></td>
-                <td>{named('operation', e.operation)}</td>
+                <td>{named('operation', e.operation)}{e.grant ? ` (${e.grant})` : ''}</td>
                 <td class="wide wrap">{#if payment}<a href={to('/payments/' + payment)}>{t('payment.show')}</a>{:else}<span class="mono">{e.reference}</span>{/if}</td>
                 <td class="end whole"><strong>{money(e.amount.amount, e.amount.currency)}</strong></td>
                 <td class="end whole" data-label={t('accounts.balance')}>{money(e.balance.amount, e.balance.currency)}</td>

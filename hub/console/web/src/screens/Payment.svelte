@@ -95,6 +95,7 @@
         <div class="two pad">
           <dl class="facts">
             {#if summary}<dt>{t('payment.kind')}</dt><dd>{named('kind', summary.kind)}</dd>{/if}
+            {#if x.details?.grant}<dt>{t('payment.grant')}</dt><dd class="wrap">{x.details.grant}</dd>{/if}
             {#if summary?.receipt}<dt>{t('payment.receipt')}</dt><dd><Id value={summary.receipt} what={t('payment.receipt')} /></dd>{/if}
             {#each ['payer', 'payee'] as const as side (side)}
               <dt>{t(isBack ? `legs.back.${side}` : `payment.${side}`)}</dt>
@@ -117,6 +118,7 @@
             <dt>{t('payment.id')}</dt><dd><Id value={x.transactionId} what={t('payment.id')} /></dd>
             {#if x.details?.transferId}<dt>{t('request.transfer')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.transferId))}>{x.details.transferId}</a></dd>{/if}
             {#if x.details?.originalTransactionId && !x.details.returnOf}<dt>{t(summary?.kind === 'refund' ? 'payment.original' : 'payment.drawsOn')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
+            {#if x.details?.startedBy}<dt>{t('payment.startedBy')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.startedBy))}>{x.details.startedBy}</a></dd>{/if}
             {#if x.details?.returnOf}<dt>{t('payment.returnOf')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.returnOf))}>{x.details.returnOf}</a></dd>{/if}
             {#if x.details?.quoteId}<dt>{t('payment.quote')}</dt><dd><Id value={x.details.quoteId} what={t('payment.quote')} /></dd>{/if}
             <dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>
@@ -124,7 +126,7 @@
           </dl>
         </div>
       </section>
-      {#if x.state === 'COMMITTED' && hasLegs(x)}<Whereabouts transfer={x} subject={subject(x)} />{/if}
+      {#if (x.state === 'COMMITTED' || x.details?.granted) && hasLegs(x)}<Whereabouts transfer={x} subject={subject(x)} />{/if}
       {#each x.details?.suspense ?? [] as held, i (i)}<SuspenseExits {held} />{/each}
       {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}
       {#if record.data?.refunds.length}<Refunds record={record.data} currency={x.currency} />{/if}

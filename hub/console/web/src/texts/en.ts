@@ -171,6 +171,8 @@ export const en = {
   'payment.debit': 'Total with fees',
   'payment.note': 'Description',
   'payment.createdBy': 'Created by',
+  'payment.grant': 'Grant',
+  'payment.startedBy': 'Started by payment',
   'payment.returnOf': 'Return of',
   'payment.batch': 'Batch',
   'payment.original': 'Refund of',

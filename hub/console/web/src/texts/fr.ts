@@ -172,6 +172,8 @@ export const fr: Texts = {
   'payment.debit': 'Total avec frais',
   'payment.note': 'Libellé',
   'payment.createdBy': 'Créé par',
+  'payment.grant': 'Autorisation',
+  'payment.startedBy': 'Lancé par le paiement',
   'payment.returnOf': 'Retour de',
   'payment.batch': 'Lot',
   'payment.original': 'Remboursement de',

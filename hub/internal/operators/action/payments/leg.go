@@ -3,6 +3,7 @@ package payments
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strconv"
 	"strings"
 
@@ -55,7 +56,22 @@ func (k *Kinds) Whereabouts(ctx context.Context, t ops.Transfer) (lineage.Wherea
 	if err != nil {
 		return lineage.Whereabouts{}, err
 	}
-	return l.Whereabouts(), nil
+	w := l.Whereabouts()
+	for _, start := range l.Payment.Flow.Granted {
+		started, err := Find(ctx, k.Store, start.TransactionID)
+		if errors.Is(err, ops.ErrNotFound) { // It is reserved, and may never start.
+			continue
+		}
+		if err != nil {
+			return w, err
+		}
+		granted, err := k.lineageFromRoot(ctx, started)
+		if err != nil {
+			return w, err
+		}
+		w.AddGranted(granted)
+	}
+	return w, nil
 }
 
 func (k *Kinds) checkHasLegs(t ops.Transfer) error {
