@@ -29,7 +29,7 @@ func likelyScope(p *bpmn.Process, isFlow bool) scope {
 	readsPayment := slices.ContainsFunc(p.Formulas(), func(f bpmn.Formula) bool { return slices.Contains(f.Expr.Variables(), "payment") })
 	switch {
 	case isFlow:
-		return scope{known: ofFlow()}
+		return scope{known: withFacts(ofFlow(), p)}
 	case slices.Contains(own, "allowed") && readsPayment:
 		return hookScope(contract.HookScreening)
 	case !readsPayment:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/sdk/schema"
+	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
@@ -32,6 +33,22 @@ func ofFlow() variables {
 		contract.VarPaymentOutcome: withStates(schema.For[contract.PaymentOutcome]()),
 		contract.VarStartedPayment: withStates(schema.For[contract.StartedPayment]()),
 	}
+}
+
+// withFacts adds the variables of the balance and tally tasks that a flow has. In any other flow, a worker may use those names.
+func withFacts(known variables, p *bpmn.Process) variables {
+	for _, e := range p.Elements {
+		if e.Task == nil || e.Task.Type == nil {
+			continue
+		}
+		switch e.Task.Type.Text() {
+		case contract.JobPaymentBalance:
+			known[contract.VarBalance] = schema.For[contract.Balance]()
+		case contract.JobPaymentTally:
+			known[contract.VarTally] = schema.For[contract.Tally]()
+		}
+	}
+	return known
 }
 
 // ofHook returns all variables with which the process of a hook starts.

@@ -69,6 +69,15 @@ func Warnings(files []File) []string {
 	return all
 }
 
+// CheckGrants adds a warning for each grant that a process names and does not have. granted has the grants' names by process.
+func CheckGrants(files []File, granted map[string][]string) {
+	for i := range files {
+		for _, p := range files[i].models {
+			files[i].Warnings = append(files[i].Warnings, moneytask.LintGrants(p, granted[p.ID])...)
+		}
+	}
+}
+
 // lintMoneyTasks checks the files together, because a flow's money tasks may be in the processes that it calls.
 func lintMoneyTasks(files []File) {
 	var all []*bpmn.Process

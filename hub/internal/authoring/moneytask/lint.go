@@ -3,7 +3,6 @@ package moneytask
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
@@ -30,9 +29,11 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 		for _, e := range p.Elements {
 			if isMoneyTask(e) {
 				w.checkTask(e)
+				w.checkStartTarget(e)
 			}
 		}
 		w.checkStartNames(p)
+		w.checkOwnFlow(p, called[p.ID], find)
 		if !called[p.ID] && In(p, find) {
 			m := newModel(p, find)
 			w.checkElements(m)
@@ -193,7 +194,7 @@ func (w *warnings) checkIDs(m *model) {
 func (w *warnings) checkStartNames(p *bpmn.Process) {
 	first := map[string]*bpmn.Element{}
 	for _, e := range p.Elements {
-		name := startName(e)
+		name := startLiteral(e, "name")
 		if name == "" {
 			continue
 		}
@@ -204,25 +205,6 @@ func (w *warnings) checkStartNames(p *bpmn.Process) {
 		}
 		first[name] = e
 	}
-}
-
-// startName returns the request.name of a start; empty unless it is a literal.
-func startName(e *bpmn.Element) string {
-	if stepOf(e) != contract.JobPaymentStart {
-		return ""
-	}
-	for _, input := range e.Inputs {
-		if input.Source == nil || strings.Join(input.Target, ".") != contract.VarRequest+".name" {
-			continue
-		}
-		if input.Source.IsStatic() {
-			return input.Text
-		}
-		if name, err := strconv.Unquote(strings.TrimSpace(strings.TrimPrefix(input.Source.Source(), "="))); err == nil {
-			return name
-		}
-	}
-	return ""
 }
 
 func mayGiveID(e *bpmn.Element) bool {
@@ -269,8 +251,7 @@ func (w *warnings) checkHooks(m *model) {
 		return
 	}
 	moves := len(m.with(contract.StepReserve, contract.StepDeliver, contract.StepTransfer)) > 0
-	callsUnknown := slices.ContainsFunc(m.elements, func(e *bpmn.Element) bool { return e.Called != nil && m.called[e] == nil })
-	if moves && !callsUnknown && len(m.with(contract.StepHooks)) == 0 {
+	if moves && !m.callsUnknown() && len(m.with(contract.StepHooks)) == 0 {
 		w.add(m.root, "hint: it never calls %s, so a payment with a screening or fees hook is rejected", contract.PaymentChecks)
 	}
 }

@@ -56,7 +56,8 @@ func TestThePageDescribesEveryStep(t *testing.T) {
 
 func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
 	templates, err := Templates()
-	if err != nil || len(templates) != len(tasks())-2 {
+	const builtInTasks, secondVersions = 2, 4
+	if err != nil || len(templates) != len(tasks())-builtInTasks+secondVersions {
 		t.Fatalf("%d templates: %v", len(templates), err)
 	}
 	for step, want := range map[contract.Step]string{
@@ -77,7 +78,11 @@ func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
 				Constraints struct{ NotEmpty bool }
 			}
 		}
-		if err := json.Unmarshal(templates[string(step)], &template); err != nil {
+		first, hasTwo := templates[string(step)+".v1"]
+		if !hasTwo {
+			first = templates[string(step)]
+		}
+		if err := json.Unmarshal(first, &template); err != nil {
 			t.Fatal(err)
 		}
 		var got []string
@@ -87,5 +92,27 @@ func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
 		if template.Properties[0].Value != string(step) || strings.Join(got, " ") != want {
 			t.Errorf("%s has the job type %s and the fields %q, want %q", step, template.Properties[0].Value, got, want)
 		}
+	}
+}
+
+func TestEachTemplateHasAnIconAndEachListCanBecomeAnExpression(t *testing.T) {
+	lists := map[string]bool{}
+	for _, task := range tasks() {
+		if !task.builtIn && icons[task.step] == "" {
+			t.Errorf("%s has no icon", task.step)
+		}
+		types := map[string]string{}
+		for _, p := range task.template(versionWithLists)["properties"].([]object) {
+			types[fmt.Sprint(p["binding"].(object)["name"])] += p["type"].(string)
+		}
+		for _, f := range slices.DeleteFunc(task.fields(), func(f field) bool { return !f.hasChoices() }) {
+			lists[f.name] = true
+			if got := types["request."+f.name]; got != "DropdownString" || f.required {
+				t.Errorf("%s: request.%s has the fields %q", task.step, f.name, got)
+			}
+		}
+	}
+	if len(lists) != len(choices) {
+		t.Errorf("only %v of the lists belong to a field", lists)
 	}
 }

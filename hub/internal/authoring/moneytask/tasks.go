@@ -21,6 +21,8 @@ type task struct {
 	// request is the schema of its input; nil if it has none. required are the fields that the input must have.
 	request  *schema.Schema
 	required []string
+	// fact is the variable of a task that only reads.
+	fact string
 	// builtIn is true if only a built-in flow uses the step, which then has no template.
 	builtIn bool
 }
@@ -120,7 +122,7 @@ func askTask() task {
 
 func balanceTask() task {
 	return task{
-		step: contract.JobPaymentBalance, title: "Read a balance",
+		step: contract.JobPaymentBalance, title: "Read a balance", fact: contract.VarBalance,
 		text: "Reads an account of the payer or the payee, after the task that looks up the parties. It sets the variable `balance`, " +
 			"which has what is `available`, the `currency` and the account's `attributes`.",
 		request: schema.For[contract.BalanceRequest](),
@@ -131,7 +133,7 @@ func balanceTask() task {
 
 func tallyTask() task {
 	return task{
-		step: contract.JobPaymentTally, title: "Count recent payments",
+		step: contract.JobPaymentTally, title: "Count recent payments", fact: contract.VarTally,
 		text: "Counts this payment once in a sliding window. It sets the variable `tally`, which has the `count` and the `sum` of the " +
 			"payments that are not ABORTED, and both again in `committed`.",
 		request: schema.For[contract.TallyRequest](), required: []string{"name", "key", "window"},

@@ -163,10 +163,11 @@ func (d *Driver) step(s step) {
 	case s.Pay != nil:
 		d.pay(s.Pay.over(d.run.Setup.Payment))
 	case s.Refund != nil:
-		paid, err := d.run.read(d.t.Context(), d.run.latest())
+		original := d.run.refundable()
+		paid, err := d.run.read(d.t.Context(), original)
 		d.must(err)
 		amount, _, _ := strings.Cut(s.Refund.Amount, " ")
-		d.order(paid.Terms.PayeeTenant, "/v1/payments/"+latest.Key+"/refunds", withoutEmpty(object{"amount": amount}))
+		d.order(paid.Terms.PayeeTenant, "/v1/payments/"+original.key.Key+"/refunds", withoutEmpty(object{"amount": amount}))
 	case s.Confirm != nil:
 		d.listPayments()
 		q := d.run.questions(d.t.Context())[0]

@@ -37,6 +37,16 @@ func (r *run) latest() order {
 	return r.orders[len(r.orders)-1]
 }
 
+// refundable returns the latest payment that is no refund.
+func (r *run) refundable() (original order) {
+	for _, o := range r.orders {
+		if o.key.API != journal.APIRefund && o.rejection == "" && !o.plain {
+			original = o
+		}
+	}
+	return original
+}
+
 // idOf replaces the name of an order with its payment's id.
 func (r *run) idOf(name string) string {
 	if i := slices.IndexFunc(r.orders, func(o order) bool { return o.name == name }); i >= 0 {
@@ -170,12 +180,7 @@ func (r *run) labels() (l labels, err error) {
 
 // refund has the payee's tenant give back the case's latest payment. An empty amount is all of it.
 func (r *run) refund(ctx context.Context, amount string) error {
-	var original order
-	for _, o := range r.orders {
-		if o.key.API != journal.APIRefund && o.rejection == "" && !o.plain {
-			original = o
-		}
-	}
+	original := r.refundable()
 	paid, err := r.read(ctx, original)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
@@ -21,6 +22,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -28,13 +30,13 @@ import (
 
 func TestEveryExampleEndsOnAWholeHubAsInItsScenario(t *testing.T) {
 	testkit.Integration(t)
-	for _, path := range examples(t) {
+	for _, path := range append(examples(t), "testdata/granted-hook/agent-commission.test.yaml") {
 		folder, err := flowtest.Read(path)
 		must(t, err)
 		for i, c := range runExample(t, path).Cases {
 			hubtest.Run(t, c.File+"/"+c.Name, func(t *testing.T) {
 				driver := scenario.NewDriver(t, folder.Files[0], i, folder.Models)
-				got := driver.Play(startHub(t, driver, filepath.Dir(path)))
+				got := driver.Play(startHub(t, driver, filepath.Dir(path), nil))
 				if !reflect.DeepEqual(got, c.Outcome) {
 					t.Errorf("the hub ends with\n%+v, and the scenario with\n%+v", got, c.Outcome)
 				}
@@ -50,14 +52,17 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func startHub(t *testing.T, driver *scenario.Driver, flows string) scenario.WholeHub {
-	t.Cleanup(server.Register(
-		server.WithRail("mock", func(server.RailEntry, map[string]any) (rail.Rail, error) { return driver.Rail(), nil }),
-		server.WithMockSystems(driver.System),
-	))
+// startHub gives the hub the case's account systems directly, unless adapterOf returns the URL of an HTTP adapter for each.
+func startHub(t *testing.T, driver *scenario.Driver, flows string, adapterOf func(ams.System) string) scenario.WholeHub {
+	openRail := func(server.RailEntry, map[string]any) (rail.Rail, error) { return driver.Rail(), nil }
+	t.Cleanup(server.Register(server.WithRail("mock", openRail)))
+	if adapterOf == nil {
+		t.Cleanup(server.Register(server.WithMockSystems(driver.System)))
+		adapterOf = func(ams.System) string { return "https://core.invalid" }
+	}
 	settings, err := json.Marshal(map[string]any{
 		"engine":     map[string]any{"partitions": 1},
-		"hub":        map[string]any{"defaultFlows": "legs", "tenants": withMockPlaces(t, driver)},
+		"hub":        map[string]any{"defaultFlows": "legs", "tenants": withMockPlaces(t, driver, adapterOf)},
 		"connectors": map[string]any{"disabled": append([]string{}, driver.JobTypes...)},
 	})
 	must(t, err)
@@ -131,14 +136,15 @@ func withAccessControl(t *testing.T) accessControl {
 }
 
 // withMockPlaces returns the case's tenants with places of the kinds that the test replaces.
-func withMockPlaces(t *testing.T, driver *scenario.Driver) (tenants []map[string]any) {
+func withMockPlaces(t *testing.T, driver *scenario.Driver, adapterOf func(ams.System) string) (tenants []map[string]any) {
 	text, err := json.Marshal(driver.Tenants())
 	must(t, err)
 	decoder := json.NewDecoder(strings.NewReader(string(text)))
 	decoder.UseNumber()
 	must(t, decoder.Decode(&tenants))
 	for _, tenant := range tenants {
-		tenant["accountSystem"] = map[string]any{"kind": "http", "url": "https://core.invalid"} // payhub dev would seed a ledger
+		url := adapterOf(driver.System(payment.Place{Tenant: tenant["id"].(string)}))
+		tenant["accountSystem"] = map[string]any{"kind": "http", "url": url} // payhub dev would seed a ledger
 		rails, _ := tenant["rails"].([]any)
 		for _, entry := range rails {
 			entry.(map[string]any)["kind"], entry.(map[string]any)["incomingKeys"] = "mock", []string{scenario.IncomingKey}

@@ -12,13 +12,14 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
+	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 )
 
 // LintCommand builds `payhub lint`.
 func LintCommand(a *kit.App) *cobra.Command {
-	var dfsp, use string
+	var dfsp, use, settings string
 	c := &cobra.Command{
 		Use: "lint FILE|DIR…", Short: "check BPMN, DMN, form and YAML files as a deployment would",
 		Args:    kit.Arguments(1, -1, "at least one file or folder"),
@@ -27,6 +28,9 @@ func LintCommand(a *kit.App) *cobra.Command {
 			files, err := LintFiles(c.Context(), args, dfsp)
 			if err == nil && use != "" {
 				err = CheckUse(files, use)
+			}
+			if err == nil && settings != "" {
+				err = CheckGrants(files, settings)
 			}
 			if err != nil {
 				return err
@@ -52,7 +56,26 @@ func LintCommand(a *kit.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&dfsp, "dfsp", "", "tenant that replaces the placeholder "+PlaceholderDFSP)
 	c.Flags().StringVar(&use, "as", "", "reject decisions that would fail as a hook, route or reference")
+	c.Flags().StringVar(&settings, "settings", "", "the hub's payhub.yaml, against which the names of grants are checked")
 	return c
+}
+
+// CheckGrants adds a warning for each grant that a process names, and that no tenant in a settings file has given it.
+func CheckGrants(files []lint.File, settings string) error {
+	loaded, err := flowtest.LoadSettings(settings)
+	if err != nil {
+		return kit.Failed("lint", "--settings: "+err.Error(), "")
+	}
+	granted := map[string][]string{}
+	for _, t := range loaded.Hub.Tenants {
+		for _, g := range t.Grants {
+			if g.Name != "" {
+				granted[g.Process] = append(granted[g.Process], g.Name)
+			}
+		}
+	}
+	lint.CheckGrants(files, granted)
+	return nil
 }
 
 // CheckUse rejects the files with a decision that would fail for the input of a use.

@@ -89,7 +89,7 @@ func (f *Folder) load(dir, name string) (_ *config.Loaded, err error) {
 	if known := f.settings[name]; known != nil {
 		return known, nil
 	}
-	loaded, err := loadFile(name)
+	loaded, err := LoadSettings(name)
 	if err != nil {
 		return nil, err
 	}
@@ -100,8 +100,8 @@ func (f *Folder) load(dir, name string) (_ *config.Loaded, err error) {
 	return loaded, nil
 }
 
-// loadFile ignores the environment, so that a case has the same result on every machine.
-func loadFile(path string) (*config.Loaded, error) {
+// LoadSettings ignores the environment, so that a case has the same result on every machine.
+func LoadSettings(path string) (*config.Loaded, error) {
 	return config.Load(config.Sources{File: path, AccountSystems: server.AccountSystemKinds()})
 }
 

@@ -32,5 +32,5 @@ var initSettings = sync.OnceValues(func() (*config.Loaded, error) {
 	if err := os.WriteFile(file, made.Files["node-0/payhub.yaml"], 0o600); err != nil {
 		return nil, err
 	}
-	return loadFile(file)
+	return LoadSettings(file)
 })

@@ -1,0 +1,98 @@
+package moneytask
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// LintGrants returns a warning for each start whose literal request.grant is not among the names that the settings grant its process.
+func LintGrants(p *bpmn.Process, granted []string) []string {
+	var w warnings
+	for _, e := range p.Elements {
+		name := startLiteral(e, "grant")
+		if name != "" && !slices.Contains(granted, name) {
+			w.add(e, "no tenant has the grant %q for this process, so the start is not admitted: the settings have %q", name, granted)
+		}
+	}
+	return w
+}
+
+// checkStartTarget finds a start that has both a grant and a payee, or neither.
+func (w *warnings) checkStartTarget(e *bpmn.Element) {
+	if stepOf(e) != contract.JobPaymentStart || mapsWholeRequest(e) {
+		return
+	}
+	switch hasGrant, hasPayee := mapsField(e, "grant"), mapsField(e, "payee"); {
+	case hasGrant && hasPayee:
+		w.add(e, "a named grant chooses the payee: remove either request.grant or request.payee")
+	case !hasGrant && !hasPayee:
+		w.add(e, "%s needs an input mapping to request.grant or request.payee", contract.JobPaymentStart)
+	}
+}
+
+// checkOwnFlow finds the tasks that only a payment's own flow may use, in a process that is none.
+func (w *warnings) checkOwnFlow(p *bpmn.Process, isCalled bool, find Finder) {
+	for _, e := range p.Elements {
+		step := stepOf(e)
+		namesGrant := step == contract.JobPaymentStart && mapsField(e, "grant")
+		const rule = "only a payment's own flow may read a balance or a tally, or name a grant"
+		switch {
+		case !namesGrant && step != contract.JobPaymentBalance && step != contract.JobPaymentTally:
+		case isCalled:
+			w.add(e, "%s, so it raises an incident in a called process: move the task to the caller", rule)
+		case !newModel(p, find).mayPay():
+			w.add(e, "%s, so it raises an incident in a hook or any other process: move the task to a flow that pays", rule)
+		}
+	}
+}
+
+// mayPay reports whether a model has a step of a payment, or calls a process that is not known and so may have one.
+func (m *model) mayPay() bool {
+	return len(m.with(contract.PaymentSteps()...)) > 0 || m.callsUnknown()
+}
+
+func (m *model) callsUnknown() bool {
+	return slices.ContainsFunc(m.elements, func(e *bpmn.Element) bool { return e.Called != nil && m.called[e] == nil })
+}
+
+func mapsWholeRequest(e *bpmn.Element) bool {
+	for _, input := range e.Inputs {
+		if slices.Equal(input.Target, []string{contract.VarRequest}) {
+			return true
+		}
+	}
+	return false
+}
+
+// mapsField reports whether a task maps a field of its request, or a part of that field.
+func mapsField(e *bpmn.Element, name string) bool {
+	for _, input := range e.Inputs {
+		if len(input.Target) > 1 && input.Target[0] == contract.VarRequest && input.Target[1] == name {
+			return true
+		}
+	}
+	return false
+}
+
+// startLiteral returns a field of a start's request; empty unless it is a literal.
+func startLiteral(e *bpmn.Element, field string) string {
+	if stepOf(e) != contract.JobPaymentStart {
+		return ""
+	}
+	for _, input := range e.Inputs {
+		if input.Source == nil || strings.Join(input.Target, ".") != contract.VarRequest+"."+field {
+			continue
+		}
+		if input.Source.IsStatic() {
+			return input.Text
+		}
+		if name, err := strconv.Unquote(strings.TrimSpace(strings.TrimPrefix(input.Source.Source(), "="))); err == nil {
+			return name
+		}
+	}
+	return ""
+}
