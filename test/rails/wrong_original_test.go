@@ -46,4 +46,19 @@ func TestAReturnOnAnotherPayoutThanItsRowNamesIsABreak(t *testing.T) {
 		h.relink(second, "BACK", "10")
 		expectExit(h, first, statement)
 	})
+	withHub(t, "moved there after both have left the engine", expiring, func(h *hub) {
+		first, second, statement := payTwice(h)
+		h.reverseDeposit(first, "BACK", "10")
+		time.Sleep(3 * time.Minute)
+		h.relink(second, "BACK", "10")
+		time.Sleep(3 * time.Minute)
+		expectExit(h, first, statement)
+	})
+	withHub(t, "moved there before both have left the engine", expiring, func(h *hub) {
+		first, second, statement := payTwice(h)
+		h.reverseDeposit(first, "BACK", "10")
+		h.relink(second, "BACK", "10")
+		time.Sleep(3 * time.Minute)
+		expectExit(h, first, statement)
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
@@ -35,7 +36,13 @@ func (s *Service) WithLateReturns(ctx context.Context, p *payment.Payment) (*pay
 		return nil, err
 	}
 	bookings, err := s.archive.Returns(ctx, p.Terms.TransactionID)
-	return payment.WithReturnPayments(payment.WithReturns(p, reports), bookings), err
+	// A move back clears the record of the first booking. That booking must not count as a lost one then, or it would swallow the move.
+	entries := slices.Concat(p.Returns, reports)
+	hasMoved := func(booking *payment.Payment) bool {
+		id := booking.Terms.TransactionID
+		return slices.ContainsFunc(entries, func(r payment.Return) bool { return r.MovedTo != "" && r.TransactionID == id })
+	}
+	return payment.WithReturnPayments(payment.WithReturns(p, reports), slices.DeleteFunc(bookings, hasMoved)), err
 }
 
 // checkNoLateReversal fails if a collection that this node cannot read has a reversal which is not booked. Only its record would show
