@@ -237,7 +237,7 @@ func (p *Payment) applySignal(e Entry) error {
 		noteReturns(p, s.Recovered.Returns)
 		p.noteClaims(s.Recovered.Claims)
 		p.addRepeats(s.Recovered.Flow.Repeats...)
-		p.Flow.addGranted(s.Recovered.Flow.Granted...)
+		p.recoverStarts(s.Recovered)
 		p.Remainder.Contradicted = cmp.Or(p.Remainder.Contradicted, s.Recovered.Remainder.Contradicted)
 		p.Lookups.noteIdentities(s.Recovered.Lookups.Identities)
 		return p.recover(s.Recovered, e)

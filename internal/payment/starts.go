@@ -60,6 +60,19 @@ func (s *Starts) apply(news Starts) bool {
 	return len(news.Attempts) > 0 || news.Reviewed
 }
 
+// recoverStarts adopts the starts that were recorded before a restore. A rejected one has no payment, so nothing else could show it.
+func (p *Payment) recoverStarts(recorded *Payment) {
+	if !p.Terms.Ruleset().Grants {
+		return
+	}
+	p.Flow.addGranted(recorded.Flow.Granted...)
+	for _, lost := range recorded.Flow.Starts.Attempts {
+		if !slices.ContainsFunc(p.Flow.Starts.Attempts, func(own StartAttempt) bool { return own.Name == lost.Name }) {
+			p.Flow.Starts.Attempts = append(p.Flow.Starts.Attempts, lost)
+		}
+	}
+}
+
 func (p *Payment) awaitsReviewOfStarts() bool {
 	hasStarts := len(p.Flow.Starts.Attempts)+len(p.Flow.Granted) > 0
 	return hasStarts && !p.Flow.Starts.Reviewed && p.finalState() == contract.Committed

@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -29,6 +30,20 @@ func TestAFailedStartIsMetOnlyByLaterOnesOfItsAmount(t *testing.T) {
 	} {
 		if got := UnmetStart(c.attempts, &Leg{ID: PayeeLeg, Amount: usd(100)}); (got != nil) != c.isUnmet {
 			t.Errorf("%s: the unmet start is %+v", name, got)
+		}
+	}
+}
+
+func TestARecoveryBringsBackTheStartsThatAPaymentLacks(t *testing.T) {
+	rejected := func(name string) StartAttempt {
+		return StartAttempt{Name: name, Failure: contract.PaymentFailure{Code: contract.CodeLimitExceeded}}
+	}
+	paidSince := StartAttempt{Name: "cashback", TransactionID: "1"}
+	recorded := &Payment{Flow: Flow{Starts: Starts{Attempts: []StartAttempt{rejected("cashback"), rejected("bonus")}}}}
+	for rules, want := range map[RulesVersion][]StartAttempt{FourthRules: {paidSince}, CurrentRules: {paidSince, rejected("bonus")}} {
+		p := &Payment{Terms: Terms{Rules: rules}, Flow: Flow{Starts: Starts{Attempts: []StartAttempt{paidSince}}}}
+		if p.recoverStarts(recorded); !slices.Equal(p.Flow.Starts.Attempts, want) {
+			t.Errorf("under the rules %d the starts are %+v", rules, p.Flow.Starts.Attempts)
 		}
 	}
 }

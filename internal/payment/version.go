@@ -65,6 +65,7 @@ type Ruleset struct {
 	// ClaimsDecisions also requires a [Claim] of a collection that an operator has decided without any reference.
 	ClaimsDecisions bool
 	// Grants lets a flow start payments under named grants. Such a start may ask the caller for the payment's confirmation.
+	// A recovery also brings back the starts that have failed.
 	Grants bool
 }
 
