@@ -90,6 +90,11 @@ func (n namedStart) submit(ctx context.Context, a authority, id string) error {
 	if err := n.checkAccounts(ctx, terms); err != nil {
 		return err
 	}
+	if g.PassesOnCredit() {
+		if err := n.checkCredit(ctx, terms.Start.Draw); err != nil {
+			return err
+		}
+	}
 	envelope := intake.Envelope{CreatedBy: "flow:" + n.job.ProcessID, Content: n.request.Content(), Trace: n.job.Trace}
 	return n.Orders.SubmitGranted(ctx, envelope, terms, func(ctx context.Context) error {
 		if err := n.reserve(ctx, terms.Granted()); err != nil || !g.PassesOnCredit() {
@@ -158,6 +163,19 @@ func (n namedStart) checkAccounts(ctx context.Context, terms payment.Terms) erro
 	terms.Key.API = journal.APITransfer
 	unstarted := &payment.Payment{Terms: terms, History: payment.History{AcceptedAt: n.Orders.Now().UnixMilli()}}
 	rejection, err := n.Counter.apply(ctx, unstarted, velocity.Limits.Check)
+	if rejection != nil {
+		return (*RejectedError)(rejection)
+	}
+	return err
+}
+
+// checkCredit rejects a start whose money a refund, a reversal or another start needs. It precedes the grant's reservation, which is never
+// freed: the parent would link a payment that does not exist, and count it against most.
+func (n namedStart) checkCredit(ctx context.Context, draw payment.Refund) error {
+	if n.parent.Flow.HasGranted(draw.TransactionID) { // An earlier delivery was admitted, and may have drawn already.
+		return nil
+	}
+	_, rejection, err := n.Orders.Refunds().Of(n.parent, n.view).Plan(ctx, requestOf(draw))
 	if rejection != nil {
 		return (*RejectedError)(rejection)
 	}

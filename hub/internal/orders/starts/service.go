@@ -178,9 +178,7 @@ func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) autho
 			if err := s.checkDebts(ctx, book, p); err != nil {
 				return err
 			}
-			draw := p.Start.Draw
-			wanted := lineage.Request{Kind: lineage.Start, ID: draw.TransactionID, Leg: draw.Leg, Amount: draw.Amount}
-			reserved, rejection, err := book.Reserve(ctx, wanted)
+			reserved, rejection, err := book.Reserve(ctx, requestOf(p.Start.Draw))
 			switch {
 			case err != nil:
 				return err
@@ -192,6 +190,10 @@ func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) autho
 			return nil
 		},
 	}
+}
+
+func requestOf(draw payment.Refund) lineage.Request {
+	return lineage.Request{Kind: lineage.Start, ID: draw.TransactionID, Leg: draw.Leg, Amount: draw.Amount}
 }
 
 // checkDebts rejects a start from an account that owes a receivable, because the start would always take the money before the collector.
