@@ -110,6 +110,8 @@ func (s tortureSteps) addSuites() {
 	s.add("long", "the build for fuzzing", "go test -c -vet=off -fuzz=. -o /dev/null ./hub/api")
 	s.add("long", "every sequence of four draws", verboseTest+"-run='^TestEverySequence' ./internal/payment/lineage -steps=4")
 	s.add("histories", "25 histories", verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25}")
+	s.add("histories", "25 histories with grants",
+		verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25} -with=grants=on")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 }
 

@@ -39,6 +39,7 @@ var actions = slices.Concat(
 	differenceActions,
 	debtorActions,
 	waitActions,
+	grantActions, // These come last: see favourGrants.
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.

@@ -38,7 +38,8 @@ var callerActions = []action{
 		verb: "refund", weight: 6, names: "r", onItem: (*world).refund,
 		options: "amount=||half|0.01 fees=|back by=|shop|shop|channel|operator" + railResponses,
 		fitsItem: func(w *world, it *item) bool {
-			return w.paymentOf(it).State == committed && !isWallet(it.money.payee) && !slices.Contains([]string{"refund", "recovery"}, it.kind)
+			mayBeRefunded := !isWallet(it.money.payee) && !it.money.isGranted && !slices.Contains([]string{"refund", "recovery"}, it.kind)
+			return w.paymentOf(it).State == committed && mayBeRefunded
 		},
 	},
 	{

@@ -56,6 +56,7 @@ func (w *world) ownFlows() map[string]string {
 	}
 	w.addSweeps(flows)
 	w.addWaits(flows)
+	w.addGrantedStarts(flows)
 	return flows
 }
 

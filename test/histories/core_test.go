@@ -138,7 +138,7 @@ func (c *core) showAccount(w http.ResponseWriter, account, missing string) {
 	}
 	respond(w, http.StatusOK, object{
 		"account": account, "name": account, "currency": currencyOf(account), "status": c.standings[account],
-		"balance": c.balance(account), "available": available,
+		"balance": c.balance(account), "available": available, "attributes": accountAttributes[account],
 	})
 }
 

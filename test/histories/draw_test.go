@@ -25,6 +25,9 @@ func random(t *testing.T, seed int, pairs *coverage, goal *pair) result {
 	if goal != nil {
 		start = pairs.leads[*goal].history()
 	}
+	if start[0].options["grants"] != "" {
+		g.favourGrants(start[0])
+	}
 	return run(t, start[0], nil, func(w *world) {
 		for _, s := range start[1:] {
 			w.play(s)
@@ -49,10 +52,24 @@ type generator struct {
 
 func newGenerator(roll dice, pairs *coverage, goal *pair) *generator {
 	g := &generator{roll: roll, weights: map[string]int{}, monies: choose(roll, []int{1, 2, 3}), pairs: pairs, goal: goal}
-	for _, a := range actions {
-		g.weights[a.verb] = a.weight * choose(roll, []int{1, 4, 4, 16})
-	}
+	g.weigh(actions[:len(actions)-len(grantActions)])
 	return g
+}
+
+func (g *generator) weigh(some []action) {
+	for _, a := range some {
+		g.weights[a.verb] = a.weight * choose(g.roll, []int{1, 4, 4, 16})
+	}
+}
+
+// favourGrants prepares a world with grants. No seed draws that option, and only such a world draws the weights of its actions, so the
+// other worlds keep their draws. Its operator does not err, and it has no scheme, whose flows use no grant.
+func (g *generator) favourGrants(settings step) {
+	settings.options["operator"], settings.options["scheme"] = "", ""
+	g.weigh(grantActions)
+	for _, verb := range []string{"pay", "deposit", "refund", "rail-returns", "backup", "restore"} {
+		g.weights[verb] *= 3
+	}
 }
 
 func (g *generator) settings() step {

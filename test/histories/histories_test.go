@@ -96,11 +96,11 @@ func TestRandomHistories(t *testing.T) {
 	testkit.Integration(t)
 	firstSeed := int(testkit.Seed(t))
 	seeds, examples, pairs := map[string][]int{}, map[string]result{}, newCoverage()
-	played, failed := 0, 0
+	var played, failed, granted, takenBack int
 	play := func(goal *pair) {
 		seed := firstSeed + played
 		r := random(t, seed, pairs, goal)
-		played++
+		played, granted, takenBack = played+1, granted+r.granted, takenBack+r.takenBack
 		if len(r.findings) > 0 {
 			failed++
 			t.Logf("seed %d fails:\n%s", seed, r)
@@ -125,6 +125,9 @@ func TestRandomHistories(t *testing.T) {
 	}
 	pairs.report(t)
 	t.Logf("%d histories were played, and %d failed", played, failed)
+	if granted > 0 {
+		t.Logf("grants have paid %d starts, and the hub has made %d take-backs", granted, takenBack)
+	}
 	byFrequency := func(a, b string) int { return cmp.Or(len(seeds[b])-len(seeds[a]), strings.Compare(a, b)) }
 	for _, kind := range slices.SortedFunc(maps.Keys(seeds), byFrequency) {
 		t.Errorf("%s\nin %d of %d histories, with the seeds %v\n%s", kind, len(seeds[kind]), played, seeds[kind][:min(len(seeds[kind]), 10)],

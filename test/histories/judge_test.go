@@ -85,6 +85,7 @@ func (w *world) judge() {
 	w.judgeEnding()
 	w.judgeAuthority()
 	w.judgeStarts()
+	w.judgeGrants()
 	w.judgeSuspense()
 	w.judgeJournal()
 	w.judgeBank()
@@ -375,7 +376,7 @@ func (w *world) judgeAuthority() {
 // mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is taken back only for a payout
 // that its rail has rejected.
 func (w *world) mayBeDebited(m *money, account string) bool {
-	holdsReversed := m.reversed && m.mayCredit[account] && (account != feeAccount || w.hasPayeeFee())
+	holdsReversed := (m.reversed || m.isGranted) && m.mayCredit[account] && (account != feeAccount || w.hasPayeeFee())
 	isRejected := func(o *operation) bool { return o.wasRejected && w.ownerOf(o.reference) == m }
 	returnsFee := account == feeAccount && slices.ContainsFunc(w.rail.operations, isRejected)
 	return m.mayDebit[account] || holdsReversed || returnsFee

@@ -198,6 +198,7 @@ type archiveState struct {
 // The option meanwhile names what arrives before the recovery.
 func (w *world) restore(s step) {
 	w.observe() // The last two seconds may reach neither the archive nor the store.
+	w.noteLostFlows()
 	if w.isInit() {
 		w.restart(func() { w.replayArchive(s.options["lose"]) })
 	} else {

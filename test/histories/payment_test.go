@@ -2,22 +2,36 @@ package histories
 
 import (
 	"cmp"
+	"time"
 )
 
 // payment is the payment object of /v1.
 type payment struct {
 	ID, Kind, State, CreatedBy string
+	Currency, Grant, Reference string
+	CreatedAt                  time.Time
 	Version                    int
 	Amount                     cents
 	Refunded                   struct{ Amount cents }
 	InSuspense                 bool
 	NextAction                 struct{ Type string }
 	Failure                    struct{ Code, Message string }
-	Links                      struct{ Batch, Original, Transfer, StartedBy string }
+	Links                      paymentLinks
 	Legs                       []leg
 	Returns                    []paymentReturn
+	FailedStarts               []failedStart
 	// onlyBlue means that greenbank does not see it.
 	onlyBlue bool
+}
+
+type paymentLinks struct {
+	Batch, Original, Transfer, StartedBy string
+	Started                              []string
+}
+
+type failedStart struct {
+	Name, Payment string
+	Failure       struct{ Code, Message string }
 }
 
 type leg struct {

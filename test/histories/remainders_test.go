@@ -126,12 +126,7 @@ func (w *world) compareLineage(p *payment, shown map[string]whereabouts) {
 }
 
 func (w *world) compareRefunded(p *payment, shown ...cents) {
-	var refunded cents
-	for _, later := range w.sequelsOf(p) {
-		if later.Kind == "refund" {
-			refunded += later.Amount
-		}
-	}
+	refunded := w.refundsOf(p)
 	if slices.Min(shown) != refunded || slices.Max(shown) != refunded {
 		w.fail(views, "refunded differs from the refunds", w.owners[p.ID], "%s has %s, and /v1, its list and the record show %v",
 			p.ID, refunded, shown)

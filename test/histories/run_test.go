@@ -14,6 +14,8 @@ import (
 type result struct {
 	played   history
 	findings []finding
+	// granted counts the COMMITTED payments under named grants, and takenBack their take-backs.
+	granted, takenBack int
 }
 
 func (r result) has(kind string) bool {
@@ -42,6 +44,7 @@ func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) 
 				panic(p)
 			}
 			r = result{played: w.played, findings: w.findings}
+			r.granted, r.takenBack = w.countGranted()
 		}()
 		if *trace {
 			w.hub.trace = t.Logf
@@ -73,8 +76,8 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 
 // optionalOptions are those without which a step is simpler.
 var optionalOptions = strings.Fields(
-	"refunds systems reports payouts charges exchange rails partitions credits bank scheme starts lender operator books waits operators " +
-		"via wait only start rail row fees next meanwhile lose approval for",
+	"refunds systems reports payouts charges exchange rails partitions credits bank scheme starts lender operator books waits grants " +
+		"operators via wait only start rail row fees next meanwhile lose approval for",
 )
 
 // shrink deletes steps and then options for as long as a kind of finding stays. It works on the script, because rapid would need

@@ -54,6 +54,9 @@ func (w *world) settle() {
 	if w.payWages(); len(w.payments) > before {
 		w.emptyList()
 	}
+	if w.awaitTakeBacks() {
+		w.emptyList()
+	}
 }
 
 // awaitLateOutcomes waits for the queries that overturn ended payments. A rail that was silent gets them only once its circuit breaker

@@ -89,7 +89,7 @@ func (w *world) startedInExcess(m *money, holder string) (sum cents) {
 // judgeStarts checks that a flow has started one payment at most, within what it has reserved.
 func (w *world) judgeStarts() {
 	seen := map[string]bool{}
-	for _, p := range filter(w.payments, func(p *payment) bool { return p.Links.StartedBy != "" }) {
+	for _, p := range filter(w.payments, func(p *payment) bool { return p.Links.StartedBy != "" && p.Grant == "" }) {
 		if seen[p.Links.StartedBy] {
 			w.fail(once, "one start has made two payments", w.owners[p.ID], "%s", p.ID)
 		}

@@ -70,13 +70,8 @@ func (w *world) judgeLegs(p *payment) {
 	if !p.final() || w.owners[p.ID] == nil {
 		return
 	}
-	m, posted := w.owners[p.ID], map[string]cents{}
-	for _, e := range w.entries() {
-		if strings.HasPrefix(e.Reference, p.transfer()) && tenantOf(e.Account) == green {
-			posted[e.Account] += e.change()
-		}
-	}
-	maps.DeleteFunc(posted, func(_ string, sum cents) bool { return sum == 0 })
+	m, posted := w.owners[p.ID], w.postedBy(p)
+	maps.DeleteFunc(posted, func(account string, _ cents) bool { return tenantOf(account) != green })
 	if !maps.Equal(posted, p.postings()) || p.State == aborted && len(posted) > 0 {
 		w.fail(views, "a payment's legs differ from the ledger", m, "%+v has posted %v", p, posted)
 	}

@@ -66,6 +66,8 @@ type money struct {
 	doubleExcuse string
 	// creditedAsNew reports that an approver was warned of a return, and has credited its row as new money.
 	creditedAsNew bool
+	// isGranted is true for the money of a start under a named grant, which the hub may take back from whoever has it.
+	isGranted bool
 	// excess is what the rail has moved beyond what it has reported.
 	excess cents
 	// repairs are the offers that the operator has taken after the last step.
@@ -181,6 +183,7 @@ type world struct {
 
 	reconciling
 	working
+	granting
 	// closedForGood has the accounts that never reopen.
 	closedForGood map[string]bool
 
@@ -210,8 +213,11 @@ func newWorld(t *testing.T, settings step) *world {
 	w := &world{
 		settings: settings, rail: &provider{id: firstRail}, owners: map[string]*money{}, phones: map[string]string{}, days: []string{today()},
 		cores: map[string]*core{
-			green: newCore("ann", "bob", "shop", partner, heir, suspense, feeAccount, soldDollars, boughtEuros), blue: newCore("cat"),
+			green: newCore("ann", "bob", "shop", partner, heir, suspense, feeAccount, soldDollars, boughtEuros,
+				promotions, "ann-savings", "ann-credit", "shop-credit"),
+			blue: newCore("cat"),
 		},
+		granting: granting{wasAborted: map[string]bool{}, mayLackFlow: map[string]bool{}},
 		receiver: &receiver{latest: map[string]payment{}, seen: map[string]bool{}}, played: history{settings},
 		reconciling: reconciling{uploaded: map[string]string{}}, closedForGood: map[string]bool{}, working: newWorking(),
 	}
@@ -280,7 +286,7 @@ func (w *world) flags() []string {
 	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": route}}
 	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
 	w.addCharges(tenants[green])
-	ofScheme := w.scheme.join(tenants[green])
+	ofGrants, ofScheme := w.addGrants(tenants[green]), w.scheme.join(tenants[green])
 	text, err := json.Marshal([]object{tenants[green], tenants[blue]})
 	must(err)
 	flags := []string{
@@ -297,7 +303,7 @@ func (w *world) flags() []string {
 	if w.previousStore != "" {
 		flags = append(flags, "--operations.previousStore", w.previousStore)
 	}
-	return append(flags, ofScheme...)
+	return slices.Concat(flags, ofGrants, ofScheme)
 }
 
 func (w *world) newMoney(name, payer, payee string, amount cents) *money {
@@ -383,11 +389,14 @@ func (w *world) observe() {
 	w.payments = list[*payment](w.hub, green, "/v1/payments?")
 	slices.Reverse(w.payments)
 	w.addBluebanksView()
+	w.noteStates()
+	w.earlierDebts = w.receivables
 	if slices.ContainsFunc(w.payments, func(p *payment) bool { return p.has("debit", roleReceivable) }) {
 		w.receivables = w.listReceivables()
 	}
 	for range 4 { // a recovery may list a payment before its original
 		for _, p := range w.payments {
+			w.adoptGranted(p)
 			if m := cmp.Or(w.owners[p.ID], w.owners[p.Links.Original], w.owners[p.Links.StartedBy], w.receiptOwner(p)); m != nil {
 				w.owners[p.ID], w.owners[p.transfer()] = m, m
 			}
