@@ -198,6 +198,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/incidents/resolve":         operations.Repair,
 		"POST /api/v1/incidents/{key}/resolve":   operations.Repair,
 		"POST /api/v1/instances/cancel":          operations.Repair,
+		"POST /api/v1/instances/migrate":         operations.Repair,
 		"POST /api/v1/instances/{key}/cancel":    operations.Repair,
 		"POST /api/v1/instances/{key}/variables": operations.Repair,
 		"POST /api/v1/instances/{key}/move":      operations.Repair,

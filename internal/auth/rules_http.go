@@ -167,6 +167,7 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/incidents/resolve":                           byTenant(Repair),
 	"POST /api/v1/incidents/{key}/resolve":                     byTenant(Repair),
 	"POST /api/v1/instances/cancel":                            byTenant(Repair),
+	"POST /api/v1/instances/migrate":                           byTenant(Repair),
 	"POST /api/v1/instances/{key}/cancel":                      byTenant(Repair),
 	"POST /api/v1/instances/{key}/variables":                   byTenant(Repair),
 	"POST /api/v1/instances/{key}/move":                        byTenant(Repair),

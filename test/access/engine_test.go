@@ -3,6 +3,8 @@ package access
 import (
 	"context"
 	"net/http"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -181,6 +183,43 @@ func TestAuditStreamHasAdministrativeActionsAndBoundedDenials(t *testing.T) {
 		}
 		if n := strings.Count(h.log.String(), "GET /api/v1/timers"); n != 100 {
 			t.Errorf("%d of 300 denials were recorded", n)
+		}
+	})
+}
+
+func TestAMigrationThatCannotWorkCostsNoApproval(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t), "--operations.fourEyes", "refund")
+		approved := func(send func() string) string {
+			h.approve(h.held(send()))
+			return send()
+		}
+		for _, task := range []string{"t", "renamed"} {
+			file := filepath.Join(t.TempDir(), "letter.bpmn")
+			h.must(os.WriteFile(file, []byte(strings.ReplaceAll(strings.Replace(model, "=kind", "post", 1), `"t"`, `"`+task+`"`)), 0o600))
+			approved(func() string {
+				out, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("deployer")}, "deploy", file)
+				return out
+			})
+		}
+		const creation = `{"processDefinitionId":"letter","processDefinitionVersion":1}`
+		approved(func() string { return h.as("operator", "POST /v2/process-instances", creation).body })
+		time.Sleep(2 * time.Second) // for the operations store
+		instance := h.as("viewer", "GET /api/v1/instances?processDefinitionId=letter", "").values("processInstanceKey")[0]
+		target := h.as("viewer", "GET /api/v1/definitions?processDefinitionId=letter&latest=true", "").values("processDefinitionKey")[0]
+		migrate := func(to string) string {
+			plan := `{"targetProcessDefinitionKey":"` + target + `","mappingInstructions":[{"sourceElementId":"t","targetElementId":"` + to + `"}]}`
+			return h.as("operator", "POST /v2/process-instances/"+instance+"/migration", plan).body
+		}
+		if got := migrate("s"); actionID.MatchString(got) || !strings.Contains(got, "different type") {
+			t.Errorf("a task that is mapped to an event: %s", got)
+		}
+		h.held(migrate("renamed"))
+
+		// The engine does not show an instance to a deployer, so the command reads the store.
+		out, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("dan", "deployer", "viewer")}, "instance", "show", instance)
+		if !strings.Contains(out, "ACTIVE") {
+			t.Errorf("instance show prints %q", out)
 		}
 	})
 }

@@ -85,6 +85,10 @@ var table = []actionCase{
 			`"mappingInstructions":[{"sourceElementId":"first","targetElementId":"second"}]}`
 		return batchOperation("migration", s.instance(), fmt.Sprintf(plan, s.deploy("migrated")))
 	}},
+	{name: "migrate-equal-ids", kind: contract.ActionMigrate, prepare: func(s *scene) request {
+		plan := fmt.Sprintf(`"processInstanceKey":%q,"targetProcessDefinitionKey":%q`, s.instance(), s.deploy("migrated"))
+		return withReason("/api/v1/instances/migrate", plan)
+	}},
 	{name: "engine", kind: contract.ActionEngine, prepare: (*scene).creation},
 
 	// Payments.

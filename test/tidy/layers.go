@@ -138,6 +138,7 @@ var layers = []layer{
 	hubFolder("authoring", "engine"),
 	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring"}},
 	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "hub/api", "hub/batch", "hub/callback", "hub/inbox", "internal/auth"),
+	{"hub/internal/operators/action/migration", []string{"engine/bpmn", "engine/element", "engine/record", "internal/ops"}},
 	hubFolder("server", "engine", "exporter", "internal", "hub/api", "hub/batch", "hub/callback", "hub/console", "hub/inbox",
 		"hub/ops/enginequery", "hub/request", "hub/signature", "hub/sim"),
 	{"hub/internal/cli", []string{everything}},

@@ -21,14 +21,19 @@ import (
 
 func flowVersionsCommand(a *kit.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "versions [ID]", Short: "list the deployed versions of a flow, or the latest version of each flow",
+		Use: "versions [ID]", Short: "list the versions of a flow with the outcomes of their payments, or the latest version of each flow",
 		Args:    kit.Arguments(0, 1, "at most one flow id"),
 		Example: "  payhub flow versions\n  payhub flow versions my-payment",
 		RunE: func(c *cobra.Command, args []string) error {
-			versions, err := deployedVersions(c.Context(), a, "flow versions", strings.Join(args, ""))
+			definitions, err := deployedVersions(c.Context(), a, "flow versions", strings.Join(args, ""))
 			if err != nil {
 				return err
 			}
+			compared := comparedVersions
+			if len(args) == 0 {
+				compared = 0
+			}
+			versions := withOutcomes(c.Context(), a, definitions, compared)
 			return a.Print(versions, func(w io.Writer) {
 				var rows [][]string
 				for _, d := range versions {
@@ -36,6 +41,7 @@ func flowVersionsCommand(a *kit.App) *cobra.Command {
 					rows = append(rows, []string{d.ProcessID, fmt.Sprint(d.Version), d.VersionTag, at, fmt.Sprint(d.Active), fmt.Sprint(d.Key)})
 				}
 				kit.Table(w, []string{"FLOW", "VERSION", "TAG", "DEPLOYED", "RUNNING", "KEY"}, rows)
+				printOutcomes(w, versions)
 			})
 		},
 	}

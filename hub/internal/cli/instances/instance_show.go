@@ -71,7 +71,7 @@ func showStoredInstance(ctx context.Context, a *kit.App, key int64) error {
 	}
 	s := shownInstance{
 		ProcessInstanceKey: d.Key, ProcessDefinitionKey: d.DefinitionKey, BpmnProcessID: d.ProcessID, Version: d.Version,
-		State: string(d.State), CreatedAt: kit.TimeText(d.StartedAt), EndedAt: kit.TimeText(d.EndedAt), Incidents: []shownIncident{},
+		State: d.State.String(), CreatedAt: kit.TimeText(d.StartedAt), EndedAt: kit.TimeText(d.EndedAt), Incidents: []shownIncident{},
 	}
 	variables := map[string]json.RawMessage{}
 	for _, v := range d.Variables {

@@ -19,6 +19,8 @@ func transferListCommand(a *kit.App) *cobra.Command {
 			"tenant":     {Parameter: "tenant", Usage: "the payer's tenant, or the payee's for a deposit or a return"},
 			"any-tenant": {Parameter: "anyTenant", Usage: "the payer's or the payee's tenant"},
 			"client-ref": {Parameter: "clientRefId", Usage: "the caller's own reference"},
+			"flow":       {Parameter: "flow", Usage: "id of the flow that the payment runs"},
+			"version":    {Parameter: "version", Usage: "version of that flow"},
 			"error":      {Parameter: "error", Usage: "error code, or part of the reason"},
 		},
 		Heading: []string{"PAYMENT", "STATE", "AMOUNT", "TENANT", "PAYER", "PAYEE TENANT", "PAYEE", "STARTED", "REASON"},

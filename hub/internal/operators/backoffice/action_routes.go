@@ -163,6 +163,7 @@ func (k kinds) instanceActions() []actionRoute {
 		post("/api/v1/incidents/{key}/resolve", repair, func(r *singleRepair, p *pathValues) { r.incident = p.key("an incident") }),
 		post("/api/v1/incidents/resolve", k.instances.RetryOrResolve, nil),
 		post("/api/v1/instances/cancel", k.instances.Cancel().With, nil),
+		post("/api/v1/instances/migrate", k.instances.MigrateWith, nil),
 		post("/api/v1/instances/{key}/cancel", cancel, func(r *singleCancellation, p *pathValues) { r.instance = p.key("an instance") }),
 		post("/api/v1/instances/{key}/variables", k.instances.SetVariables().With, func(r *instances.VariableChange, p *pathValues) {
 			r.Instance = p.key("an instance")

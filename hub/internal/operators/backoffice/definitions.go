@@ -11,6 +11,8 @@ import (
 type DefinitionDetail struct {
 	ops.Definition
 	Elements []ops.ElementCount `json:"elements"`
+	// Outcomes is nil unless the request asks for it.
+	Outcomes *ops.Outcomes `json:"outcomes,omitempty"`
 }
 
 // listDefinitions serves GET /api/v1/definitions.
@@ -28,7 +30,12 @@ func (a *instanceAPI) listDefinitions(r *request) (any, error) {
 
 // showDefinition serves GET /api/v1/definitions/{key}.
 func (a *instanceAPI) showDefinition(r *request) (any, error) {
-	if err := r.plain(); err != nil {
+	q, err := r.query("outcomes")
+	if err != nil {
+		return nil, err
+	}
+	withOutcomes, err := q.flag("outcomes")
+	if err != nil {
 		return nil, err
 	}
 	key, err := r.key("key", "a process definition")
@@ -40,6 +47,13 @@ func (a *instanceAPI) showDefinition(r *request) (any, error) {
 		return nil, err
 	}
 	d.XML = ""
+	if withOutcomes {
+		outcomes, err := ops.OutcomesOf(r.Context(), a.store, key)
+		if err != nil {
+			return nil, err
+		}
+		d.Outcomes = &outcomes
+	}
 	d.Elements, err = a.store.ElementCounts(r.Context(), key)
 	return d, err
 }

@@ -124,6 +124,8 @@ paths:
         - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant, or the payee's for a deposit or a return"}
         - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
         - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
+        - {name: flow, in: query, schema: {type: string}, description: "the id of the process that the payment runs"}
+        - {name: version, in: query, schema: {type: integer, minimum: 1}, description: "a version of that flow"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}
         - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's X-CorrelationID"}
         - {name: batchId, in: query, schema: {type: string}, description: "batch"}
@@ -182,6 +184,8 @@ paths:
         - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant, or the payee's for a deposit or a return"}
         - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
         - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
+        - {name: flow, in: query, schema: {type: string}, description: "the id of the process that the payment runs"}
+        - {name: version, in: query, schema: {type: integer, minimum: 1}, description: "a version of that flow"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}
         - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's X-CorrelationID"}
         - {name: batchId, in: query, schema: {type: string}, description: "batch"}
@@ -310,6 +314,7 @@ paths:
       tags: [lists]
       summary: "A definition with counts per element"
       parameters:
+        - {name: outcomes, in: query, schema: {type: boolean}, description: "adds how its newest payments have fared"}
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
         "200":
@@ -2306,6 +2311,34 @@ paths:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/instances/migrate:
+    post:
+      operationId: migrateInstances
+      tags: [actions]
+      summary: "Migrate an instance, or the running instances of a version"
+      description: "Up to 1000, oldest first, with a result for each. Elements with equal ids are mapped by default."
+      parameters:
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Migration"}
+            example: {sourceProcessDefinitionKey: "2251799813685249", targetProcessDefinitionKey: "2251799813685300", reason: a new version}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        "202":
+          description: "Accepted and durably stored; the action is running or pending approval"
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/instances/{key}/cancel:
     post:
       operationId: cancelInstance
@@ -3004,6 +3037,16 @@ components:
         elementInstanceKey: {$ref: "#/components/schemas/AnyKey"}
         incidentKeys: {type: array, maxItems: 1000, items: {$ref: "#/components/schemas/AnyKey"}}
         filter: {type: object, additionalProperties: false, properties: {processDefinitionId: {type: string}, elementId: {type: string}, errorType: {type: string}}}
+    Migration:
+      type: object
+      required: [reason, targetProcessDefinitionKey]
+      additionalProperties: false
+      properties:
+        reason: {type: string, minLength: 1, maxLength: 512}
+        processInstanceKey: {$ref: "#/components/schemas/AnyKey"}
+        sourceProcessDefinitionKey: {$ref: "#/components/schemas/AnyKey"}
+        targetProcessDefinitionKey: {$ref: "#/components/schemas/AnyKey"}
+        elements: {type: object, additionalProperties: {type: string}, description: "target ids by source id"}
     ManyInstances:
       type: object
       required: [reason]
@@ -4215,6 +4258,17 @@ components:
         deployedAt: {$ref: "#/components/schemas/Time"}
         active: {type: integer}
         incidents: {type: integer}
+    Outcomes:
+      type: object
+      description: "Of the payments among a version's newest 1000 running and 1000 ended instances"
+      required: [payments, states, codes, p50Millis, p99Millis]
+      additionalProperties: false
+      properties:
+        payments: {type: integer}
+        states: {type: object, additionalProperties: {type: integer}}
+        codes: {type: object, additionalProperties: {type: integer}, description: "of the ABORTED ones"}
+        p50Millis: {type: integer, description: "of the COMMITTED ones"}
+        p99Millis: {type: integer}
     DefinitionDetail:
       type: object
       required: [processDefinitionKey, processDefinitionId, version, elements, resourceName, deployedAt, active, incidents]
@@ -4229,6 +4283,7 @@ components:
         deployedAt: {$ref: "#/components/schemas/Time"}
         active: {type: integer}
         incidents: {type: integer}
+        outcomes: {$ref: "#/components/schemas/Outcomes"}
         elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated], properties: {elementId: {type: string}, active: {type: integer}, incidents: {type: integer}, completed: {type: integer}, terminated: {type: integer}}}}
     Inbound:
       type: object

@@ -3,6 +3,7 @@ package backoffice
 import (
 	"log/slog"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 // transferParameters are the filters of payments, for the list and the download.
 var transferParameters = []string{
 	"requests", "state", "tenant", "clientRefId", "payeeTenant", "anyTenant", "clientCorrelationId", "batchId", "reference",
-	"payer", "payee", "party", "amount", "currency", "error", "from", "to",
+	"payer", "payee", "party", "amount", "currency", "error", "from", "to", "flow", "version",
 }
 
 // transferAPI lists, shows and exports payments.
@@ -50,8 +51,8 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 }
 
 // transfers reads the filter of payments. Several states are separated by commas.
-func (q parameters) transfers() (f ops.TransferFilter, err error) {
-	f = ops.TransferFilter{
+func (q parameters) transfers() (f ops.PaymentFilter, err error) {
+	f.TransferFilter = ops.TransferFilter{
 		Tenant: q.Get("tenant"), PayeeTenant: q.Get("payeeTenant"), AnyTenant: q.Get("anyTenant"), ClientRef: q.Get("clientRefId"),
 		CorrelationID: q.Get("clientCorrelationId"), BatchID: q.Get("batchId"), Reference: q.Get("reference"),
 		PayerID: q.Get("payer"), PayeeID: q.Get("payee"), PartyID: q.Get("party"), Amount: q.Get("amount"), Currency: q.Get("currency"), Error: q.Get("error"),
@@ -65,6 +66,14 @@ func (q parameters) transfers() (f ops.TransferFilter, err error) {
 	}
 	if states := q.Get("state"); states != "" {
 		f.States = strings.Split(states, ",")
+	}
+	f.Flow = q.Get("flow")
+	if text := q.Get("version"); text != "" {
+		version, err := strconv.ParseInt(text, 10, 32)
+		if err != nil || version < 1 || f.Flow == "" {
+			return f, wrong("version must be the number of a version of the flow that the parameter flow names")
+		}
+		f.Version = int32(version)
 	}
 	f.Started, err = q.period("from", "to")
 	return f, err

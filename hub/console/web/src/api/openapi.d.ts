@@ -2001,6 +2001,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/instances/migrate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Migrate an instance, or the running instances of a version
+         * @description Up to 1000, oldest first, with a result for each. Elements with equal ids are mapped by default.
+         */
+        post: operations["migrateInstances"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/instances/{key}/cancel": {
         parameters: {
             query?: never;
@@ -2570,6 +2590,16 @@ export interface components {
                 processDefinitionId?: string;
                 elementId?: string;
                 errorType?: string;
+            };
+        };
+        Migration: {
+            reason: string;
+            processInstanceKey?: components["schemas"]["AnyKey"];
+            sourceProcessDefinitionKey?: components["schemas"]["AnyKey"];
+            targetProcessDefinitionKey: components["schemas"]["AnyKey"];
+            /** @description target ids by source id */
+            elements?: {
+                [key: string]: string;
             };
         };
         ManyInstances: {
@@ -3925,6 +3955,20 @@ export interface components {
             active: number;
             incidents: number;
         };
+        /** @description Of the payments among a version's newest 1000 running and 1000 ended instances */
+        Outcomes: {
+            payments: number;
+            states: {
+                [key: string]: number;
+            };
+            /** @description of the ABORTED ones */
+            codes: {
+                [key: string]: number;
+            };
+            /** @description of the COMMITTED ones */
+            p50Millis: number;
+            p99Millis: number;
+        };
         DefinitionDetail: {
             processDefinitionKey: components["schemas"]["Key"];
             processDefinitionId: string;
@@ -3935,6 +3979,7 @@ export interface components {
             deployedAt: components["schemas"]["Time"];
             active: number;
             incidents: number;
+            outcomes?: components["schemas"]["Outcomes"];
             elements: {
                 elementId: string;
                 active: number;
@@ -5021,6 +5066,10 @@ export interface operations {
                 payeeTenant?: string;
                 /** @description the payer's or the payee's tenant */
                 anyTenant?: string;
+                /** @description the id of the process that the payment runs */
+                flow?: string;
+                /** @description a version of that flow */
+                version?: number;
                 /** @description the caller's reference */
                 clientRefId?: string;
                 /** @description the caller's X-CorrelationID */
@@ -5134,6 +5183,10 @@ export interface operations {
                 payeeTenant?: string;
                 /** @description the payer's or the payee's tenant */
                 anyTenant?: string;
+                /** @description the id of the process that the payment runs */
+                flow?: string;
+                /** @description a version of that flow */
+                version?: number;
                 /** @description the caller's reference */
                 clientRefId?: string;
                 /** @description the caller's X-CorrelationID */
@@ -5368,7 +5421,10 @@ export interface operations {
     };
     showDefinition: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description adds how its newest payments have fared */
+                outcomes?: boolean;
+            };
             header?: never;
             path: {
                 key: string;
@@ -8870,6 +8926,55 @@ export interface operations {
                  *     }
                  */
                 "application/json": components["schemas"]["ManyInstances"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Action"] | components["schemas"]["Preview"];
+                };
+            };
+            /** @description Accepted and durably stored; the action is running or pending approval */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Action"] | components["schemas"]["Preview"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    migrateInstances: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "sourceProcessDefinitionKey": "2251799813685249",
+                 *       "targetProcessDefinitionKey": "2251799813685300",
+                 *       "reason": "a new version"
+                 *     }
+                 */
+                "application/json": components["schemas"]["Migration"];
             };
         };
         responses: {

@@ -29,6 +29,7 @@ export const incidents = (q: Query, s: AbortSignal) => get<Result<'listIncidents
 
 export const definitions = (q: Query, s: AbortSignal) => get<Result<'listDefinitions'>>(v1 + 'definitions', q, s);
 export const definition = (key: string, s: AbortSignal) => get<Result<'showDefinition'>>(v1 + 'definitions/' + id(key), {}, s);
+export const outcomes = (key: string, s: AbortSignal) => get<Result<'showDefinition'>>(v1 + 'definitions/' + id(key), { outcomes: 'true' }, s);
 export const modelAddress = (key: string) => v1 + `definitions/${id(key)}/xml`;
 /** The model of a process: BPMN as it was deployed. It never changes, so it is asked for once. */
 export function model(key: string): Promise<string> {

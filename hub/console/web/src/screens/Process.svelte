@@ -10,6 +10,7 @@
   import Empty from '../parts/Empty.svelte';
   import Time from '../parts/Time.svelte';
   import Migrate from '../process/Migrate.svelte';
+  import Versions from '../process/Versions.svelte';
   import { rows } from '../rows';
   import { to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
@@ -47,6 +48,7 @@
       </header>
       <section class="card picture"><Diagram definition={id} {marks} {signs} label={t('process.label', { name: d.name || d.processDefinitionId })} ready={m => { model = m; }} reveal={busiest} /></section>
       <p class="soft small">{t('process.legend')}</p>
+      <Versions flow={d.processDefinitionId} />
       <section class="card"><header><h2>{t('process.running')}</h2></header>
         {#if running.data?.items.length}
           <table {@attach rows}><tbody>{#each running.data.items as i (i.processInstanceKey)}<tr class="leads"><td><Badge kind="instance" value={i.hasIncident ? 'INCIDENT' : i.state} /></td><td><a data-lead class="mono" href={to('/instances/' + i.processInstanceKey)}>{i.processInstanceKey}</a></td><td class="end soft"><Time at={i.startedAt} /></td></tr>{/each}</tbody></table>

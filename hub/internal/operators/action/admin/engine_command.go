@@ -90,6 +90,9 @@ func (k *Kinds) findOrRequest(ctx context.Context, caller action.Caller, c Comma
 	if err := k.checkRetries(ctx, c); err != nil {
 		return ops.Action{}, err
 	}
+	if err := k.checkMigration(ctx, c); err != nil {
+		return ops.Action{}, err
+	}
 	if err := k.Actions.Submit(ctx, caller, k.engineCommand().With(c)); err != nil {
 		return ops.Action{}, err
 	}
