@@ -19,7 +19,7 @@ import (
 // Warnings lists the findings in a process whose bindings are not known. isFlow is true if it has money tasks.
 func Warnings(p *bpmn.Process, isFlow bool) []string {
 	start := likelyScope(p, isFlow)
-	return slices.Concat(findings(p, start), forgottenEqualsSigns(p, start), unimplementedInputs(p))
+	return slices.Concat(findings(p, start), forgottenEqualsSigns(p, start), unimplementedInputs(p), ignoredParts(p))
 }
 
 // likelyScope is that of a hook for a process that reads payment and does not set it. It may as well have a caller that passes further

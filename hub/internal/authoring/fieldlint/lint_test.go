@@ -81,6 +81,7 @@ func TestTheInputsAndHeadersOfATask(t *testing.T) {
 	input := func(source, target string) string {
 		return rest + `<z:ioMapping><z:input source='` + source + `' target="` + target + `"/></z:ioMapping>`
 	}
+	const misspeltHeader = rest + `<z:taskHeaders><z:header key="errorexpression" value="=null"/></z:taskHeaders>`
 	for task, want := range map[string]string{
 		headers(`={hit: body.listed}`, `hit or response.status = 201 or error.code = "404"`): "",
 		headers(`={hit: response.listed}`, `hit`):                                            "resultExpression, response.listed is always null",
@@ -91,11 +92,13 @@ func TestTheInputsAndHeadersOfATask(t *testing.T) {
 		input(`payment.payeeName`, "queryParameters.name"):                                   "start it with =",
 		strings.Replace(input(`payment.savings`, "request.of"), rest, `<z:taskDefinition type="payhub.payment.balance"/>`, 1): "",
 
-		input(`{name: "x"}`, "body"):     "start it with =",
-		input(`{"name": "x"}`, "body"):   "",
-		input(`{{secrets.URL}}`, "url"):  "",
-		input(`=true`, "storeResponse"):  "raises an incident",
-		input(`=false`, "storeResponse"): "",
+		input(`{name: "x"}`, "body"):                    "start it with =",
+		input(`{"name": "x"}`, "body"):                  "",
+		input(`{{secrets.URL}}`, "url"):                 "",
+		input(`=true`, "storeResponse"):                 "raises an incident",
+		input(`=payment.payeeName`, "queryParams.name"): "queryParams is not sent",
+		misspeltHeader:                                  "errorexpression is ignored",
+		input(`=false`, "storeResponse"):                "",
 	} {
 		check(t, task, fieldlint.Warnings(process(t, task, "payment.tenantId"), false), want)
 	}
@@ -140,4 +143,10 @@ func TestTheShippedModelsHaveNoFinding(t *testing.T) {
 	for _, p := range all {
 		check(t, p.ID, fieldlint.Warnings(p, moneytask.In(p, moneytask.FinderOf(all))), "")
 	}
+}
+
+func TestAConditionNeedsAGateway(t *testing.T) {
+	p := process(t, "", "true")
+	p.Flow("g").Condition = p.Formulas()[0].Expr
+	check(t, "a flow that leaves a task", fieldlint.Warnings(p, false), "element g: its condition is ignored")
 }
