@@ -162,6 +162,22 @@ func (b *bindings) warnings() (list []string) {
 	return list
 }
 
+// deploymentLag is how long the operations store may take to list a deployment.
+const deploymentLag = 2 * time.Second
+
+// addedWarnings returns the warnings that are not among some known ones. It gives the store time to catch up, because a script may bind a
+// flow right after it has deployed it.
+func (b *bindings) addedWarnings(ctx context.Context, known []string) []string {
+	ctx, cancel := context.WithTimeout(ctx, deploymentLag)
+	defer cancel()
+	for {
+		added := slices.DeleteFunc(b.warnings(), func(warning string) bool { return slices.Contains(known, warning) })
+		if len(added) == 0 || !sleep(ctx, deploymentLag/20) {
+			return added
+		}
+	}
+}
+
 // missing reports whether the operations store responds and does not have a process or decision.
 func (b *bindings) missing(ctx context.Context, binding contract.Binding) bool {
 	switch {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
@@ -109,11 +108,8 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 			wrong = append(wrong, fmt.Errorf("tenant %q would stop paying %q by default: set its defaultPayee", written.ID, before.DefaultPayee))
 		}
 	}
-	known := current.listWarnings()
-	for _, warning := range (&bindings{tenants: tenants, store: f.store}).warnings() {
-		if !slices.Contains(known, warning) {
-			wrong = append(wrong, errors.New(warning))
-		}
+	for _, warning := range (&bindings{tenants: tenants, store: f.store}).addedWarnings(ctx, current.listWarnings()) {
+		wrong = append(wrong, errors.New(warning))
 	}
 	return errors.Join(wrong...)
 }
