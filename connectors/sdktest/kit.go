@@ -71,6 +71,11 @@ func (r Row) Check(s Subject) error {
 	if s.ReadOnly && slices.Contains(effectRows, r.Name) {
 		return fmt.Errorf("%w: a read has no outcome to resolve", ErrNotApplicable)
 	}
+	if play, differs := onceRows[r.Name]; differs && s.AtMostOnce {
+		if r.play = play; play == nil {
+			return fmt.Errorf("%w: the target has neither keys nor a query", ErrNotApplicable)
+		}
+	}
 	if r.Name != timeoutRow {
 		return r.check(s, callTimeout)
 	}

@@ -16,6 +16,8 @@ type Protocol struct {
 	Read    AskRequest      `json:"read"`    // in place of send and ask, for a read-only connector; {key} is optional
 	Done    json.RawMessage `json:"done"`    // the body of the answer to both
 	Unknown int             `json:"unknown"` // the status for a key that was never used; default 404
+	// WithoutKeys is for [Subject.AtMostOnce]. The protocol then needs only Send and Done.
+	WithoutKeys bool `json:"-"`
 }
 
 // SendRequest is the request that changes something. Its key is in a header, in a field of the JSON body, or at {key} in
@@ -46,6 +48,9 @@ func (p Protocol) API() (API, error) {
 		if !strings.Contains(p.Read.Path, keyPlace) {
 			p.Done = json.RawMessage(strings.ReplaceAll(string(p.Done), keyPlace, ""))
 		}
+	case p.WithoutKeys && (p.Send.Method == "" || p.Send.Path == "" || len(p.Done) == 0):
+		return API{}, errors.New("a target without keys needs send with method and path, and done")
+	case p.WithoutKeys:
 	case p.Send.Method == "" || p.Send.Path == "" || p.Ask.Method == "" || p.Ask.Path == "":
 		return API{}, errors.New("a protocol needs send and ask, each with method and path")
 	case p.Send.KeyHeader == "" && p.Send.KeyField == "" && !strings.Contains(p.Send.Path, keyPlace):

@@ -42,6 +42,8 @@ type Subject struct {
 	// ReadOnly says that the job has no side effect. The kit then counts no effects, and injects its faults into the read, which a
 	// custom target recognises with [API.Send]. The default target responds to any request.
 	ReadOnly bool
+	// AtMostOnce says that the target neither deduplicates nor can be queried. The kit then requires that no job is sent twice.
+	AtMostOnce bool
 	// Except are rows that have nothing to check at this connector, by name, with the reason.
 	Except map[string]string
 	// Start starts the connector and returns when it may be given jobs: [InProcess], [Command] or your own.

@@ -16,17 +16,24 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/inbound"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/connectors/sdktest"
+	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
 // checkBehaviour holds every SDK to the same cases, over TLS with OAuth client credentials.
 func checkBehaviour(t *testing.T, dir string, command []string) {
 	security, environ := secured(t)
-	p, err := startProbe(t, dir, command, environ, security, sdktest.DroppingFailVariables())
+	management, err := freeport.Address("127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := startProbe(t, dir, command, append(environ, "LISTEN="+management), security, sdktest.DroppingFailVariables())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Run("outcomes", p.checkOutcomes)
+	t.Run("health and metrics", func(t *testing.T) { checkManagement(t, "http://"+management) })
+	t.Run("at most once after a crash", func(t *testing.T) { checkAtMostOnce(t, dir, command) })
 	t.Run("input", p.checkInput)
 	t.Run("keys and traces", p.checkKeys)
 	t.Run("secrets", p.checkSecrets)
@@ -69,6 +76,10 @@ func (p *probe) checkOutcomes(t *testing.T) {
 		retries                          int32
 	}{
 		{"effect", ten, "execute:done", "completed", 5},
+		{"once", ten, "execute:busy execute:notSent execute:done", "completed", 4},
+		{"once", ten, "execute:rejected", "error", 5},
+		{"once", ten, "execute:unknown", "incident", 0},
+		{"once", `{"amount":"10.50","payhubSent":true}`, "", "incident", 0},
 		{"effect", ten, "execute:fatal", "incident", 0},
 		{"effect", ten, "execute:notSent execute:done", "completed", 4},
 		{"effect", ten, "execute:busy execute:busy execute:done", "completed", 5},

@@ -68,6 +68,7 @@ func TestSDKs(t *testing.T) {
 			if t.Log("\n" + out); err != nil || strings.Count(out, "passed") != len(sdktest.Rows()) {
 				t.Fatalf("connector test: %v", err)
 			}
+			checkTemplate(p)
 			probe := language.probe(p)
 			checkBehaviour(t, p.dir, probe)
 			checkOnAHub(p, probe)
@@ -80,6 +81,7 @@ const quickJVM = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 // pythonProbe relies on the project's build, in which pip has built the wheel and installed it.
 func pythonProbe(p project) []string {
 	tools := filepath.Dir(pythonWith(p.T))
+	p.must(".venv/bin/python", "-m", "unittest")
 	p.add("python/probe.py")
 	p.add("python/ruff.toml")
 	p.lint(tools+"/ruff", "check", "connector.py", "probe.py", "sdk")
@@ -91,6 +93,7 @@ func pythonProbe(p project) []string {
 
 // typescriptProbe replaces the project's link to sdk/ with the tarball.
 func typescriptProbe(p project) []string {
+	p.must("node", "--test", "dist/connector.test.js")
 	tarball := strings.Fields(p.must("npm", "pack", "--silent", "--ignore-scripts", "./sdk"))
 	p.must("rm", "node_modules/payhub-connector")
 	p.must("npm", "install", "--no-save", "--no-audit", "--no-fund", "--ignore-scripts", "--prefer-offline", "./"+tarball[len(tarball)-1])

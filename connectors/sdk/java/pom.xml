@@ -23,6 +23,11 @@
       <artifactId>hibernate-validator</artifactId>
       <version>9.2.0.Final</version>
     </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>1.18.0</version>
+    </dependency>
   </dependencies>
 
   <build>

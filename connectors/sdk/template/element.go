@@ -77,17 +77,26 @@ type pattern struct {
 // Element is the element template of a handler, JSON for Camunda Modeler: a field per input variable (of nested ones
 // too), and the headers that shape the answer, errors and retries.
 func Element(h sdk.Handler) ([]byte, error) {
-	d := h.Description()
+	return write(h.Type(), h.Description(), h.Input(), headers())
+}
+
+// ElementOfSchema is the element template of a job type whose worker is not written with the Go SDK, and so reads no task headers.
+func ElementOfSchema(jobType string, input *schema.Schema) ([]byte, error) {
+	isHeader := func(p property) bool { return p.Binding.Type == "zeebe:taskHeader" }
+	return write(jobType, sdk.Description{}, input, slices.DeleteFunc(headers(), isHeader))
+}
+
+func write(jobType string, d sdk.Description, input *schema.Schema, further []property) ([]byte, error) {
 	e := element{
-		Name: title(h), ID: "payhub:" + h.Type(), Description: d.Text, Version: max(d.Version, 1),
+		Name: cmp.Or(d.Title, jobType), ID: "payhub:" + jobType, Description: d.Text, Version: max(d.Version, 1),
 		AppliesTo: []string{"bpmn:Task"}, ElementType: valueOf{"bpmn:ServiceTask"},
 		Groups: []group{{"input", "Input"}, {"output", "Output mapping"}, {"error", "Error handling"}, {"retries", "Retries"}},
 		Properties: []property{{
-			Type: "Hidden", Value: h.Type(), Binding: binding{Type: "zeebe:taskDefinition", Property: "type"},
+			Type: "Hidden", Value: jobType, Binding: binding{Type: "zeebe:taskDefinition", Property: "type"},
 		}},
 	}
-	e.Properties = append(e.Properties, inputs(h.Input(), "", "", true)...)
-	e.Properties = append(e.Properties, headers()...)
+	e.Properties = append(e.Properties, inputs(input, "", "", true)...)
+	e.Properties = append(e.Properties, further...)
 	var b bytes.Buffer
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)

@@ -53,7 +53,9 @@ final class Probe {
         Handler.resolving("effect", Input.class, execute, job -> call("resolve", job))
             .withKey(Input::reference)
             .withSecretInputs("/token"),
-        Handler.readOnly("read", Input.class, execute),
+        Handler.readOnly("read", Input.class, execute).withHealth(() -> Integer.valueOf("canary")),
+        Handler.atMostOnce("once", Input.class, execute),
+        Handler.atMostOnce("sms", Input.class, Probe::send),
         Handler.readOnly("callback", Request.class, Probe::callback));
   }
 
@@ -78,6 +80,15 @@ final class Probe {
       case "fatal" -> new Outcome.Fatal<>(echo);
       default -> throw new IOException(echo);
     };
+  }
+
+  private static Outcome<Output> send(Job<Input> job) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(SETTINGS.targetUrl() + "/sms"))
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    HTTP.send(request, BodyHandlers.discarding());
+    return new Outcome.Done<>(new Output(job.input().amount(), ""));
   }
 
   private static Outcome<Response> callback(Job<Request> job) throws InterruptedException {

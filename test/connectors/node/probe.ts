@@ -46,6 +46,11 @@ function call(step: string): (job: sdk.Job<z.infer<typeof input>>) => Promise<sd
   };
 }
 
+async function send(): Promise<sdk.Outcome<object>> {
+  await (await fetch(`${targetUrl}/sms`, { method: 'POST' })).text();
+  return sdk.done({});
+}
+
 function read(_subject: sdk.Subject, body: Buffer): sdk.Callback | null {
   const status = body.toString();
   return status === 'forged' ? null : { variables: { status }, payment: { succeeded: true, collected: true } };
@@ -60,7 +65,15 @@ await sdk.run([
     key: (value) => value.businessKey,
     secretInputs: ['/token'],
   }),
-  sdk.handler({ jobType: 'read', input, execute: call('execute'), resolve: null }),
+  sdk.handler({
+    jobType: 'read',
+    input,
+    execute: call('execute'),
+    resolve: null,
+    health: () => Promise.reject(new Error('canary')),
+  }),
+  sdk.handler({ jobType: 'once', input, execute: call('execute'), resolve: null, atMostOnce: true }),
+  sdk.handler({ jobType: 'sms', input, execute: send, resolve: null, atMostOnce: true }),
   sdk.handler({
     jobType: 'callback',
     input: z.object({ path: z.string(), body: z.string() }),

@@ -64,6 +64,15 @@ async def _call(step: str, job: sdk.Job[_Input]) -> sdk.Outcome[_Output]:
     return outcomes[name]
 
 
+async def _send(job: sdk.Job[_Input]) -> sdk.Outcome[_Output]:
+    (await test.post("/sms")).raise_for_status()
+    return sdk.Done(_Output(amount=job.input.amount, echo=""))
+
+
+async def _health() -> None:
+    raise RuntimeError("canary")
+
+
 async def _read(_subject: sdk.Subject, body: bytes) -> sdk.Callback:
     if body == b"forged":
         raise sdk.InvalidCallbackError
@@ -84,6 +93,8 @@ sdk.run(
         key=lambda value: value.reference or "",
         secret_inputs=["/token"],
     ),
-    sdk.Handler("read", _Input, execute=partial(_call, "execute"), resolve=None),
+    sdk.Handler("read", _Input, execute=partial(_call, "execute"), resolve=None, health=_health),
+    sdk.Handler("once", _Input, execute=partial(_call, "execute"), resolve=None, at_most_once=True),
+    sdk.Handler("sms", _Input, execute=_send, resolve=None, at_most_once=True),
     sdk.Handler("callback", _Request, execute=_callback, resolve=None),
 )

@@ -4,11 +4,12 @@ import type { ActivatedJob } from './gateway.js';
 import type { Handler, HandlerOptions, Job } from './handler.js';
 import { parseInput } from './input.js';
 import { isRecord, parseObject } from './json.js';
+import { type Lease, sendOnce, SENT } from './once.js';
 import { fatal, notSent, type Outcome, unknown, UnreadableJobError } from './outcomes.js';
 import type { Secrets } from './secrets.js';
 
 export const MARKER = 'payhubAttempt';
-const OWN_VARIABLES = [MARKER, 'loopCounter', 'tenantId', 'traceparent', 'tracestate'];
+const OWN_VARIABLES = [MARKER, SENT, 'loopCounter', 'tenantId', 'traceparent', 'tracestate'];
 const TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}$/;
 const KINDS: unknown[] = ['done', 'rejected', 'notSent', 'unknown', 'fatal'];
 const secretInputsHeader = z.record(z.string(), z.array(z.string()));
@@ -24,6 +25,7 @@ export class Delivery {
     readonly raw: ActivatedJob,
     readonly secrets: Secrets,
     readonly timeoutMs: number,
+    readonly lease: Lease,
   ) {
     this.variables = parseObject(raw.variables);
     const marker = isRecord(this.variables[MARKER]) ? this.variables[MARKER] : {};
@@ -40,22 +42,31 @@ export class Delivery {
 /** Applies the connector protocol's rules to a declaration. */
 export function handler<In, Out extends object>(options: HandlerOptions<In, Out>): Handler {
   const { input } = options;
+  if (options.atMostOnce && options.resolve) {
+    throw new Error('atMostOnce is for a target that cannot be queried, so pass resolve: null');
+  }
   const closed = input instanceof z.ZodObject && input.def.catchall === undefined;
   return {
     jobType: options.jobType,
     variables: closed ? [...Object.keys(input.shape), ...OWN_VARIABLES] : [],
+    health: options.health,
+    describe: () => z.toJSONSchema(input, { io: 'input', unrepresentable: 'any' }),
     async perform(delivery) {
+      const wasSent = options.atMostOnce === true && (delivery.variables[SENT] ?? false) !== false;
       let job: Omit<Job<In>, 'signal'>;
       try {
         job = await read(options, delivery);
       } catch (error) {
         if (!(error instanceof UnreadableJobError)) return fatal(`the job cannot be read: ${String(error)}`);
-        if (error.outcome.kind !== 'rejected' || !delivery.unresolved) return error.outcome;
+        if (error.outcome.kind !== 'rejected' || !(delivery.unresolved || wasSent)) return error.outcome;
         return fatal(
           `an earlier request may have been executed, and the input is now invalid: ${error.outcome.message}`,
         );
       }
-      return perform(options, job, delivery);
+      if (!options.atMostOnce) return perform(options, job, delivery);
+      return sendOnce(wasSent, delivery.lease, () =>
+        withTimeout((signal) => options.execute({ ...job, signal }), delivery.timeoutMs, unknown),
+      );
     },
   };
 }

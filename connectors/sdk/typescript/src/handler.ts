@@ -20,18 +20,22 @@ export interface Job<In> {
   log(message: string): void;
 }
 
-/** Declares a job type. A job can be delivered twice, so the target must deduplicate by the idempotency key. */
+/** Declares a job type. A job can be delivered twice, so its target deduplicates, or it is `atMostOnce`. */
 export interface HandlerOptions<In, Out extends object> {
   jobType: string;
   input: z.ZodType<In>;
   /** Sends the request. An exception is an unknown outcome, or a failure if there is no resolver. */
   execute: (job: Job<In>) => Promise<Outcome<Out>>;
-  /** Queries the target for the idempotency key. Pass null only if `execute` has no side effect. */
+  /** Queries the target for the idempotency key. Pass null without a side effect, or with `atMostOnce`. */
   resolve: ((job: Job<In>) => Promise<Outcome<Out>>) | null;
   /** Returns a business key to use as the idempotency key. */
   key?: (input: In) => string | null | undefined;
   /** JSON pointers of the input strings that may hold secret references. */
   secretInputs?: readonly string[];
+  /** For a target without keys or queries. An unknown outcome raises an incident, and is never sent again. */
+  atMostOnce?: boolean;
+  /** Reads from the target for /health, and throws if that fails. */
+  health?: (signal: AbortSignal) => Promise<unknown>;
 }
 
 /** Serves one job type. Make it with `handler`. */
@@ -39,5 +43,8 @@ export interface Handler {
   readonly jobType: string;
   /** The variables to fetch. An empty list fetches all. */
   readonly variables: readonly string[];
+  readonly health?: (signal: AbortSignal) => Promise<unknown>;
+  /** Returns the JSON Schema of the input. */
+  describe?(): object;
   perform(delivery: Delivery): Promise<Outcome<object>>;
 }

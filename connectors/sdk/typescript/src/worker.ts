@@ -7,6 +7,8 @@ import { Delivery, MARKER } from './delivery.js';
 import { type ActivatedJob, connect, Gateway } from './gateway.js';
 import type { Handler } from './handler.js';
 import { isRecord, parseObject } from './json.js';
+import { jobDuration, jobsRunning, listen, reportsLost } from './management.js';
+import { SENT } from './once.js';
 import type { Outcome } from './outcomes.js';
 import { fromEnvironment, type SecretProvider, Secrets } from './secrets.js';
 import { type Settings, settingsFromEnvironment } from './settings.js';
@@ -35,6 +37,12 @@ export interface WorkerOptions {
 
 /** Serves the handlers until SIGTERM or SIGINT, and then exits the process with 0. */
 export async function run(handlers: Handler[], options: WorkerOptions = {}): Promise<never> {
+  if (process.env.CONNECTOR_DESCRIBE) {
+    const lines = handlers.map((handler) => JSON.stringify({ jobType: handler.jobType, input: handler.describe?.() }));
+    await new Promise((resolve) => process.stdout.write(lines.join('\n') + '\n', resolve));
+    process.exit(0);
+  }
+  if (process.env.LISTEN) await listen(process.env.LISTEN, handlers);
   const stop = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT']) {
     process.on(signal, () => {
@@ -87,9 +95,10 @@ class Worker {
         fetchVariable: handler.variables,
         requestTimeout: POLL_MS,
       };
+      const leaseEnds = performance.now() + leaseMs;
       try {
         for await (const raw of this.gateway.activateJobs(request, leaseMs + 10_000)) {
-          const work: Promise<void> = this.handle(handler, raw).finally(() => running.delete(work));
+          const work: Promise<void> = this.handle(handler, raw, leaseEnds).finally(() => running.delete(work));
           running.add(work);
         }
       } catch (error) {
@@ -100,8 +109,16 @@ class Worker {
     await Promise.all(running);
   }
 
-  private async handle(handler: Handler, raw: ActivatedJob): Promise<void> {
+  private async handle(handler: Handler, raw: ActivatedJob, leaseEnds: number): Promise<void> {
     const { leaseMs, callTimeoutMs } = this.settings;
+    const mark = (isSent: boolean): Promise<void> => {
+      const variables = JSON.stringify({ [SENT]: isSent });
+      return this.send('setVariables', { elementInstanceKey: raw.elementInstanceKey, variables, local: true });
+    };
+    const type = handler.jobType;
+    const ended = jobDuration.startTimer({ type });
+    let kind = 'fatal';
+    jobsRunning.inc({ type });
     const lease = setInterval(() => {
       // If an extension fails, the job is at worst delivered again, with the same key.
       this.gateway.send('updateJobTimeout', { jobKey: raw.key, timeout: leaseMs }, leaseMs / 2).catch(() => undefined);
@@ -109,21 +126,25 @@ class Worker {
     try {
       let delivery: Delivery;
       try {
-        delivery = new Delivery(raw, this.secrets, 4 * callTimeoutMs);
+        delivery = new Delivery(raw, this.secrets, 4 * callTimeoutMs, { mark, ends: leaseEnds });
       } catch {
         await this.send('failJob', { jobKey: raw.key, errorMessage: "the variables exceed the JSON parser's limits" });
         return;
       }
       const outcome = await handler.perform(delivery);
+      kind = outcome.kind;
       clearInterval(lease);
       await this.report(delivery, outcome).catch((error: unknown) => {
         if (!unreportable(error)) throw error;
         return this.failToReport(delivery, outcome, error);
       });
     } catch (error) {
+      reportsLost.inc({ type });
       console.error(`job ${raw.key}: cannot report the outcome: ${this.secrets.redact(String(error))}`);
     } finally {
       clearInterval(lease);
+      jobsRunning.dec({ type });
+      ended({ outcome: kind });
     }
   }
 

@@ -14,13 +14,17 @@ import (
 )
 
 func connectorDescribeCommand(a *kit.App) *cobra.Command {
-	return &cobra.Command{
+	var folder string
+	c := &cobra.Command{
 		Use: "describe DIR [NAME…]", Short: "write element templates, pages and schemas of built-in connectors",
 		Args: kit.Arguments(1, -1, "a folder and names of connectors"),
 		Long: "For each job type the folder gets an element template for Camunda Modeler (TYPE.json), a page that lists its inputs,\n" +
 			"outputs and errors (TYPE.md), and the JSON Schemas of its variables. Without a name all connectors are described:\n" + describeBuiltins(),
 		Example: "  payhub connector describe templates\n  payhub connector describe ~/.config/camunda-modeler/resources/element-templates general",
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			if folder != "" {
+				return describeProject(a, c, folder, args)
+			}
 			handlers, err := describedHandlers(args[1:])
 			if err != nil {
 				return err
@@ -39,6 +43,26 @@ func connectorDescribeCommand(a *kit.App) *cobra.Command {
 			})
 		},
 	}
+	c.Flags().StringVar(&folder, "project", "", "write the element templates of the connector in this folder, in any language")
+	return c
+}
+
+func describeProject(a *kit.App, c *cobra.Command, folder string, args []string) error {
+	const command = "connector describe"
+	if len(args) > 1 {
+		return kit.Usage(command, "--project describes no built-in connector", "leave the names out")
+	}
+	p, err := readProject(command, folder)
+	if err != nil {
+		return err
+	}
+	if err := p.build(c.Context(), command); err != nil {
+		return err
+	}
+	if err := p.describe(c.Context(), args[0]); err != nil {
+		return kit.Failed(command, err.Error(), "")
+	}
+	return a.Print(map[string]any{"dir": args[0]}, func(w io.Writer) { fmt.Fprintf(w, "the element templates are in %s\n", args[0]) })
 }
 
 // describedHandlers are those of the named connectors, or of all.

@@ -22,6 +22,8 @@ type project struct {
 	ReadOnly  bool              `json:"readOnly"` // the job has no side effect
 	Build     []string          `json:"build"`    // a command, run in the folder; none is nothing to build
 	Command   []string          `json:"command"`  // starts it; a path with separators is one in the folder
+	// AtMostOnce is for a target that neither deduplicates nor can be queried.
+	AtMostOnce bool `json:"atMostOnce"`
 	// Target is the protocol of what it calls; left out, that of the kit's own payments.
 	Target *sdktest.Protocol `json:"target"`
 	dir    string
@@ -41,7 +43,11 @@ func readProject(what, dir string) (*project, error) {
 	if p.JobType == "" || len(p.Command) == 0 || len(p.Variables) == 0 {
 		return nil, kit.Usage(what, file+": jobType, variables and command are needed", "docs/reference/connector-protocol.md explains the file")
 	}
+	if p.AtMostOnce && p.ReadOnly {
+		return nil, kit.Usage(what, file+": atMostOnce and readOnly exclude each other", "a read may be repeated")
+	}
 	if p.Target != nil {
+		p.Target.WithoutKeys = p.AtMostOnce
 		if _, err := p.Target.API(); err != nil {
 			return nil, kit.Usage(what, file+": target: "+err.Error(), "docs/reference/connector-protocol.md explains the file")
 		}
@@ -80,6 +86,7 @@ func (p *project) start(environ ...string) func(sdktest.Setup) (sdktest.Process,
 // subject is the project as the contract kit wants it.
 func (p *project) subject() sdktest.Subject {
 	s := sdktest.Subject{JobType: p.JobType, Variables: string(p.Variables), Headers: p.Headers, Secret: p.Secret, ReadOnly: p.ReadOnly, Start: p.start()}
+	s.AtMostOnce = p.AtMostOnce
 	if p.Target != nil {
 		s.Target = func() (sdktest.Target, error) {
 			api, err := p.Target.API()

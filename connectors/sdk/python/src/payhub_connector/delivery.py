@@ -12,6 +12,7 @@ from pydantic import AliasChoices, AliasPath, BaseModel, ValidationError
 from pyzeebe.proto.gateway_pb2 import ActivatedJob
 
 from .handler import Handler, In, Job
+from .once import SENT, Lease, send_once
 from .outcomes import Done, Fatal, NotSent, Out, Outcome, Rejected, Unknown
 from .secrets import AmbiguousReferenceError, MissingSecretError, Secrets, SecretStoreError
 
@@ -33,7 +34,7 @@ def variable_names(model: type[BaseModel]) -> list[str]:
     if model.model_config.get("extra") == "allow" or any(isinstance(a, AliasPath | AliasChoices) for _, a in aliases):
         return []
     names = [alias if isinstance(alias, str) else name for name, alias in aliases]
-    return [*names, MARKER, "loopCounter", "tenantId", "traceparent", "tracestate"]
+    return [*names, MARKER, SENT, "loopCounter", "tenantId", "traceparent", "tracestate"]
 
 
 class Delivery(Generic[In, Out]):
@@ -48,12 +49,13 @@ class Delivery(Generic[In, Out]):
         # Never reset: a request that the target has no trace of may still be in flight.
         self.unresolved = marker.get("unresolved") is True
 
-    async def perform(self) -> Outcome[Out]:
+    async def perform(self, lease: Lease) -> Outcome[Out]:
         """Return the outcome to report."""
+        was_sent = self._handler.at_most_once and self._variables.get(SENT) not in (None, False)
         try:
             job = await self._read()
         except _InvalidInputError as error:
-            if self.unresolved:
+            if self.unresolved or was_sent:
                 return Fatal(f"an earlier request may have been executed, and the input is now invalid: {error}")
             return Rejected("InvalidInput", str(error), {"invalidInput": error.problems})
         except SecretStoreError as error:
@@ -62,6 +64,8 @@ class Delivery(Generic[In, Out]):
             return Fatal(str(error))
         except Exception as error:
             return Fatal(f"the job cannot be read: {error!r}")
+        if self._handler.at_most_once:
+            return await send_once(was_sent, lease, lambda: self._call(self._handler.execute, job, Unknown))
         if self._handler.resolve is not None:
             return await self._perform_effect(job, self._handler.resolve)
         outcome = await self._call(self._handler.execute, job, NotSent)

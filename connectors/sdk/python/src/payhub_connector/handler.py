@@ -29,7 +29,7 @@ class Job(Generic[In]):
 
 @dataclass(frozen=True)
 class Handler(Generic[In, Out]):
-    """Serves one job type. A job can be delivered twice, so the target must deduplicate by the idempotency key."""
+    """Serves one job type. A job can be delivered twice, so its target deduplicates, or it is `at_most_once`."""
 
     job_type: str
     input_type: type[In]
@@ -37,8 +37,16 @@ class Handler(Generic[In, Out]):
     execute: Callable[[Job[In]], Awaitable[Outcome[Out]]]
     """Sends the request. An exception is an unknown outcome, or a failure if there is no resolver."""
     resolve: Callable[[Job[In]], Awaitable[Outcome[Out]]] | None
-    """Queries the target for the idempotency key. Pass None only if `execute` has no side effect."""
+    """Queries the target for the idempotency key. Pass None without a side effect, or with `at_most_once`."""
     key: Callable[[In], str] | None = None
     """Returns a business key to use as the idempotency key."""
     secret_inputs: Collection[str] = ()
     """JSON pointers of the input strings that may hold secret references."""
+    at_most_once: bool = False
+    """For a target without keys or queries. An unknown outcome raises an incident, and is never sent again."""
+    health: Callable[[], Awaitable[object]] | None = None
+    """Reads from the target for /health, and raises if that fails."""
+
+    def __post_init__(self) -> None:
+        if self.at_most_once and self.resolve is not None:
+            raise ValueError("at_most_once is for a target that cannot be queried, so pass resolve=None")

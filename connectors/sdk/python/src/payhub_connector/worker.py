@@ -4,9 +4,11 @@ import asyncio
 import contextlib
 import json
 import logging
+import os
 import random
 import signal
 import socket
+import time
 from collections.abc import Awaitable, Callable, Iterable
 from typing import TYPE_CHECKING, Any, cast
 
@@ -19,6 +21,8 @@ from pyzeebe.proto.gateway_pb2_grpc import GatewayStub
 
 from .delivery import MARKER, Delivery, variable_names
 from .handler import Handler
+from .management import DURATION, LOST, RUNNING, listening
+from .once import SENT, Lease
 from .outcomes import Done, Fatal, NotSent, Outcome, Rejected, Unknown
 from .secrets import RedactingFormatter, SecretProvider, Secrets, from_environment
 from .settings import Settings, connect
@@ -31,6 +35,7 @@ _log = logging.getLogger("payhub_connector")
 # A cancelled poll can lose jobs for a whole lease, so polls are short and a stop waits for the last one.
 _POLL_MS = 1000
 _DRAIN_SECONDS = 9
+_KINDS: dict[type, str] = {Done: "done", Rejected: "rejected", NotSent: "notSent", Unknown: "unknown", Fatal: "fatal"}
 _TRANSIENT = {
     grpc.StatusCode.ABORTED,
     grpc.StatusCode.DEADLINE_EXCEEDED,
@@ -85,17 +90,25 @@ class Worker:
                     fetchVariable=variable_names(handler.input_type),
                     requestTimeout=_POLL_MS,
                 )
+                lease_ends = time.monotonic() + self._settings.lease
                 try:
                     async for response in self._gateway.ActivateJobs(request, timeout=self._settings.lease + 10):
                         for raw in response.jobs:
-                            running.add(task := group.create_task(self._handle(handler, raw)))
+                            running.add(task := group.create_task(self._handle(handler, raw, lease_ends)))
                             task.add_done_callback(running.discard)
                 except grpc.aio.AioRpcError as error:
                     _log.warning("cannot activate %s: %s: %s", handler.job_type, error.code().name, error.details())
                     await asyncio.sleep(1)
 
-    async def _handle(self, handler: Handler[Any, Any], raw: pb.ActivatedJob) -> None:
+    async def _handle(self, handler: Handler[Any, Any], raw: pb.ActivatedJob, lease_ends: float) -> None:
+        async def mark(is_sent: bool) -> None:
+            variables = json.dumps({SENT: is_sent})
+            request = pb.SetVariablesRequest(elementInstanceKey=raw.elementInstanceKey, variables=variables, local=True)
+            await self._send(self._gateway.SetVariables, request)
+
         lease = asyncio.create_task(self._extend_lease(raw.key))
+        began, kind = time.monotonic(), "fatal"
+        RUNNING.labels(handler.job_type).inc()
         try:
             try:
                 delivery = Delivery(handler, raw, self._secrets, 4 * self._settings.call_timeout)
@@ -105,15 +118,20 @@ class Worker:
                 )
                 await self._send(self._gateway.FailJob, request)
                 return
-            outcome = await delivery.perform()
+            outcome = await delivery.perform(Lease(mark, lease_ends))
+            kind = _KINDS[type(outcome)]
             lease.cancel()
             await self._report_or_fail(raw, delivery, outcome)
         except grpc.aio.AioRpcError as error:
+            LOST.labels(handler.job_type).inc()
             _log.warning("job %d: cannot report the outcome: %s", raw.key, error.code().name)
         except Exception:
+            LOST.labels(handler.job_type).inc()
             _log.exception("job %d: cannot report the outcome", raw.key)
         finally:
             lease.cancel()
+            RUNNING.labels(handler.job_type).dec()
+            DURATION.labels(handler.job_type, kind).observe(time.monotonic() - began)
 
     async def _extend_lease(self, key: int) -> None:
         request = pb.UpdateJobTimeoutRequest(jobKey=key, timeout=round(self._settings.lease * 1000))
@@ -211,8 +229,13 @@ def run(
             worker = Worker(channel, handlers, settings or Settings.from_environment(), secrets)
             for number in (signal.SIGTERM, signal.SIGINT):
                 asyncio.get_running_loop().add_signal_handler(number, worker.stop)
-            print("the connector is ready", flush=True)
-            await worker.run()
+            with listening(os.environ.get("LISTEN", ""), handlers):
+                print("the connector is ready", flush=True)
+                await worker.run()
 
+    if os.environ.get("CONNECTOR_DESCRIBE"):
+        for handler in handlers:
+            print(json.dumps({"jobType": handler.job_type, "input": handler.input_type.model_json_schema()}))
+        return
     logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
     asyncio.run(serve())

@@ -61,12 +61,15 @@ final class Delivery<I, O> {
   }
 
   /** Returns the outcome to report. */
-  Outcome<?> perform() throws InterruptedException {
+  Outcome<?> perform(Lease lease) throws InterruptedException {
+    JsonNode mark = variables.path(Lease.SENT);
+    boolean isUnmarked = mark.isMissingNode() || mark.isNull() || mark.asText().equals("false");
+    boolean wasSent = handler.isAtMostOnce && !isUnmarked;
     Job<I> job;
     try {
       job = read();
     } catch (UnreadableJobException e) {
-      if (unresolved && e.outcome instanceof Rejected<?> invalid) {
+      if ((unresolved || wasSent) && e.outcome instanceof Rejected<?> invalid) {
         return new Fatal<>(
             "an earlier request may have been executed, and the input is now invalid: "
                 + invalid.message());
@@ -74,6 +77,9 @@ final class Delivery<I, O> {
       return e.outcome;
     } catch (JsonProcessingException | RuntimeException e) {
       return new Fatal<>("the job cannot be read: " + e);
+    }
+    if (handler.isAtMostOnce) {
+      return lease.sendOnce(wasSent, () -> call(handler.execute, job));
     }
     if (handler.resolve != null) {
       return performEffect(job);
@@ -125,7 +131,8 @@ final class Delivery<I, O> {
       return outcome.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       String message = Objects.requireNonNullElse(e.getCause(), e).toString();
-      return handler.resolve == null ? new NotSent<>(message) : new Unknown<>(message);
+      boolean isRead = handler.resolve == null && !handler.isAtMostOnce;
+      return isRead ? new NotSent<>(message) : new Unknown<>(message);
     } finally {
       outcome.cancel(true);
     }

@@ -2,6 +2,7 @@ package payhub.connector;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /**
@@ -22,6 +23,8 @@ public final class Handler<I, O> {
   final Call<I, O> resolve;
   final Function<I, String> key;
   final List<String> secretInputs;
+  final boolean isAtMostOnce;
+  final Callable<?> health;
 
   private Handler(
       String jobType,
@@ -29,13 +32,17 @@ public final class Handler<I, O> {
       Call<I, O> execute,
       Call<I, O> resolve,
       Function<I, String> key,
-      List<String> secretInputs) {
+      List<String> secretInputs,
+      boolean isAtMostOnce,
+      Callable<?> health) {
     this.jobType = Objects.requireNonNull(jobType, "jobType");
     this.inputType = Objects.requireNonNull(inputType, "inputType");
     this.execute = Objects.requireNonNull(execute, "execute");
     this.resolve = resolve;
     this.key = key;
     this.secretInputs = secretInputs;
+    this.isAtMostOnce = isAtMostOnce;
+    this.health = health;
   }
 
   /**
@@ -48,22 +55,39 @@ public final class Handler<I, O> {
   public static <I, O> Handler<I, O> resolving(
       String jobType, Class<I> inputType, Call<I, O> execute, Call<I, O> resolve) {
     Objects.requireNonNull(resolve, "resolve");
-    return new Handler<>(jobType, inputType, execute, resolve, input -> null, List.of());
+    return new Handler<>(jobType, inputType, execute, resolve, in -> null, List.of(), false, null);
   }
 
   /** Declares a job without side effects. */
   public static <I, O> Handler<I, O> readOnly(
       String jobType, Class<I> inputType, Call<I, O> execute) {
-    return new Handler<>(jobType, inputType, execute, null, input -> null, List.of());
+    return new Handler<>(jobType, inputType, execute, null, in -> null, List.of(), false, null);
+  }
+
+  /**
+   * Declares a job whose target neither deduplicates nor can be queried. An unknown outcome raises
+   * an incident, and is never sent again.
+   */
+  public static <I, O> Handler<I, O> atMostOnce(
+      String jobType, Class<I> inputType, Call<I, O> execute) {
+    return new Handler<>(jobType, inputType, execute, null, in -> null, List.of(), true, null);
+  }
+
+  /** Returns a copy that reads from the target for /health. The read throws if it fails. */
+  public Handler<I, O> withHealth(Callable<?> read) {
+    return new Handler<>(
+        jobType, inputType, execute, resolve, key, secretInputs, isAtMostOnce, read);
   }
 
   /** Returns a copy that uses a business key as the idempotency key, unless it is null or empty. */
   public Handler<I, O> withKey(Function<I, String> businessKey) {
-    return new Handler<>(jobType, inputType, execute, resolve, businessKey, secretInputs);
+    return new Handler<>(
+        jobType, inputType, execute, resolve, businessKey, secretInputs, isAtMostOnce, health);
   }
 
   /** Returns a copy whose input strings at these JSON pointers may hold secret references. */
   public Handler<I, O> withSecretInputs(String... pointers) {
-    return new Handler<>(jobType, inputType, execute, resolve, key, List.of(pointers));
+    return new Handler<>(
+        jobType, inputType, execute, resolve, key, List.of(pointers), isAtMostOnce, health);
   }
 }

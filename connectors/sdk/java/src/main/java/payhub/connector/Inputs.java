@@ -42,7 +42,8 @@ final class Inputs {
     if (names.isEmpty() || bean.findAnySetterAccessor() != null) {
       return List.of();
     }
-    names.addAll(List.of(Delivery.MARKER, "loopCounter", "tenantId", "traceparent", "tracestate"));
+    names.addAll(List.of(Delivery.MARKER, Lease.SENT));
+    names.addAll(List.of("loopCounter", "tenantId", "traceparent", "tracestate"));
     return names;
   }
 

@@ -90,6 +90,14 @@ record Reporter(CamundaClient client, Settings settings, Secrets secrets) {
             .variables(marker));
   }
 
+  void setLocal(long elementInstanceKey, String name, Object value) throws InterruptedException {
+    send(
+        client
+            .newSetVariablesCommand(elementInstanceKey)
+            .variables(Map.of(name, value))
+            .local(true));
+  }
+
   private Duration backoff(Outcome<?> outcome, int failures) {
     if (outcome instanceof Outcome.NotSent<?> notSent && notSent.retryAfter() != null) {
       return notSent.retryAfter();

@@ -56,7 +56,14 @@ public final class Worker implements AutoCloseable {
 
   /** Serves the handlers until SIGTERM or SIGINT, and then ends the JVM with the exit code 0. */
   public static void run(Settings settings, Handler<?, ?>... handlers) {
+    if (!Settings.env("CONNECTOR_DESCRIBE", "").isEmpty()) {
+      List.of(handlers).forEach(handler -> System.out.println(Descriptions.of(handler)));
+      System.exit(0);
+    }
     CamundaClient client = Settings.connect();
+    if (!Settings.env("LISTEN", "").isEmpty()) {
+      Management.listen(Settings.env("LISTEN", ""), List.of(handlers));
+    }
     Worker worker = start(client, settings, SecretProvider.environment(), handlers);
     Runnable stop =
         () -> {
@@ -90,10 +97,11 @@ public final class Worker implements AutoCloseable {
         break;
       }
       int free = 1 + slots.drainPermits();
+      long leaseEnds = System.nanoTime() + settings.lease().toNanos();
       List<ActivatedJob> jobs = activate(handler.jobType, variables, free);
       slots.release(Math.max(free - jobs.size(), 0));
       for (ActivatedJob job : jobs) {
-        threads.execute(() -> handle(handler, job, slots));
+        threads.execute(() -> handle(handler, job, leaseEnds, slots));
       }
     }
     slots.acquire(settings.maxJobs() - 1);
@@ -121,26 +129,32 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  private void handle(Handler<?, ?> handler, ActivatedJob job, Semaphore slots) {
+  private void handle(Handler<?, ?> handler, ActivatedJob job, long leaseEnds, Semaphore slots) {
     long half = Math.max(settings.lease().toMillis() / 2, 1);
     // If an extension fails, the job is at worst delivered again, with the same key.
     Runnable extend = () -> client.newUpdateTimeoutCommand(job).timeout(settings.lease()).send();
     Future<?> lease = leases.scheduleAtFixedRate(extend, half, half, MILLISECONDS);
+    Reporter reporter = new Reporter(client, settings, secrets);
+    long began = System.nanoTime();
+    Outcome<?> outcome = null;
+    Management.started(handler.jobType);
     try {
       Duration timeout = settings.callTimeout().multipliedBy(4);
       Delivery<?, ?> delivery = new Delivery<>(handler, job, secrets, threads, timeout);
-      Outcome<?> outcome = delivery.perform();
+      outcome = delivery.perform(new Lease(reporter, job.getElementInstanceKey(), leaseEnds));
       lease.cancel(false);
-      new Reporter(client, settings, secrets).report(delivery, outcome);
+      reporter.report(delivery, outcome);
     } catch (JsonProcessingException e) {
       String message = "the variables exceed the JSON parser's limits";
       client.newFailCommand(job).retries(0).errorMessage(message).send();
     } catch (RuntimeException e) {
+      Management.lostReport(handler.jobType);
       LOG.warn("job {}: cannot report the outcome: {}", job.getKey(), secrets.redact(e.toString()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
       lease.cancel(false);
+      Management.ended(handler.jobType, outcome, began);
       slots.release();
     }
   }
