@@ -133,8 +133,8 @@ func (r recording) respond(w *bufio.Writer) {
 		return
 	}
 	body, _ := charmap.ISO8859_1.NewEncoder().String(r.Response.Body)
-	if strings.Contains(body, "$PAD") {
-		body = strings.Replace(body, "$PAD", strings.Repeat("x", 2<<20), 1)
+	if before, after, isPadded := strings.Cut(body, "$PAD"); isPadded {
+		body = before + strings.Repeat("x", 2<<20) + after
 	}
 	fmt.Fprintf(w, "HTTP/1.1 %d Reason\r\n", r.Response.Status)
 	for _, h := range r.Response.Headers {
