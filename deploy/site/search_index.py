@@ -17,8 +17,10 @@ WEIGHTS = {
     ("docs/adr/", "docs/contributing/", "docs/README"): 0.4,
     ("docs/", "README", PAYMENT_API): 0.7,
 }
+# A search covers these pages only if the reader includes them, because they use the manual's words for other readers.
+OPTIONAL = ("docs/adr/", "docs/compatibility/")
 
-sections: list[dict[str, str | float]] = []
+sections: list[dict[str, str | float | bool]] = []
 
 
 def description(app: Sphinx, page: str) -> str:
@@ -46,6 +48,7 @@ def add_sections(app: Sphinx, tree: nodes.document, page: str) -> None:
                 "description": description(app, page) if section.parent is tree else "",
                 "text": " ".join(" ".join(body).split()),
                 "weight": weight,
+                "optional": page.startswith(OPTIONAL),
             }
         )
 

@@ -24,11 +24,11 @@ function tokenize(text) {
   return spaced.replace(/\b([a-z])-/gi, '$1').match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 
-/** @type {(query: string) => import('minisearch').SearchResult[]} */
-function search(query) {
+/** @type {(query: string, allPages: boolean) => import('minisearch').SearchResult[]} */
+function search(query, allPages) {
   const fields = ['title', 'heading', 'description', 'text'];
   const index = new MiniSearch({ fields, storeFields: [...fields, 'weight'], tokenize, processTerm: stem });
-  index.addAll(sections);
+  index.addAll(sections.filter((section) => allPages || !section.optional));
   const results = index.search(query, {
     prefix: (term) => term.length > 3,
     fuzzy: (term) => (term.length > 5 ? 1 : false),
@@ -61,8 +61,12 @@ function listItem({ id, title, heading, text, terms }) {
   return item;
 }
 
-const query = new URLSearchParams(location.search).get('q') ?? '';
-const items = search(query).map(listItem);
+const parameters = new URLSearchParams(location.search);
+const query = parameters.get('q') ?? '';
+const allPages = parameters.has('all');
+const items = search(query, allPages).map(listItem);
+document.querySelector('#all-pages')?.toggleAttribute('hidden', allPages);
+document.querySelector('#all-pages a')?.setAttribute('href', `?${new URLSearchParams({ q: query, all: '1' })}`);
 document.querySelector('input[name=q]')?.setAttribute('value', query);
 document.querySelector('#results')?.append(...items);
 document.querySelector('#summary')?.append(items.length > 0 ? `The best matches for “${query}”:` : `No page matches “${query}”.`);
