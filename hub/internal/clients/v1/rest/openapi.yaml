@@ -6,7 +6,7 @@ info:
     One request makes a transfer, a payout, a collection or a request to pay, and returns one payment object.
     An unknown field or query parameter is a 400. Responses may gain fields.
     After a 429, a 5xx or no response, repeat the same request with the same `Idempotency-Key`.
-    Every response has the header `X-Request-Id`, which the hub's log and audit stream have too.
+    Every response has the header `X-Request-Id`. Quote it when you report a problem to the hub's operators.
 
     ## Examples
 
@@ -729,7 +729,9 @@ components:
       example: MSISDN
   headers:
     RequestID:
-      description: Identifies this request in the hub's log and audit stream.
+      description: >-
+        Identifies this request in the hub's log. A 429, and a GET that does not get a 5xx, are logged only at the level `debug`.
+        The audit stream has the id only if the request has an access record, as a cancellation, a download, a 401 or a 403 does.
       schema: {type: string}
     Replayed:
       description: Is `true` if an earlier request had this idempotency key.
