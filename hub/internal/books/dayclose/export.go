@@ -168,6 +168,9 @@ func Join(days []Close, part func(*Close) Table) Table {
 	return table
 }
 
+// WriteWorkbook writes the day as xlsx.
+func (c *Close) WriteWorkbook(w io.Writer) error { return WriteWorkbook(w, *c) }
+
 // WriteWorkbook writes the summaries, the positions, the journal and the later changes of at least one day as xlsx. The open items are
 // those of the last day, which include what earlier ones have left open.
 func WriteWorkbook(w io.Writer, days ...Close) error {
