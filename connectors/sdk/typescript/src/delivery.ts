@@ -50,7 +50,7 @@ export function handler<In, Out extends object>(options: HandlerOptions<In, Out>
     jobType: options.jobType,
     variables: closed ? [...Object.keys(input.shape), ...OWN_VARIABLES] : [],
     health: options.health,
-    describe: () => z.toJSONSchema(input, { io: 'input', unrepresentable: 'any' }),
+    describe: () => z.toJSONSchema(input, { io: 'input', unrepresentable: 'any', override: listRequired }),
     async perform(delivery) {
       const wasSent = options.atMostOnce === true && (delivery.variables[SENT] ?? false) !== false;
       let job: Omit<Job<In>, 'signal'>;
@@ -174,4 +174,11 @@ function traceHeaders(sources: Record<string, unknown>[], instance: string): Rec
   }
   const digest = createHash('sha256').update(`payhub process instance ${instance}`).digest('hex');
   return { traceparent: `00-${digest.slice(0, 32)}-${digest.slice(32, 48)}-00` };
+}
+
+/** Zod takes every preprocessed field, such as a decimal, for an optional one, so each is tried without a value. */
+function listRequired({ zodSchema, jsonSchema }: { zodSchema: unknown; jsonSchema: { required?: string[] } }): void {
+  if (!(zodSchema instanceof z.ZodObject)) return;
+  const fields = Object.entries(zodSchema.shape as Record<string, z.ZodType>);
+  jsonSchema.required = fields.filter(([, field]) => !field.safeParse(undefined).success).map(([name]) => name);
 }

@@ -55,7 +55,7 @@ record Reporter(CamundaClient client, Settings settings, Secrets secrets) {
     }
   }
 
-  /** gRPC has one code for backpressure and for a message that is too large. */
+  /** Backpressure and a message that is too large have the same code in gRPC. */
   private static boolean unreportable(ClientStatusException e) {
     String text = String.valueOf(e.getMessage());
     return switch (e.getStatusCode()) {
