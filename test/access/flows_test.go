@@ -145,7 +145,8 @@ func TestABindingIsPinnedAndAFlowIsRolledBackWithAnApproval(t *testing.T) {
 		runs("mine", "4")
 		runs("mine@summer", "2")
 		out, _ := h.command(deployer, "flow", "versions", "mine")
-		if lines := strings.Split(out, "\n"); len(lines) != 5 || strings.Join(strings.Fields(lines[1])[:3], " ") != "mine 4 summer" {
+		versions, _, _ := strings.Cut(out, "\n\n") // Their outcomes follow.
+		if lines := strings.Split(versions, "\n"); len(lines) != 5 || strings.Join(strings.Fields(lines[1])[:3], " ") != "mine 4 summer" {
 			t.Errorf("the versions:\n%s", out)
 		}
 	})

@@ -14,7 +14,7 @@ type whereabouts struct {
 	Linked     []*link
 }
 
-type link struct{ TransactionID, State string }
+type link struct{ TransactionID, State, Grant string }
 
 func (w *world) whereaboutsOf(id string) (shown whereabouts) {
 	w.hub.get(operator, "/api/v1/transfers/"+id+"/money").into(&shown)
@@ -108,12 +108,15 @@ func (w *world) sequelsOf(p *payment) []*payment {
 func (w *world) compareLineage(p *payment, shown map[string]whereabouts) {
 	own := shown[p.transfer()]
 	for _, later := range w.sequelsOf(p) {
-		if !slices.ContainsFunc(own.Linked, func(l *link) bool { return *l == link{later.transfer(), committed} }) {
+		if !slices.ContainsFunc(own.Linked, func(l *link) bool { return l.TransactionID == later.transfer() && l.State == committed }) {
 			w.fail(views, "a payment's money lacks a sequel", w.owners[p.ID], "the %s %s lacks the %s %s", p.Kind, p.ID, later.Kind, later.ID)
 		}
 	}
 	for _, l := range filter(own.Linked, func(l *link) bool { return l.State == committed }) {
 		id, later := l.TransactionID, w.paymentNamed(l.TransactionID)
+		if l.Grant != "" { // Its money is not this payment's. The granted payment's own view is compared with its take-backs.
+			continue
+		}
 		if later != nil && (later.Links.StartedBy != "" || later.onlyBlue) { // Its payee holds other money.
 			continue
 		}
@@ -231,7 +234,8 @@ func (w *world) compareReturns(p, listed *payment) {
 		w.fail(views, "the returns differ in the list", m, "%s has %v, and is listed with %v", p.ID, p.Returns, listed.Returns)
 	}
 	compare := func(view string, shown []link) {
-		if !slices.EqualFunc(p.Returns, shown, func(r paymentReturn, l link) bool { return l == link{r.Payment, r.State} }) {
+		isSame := func(r paymentReturn, l link) bool { return l.TransactionID == r.Payment && l.State == r.State }
+		if !slices.EqualFunc(p.Returns, shown, isSame) {
 			w.fail(views, "the returns differ in "+view, m, "%s has %v, and is shown with %v", p.ID, p.Returns, shown)
 		}
 	}

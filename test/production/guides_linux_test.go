@@ -119,7 +119,7 @@ func (c *chores) applySettings() {
 
 // rotateAPIKey edits a node's own file as root, after which the node must still be able to read it.
 func (c *chores) rotateAPIKey() {
-	commands := strings.ReplaceAll(readCommands(c.t, "access-control", "API keys", 2)[0], "keys.json", "/etc/payhub/api-keys.json")
+	commands := strings.ReplaceAll(readCommands(c.t, "access-control", "API keys", 3)[1], "keys.json", "/etc/payhub/api-keys.json")
 	for key := range strings.FieldsSeq(c.sh("", "ssh host-0 sh -e <<'END'\n"+commands+"END")) {
 		c.until("tenants/greenbank", "PAYHUB_TOKEN="+key+" payhub payment list", "COMMITTED")
 	}
