@@ -182,7 +182,7 @@ func playStandingOrder(s *site, _ *providers) {
 	}
 	s.pass(untilRent(time.January) - time.Minute)
 	time.Sleep(untilRent(time.January))
-	must(s.t, s.node.Kill(s.path("data/node-0"), grpcAddress, httpAddress, managementAddress))
+	must(s.t, s.node.Kill(s.dir, grpcAddress, httpAddress, managementAddress)) // A graceful stop writes to the archive too.
 	s.start()
 	expectPaid(1, 1)
 
