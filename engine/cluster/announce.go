@@ -94,7 +94,9 @@ func (o *roster) heard(state *nodepb.NodeState) {
 	}
 	o.mu.Unlock()
 	for _, l := range state.GetLeaderships() {
-		o.r.learn(l.GetPartition(), leadership{l.GetTerm(), l.GetServerId()})
+		if !o.r.isForeign(state.GetServerId()) {
+			o.r.learn(l.GetPartition(), leadership{l.GetTerm(), l.GetServerId()})
+		}
 	}
 	if news {
 		o.r.topologyChanged()

@@ -30,6 +30,9 @@ type Router struct {
 	handed   *handed
 	streams  atomic.Uint64 // numbers the job streams at other nodes
 
+	// foreign is nil without [Router.IgnoreLeaders].
+	foreign func(serverID string) bool
+
 	format  atomic.Int32
 	posting atomic.Int64 // posted commands that wait for a leader
 
@@ -146,6 +149,9 @@ func (r *Router) Announced(id int32, term uint64, serverID string) {
 
 // learn takes news of a leader from elsewhere.
 func (r *Router) learn(id int32, news leadership) {
+	if r.isForeign(news.server) {
+		return
+	}
 	if news.server == r.config.ServerID && news.term > r.table.leader(id).term {
 		return // what this node leads it knows better: it is old
 	}
@@ -154,6 +160,14 @@ func (r *Router) learn(id int32, news leadership) {
 		r.leaderChanged(id, old)
 		r.topologyChanged()
 	}
+}
+
+// IgnoreLeaders makes the router ignore the servers of another cluster as leaders, and what they say of leaders. Call it before the node
+// joins gossip.
+func (r *Router) IgnoreLeaders(isForeign func(serverID string) bool) { r.foreign = isForeign }
+
+func (r *Router) isForeign(server string) bool {
+	return server != "" && r.foreign != nil && r.foreign(server)
 }
 
 // leaderChanged passes the news of a new leader on, to those who wait for one.

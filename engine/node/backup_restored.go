@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/cluster/placement"
@@ -38,6 +40,20 @@ func (n *Node) founderIDs() []int32 {
 // predatesRestore reports whether a configuration is the lost cluster's. A node that was not restored may still spread it.
 func (n *Node) predatesRestore(c *placement.Configuration) bool {
 	return n.backups.restored != nil && c.Version < n.backups.restored.ConfigurationVersion
+}
+
+// isOfLostCluster reports whether a server is a node that the restored cluster does not have. The terms of the lost cluster may be
+// higher than the new ones, so such a node would get the commands in place of the real leader.
+func (n *Node) isOfLostCluster(server string) bool {
+	if n.backups.restored == nil {
+		return false
+	}
+	isServers := func(node int32) bool { return strings.HasPrefix(server, placement.ServerID(node, "")) }
+	c := n.configuration()
+	if c == nil {
+		return !slices.ContainsFunc(n.founderIDs(), isServers)
+	}
+	return !slices.ContainsFunc(c.Members, func(m placement.Member) bool { return isServers(m.Node) })
 }
 
 // restoredFrom is what all nodes of a cluster that is formed must have been restored from; "": they are new.
