@@ -149,11 +149,12 @@ func (w *world) judgeBounds(parent *payment, started []*payment) {
 	}
 }
 
+// judgeDailyLimits leaves out the starts of an ABORTED parent, which the hub takes back and a limit forgets.
 func (w *world) judgeDailyLimits(started []*payment) {
 	sums := map[string]cents{}
 	for _, p := range started {
 		m, parent := w.owners[p.ID], w.paymentNamed(p.Links.StartedBy)
-		if m == nil || parent == nil {
+		if m == nil || parent == nil || parent.State == aborted {
 			continue
 		}
 		s, isKnown := startOf(parent, p)
