@@ -47,3 +47,8 @@
     </table></div>
   </section>
 {/if}
+
+<style>
+  /* A count stands beside its share, so colour alone would not mark it as a link. */
+  a { text-decoration: underline; }
+</style>
