@@ -22,7 +22,7 @@ import (
 // An HTTP account system has no atomic transfer, and its attributes and balances come through the contract.
 func TestGrantsAndFactsEndAlikeWithAnHTTPAccountSystem(t *testing.T) {
 	testkit.Integration(t)
-	for _, example := range []string{"round-up", "overdraft", "cashback", "unusual-payments"} {
+	for _, example := range []string{"round-up", "overdraft", "cashback", "unusual-payments", "two-signatories"} {
 		path := filepath.Join("../../../../examples", example)
 		folder, err := flowtest.Read(path)
 		must(t, err)
