@@ -12,7 +12,8 @@ func (t *tree) addManual(dir string) {
 	// The manual refers to the OpenAPI files for the fields of each contract.
 	files := []string{
 		"README.md", "SECURITY.md",
-		"hub/internal/clients/v1/rest/openapi.yaml", "hub/inbox/openapi.yaml", "adapters/ams/http/openapi.yaml", "connectors/rail/http/openapi.yaml",
+		"hub/internal/clients/v1/rest/openapi.yaml", "hub/inbox/openapi.yaml", "adapters/ams/http/openapi.yaml",
+		"connectors/rail/http/openapi.yaml",
 	}
 	for _, file := range files {
 		t.add(path.Join(dir, file), 0o644, t.read(file))

@@ -66,7 +66,7 @@ type money struct {
 	doubleExcuse string
 	// creditedAsNew reports that an approver was warned of a return, and has credited its row as new money.
 	creditedAsNew bool
-	// isGranted is true for the money of a start under a named grant, which the hub may take back from whoever has it.
+	// isGranted is true for the money of a start under a named grant, which the hub may take back from the account that has it.
 	isGranted bool
 	// excess is what the rail has moved beyond what it has reported.
 	excess cents
