@@ -147,7 +147,7 @@ func hookVariables() []string {
 	return []string{
 		VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, VarPrepared,
 		"role", "allowed", "fee", "feeBearer", "errorCode",
-		"payhubStrict", "accountAttributes",
+		"payhubStrict", "accountAttributes", "traceparent",
 		"errorMessage",
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // posted is what every POST that starts something brings, whatever it starts.
@@ -72,6 +73,7 @@ func (in posted) envelope() intake.Envelope {
 // submit gives an order to intake, even one with mistakes: it may repeat a request that an earlier release or setting has accepted.
 func (a *API) submit(r *http.Request, in posted, o intake.Order, names map[intake.Field]string) reply {
 	o.Envelope = in.envelope()
+	o.RequestID = httpguard.RequestID(r.Context())
 	orders := a.intake()
 	orders.Directories = a.batches().Directories()
 	accepted, err := orders.Submit(r.Context(), o)

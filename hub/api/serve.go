@@ -8,6 +8,9 @@ import (
 	"runtime/debug"
 	"strconv"
 	"time"
+
+	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // reply is what an endpoint answers: a body with a status, or a problem.
@@ -80,6 +83,12 @@ func (a *API) logLine(r *http.Request, answer reply, status int, took time.Durat
 	}
 	if answer.transactionID != "" {
 		attrs = append(attrs, "transactionId", answer.transactionID)
+	}
+	if id := httpguard.RequestID(r.Context()); id != "" {
+		attrs = append(attrs, "requestId", id)
+	}
+	if span, isTraced := trace.Parse(r.Header.Get(trace.Parent), ""); isTraced {
+		attrs = append(attrs, "traceId", span.TraceID)
 	}
 	if sent != nil {
 		attrs = append(attrs, "answerNotSent", sent)

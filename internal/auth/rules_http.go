@@ -133,6 +133,7 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/search":                                       byTenant(Read),
 	"GET /api/v1/events":                                       byTenant(Read),
 	"GET /api/v1/transfers/{id}":                               byTenant(Read),
+	"GET /api/v1/transfers/{id}/timeline":                      byTenant(Read),
 	"GET /api/v1/transfers/{id}/record":                        byTenant(Read),
 	"GET /api/v1/transfer/{key}":                               byTenant(Read),
 	"GET /api/v1/transactionRequest/{key}":                     byTenant(Read),

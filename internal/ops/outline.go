@@ -54,6 +54,15 @@ func (s *Store) outline(ctx context.Context, definition int64) (*outline, error)
 	return o, nil
 }
 
+// ElementNames returns the names of a model's elements by their ids. The result must not be changed.
+func ElementNames(ctx context.Context, s *Store, definition int64) (map[string]string, error) {
+	o, err := s.outline(ctx, definition)
+	if err != nil {
+		return nil, err
+	}
+	return o.names, nil
+}
+
 // readOutline reads one process of a model. A YAML workflow has no names or forms, so its outline is empty.
 func readOutline(model, process string) *outline {
 	o := &outline{names: map[string]string{}}

@@ -19,6 +19,7 @@ var factNames = []string{
 	contract.VarRelease, contract.VarHookFee, contract.VarConsentTime, contract.VarConsent, contract.VarTransfer, contract.VarOriginal,
 	contract.VarRefundCheck, contract.VarQuoteID, contract.VarCheck, contract.VarState, contract.VarAccount, contract.VarIncomingTransferID,
 	"clientRefId", "clientCorrelationId", "initiator", "initiatorType", "scenario", "authType", "note", "batchId", contract.VarBatchRow, "X-Registering-Institution-ID",
+	"X-Request-Id", "traceparent",
 }
 
 // IsAboutPayment reports whether a process is one step of a payment. Its instances have the payment's id, and must not be listed as payments.
@@ -102,6 +103,15 @@ type labels struct {
 	BatchRow      int    `json:"batchRow,omitempty"`
 	Institution   string `json:"X-Registering-Institution-ID,omitempty"`
 	RequestedBy   string `json:"$requestedBy,omitempty"`
+	RequestID     string `json:"X-Request-Id,omitempty"`
+	TraceParent   string `json:"traceparent,omitempty"`
+}
+
+// traceID returns the second field of the traceparent.
+func (l labels) traceID() string {
+	_, rest, _ := strings.Cut(l.TraceParent, "-")
+	id, _, _ := strings.Cut(rest, "-")
+	return id
 }
 
 // readFacts reads the facts of a payment, a JSON object.
@@ -218,6 +228,7 @@ func (f *facts) names() []string {
 	all := []string{
 		f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Payer.ID, f.Payee.ID, plainAmount(f.Amount.Value), f.QuoteID,
 		f.Original, f.Labels.BatchID, m.Hold.Reference, m.Credit.Reference, m.Book.Reference, m.Release.Reference,
+		f.Labels.traceID(), lowerASCII(f.Labels.RequestID), // A name with capitals would be in a second index.
 	}
 	all = slices.AppendSeq(all, maps.Values(f.References))
 	all = slices.Concat(all, providerReferences(f.Payment), legTenantNames(f.Payment), holderNames(f.PayerLookup.Name, f.PayeeLookup.Name))
@@ -242,6 +253,7 @@ func (f *facts) details(known []byte) TransferDetails {
 		QuoteID: f.QuoteID, Original: f.Original, Initiator: f.Labels.Initiator, InitiatorType: f.Labels.InitiatorType, Scenario: f.Labels.Scenario,
 		AuthType: f.Labels.AuthType, Note: f.Labels.Note, BatchID: f.Labels.BatchID, BatchRow: f.Labels.BatchRow, Institution: f.Labels.Institution,
 	}
+	d.RequestID, d.TraceID = f.Labels.RequestID, f.Labels.traceID()
 	if f.Payment != nil {
 		d.addLegs(f.Payment)
 		t := f.Payment.Terms

@@ -79,6 +79,9 @@ type Lineage struct {
 	Grant     string `json:"grant,omitempty"`
 	// Granted are the payments that its own flow has started under named grants.
 	Granted []string `json:"granted,omitempty"`
+	// RequestID is the X-Request-Id of the response that has accepted the payment, and TraceID is that of its trace.
+	RequestID string `json:"requestId,omitempty"`
+	TraceID   string `json:"traceId,omitempty"`
 
 	Returns []payment.ReturnLine `json:"returns,omitempty"`
 	// ReturnOf is the payment that a return undoes.

@@ -21,6 +21,7 @@ func (t *Transfer) narrow(ctx context.Context) {
 	}
 	defer narrowSummary(d, sight, status)
 	if !sight.Order {
+		d.RequestID, d.TraceID = "", ""
 		t.CorrelationID = public.SharedKey(p.Terms, t.CorrelationID)
 		t.ClientRef, d.BatchID, d.BatchRow, d.Institution, d.CreatedBy = "", "", 0, "", ""
 	}
@@ -88,7 +89,7 @@ func (t *Transfer) mayBeFoundBy(ctx context.Context, matches func(string) bool) 
 	}
 	d := &t.Details
 	shown := append(t.receipts(), t.TransactionID, t.ClientRef, t.CorrelationID, plainAmount(t.Amount),
-		d.Payer.ID, d.Payee.ID, d.Payer.Account, d.Payee.Account, d.QuoteID, d.Original, d.BatchID)
+		d.Payer.ID, d.Payee.ID, d.Payer.Account, d.Payee.Account, d.QuoteID, d.Original, d.BatchID, d.RequestID, d.TraceID)
 	for _, l := range d.Legs {
 		shown = append(shown, l.Account)
 	}

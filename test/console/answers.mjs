@@ -105,6 +105,9 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
     definitions: list([definition, { ...definition, processDefinitionKey: key(8), processDefinitionId: 'resolve-outcome', name: 'Find out what became of an operation', active: 0, incidents: 0 }]),
     definition: { ...definition, elements: [{ elementId: 'credit_payee', active: 4, incidents: 1, completed: 18240, terminated: 3 }, { elementId: 'hold_money', active: 0, incidents: 0, completed: 18556, terminated: 0 }] },
     xml,
+    timeline: {
+      timeline: [{ at: now, kind: 'wait', text: text('text', 'Settle: waits for its next attempt'), detail: text('detail', 'no response'), until: now }],
+    },
     record: {
       refunds: [{ transactionId: text('transactionId', '0193d8e3'), amount: '2.50', state: 'ABORTED', reason: text('reason', 'the account is blocked'), startedAt: now }],
       refundable: '10.50', partialRefunds: true,

@@ -96,6 +96,9 @@ func TestAnErrorNamesWhatWasTyped(t *testing.T) {
 		"day show":                              "day show: --date is missing; --tenant is missing (see payhub day show --help)",
 		"break list --date yesterday":           `--date "yesterday" is not a day`,
 		"instance list --state running":         `list: a state is ACTIVE, not "running" (HTTP 400)`,
+		"balance":                               "did you mean payhub account list?",
+		"test":                                  "payhub flow test",
+		"action list --from x":                  "unknown flag: --from (see payhub action list --help)",
 		"help paymnt":                           "did you mean payhub payment?",
 	} {
 		if code, output, _ := scriptedHub(t, responses, line); code == 0 || !strings.Contains(output, want) {

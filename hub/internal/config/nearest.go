@@ -6,11 +6,15 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// NearestFlag gives the flag of a set that a mistyped one, without its dashes, comes nearest to.
+// NearestFlag returns the flag that a mistyped one resembles most, or "" if it resembles none.
 func NearestFlag(set *pflag.FlagSet, mistyped string) string {
 	var names []string
 	set.VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	return nearest(mistyped, names)
+	name := nearest(mistyped, names)
+	if 2*edits(strings.ToLower(mistyped), name) > max(len(mistyped), len(name)) { // More than half of it would differ.
+		return ""
+	}
+	return name
 }
 
 // nearest gives the candidate with the fewest edits to the word, letters compared without case;

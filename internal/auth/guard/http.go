@@ -82,7 +82,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		g.next.ServeHTTP(w, r)
 		return
 	}
-	entry := Entry{What: g.name(r), Remote: r.RemoteAddr, RequestID: httpguard.RequestID(w)}
+	entry := Entry{What: g.name(r), Remote: r.RemoteAddr, RequestID: httpguard.RequestID(r.Context())}
 	subject, err := g.subject(w, r)
 	if err != nil {
 		g.challenge(w, r, entry, err)

@@ -2,6 +2,7 @@ package kit
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,14 +24,34 @@ func NoArguments(c *cobra.Command, args []string) error {
 		return nil
 	}
 	cure := "see " + c.CommandPath() + " --help"
-	c.SuggestionsMinimumDistance = 2
-	if near := c.SuggestionsFor(args[0]); len(near) > 0 {
-		cure = "did you mean " + c.CommandPath() + " " + near[0] + "?"
+	if meant := suggestions(c, args[0]); len(meant) > 0 {
+		cure = "did you mean " + strings.Join(meant, " or ") + "?"
 	}
 	if c.HasSubCommands() {
 		return Usage("", fmt.Sprintf("there is no command %q", args[0]), cure)
 	}
 	return Usage(c.CommandPath(), fmt.Sprintf("accepts no argument, and got %q", args[0]), cure)
+}
+
+// suggestions prefers the few commands of a group that have a word as their name, or in SuggestFor, to one that is spelt like it.
+func suggestions(c *cobra.Command, word string) (paths []string) {
+	const most = 4
+	for _, group := range c.Commands() {
+		for _, command := range group.Commands() {
+			isMeant := command.Name() == word || slices.Contains(command.SuggestFor, word)
+			if isMeant && group.IsAvailableCommand() && command.IsAvailableCommand() {
+				paths = append(paths, command.CommandPath())
+			}
+		}
+	}
+	if len(paths) > 0 && len(paths) <= most {
+		return paths
+	}
+	c.SuggestionsMinimumDistance = 2
+	if near := c.SuggestionsFor(word); len(near) > 0 {
+		return []string{c.CommandPath() + " " + near[0]}
+	}
+	return nil
 }
 
 // Arguments validates the number of arguments, which names describes in the error. A negative most means no upper limit.

@@ -87,7 +87,9 @@ func FlagError(c *cobra.Command, err error) error {
 	}
 	why, hint := err.Error(), HelpHint(c)
 	if mistyped, ok := strings.CutPrefix(why, "unknown flag: --"); ok {
-		hint = "the nearest is --" + config.NearestFlag(c.Flags(), mistyped) + "; " + hint
+		if nearest := config.NearestFlag(c.Flags(), mistyped); nearest != "" {
+			hint = "the nearest is --" + nearest + "; " + hint
+		}
 	}
 	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok && errors.Is(err, strconv.ErrSyntax) {
 		expected := "a number"

@@ -40,6 +40,7 @@ func accountListCommand(a *kit.App) *cobra.Command {
 			return []string{s.Account, s.Holder, string(s.Status), balance, s.Held, strings.Join(aliases, " "), strings.Join(attributes, " ")}
 		},
 	})
+	c.SuggestFor = []string{"balance", "balances"}
 	return kit.RequireFlag(c, "tenant", "the tenant that keeps the ledger")
 }
 

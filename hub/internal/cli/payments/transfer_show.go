@@ -13,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -21,6 +22,7 @@ import (
 type shownTransfer struct {
 	channelTransfer
 	Details *ops.Transfer `json:"details,omitempty"`
+	backoffice.Timeline
 }
 
 // channelTransfer is the answer of GET /channel/transfer/{id}.
@@ -52,39 +54,42 @@ func (t channelTransfer) why() string {
 func transferShowCommand(a *kit.App) *cobra.Command {
 	var tenant string
 	c := &cobra.Command{
-		Use: "show PAYMENT-ID", Short: "print a payment's state, and its legs and steps when the operations store has them",
+		Use: "show PAYMENT-ID", Short: "print a payment's state, legs and timeline; a request id, a trace id or a receipt finds it too",
 		Args:    kit.Arguments(1, 1, "one payment id"),
 		Example: "  payhub payment show 6f2d0c1e-… -o json",
 		RunE: func(c *cobra.Command, args []string) error {
-			shown := shownTransfer{Details: transferDetails(c.Context(), a, args[0])}
+			id, details, err := findPayment(c.Context(), a, args[0])
+			if err != nil {
+				return err
+			}
+			shown := shownTransfer{Details: details}
 			if d := shown.Details; d != nil && (d.Tenant == "" || d.Request) { // the payment API knows only what was sent to it as a transfer
 				shown.TransactionID, shown.TransferState = d.TransactionID, d.State
 				if d.Request && d.Details.TransferID != "" { // an accepted request has the state of its payment, as in the payment API
 					shown.TransferState = cmp.Or(transferDetails(c.Context(), a, d.Details.TransferID), d).State
 				}
-				return a.Print(shown, shown.text)
+				return shown.print(c.Context(), a)
 			}
 			if shown.Details != nil && !c.Flags().Changed("tenant") {
 				tenant = shown.Details.Tenant
 			}
-			var err error
-			shown.channelTransfer, err = transferState(c.Context(), a, "payment show", tenant, args[0])
+			shown.channelTransfer, err = transferState(c.Context(), a, "payment show", tenant, id)
 			if err != nil && shown.Details == nil && !c.Flags().Changed("tenant") && kit.AsFailure(err).Code == kit.ExitFailed {
 				var unread error
-				shown.Details, unread = awaitDetails(c.Context(), a, args[0], time.Second, func(*ops.Transfer) bool { return true })
+				shown.Details, unread = awaitDetails(c.Context(), a, id, time.Second, func(*ops.Transfer) bool { return true })
 				if kit.HasStatus(unread, http.StatusServiceUnavailable) {
 					return unread
 				}
 				if shown.Details == nil {
 					return kit.Failed("payment show",
-						fmt.Sprintf("%q is not in the operations store, and as %s: %s", args[0], tenant, kit.AsFailure(err).Why),
+						fmt.Sprintf("%q is not in the operations store, and as %s: %s", id, tenant, kit.AsFailure(err).Why),
 						"pass the whole id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
 				}
-				shown.channelTransfer, err = transferState(c.Context(), a, "payment show", shown.Details.Tenant, args[0])
+				shown.channelTransfer, err = transferState(c.Context(), a, "payment show", shown.Details.Tenant, id)
 			}
 			if kit.HasStatus(err, http.StatusForbidden) { // a user has no role at the payment API
 				if shown.Details == nil { // the cause is then that of the operations store
-					if shown.Details, err = readDetails(c.Context(), a, args[0]); err != nil {
+					if shown.Details, err = readDetails(c.Context(), a, id); err != nil {
 						return err
 					}
 				}
@@ -93,7 +98,7 @@ func transferShowCommand(a *kit.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.Print(shown, shown.text)
+			return shown.print(c.Context(), a)
 		},
 	}
 	c.Flags().StringVar(&tenant, "tenant", "greenbank", "the payer's tenant; needed only if the operations store does not have the payment")
@@ -163,14 +168,14 @@ func (s shownTransfer) text(w io.Writer) {
 			fmt.Fprintf(w, "return %q of %s %s is %s: %s\n", r.ID, r.Amount.Value, r.Amount.Currency, r.State, cmp.Or(r.Problem, r.TransactionID))
 		}
 		printLegs(w, d.Details)
-		printSteps(w, d.Steps, d.StartedAt)
+		printTimeline(w, s.Timeline)
 	}
 }
 
 // printParties says who pays whom. A request has that in the payment that it led to.
 func printParties(w io.Writer, d *ops.Transfer) {
 	if d.Details.Original != "" {
-		fmt.Fprintln(w, "refund of "+d.Details.Original)
+		fmt.Fprintln(w, originalText(d.Details))
 	}
 	printStart(w, d.Details.StartedBy, d.Details.Grant)
 	if d.Details.TransferID != "" && d.Details.TransferID != d.TransactionID {

@@ -73,7 +73,7 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 	t.say("details  %s/v1/payments/%s (header Platform-TenantId: %s)", base, id, t.order.tenant)
 	t.say("         %s/api/v1/transfers/%s", base, id)
 	if t.app.Output == "json" {
-		if err := t.app.Print(shownTransfer{state, details}, func(io.Writer) {}); err != nil {
+		if err := t.app.Print(shownTransfer{channelTransfer: state, Details: details}, func(io.Writer) {}); err != nil {
 			return err
 		}
 	}

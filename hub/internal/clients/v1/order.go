@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // PaymentRequest is the body of POST /v1/payments.
@@ -78,7 +79,7 @@ func envelopeOf(r *rest.Request, body any) (intake.Envelope, error) {
 		return intake.Envelope{}, rest.Invalid(headerCallback, "belongs to /channel: register a webhook instead")
 	}
 	e := intake.Envelope{Tenant: r.Tenant, Accounts: r.Viewer.Accounts, Key: key, CreatedBy: auth.Origin(r.Context())}
-	e.Entrance = contract.EntranceAPI
+	e.Entrance, e.RequestID = contract.EntranceAPI, httpguard.RequestID(r.Context())
 	e.Trace, _ = trace.Parse(r.Header.Get(trace.Parent), r.Header.Get(trace.State))
 	e.Content, err = json.Marshal(body)
 	return e, err

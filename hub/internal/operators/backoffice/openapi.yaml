@@ -235,6 +235,20 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/PaymentRecord"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/timeline:
+    get:
+      operationId: showTimeline
+      tags: [lists]
+      summary: "What has happened to a payment, and what it waits for"
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The timeline
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Timeline"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/instances:
     get:
       operationId: listInstances
@@ -3535,6 +3549,38 @@ components:
         late: {$ref: "#/components/schemas/Late"}
         steps: {type: array, items: {$ref: "#/components/schemas/Step"}}
         details: {$ref: "#/components/schemas/Details"}
+    Timeline:
+      type: object
+      required: [timeline]
+      additionalProperties: false
+      properties:
+        timeline:
+          type: array
+          description: "the past in order, followed by the current waits"
+          items:
+            type: object
+            required: [at, kind, text]
+            additionalProperties: false
+            properties:
+              at: {$ref: "#/components/schemas/Time"}
+              kind: {type: string, enum: [request, step, operation, incident, action, outcome, delivery, wait]}
+              text: {type: string, description: "in English, for display only"}
+              detail: {type: string, description: "what a provider, a worker or an operator has written; absent for a viewer"}
+              by: {type: string, description: "the caller or the operator"}
+              reference: {type: string, description: "the id of the request or the webhook, or a receipt"}
+              until: {$ref: "#/components/schemas/Time"}
+              times: {type: integer, description: "set if the entry stands for several equal ones"}
+        failedStarts:
+          type: array
+          description: "as in /v1, for the staff of the flow's tenant; a viewer gets no message"
+          items:
+            type: object
+            required: [name, failure]
+            properties:
+              name: {type: string}
+              payment: {type: string}
+              failure: {type: object, required: [code, message], properties: {code: {type: string}, message: {type: string}}}
+        incomplete: {type: boolean, description: "callbacks may be missing, because the engine could not be read"}
     PaymentRecord:
       type: object
       required: [refunds, partialRefunds, callbacks, journal]
@@ -3981,6 +4027,8 @@ components:
         code: {type: string}
         movements: {type: array, items: {$ref: "#/components/schemas/Movement"}}
         quoteId: {type: string}
+        requestId: {type: string, description: "the X-Request-Id of the response that has accepted the payment"}
+        traceId: {type: string}
         failedAttempts: {type: integer}
         initiator: {type: string}
         initiatorType: {type: string}

@@ -79,6 +79,7 @@ func (a *API) lists(s subjects) []route {
 		{"GET /api/v1/transfers.csv", s.transfers.exportTransfers},
 		{"GET /api/v1/transfers/{id}", s.transfers.showTransfer},
 		{"GET /api/v1/transfers/{id}/record", s.transfers.showRecord},
+		{"GET /api/v1/transfers/{id}/timeline", s.transfers.showTimeline},
 		{"GET /api/v1/transfers/{id}/money", a.showWhereabouts},
 		{"GET /api/v1/receivables", a.listReceivables},
 		{"GET /api/v1/suspense", s.transfers.listSuspense},

@@ -40,13 +40,15 @@ func breakItem(c ops.BreakCase) Item {
 	b := c.Break
 	item := Item{
 		key: c.ID, Tenant: c.Tenant, Cause: string(b.Kind), About: Subject{Break: c.ID, Instance: b.InstanceKey, Reconciliation: c.Run},
-		Summary: fmt.Sprintf("The hub and the %s of %s disagree: %s.", b.Source, c.Date, b.Kind),
-		Facts:   breakFacts(c),
+		Facts: breakFacts(c),
 	}
 	if b.InstanceKey != 0 { // Otherwise the id is text from a statement.
 		item.About.TransactionID = b.TransactionID
 	}
 	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
+	general := fmt.Sprintf("The reconciliation of %s for %s has found a break: %s.",
+		item.Facts.Place, c.Date, strings.ReplaceAll(item.Cause, "-", " "))
+	item.Summary = sentenceOf(kindBreaks, item, general)
 	item.favour("reverse-booking")
 	// Only a row is evidence of what the rail has moved. A missing one may be late or unmatched, and the money paid all the same.
 	if b.Kind == ops.BreakDifferentAmount {

@@ -14,15 +14,6 @@ func doubts(d Dependencies) source {
 	return source{kind: kindDoubts, list: fromStore(stored.DoubtRows, doubtItem), count: stored.Doubts}
 }
 
-// doubtSummaries are by the reason code of a payment.
-var doubtSummaries = map[string]string{
-	"OUTCOME_UNKNOWN":       "An account system or a rail has not confirmed an operation of the payment.",
-	"JOURNAL_UNREADABLE":    "The payment's journal cannot be read.",
-	"POSSIBLE_DUPLICATE":    "Another payment may have the same receipt.",
-	"DECISION_CONTRADICTED": "An operator marked the payment as paid, and its provider or account system denies that.",
-	"POSTING_REJECTED":      "An account system rejects a posting that the payment needs.",
-}
-
 const lateRefundSummary = "A rail has paid a refund that it had rejected, after other payments had taken its money."
 
 func doubtItem(t ops.Transfer) Item {
@@ -31,8 +22,8 @@ func doubtItem(t ops.Transfer) Item {
 	if t.Details.Summary != nil {
 		item.Cause = t.Details.Summary.ReasonCode
 	}
-	item.Summary = cmp.Or(doubtSummaries[item.Cause], "The payment cannot end without an operator.")
 	item.Facts.addOpenOperation(t)
+	item.Summary = sentenceOf(kindDoubts, item, "The payment cannot end without an operator.")
 	if isPaidTwice(t.Payment) {
 		return paidTwiceItem(item, t.Payment)
 	}
@@ -80,7 +71,8 @@ func isPaidTwice(p *payment.Payment) bool {
 }
 
 func paidTwiceItem(item Item, p *payment.Payment) Item {
-	item.Cause, item.Summary = "PAID_TWICE", "A rail has paid a payout that it had rejected, and another attempt was paid too."
+	item.Cause = "PAID_TWICE"
+	item.Summary = sentenceOf(kindDoubts, item, item.Summary)
 	for _, id := range payment.ReturnBookings(p) {
 		const label = "First take the returned money back from the payer, because the payee has been paid"
 		item.propose(post("take-back:"+id, label, Body{"to": "write-off", "owed": true}, correctRoute, id))

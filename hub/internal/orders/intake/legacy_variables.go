@@ -51,13 +51,19 @@ type Variables struct {
 	// LatePolicy is fixed with the payment. It says what happens to a success that comes after the end.
 	LatePolicy contract.LatePolicy `json:"latePolicy,omitempty"`
 
-	TraceParent string `json:"traceparent,omitempty"`
-	TraceState  string `json:"tracestate,omitempty"`
+	traceIDs
 
 	// Ordered is the instruction of the transfer that a request to pay leads to, or that of an order of /v1 in a flow without legs.
 	Ordered *payment.Instruction `json:"paymentInstruction,omitempty"`
 	// Details are those of a request to pay over a scheme.
 	Details *Details `json:"paymentDetails,omitempty"`
+}
+
+// traceIDs link a payment to the request that has ordered it.
+type traceIDs struct {
+	TraceParent   string `json:"traceparent,omitempty"`
+	TraceState    string `json:"tracestate,omitempty"`
+	HTTPRequestID string `json:"X-Request-Id,omitempty"`
 }
 
 // Variables returns those that every request sets. The callback's address is none of them, because only callback-delivery may call it.
@@ -66,7 +72,7 @@ func (e Envelope) Variables(id string, now time.Time) Variables {
 	v.TransactionID, v.Tenant, v.InitiatorFSP = id, e.Tenant.ID, e.Tenant.ID
 	v.ChannelRequest, v.OriginDate = string(e.Content), now.UnixMilli()
 	v.LatePolicy, v.Times = e.Tenant.LatePolicy, e.Tenant.Times
-	v.TraceParent, v.TraceState = e.Trace.String(), e.Trace.State
+	v.TraceParent, v.TraceState, v.HTTPRequestID = e.Trace.String(), e.Trace.State, e.RequestID
 	v.ClientCorrelationID, v.BatchID, v.RegisteringInst = e.Key, e.Batch, e.Registrar
 	return v
 }

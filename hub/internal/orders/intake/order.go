@@ -29,6 +29,8 @@ type Envelope struct {
 	// Batch, Registrar and Program are the caller's labels for a government's payments.
 	Batch, Registrar, Program string
 	Trace                     trace.Context
+	// RequestID is the X-Request-Id of the response, by which staff find the payment.
+	RequestID string
 	// Rejection is the entrance's own reason to reject the request, or nil. It is returned as it is, unless the request is a repeat.
 	Rejection error
 }

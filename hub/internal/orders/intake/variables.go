@@ -39,6 +39,7 @@ type labels struct {
 	Institution   string          `json:"X-Registering-Institution-ID,omitempty"`
 	TraceParent   string          `json:"traceparent,omitempty"`
 	TraceState    string          `json:"tracestate,omitempty"`
+	RequestID     string          `json:"X-Request-Id,omitempty"`
 }
 
 // variablesOf takes the labels from the variables that a caller of the Starter has given, and all else from the terms.

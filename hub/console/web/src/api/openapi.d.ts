@@ -190,6 +190,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/transfers/{id}/timeline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** What has happened to a payment, and what it waits for */
+        get: operations["showTimeline"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/instances": {
         parameters: {
             query?: never;
@@ -3168,6 +3185,36 @@ export interface components {
             steps?: components["schemas"]["Step"][];
             details: components["schemas"]["Details"];
         };
+        Timeline: {
+            /** @description the past in order, followed by the current waits */
+            timeline: {
+                at: components["schemas"]["Time"];
+                /** @enum {string} */
+                kind: "request" | "step" | "operation" | "incident" | "action" | "outcome" | "delivery" | "wait";
+                /** @description in English, for display only */
+                text: string;
+                /** @description what a provider, a worker or an operator has written; absent for a viewer */
+                detail?: string;
+                /** @description the caller or the operator */
+                by?: string;
+                /** @description the id of the request or the webhook, or a receipt */
+                reference?: string;
+                until?: components["schemas"]["Time"];
+                /** @description set if the entry stands for several equal ones */
+                times?: number;
+            }[];
+            /** @description as in /v1, for the staff of the flow's tenant; a viewer gets no message */
+            failedStarts?: {
+                name: string;
+                payment?: string;
+                failure: {
+                    code: string;
+                    message: string;
+                };
+            }[];
+            /** @description callbacks may be missing, because the engine could not be read */
+            incomplete?: boolean;
+        };
         PaymentRecord: {
             /** @description oldest first, in the payment's currency */
             refunds: {
@@ -3668,6 +3715,9 @@ export interface components {
             code?: string;
             movements?: components["schemas"]["Movement"][];
             quoteId?: string;
+            /** @description the X-Request-Id of the response that has accepted the payment */
+            requestId?: string;
+            traceId?: string;
             failedAttempts: number;
             initiator?: string;
             initiatorType?: string;
@@ -5271,6 +5321,29 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["PaymentRecord"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    showTimeline: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The timeline */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Timeline"];
                 };
             };
             default: components["responses"]["Problem"];

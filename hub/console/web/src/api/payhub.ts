@@ -16,6 +16,7 @@ export const transfers = (q: Query, s: AbortSignal) => get<Result<'listTransfers
 export const transfer = (key: string, s: AbortSignal) => get<Result<'showTransfer'>>(v1 + 'transfers/' + id(key), {}, s);
 export const suspense = (q: Query, s: AbortSignal) => get<Result<'listSuspense'>>(v1 + 'suspense', q, s);
 export const whereabouts = (key: string, s: AbortSignal) => get<Result<'showWhereabouts'>>(v1 + `transfers/${id(key)}/money`, {}, s);
+export const timeline = (key: string, s: AbortSignal) => get<Result<'showTimeline'>>(v1 + `transfers/${id(key)}/timeline`, {}, s);
 export const record = (key: string, s: AbortSignal) => get<Result<'showRecord'>>(v1 + `transfers/${id(key)}/record`, {}, s, exactly);
 
 export const batches = (q: Query, s: AbortSignal) => get<Result<'listBatches'>>(v1 + 'batches', q, s);

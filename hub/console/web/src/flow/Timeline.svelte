@@ -19,6 +19,8 @@
     const all: Line[] = [];
     for (const [i, e] of events.entries()) {
       if (!tells(e) || e.kind === 'COMPLETED' || e.kind === 'TERMINATED') continue;
+      // A money task fails its job in order to wait. The payment's timeline says what for.
+      if (!errors && e.kind === 'JOB_FAILED' && e.type?.startsWith('payhub.payment.')) continue;
       const line: Line = { n: i + 1, e, tone: 'calm', title: name(e), note: '', took: '' };
       if (e.kind === 'ENTERED') {
         const end = e.key ? left.get(e.key) : undefined;

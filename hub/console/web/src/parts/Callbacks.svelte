@@ -15,7 +15,7 @@
       <p class="row"><Badge kind="callback" value={c.state} /><code class="wrap">{c.url}</code><a class="small" href={to('/instances/' + c.processInstanceKey)}>{t('flow')}</a></p>
       <ol class="small">{#each c.attempts as a, i (i)}<li><span class="soft"><Time at={a.at} absolute /></span> <span class="wrap" class:bad={!a.delivered}>{a.delivered ? t('callback.DELIVERED') : a.error}</span></li>{/each}</ol>
     </div>
-  {:else}<div class="soft">{t(record.incomplete ? 'record.incomplete' : 'callbacks.none')}</div>{/each}
+  {/each}
 </section>
 
 <style>

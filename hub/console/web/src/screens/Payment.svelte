@@ -16,6 +16,7 @@
   import Callbacks from '../parts/Callbacks.svelte';
   import Id from '../parts/Id.svelte';
   import Journal from '../parts/Journal.svelte';
+  import PaymentTimeline from '../parts/PaymentTimeline.svelte';
   import Refunds from '../parts/Refunds.svelte';
   import Returns from '../parts/Returns.svelte';
   import SuspenseActions from '../parts/SuspenseActions.svelte';
@@ -149,10 +150,12 @@
       </section>
       {/if}
 
+      {#key x.processInstanceKey}<PaymentTimeline id={x.processInstanceKey} />{/key}
+
       <section class="card"><header><h2>{t('payment.actions')}</h2></header>
         {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}
       </section>
-      {#if record.data}<Callbacks record={record.data} />{/if}
+      {#if record.data?.callbacks.length}<Callbacks record={record.data} />{/if}
 
       <section class="card"><header><h2>{t('flow')}</h2>
         {#if x.instances.length > 1}

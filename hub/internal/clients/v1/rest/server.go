@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/platform/httpguard"
@@ -87,7 +88,13 @@ func (s *Server) serve(route Route, w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	response, err := s.call(route, r.WithContext(ctx))
 	// Bodies, paths and the details of problems may hold personal data, so they are not logged.
-	level, attrs := slog.LevelInfo, []any{"endpoint", route.Pattern, "requestId", httpguard.RequestID(w), "took", s.Now().Sub(began)}
+	level, attrs := slog.LevelInfo, []any{"endpoint", route.Pattern, "requestId", httpguard.RequestID(ctx), "took", s.Now().Sub(began)}
+	if id, isPayment := strings.CutPrefix(response.Header.Get("Location"), "/v1/payments/"); isPayment {
+		attrs = append(attrs, "transactionId", id)
+	}
+	if span, isTraced := trace.Parse(r.Header.Get(trace.Parent), ""); isTraced {
+		attrs = append(attrs, "traceId", span.TraceID)
+	}
 	if err != nil {
 		p := problemOf(err)
 		response, attrs = p.response(), append(attrs, "errorCode", p.Code, "cause", p.Cause)
